@@ -233,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn people_see_the_same_help_without_the_hidden_commands() {
+    fn public_help_matches_the_help_of_the_full_command_definition() {
         let help = |mut command: clap::Command| command.render_long_help().to_string();
         assert_eq!(help(super::public_command()), help(super::command()));
     }

@@ -360,7 +360,7 @@ mod tests {
     }
 
     #[test]
-    fn a_text_reads_as_a_person_writes_it() {
+    fn markdown_renders_as_wrapped_plain_text() {
         let markdown = "# A `ring`\n\nKeys *lie* on a **circle**, [see](x.md):\nof hashes.\n\n1. one\n2. two, which is \
                         longer\n\n- a\n  - b\n\n> Said aloud.\n\n```sh\ncode  stays\n```\n\n## Next\n\nEnd.\n";
         let expected = "\

@@ -173,7 +173,7 @@ mod tests {
     use super::renamed;
 
     #[test]
-    fn commands_are_renamed_and_the_store_is_not() {
+    fn the_program_name_is_replaced_in_commands_but_not_in_prose_or_paths() {
         let text = "kvorum store verify a; `kvorum --help`, in kvorum that is /tmp/kvorum or kvorum-exercises";
         let told = "java -jar kvorum.jar store verify a; `java -jar kvorum.jar --help`, in kvorum that is \
                     /tmp/kvorum or kvorum-exercises";
@@ -182,7 +182,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_renamed_stays() {
+    fn renaming_is_idempotent() {
         let once = renamed("Then: kvorum exercise watch", "python -m kvorum");
         assert_eq!(once, "Then: python -m kvorum exercise watch");
         assert_eq!(renamed(&once, "python -m kvorum"), once);

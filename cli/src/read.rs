@@ -72,7 +72,7 @@ mod tests {
     use super::find;
 
     #[test]
-    fn a_lesson_has_a_number_and_a_name() {
+    fn a_lesson_is_found_by_number_or_name() {
         for (name, number) in [
             ("3", 3),
             ("replication", 3),

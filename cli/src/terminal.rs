@@ -277,13 +277,13 @@ mod tests {
     use super::{ANSWER_CHARS_MAX, clipped, printable, wrapped};
 
     #[test]
-    fn control_characters_are_spelt_out() {
+    fn control_characters_are_escaped() {
         assert_eq!(printable("a\x1b[2Jb\n"), "a\\x1B[2Jb\n");
         assert_eq!(printable("\u{9b}2J"), "\\x9B2J");
     }
 
     #[test]
-    fn a_long_answer_says_how_much_is_left_out() {
+    fn truncated_output_reports_the_number_of_omitted_characters() {
         let long = "ä".repeat(ANSWER_CHARS_MAX + 7);
         assert!(clipped(&long).ends_with("ä ... (7 more characters)"));
         assert_eq!(clipped("short"), "short");

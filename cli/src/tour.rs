@@ -159,7 +159,7 @@ mod tests {
     use super::{Beat, SCRIPT, beats};
 
     #[test]
-    fn comments_tell_and_lines_run() {
+    fn a_tour_script_parses_into_headings_narration_and_commands() {
         let script = "#! for authors\n## Act\n\n# said\nput a b -> ok\n";
         let expected = [
             (2, Beat::Act("Act")),
@@ -170,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn the_tour_sends_to_lessons_that_there_are() {
+    fn the_tour_refers_only_to_existing_lessons() {
         let lines = SCRIPT.lines().filter(|line| line.contains("lesson "));
         let is_named = |line: &str, number: u8| line.contains(&format!("lesson {number},"));
         let known = |line: &&str| (1..=LESSON_COUNT).any(|number| is_named(line, number));

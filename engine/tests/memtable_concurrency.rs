@@ -236,7 +236,7 @@ fn one_writer_and(
 }
 
 #[test]
-fn a_get_finds_what_was_published_and_whole() {
+fn a_concurrent_get_sees_published_entries_intact() {
     one_writer_and(&[b"a"], &[b"a", b"b"], |table, snapshot| {
         let found = table.get(b"a", hash64(b"a"), snapshot).unwrap();
         assert_eq!(found.sequence, snapshot.min(2));
@@ -264,7 +264,7 @@ fn a_scan_sees_every_published_key_in_order() {
 }
 
 #[test]
-fn a_node_that_is_copied_to_a_longer_one_loses_no_branch() {
+fn a_scan_misses_no_key_while_a_tree_node_grows() {
     one_writer_and(&[b"1", b"2", b"3"], &[b"4"], |table, snapshot| {
         let mut cursor = table.cursor();
         cursor.seek_last().unwrap();

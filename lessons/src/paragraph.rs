@@ -190,7 +190,7 @@ mod tests {
     }
 
     #[test]
-    fn lists_tables_and_code_become_lines() {
+    fn markdown_lists_tables_and_code_become_plain_text_lines() {
         let markdown = "# Title\n\nFirst *words*.\n\n## A `ring`, then\n\n{{#lab x.kv}}\n\n\
                         See [it](x.md):\ntwo\n\n    node = 1\n\n1. one\n2. two\n\n\
                         ```python\nx\n```\n\n| a | b |\n|---|---|\n| | d |\n\n## Next\n\nNo.\n";
@@ -210,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_there_gives_nothing() {
+    fn an_unknown_anchor_has_no_paragraph() {
         for anchor in ["", "x", "02-replication", "02-consistent-hashing#no-such"] {
             assert_eq!(paragraph(anchor), None, "{anchor}");
         }

@@ -56,7 +56,7 @@ mod tests {
     }
 
     #[test]
-    fn a_place_is_a_lesson_or_a_heading_of_a_written_one() {
+    fn an_anchor_must_name_an_existing_lesson_or_heading() {
         for place in [
             "02-consistent-hashing",
             "03-replication",

@@ -204,7 +204,7 @@ mod tests {
     use super::positions;
 
     #[test]
-    fn what_names_no_place_is_refused() {
+    fn input_that_is_not_a_valid_option_number_is_rejected() {
         for line in ["", "x", "1.5", "-1", "and", "10", "seven of them"] {
             assert_eq!(positions(line, 5), None, "{line}");
         }

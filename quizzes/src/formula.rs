@@ -228,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn operators_bind_as_in_arithmetic() {
+    fn operators_follow_arithmetic_precedence() {
         for (formula, expected) in [
             ("100 * nodes / (nodes + 1)", 80.0),
             ("2 + 3 * 4 ^ 2", 50.0),
@@ -254,7 +254,7 @@ mod tests {
     }
 
     #[test]
-    fn a_worked_formula_has_values_for_its_names() {
+    fn a_worked_formula_substitutes_values_for_variables() {
         let names = BTreeMap::from([("users".to_owned(), 20.0), ("off".to_owned(), -1.5)]);
         for (formula, text) in [
             ("users * 1000000 / 86400", "20 * 1,000,000 / 86,400"),
@@ -265,7 +265,7 @@ mod tests {
     }
 
     #[test]
-    fn a_mistake_is_placed_and_named() {
+    fn a_formula_error_reports_its_column_and_cause() {
         for (formula, column, part) in [
             ("2 + shards", 5, "no parameter 'shards'"),
             ("(1 + 2", 7, "expected ')'"),

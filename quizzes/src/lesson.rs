@@ -70,7 +70,7 @@ mod tests {
     use super::{pointer, reading};
 
     #[test]
-    fn an_anchor_is_told_by_its_heading() {
+    fn an_anchor_is_displayed_as_its_lesson_and_heading() {
         assert_eq!(
             reading(2, "02-consistent-hashing#hot-keys-stay-hot"),
             "lesson 2, Consistent Hashing: \"Hot keys stay hot\""

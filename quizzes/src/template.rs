@@ -60,7 +60,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn gaps_are_filled_and_unknown_ones_named() {
+    fn placeholders_are_filled_and_unknown_ones_are_reported() {
         let words = BTreeMap::from([("n".to_owned(), "4".to_owned())]);
         assert_eq!(fill("{{n}} to {{ n }}{", &words).unwrap(), "4 to 4{");
         assert!(fill("{{m}}", &words).unwrap_err().contains("'m'"));

@@ -158,7 +158,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn words_settings_and_quotes() {
+    fn arguments_parse_into_words_and_quoted_settings() {
         let arguments = Arguments::parse("a/b.kv picture=trace title=\"One more node\"").unwrap();
         assert_eq!(arguments.words, ["a/b.kv"]);
         assert_eq!(arguments.setting("title"), Some("One more node"));
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn a_directive_fills_its_line() {
+    fn a_directive_must_be_alone_on_its_line() {
         assert_eq!(
             on_line("  {{#quiz 2}} "),
             Some(Directive {
@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn a_longer_fence_holds_a_shorter_one() {
+    fn a_shorter_code_fence_does_not_close_a_longer_one() {
         let fence = Fence::open("````kv lab=x").unwrap();
         assert_eq!(fence.info, "kv lab=x");
         assert!(!fence.closed_by("```"));

@@ -330,7 +330,7 @@ mod tests {
     }
 
     #[test]
-    fn a_false_statement_names_its_line_and_both_values() {
+    fn a_failed_expectation_reports_its_line_and_both_values() {
         let steps = [
             step(1, "get cart", "milk", Some("milk")),
             step(2, "get cart", "milk", Some("eggs")),
@@ -346,7 +346,7 @@ mod tests {
     }
 
     #[test]
-    fn an_error_that_no_line_states_breaks_the_lab() {
+    fn an_unexpected_error_fails_the_lab() {
         let steps = [step(3, "put cart milk", "error unavailable", None)];
         let error = lab("").broken(&steps).unwrap().to_string();
         assert!(error.starts_with("lessons/x/y.kv:13:"), "{error}");
@@ -374,7 +374,7 @@ mod tests {
     }
 
     #[test]
-    fn output_cannot_leave_its_element_and_holds_no_blank_line() {
+    fn output_is_html_escaped_and_has_no_blank_lines() {
         let steps = [step(1, "get <b>", "a\n\n<script>", None)];
         let html = steps_html(&steps);
         assert!(!html.contains("<script>") && !html.contains("<b>"));
@@ -382,7 +382,7 @@ mod tests {
     }
 
     #[test]
-    fn parts_of_a_line_are_told_apart() {
+    fn highlighting_distinguishes_labels_verbs_settings_and_comments() {
         assert_eq!(
             highlighted("w1: put cart milk via n1 write=2 # late"),
             "<span class=\"kv-label\">w1:</span> <span class=\"kv-verb\">put</span> cart milk \

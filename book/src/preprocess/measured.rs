@@ -86,7 +86,7 @@ mod tests {
     use super::figure;
 
     #[test]
-    fn a_figure_is_a_number_and_its_unit() {
+    fn a_measurement_parses_into_a_number_and_a_unit() {
         assert_eq!(figure("16.4%"), Some((16.4, "%")));
         assert_eq!(figure("9 ms"), Some((9.0, "ms")));
         assert_eq!(figure("1,000 keys"), Some((1000.0, "keys")));

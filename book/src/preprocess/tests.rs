@@ -12,13 +12,13 @@ fn expand(text: &str) -> Result<String, String> {
 }
 
 #[test]
-fn a_page_without_directives_stays_as_it_is() {
+fn a_page_without_directives_is_unchanged() {
     let page = "# Title\n\nText `{{#lab x}}` here.\n\n```text\n{{#lab not/run.kv}}\n```\n{{#include a.md}}\n";
     assert_eq!(expand(page).unwrap(), page);
 }
 
 #[test]
-fn a_directive_that_cannot_be_understood_names_its_line() {
+fn an_invalid_directive_reports_its_line() {
     for (page, complaint) in [
         ("\n{{#labb x.kv}}\n", "page.md:2: unknown directive '#labb'"),
         (
@@ -49,7 +49,7 @@ fn a_directive_that_cannot_be_understood_names_its_line() {
 }
 
 #[test]
-fn neighbouring_tabs_are_one_group() {
+fn adjacent_tabs_form_one_group() {
     let page = "```python tab\nprint(1)\n```\n\n```java tab\nint a;\n```\n\ntext\n\n```rust tab\nlet a;\n```\n";
     let html = expand(page).unwrap();
     assert_eq!(html.matches("class=\"tabs\"").count(), 2);
@@ -60,7 +60,7 @@ fn neighbouring_tabs_are_one_group() {
 }
 
 #[test]
-fn a_poll_has_a_reply_to_each_of_two_answers() {
+fn a_poll_requires_two_answers_each_with_feedback() {
     let html = expand("```poll\nWhich `one`?\n- A => Yes.\n- B => No.\n```\n").unwrap();
     assert!(html.contains("Which <code>one</code>?"));
     assert_eq!(html.matches("<details").count(), 2);
@@ -127,7 +127,7 @@ fn the_explanation_of_a_lab_is_inside_its_fold() {
 }
 
 #[test]
-fn a_lab_whose_statement_is_false_fails_with_line_and_both_values() {
+fn a_failed_lab_expectation_reports_its_line_and_both_values() {
     let page =
         "# Page\n\n```kv lab=x\ncluster nodes=3 seed=1\nput cart milk\nget cart -> eggs\n```\n";
     let wrong = expand(page).unwrap_err();
@@ -151,7 +151,7 @@ fn a_ring_is_drawn_by_the_engine() {
 }
 
 #[test]
-fn the_stock_mdbook_is_asked_to_render_html_only() {
+fn the_preprocessor_supports_only_html_and_rejects_invalid_input() {
     let supports = |renderer: &str| {
         let args = ["supports".to_owned(), renderer.to_owned()];
         run_as_preprocessor(std::io::empty(), Vec::new(), &args).unwrap()
@@ -164,7 +164,7 @@ fn the_stock_mdbook_is_asked_to_render_html_only() {
 }
 
 #[test]
-fn what_mdbook_sends_comes_back_as_a_book() {
+fn the_preprocessor_reads_mdbook_json_and_returns_the_expanded_book() {
     let chapter = Chapter::new(
         "Page",
         "```poll\nQ?\n- A => a\n- B => b\n```\n".into(),
@@ -191,7 +191,7 @@ fn the_title_of_a_fenced_lab_keeps_its_commas() {
 }
 
 #[test]
-fn every_asking_lab_offers_one_prediction_that_is_right_and_others_with_their_own_feedback() {
+fn every_prediction_lab_has_one_correct_option_and_distinct_wrong_options() {
     use kvorum_quiz::agrees;
 
     let (_, asked) = crate::builder::site(&crate::BookSource::Embedded).unwrap();

@@ -88,7 +88,7 @@ mod tests {
 
     /// Runs the same test cases as the terminal's tests, to check that the browser and the terminal grade alike.
     #[test]
-    fn a_page_s_predictions_and_answers_are_judged_as_the_table_says() {
+    fn predictions_and_answers_are_graded_as_the_test_case_table_specifies() {
         let folder = tempfile::tempdir().unwrap();
         let predictions = cases("predictions");
         let lab = |at: usize| (format!("lab{at}"), "asked".to_owned());

@@ -132,7 +132,7 @@ mod tests {
     }
 
     #[test]
-    fn only_its_own_origin() {
+    fn only_same_origin_requests_are_allowed() {
         let own = (header::HOST, "127.0.0.1:4004");
         assert!(!refused(&[
             own.clone(),

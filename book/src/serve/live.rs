@@ -167,7 +167,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_lab_that_takes_too_long_is_stopped_and_gives_its_place_back() {
+    fn a_lab_that_times_out_is_canceled_and_releases_its_permit() {
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_time()
             .build()

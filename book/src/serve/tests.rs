@@ -141,7 +141,7 @@ fn server() -> MutexGuard<'static, Running> {
 }
 
 #[test]
-fn the_book_is_shown_with_its_kinds_and_headers() {
+fn the_book_is_served_with_content_type_and_security_headers() {
     let server = server();
     let (status, head, body) = server.get("/", "");
     assert_eq!(status, 200);
@@ -158,7 +158,7 @@ fn the_book_is_shown_with_its_kinds_and_headers() {
 }
 
 #[test]
-fn another_name_for_this_machine_is_refused() {
+fn a_foreign_or_missing_host_header_is_rejected() {
     let server = server();
     let port = server.port;
     for host in [
@@ -177,7 +177,7 @@ fn another_name_for_this_machine_is_refused() {
 }
 
 #[test]
-fn a_page_from_elsewhere_is_refused() {
+fn cross_origin_requests_are_rejected() {
     let server = server();
     assert_eq!(server.get("/", "Origin: http://evil.example\r\n").0, 403);
     assert_eq!(server.get("/", "Origin: null\r\n").0, 403);
@@ -192,7 +192,7 @@ fn a_page_from_elsewhere_is_refused() {
 }
 
 #[test]
-fn no_path_leaves_the_site() {
+fn path_traversal_is_rejected() {
     let server = server();
     for path in [
         "/../Cargo.toml",
@@ -213,7 +213,7 @@ fn no_path_leaves_the_site() {
 }
 
 #[test]
-fn a_script_runs_and_a_wrong_one_is_explained() {
+fn a_valid_script_runs_and_an_invalid_one_reports_the_error_line() {
     let server = server();
     let script = "cluster nodes=3 seed=1\nput cart milk\nget cart -> eggs\nshow ring\n";
     let (status, ran) = server.post("/api/run", &json!({ "script": script }));
@@ -242,7 +242,7 @@ fn a_script_runs_and_a_wrong_one_is_explained() {
 }
 
 #[test]
-fn a_script_that_shows_too_much_is_refused_before_it_fills_the_memory() {
+fn a_script_that_exceeds_the_output_limit_is_rejected() {
     let server = server();
     let rings: String = (1..3500).map(|key| format!("show ring k{key}\n")).collect();
     let value = "v".repeat(1 << 15);
@@ -267,7 +267,7 @@ fn a_script_that_shows_too_much_is_refused_before_it_fills_the_memory() {
 }
 
 #[test]
-fn a_body_that_is_no_script_is_refused_with_a_reason() {
+fn an_invalid_run_request_is_rejected_with_the_matching_http_status() {
     let server = server();
     let json_kind = "Content-Type: application/json\r\n";
     assert_eq!(server.post_as("/api/run", json_kind, "{").0, 400);
@@ -281,7 +281,7 @@ fn a_body_that_is_no_script_is_refused_with_a_reason() {
 }
 
 #[test]
-fn an_answer_is_graded_and_kept() {
+fn an_answer_is_graded_and_saved() {
     let server = server();
     let bank = kvorum_quiz::Bank::embedded().unwrap();
     let question = bank.page_questions(2)[0];
@@ -311,7 +311,7 @@ fn an_answer_is_graded_and_kept() {
 }
 
 #[test]
-fn an_answer_that_fits_nothing_is_refused_and_not_kept() {
+fn an_invalid_answer_is_rejected_and_not_saved() {
     let server = server();
     let kept = || {
         let record = kvorum_quiz::Record::open(&server.record).unwrap();
@@ -352,7 +352,7 @@ fn kept_of(server: &Running, item: &str) -> Vec<kvorum_quiz::Attempt> {
 }
 
 #[test]
-fn a_prediction_is_compared_with_what_its_line_printed_and_kept() {
+fn a_prediction_is_graded_against_the_lab_output_and_saved() {
     let server = Running::start();
     for (lab, step, prediction, right, lesson) in [
         ("02-consistent-hashing/modulo.kv", "moved", "83%", true, 2),
@@ -388,7 +388,7 @@ fn a_prediction_is_compared_with_what_its_line_printed_and_kept() {
 }
 
 #[test]
-fn a_vote_is_kept_and_tells_the_one_before_it() {
+fn votes_are_saved_and_the_closing_vote_returns_the_opening_vote() {
     let server = Running::with_one_page();
     let vote = |when: &str, side: i64| {
         server.post(
@@ -418,7 +418,7 @@ fn a_vote_is_kept_and_tells_the_one_before_it() {
 }
 
 #[test]
-fn a_stop_ends_the_server_though_a_browser_holds_on() {
+fn the_server_shuts_down_despite_an_open_connection() {
     let running = Running::with_one_page();
     let held = TcpStream::connect(running.host()).unwrap();
     drop(running);

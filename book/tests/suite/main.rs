@@ -2,7 +2,7 @@
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 mod built;
+mod course_structure;
+mod interactive_figures;
 mod the_book_builds;
 mod the_comparison_matches_its_page;
-mod the_course_is_whole;
-mod toys_tell_the_truth;

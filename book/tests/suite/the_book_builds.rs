@@ -19,7 +19,7 @@ fn page(out_dir: &Path, name: &str) -> String {
 }
 
 #[test]
-fn every_lab_of_the_book_holds_and_its_picture_is_in_the_page() {
+fn every_lab_passes_and_pages_include_the_rendered_diagrams() {
     let report = &BOOK.report;
     assert!(
         report.labs >= 35 && report.expectations >= 100,
@@ -38,7 +38,7 @@ fn every_lab_of_the_book_holds_and_its_picture_is_in_the_page() {
 }
 
 #[test]
-fn the_page_of_the_language_has_a_line_for_every_verb_word_and_setting() {
+fn the_language_reference_covers_every_verb_keyword_and_setting() {
     let page = include_str!("../../text/language.md").replace("\\|", "|");
     for verb in kvorum::script::VERBS {
         let row = page.contains(&format!("| `{}", verb.name));
@@ -85,7 +85,7 @@ fn the_quiz_of_a_page_counts_the_questions_that_it_leaves_out() {
 }
 
 #[test]
-fn every_question_of_a_page_links_to_a_part_of_the_lesson_that_is_there() {
+fn every_page_question_links_to_an_existing_lesson_section() {
     let lesson = BOOK.page("02-consistent-hashing.html");
     let bank = kvorum_quiz::Bank::embedded().unwrap();
     let links = lesson.split("Review this topic: <a href=\"").skip(1);
@@ -111,7 +111,7 @@ fn the_contents_name_and_link_all_ten_lessons() {
 }
 
 #[test]
-fn the_embedded_book_is_the_book_of_the_checkout_and_builds_the_same_twice() {
+fn the_embedded_book_matches_the_checkout_and_can_be_rebuilt_in_place() {
     let folder = tempfile::tempdir().unwrap();
     build(&BookSource::Embedded, folder.path()).unwrap();
     for name in [
@@ -144,7 +144,7 @@ fn book_with(page: &str, lab: &str) -> (tempfile::TempDir, BookSource, PathBuf) 
 }
 
 #[test]
-fn a_lab_that_does_not_hold_fails_the_build_and_writes_nothing() {
+fn a_failing_lab_fails_the_build_and_writes_nothing() {
     let lab = "cluster nodes=3 seed=1\nput cart milk -> ok\nget cart -> eggs\n";
     let (_folder, source, out) = book_with("# Page\n\n{{#lab 01-x/lab.kv}}\n", lab);
     let wrong = build(&source, &out).unwrap_err();
@@ -160,7 +160,7 @@ fn a_lab_that_does_not_hold_fails_the_build_and_writes_nothing() {
 }
 
 #[test]
-fn a_folder_with_other_things_in_it_is_never_emptied() {
+fn a_folder_with_unrelated_files_is_never_emptied() {
     let folder = tempfile::tempdir().unwrap();
     let precious = folder.path().join("thesis.txt");
     fs::write(&precious, "years").unwrap();
@@ -170,7 +170,7 @@ fn a_folder_with_other_things_in_it_is_never_emptied() {
 }
 
 #[test]
-fn a_folder_without_a_book_is_refused() {
+fn a_folder_without_a_book_is_rejected() {
     let folder = tempfile::tempdir().unwrap();
     let refused = build(
         &BookSource::Folder(folder.path().into()),
@@ -180,7 +180,7 @@ fn a_folder_without_a_book_is_refused() {
 }
 
 #[test]
-fn every_place_that_a_question_or_a_misconception_names_is_there() {
+fn every_question_and_misconception_anchor_exists() {
     let bank = kvorum_quiz::Bank::embedded().unwrap();
     let questions = bank.questions().iter().map(|question| &question.anchor);
     let misconceptions = bank

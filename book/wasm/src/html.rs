@@ -51,7 +51,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn text_cannot_leave_its_element() {
+    fn html_special_characters_and_newlines_are_escaped() {
         assert_eq!(
             escape("<b a=\"x\">&'\n\n</b>"),
             "&lt;b a=&quot;x&quot;&gt;&amp;&#39;&#10;&#10;&lt;/b&gt;"
@@ -59,12 +59,12 @@ mod tests {
     }
 
     #[test]
-    fn backticks_are_code_and_stay_escaped() {
+    fn backticks_render_as_escaped_inline_code() {
         assert_eq!(prose("a `<b>` c"), "a <code>&lt;b&gt;</code> c");
     }
 
     #[test]
-    fn a_picture_has_no_prolog_and_no_blank_line() {
+    fn an_embedded_svg_has_no_xml_prolog_or_blank_lines() {
         let svg =
             "<?xml version=\"1.0\"?>\n<svg viewBox=\"0 0 1 1\">\n\n  <path d=\"M0,0\"/>\n</svg>\n";
         assert_eq!(

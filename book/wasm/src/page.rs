@@ -72,7 +72,7 @@ mod tests {
     use crate::buffer::BYTES;
 
     #[test]
-    fn what_is_no_call_is_answered_with_an_error() {
+    fn an_invalid_call_returns_an_error() {
         let early = r#"{"call": "vote", "kept": []}"#;
         for asked in [
             "",

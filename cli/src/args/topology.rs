@@ -135,7 +135,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_joiner_is_a_node_with_a_zone_and_a_weight_where_these_are_said() {
+    fn a_joining_node_parses_with_an_optional_zone_and_weight() {
         let read =
             |text| Joiner::read(text).map(|joiner| (joiner.node.0, joiner.zone, joiner.weight));
         assert_eq!(read("n6"), Ok((6, None, None)));

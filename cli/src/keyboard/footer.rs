@@ -41,7 +41,7 @@ mod tests {
     use super::Footer;
 
     #[test]
-    fn a_footer_gives_way_to_what_is_printed() {
+    fn the_footer_redraws_without_overwriting_printed_output() {
         let count = |number| NonZero::new(number).expect("there is a screen");
         let mut screen = vt100::Parser::new(count(4), count(20), 0);
         let mut footer = Footer::default();

@@ -256,7 +256,7 @@ mod tests {
     use super::{Part, parts};
 
     #[test]
-    fn one_language_is_shown_and_directives_stand_alone() {
+    fn one_language_tab_is_shown_and_directives_become_separate_parts() {
         let text = "# One\n\n```python tab\n{{#include ../../lessons/02-consistent-hashing/ring.py}}\n```\n\n\
                     ```rust tab\nlet x;\n```\n\n{{#quiz 2}}\n\nIt is {{#measured 5 ms lab=a.kv}}.\n";
         let parts = parts(text);

@@ -223,14 +223,14 @@ mod tests {
     }
 
     #[test]
-    fn the_first_word_is_a_verb() {
+    fn the_first_word_completes_to_a_verb() {
         assert_eq!(candidates("pu"), ["put ", "purge "]);
         assert_eq!(candidates("help hea"), ["heal "]);
         assert!(candidates("ex").contains(&"exit ".to_owned()));
     }
 
     #[test]
-    fn fixed_words_come_before_settings() {
+    fn keywords_are_suggested_before_settings() {
         assert_eq!(candidates("show k"), ["key "]);
         assert_eq!(candidates("show balance "), ["keys=", "table="]);
         assert_eq!(
@@ -247,7 +247,7 @@ mod tests {
     }
 
     #[test]
-    fn settings_and_links_come_after_the_words_a_verb_needs() {
+    fn settings_and_clauses_are_suggested_after_required_arguments() {
         let (start, found) = ScenarioCompleter::default().candidates("get cart rea");
         assert_eq!(start, 9);
         assert_eq!(found, ["read="]);
@@ -268,7 +268,7 @@ mod tests {
     }
 
     #[test]
-    fn nodes_are_those_of_the_cluster_and_are_named_once() {
+    fn node_completion_suggests_cluster_nodes_not_yet_on_the_line() {
         assert_eq!(candidates("kill "), ["n1 ", "n2 ", "n3 "]);
         assert_eq!(candidates("restart n1 n"), ["n2 ", "n3 "]);
         assert_eq!(candidates("partition n1 | n3 "), ["n2 "]);
@@ -282,7 +282,7 @@ mod tests {
     }
 
     #[test]
-    fn what_may_befall_a_node_comes_after_it() {
+    fn fault_options_are_suggested_after_the_node_name() {
         assert_eq!(candidates("link n1 n3 l"), ["loss="]);
         assert_eq!(candidates("network du"), ["duplicate="]);
         assert_eq!(candidates("clock n2 "), ["fine ", "drift="]);
@@ -308,7 +308,7 @@ mod tests {
     }
 
     #[test]
-    fn a_label_or_a_start_stands_before_the_verb() {
+    fn verbs_complete_after_a_label_or_start_prefix() {
         assert_eq!(candidates("start w1: pu"), ["put ", "purge "]);
         assert_eq!(candidates("after: show m"), ["members "]);
         assert!(candidates("start ").is_empty());
@@ -336,7 +336,7 @@ mod tests {
     }
 
     #[test]
-    fn wide_blanks_do_not_split_a_character() {
+    fn multibyte_whitespace_does_not_split_a_character() {
         let typed = "get\u{3000}ca";
         assert_eq!(ScenarioCompleter::default().candidates(typed).0, 6);
     }

@@ -97,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cut_is_told_with_the_members_until_it_is_healed() {
+    fn show_members_reports_a_partition_until_it_is_healed() {
         let told = said(
             "cluster nodes=3 seed=7\nshow members\npartition n1 | n2 n3\npartition n1 n2 | n3\nisolate n2\n\
              show members\nheal\nshow members",

@@ -86,7 +86,7 @@ mod tests {
     use super::{ELSEWHERE, VERBS, translated, verb};
 
     #[test]
-    fn words_from_elsewhere_are_put_into_the_language() {
+    fn aliases_are_translated_to_script_syntax() {
         for (typed, said) in [
             ("del cart", "delete cart"),
             ("split n1|n2 n3", "partition n1|n2 n3"),
@@ -101,7 +101,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_values_and_comments_stay() {
+    fn keys_values_and_comments_are_not_translated() {
         for line in [
             "",
             "put del status",
@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn no_verb_of_the_language_is_taken() {
+    fn no_alias_shadows_a_script_verb() {
         for (elsewhere, own) in ELSEWHERE {
             assert!(VERBS.iter().all(|verb| verb.name != elsewhere));
             let first = own.split(' ').next();

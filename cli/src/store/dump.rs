@@ -109,7 +109,7 @@ mod tests {
     use super::unescaped;
 
     #[test]
-    fn what_is_printed_can_be_typed() {
+    fn escaped_bytes_round_trip() {
         let all: Vec<u8> = (0..=255).collect();
         let printed = all.escape_ascii().to_string();
         assert_eq!(unescaped(&printed), Some(all));
@@ -117,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn a_backslash_must_begin_something() {
+    fn invalid_escape_sequences_are_rejected() {
         for wrong in ["\\", "\\q", "\\x", "\\x4", "\\xgg", "\\x+1"] {
             assert_eq!(unescaped(wrong), None, "{wrong}");
         }

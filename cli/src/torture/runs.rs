@@ -271,25 +271,25 @@ mod tests {
     }
 
     #[test]
-    fn runs_come_in_the_order_of_their_seeds_however_many_threads_there_are() {
+    fn results_arrive_in_seed_order_regardless_of_thread_count() {
         let by_one = hashes(1, 40, 1);
         assert_eq!(by_one.len(), 40);
         assert_eq!(hashes(1, 40, 5), by_one);
     }
 
     #[test]
-    fn more_seeds_than_may_wait_all_come() {
+    fn all_seeds_run_when_their_count_exceeds_the_lookahead_limit() {
         let count = AHEAD_MAX + 20;
         assert_eq!(hashes(1, count, 3).len() as u64, count);
     }
 
     #[test]
-    fn the_last_seed_that_there_is_has_its_turn() {
+    fn the_maximum_seed_runs() {
         assert_eq!(hashes(u64::MAX, 1, 2).len(), 1);
     }
 
     #[test]
-    fn who_takes_no_more_stops_the_runs() {
+    fn a_consumer_error_stops_the_runs() {
         let mut taken = 0;
         let ended = Runs::new(1, u64::MAX / 2, SHORT, None, 2).each(&Interrupt::default(), |_| {
             taken += 1;

@@ -422,7 +422,7 @@ fn registers_are_linearizable_and_nothing_acknowledged_is_lost() {
 }
 
 #[test]
-fn the_same_record_convicts_a_cluster_that_reads_one_copy() {
+fn the_linearizability_check_catches_a_stale_read_from_a_single_replica() {
     let torture = TortureRun::begin(2, 3, "--table lww read=1 write=1 timeout=30s");
     torture.fault("isolate n3");
     for (node, words) in [

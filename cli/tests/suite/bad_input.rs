@@ -6,12 +6,12 @@ use crate::command;
 use crate::command::Place;
 
 #[test]
-fn an_unknown_command_gets_the_nearest_one() {
+fn an_unknown_command_suggests_the_closest_match() {
     Place::new().run(&["tuor"]).ends_with(2).complains("'tour'");
 }
 
 #[test]
-fn an_unknown_option_is_refused() {
+fn an_unknown_option_is_rejected() {
     Place::new()
         .run(&["ring", "--node", "3"])
         .ends_with(2)
@@ -19,7 +19,7 @@ fn an_unknown_option_is_refused() {
 }
 
 #[test]
-fn a_script_that_is_not_there_is_named() {
+fn a_missing_script_is_named_in_the_error() {
     Place::new()
         .run(&["run", "none.kv"])
         .ends_with(2)
@@ -27,7 +27,7 @@ fn a_script_that_is_not_there_is_named() {
 }
 
 #[test]
-fn a_folder_is_no_script() {
+fn a_folder_is_rejected_as_a_script() {
     let place = Place::new();
     let folder = place.folder().display().to_string();
     place
@@ -37,7 +37,7 @@ fn a_folder_is_no_script() {
 }
 
 #[test]
-fn a_script_that_is_not_text_is_refused() {
+fn a_non_utf8_script_is_rejected() {
     let place = Place::new();
     place.write("picture.kv", b"put cart \xff\xfe");
     place
@@ -48,7 +48,7 @@ fn a_script_that_is_not_text_is_refused() {
 }
 
 #[test]
-fn a_script_over_its_limit_is_refused() {
+fn a_script_over_its_limit_is_rejected() {
     let place = Place::new();
     place.write("long.kv", "# long\n".repeat(SCRIPT_BYTES_MAX / 7 + 1));
     place
@@ -78,23 +78,23 @@ fn refused(line: &str, message: &str) {
 }
 
 #[test]
-fn a_line_that_makes_no_sense_gets_the_nearest_verb() {
+fn an_unknown_verb_suggests_the_closest_match() {
     refused("puut cart milk\n", "did you mean 'put'?");
 }
 
 #[test]
-fn more_copies_than_nodes_are_refused() {
+fn a_replication_factor_above_the_node_count_is_rejected() {
     refused("cluster nodes=3 replication=5\n", "replication");
 }
 
 #[test]
-fn quorums_over_the_copies_are_refused() {
+fn quorums_above_the_replication_factor_are_rejected() {
     refused("cluster nodes=5 replication=3 read=4\n", "read");
     refused("cluster nodes=5 replication=3 write=4\n", "write");
 }
 
 #[test]
-fn quorums_over_the_copies_are_refused_as_options_too() {
+fn out_of_range_quorum_and_replication_options_are_rejected() {
     let place = Place::new();
     place
         .run(&["cluster", "--nodes", "3", "--read", "4"])
@@ -119,7 +119,7 @@ fn put(key_bytes: usize, value_bytes: usize) -> command::Ran {
 }
 
 #[test]
-fn a_key_over_its_limit_is_refused() {
+fn a_key_over_its_limit_is_rejected() {
     put(KEY_BYTES_MAX + 1, 1)
         .ends_with(2)
         .complains("large.kv:1:1: too large: key has 1025 bytes, the limit is 1024");
@@ -127,14 +127,14 @@ fn a_key_over_its_limit_is_refused() {
 }
 
 #[test]
-fn a_value_over_its_limit_is_refused() {
+fn a_script_line_over_the_length_limit_is_rejected() {
     // The limit for a script line is lower than the limit for a value, so the line limit is reported first.
     let ran = put(1, VALUE_BYTES_MAX - 100).ends_with(2);
     assert!(ran.err.contains("65536"), "{}", ran.err);
 }
 
 #[test]
-fn a_key_over_its_limit_has_no_place_on_the_ring() {
+fn the_ring_command_rejects_an_oversized_key() {
     let key = "k".repeat(KEY_BYTES_MAX + 1);
     Place::new()
         .run(&["ring", "--key", &key])
@@ -143,7 +143,7 @@ fn a_key_over_its_limit_has_no_place_on_the_ring() {
 }
 
 #[test]
-fn numbers_out_of_their_range_are_refused() {
+fn out_of_range_numbers_are_rejected() {
     let place = Place::new();
     for args in [
         ["ring", "--nodes", "0"],

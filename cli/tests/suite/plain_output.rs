@@ -65,7 +65,7 @@ fn forced(no_color: Option<&str>) -> Ran {
 }
 
 #[test]
-fn colours_come_when_forced_and_not_against_no_color() {
+fn the_no_color_variable_overrides_forced_color() {
     assert!(forced(None).out.contains("\x1b["));
     assert!(!forced(Some("1")).out.contains('\x1b'));
 }

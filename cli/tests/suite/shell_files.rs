@@ -24,7 +24,7 @@ fn the_manual_page_documents_the_exit_codes() {
 }
 
 #[test]
-fn every_command_has_a_page_and_the_hidden_one_has_none() {
+fn man_pages_are_generated_for_public_commands_only() {
     let place = Place::new();
     place.run(&["man", "--out", "pages"]).ends_with(0);
     for page in ["kvorum.1", "kvorum-run.1", "kvorum-learn.1"] {

@@ -55,7 +55,7 @@ fn noise(rng: &mut Rng) -> Bytes {
 }
 
 #[test]
-fn requests_are_read_alike_in_whatever_pieces_they_come() {
+fn requests_parse_the_same_regardless_of_how_the_input_is_split() {
     let (mut rng, cases) = seeded();
     for _ in 0..cases {
         let words: Vec<Bytes> = (0..rng.between(1, 4)).map(|_| noise(&mut rng)).collect();
@@ -100,7 +100,7 @@ fn messages(rng: &mut Rng, tries: usize) -> Vec<Message> {
 }
 
 #[test]
-fn a_frame_comes_as_it_was_sent_or_not_at_all() {
+fn a_frame_round_trips_and_is_not_decoded_after_a_bit_flip() {
     let (mut rng, cases) = seeded();
     for message in messages(&mut rng, cases) {
         let (mut bytes, epoch) = (Vec::new(), rng.next_u64());
@@ -121,7 +121,7 @@ fn a_frame_comes_as_it_was_sent_or_not_at_all() {
 }
 
 #[test]
-fn the_forms_are_those_of_their_version() {
+fn message_encodings_match_the_golden_hash_of_the_wire_version() {
     let (mut all, mut labels) = (Vec::new(), BTreeSet::new());
     for message in messages(&mut Rng::from_seed(0), 100_000) {
         put_frame(0, &message, &mut all);
@@ -136,7 +136,7 @@ fn the_forms_are_those_of_their_version() {
 }
 
 #[test]
-fn a_later_release_is_heard_while_it_speaks_this_version() {
+fn the_handshake_accepts_a_newer_peer_that_supports_this_wire_version() {
     let greets = |oldest: u32, cluster, here| {
         let mut bytes = greeting(7, NodeId(2), NodeId(1));
         bytes.splice(

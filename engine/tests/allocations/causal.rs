@@ -75,7 +75,7 @@ fn a_blind_put_allocates_nothing() {
 }
 
 #[test]
-fn bytes_of_a_cell_are_written_into_a_buffer_and_shared_out_of_it() {
+fn encoding_a_cell_into_a_buffer_and_zero_copy_decoding_allocate_nothing() {
     let mut cell = Cell::default();
     let value = Bytes::from(vec![b'v'; 1_000]);
     write(
@@ -95,7 +95,7 @@ fn bytes_of_a_cell_are_written_into_a_buffer_and_shared_out_of_it() {
 }
 
 #[test]
-fn tokens_are_shared_by_clones() {
+fn cloning_a_cell_with_an_idempotency_key_allocates_nothing() {
     let mut cell = Cell::default();
     let version = Version::tombstone(Stamp::default());
     let actor = Actor::new(NodeId(1), 1);

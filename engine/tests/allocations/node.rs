@@ -280,7 +280,7 @@ fn written(outputs: &[Output], cell: &mut Cell) -> (OpId, Wrote) {
 }
 
 #[test]
-fn a_warm_node_allocates_the_list_of_values_of_a_get_and_nothing_else() {
+fn a_warm_node_allocates_only_the_result_list_of_a_get() {
     let (mut one, mut cell, mut id) = (One::new(), Cell::default(), 0);
     let mut round = |one: &mut One| {
         id += 3;

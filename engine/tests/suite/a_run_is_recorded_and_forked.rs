@@ -56,7 +56,7 @@ fn recording_does_not_change_a_random_run() {
 }
 
 #[test]
-fn a_node_is_seen_with_its_value_its_deadline_its_tombstone_and_its_hints() {
+fn a_recording_shows_the_values_expiry_times_tombstones_and_hints_of_a_node() {
     let report = recorded(&format!(
         "{QUIET}\nkill n3\nput cart milk ttl=10s via n1\nrun 1s\ndelete cart via n1\nrun 1s"
     ));
@@ -73,7 +73,7 @@ fn a_node_is_seen_with_its_value_its_deadline_its_tombstone_and_its_hints() {
 }
 
 #[test]
-fn a_long_line_is_folded_and_leaves_room_for_the_next() {
+fn a_command_with_many_events_is_collapsed_so_the_next_is_still_recorded() {
     let report = recorded("cluster seed=1\nload 30000 keys=100\nput cart milk");
     let trace = report.cluster.trace();
     assert!(
@@ -92,7 +92,7 @@ fn a_long_line_is_folded_and_leaves_room_for_the_next() {
 }
 
 #[test]
-fn what_is_planned_strikes_at_its_time_whatever_lets_time_pass_and_all_before_is_the_same() {
+fn a_scheduled_fault_fires_on_time_and_leaves_earlier_events_unchanged() {
     let at = Mono(1_500_000);
     let before = |report: &Report| {
         let events = report
@@ -124,7 +124,7 @@ fn what_is_planned_strikes_at_its_time_whatever_lets_time_pass_and_all_before_is
 }
 
 #[test]
-fn what_was_planned_stands_in_the_script_of_a_cluster_once() {
+fn a_scheduled_fault_appears_once_in_the_replay_script() {
     let mut cluster = ran(QUIET).cluster;
     cluster.keep_journal();
     let mut session = Session::on(cluster);
@@ -141,7 +141,7 @@ fn what_was_planned_stands_in_the_script_of_a_cluster_once() {
 }
 
 #[test]
-fn the_still_picture_has_the_time_of_an_answer_no_band_for_a_check_and_no_cross_on_a_third_line() {
+fn the_svg_shows_reply_times_omits_checks_and_marks_drops_between_lifelines() {
     let report = ran(&format!(
         "{QUIET}\nisolate n3\nput a b via n1\nexpect took < 1s"
     ));

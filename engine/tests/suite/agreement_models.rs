@@ -66,7 +66,7 @@ fn a_register_is_linearizable() {
 }
 
 #[test]
-fn a_register_with_a_bug_is_found_out() {
+fn the_model_checker_finds_injected_register_bugs() {
     for (bug, model) in [
         (Bug::AckBeforeDurable, register(&[ONE, OTHER], 1, 0)),
         (Bug::FoundStateIgnored, register(&[ONE, OTHER], 2, 0)),
@@ -112,7 +112,7 @@ const C: u8 = 0b01101;
 const D: u8 = 0b11100;
 
 #[test]
-fn a_quorum_read_sees_what_was_acknowledged_across_moves() {
+fn a_quorum_read_sees_acknowledged_writes_across_range_moves() {
     use plain::Reads::{Regular, Repaired};
     holds("plain, a move", plain(Regular, &[A, B], 0, 1, 1));
     holds(
@@ -149,7 +149,7 @@ fn a_quorum_read_sees_what_was_acknowledged_across_moves() {
 }
 
 #[test]
-fn plain_data_with_a_bug_is_found_out() {
+fn the_model_checker_finds_injected_quorum_replication_bugs() {
     use plain::Bug;
     use plain::Reads::{Regular, Repaired};
     let moved = || plain(Regular, &[A, B], 0, 1, 1);
@@ -198,7 +198,7 @@ fn in_turn(clients: &[&[Op]], rounds: u8, owners: &[u8]) -> Moving {
 }
 
 #[test]
-fn a_register_is_linearizable_while_its_owners_change() {
+fn a_register_is_linearizable_while_its_replicas_change() {
     holds("moving, two changes", moving(&[ONE, OTHER], 1, &[A, B]));
     holds(
         "moving twice, in turn",
@@ -221,7 +221,7 @@ fn a_register_is_linearizable_while_its_owners_change() {
 }
 
 #[test]
-fn a_register_is_linearizable_when_an_owner_loses_its_disk() {
+fn a_register_is_linearizable_when_a_replica_loses_its_disk() {
     holds(
         "rejoining",
         Moving {
@@ -243,7 +243,7 @@ fn a_register_is_linearizable_when_an_owner_loses_its_disk() {
 /// Checks that, within these models' bounds, epoch checks keep a register linearizable even if a new replica does not
 /// import Paxos promises. `README.md` explains why.
 #[test]
-fn an_import_may_leave_out_promises() {
+fn a_register_is_linearizable_even_if_new_replicas_do_not_import_paxos_promises() {
     use moving::Bug::{PromiseForgotten, StaleKept};
     let without = |bug, model| Moving {
         bug: Some(bug),
@@ -274,7 +274,7 @@ fn an_import_may_leave_out_promises() {
 }
 
 #[test]
-fn a_moving_register_with_a_bug_is_found_out() {
+fn the_model_checker_finds_injected_register_migration_bugs() {
     use moving::Bug;
     let one = || in_turn(&[ONE, READ], 1, &[A, B]);
     let wiped = || Moving {
@@ -327,7 +327,7 @@ fn deleted_then(clients: &[&[collecting::Op]]) -> Collecting {
 }
 
 #[test]
-fn a_deleted_register_stays_deleted_when_it_is_collected() {
+fn a_deleted_register_stays_deleted_after_garbage_collection() {
     use collecting::Op::{Change, Read};
     holds(
         "collecting, an old change",
@@ -395,7 +395,7 @@ fn a_deleted_register_stays_deleted_when_it_is_collected() {
 /// Checks that, within these models' bounds, two of the safeguards for erasing a deleted register are redundant with
 /// the rest of the protocol. `README.md` explains why.
 #[test]
-fn an_erasing_may_ask_less() {
+fn register_garbage_collection_is_safe_without_either_redundant_safeguard() {
     use collecting::Bug::{NextUnasked, PromiseKept};
     use collecting::Op::Change;
     for bug in [NextUnasked, PromiseKept] {
@@ -417,7 +417,7 @@ fn an_erasing_may_ask_less() {
 }
 
 #[test]
-fn a_collection_with_a_bug_is_found_out() {
+fn the_model_checker_finds_injected_garbage_collection_bugs() {
     use collecting::Bug;
     use collecting::Op::{Change, Read};
     let others = Collecting {
@@ -477,7 +477,7 @@ fn no_two_nodes_adopt_different_documents_for_an_epoch() {
 }
 
 #[test]
-fn an_epoch_log_with_a_bug_is_found_out() {
+fn the_model_checker_finds_injected_epoch_log_bugs() {
     use epochs::Bug;
     for (bug, model) in [
         (Bug::FoundIgnored, log(1, 1, 0)),

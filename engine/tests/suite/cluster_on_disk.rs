@@ -27,7 +27,7 @@ fn cluster(folder: &Path, seed: u64) -> Cluster {
 }
 
 #[test]
-fn what_was_acknowledged_is_there_in_the_next_cluster_and_is_joined_not_forked() {
+fn acknowledged_writes_survive_a_cluster_restart_and_updates_create_no_siblings() {
     let folder = tempfile::tempdir().unwrap();
     let get = GetOptions::default();
     for round in 0..3_u64 {

@@ -41,7 +41,7 @@ fn seed_and_hash(name: &str) -> (u64, String) {
 }
 
 #[test]
-fn every_script_gives_the_hash_that_stands_beside_it() {
+fn every_script_matches_its_recorded_trace_hash() {
     let mut found = String::from("file\tseed\thash\n");
     for name in scripts() {
         let (seed, hash) = seed_and_hash(&name);
@@ -62,7 +62,7 @@ fn every_script_gives_the_hash_that_stands_beside_it() {
 /// The conformance scripts run in every language binding, so covering every command here shows that each binding
 /// supports them all.
 #[test]
-fn a_shared_script_has_every_verb_and_every_word_that_one_takes() {
+fn the_conformance_scripts_cover_every_command_and_subcommand() {
     let read = |name| fs::read_to_string(folder().join(name)).unwrap();
     let text = read("every-verb.kv") + &read("planned.kv") + &read("raft.kv");
     let text = text + &read("traffic.kv");
@@ -86,7 +86,7 @@ fn a_shared_script_has_every_verb_and_every_word_that_one_takes() {
 }
 
 #[test]
-fn the_picture_in_the_readme_is_what_the_engine_draws() {
+fn the_readme_diagram_matches_the_engine_output() {
     let text = fs::read_to_string(folder().join("siblings.kv")).unwrap();
     let drawn = run("siblings.kv", &text, &RunOptions::default())
         .unwrap()

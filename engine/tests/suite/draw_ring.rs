@@ -19,7 +19,7 @@ fn every_kind(members: &[Member]) -> [Box<dyn Placement>; 4] {
 }
 
 #[test]
-fn every_placement_names_its_nodes_shares_and_owners() {
+fn every_placement_diagram_lists_its_nodes_and_the_replicas_of_a_key() {
     for placement in every_kind(&members(6, 3)) {
         let svg = ring_svg(placement.as_ref(), Some((b"cart", 3)));
         let text = ring_text(placement.as_ref(), Some((b"cart", 3)), 80);
@@ -37,7 +37,7 @@ fn every_placement_names_its_nodes_shares_and_owners() {
 }
 
 #[test]
-fn a_rings_picture_gives_its_exact_shares() {
+fn a_ring_diagram_shows_exact_ownership_percentages() {
     let ring = ring(5, 2, 4);
     let (svg, text) = (ring_svg(&ring, None), ring_text(&ring, None, 80));
     for share in ring.shares().into_values() {
@@ -50,7 +50,7 @@ fn a_rings_picture_gives_its_exact_shares() {
 }
 
 #[test]
-fn a_huge_ring_stays_a_small_picture_that_says_what_it_leaves_out() {
+fn the_diagram_of_a_huge_ring_stays_small_and_counts_omitted_nodes() {
     let ring = ring(128, 4, 1024);
     let owners = ring.owners(b"cart", 3);
     let svg = ring_svg(&ring, Some((b"cart", 3)));
@@ -68,7 +68,7 @@ fn a_huge_ring_stays_a_small_picture_that_says_what_it_leaves_out() {
 }
 
 #[test]
-fn tokens_passed_over_are_counted_with_the_reason() {
+fn skipped_vnodes_are_counted_with_the_reason() {
     let ring = ring(6, 2, 1);
     let key = (0..200_u8).find(|key| {
         let walk: Vec<NodeId> = ring
@@ -91,7 +91,7 @@ proptest! {
     #![proptest_config(cases(60))]
 
     #[test]
-    fn any_ring_and_any_key_give_a_clean_picture_that_is_always_the_same(
+    fn any_ring_and_key_render_a_well_formed_deterministic_diagram(
         count in 1_u32..40, zones in 1_u32..4, tokens in 1_u32..40, weight in 1_u32..4,
         key in prop::collection::vec(any::<u8>(), 0..80), copies in 0_usize..50, width in 0_usize..300,
     ) {

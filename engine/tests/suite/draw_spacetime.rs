@@ -24,7 +24,7 @@ fn count(text: &str, part: &str) -> usize {
 }
 
 #[test]
-fn a_story_is_told_whole() {
+fn a_diagram_shows_requests_results_faults_and_dropped_messages() {
     for picture in both(&story(), &SpacetimeOptions::default()) {
         for part in [
             "Both sides of a partition take a write",
@@ -59,7 +59,7 @@ fn maintenance_messages_are_drawn_on_request() {
 }
 
 #[test]
-fn a_long_idle_time_becomes_a_break_that_says_how_long() {
+fn a_long_idle_period_collapses_to_a_gap_labeled_with_its_duration() {
     let [svg, _] = both(&story(), &SpacetimeOptions::default());
     assert!(svg.contains("… 9.98s …"));
     let height = |svg: &str| -> f64 {
@@ -79,7 +79,7 @@ fn a_long_idle_time_becomes_a_break_that_says_how_long() {
 }
 
 #[test]
-fn messages_past_the_limit_end_the_picture_and_are_counted() {
+fn a_diagram_stops_at_the_message_limit_and_counts_omitted_events() {
     let trace = crowd();
     let options = SpacetimeOptions {
         max_messages: 3,
@@ -98,7 +98,7 @@ fn messages_past_the_limit_end_the_picture_and_are_counted() {
 }
 
 #[test]
-fn characters_keep_to_their_columns_and_lines() {
+fn a_text_diagram_respects_its_width_and_line_limits() {
     let long = story();
     for (width, lines) in [(40, 20), (80, 40), (80, 12)] {
         let options = SpacetimeOptions {
@@ -129,7 +129,7 @@ fn characters_keep_to_their_columns_and_lines() {
 }
 
 #[test]
-fn a_line_that_its_event_says_again_is_one_caption() {
+fn a_script_line_and_its_matching_event_share_one_caption() {
     let mut run = Run::new(2);
     run.note(0, "partition n1 | n2");
     let groups = vec![vec![NodeId(1)], vec![NodeId(2)]];
@@ -148,7 +148,7 @@ fn a_line_that_its_event_says_again_is_one_caption() {
 }
 
 #[test]
-fn no_option_asks_for_a_picture_without_end() {
+fn diagram_size_is_capped_even_with_an_unbounded_message_limit() {
     let mut run = Run::new(2);
     for index in 0..20_000 {
         let message = run.send(index * 10, 1, 2, "write", MessagePurpose::Request);
@@ -164,7 +164,7 @@ fn no_option_asks_for_a_picture_without_end() {
 }
 
 #[test]
-fn a_window_begins_with_what_holds_there() {
+fn a_time_window_shows_faults_and_messages_already_in_progress() {
     let window = |from_us: u64, to_us: u64| SpacetimeOptions {
         from: Some(Mono(from_us * 1000)),
         to: Some(Mono(to_us * 1000)),
@@ -193,7 +193,7 @@ fn a_window_begins_with_what_holds_there() {
 }
 
 #[test]
-fn nothing_gives_a_picture_that_says_so() {
+fn an_empty_trace_renders_a_placeholder_message() {
     for trace in [Trace::new(vec![]), Trace::new(vec![NodeId(1), NodeId(2)])] {
         for picture in both(&trace, &SpacetimeOptions::default()) {
             assert!(picture.to_lowercase().contains("nothing happened"));
@@ -202,7 +202,7 @@ fn nothing_gives_a_picture_that_says_so() {
 }
 
 #[test]
-fn hostile_texts_stay_texts() {
+fn untrusted_text_is_escaped_and_truncated() {
     let [svg, text] = both(&hostile(), &SpacetimeOptions::default());
     assert!(!svg.contains("<script") && svg.contains("&lt;script&gt;"));
     assert!(
@@ -314,7 +314,7 @@ proptest! {
     #![proptest_config(cases(200))]
 
     #[test]
-    fn any_trace_gives_a_clean_picture_that_is_always_the_same(
+    fn any_trace_renders_a_well_formed_deterministic_diagram(
         events in prop::collection::vec((any::<u32>(), anything()), 0..60),
         nodes in 0_u32..8, upkeep: bool, from in any::<Option<u32>>(), to in any::<Option<u32>>(),
         max_messages in 0_usize..20, width in 0_usize..200,

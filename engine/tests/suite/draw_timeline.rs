@@ -120,7 +120,7 @@ Operations on cart
 }
 
 #[test]
-fn what_has_no_room_is_counted() {
+fn operations_that_do_not_fit_are_reported_as_omitted() {
     let many = (0..500).map(|at| done(get(1, 10 * at), &["milk"], 10 * at + 5));
     let history = history(many);
     for (marked, shown) in [(vec![], "0 .. 5ms"), (vec![300, 399], "3.9900s .. 3.9950s")] {
@@ -135,7 +135,7 @@ fn what_has_no_room_is_counted() {
 }
 
 #[test]
-fn requests_of_nobody_lie_on_the_lane_of_their_node_and_never_on_each_other() {
+fn requests_without_a_client_use_lanes_of_their_node_and_never_overlap() {
     let history = history([
         done(get(0, 0), &[], 20),
         done(get(0, 10), &[], 30),
@@ -149,7 +149,7 @@ fn requests_of_nobody_lie_on_the_lane_of_their_node_and_never_on_each_other() {
 }
 
 #[test]
-fn nothing_gives_a_picture_that_says_so() {
+fn an_empty_history_renders_a_placeholder_message() {
     let nothing = History::default();
     assert!(timeline_text(&nothing, &[7], 80).contains("nothing was asked"));
     let svg = timeline_svg(&nothing, &[7]);
@@ -212,7 +212,7 @@ proptest! {
     #![proptest_config(cases(300))]
 
     #[test]
-    fn any_history_gives_a_clean_picture_that_is_always_the_same(
+    fn any_history_renders_a_well_formed_deterministic_diagram(
         operations in prop::collection::vec(anything(), 0..50),
         marked in prop::collection::vec(0_usize..60, 0..50), width in 0_usize..200,
     ) {

@@ -31,17 +31,17 @@ fn replay(target: &str, seeds_min: usize, read: impl Fn(&[u8])) {
 }
 
 #[test]
-fn the_log_reads_every_seed() {
+fn the_wal_reader_handles_every_fuzz_seed() {
     replay("log", 30, fuzz::log);
 }
 
 #[test]
-fn the_manifest_reads_every_seed() {
+fn the_manifest_reader_handles_every_fuzz_seed() {
     replay("manifest", 20, fuzz::manifest);
 }
 
 #[test]
-fn a_table_reads_every_seed() {
+fn the_sstable_reader_handles_every_fuzz_seed() {
     replay("table", 20, fuzz::table);
 }
 

@@ -52,7 +52,7 @@ fn every_lesson_with_a_demonstration_has_its_script() {
 }
 
 #[test]
-fn every_line_of_every_demonstration_holds() {
+fn every_line_of_every_demonstration_passes() {
     let mut broken = Vec::new();
     for path in scripts().values().flatten() {
         let (name, text) = (named(path), std::fs::read_to_string(path).unwrap());
@@ -81,7 +81,7 @@ fn every_line_of_every_demonstration_holds() {
 }
 
 #[test]
-fn a_demonstration_starts_a_cluster_and_says_what_happens() {
+fn every_demonstration_starts_a_cluster_and_states_an_expected_result() {
     for path in scripts().values().flatten() {
         let (name, text) = (named(path), std::fs::read_to_string(path).unwrap());
         check(&name, &text).unwrap_or_else(|wrong| panic!("{wrong}"));
@@ -94,7 +94,7 @@ fn a_demonstration_starts_a_cluster_and_says_what_happens() {
 }
 
 #[test]
-fn one_demonstration_is_one_run() {
+fn every_demonstration_is_deterministic() {
     for path in scripts().values().flatten() {
         let (name, text) = (named(path), std::fs::read_to_string(path).unwrap());
         let once = || {

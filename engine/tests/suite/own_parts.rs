@@ -54,7 +54,7 @@ impl OwnParts for BuiltIn {
 }
 
 #[test]
-fn the_engine_s_own_parts_make_the_same_run_as_parts_from_outside() {
+fn built_in_components_produce_the_same_trace_when_used_as_plugins() {
     let profile = FaultProfile {
         settings: "repair=1s",
         steps: 30,
@@ -109,7 +109,7 @@ impl DiffRows for Blind {
 }
 
 #[test]
-fn a_replica_gets_what_it_missed_by_hints_or_by_what_a_comparison_finds() {
+fn a_replica_catches_up_by_hints_or_anti_entropy_unless_the_plugin_is_broken() {
     for by in ["hints=on repair=off", "hints=off repair=1s"] {
         let script = format!(
             "cluster nodes=3 readrepair=off {by} seed=7
@@ -140,7 +140,7 @@ fn broken(profile: &FaultProfile, seed: u64, parts: Option<Arc<dyn OwnParts>>) -
 }
 
 #[test]
-fn rings_that_disagree_break_a_promise_and_others_do_not() {
+fn custom_partitioners_violate_a_guarantee_only_when_they_disagree() {
     let profile = FaultProfile {
         steps: 30,
         kills: true,
@@ -165,7 +165,7 @@ put x 2 write=all via n2
 get x read=all -> 2";
 
 #[test]
-fn a_clock_that_does_not_look_at_others_loses_a_write() {
+fn a_clock_that_ignores_remote_timestamps_loses_a_write() {
     for (parts, holds) in [(None, true), (Some(WallClocks), false)] {
         let options = RunOptions {
             parts: parts.map(|clocks| Arc::new(clocks) as Arc<dyn OwnParts>),
@@ -203,7 +203,7 @@ impl Causality for KeepAll {
 }
 
 #[test]
-fn the_engines_own_siblings_leave_the_same_trace_as_a_part_and_others_break_a_promise() {
+fn a_correct_sibling_plugin_matches_the_built_in_trace_and_a_broken_one_is_caught() {
     let profile = FaultProfile {
         steps: 40,
         kills: true,
@@ -243,7 +243,7 @@ impl Causality for Forgets {
 }
 
 #[test]
-fn a_part_that_forgets_gives_no_dot_twice_and_leaves_cells_that_can_be_read_back() {
+fn a_lossy_causality_plugin_never_reuses_a_dot_and_its_cells_round_trip() {
     let forgets = KeepStanding(Arc::new(Forgets));
     let (mut cell, mut other) = (Cell::default(), Cell::default());
     for number in 1..=2 {

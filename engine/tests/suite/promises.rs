@@ -7,7 +7,7 @@ use std::path::Path;
 use kvorum::script::{RunOptions, run};
 
 #[test]
-fn every_line_goes_as_it_says() {
+fn every_guarantee_script_produces_its_expected_results() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/promises");
     let (mut expectations, mut wrong) = (0, String::new());
     for entry in fs::read_dir(folder).unwrap() {

@@ -217,7 +217,7 @@ fn now() -> Instant {
 }
 
 #[test]
-fn two_hundred_registers_under_faults_are_linearizable_and_a_broken_copy_is_not() {
+fn register_histories_under_faults_are_linearizable_and_tampered_ones_are_not() {
     let seed = std::env::var("SEED").map_or(7, |seed| seed.parse().expect("SEED is a number"));
     let (cluster, faults) = Run::new(seed).go();
     let operations: Vec<Operation> = rows(cluster.history()).map(read_back).collect();

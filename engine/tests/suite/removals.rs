@@ -12,7 +12,7 @@ fn holds(name: &str, script: &str) {
 /// The `to=` option keeps the initial write away from the node that coordinates the removal, and from as many other
 /// replicas as the quorum allows.
 #[test]
-fn a_coordinator_that_has_seen_nothing_removes_what_a_quorum_holds() {
+fn a_coordinator_that_missed_a_write_can_still_remove_it() {
     for (conflict, add, remove) in [
         ("orset", "add k1 x", "remove k1 x"),
         ("orset", "add k1 x", "delete k1"),
@@ -48,7 +48,7 @@ fn a_coordinator_that_has_seen_nothing_removes_what_a_quorum_holds() {
 }
 
 #[test]
-fn what_was_deleted_does_not_return_through_nodes_that_missed_the_delete() {
+fn a_node_that_missed_a_delete_does_not_resurrect_the_data() {
     for (conflict, before, after, left) in [
         ("counter", "incr k 5", "incr k 1", "1"),
         ("counter", "incr k 5 token=4", "incr k 1 token=5", "1"),
@@ -79,7 +79,7 @@ fn what_was_deleted_does_not_return_through_nodes_that_missed_the_delete() {
 }
 
 #[test]
-fn two_nodes_that_missed_a_delete_bring_nothing_back() {
+fn two_nodes_that_missed_a_delete_do_not_resurrect_the_data() {
     holds(
         "two-missed-it.kv",
         "cluster nodes=5 replication=5 read=3 write=3 conflict=counter seed=4\n\
@@ -111,7 +111,7 @@ fn two_nodes_that_missed_a_delete_bring_nothing_back() {
 }
 
 #[test]
-fn a_removal_that_is_tried_again_leaves_alone_what_came_since() {
+fn a_retried_removal_preserves_later_writes() {
     for (conflict, add, remove, left) in [
         ("orset", "add k x", "remove k x token=7", "x"),
         ("orset", "add k x", "delete k token=7", "x"),
@@ -135,7 +135,7 @@ fn a_removal_that_is_tried_again_leaves_alone_what_came_since() {
 }
 
 #[test]
-fn an_increment_that_was_deleted_does_not_return_with_a_late_retry() {
+fn a_late_retry_does_not_resurrect_a_deleted_increment() {
     holds(
         "late-retry.kv",
         "cluster nodes=3 conflict=counter repair=off hints=off readrepair=off seed=2\n\
@@ -154,7 +154,7 @@ fn an_increment_that_was_deleted_does_not_return_with_a_late_retry() {
 /// A removal with a causal context deletes exactly the writes that the context covers, and later writes survive. This
 /// needs no read, and works even on a coordinator that has not seen those writes.
 #[test]
-fn a_context_says_what_goes() {
+fn a_removal_deletes_exactly_the_writes_in_its_causal_context() {
     for (conflict, first, later, remove, left) in [
         ("counter", "incr k 5", "incr k 1", "delete k", "1"),
         ("orset", "add k x", "add k y", "delete k", "y"),
@@ -179,7 +179,7 @@ fn a_context_says_what_goes() {
 }
 
 #[test]
-fn a_change_s_own_context_takes_back_what_it_went_into() {
+fn a_removal_with_the_context_returned_by_an_update_undoes_that_update() {
     holds(
         "own-context.kv",
         "cluster nodes=3 conflict=counter seed=5\n\
@@ -196,7 +196,7 @@ fn a_change_s_own_context_takes_back_what_it_went_into() {
 }
 
 #[test]
-fn a_removal_says_that_it_cannot_learn_what_there_is_and_an_addition_need_not() {
+fn an_isolated_node_accepts_additions_but_fails_removals_as_unavailable() {
     for (conflict, add, remove) in [
         ("orset", "add k x", "remove k x"),
         ("map", "set k f:v", "unset k f"),
@@ -214,7 +214,7 @@ fn a_removal_says_that_it_cannot_learn_what_there_is_and_an_addition_need_not() 
 }
 
 #[test]
-fn a_deleted_key_stays_so_while_its_range_moves() {
+fn deleted_data_stays_deleted_while_its_range_moves() {
     holds(
         "moves.kv",
         "cluster nodes=4 tokens=4 conflict=counter seed=7\n\

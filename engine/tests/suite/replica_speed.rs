@@ -177,7 +177,7 @@ fn ours(keys: &[Bytes]) {
 
 #[test]
 #[ignore = "prints figures"]
-fn a_replica_beside_its_store() {
+fn benchmark_replica_against_bare_store() {
     let keys = keys();
     for _ in 0..3 {
         bare(&keys);

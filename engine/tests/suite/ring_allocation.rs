@@ -90,7 +90,7 @@ fn primaries_off(ring: &Ring) -> f64 {
 
 /// Set `FULL=1` to test more seeds.
 #[test]
-fn no_share_is_off_by_a_tenth_while_a_cluster_grows() {
+fn ownership_imbalance_stays_under_ten_percent_as_a_cluster_grows() {
     let seeds = count(1, 3);
     for (zones, weights, from, seeds) in [
         (1, Weights::Alike, 3, 1..=seeds),
@@ -146,7 +146,7 @@ fn allocating_all_nodes_at_once_matches_joining_them_in_order() {
 }
 
 #[test]
-fn random_tokens_would_be_further_off() {
+fn random_vnodes_are_less_balanced_than_allocated_vnodes() {
     let growth = Growth::new(1, Weights::Alike, 1);
     let members = (1..=30).map(|node| growth.member(node)).collect();
     let random = Ring::new(members, TOKENS, 1).unwrap();
@@ -156,7 +156,7 @@ fn random_tokens_would_be_further_off() {
 }
 
 #[test]
-fn a_join_moves_the_joiners_due_and_no_token_of_another() {
+fn a_join_moves_only_a_fair_share_of_data_and_keeps_existing_vnodes() {
     for (zones, weights) in [(1, Weights::Alike), (3, Weights::Mixed)] {
         let growth = Growth::new(zones, weights, 5);
         let mut before = growth.first();
@@ -193,7 +193,7 @@ fn a_join_moves_the_joiners_due_and_no_token_of_another() {
 
 /// Checks the imbalance figures quoted in the documentation of `Ring::without`, on a ring of 100 nodes.
 #[test]
-fn a_leave_moves_the_leavers_keys_and_joins_mend_what_it_leaves_uneven() {
+fn a_leave_causes_bounded_imbalance_and_later_joins_rebalance_the_ring() {
     for (zones, one_gone_max, mended_max) in [(1, 0.1, 0.1), (3, 0.4, 0.1)] {
         let (mut one_gone, mut ten_gone, mut mended) = (0.0_f64, 0.0_f64, 0.0_f64);
         for seed in 1..=count(1, 3) {
@@ -238,7 +238,7 @@ fn nodes_may_join_in_any_order() {
 }
 
 #[test]
-fn a_ring_is_its_members_and_tokens() {
+fn a_ring_rebuilt_from_its_members_and_vnodes_behaves_the_same() {
     let growth = Growth::new(3, Weights::Mixed, 3);
     let ring = growth.rings(12).last().unwrap().without(NodeId(4)).unwrap();
     let mut tokens = ring.tokens().to_vec();
@@ -259,7 +259,7 @@ fn a_ring_is_its_members_and_tokens() {
 }
 
 #[test]
-fn tokens_that_make_no_ring_are_refused() {
+fn invalid_vnode_configurations_are_rejected() {
     let growth = Growth::new(1, Weights::Alike, 1);
     let members = vec![growth.member(1), growth.member(2)];
     let refused = |tokens: &[(u64, u32)], part: &str| {
@@ -289,7 +289,7 @@ fn tokens_that_make_no_ring_are_refused() {
 }
 
 #[test]
-fn tokens_on_top_of_each_other_leave_room_for_more() {
+fn a_new_node_gets_a_fair_share_when_existing_vnodes_are_adjacent() {
     let growth = Growth::new(1, Weights::Alike, 1);
     let members = vec![growth.member(1), growth.member(2)];
     let tokens = vec![(Token(1), NodeId(1)), (Token(2), NodeId(2))];

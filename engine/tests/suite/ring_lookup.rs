@@ -63,7 +63,7 @@ proptest! {
     #![proptest_config(cases(300))]
 
     #[test]
-    fn a_drawn_ring_answers_as_its_walk(
+    fn lookups_on_a_random_ring_match_a_ring_walk(
         members in members(), tokens in 1_u32..40, seed: u64, position: u64, near in 0_usize..400,
     ) {
         let ring = Ring::new(members, tokens, seed).unwrap();
@@ -74,7 +74,7 @@ proptest! {
     }
 
     #[test]
-    fn crowded_tokens_answer_as_their_walk(
+    fn lookups_with_clustered_vnodes_match_a_ring_walk(
         members in members(), places in prop::collection::btree_set(0_u64..500, 20..60), position in 0_u64..600,
     ) {
         let nodes = members.len() as u32;
@@ -87,7 +87,7 @@ proptest! {
 }
 
 #[test]
-fn what_is_kept_is_what_the_documentation_says() {
+fn the_lookup_table_has_its_documented_size() {
     let member = |node| Member {
         node: NodeId(node),
         zone: Zone(1),

@@ -44,7 +44,7 @@ fn modulo_moves_nearly_everything() {
 }
 
 #[test]
-fn the_others_move_the_new_nodes_share_only() {
+fn ring_rendezvous_and_jump_hashing_move_only_the_keys_of_the_new_node() {
     let ring = Ring::new(members(5), 256, 7).unwrap();
     let rendezvous = Rendezvous::new(members(5)).unwrap();
     let jump = Jump::new(members(5)).unwrap();
@@ -71,7 +71,7 @@ fn jump_renumbers_when_a_node_in_the_middle_leaves() {
 }
 
 #[test]
-fn nothing_moves_between_equals() {
+fn no_keys_move_between_identical_rings() {
     let ring = Ring::new(members(5), 16, 7).unwrap();
     let movement = movement(&ring, &ring.clone(), 3, keys(500));
     assert_eq!((movement.primaries_moved, movement.replicas_moved), (0, 0));
@@ -85,7 +85,7 @@ fn nothing_moves_between_equals() {
 }
 
 #[test]
-fn a_second_node_takes_from_the_first_and_the_first_keeps_its_copies() {
+fn a_second_node_copies_the_whole_ring_from_the_first_at_replication_factor_two() {
     let one = Ring::new(members(1), 1, 7).unwrap();
     let two = one.with(member(2)).unwrap();
     let plan = plan(&one, &two, 2);
@@ -108,7 +108,7 @@ proptest! {
     #![proptest_config(cases(60))]
 
     #[test]
-    fn only_a_joiner_gains_and_only_a_leaver_loses(
+    fn keys_move_only_to_a_joining_node_or_from_a_leaving_node(
         count in 2_u32..9, tokens in 1_u32..12, seed: u64, leaver in 1_u32..9,
     ) {
         let ring = Ring::new(members(count), tokens, seed).unwrap();
@@ -128,7 +128,7 @@ proptest! {
     }
 
     #[test]
-    fn a_rings_plan_is_exactly_what_keys_see(
+    fn a_rebalance_plan_matches_the_observed_key_movement(
         count in 1_u32..8, tokens in 1_u32..8, seed: u64, copies in 1_usize..4, leave: bool,
     ) {
         let ring = Ring::new(members(count), tokens, seed).unwrap();

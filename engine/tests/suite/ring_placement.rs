@@ -59,7 +59,7 @@ proptest! {
     #![proptest_config(cases(300))]
 
     #[test]
-    fn owners_are_distinct_members_spread_over_zones(
+    fn replicas_are_distinct_members_spread_over_zones(
         members in clusters(),
         tokens in 1_u32..20,
         copies in 0_usize..16,
@@ -88,7 +88,7 @@ proptest! {
     }
 
     #[test]
-    fn members_stand_in_order_whatever_order_they_joined_in(members in clusters(), key in any::<[u8; 8]>()) {
+    fn members_are_sorted_and_placement_ignores_their_input_order(members in clusters(), key in any::<[u8; 8]>()) {
         let mut reversed = members.clone();
         reversed.reverse();
         for (one, other) in placements(&members, 8).iter().zip(placements(&reversed, 8)) {
@@ -107,7 +107,7 @@ proptest! {
     }
 
     #[test]
-    fn ring_shares_sum_to_one_and_tokens_are_sorted(members in clusters(), tokens in 1_u32..50, seed: u64) {
+    fn ownership_fractions_sum_to_one_and_vnodes_are_sorted(members in clusters(), tokens in 1_u32..50, seed: u64) {
         let ring = Ring::new(members.clone(), tokens, seed).unwrap();
         let sum: f64 = ring.shares().values().sum();
         prop_assert!((sum - 1.0).abs() < 1e-9, "{}", sum);
@@ -120,7 +120,7 @@ proptest! {
 }
 
 #[test]
-fn shares_follow_weights() {
+fn key_ownership_is_proportional_to_node_weight() {
     let members = [member(1, 1, 1), member(2, 1, 2), member(3, 2, 5)];
     for placement in placements(&members, 512) {
         let balance = balance(placement.as_ref(), keys(60_000));
@@ -138,7 +138,7 @@ fn shares_follow_weights() {
 }
 
 #[test]
-fn a_rings_shares_are_what_keys_find() {
+fn ownership_fractions_match_the_observed_key_distribution() {
     let members: Vec<Member> = (1..=5).map(|id| member(id, 1, 1)).collect();
     let ring = Ring::new(members, 4, 3).unwrap();
     let balance = balance(&ring, keys(50_000));
@@ -152,7 +152,7 @@ fn a_rings_shares_are_what_keys_find() {
 }
 
 #[test]
-fn more_tokens_even_out_a_ring() {
+fn more_vnodes_improve_ring_balance() {
     let members: Vec<Member> = (1..=10).map(|id| member(id, 1, 1)).collect();
     let mean_of_20_seeds = |tokens| {
         let fullest = |seed| {

@@ -40,7 +40,7 @@ fn copies_of(lists: &[Nodes], node: NodeId) -> usize {
 }
 
 #[test]
-fn each_node_is_first_of_its_part_and_holds_its_part() {
+fn each_node_gets_a_fair_share_of_primary_and_replica_partitions() {
     for nodes in [3, 7, 10, 30] {
         let partitions = partitions(nodes, 1, 1_000);
         for member in partitions.members() {
@@ -78,7 +78,7 @@ fn each_node_is_first_of_its_part_and_holds_its_part() {
 }
 
 #[test]
-fn a_join_moves_the_joiners_due_and_a_leave_the_leavers() {
+fn a_join_or_leave_moves_only_the_fair_share_of_that_node() {
     let ten = partitions(10, 1, 1_000);
     let slots = Slots::new(ten.members().to_vec(), 3).unwrap();
     for placement in [&ten as &dyn Placement, &slots] {
@@ -109,7 +109,7 @@ fn a_join_moves_the_joiners_due_and_a_leave_the_leavers() {
 }
 
 #[test]
-fn a_tag_keeps_keys_together() {
+fn keys_with_the_same_hash_tag_have_the_same_replicas() {
     let slots = Slots::new((1..=6).map(|node| member(node, 3, 1)).collect(), 3).unwrap();
     let cart = slots.owners(b"{alice}:cart", 3);
     for key in ["{alice}:orders", "last:{alice}", "alice"] {
@@ -120,7 +120,7 @@ fn a_tag_keeps_keys_together() {
 }
 
 #[test]
-fn tables_that_make_no_sense_are_refused() {
+fn invalid_partition_tables_are_rejected() {
     let refused = |count: u32, copies: usize, part: &str| {
         let members = (1..=5).map(|node| member(node, 1, 1)).collect();
         let error = Partitions::new(members, count, copies)
@@ -184,7 +184,7 @@ proptest! {
     #![proptest_config(cases(100))]
 
     #[test]
-    fn only_a_joiner_gains_and_only_a_leaver_loses(
+    fn keys_move_only_to_a_joining_node_or_from_a_leaving_node(
         members in clusters(), copies in 1_usize..5, zone in 1_u32..6, leaver in 0_usize..12,
     ) {
         let before = Partitions::new(members.clone(), 128, copies).unwrap();

@@ -131,7 +131,7 @@ fn away_for_longer_than_the_grace(purge: &str, away: &str, back: &str) -> Report
 }
 
 #[test]
-fn a_tombstone_outlives_the_grace_while_an_owner_is_away() {
+fn a_tombstone_outlives_the_grace_period_while_a_replica_is_down() {
     away_for_longer_than_the_grace(
         "safe",
         "expect stat purged is 0",
@@ -144,7 +144,7 @@ fn a_tombstone_outlives_the_grace_while_an_owner_is_away() {
 }
 
 #[test]
-fn with_the_grace_as_the_only_gate_a_deleted_value_comes_back() {
+fn purging_tombstones_by_grace_period_alone_resurrects_a_deleted_value() {
     away_for_longer_than_the_grace(
         "grace",
         "expect stat purged is 2",
@@ -207,7 +207,7 @@ fn deadlines(scenario: &Scenario) -> BTreeSet<Option<Wall>> {
 }
 
 #[test]
-fn a_deadline_is_fixed_once_and_all_replicas_agree_on_it_whatever_their_clocks_say() {
+fn replicas_agree_on_the_expiry_time_despite_clock_skew() {
     let mut scenario = clocks_apart("");
     let agree = |scenario: &Scenario| {
         assert_eq!(deadlines(scenario).len(), 1);
@@ -232,7 +232,7 @@ fn a_deadline_is_fixed_once_and_all_replicas_agree_on_it_whatever_their_clocks_s
 }
 
 #[test]
-fn a_deadline_that_each_replica_fixes_by_its_own_clock_is_never_agreed_on() {
+fn expiry_times_diverge_if_each_replica_uses_its_own_clock() {
     let scenario = clocks_apart("mutant=local-deadline");
     assert!(deadlines(&scenario).len() > 1);
 }
@@ -262,7 +262,7 @@ fn dots(scenario: &Scenario) -> BTreeSet<Dot> {
 }
 
 #[test]
-fn a_node_that_lost_its_disk_never_gives_a_dot_again() {
+fn a_node_that_lost_its_disk_never_reuses_a_dot() {
     let mut scenario = wiped("", "run 5s");
     let given: Vec<_> = dots(&scenario).into_iter().map(|dot| dot.actor).collect();
     let incarnations: Vec<_> = given
@@ -285,7 +285,7 @@ fn a_node_that_lost_its_disk_never_gives_a_dot_again() {
 }
 
 #[test]
-fn a_node_that_is_being_refilled_lets_others_write_for_it() {
+fn a_write_through_a_rebuilding_node_succeeds_and_loses_no_data() {
     holds(
         "cluster nodes=3 write=3 repair=1s seed=4
          put cart milk via n1
@@ -319,12 +319,12 @@ fn behind(conflict: &str, winner: &str) -> Report {
 }
 
 #[test]
-fn a_later_write_that_saw_an_earlier_one_wins_though_its_clock_runs_behind() {
+fn a_causally_later_write_wins_despite_a_slow_clock() {
     behind("lww", "eggs");
 }
 
 #[test]
-fn by_raw_wall_clocks_the_write_that_saw_the_other_is_lost() {
+fn wall_clock_last_write_wins_loses_a_causally_later_write() {
     holds(
         "cluster nodes=3 seed=5 repair=off conflict=lww-wall
          clock n2 -30s
@@ -336,7 +336,7 @@ fn by_raw_wall_clocks_the_write_that_saw_the_other_is_lost() {
 }
 
 #[test]
-fn a_stamp_from_a_clock_more_than_a_minute_ahead_is_refused() {
+fn a_timestamp_more_than_a_minute_ahead_is_rejected() {
     assert_eq!(HLC_AHEAD_MS_MAX, 60_000);
     // n1 restarts while partitioned, so no peer can tell it that its clock is wrong.
     holds(
@@ -361,7 +361,7 @@ fn a_stamp_from_a_clock_more_than_a_minute_ahead_is_refused() {
 // difference.
 
 #[test]
-fn of_a_thousand_keys_of_which_one_differs_repair_streams_that_one() {
+fn repair_streams_only_the_one_differing_key_among_a_thousand() {
     let value = "v".repeat(100);
     let puts: Vec<String> = (0..1_000)
         .map(|number| format!("put key-{number} {value}"))
@@ -392,7 +392,7 @@ fn of_a_thousand_keys_of_which_one_differs_repair_streams_that_one() {
 // Rule: after a failed fsync, a store is poisoned. It reports the error and never retries the fsync.
 
 #[test]
-fn after_a_failed_fsync_reads_go_on_and_writes_are_refused_until_the_restart() {
+fn after_a_failed_fsync_a_node_serves_reads_and_rejects_writes_until_restart() {
     holds(
         "cluster nodes=3 write=2 seed=8
          put cart milk via n1 write=3
@@ -414,7 +414,7 @@ fn after_a_failed_fsync_reads_go_on_and_writes_are_refused_until_the_restart() {
 // Rule: a store on a full disk serves reads and rejects writes, and recovers when space is freed.
 
 #[test]
-fn a_full_disk_refuses_writes_serves_reads_and_revives() {
+fn a_full_disk_rejects_writes_serves_reads_and_recovers_when_space_is_freed() {
     holds(
         "cluster nodes=3 write=2 seed=9
          put cart milk via n1 write=3
@@ -449,7 +449,7 @@ fn code<T>(result: Result<T>) -> Option<Code> {
 }
 
 #[test]
-fn keys_values_and_contexts_past_their_limits_are_too_large_and_change_nothing() {
+fn oversized_keys_values_contexts_and_batches_are_rejected_without_effect() {
     let mut cluster = three();
     let put = PutOptions::default();
     let (key, value) = (
@@ -519,7 +519,7 @@ fn a_node_with_too_many_requests_is_overloaded_and_its_queue_does_not_grow() {
 }
 
 #[test]
-fn a_node_that_admits_so_many_a_second_refuses_more() {
+fn a_node_rejects_requests_above_its_rate_limit() {
     holds(
         "cluster nodes=3 rate=10 burst=2 seed=11
          put a 1 via n1

@@ -168,7 +168,7 @@ fn survey(seed: u64, actions: &[Action]) -> u64 {
 }
 
 #[test]
-fn what_a_power_cut_at_any_call_leaves_is_a_prefix_with_every_promised_write() {
+fn power_loss_at_any_call_leaves_a_prefix_with_every_durable_write() {
     let watch = Watch::start();
     let seed = seed(1);
     let actions = workload(seed, ACTIONS);
@@ -204,7 +204,7 @@ fn what_a_power_cut_at_any_call_leaves_is_a_prefix_with_every_promised_write() {
 }
 
 #[test]
-fn a_log_that_is_written_ahead_loses_no_promised_write() {
+fn a_preallocated_wal_loses_no_durable_write_on_power_loss() {
     let watch = Watch::start();
     let seed = seed(2);
     // Preallocation writes half a megabyte of zeros for each WAL segment, so use a shorter workload.
@@ -241,7 +241,7 @@ fn way(crash: Crash) -> u64 {
 
 /// Cuts the power a second time while the store is recovering from the first power failure.
 #[test]
-fn a_power_cut_while_the_store_recovers_loses_nothing_more() {
+fn power_loss_during_recovery_loses_no_additional_data() {
     let watch = Watch::start();
     let seed = seed(3);
     let actions = workload(seed, ACTIONS);
@@ -342,7 +342,7 @@ fn ends(range: core::ops::Range<usize>, count: usize) -> impl Iterator<Item = us
 
 /// Tears writes to each type of file at every byte offset. Long writes are torn only near their two ends.
 #[test]
-fn a_write_that_is_torn_at_any_byte_is_there_whole_or_not_at_all() {
+fn a_write_torn_at_any_byte_is_recovered_completely_or_not_at_all() {
     let watch = Watch::start();
     let seed = seed(4);
     let actions = workload(seed, ACTIONS);

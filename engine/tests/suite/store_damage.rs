@@ -294,7 +294,7 @@ fn a_flipped_bit_anywhere_gives_no_wrong_value() {
 }
 
 #[test]
-fn a_file_that_is_cut_short_gives_no_wrong_value() {
+fn a_truncated_file_never_yields_a_wrong_value() {
     let watch = Watch::start();
     let (files, tracker) = small_store();
     let mut outcomes: BTreeMap<(&str, Outcome), u64> = BTreeMap::new();
@@ -330,7 +330,7 @@ fn a_file_that_is_cut_short_gives_no_wrong_value() {
 }
 
 #[test]
-fn a_file_that_is_missing_or_another_one_gives_no_wrong_value() {
+fn a_missing_or_replaced_file_never_yields_a_wrong_value() {
     let (files, tracker) = small_store();
     for name in files.keys() {
         let mut less = files.clone();
@@ -399,7 +399,7 @@ fn damaged(suffix: &str) -> (Image, WriteTracker) {
 }
 
 #[test]
-fn a_repair_that_is_cut_off_can_be_done_again_and_loses_nothing() {
+fn an_interrupted_repair_can_be_rerun_without_data_loss() {
     for suffix in [".kvm", ".kvt", ".kvl"] {
         let (files, _) = damaged(suffix);
         let whole = disk_of(&files);
@@ -454,7 +454,7 @@ fn a_repair_that_is_cut_off_can_be_done_again_and_loses_nothing() {
 }
 
 #[test]
-fn a_checkpoint_that_is_cut_off_is_no_store_or_a_whole_one() {
+fn an_interrupted_checkpoint_is_complete_empty_or_rejected_as_corrupt() {
     let (files, tracker) = small_store();
     for point in 1.. {
         let memory = disk_of(&files);

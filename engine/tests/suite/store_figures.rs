@@ -90,7 +90,7 @@ fn read_absent(store: &Store) -> TableCounts {
 }
 
 #[test]
-fn a_filter_saves_all_but_one_in_a_hundred_searches_for_an_absent_key() {
+fn bloom_filters_skip_99_percent_of_sstable_searches_for_absent_keys() {
     let bits = 10.0;
     let rate = expected_rate(bits);
     let classic = (1.0 - (-7.0 / bits).exp()).powi(7);
@@ -133,7 +133,7 @@ fn a_filter_saves_all_but_one_in_a_hundred_searches_for_an_absent_key() {
 }
 
 #[test]
-fn a_present_key_costs_one_search_and_the_errors_of_the_runs_above_it() {
+fn a_present_key_costs_one_search_plus_false_positives_in_newer_runs() {
     let store = store_of_runs(8, FilterBits::Uniform(10.0));
     let mut rng = Rng::from_seed(6);
     for _ in 0..ABSENT {
@@ -241,7 +241,7 @@ fn write_twice(compaction: Compaction) -> Cost {
 }
 
 #[test]
-fn each_way_to_compact_costs_what_its_formula_says() {
+fn each_compaction_strategy_has_its_predicted_write_and_space_amplification() {
     let ways = [
         ("leveled", leveled()),
         ("lazy", lazy()),
@@ -306,7 +306,7 @@ fn table_files(disk: &MemoryDisk) -> Vec<String> {
 }
 
 #[test]
-fn a_kill_in_the_middle_of_a_merge_loses_no_key() {
+fn a_crash_during_compaction_loses_no_key() {
     const KEYS: u64 = 20_000;
     const PUTS: u64 = 4_000;
     const KILLS: u64 = 20;
@@ -352,7 +352,7 @@ fn a_kill_in_the_middle_of_a_merge_loses_no_key() {
 }
 
 #[test]
-fn an_open_store_of_a_million_small_entries_holds_little_in_memory() {
+fn a_store_with_a_million_small_entries_uses_little_memory() {
     const MANY: u64 = 1_000_000;
     const BATCH: u64 = 1_000;
     let limit = 64 << 20;
@@ -401,7 +401,7 @@ fn an_open_store_of_a_million_small_entries_holds_little_in_memory() {
 }
 
 #[test]
-fn the_counters_are_what_the_disk_saw() {
+fn write_statistics_match_the_bytes_written_to_disk() {
     const PUTS: u64 = 100_000;
     let memory = MemoryDisk::new();
     let disk = FaultDisk::over_memory(&memory);

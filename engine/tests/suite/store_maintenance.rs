@@ -50,7 +50,7 @@ fn table_bytes(store: &Store) -> u64 {
 }
 
 #[test]
-fn a_log_that_is_never_synced_keeps_no_segment_whose_writes_are_in_tables() {
+fn a_wal_that_is_never_synced_deletes_flushed_segments() {
     let (store, disk) = open(plain());
     fill(&store, shuffled(3_000), Durability::Os);
     assert!(store.stats().flushes > 10);
@@ -61,14 +61,14 @@ fn a_log_that_is_never_synced_keeps_no_segment_whose_writes_are_in_tables() {
 }
 
 #[test]
-fn a_log_that_is_synced_recycles_its_segments() {
+fn a_synced_wal_recycles_its_segments() {
     let (store, disk) = open(plain());
     fill(&store, shuffled(1_000), Durability::Fsync);
     assert_eq!(wal::spares(&disk).unwrap().len(), 1);
 }
 
 #[test]
-fn deleting_most_keys_frees_their_space_and_deleting_few_merges_nothing() {
+fn deleting_most_keys_reclaims_space_and_deleting_few_does_not() {
     let left_after = |deleted: usize| {
         let (store, _) = open(plain());
         fill(&store, shuffled(900), Durability::Os);
@@ -85,7 +85,7 @@ fn deleting_most_keys_frees_their_space_and_deleting_few_merges_nothing() {
 }
 
 #[test]
-fn keys_in_order_come_to_rest_compressed_and_are_written_once() {
+fn sequential_keys_are_compressed_and_never_rewritten_by_compaction() {
     let (store, _) = open(Options::small());
     fill(&store, 0..20_000, Durability::Os);
     assert_eq!(store.stats().compaction_write_bytes, 0);
@@ -94,7 +94,7 @@ fn keys_in_order_come_to_rest_compressed_and_are_written_once() {
 }
 
 #[test]
-fn a_merge_closes_each_table_that_it_opened_when_it_has_passed_it() {
+fn compaction_leaves_no_sstable_pinned_between_steps() {
     let (store, _) = open(plain());
     fill(&store, shuffled(3_000), Durability::Os);
     let mut steps = 0;
@@ -108,7 +108,7 @@ fn a_merge_closes_each_table_that_it_opened_when_it_has_passed_it() {
 }
 
 #[test]
-fn a_large_new_table_is_open_before_its_first_get_where_gets_are_made() {
+fn a_large_new_sstable_is_opened_eagerly_only_if_the_store_serves_gets() {
     let (store, _) = open(Options::default());
     let pinned_by_flush = || {
         let before = store.stats().pinned_bytes;
@@ -122,7 +122,7 @@ fn a_large_new_table_is_open_before_its_first_get_where_gets_are_made() {
 }
 
 #[test]
-fn a_large_store_of_more_than_twice_its_cache_reads_half_as_much_for_a_get() {
+fn a_large_store_over_twice_its_cache_size_reads_half_the_bytes_per_get() {
     let kibibytes_read = |(mebibytes, cache_mebibytes): (u32, usize)| {
         let (store, _) = open(Options {
             cache_bytes: cache_mebibytes << 20,
@@ -141,7 +141,7 @@ fn a_large_store_of_more_than_twice_its_cache_reads_half_as_much_for_a_get() {
 }
 
 #[test]
-fn memtables_are_flushed_while_merges_wait_for_their_rate() {
+fn memtables_are_flushed_while_compaction_is_rate_limited() {
     let compaction = Compaction::Leveled(LeveledOptions::default());
     let store = Arc::new(
         open(Options {

@@ -47,7 +47,7 @@ fn reopened(folder: &Path, count: u32, threads: usize) -> (u64, u64) {
 }
 
 #[test]
-fn a_long_log_is_in_a_table_after_the_open_and_a_short_one_makes_none() {
+fn opening_a_store_flushes_a_long_wal_to_an_sstable_but_not_a_short_one() {
     for threads in [0, 1, 2] {
         let folder = tempfile::tempdir().unwrap();
         assert_eq!(
@@ -62,7 +62,7 @@ fn a_long_log_is_in_a_table_after_the_open_and_a_short_one_makes_none() {
 }
 
 #[test]
-fn an_open_and_its_first_get_read_no_more_of_a_large_store_than_of_a_small_one() {
+fn the_read_cost_of_open_and_first_get_does_not_grow_with_store_size() {
     let cost = |count| {
         let memory = MemoryDisk::new();
         let store = Store::open(Arc::new(memory.clone()), Options::small()).unwrap();
@@ -81,7 +81,7 @@ fn an_open_and_its_first_get_read_no_more_of_a_large_store_than_of_a_small_one()
 }
 
 #[test]
-fn data_of_three_caches_is_read_right_while_blocks_of_every_size_take_each_others_memory() {
+fn reads_are_correct_while_the_cache_evicts_blocks_of_mixed_sizes() {
     const CACHE_BYTES: usize = 16 << 20;
     const COUNT: u32 = 10_000;
     let value_bytes = |number: u32| (number as usize * 37) % 10_000;

@@ -31,7 +31,7 @@ fn check(history: &[Op], name: &str, options: &Options) -> Result<(), TestCaseEr
 }
 
 #[test]
-fn every_set_of_options_gives_the_answers_of_a_sorted_map() {
+fn the_store_matches_a_sorted_map_under_every_option_set() {
     let sets = option_sets();
     assert!(sets.len() >= 20);
     let cases = number("CASES").unwrap_or(count(60, 400)) as u32;
@@ -63,7 +63,7 @@ fn every_set_of_options_gives_the_answers_of_a_sorted_map() {
 }
 
 #[test]
-fn what_is_dropped_for_its_age_or_size_is_gone_and_nothing_older_comes_back() {
+fn dropping_sstables_by_age_or_size_never_resurrects_older_values() {
     let watch = Watch::start();
     let first = store_support::seed(1);
     let mut dropped = 0;

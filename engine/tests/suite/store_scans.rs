@@ -61,7 +61,7 @@ fn scans_until_merged(store: &Store, limit: u64) -> u64 {
 }
 
 #[test]
-fn runs_are_merged_when_scans_have_paid_for_it_and_not_before() {
+fn scans_trigger_compaction_exactly_when_their_seek_cost_reaches_the_threshold() {
     let store = three_runs(&MemoryDisk::new(), options());
     // Each scan is charged for seeking in two extra runs. The first scan misses the cache, so it counts as 16 scans.
     let price = store.stats().table_bytes().div_ceil(2 * SEEK_BYTES);
@@ -70,7 +70,7 @@ fn runs_are_merged_when_scans_have_paid_for_it_and_not_before() {
 }
 
 #[test]
-fn scans_that_read_from_files_pay_sooner() {
+fn uncached_scans_trigger_compaction_sooner() {
     let uncached = Options {
         cache_bytes: 0,
         ..options()
@@ -81,7 +81,7 @@ fn scans_that_read_from_files_pay_sooner() {
 }
 
 #[test]
-fn what_scans_paid_beyond_one_merge_does_not_buy_the_next() {
+fn excess_seek_cost_does_not_carry_over_to_the_next_compaction() {
     let store = three_runs(&MemoryDisk::new(), options());
     (0..20_000).for_each(|_| drop(scan(&store, 100)));
     store.settle().unwrap();
@@ -91,7 +91,7 @@ fn what_scans_paid_beyond_one_merge_does_not_buy_the_next() {
 }
 
 #[test]
-fn gets_merge_nothing_nor_do_scans_where_that_was_not_asked_for() {
+fn gets_never_trigger_compaction_and_scans_do_only_when_enabled() {
     let store = three_runs(&MemoryDisk::new(), options());
     for number in (0..KEYS).cycle().take(20_000) {
         store.get(&number.to_be_bytes()).unwrap().unwrap();
@@ -109,7 +109,7 @@ fn gets_merge_nothing_nor_do_scans_where_that_was_not_asked_for() {
 }
 
 #[test]
-fn a_scan_in_the_cursor_of_the_last_one_sees_what_was_written_since() {
+fn a_scan_that_reuses_a_cached_cursor_sees_newer_writes() {
     let store = three_runs(&MemoryDisk::new(), Options::small());
     assert_eq!(scan(&store, KEYS - 1), [KEYS - 1]);
     // The cached cursor does not include the memtable, because the memtable was empty when the cursor was built.
@@ -128,7 +128,7 @@ fn a_scan_in_the_cursor_of_the_last_one_sees_what_was_written_since() {
 }
 
 #[test]
-fn a_cursor_that_waits_for_the_next_scan_keeps_no_table_that_was_merged_away() {
+fn a_cached_cursor_does_not_pin_obsolete_sstables() {
     let disk = MemoryDisk::new();
     let store = three_runs(&disk, Options::small());
     let tables = || {

@@ -322,7 +322,7 @@ fn writers_readers_and_maintenance_do_not_disturb_one_another() {
 }
 
 #[test]
-fn writers_that_sync_at_once_share_their_syncs() {
+fn concurrent_writers_share_fsyncs_through_group_commit() {
     let writes = count(200, 2_000);
     let store = Store::open(slow(&MemoryDisk::new()), Options::small()).unwrap();
     thread::scope(|scope| {
@@ -350,7 +350,7 @@ fn writers_that_sync_at_once_share_their_syncs() {
 }
 
 #[test]
-fn conditional_writes_of_many_threads_lose_no_increment() {
+fn concurrent_conditional_writes_lose_no_increment() {
     let rounds = count(150, 2_000);
     let clock = Arc::new(ManualClock::default());
     let store = Store::open(slow(&MemoryDisk::new()), tiny(&clock)).unwrap();
@@ -394,7 +394,7 @@ fn conditional_writes_of_many_threads_lose_no_increment() {
 }
 
 #[test]
-fn nobody_sees_a_write_that_a_power_cut_could_take_back() {
+fn a_write_awaiting_fsync_and_later_writes_stay_invisible_until_it_completes() {
     let disk = FaultDisk::over_memory(&MemoryDisk::new());
     let gate = Gate::before(&disk);
     let store = Store::open(Arc::new(disk), Options::small()).unwrap();
@@ -429,7 +429,7 @@ fn nobody_sees_a_write_that_a_power_cut_could_take_back() {
 }
 
 #[test]
-fn a_write_that_is_in_the_log_does_not_fail_for_a_later_one_that_has_no_room() {
+fn a_write_already_in_the_wal_succeeds_when_a_later_one_hits_a_full_disk() {
     let memory = MemoryDisk::new();
     let full = FaultDisk::over_memory(&memory);
     let gate = Gate::before(&full);

@@ -29,7 +29,7 @@ fn seeds_pass(mode: ReplicationMode) {
 }
 
 #[test]
-fn no_seed_loses_an_acknowledged_write_or_stays_apart() {
+fn no_seed_loses_an_acknowledged_write_or_fails_to_converge() {
     seeds_pass(ReplicationMode::Leaderless);
 }
 
@@ -44,7 +44,7 @@ fn a_primary_loses_only_the_listed_writes_and_recovers_for_every_seed() {
 }
 
 #[test]
-fn one_seed_gives_one_run() {
+fn a_run_is_deterministic_for_a_seed() {
     for seed in 0..20 {
         let run = || run_seed(seed, &Plan::default()).unwrap();
         assert_eq!(run(), run(), "SEED={seed}");
@@ -103,7 +103,7 @@ fn every_raft_bug_breaks_linearizability() {
 const MUTANT_SEEDS: u64 = 500;
 
 #[test]
-fn every_mutant_is_found_and_its_script_holds_once_the_bug_is_gone() {
+fn every_mutant_is_caught_and_its_script_passes_without_the_bug() {
     let next = AtomicUsize::new(0);
     let hunt = || {
         while let Some(mutant) = Mutant::ALL.get(next.fetch_add(1, Ordering::Relaxed)) {

@@ -12,7 +12,7 @@ pub fn holds(name: &str, script: &str) {
 /// Regression test: a full disk made the fsync of a write's first attempt fail. The retry found the write in memory and
 /// acknowledged it, although it was not on disk, so the next restart lost it.
 #[test]
-fn a_retry_does_not_vouch_for_what_a_full_disk_could_not_sync() {
+fn a_retry_does_not_acknowledge_a_write_that_a_full_disk_failed_to_fsync() {
     holds(
         "retry-on-a-full-disk.kv",
         "cluster nodes=5 replication=3 read=2 write=2 sloppy=off hints=on repair=1s purge=off \
@@ -39,7 +39,7 @@ fn a_retry_does_not_vouch_for_what_a_full_disk_could_not_sync() {
 /// Regression test: a delete removed the first attempt of a write, and a later retry was correctly told that the write
 /// had been applied. The checker wrongly reported the write as lost.
 #[test]
-fn a_retry_may_find_its_write_applied_and_deleted() {
+fn a_write_deleted_before_its_retry_is_not_reported_as_lost() {
     holds(
         "retry-after-a-delete.kv",
         "cluster nodes=5 zones=2 replication=3 read=3 write=2 sloppy=off hints=on repair=off purge=off \
@@ -66,7 +66,7 @@ fn a_retry_may_find_its_write_applied_and_deleted() {
 /// Regression test: an unacknowledged delete removed a key, the tombstone was purged, and the key was written again.
 /// The causality checker must not require a read of the new value to have seen the old one.
 #[test]
-fn a_key_purged_and_written_anew_need_not_show_what_an_unanswered_delete_removed() {
+fn rewriting_a_key_after_a_purged_unacknowledged_delete_is_causally_consistent() {
     holds(
         "unanswered-delete.kv",
         "cluster nodes=5 replication=3 read=local_quorum write=each_quorum sloppy=off hints=on repair=200ms \
@@ -97,7 +97,7 @@ fn a_key_purged_and_written_anew_need_not_show_what_an_unanswered_delete_removed
 /// Regression test: a session's write carries a causal context that covers deletes whose tombstones were already
 /// purged. The causality checker must not treat that context as evidence that the tombstones still exist.
 #[test]
-fn a_write_in_the_context_of_a_purged_delete_is_not_behind() {
+fn a_write_whose_context_covers_purged_tombstones_is_causally_consistent() {
     holds(
         "context-of-a-purged-delete.kv",
         "cluster nodes=5 replication=3 read=2 write=2 sloppy=off hints=off repair=1s purge=safe purgeevery=404ms \
@@ -126,7 +126,7 @@ fn a_write_in_the_context_of_a_purged_delete_is_not_behind() {
 /// Before it reports a conflict, the proposer must get the conflicting state accepted, which invalidates its earlier
 /// proposal.
 #[test]
-fn a_change_that_was_refused_after_a_first_proposal_does_not_take_effect() {
+fn a_cas_rejected_after_its_first_proposal_never_takes_effect() {
     holds(
         "refused-and-finished.kv",
         "cluster nodes=5 zones=2 replication=3 read=1 write=1 conflict=siblings sloppy=off \
@@ -165,7 +165,7 @@ fn a_change_that_was_refused_after_a_first_proposal_does_not_take_effect() {
 /// node delivered the hint after the purge, which resurrected the deleted value. Purging must keep checking with a
 /// departed node until it holds no hints.
 #[test]
-fn a_node_that_has_left_keeps_no_hint_past_a_purge() {
+fn a_hint_on_a_departed_node_does_not_resurrect_a_purged_value() {
     holds(
         "left-with-a-hint.kv",
         "cluster nodes=5 zones=1 replication=3 read=3 write=2 conflict=lww sloppy=on hints=on repair=500ms purge=safe \
@@ -188,7 +188,7 @@ fn a_node_that_has_left_keeps_no_hint_past_a_purge() {
 /// accuser, so it never refuted the claim with a higher incarnation number. A node that forwards such a claim must make
 /// the claim in its own name.
 #[test]
-fn an_accusation_by_a_node_that_has_left_is_refuted() {
+fn a_node_declared_dead_by_a_departed_node_refutes_the_claim() {
     holds(
         "accused-by-a-stranger.kv",
         "cluster nodes=5 zones=2 replication=3 read=local_quorum write=each_quorum conflict=lww sloppy=off hints=on \
@@ -217,7 +217,7 @@ fn an_accusation_by_a_node_that_has_left_is_refuted() {
 /// dropped the put without replying, so the coordinator, which needed all replicas, timed out. The put must instead
 /// wait for the cleanup to finish.
 #[test]
-fn a_put_waits_for_what_a_gaining_owner_removes() {
+fn a_put_waits_for_a_pending_replica_to_finish_range_cleanup() {
     holds(
         "refused-while-removing.kv",
         "cluster nodes=5 zones=2 replication=3 read=1 write=3 conflict=siblings sloppy=off hints=on \
@@ -283,7 +283,7 @@ fn a_put_waits_for_what_a_gaining_owner_removes() {
 /// dropped the stale message, so the client timed out. The replica must instead coordinate the write in its own epoch,
 /// or reply that it no longer owns the key so that another replica is tried.
 #[test]
-fn a_write_that_is_handed_over_between_two_epochs_is_carried_out() {
+fn a_write_forwarded_across_an_epoch_change_completes() {
     holds(
         "handed-over-between-epochs.kv",
         "cluster nodes=5 zones=2 replication=3 read=2 write=2 conflict=siblings sloppy=off hints=on \
@@ -318,7 +318,7 @@ fn a_write_that_is_handed_over_between_two_epochs_is_carried_out() {
 /// one replica accepted them. A retry could not reach that replica, found the condition false, and reported a conflict.
 /// A later request reached the replica and completed the proposal, so the rejected update took effect.
 #[test]
-fn a_retry_that_is_told_a_conflict_does_not_take_effect_later() {
+fn a_retry_that_returns_a_conflict_does_not_take_effect_later() {
     holds(
         "conflict-of-a-retry.kv",
         "cluster nodes=3 zones=1 replication=3 conflict=cas delay=2ms..2ms loss=0% detector=off seed=1\n\
@@ -345,7 +345,7 @@ fn a_retry_that_is_told_a_conflict_does_not_take_effect_later() {
 /// proposer's next update reused that ballot and overtook the announcement. A replica then treated the update as chosen
 /// and returned it to a `LOCAL_SERIAL` read, but the update was later lost.
 #[test]
-fn a_ballot_of_a_round_without_a_change_is_not_told_as_chosen() {
+fn a_paxos_round_with_no_update_does_not_announce_its_ballot_as_chosen() {
     holds(
         "chosen-before-accepted.kv",
         "cluster nodes=3 zones=3 replication=3 conflict=cas delay=1ms..1ms loss=0% detector=off seed=1\n\
@@ -373,7 +373,7 @@ fn a_ballot_of_a_round_without_a_change_is_not_told_as_chosen() {
 /// value from replicas that no longer held the old one. The session checker wrongly required that read to cover the old
 /// write.
 #[test]
-fn a_session_may_read_a_new_value_without_the_expired_one_before_it() {
+fn a_session_read_need_not_cover_an_expired_and_purged_write() {
     holds(
         "expired-and-purged.kv",
         "cluster nodes=5 zones=2 replication=3 read=local_quorum write=each_quorum conflict=lww \
@@ -400,7 +400,7 @@ fn a_session_may_read_a_new_value_without_the_expired_one_before_it() {
 /// Regression test: an unacknowledged write was overwritten by a delete with a later timestamp, and the tombstone was
 /// purged between two reads of one session. The session checker wrongly required the second read to cover that write.
 #[test]
-fn a_session_may_read_nothing_after_a_delete_that_took_along_what_was_told_nothing() {
+fn a_session_read_need_not_cover_a_deleted_and_purged_unacknowledged_write() {
     holds(
         "deleted-unseen-and-purged.kv",
         "cluster nodes=5 zones=2 replication=3 read=1 write=2 conflict=lww sloppy=off hints=on repair=1s \

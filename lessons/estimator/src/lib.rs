@@ -338,7 +338,7 @@ mod tests {
     }
 
     #[test]
-    fn the_worked_example_gives_the_figures_of_the_lesson() {
+    fn the_worked_example_matches_the_numbers_in_the_lesson() {
         let inputs = Inputs::default();
         for (name, unit, told) in [
             ("average requests", "/s", "11.6k/s"),
@@ -357,7 +357,7 @@ mod tests {
     }
 
     #[test]
-    fn another_compaction_lets_space_decide() {
+    fn disk_space_sets_the_node_count_with_low_write_amplification_and_small_disks() {
         let inputs = Inputs {
             write_amplification: 6.0,
             disk_bytes: 0.2e12,
@@ -367,7 +367,7 @@ mod tests {
     }
 
     #[test]
-    fn an_input_that_makes_no_sense_is_named() {
+    fn an_invalid_input_is_named_in_the_error() {
         let usual = Inputs::default();
         for (inputs, part) in [
             (
@@ -412,7 +412,7 @@ mod tests {
     }
 
     #[test]
-    fn values_are_shown_as_people_write_them() {
+    fn values_are_formatted_in_human_readable_units() {
         for (value, unit, text) in [
             (34_722.0, "/s", "34.7k/s"),
             (12.0, "/s", "12/s"),

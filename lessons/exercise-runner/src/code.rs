@@ -135,7 +135,7 @@ mod tests {
     use crate::call;
 
     #[test]
-    fn steps_are_lines_of_the_learners_language() {
+    fn steps_are_rendered_as_python_or_java_statements() {
         let exercise = find("ring").unwrap();
         let steps = [
             call!("new"),
@@ -166,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn a_long_line_is_broken_between_records_and_not_within_them_or_a_text() {
+    fn long_lines_wrap_between_records_and_never_inside_a_record_or_string() {
         let line = "resolve([Held(\"n1\", 10, \"milk, eggs, tea\"), Held(\"n2\", 20, \"(\"), Held(\"n3\", 30, \"\")], 2)";
         assert_eq!(
             wrapped(line),

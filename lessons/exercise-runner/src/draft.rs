@@ -95,7 +95,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_somebody_else_wrote_is_not_overwritten_unseen() {
+    fn saving_does_not_overwrite_an_unseen_external_edit() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("ring.py");
         assert_eq!(Draft::read(&path).unwrap(), None);
@@ -121,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_that_is_too_long_or_no_text_is_refused_and_stays() {
+    fn an_oversized_or_non_utf8_file_is_rejected_and_left_unchanged() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("ring.py");
         let long = "x".repeat(DRAFT_BYTES_MAX + 1);

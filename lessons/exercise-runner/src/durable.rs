@@ -137,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_cut_off_is_done_or_not_until_it_is_seen() {
+    fn an_interrupted_put_is_indeterminate_until_the_first_read() {
         let put = |value: &[u8]| call!("put", b"a", value);
         let mut calls = vec![done(put(b"1"), Value::Nothing), done(put(b"2"), CUT)];
         for (seen, is_right) in [(b"1", true), (b"2", true), (b"3", false)] {
@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn a_delete_that_was_cut_off_leaves_a_key_that_may_live() {
+    fn a_key_may_or_may_not_exist_after_an_interrupted_delete() {
         let calls = [
             done(call!("put", b"a", b"1"), Value::Nothing),
             done(call!("put", b"b", b"1"), Value::Nothing),

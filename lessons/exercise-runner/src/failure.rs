@@ -283,7 +283,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_run_is_told_by_its_script_its_end_and_its_picture() {
+    fn a_cluster_failure_shows_its_script_last_events_and_diagram_path() {
         let failure = Failure {
             layer: Layer::Cluster,
             test: "A cluster keeps its promises".to_owned(),

@@ -118,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn names_between_backticks_are_as_the_language_writes_them() {
+    fn names_in_backticks_follow_the_naming_convention_of_the_language() {
         let text = "`preference_list(key, n, zone_of)` and snake_case, `2**64 - 1`";
         assert_eq!(Language::Python.told(text), text);
         assert_eq!(

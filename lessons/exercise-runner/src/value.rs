@@ -367,7 +367,7 @@ mod tests {
     use super::{Language, Value};
 
     #[test]
-    fn a_value_stands_in_a_program_as_its_language_writes_it() {
+    fn values_are_rendered_as_python_and_java_literals() {
         let table = [
             (Value::from("a\"b"), "\"a\\\"b\"", "\"a\\\"b\""),
             (Value::from(b"cart"), "b\"cart\"", "\"cart\".getBytes()"),
@@ -404,7 +404,7 @@ mod tests {
     }
 
     #[test]
-    fn what_goes_out_as_json_comes_back_the_same() {
+    fn values_round_trip_through_json() {
         let map = vec![(Value::from("a"), Value::from(b"\x00\xfe"))];
         for value in [
             Value::Nothing,
@@ -419,7 +419,7 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_is_met_by_its_fields_and_to_nine_digits() {
+    fn answers_are_compared_by_field_with_a_floating_point_tolerance() {
         let plan = crate::record!("Plan", 9, 0.3);
         let answer = |fill: f64| Value::List(vec![9.into(), fill.into()]);
         assert!(plan.is_met_by(&answer(0.1 + 0.2)));
@@ -429,7 +429,7 @@ mod tests {
     }
 
     #[test]
-    fn simpler_values_come_to_an_end() {
+    fn shrinking_a_value_terminates() {
         let zones = vec![("n1".into(), "a".into()), ("n2".into(), "b".into())];
         let record = crate::record!("Reply", 5, vec![1, 2]);
         let lists = Value::from(vec![vec![1, 2], vec![3]]);

@@ -399,7 +399,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn time_away_is_no_work() {
+    fn idle_time_is_not_counted_as_work() {
         let mut work = Work::default();
         let minute = 60_000;
         let was_away = [100, 110, 130, 500, 501].map(|at| work.go_on(at * minute));
@@ -408,7 +408,7 @@ mod tests {
     }
 
     #[test]
-    fn the_folder_is_found_from_in_and_above_it_and_nothing_in_it_is_overwritten() {
+    fn the_exercise_directory_is_found_from_inside_or_above_and_edits_are_preserved() {
         let place = tempfile::tempdir().unwrap();
         let mut workshop = Workshop::around(place.path(), 7).unwrap();
         let ring = find("2.1").unwrap();

@@ -197,7 +197,7 @@ mod tests {
     use super::{Length, Phase};
 
     #[test]
-    fn the_times_are_those_of_the_lesson() {
+    fn phase_durations_match_the_lesson() {
         let lesson = include_str!("../../10-mock-interview/lesson.md");
         for phase in Phase::ALL {
             let (short, long) = (

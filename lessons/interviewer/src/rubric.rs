@@ -95,7 +95,7 @@ mod tests {
     use super::rubric;
 
     #[test]
-    fn the_verdicts_of_the_lesson_follow_from_its_marks() {
+    fn rubric_scores_produce_the_verdicts_in_the_lesson() {
         let verdict = |marks: [u8; 8], own_limit| {
             let ids = rubric().dimensions.iter().map(|one| one.id.as_str());
             let marks: Vec<_> = ids.zip(marks).collect();
@@ -110,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn the_lesson_shows_every_level() {
+    fn the_lesson_lists_every_rubric_level() {
         let lesson = include_str!("../../10-mock-interview/lesson.md");
         for dimension in &rubric().dimensions {
             let row = format!("| {} | {} |", dimension.name, dimension.levels.join(" | "));

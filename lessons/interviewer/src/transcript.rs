@@ -404,7 +404,7 @@ mod tests {
     }
 
     #[test]
-    fn a_pause_and_a_kill_take_no_time() {
+    fn elapsed_time_excludes_pauses_and_downtime_after_a_kill() {
         let said = |text: &str| Event::Said {
             text: text.to_owned(),
         };

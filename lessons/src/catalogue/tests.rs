@@ -25,7 +25,7 @@ fn every_lesson_has_text_labs_and_a_cheat_sheet() {
 }
 
 #[test]
-fn the_files_of_a_lesson_are_those_of_its_folder() {
+fn every_lesson_file_is_inside_its_lesson_directory() {
     for lesson in lessons() {
         let mut files = lesson.files.iter();
         assert!(files.all(|(path, _)| path.starts_with(&lesson.folder())));
@@ -33,7 +33,7 @@ fn the_files_of_a_lesson_are_those_of_its_folder() {
 }
 
 #[test]
-fn every_lab_holds() {
+fn every_lab_passes() {
     for lesson in lessons() {
         for lab in labs(lesson.number) {
             let report = run(lab.path, lab.script, &RunOptions::default())

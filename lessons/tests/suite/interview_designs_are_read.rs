@@ -11,7 +11,7 @@ fn problems(text: &str) -> Vec<Problem> {
 }
 
 #[test]
-fn the_template_of_each_scenario_reads_as_it_stands() {
+fn every_scenario_template_parses_unmodified() {
     for scenario in scenario::all() {
         let text = template(scenario);
         let read = Design::read(&text);
@@ -31,7 +31,7 @@ fn the_template_of_each_scenario_reads_as_it_stands() {
 }
 
 #[test]
-fn everything_that_is_wrong_is_told_at_once_and_at_its_line() {
+fn all_design_errors_are_reported_together_with_line_numbers() {
     let found = problems(
         "scenario = \"cart\"\nclaims = [\"no add is refuse\", \"p99 pay under 5ms\"]\nreplicaton = 3\nconflict = \"newest\"\n\
          [levels]\nadd = 2\nbuy = 1\n[load]\nusers = \"many\"\n",
@@ -56,7 +56,7 @@ fn everything_that_is_wrong_is_told_at_once_and_at_its_line() {
 }
 
 #[test]
-fn what_does_not_fit_together_names_its_line() {
+fn incompatible_settings_are_reported_with_a_line_number() {
     let claims = "claims = [\"no add is refused\"]\n";
     for (rest, line, part) in [
         (
@@ -89,7 +89,7 @@ fn what_does_not_fit_together_names_its_line() {
 }
 
 #[test]
-fn what_is_no_design_at_all_is_told_what_to_write() {
+fn an_empty_or_malformed_design_gets_an_actionable_error() {
     for (text, part) in [
         ("", "scenario = \"kv\""),
         ("scenario = \"card\"", "did you mean 'cart'?"),

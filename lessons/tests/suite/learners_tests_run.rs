@@ -59,7 +59,7 @@ fn runs(command: &mut Command) {
 }
 
 #[test]
-fn in_python() {
+fn the_python_exercise_tests_pass_on_the_solutions() {
     if !has(&["python3", "-m", "pytest"]) {
         return;
     }
@@ -73,7 +73,7 @@ fn in_python() {
 }
 
 #[test]
-fn in_java() {
+fn the_java_exercise_tests_pass_on_the_solutions() {
     if !has(&["javac"]) {
         return;
     }

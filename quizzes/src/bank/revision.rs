@@ -63,7 +63,7 @@ mod tests {
     }
 
     #[test]
-    fn only_an_edit_changes_it() {
+    fn the_revision_changes_with_content_but_not_with_formatting() {
         let written = r#"{ a = "x", b = [1, 2.5, true], c = { d = "y" } }"#;
         for same in [
             r#"{ b = [1, 2.5, true], a = "x", c = { d = "y" } }"#,

@@ -67,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn a_denial_stands_shortly_before_what_it_denies() {
+    fn a_negation_counts_only_shortly_before_the_keyword() {
         let denied = |text: &str| denies(&normal(text), "help");
         for text in [
             "They don't help",

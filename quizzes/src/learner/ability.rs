@@ -112,7 +112,7 @@ mod tests {
     };
 
     #[test]
-    fn the_chance_starts_at_the_guess_and_grows_with_ability() {
+    fn success_probability_starts_at_the_guess_rate_and_grows_with_ability() {
         assert!((CHOICE.right(CHOICE.known(-20.0)) - 0.25).abs() < 1e-6);
         assert!((CHOICE.right(CHOICE.known(0.0)) - 0.625).abs() < 1e-9);
         assert!(CHOICE.right(CHOICE.known(20.0)) > 0.999);
@@ -124,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn a_right_answer_that_could_be_guessed_moves_less() {
+    fn a_guessable_correct_answer_raises_the_rating_less() {
         let zero = Rating::default();
         let number = Challenge {
             guess: 0.0,
@@ -138,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn an_exercise_counts_by_its_difficulty_and_less_with_hints() {
+    fn an_exercise_raises_the_rating_more_if_harder_and_less_with_hints() {
         let zero = Rating::default();
         let passed = |difficulty, hints, tests_out| {
             let challenge = Challenge {
@@ -165,7 +165,7 @@ mod tests {
 
     /// The rating converges to the true ability of a simulated learner.
     #[test]
-    fn the_rating_finds_a_learner() {
+    fn the_rating_converges_to_the_true_ability() {
         let mut rng = kvorum::base::rng::Rng::from_seed(7);
         for truth in [-1.5, 0.0, 1.5] {
             let (mut course, mut lesson) = (Rating::default(), Rating::default());

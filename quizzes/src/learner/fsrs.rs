@@ -110,7 +110,7 @@ mod tests {
 
     /// The expected values come from the reference implementation, the `fsrs` crate version 6.6.2.
     #[test]
-    fn the_numbers_are_those_of_the_reference() {
+    fn results_match_the_reference_fsrs_implementation() {
         let told = |state: MemoryState| (state.stability_days, state.difficulty);
         assert_eq!(
             GRADES.map(|grade| told(first(grade))),

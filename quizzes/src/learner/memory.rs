@@ -151,7 +151,7 @@ mod tests {
     use super::{DAY_MS, Grade, Memory};
 
     #[test]
-    fn recall_is_sure_at_once_and_nine_tenths_after_the_stability() {
+    fn recall_starts_at_100_percent_and_is_90_percent_after_the_stability_interval() {
         let memory = Memory::after(None, Grade::Good, 1000);
         assert!((memory.recall(1000) - 1.0).abs() < 1e-6);
         assert!(memory.recall(0) > 0.999, "a clock set back forgets nothing");
@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn a_right_answer_later_strengthens_more_and_a_wrong_one_weakens() {
+    fn a_later_correct_answer_raises_stability_more_and_a_wrong_one_lowers_it() {
         let first = Memory::after(None, Grade::Good, 0);
         let soon = Memory::after(Some(first), Grade::Good, DAY_MS);
         let late = Memory::after(Some(first), Grade::Good, 5 * DAY_MS);

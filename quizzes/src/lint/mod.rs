@@ -95,7 +95,7 @@ mod tests {
 
     /// Generating a variant from an invalid bank can panic, so the linter must stop after reporting the error.
     #[test]
-    fn a_bank_with_a_draw_that_fails_is_looked_at_no_further() {
+    fn linting_stops_when_a_question_variant_cannot_be_generated() {
         let question = r#"
 [[question]]
 id = "7a4e2f0c-3d55-4a0e-9f6b-0d2c8b1e5a10"

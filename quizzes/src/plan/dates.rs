@@ -99,7 +99,7 @@ mod tests {
     const NOW_MS: i64 = 1_795_860_000_000;
 
     #[test]
-    fn a_day_is_read_and_told() {
+    fn dates_are_parsed_formatted_and_subtracted() {
         assert_eq!(day_text(NOW_MS), "Sat 28 Nov 2026");
         let interview = interview_on("2026-12-19", NOW_MS).unwrap();
         assert_eq!(day_text(interview), "Sat 19 Dec 2026");
@@ -110,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_day_says_how_one_is_written() {
+    fn an_invalid_interview_date_is_rejected_with_an_explanation() {
         for (day, part) in [
             ("soon", "write it as 2026-12-19"),
             ("2026-13-01", "2026-13-01 does not exist"),

@@ -76,7 +76,7 @@ mod tests {
     use crate::store::DayCount;
 
     #[test]
-    fn a_streak_waits_for_today_and_breaks_at_a_gap() {
+    fn a_streak_breaks_only_after_a_full_day_without_answers() {
         let day = |day| DayCount {
             day,
             answers: 2,

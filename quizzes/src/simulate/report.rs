@@ -133,7 +133,7 @@ impl SimulationReport {
     }
 
     /// The figures that the book tells, as `kvorum quiz simulate --json` printed them;
-    /// `quizzes/tests/suite/adapting_helps.rs` runs it again.
+    /// `quizzes/tests/suite/schedule_simulation.rs` runs it again.
     ///
     /// # Panics
     /// Never: a test reads the file that is part of the program.

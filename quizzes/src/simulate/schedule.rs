@@ -252,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_due_comes_before_what_is_new_and_a_miss_comes_again() {
+    fn due_cards_come_before_new_cards_and_missed_cards_repeat() {
         let mut cards = Cards {
             kind: ScheduleKind::Leitner,
             cards: vec![card(); 3],

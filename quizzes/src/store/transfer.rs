@@ -291,7 +291,7 @@ mod tests {
     use crate::AttemptKind;
 
     #[test]
-    fn an_attempt_of_an_older_release_reads_without_its_later_fields() {
+    fn an_attempt_from_an_older_release_parses_without_the_newer_fields() {
         let line = r#"{"attempt":{"at_ms":1,"kind":"quiz","item":"a","revision":"r","lesson":2,"seed":3,
             "answer":"x","right":true,"elapsed_ms":4,"hints":0,"misconceptions":[],"confidence":null}}"#;
         let RecordLine::Attempt(attempt) = serde_json::from_str(line).unwrap() else {

@@ -20,7 +20,7 @@ fn interview(record: &Record, begun_ms: i64, marks: &[(&str, u8)]) {
 }
 
 #[test]
-fn the_marks_of_an_interview_come_back_together() {
+fn scores_are_read_back_grouped_by_interview() {
     let folder = tempfile::tempdir().unwrap();
     let record = Record::open(&folder.path().join("record.sqlite")).unwrap();
     interview(&record, NOW_MS, &[("api", 2), ("failures", 1), ("api", 3)]);

@@ -67,7 +67,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_number_is_found_until_it_is_closed_and_is_never_given_again() {
+    fn a_handle_resolves_until_it_is_closed_and_is_never_reused() {
         let registry = Registry::new();
         let first = registry.open("a");
         assert_eq!(*registry.find(first).expect("open"), "a");
@@ -83,7 +83,7 @@ mod tests {
     }
 
     #[test]
-    fn a_closed_object_lives_until_its_last_user_leaves() {
+    fn a_closed_object_stays_alive_while_it_is_still_referenced() {
         let registry = Registry::new();
         let number = registry.open(vec![7]);
         let used = registry.find(number).expect("open");

@@ -196,7 +196,7 @@ mod tests {
     use kvorum::Code;
 
     #[test]
-    fn a_field_past_its_limit_is_refused_by_its_length_alone() {
+    fn an_oversized_field_is_rejected_from_its_length_prefix_alone() {
         let length = (KEY_BYTES_MAX + 1) as u32;
         let refused = Request::new(&length.to_be_bytes())
             .key()
@@ -209,7 +209,7 @@ mod tests {
     }
 
     #[test]
-    fn a_request_cut_anywhere_is_an_error() {
+    fn a_request_truncated_at_any_offset_is_an_error() {
         let mut whole = Vec::new();
         whole.extend(3_u32.to_be_bytes());
         whole.extend(b"abc");
@@ -226,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn negative_numbers_and_spans_are_invalid() {
+    fn negative_numbers_and_durations_are_invalid() {
         let minus = (-1_i64).to_be_bytes();
         let number = Request::new(&minus).number::<u32>("nodes");
         assert_eq!(
@@ -242,7 +242,7 @@ mod tests {
     }
 
     #[test]
-    fn bytes_left_over_are_a_bug() {
+    fn trailing_bytes_are_an_internal_error() {
         assert_eq!(
             Request::new(b"x").finish().expect_err("left").status,
             STATUS_INTERNAL

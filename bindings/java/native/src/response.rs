@@ -135,7 +135,7 @@ mod tests {
     }
 
     #[test]
-    fn a_failure_is_its_status_and_its_text() {
+    fn a_failure_is_encoded_as_its_status_and_message() {
         let invalid = encode(Err(Failure::invalid("no")));
         assert_eq!(invalid, b"\x08invalid argument: no");
     }

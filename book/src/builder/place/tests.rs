@@ -56,7 +56,7 @@ fn write(folder: &Path, path: &str, text: &str) {
 }
 
 #[test]
-fn a_build_that_ends_at_any_step_can_be_repeated_and_harms_nothing() {
+fn a_build_interrupted_at_any_step_can_be_rerun_and_keeps_user_files() {
     let own = [
         (".git/HEAD", "ref"),
         ("CNAME", "example.org"),
@@ -93,7 +93,7 @@ fn a_build_that_ends_at_any_step_can_be_repeated_and_harms_nothing() {
 }
 
 #[test]
-fn what_no_build_wrote_is_not_replaced() {
+fn a_build_does_not_overwrite_files_that_the_user_created_or_edited() {
     let folder = tempfile::tempdir().unwrap();
     let out_dir = folder.path();
     build(&first(), out_dir).unwrap();
@@ -118,7 +118,7 @@ fn what_no_build_wrote_is_not_replaced() {
 
 /// Release 0.1.0 wrote no manifest, so its sites are recognized by the hashes of their pages.
 #[test]
-fn a_site_without_a_list_is_known_by_a_page() {
+fn a_site_without_a_manifest_is_recognized_by_a_matching_page() {
     let released = listed(FIRST_RELEASE).unwrap();
     assert_eq!(released.len(), 68);
     assert!(released.contains_key("index.html"));
@@ -145,7 +145,7 @@ fn a_site_without_a_list_is_known_by_a_page() {
 
 /// A user's own book, built without a manifest, is recognized by its title.
 #[test]
-fn an_earlier_build_of_the_same_book_is_known_by_its_title() {
+fn an_earlier_build_of_the_same_book_is_recognized_by_its_title() {
     let made = |title: &str, text: &str| {
         format!("<!-- Book generated using mdBook --><title>{title}</title>{text}")
     };
@@ -169,7 +169,7 @@ fn an_earlier_build_of_the_same_book_is_known_by_its_title() {
 
 #[cfg(unix)]
 #[test]
-fn nothing_is_written_through_a_link() {
+fn a_build_does_not_write_through_a_symlink() {
     let folder = tempfile::tempdir().unwrap();
     let (out_dir, elsewhere) = (folder.path().join("out"), folder.path().join("elsewhere"));
     write(&elsewhere, "a.css", "my own");
@@ -181,7 +181,7 @@ fn nothing_is_written_through_a_link() {
 }
 
 #[test]
-fn a_mark_of_others_is_none() {
+fn marker_files_from_other_tools_do_not_identify_a_previous_build() {
     for (path, text) in [
         (".nojekyll", ""),
         (LIST, "anything"),
@@ -196,7 +196,7 @@ fn a_mark_of_others_is_none() {
 
 #[cfg(unix)]
 #[test]
-fn a_folder_that_cannot_be_written_is_named_and_left() {
+fn an_unwritable_output_folder_is_named_in_the_error() {
     let folder = tempfile::tempdir().unwrap();
     // Put a file in place of the parent directory, so that the build fails even when run as root.
     write(folder.path(), "file", "x");

@@ -51,7 +51,7 @@ impl Running {
 }
 
 #[test]
-fn the_file_in_the_page_and_the_one_on_the_disk_are_one() {
+fn the_page_editor_syncs_with_the_file_on_disk_and_detects_conflicts() {
     let server = server();
     let (told, file) = server.opened("2.1");
     assert_eq!(told["file"], "kvorum-exercises/2.1-ring/ring.py");
@@ -89,7 +89,7 @@ fn the_file_in_the_page_and_the_one_on_the_disk_are_one() {
 }
 
 #[test]
-fn a_check_tells_what_the_terminal_tells_and_is_kept() {
+fn a_check_reports_its_result_and_saves_the_attempt() {
     let server = server();
     let (_, file) = server.opened("2.2");
     let half = fs::read_to_string(&file).unwrap() + "\n# begun\n";
@@ -145,7 +145,7 @@ fn a_pass_is_recorded_again_after_a_progress_reset() {
 }
 
 #[test]
-fn one_check_runs_at_a_time_and_ends_with_its_request() {
+fn one_check_runs_at_a_time_and_is_canceled_when_its_client_disconnects() {
     let server = server();
     server.solve("4.1");
     let (_, slow) = server.opened("2.3");
@@ -169,7 +169,7 @@ fn one_check_runs_at_a_time_and_ends_with_its_request() {
 }
 
 #[test]
-fn what_is_no_exercise_of_ours_is_refused() {
+fn invalid_or_cross_origin_exercise_requests_are_rejected() {
     let server = server();
     for (sent, status) in [
         (json!({}), 400),
@@ -203,7 +203,7 @@ fn what_is_no_exercise_of_ours_is_refused() {
 }
 
 #[test]
-fn the_playground_runs_as_it_is() {
+fn the_playground_runs_as_a_plain_program_without_checks_or_hints() {
     let server = server();
     let (told, file) = server.opened("playground");
     assert_eq!(told["file"], "kvorum-exercises/playground/playground.py");

@@ -74,7 +74,7 @@ mod tests {
     use super::Saves;
 
     #[test]
-    fn a_save_is_told_once_however_an_editor_makes_it() {
+    fn a_save_is_detected_once_however_the_editor_writes_the_file() {
         let folder = tempfile::tempdir().unwrap();
         let path = |name: &str| folder.path().join(name);
         let file = path("ring.py");

@@ -60,7 +60,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_burst_passes_then_the_rate_and_no_fraction_is_lost() {
+    fn the_bucket_allows_a_burst_then_refills_without_rounding_loss() {
         let mut bucket = TokenBucket::new(3, 2);
         let at = |ms: u64| Mono(ms * 1_000_000);
         assert!(bucket.take(at(0), 1) && bucket.take(at(0), 1) && !bucket.take(at(0), 1));
@@ -69,7 +69,7 @@ mod tests {
     }
 
     #[test]
-    fn no_rate_is_no_limit_and_the_oversized_pass_a_full_bucket() {
+    fn a_zero_rate_is_unlimited_and_oversized_requests_need_a_full_bucket() {
         assert!((0..1000).all(|_| TokenBucket::new(0, 1).take(Mono(0), u64::MAX)));
         let mut bucket = TokenBucket::new(10, 10);
         assert!(bucket.take(Mono(0), 50) && !bucket.take(Mono(0), 1));

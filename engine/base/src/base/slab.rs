@@ -69,7 +69,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_key_finds_its_own_value_once_and_never_a_later_one() {
+    fn a_removed_key_stays_invalid_after_its_slot_is_reused() {
         let mut slab = Slab::default();
         let (a, b) = (slab.insert('a'), slab.insert('b'));
         assert_eq!((slab.remove(a), slab.remove(a)), (Some('a'), None));

@@ -114,7 +114,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_broken_off_is_told_once_and_a_stop_for_good() {
+    fn an_interruption_is_reported_once_and_a_stop_is_permanent() {
         let stop = Stop::default();
         assert_eq!(stop.check(), Ok(()));
         stop.break_off(Error::invalid("one"));
@@ -128,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn a_watcher_is_asked_now_and_then() {
+    fn the_watcher_is_polled_at_a_fixed_interval() {
         let asked = Arc::new(Mutex::new(0));
         let count = Arc::clone(&asked);
         let stop = Stop::watched(move || {

@@ -173,7 +173,7 @@ proptest! {
     }
 
     #[test]
-    fn hybrid_stamps_grow_past_everything_seen(walls in prop::collection::vec((0_u64..50, 0_u64..80), 1..50)) {
+    fn hlc_timestamps_exceed_all_previously_seen_timestamps(walls in prop::collection::vec((0_u64..50, 0_u64..80), 1..50)) {
         let mut clock = Hlc::default();
         let mut last = Stamp::default();
         for (wall_ms, seen_ms) in walls {
@@ -187,7 +187,7 @@ proptest! {
 }
 
 #[test]
-fn a_context_of_another_key_is_refused() {
+fn a_context_from_another_key_is_rejected() {
     let mut cell = Cell::default();
     put(&mut cell, 0, &VersionVector::default(), 1);
     let bytes = cell.context().encode(b"cart");
@@ -199,7 +199,7 @@ fn a_context_of_another_key_is_refused() {
 }
 
 #[test]
-fn dynamo_s_example_ends_in_one_version_that_saw_all_three_nodes() {
+fn the_dynamo_paper_example_reconciles_to_one_version_covering_all_three_nodes() {
     // This is figure 3 of Dynamo 2007, section 4.4. Node x writes D1 and D2. Nodes y and z write D3 and D4, both based
     // on D2. Then x writes D5, which reconciles them.
     let [mut x, mut y, mut z]: [Cell; 3] = Default::default();
@@ -223,7 +223,7 @@ fn dynamo_s_example_ends_in_one_version_that_saw_all_three_nodes() {
 }
 
 #[test]
-fn blind_writes_through_one_node_stay_beside_each_other() {
+fn blind_writes_through_one_node_become_siblings() {
     let mut cell = Cell::default();
     for number in 0..5 {
         put(&mut cell, 0, &VersionVector::default(), number);
@@ -232,7 +232,7 @@ fn blind_writes_through_one_node_stay_beside_each_other() {
 }
 
 #[test]
-fn too_many_siblings_are_refused_and_change_nothing() {
+fn a_write_over_the_sibling_limit_is_rejected_and_changes_nothing() {
     let mut cell = Cell::default();
     for number in 0..crate::base::limits::SIBLINGS_MAX {
         put(&mut cell, 0, &VersionVector::default(), number);
@@ -253,7 +253,7 @@ fn too_many_siblings_are_refused_and_change_nothing() {
 }
 
 #[test]
-fn a_stamp_from_a_broken_clock_is_refused() {
+fn a_timestamp_too_far_in_the_future_is_rejected() {
     let mut clock = Hlc::default();
     let far = Stamp {
         wall_ms: 1_000 + HLC_AHEAD_MS_MAX + 1,
@@ -265,7 +265,7 @@ fn a_stamp_from_a_broken_clock_is_refused() {
 }
 
 #[test]
-fn what_a_merge_brings_together_can_be_read_back() {
+fn a_merged_cell_above_the_actor_limit_still_round_trips() {
     let grown = |node| {
         let mut cell = Cell::default();
         for incarnation in 1..=600 {

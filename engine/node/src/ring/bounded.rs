@@ -319,7 +319,7 @@ mod tests {
     }
 
     #[test]
-    fn no_node_is_above_its_capacity_and_none_that_a_key_passed_has_room() {
+    fn no_node_exceeds_its_capacity_and_keys_skip_only_full_nodes() {
         for seed in 1..=5 {
             let mut loads = loads(6, 2, seed);
             for key in 0..400_u32 {
@@ -340,7 +340,7 @@ mod tests {
     }
 
     #[test]
-    fn what_moved_is_what_is_elsewhere() {
+    fn the_reported_move_count_matches_the_reassigned_keys() {
         let mut loads = loads(6, 2, 7);
         for key in 0..300_u32 {
             let before = loads.placed.clone();
@@ -365,7 +365,7 @@ mod tests {
     }
 
     #[test]
-    fn a_slack_out_of_its_limits_is_refused() {
+    fn an_out_of_range_capacity_slack_is_rejected() {
         let ring = Ring::new(vec![member(1, 1)], 1, 7).unwrap();
         assert!(BoundedLoads::new(ring.clone(), 0).is_err());
         assert!(BoundedLoads::new(ring, 1_001).is_err());

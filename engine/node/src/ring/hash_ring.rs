@@ -395,7 +395,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_on_a_token_belongs_to_that_token_and_past_the_last_to_the_first() {
+    fn a_key_maps_to_the_first_token_at_or_after_it_with_wraparound() {
         let ring = Ring::new(members(4), 3, 7).unwrap();
         for window in ring.tokens().windows(2) {
             let ((before, _), (token, node)) = (window[0], window[1]);
@@ -407,7 +407,7 @@ mod tests {
     }
 
     #[test]
-    fn two_nodes_on_one_token_share_it_the_same_way_whoever_came_first() {
+    fn a_token_collision_is_resolved_by_node_id() {
         let token = Token(1 << 40);
         let tokens = vec![
             (Token(1 << 63), NodeId(1)),
@@ -422,14 +422,14 @@ mod tests {
     }
 
     #[test]
-    fn one_token_owns_everything() {
+    fn a_single_token_owns_the_whole_ring() {
         let ring = Ring::new(members(1), 1, 7).unwrap();
         assert_eq!(ring.share(NodeId(1)), 1.0);
         assert_eq!(ring.share(NodeId(9)), 0.0);
     }
 
     #[test]
-    fn token_counts_out_of_their_limits_are_refused() {
+    fn out_of_range_vnode_counts_are_rejected() {
         assert!(Ring::new(members(3), 0, 7).is_err());
         assert!(Ring::new(members(3), TOKENS_PER_NODE_MAX + 1, 7).is_err());
         let mut heavy = members(128);

@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn it_agrees_with_the_vectors_of_other_implementations() {
+    fn jump_hash_matches_test_vectors_from_other_implementations() {
         let vectors = [
             (1, 1, 0),
             (42, 57, 43),
@@ -127,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn it_agrees_with_whole_number_arithmetic() {
+    fn jump_hash_matches_an_integer_arithmetic_implementation() {
         for index in 0..20_000_u64 {
             let key = hash64(&index.to_le_bytes());
             let buckets = 1 + (index % 500) as u32;
@@ -140,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn a_new_bucket_takes_its_share_and_no_key_moves_elsewhere() {
+    fn adding_a_bucket_moves_the_expected_fraction_of_keys_and_only_to_that_bucket() {
         const KEYS: u64 = 50_000;
         for buckets in [1, 4, 9, 30] {
             let mut moved = 0;

@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn bad_members_are_refused_with_the_way_out() {
+    fn invalid_member_lists_are_rejected_with_actionable_errors() {
         let refused = |list: Vec<Member>, part: &str| {
             let error = MemberList::new(list).unwrap_err().to_string();
             assert!(error.contains(part), "{error}");
@@ -172,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_member_stays_and_a_stranger_cannot_leave() {
+    fn removing_the_last_or_an_unknown_member_or_adding_a_duplicate_fails() {
         let members = MemberList::new(vec![member(1, 1, 1)]).unwrap();
         assert!(members.without(NodeId(1)).is_err());
         assert!(members.without(NodeId(2)).is_err());
@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn each_zone_comes_once_before_any_comes_twice() {
+    fn replica_placement_uses_every_zone_before_repeating_one() {
         let list = vec![
             member(1, 1, 1),
             member(2, 1, 1),

@@ -131,7 +131,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_is_the_checksum_of_the_specification() {
+    fn crc16_and_slots_match_the_redis_cluster_specification() {
         // The expected values come from Appendix A of the Redis Cluster specification and from `CLUSTER KEYSLOT`.
         assert_eq!(crc16(b"123456789"), 0x31c3);
         assert_eq!(slot(b"foo"), 12_182);
@@ -139,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_tag_with_something_in_it_counts() {
+    fn the_first_hash_tag_is_used_only_if_it_is_closed_and_not_empty() {
         let tag = |key: &'static str| core::str::from_utf8(hash_tag(key.as_bytes())).unwrap();
         assert_eq!(tag("{user1000}.following"), "user1000");
         assert_eq!(tag("foo{}{bar}"), "foo{}{bar}");

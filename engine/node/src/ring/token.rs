@@ -54,7 +54,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ranges_close_around_the_ring() {
+    fn ranges_wrap_around_the_ring() {
         assert_eq!(Token(10).positions_to(Token(15)), 5);
         assert_eq!(Token(u64::MAX).positions_to(Token(4)), 5);
         assert_eq!(Token(7).positions_to(Token(7)), 1 << 64);

@@ -121,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn every_row_is_drawn_and_told() {
+    fn every_row_is_drawn_and_described_in_escaped_text() {
         let svg = intervals_svg("Recall", &[panel(3)]);
         for part in [
             "way 2 &lt;b&gt;",
@@ -136,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn the_picture_is_bounded_and_stays_inside() {
+    fn the_chart_limits_panels_and_rows_and_handles_empty_input() {
         let panels = vec![panel(100); 100];
         let svg = intervals_svg("", &panels);
         assert_eq!(svg.matches("<circle").count(), PANELS_MAX * ROWS_MAX);

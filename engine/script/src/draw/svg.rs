@@ -195,7 +195,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_have_one_form() {
+    fn numbers_round_to_one_decimal_without_trailing_or_negative_zeros() {
         let written = [0.0, -0.0, -0.04, -0.06, 1.0, 1.25, -12.5, 719.96].map(number);
         assert_eq!(written, ["0", "0", "0", "-0.1", "1", "1.3", "-12.5", "720"]);
     }

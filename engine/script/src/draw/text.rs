@@ -109,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn what_would_break_or_turn_a_line_is_replaced() {
+    fn control_and_bidi_characters_are_replaced() {
         assert_eq!(fit("a\nb\u{202e}c\u{0}\u{ffff}", 20), "a·b·c··");
     }
 
@@ -124,14 +124,14 @@ mod tests {
     }
 
     #[test]
-    fn keys_that_are_no_text_still_show() {
+    fn empty_binary_and_long_keys_are_displayed() {
         assert_eq!(key_text(b"", 9), "(empty key)");
         assert_eq!(key_text(b"\xff\x00a", 9), "\u{fffd}·a");
         assert!(columns(&key_text(&[b'x'; 5000], 9)) <= 9);
     }
 
     #[test]
-    fn clocks_tell_near_points_apart_late_in_a_run() {
+    fn time_labels_keep_sub_millisecond_precision_late_in_a_run() {
         assert_eq!(clock(Mono(1_250_000)), "1.25ms");
         assert_eq!(clock(Mono(10_001_200_000)), "10.0012s");
     }

@@ -103,7 +103,7 @@ mod tests {
     use crate::ring::Member;
 
     #[test]
-    fn the_walk_meets_every_owner_and_says_why_it_passed_the_others() {
+    fn a_ring_walk_finds_every_replica_and_explains_skipped_vnodes() {
         let member = |id: u32| Member {
             node: NodeId(id),
             zone: Zone(1 + id % 2),

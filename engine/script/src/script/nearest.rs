@@ -47,7 +47,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_slip_finds_its_word_and_nonsense_finds_none() {
+    fn a_typo_gets_a_suggestion_and_an_unrelated_word_does_not() {
         assert_eq!(nearest("puut", ["get", "put", "partition"]), Some("put"));
         assert_eq!(
             nearest("replicaiton", ["replication", "read"]),

@@ -75,7 +75,7 @@ put k v; load 0 !! cart.kv:2:1: invalid argument: load: use from 1
 }
 
 #[test]
-fn a_script_s_lines_are_the_same_however_they_end() {
+fn line_endings_and_a_bom_do_not_change_how_a_script_runs() {
     let text = "# Ein Test\ncluster nodes=3 seed=7\nput cart milk\nget cart -> eggs";
     let ran = |text: &str| run("cart.kv", text, &RunOptions::default()).unwrap();
     let plain = ran(text);
@@ -88,7 +88,7 @@ fn a_script_s_lines_are_the_same_however_they_end() {
 }
 
 #[test]
-fn an_expectation_means_what_it_says() {
+fn expectations_match_quoted_and_unquoted_values_correctly() {
     let oat = "put k \"oat milk\"\nget k";
     let two = "put k eggs via n1\nput k \"oat milk\" via n2\nget k read=all";
     for (text, expected, holds) in [
@@ -121,7 +121,7 @@ fn nothing_runs_when_a_later_line_is_wrong() {
 }
 
 #[test]
-fn what_is_printed_can_stand_after_the_arrow() {
+fn printed_values_are_valid_expectations() {
     for value in [
         "milk",
         "\"two words\"",
@@ -155,7 +155,7 @@ fn a_changed_expectation_fails_its_line_and_no_other() {
 }
 
 #[test]
-fn errors_are_answers_only_where_faults_explain_them() {
+fn an_unavailable_error_passes_a_step_but_an_invalid_argument_fails_it() {
     let step = last("cluster nodes=3\nkill n1\nget cart via n1");
     assert_eq!(
         (step.printed.as_str(), step.ok),
@@ -178,7 +178,7 @@ fn requests_that_overlap_are_waited_for_by_name() {
 }
 
 #[test]
-fn a_context_joins_the_siblings_it_has_seen() {
+fn a_put_with_a_context_replaces_the_siblings_it_read() {
     let text = "cluster nodes=3\nput cart milk\nput cart eggs\nget cart as $c -> eggs, milk\nput cart both context=$c\nget cart read=all -> both";
     assert!(
         run("cart.kv", text, &RunOptions::default())
@@ -188,7 +188,7 @@ fn a_context_joins_the_siblings_it_has_seen() {
 }
 
 #[test]
-fn an_expectation_may_say_that_a_check_fails() {
+fn expect_not_inverts_a_check() {
     let apart = "cluster nodes=3 repair=off hints=off\nkill n3\nput cart milk\n";
     for (line, printed, ok) in [
         ("expect converged", None, false),
@@ -218,7 +218,7 @@ fn an_expectation_may_say_that_a_check_fails() {
 }
 
 #[test]
-fn what_a_request_took_is_that_of_the_one_waited_for_last() {
+fn expect_took_checks_the_latency_of_the_last_awaited_request() {
     let cluster = "cluster nodes=3 delay=1ms detector=off repair=off\nlink n1 n3 delay=50ms\n";
     let waits = "start slow: put a 1 write=3 via n1\nstart quick: put b 1 write=2 via n1\n";
     for (lines, ok) in [
@@ -241,7 +241,7 @@ fn what_a_request_took_is_that_of_the_one_waited_for_last() {
 }
 
 #[test]
-fn copies_behind_are_counted_one_for_each_key_and_owner() {
+fn stat_behind_counts_stale_replicas_per_key() {
     let cluster = "cluster nodes=3 repair=off hints=off readrepair=off\nput a 1 write=3\n";
     let steps = [
         ("expect stat behind is 0", true),
@@ -260,7 +260,7 @@ fn copies_behind_are_counted_one_for_each_key_and_owner() {
 }
 
 #[test]
-fn a_statistic_and_a_view_are_those_of_one_node_or_of_all() {
+fn expect_stat_and_expect_member_check_one_node_or_all_nodes() {
     let cluster = "cluster nodes=3 repair=off\nput a 1 via n1\nput b 1 via n2\n";
     for (lines, ok) in [
         ("expect stat writes is 2", true),
@@ -281,7 +281,7 @@ fn a_statistic_and_a_view_are_those_of_one_node_or_of_all() {
 }
 
 #[test]
-fn a_seed_from_outside_replaces_the_script_s() {
+fn the_seed_option_overrides_the_seed_in_the_script() {
     let hash = |seed| {
         run(
             "cart.kv",
@@ -315,7 +315,7 @@ fn every_verb_is_listed_with_a_usage_that_starts_with_it() {
 }
 
 #[test]
-fn the_words_listed_for_a_verb_are_the_words_it_takes() {
+fn each_verb_accepts_exactly_its_listed_subcommands() {
     let listed = VERBS.iter().filter(|verb| !verb.words.is_empty());
     let mut names = Vec::new();
     for verb in listed {
@@ -328,7 +328,7 @@ fn the_words_listed_for_a_verb_are_the_words_it_takes() {
 }
 
 #[test]
-fn the_links_listed_for_a_verb_are_taken_after_the_words_it_needs() {
+fn each_verb_accepts_its_listed_clauses_after_its_required_arguments() {
     for verb in VERBS {
         let words = verb.usage.split(' ').take(1 + verb.needed());
         let words = words.collect::<Vec<_>>().join(" ");

@@ -140,7 +140,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn times_shares_and_sizes_are_read_or_refused() {
+    fn durations_percentages_and_sizes_are_parsed_or_rejected() {
         assert_eq!(duration("250us"), Ok(Duration::from_micros(250)));
         assert_eq!(duration("1.5s"), Ok(Duration::from_millis(1500)));
         assert_eq!(duration("3d"), Ok(Duration::from_secs(259_200)));

@@ -89,7 +89,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn carts_are_joined_item_by_item_whatever_their_order() {
+    fn carts_merge_to_the_union_of_their_items_in_any_order() {
         let merge = |values: &[&'static str]| {
             let values: Vec<Bytes> = values.iter().map(|value| Bytes::from(*value)).collect();
             UnionOfItems.merge(&values)

@@ -79,7 +79,7 @@ fn refuses<T: core::fmt::Debug>(result: Result<T, Error>, code: Code, said: &str
 }
 
 #[test]
-fn a_request_is_waited_for_once() {
+fn waiting_twice_for_a_request_is_an_error() {
     let (mut cluster, usual) = (cluster(|_| {}), PutOptions::default());
     let ticket = cluster.start_put(b"cart", b"milk", &usual).unwrap();
     cluster.settle().unwrap();
@@ -88,7 +88,7 @@ fn a_request_is_waited_for_once() {
 }
 
 #[test]
-fn an_acknowledgement_never_precedes_its_w_durable_copies() {
+fn a_write_is_acknowledged_only_after_w_replicas_have_stored_it() {
     for write in 1..=3 {
         let mut cluster = cluster(|config| config.write = Level::Count(write));
         for number in 0..20 {

@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn a_clock_drifts_from_where_it_is_and_jumps_where_it_is_told() {
+    fn clock_drift_and_jumps_apply_from_the_current_reading() {
         let mut clock = MachineClock::default();
         let start = clock.wall(Mono(0)).0;
         assert_eq!(clock.wall(second(5)).0 - start, 5_000);
@@ -167,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn a_clock_stays_within_time() {
+    fn a_clock_saturates_instead_of_overflowing() {
         let mut clock = MachineClock::default();
         for _ in 0..3 {
             clock.strike(Mono(1), ClockFault::Behind(Duration::MAX));

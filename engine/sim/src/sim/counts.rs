@@ -165,7 +165,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_kind_has_its_own_place_and_name() {
+    fn every_fault_kind_has_a_unique_index_and_name() {
         let names: std::collections::BTreeSet<_> =
             FaultKind::ALL.iter().map(|kind| kind.name()).collect();
         assert_eq!(names.len(), FaultKind::ALL.len());

@@ -212,7 +212,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_called_off_does_not_happen_and_takes_no_room() {
+    fn canceled_events_do_not_fire_and_their_space_is_reclaimed() {
         let mut event_queue = EventQueue::<SimEvent>::default();
         let mut kept = Vec::new();
         for name in 0..100_000_u64 {

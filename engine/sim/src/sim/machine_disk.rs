@@ -285,7 +285,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_given_disk_counts_starts_across_worlds_and_refuses_a_damaged_count() {
+    fn a_supplied_disk_persists_its_incarnation_counter_and_detects_corruption() {
         let memory = MemoryDisk::new();
         let mut disk = MachineDisk::given(Arc::new(memory.clone()));
         assert_eq!(disk.next_incarnation(0).unwrap(), 1);

@@ -133,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_sent_arrives_once_or_twice_or_is_lost_as_the_network_says() {
+    fn messages_are_dropped_and_duplicated_at_the_configured_rates() {
         let config = NetworkConfig {
             loss: 0.5,
             duplicate: 0.5,
@@ -155,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cut_takes_what_is_under_way_and_no_reminder() {
+    fn a_partition_drops_in_flight_messages_but_not_timers() {
         let mut post = Post::new(NetworkConfig::default(), Rng::from_seed(1)).unwrap();
         post.send(Mono(0), N1, N2, 1);
         post.remind(Mono(0).after(Duration::from_secs(1)), N2, 2);

@@ -288,7 +288,7 @@ mod tests {
     }
 
     #[test]
-    fn a_text_is_the_same_however_it_was_saved() {
+    fn text_reads_the_same_across_encodings_and_line_endings() {
         for end in ["\n", "\r\n", "\r"] {
             for text in [TEXT, TEXT.trim_end()] {
                 let written = text.replace('\n', end);
@@ -301,13 +301,13 @@ mod tests {
     }
 
     #[test]
-    fn joined_files_lose_each_mark() {
+    fn every_bom_is_stripped_from_concatenated_files() {
         let joined = format!("{MARK}a\r\n{MARK}b");
         assert_eq!(read(joined.as_bytes(), 100).unwrap(), "a\nb");
     }
 
     #[test]
-    fn an_empty_text_has_no_line_and_an_empty_line_is_one() {
+    fn empty_input_has_no_lines_and_a_blank_line_counts_as_one() {
         for (text, lines) in [("", 0), ("\n", 1), ("\r\n", 1), ("\r", 1), ("\r\r\n\n", 3)] {
             let mut found = TextLines::new(text.as_bytes());
             for _ in 0..lines {
@@ -319,7 +319,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_text_is_named_by_its_place() {
+    fn an_encoding_error_reports_its_position() {
         let error = |bytes: &[u8]| read(bytes, 1000).unwrap_err().to_string();
         let older = error(b"put cart milk\nput gr\xFC\xDFe x\n");
         assert!(older.starts_with("line 2, column 7: not UTF-8 text (byte 0xFC)"));
@@ -330,7 +330,7 @@ mod tests {
     }
 
     #[test]
-    fn a_limit_counts_the_text_and_ends_an_endless_one() {
+    fn the_size_limit_applies_to_decoded_text_and_stops_endless_input() {
         for bytes in saved("abcd\nef") {
             assert_eq!(read(&bytes[..], 7).unwrap(), "abcd\nef");
             let error = read(&bytes[..], 6).unwrap_err();
@@ -349,7 +349,7 @@ mod tests {
     proptest! {
         #![proptest_config(cases(300))]
         #[test]
-        fn any_bytes_end_in_a_text_or_an_error(bytes in prop::collection::vec(
+        fn arbitrary_bytes_yield_normalized_text_or_an_error(bytes in prop::collection::vec(
             prop::sample::select(&b"\0a\n\r\xEF\xBB\xBF\xFE\xFF\xD8"[..]), 0..12
         )) {
             if let Ok(text) = read(&bytes[..], 9) {

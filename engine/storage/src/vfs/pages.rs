@@ -150,7 +150,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn words_are_zero_to_their_end_whoever_had_the_memory_before() {
+    fn new_words_are_all_zero_even_when_memory_is_reused() {
         for count in [0, 1, 65_535, 65_536, 65_537, 1 << 20, 1 << 20] {
             let words = ZeroedWords::new(count);
             assert_eq!(words.len(), count);

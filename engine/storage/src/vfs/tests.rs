@@ -63,7 +63,7 @@ fn refused<T>(result: Result<T>) -> String {
 }
 
 #[test]
-fn a_file_is_what_was_appended_to_it() {
+fn appended_data_is_read_back_in_order() {
     on_every_disk(|disk| {
         assert!(!disk.exists("a").unwrap());
         let mut file = write(disk, "a", b"one ");
@@ -82,7 +82,7 @@ fn a_file_is_what_was_appended_to_it() {
 }
 
 #[test]
-fn a_write_in_place_covers_what_was_there_and_may_reach_past_the_end() {
+fn write_at_overwrites_or_extends_a_file_but_rejects_holes() {
     on_every_disk(|disk| {
         let mut file = write(disk, "log", &[0; 1000]);
         file.write_at(100, b"frame").unwrap();
@@ -105,7 +105,7 @@ fn a_write_in_place_covers_what_was_there_and_may_reach_past_the_end() {
 }
 
 #[test]
-fn a_file_reads_from_anywhere_and_not_past_its_end() {
+fn reads_work_at_any_offset_and_stop_at_end_of_file() {
     on_every_disk(|disk| {
         let file = write(disk, "a", b"abcdef");
         let mut buffer = [0; 4];
@@ -126,7 +126,7 @@ fn a_file_reads_from_anywhere_and_not_past_its_end() {
 }
 
 #[test]
-fn a_truncation_cuts_and_never_lengthens() {
+fn truncate_shrinks_a_file_and_never_extends_it() {
     on_every_disk(|disk| {
         let mut file = write(disk, "a", b"abcdef");
         file.truncate(9).unwrap();
@@ -167,7 +167,7 @@ fn one_thread_syncs_while_another_appends() {
 }
 
 #[test]
-fn a_rename_takes_the_place_of_what_was_there() {
+fn a_rename_replaces_an_existing_target() {
     on_every_disk(|disk| {
         let mut new = write(disk, "new", b"new");
         let old = write(disk, "a", b"old");
@@ -183,7 +183,7 @@ fn a_rename_takes_the_place_of_what_was_there() {
 }
 
 #[test]
-fn a_removed_file_is_there_for_those_who_have_it_open() {
+fn a_removed_file_stays_usable_through_open_handles() {
     on_every_disk(|disk| {
         let mut file = write(disk, "a", b"still ");
         disk.remove("a").unwrap();
@@ -196,7 +196,7 @@ fn a_removed_file_is_there_for_those_who_have_it_open() {
 }
 
 #[test]
-fn a_link_is_a_second_name_of_equal_right() {
+fn a_hard_link_shares_data_and_outlives_the_original_name() {
     on_every_disk(|disk| {
         let mut file = write(disk, "table", b"shared");
         disk.link("table", "checkpoint", "copy").unwrap();
@@ -224,7 +224,7 @@ fn a_link_is_a_second_name_of_equal_right() {
 }
 
 #[test]
-fn two_names_of_one_file_survive_a_rename_of_one_over_the_other() {
+fn a_rename_between_hard_links_to_one_file_keeps_both() {
     on_every_disk(|disk| {
         write(disk, "a", b"x");
         disk.link("a", "in", "b").unwrap();
@@ -236,7 +236,7 @@ fn two_names_of_one_file_survive_a_rename_of_one_over_the_other() {
 }
 
 #[test]
-fn a_folder_inside_is_a_disk_of_its_own() {
+fn a_subdirectory_is_a_separate_namespace() {
     on_every_disk(|disk| {
         let inside = disk.folder("in").unwrap();
         write(&*inside, "a", b"inside");
@@ -254,7 +254,7 @@ fn a_folder_inside_is_a_disk_of_its_own() {
 }
 
 #[test]
-fn one_store_at_a_time_holds_a_folder() {
+fn the_directory_lock_is_exclusive() {
     on_every_disk(|disk| {
         let held = disk.lock().unwrap();
         let why = refused(disk.lock());
@@ -269,7 +269,7 @@ fn one_store_at_a_time_holds_a_folder() {
 }
 
 #[test]
-fn names_that_lead_out_of_the_folder_are_refused() {
+fn path_traversal_and_invalid_file_names_are_rejected() {
     on_every_disk(|disk| {
         write(disk, "a", b"");
         let long = "n".repeat(name::NAME_BYTES_MAX + 1);
@@ -371,7 +371,7 @@ proptest! {
     #![proptest_config(cases(100))]
 
     #[test]
-    fn every_disk_does_what_the_book_says(steps in steps()) {
+    fn every_vfs_implementation_matches_the_reference_model(steps in steps()) {
         for (name, disk) in &disks().disks {
             let mut files = Files::new();
             for (number, step) in steps.iter().enumerate() {

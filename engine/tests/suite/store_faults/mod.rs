@@ -190,7 +190,7 @@ fn strike(
 }
 
 #[test]
-fn a_call_that_fails_loses_no_acknowledged_write() {
+fn a_failed_disk_call_loses_no_acknowledged_write() {
     let watch = Watch::start();
     let seed = seed(2);
     let actions = workload(seed, ACTIONS);
@@ -230,7 +230,7 @@ fn a_call_that_fails_loses_no_acknowledged_write() {
 }
 
 #[test]
-fn a_disk_that_fails_for_good_loses_no_acknowledged_write() {
+fn a_persistent_disk_failure_loses_no_acknowledged_write() {
     let seed = seed(3);
     let actions = workload(seed, ACTIONS);
     for kind in Call::ALL {
@@ -274,7 +274,7 @@ fn short_reads_change_nothing() {
 }
 
 #[test]
-fn a_bit_that_flips_under_way_gives_an_error_and_no_wrong_value() {
+fn a_bit_flip_during_a_read_never_yields_a_wrong_value() {
     let watch = Watch::start();
     let seed = seed(5);
     let actions = workload(seed, ACTIONS);
@@ -357,7 +357,7 @@ fn starve(actions: &[Action], plan: impl Fn(&FaultDisk)) -> Result<bool, String>
 }
 
 #[test]
-fn a_full_disk_refuses_writes_and_comes_back_without_reopening() {
+fn a_full_disk_rejects_writes_and_the_store_recovers_without_reopening() {
     let watch = Watch::start();
     let seed = seed(6);
     let actions = workload(seed, ACTIONS);
@@ -382,7 +382,7 @@ fn a_full_disk_refuses_writes_and_comes_back_without_reopening() {
 }
 
 #[test]
-fn a_write_that_finds_no_room_once_is_refused_and_the_next_is_not() {
+fn the_store_recovers_from_a_disk_full_error_at_any_call() {
     let watch = Watch::start();
     let seed = seed(7);
     let actions = workload(seed, ACTIONS);

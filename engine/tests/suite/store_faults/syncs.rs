@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn a_log_sync_that_fails_poisons_the_store_and_says_so() {
+fn a_failed_wal_fsync_poisons_the_store_with_a_clear_error() {
     let mut patient = Patient::healthy();
     let put = |n: u64| [Change::Put(key(n), b"v".to_vec())];
     patient
@@ -59,7 +59,7 @@ fn a_failed_sync_that_reached_the_disk_loses_nothing() {
 }
 
 #[test]
-fn a_failed_sync_of_the_folder_poisons_the_store() {
+fn a_failed_directory_fsync_loses_no_acknowledged_write() {
     let seed = seed(8);
     let actions = workload(seed, ACTIONS);
     let syncs = calls(&actions, Calls::Of(Call::SyncDir));
@@ -81,7 +81,7 @@ fn a_failed_sync_of_the_folder_poisons_the_store() {
 }
 
 #[test]
-fn a_disk_that_lies_about_syncs_leaves_a_prefix_or_damage_that_is_seen() {
+fn fake_fsyncs_leave_a_prefix_of_writes_or_detected_corruption() {
     let watch = Watch::start();
     let seed = seed(9);
     let actions = workload(seed, ACTIONS);
@@ -132,7 +132,7 @@ fn a_disk_that_lies_about_syncs_leaves_a_prefix_or_damage_that_is_seen() {
 /// When a directory fsync for a new WAL segment fails, the directory entry of a new SSTable that was not yet synced can
 /// be lost too.
 #[test]
-fn a_failed_sync_of_the_folder_takes_the_names_of_others_with_it() {
+fn a_failed_directory_fsync_for_the_wal_also_fails_a_flush_in_progress() {
     let mut patient = Patient::healthy();
     let mut number = 0;
     let mut write = |patient: &mut Patient| {
@@ -169,7 +169,7 @@ fn a_failed_sync_of_the_folder_takes_the_names_of_others_with_it() {
 /// After a failed fsync, the OS marks the unwritten pages as clean. Reopening the store and calling fsync again
 /// therefore does not make them durable.
 #[test]
-fn a_store_that_is_opened_after_a_failed_sync_keeps_what_it_acknowledges_then() {
+fn writes_are_durable_in_a_store_reopened_after_a_failed_fsync() {
     for (kind, crash) in [Call::Sync, Call::SyncDir]
         .into_iter()
         .flat_map(|kind| ways().map(move |crash| (kind, crash)))
@@ -217,7 +217,7 @@ fn a_store_that_is_opened_after_a_failed_sync_keeps_what_it_acknowledges_then() 
 
 /// Fails each fsync of the workload in turn, and sometimes fails another while the store is being reopened.
 #[test]
-fn every_sync_may_fail_and_the_next_store_still_keeps_its_promises() {
+fn a_reopened_store_keeps_its_durability_guarantees_whichever_fsync_failed() {
     let watch = Watch::start();
     let seed = seed(11);
     let actions = workload(seed, ACTIONS);

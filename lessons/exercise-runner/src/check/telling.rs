@@ -215,7 +215,7 @@ mod tests {
     use super::class_line;
 
     #[test]
-    fn a_method_is_looked_for_in_its_class() {
+    fn a_method_search_starts_at_its_class_definition() {
         let source = "class Replica(Protocol):\n    def get(self): ...\n\nclass Client:\n    def get(self):\n";
         assert_eq!(class_line(source, Some("Client")), 3);
         assert_eq!(class_line(source, None), 0);

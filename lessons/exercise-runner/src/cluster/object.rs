@@ -227,7 +227,7 @@ mod tests {
     use crate::call;
 
     #[test]
-    fn what_was_handed_to_an_object_is_told_before_it() {
+    fn objects_passed_as_arguments_are_listed_before_the_object_that_receives_them() {
         let sync = |from: u64| call!("sync", Value::Object(from));
         let handed = BTreeMap::from([
             (3, vec![call!("new", "x")]),

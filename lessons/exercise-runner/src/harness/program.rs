@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn a_program_is_run_as_it_is_and_what_it_prints_is_cut() {
+    fn a_program_runs_as_main_and_long_output_is_truncated() {
         let text =
             "import sys\nprint(__name__, flush=True)\nprint('no', file=sys.stderr)\nsys.exit(3)\n";
         let Some(told) = ran(text) else { return };
@@ -184,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn a_program_ends_when_nobody_waits_for_it() {
+    fn a_running_program_stops_when_canceled() {
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join("try.py");
         std::fs::write(&file, "while True: pass\n").unwrap();

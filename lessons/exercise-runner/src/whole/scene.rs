@@ -155,7 +155,7 @@ mod tests {
     use crate::call;
 
     #[test]
-    fn acts_are_lines_of_a_script() {
+    fn actions_are_formatted_as_script_lines() {
         let (n1, n2) = (NodeId(1), NodeId(2));
         let ask = |step, waits| Act::Ask {
             via: n1,

@@ -39,7 +39,7 @@ fn is_filled(text: &str, written: &str) -> bool {
 }
 
 #[test]
-fn the_right_options_are_right_wherever_they_are_shown() {
+fn correct_options_are_graded_correct_in_any_shuffle() {
     for question in bank().questions() {
         let (Body::Single(choices) | Body::Multiple(choices)) = &question.body else {
             continue;
@@ -63,7 +63,7 @@ fn the_right_options_are_right_wherever_they_are_shown() {
 }
 
 #[test]
-fn a_wrong_option_tells_its_own_feedback_and_misconception() {
+fn a_wrong_option_reports_its_own_feedback_and_misconception() {
     for question in bank().questions() {
         let Body::Single(choices) = &question.body else {
             continue;
@@ -89,7 +89,7 @@ fn a_wrong_option_tells_its_own_feedback_and_misconception() {
 }
 
 #[test]
-fn a_multiple_choice_is_all_or_nothing_and_says_how_near_it_was() {
+fn a_multi_select_answer_is_all_or_nothing_and_reports_partial_matches() {
     let bank = bank();
     for question in bank.questions() {
         let Body::Multiple(choices) = &question.body else {
@@ -139,7 +139,7 @@ fn a_known_wrong_answer_names_its_misconception() {
 }
 
 #[test]
-fn an_ordering_is_right_in_its_order_only_and_never_shown_in_it() {
+fn an_ordering_question_accepts_only_the_correct_order_and_is_shown_shuffled() {
     let bank = bank();
     for question in bank.questions() {
         let Body::Ordering {
@@ -327,7 +327,7 @@ fn a_rounded_answer_is_right_and_a_different_number_is_not() {
 }
 
 #[test]
-fn a_share_where_per_cent_are_asked_is_no_answer_yet() {
+fn a_decimal_fraction_for_a_percentage_question_prompts_for_clarification() {
     let mut checked = 0;
     for question in bank().questions() {
         for seed in 0..3 {
@@ -356,7 +356,7 @@ fn a_share_where_per_cent_are_asked_is_no_answer_yet() {
 }
 
 #[test]
-fn an_answer_that_does_not_fit_is_told_what_does() {
+fn a_malformed_answer_is_rejected() {
     for question in bank().questions() {
         let asked = DrawnQuestion::new(question, 0);
         let count = asked.options().len();
@@ -380,7 +380,7 @@ fn an_answer_that_does_not_fit_is_told_what_does() {
 }
 
 #[test]
-fn a_page_sees_no_key() {
+fn the_question_view_does_not_leak_the_answer_key() {
     for question in bank().questions() {
         let asked = DrawnQuestion::new(question, 5);
         let shown = serde_json::to_string(&asked.view()).unwrap();
@@ -398,7 +398,7 @@ fn a_page_sees_no_key() {
 }
 
 #[test]
-fn one_template_is_a_pool_of_questions() {
+fn consecutive_seeds_generate_every_variant_of_a_template() {
     for question in bank().questions() {
         if !matches!(question.body, Body::Numeric { .. } | Body::Predict { .. }) {
             continue;
@@ -416,7 +416,7 @@ fn one_template_is_a_pool_of_questions() {
 }
 
 #[test]
-fn answers_travel_as_json() {
+fn answers_round_trip_through_json() {
     for (json, input) in [
         (r#"{"choice":[2]}"#, AnswerInput::Choice(vec![2])),
         (r#"{"number":83.3}"#, AnswerInput::Number(83.3)),
@@ -431,7 +431,7 @@ fn answers_travel_as_json() {
 proptest! {
     /// Any input either parses as an answer or produces an error that describes the accepted format.
     #[test]
-    fn any_line_is_an_answer_or_is_explained(line in "\\PC{0,40}|[0-9 ,a-i./%-]{0,12}", seed in 0_u64..1000) {
+    fn any_input_parses_or_gets_an_error_describing_the_accepted_format(line in "\\PC{0,40}|[0-9 ,a-i./%-]{0,12}", seed in 0_u64..1000) {
         static BANK: LazyLock<Bank> = LazyLock::new(bank);
         for question in BANK.questions() {
             let asked = DrawnQuestion::new(question, seed);

@@ -39,7 +39,7 @@ fn breaks(rule: &str, find: &str, put: &str, expected: &str) {
 }
 
 #[test]
-fn each_rule_finds_what_breaks_it() {
+fn each_lint_rule_detects_its_violations() {
     for rule in [
         "tags",
         "hint",
@@ -60,7 +60,7 @@ fn each_rule_finds_what_breaks_it() {
 }
 
 #[test]
-fn predictions_have_many_scripts_that_run_with_keys_that_vary() {
+fn lint_reports_invalid_or_oversized_prediction_scripts() {
     for [find, put, expected] in mistakes("linted", "predict") {
         breaks("predict", &find, &put, &expected);
     }
@@ -81,7 +81,7 @@ fn predictions_have_many_scripts_that_run_with_keys_that_vary() {
 }
 
 #[test]
-fn texts_and_options_are_not_too_many() {
+fn lint_enforces_limits_on_word_and_option_counts() {
     let words = |count: usize| vec!["word"; count].join(" ");
     let stem = format!("{} Whom does", words(65));
     breaks(
@@ -133,7 +133,7 @@ fn texts_and_options_are_not_too_many() {
 }
 
 #[test]
-fn a_sound_draft_has_no_findings_whatever_its_hints_say() {
+fn a_valid_draft_with_acceptable_hints_has_no_findings() {
     let report = changed("Look closer.", "Look closer.");
     assert!(report.is_clean(), "{}", report.render(80));
     assert!(!report.whole && report.spelling);
@@ -153,7 +153,7 @@ fn a_sound_draft_has_no_findings_whatever_its_hints_say() {
 }
 
 #[test]
-fn a_prediction_with_another_script_asks_something_else() {
+fn predictions_with_the_same_stem_and_different_scripts_are_not_duplicates() {
     let same_stem = |questions: &[&str]| {
         let asked = |question: &&str| {
             let (before, after) = question.split_once("stem =").unwrap();
@@ -173,7 +173,7 @@ fn a_prediction_with_another_script_asks_something_else() {
 }
 
 #[test]
-fn a_print_may_be_wrong_in_one_draw_and_right_in_another_but_not_right_in_all() {
+fn a_known_wrong_answer_may_be_correct_in_some_variants_but_not_all() {
     let report = changed("answer = \"(nothing)\"", "answer = \"error ambiguous\"");
     assert!(report.is_clean(), "{}", report.render(80));
     let text = changed("w = [2, 3]", "w = [2, 1]").render(80);
@@ -189,7 +189,7 @@ fn a_print_may_be_wrong_in_one_draw_and_right_in_another_but_not_right_in_all() 
 }
 
 #[test]
-fn a_report_fits_its_width_and_is_json() {
+fn a_report_fits_its_width_and_serializes_to_json() {
     let report = changed("Look closer.", "Look \u{2013} closer. ");
     for width in [40, 80] {
         for line in report.render(width).lines() {
@@ -216,7 +216,7 @@ fn a_report_fits_its_width_and_is_json() {
 }
 
 #[test]
-fn the_runs_are_counted_to_their_end() {
+fn lint_reports_progress_for_every_script_run() {
     let mut counts = Vec::new();
     let bank = read(&completed(&format!("{TEXT}{NUMBER}")), MISCONCEPTIONS, "");
     let report = lint_watched(&bank, &exists, &mut |done, all| counts.push((done, all)));

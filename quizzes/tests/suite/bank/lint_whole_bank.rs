@@ -85,7 +85,7 @@ fn of_whole(change: impl Fn(&mut String, &mut String, &mut String)) -> LintRepor
 }
 
 #[test]
-fn a_sound_whole_bank_has_no_findings() {
+fn a_valid_complete_bank_has_no_findings() {
     let report = of_whole(|_, _, _| {});
     assert!(report.is_clean(), "{}", report.render(80));
     assert!(
@@ -97,7 +97,7 @@ fn a_sound_whole_bank_has_no_findings() {
 }
 
 #[test]
-fn a_whole_bank_has_its_shares() {
+fn lint_checks_the_distribution_of_difficulty_exam_questions_and_option_lengths() {
     let every = |find: &'static str, put: &'static str| {
         of_whole(move |questions, _, _| {
             assert!(questions.contains(find), "{find}");
@@ -125,7 +125,7 @@ fn a_whole_bank_has_its_shares() {
 }
 
 #[test]
-fn the_right_options_of_a_whole_bank_stand_at_every_place() {
+fn lint_reports_correct_options_concentrated_in_one_position() {
     let report = of_whole(|questions, _, _| {
         let right = "  { text = \"The one on duty\", correct = true, feedback = \"That is what duty means.\" },\n";
         let first = "  { text = \"Nobody until morning\"";
@@ -141,7 +141,7 @@ fn the_right_options_of_a_whole_bank_stand_at_every_place() {
 }
 
 #[test]
-fn a_whole_bank_covers_every_lesson_and_type() {
+fn lint_requires_coverage_of_every_lesson_and_question_type() {
     let drop_kind = |kind: &'static str, of: fn(usize) -> bool| {
         of_whole(move |questions, _, _| {
             let mut at = 0;
@@ -177,7 +177,7 @@ fn a_whole_bank_covers_every_lesson_and_type() {
 }
 
 #[test]
-fn a_whole_bank_has_an_exam_and_a_poll_of_every_lesson() {
+fn lint_requires_an_exam_question_and_a_poll_for_every_lesson() {
     let report = of_whole(|questions, _, _| {
         let mut lessons = questions.split("lesson = 7\n");
         let before = lessons.next().unwrap().to_owned();
@@ -199,7 +199,7 @@ fn a_whole_bank_has_an_exam_and_a_poll_of_every_lesson() {
 }
 
 #[test]
-fn much_of_a_whole_bank_is_active() {
+fn lint_requires_enough_prediction_numeric_or_scenario_questions() {
     let report = of_whole(|questions, _, _| {
         *questions = questions.replace("\"scenario\"", "\"trap\"");
     });
@@ -211,7 +211,7 @@ fn much_of_a_whole_bank_is_active() {
 }
 
 #[test]
-fn every_misconception_of_a_whole_bank_is_stood_for() {
+fn lint_reports_unused_misconceptions_only_in_a_complete_bank() {
     let unused = MISCONCEPTIONS.replace("\"even\"", "\"odd\"");
     let report = of_whole(|_, misconceptions, _| misconceptions.push_str(&unused));
     found(
@@ -227,7 +227,7 @@ fn every_misconception_of_a_whole_bank_is_stood_for() {
 }
 
 #[test]
-fn the_right_option_is_not_the_shortest_throughout() {
+fn lint_reports_when_the_correct_option_is_too_often_the_shortest() {
     let report = of_whole(|questions, _, _| {
         *questions = questions.replace("The one that is nearest", "The one near me");
     });

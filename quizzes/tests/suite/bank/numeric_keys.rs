@@ -5,7 +5,7 @@ use kvorum_quiz::bank::Body;
 use kvorum_quiz::{AnswerInput, DrawnQuestion};
 
 #[test]
-fn numeric_keys_agree_with_counts_and_enumerations() {
+fn numeric_answer_keys_match_independent_calculations() {
     let bank = super::bank();
     let mut checked = 0;
     for question in bank.questions() {

@@ -25,7 +25,7 @@ fn written(text: &str) -> Result<Vec<Prompt>, String> {
 }
 
 #[test]
-fn a_mistake_is_named_with_its_field() {
+fn a_prompt_error_names_the_invalid_field() {
     let none = TempDir::new().unwrap();
     assert_eq!(Prompt::from_folder(none.path()), Ok(Vec::new()));
     assert_eq!(written(PROMPTS).unwrap().len(), 1);
@@ -52,7 +52,7 @@ fn a_mistake_is_named_with_its_field() {
 }
 
 #[test]
-fn each_rule_finds_what_breaks_it() {
+fn each_prompt_lint_rule_detects_its_violations() {
     let bank = read(&completed(SINGLE), MISCONCEPTIONS, POLL);
     let findings = |text: &str| {
         let mut report = lint(&bank, &exists);

@@ -36,7 +36,7 @@ fn an_edit_changes_only_the_revision() {
 }
 
 #[test]
-fn a_mistake_in_a_question_is_named_with_file_question_and_field() {
+fn a_question_error_names_the_file_question_and_field() {
     for (name, question) in [
         ("numeric", NUMERIC),
         ("single", SINGLE),
@@ -55,7 +55,7 @@ fn a_mistake_in_a_question_is_named_with_file_question_and_field() {
 }
 
 #[test]
-fn a_poll_asks_twice_one_side_holds_and_a_mistake_is_named() {
+fn a_valid_poll_loads_and_an_invalid_one_is_rejected_with_the_reason() {
     let questions = completed(NUMERIC);
     let bank = read(&questions, POLL).unwrap();
     assert!(bank.poll(2).is_none() && bank.polls().count() == 1);
@@ -85,7 +85,7 @@ fn a_poll_asks_twice_one_side_holds_and_a_mistake_is_named() {
 }
 
 #[test]
-fn too_many_combinations_are_refused() {
+fn too_many_parameter_combinations_are_rejected() {
     let values: Vec<String> = (1..=65).map(|value| value.to_string()).collect();
     let values = values.join(", ");
     let params = format!("nodes = [{values}], more = [{values}]");
@@ -131,7 +131,7 @@ fn a_folder_is_read_in_the_order_of_its_names() {
 }
 
 #[test]
-fn a_missing_or_misspelt_field_is_named_with_its_line() {
+fn a_missing_or_misspelled_field_is_named_in_the_error() {
     let sound = completed(NUMERIC);
     let message = read(&sound.replace("difficulty =", "dificulty ="), "").unwrap_err();
     assert!(
@@ -149,7 +149,7 @@ fn a_missing_or_misspelt_field_is_named_with_its_line() {
 }
 
 #[test]
-fn an_id_stands_for_one_question() {
+fn duplicate_question_ids_are_rejected() {
     let message = read(&completed(&NUMERIC.repeat(2)), "").unwrap_err();
     assert!(message.contains("question 2"), "{message}");
     assert!(message.contains("this id is already in use"), "{message}");

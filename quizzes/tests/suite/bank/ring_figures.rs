@@ -30,7 +30,7 @@ fn is_near(figure: f64, expected: f64) -> bool {
 }
 
 #[test]
-fn tokens_and_imbalance_go_together_as_the_bank_says() {
+fn the_vnode_imbalance_numbers_in_the_bank_match_measurements() {
     let bank = super::bank();
     let truth = &bank.misconception("one-token-is-mild").unwrap().truth;
     let told = "about 30 virtual nodes per server to reduce that ratio to 1.3, and about 100 to reduce it to 1.16";

@@ -11,12 +11,12 @@ use super::{bank, question};
 const DRAWS: u64 = 40;
 
 #[test]
-fn every_draw_of_the_bank_works() {
+fn every_question_variant_can_be_generated() {
     bank().check_draws().unwrap();
 }
 
 #[test]
-fn the_bank_keeps_its_authors_rules() {
+fn the_shipped_bank_passes_lint() {
     let mut report = lint(&bank(), &has_place);
     let prompts = Prompt::embedded().unwrap_or_else(|error| panic!("{error}"));
     lint_prompts(&prompts, &bank(), &has_place, &mut report);
@@ -27,7 +27,7 @@ fn the_bank_keeps_its_authors_rules() {
 }
 
 #[test]
-fn the_right_option_s_place_is_even_on_the_screen() {
+fn the_correct_option_is_shuffled_evenly_across_positions() {
     let bank = bank();
     let mut shown = [0; 4];
     for question in bank.questions() {
@@ -53,7 +53,7 @@ fn the_right_option_s_place_is_even_on_the_screen() {
 
 /// The bank must never teach that quorum overlap (R + W > N) implies linearizability.
 #[test]
-fn the_overlap_question_is_not_keyed_yes() {
+fn the_quorum_overlap_answer_does_not_claim_linearizability() {
     let bank = bank();
     let question = question(&bank, "N = 3, W = 2, and R = 2. A colleague");
     let Body::Single(options) = &question.body else {

@@ -30,7 +30,7 @@ fn check(told: &str, read: Result<f64, String>, expected: &Value) {
 type Reader = fn(&str) -> Result<f64, String>;
 
 #[test]
-fn numbers_sizes_shares_and_times_are_read_as_people_write_them() {
+fn human_readable_numbers_sizes_fractions_and_durations_are_parsed() {
     let readers: [(&str, Reader); 5] = [
         ("counts", typed::count),
         ("sizes", |text| typed::size(text).map(|size| size.bytes)),
@@ -51,7 +51,7 @@ fn numbers_sizes_shares_and_times_are_read_as_people_write_them() {
 }
 
 #[test]
-fn a_day_is_read_as_people_write_it_and_two_readings_are_both_named() {
+fn common_date_formats_are_parsed_and_ambiguous_dates_list_both_meanings() {
     for case in cases("days") {
         let [told, expected] = [0, 1].map(|at| case[at].as_str().unwrap());
         match typed::day(told, date(2026, 12, 21)) {
@@ -74,7 +74,7 @@ fn a_prediction_is_compared_by_its_meaning() {
 }
 
 #[test]
-fn an_answer_is_marked_as_the_table_says() {
+fn typed_answers_get_their_expected_grades() {
     let bank = super::bank();
     let mut otherwise = Vec::new();
     for case in cases("answers") {

@@ -104,7 +104,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 60, ..ProptestConfig::default() })]
 
     #[test]
-    fn a_record_that_grew_equals_one_that_is_folded_again(changes in changes()) {
+    fn incrementally_updated_state_matches_a_full_rebuild(changes in changes()) {
         let folder = TempDir::new().unwrap();
         let path = folder.path().join("record.sqlite");
         let mut record = Record::open(&path).unwrap();
@@ -116,7 +116,7 @@ proptest! {
     }
 
     #[test]
-    fn a_record_comes_out_of_an_export_as_it_went_in(changes in changes()) {
+    fn a_database_round_trips_through_export_and_import(changes in changes()) {
         let folder = TempDir::new().unwrap();
         let (here, there) = (folder.path().join("here.sqlite"), folder.path().join("there.sqlite"));
         let mut record = Record::open(&here).unwrap();
@@ -140,7 +140,7 @@ proptest! {
 }
 
 #[test]
-fn two_machines_are_joined_by_the_times_of_their_answers() {
+fn an_import_merges_answers_from_two_machines_in_timestamp_order() {
     let folder = TempDir::new().unwrap();
     let open = |name: &str| Record::open(&folder.path().join(name)).unwrap();
     let days = [0, 3, 9, 20].map(|day| day * DAY_MS);
@@ -164,7 +164,7 @@ fn two_machines_are_joined_by_the_times_of_their_answers() {
 }
 
 #[test]
-fn a_line_that_is_none_is_named_and_nothing_is_taken_in() {
+fn an_invalid_line_is_reported_and_nothing_is_imported() {
     let (_folder, record) = fresh();
     record.append(&attempt("a", 2, true, 1)).unwrap();
     let new = exported(&record).replace("\"at_ms\":1", "\"at_ms\":2");
@@ -200,7 +200,7 @@ fn a_line_that_is_none_is_named_and_nothing_is_taken_in() {
 }
 
 #[test]
-fn a_lesson_that_is_reset_begins_anew_and_keeps_its_answers() {
+fn resetting_a_lesson_clears_its_progress_and_keeps_its_answers() {
     let (_folder, mut record) = fresh();
     for at_ms in [1, 2, 900] {
         record.append(&attempt("a", 2, false, at_ms)).unwrap();
@@ -226,7 +226,7 @@ fn a_lesson_that_is_reset_begins_anew_and_keeps_its_answers() {
 }
 
 #[test]
-fn an_import_takes_a_reset_back_that_came_after_the_export() {
+fn an_import_undoes_a_reset_made_after_the_export() {
     let (_folder, mut record) = fresh();
     let path = record.path().to_owned();
     for at_ms in [1, 2, 3] {
@@ -258,7 +258,7 @@ fn an_import_takes_a_reset_back_that_came_after_the_export() {
 }
 
 #[test]
-fn an_export_is_read_however_it_was_saved() {
+fn an_import_accepts_utf16_byte_order_marks_and_any_line_ending() {
     let (_folder, record) = fresh();
     for at_ms in [1, 2] {
         record
@@ -280,7 +280,7 @@ fn an_export_is_read_however_it_was_saved() {
 }
 
 #[test]
-fn the_forecast_is_kept_before_the_answer_is_known() {
+fn the_stored_forecast_is_computed_before_the_answer_is_applied() {
     let (_folder, record) = fresh();
     let foretold = Attempt {
         forecast: Some(0.99),
@@ -298,7 +298,7 @@ fn the_forecast_is_kept_before_the_answer_is_known() {
 }
 
 #[test]
-fn answers_that_another_program_added_are_folded_in() {
+fn answers_inserted_by_another_program_update_the_learner_state() {
     let folder = TempDir::new().unwrap();
     let path = folder.path().join("record.sqlite");
     drop(Record::open(&path).unwrap());
@@ -314,7 +314,7 @@ fn answers_that_another_program_added_are_folded_in() {
 }
 
 #[test]
-fn the_latest_plan_holds() {
+fn the_latest_plan_wins_and_an_invalid_plan_is_rejected() {
     let (_folder, record) = fresh();
     assert_eq!(record.plan().unwrap(), None);
     let plan = |at_ms, minutes| InterviewPlan {
@@ -331,7 +331,7 @@ fn the_latest_plan_holds() {
 
 /// Another program can write any timestamp that the schema allows. Even `i64::MAX` must not break later operations.
 #[test]
-fn times_at_the_end_of_the_world_break_nothing() {
+fn extreme_timestamps_do_not_break_progress_or_planning() {
     let (_folder, mut record) = fresh();
     record.append(&attempt("a", 2, true, 0)).unwrap();
     let other = rusqlite::Connection::open(record.path()).unwrap();

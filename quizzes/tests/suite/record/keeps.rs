@@ -6,7 +6,7 @@ use kvorum_quiz::{Attempt, AttemptFilter, AttemptKind, Record, RecordError};
 use super::{all, attempt, fresh};
 
 #[test]
-fn an_answer_comes_back_whole_after_reopening() {
+fn answers_are_intact_after_reopening() {
     let (_folder, record) = fresh();
     let first = Attempt {
         seed: 4_294_967_295,
@@ -27,7 +27,7 @@ fn an_answer_comes_back_whole_after_reopening() {
 }
 
 #[test]
-fn a_filter_reads_only_what_it_names() {
+fn a_filter_returns_only_matching_attempts() {
     let (_folder, record) = fresh();
     for (kind, item, lesson) in [
         (AttemptKind::Quiz, "a", 2),
@@ -73,7 +73,7 @@ fn a_filter_reads_only_what_it_names() {
 }
 
 #[test]
-fn a_lesson_counts_an_item_as_known_by_its_latest_answer() {
+fn lesson_counts_cover_all_answers_and_item_state_tracks_the_latest() {
     let (_folder, record) = fresh();
     for (item, lesson, right, at_ms) in [
         ("a", 2, false, 10),
@@ -114,7 +114,7 @@ fn a_lesson_counts_an_item_as_known_by_its_latest_answer() {
 }
 
 #[test]
-fn no_statement_changes_or_deletes_an_answer() {
+fn sql_statements_cannot_update_or_delete_answers() {
     let (_folder, mut record) = fresh();
     record.append(&attempt("a", 2, true, 1)).unwrap();
     let plan = InterviewPlan {
@@ -151,7 +151,7 @@ fn no_statement_changes_or_deletes_an_answer() {
 }
 
 #[test]
-fn an_answer_that_breaks_a_rule_is_refused_and_the_rest_stays() {
+fn an_invalid_answer_is_rejected_and_existing_answers_are_kept() {
     let (_folder, record) = fresh();
     record.append(&attempt("a", 2, true, 1)).unwrap();
     for wrong in [
@@ -178,7 +178,7 @@ fn an_answer_that_breaks_a_rule_is_refused_and_the_rest_stays() {
 }
 
 #[test]
-fn a_pasted_novel_is_cut_at_a_character() {
+fn an_oversized_answer_is_truncated_at_a_character_boundary() {
     let (_folder, record) = fresh();
     let novel = Attempt {
         answer: "é".repeat(1_000_000),
@@ -190,7 +190,7 @@ fn a_pasted_novel_is_cut_at_a_character() {
 
 /// Users may copy only the main database file, even while a quiz has it open.
 #[test]
-fn a_plain_copy_of_an_open_record_has_every_answer() {
+fn a_file_copy_of_an_open_database_has_every_answer() {
     let (folder, record) = fresh();
     for at_ms in 0..9 {
         record.append(&attempt("a", 2, true, at_ms)).unwrap();
@@ -204,7 +204,7 @@ fn a_plain_copy_of_an_open_record_has_every_answer() {
 }
 
 #[test]
-fn the_file_is_whole_by_itself_and_carries_our_mark() {
+fn the_database_uses_a_rollback_journal_and_has_the_kvorum_application_id() {
     let (_folder, record) = fresh();
     let other = rusqlite::Connection::open(record.path()).unwrap();
     let number = |name: &str| -> i64 {
@@ -230,7 +230,7 @@ fn the_file_is_whole_by_itself_and_carries_our_mark() {
 }
 
 #[test]
-fn a_misconception_is_weak_until_its_items_are_answered_without_it() {
+fn a_misconception_stays_open_until_its_questions_are_answered_without_it() {
     let (_folder, record) = fresh();
     let shows = |item: &str, misconceptions: &[&str], at_ms| Attempt {
         misconceptions: misconceptions.iter().map(|&id| id.to_owned()).collect(),

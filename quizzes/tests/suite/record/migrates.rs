@@ -66,7 +66,7 @@ fn version(path: &Path) -> i64 {
 }
 
 #[test]
-fn a_version_1_record_keeps_its_answers_and_takes_new_ones() {
+fn a_version_1_database_keeps_its_answers_and_accepts_new_ones() {
     let (folder, path) = placed(V1, 1);
     let newer = Attempt {
         misconceptions: vec!["perfect-balance".to_owned()],
@@ -83,7 +83,7 @@ fn a_version_1_record_keeps_its_answers_and_takes_new_ones() {
 }
 
 #[test]
-fn a_version_2_record_keeps_its_answers_and_everything_follows_from_them() {
+fn a_version_2_database_keeps_its_answers_and_rebuilds_derived_state() {
     let (_folder, path) = placed(V2, 2);
     let record = Record::open(&path).unwrap();
     let attempts = all(&record);
@@ -100,7 +100,7 @@ fn a_version_2_record_keeps_its_answers_and_everything_follows_from_them() {
 }
 
 #[test]
-fn a_record_and_an_export_of_release_0_1_0_open_whole() {
+fn a_database_and_an_export_from_release_0_1_0_load_without_loss() {
     let (folder, path) = placed(V3, 3);
     let record = Record::open(&path).unwrap();
     assert_eq!(record.count().unwrap(), 13);
@@ -140,7 +140,7 @@ fn a_progress_database_of_release_53f1c7c_opens_complete_and_accepts_answers() {
 }
 
 #[test]
-fn a_climbed_record_has_the_schema_of_a_new_one() {
+fn a_migrated_database_has_the_same_schema_as_a_new_one() {
     let folder = TempDir::new().unwrap();
     let climbed = folder.path().join("climbed.sqlite");
     let fresh = folder.path().join("fresh.sqlite");
@@ -160,7 +160,7 @@ fn a_climbed_record_has_the_schema_of_a_new_one() {
 }
 
 #[test]
-fn a_climb_that_fails_half_way_leaves_the_old_record() {
+fn a_failed_migration_is_rolled_back() {
     let (_folder, path) = placed(V1, 1);
     let other = rusqlite::Connection::open(&path).unwrap();
     // The second migration adds a column and then creates this index. Taking the index's name makes it fail halfway.

@@ -91,7 +91,7 @@ fn finish(child: Child) -> String {
 }
 
 #[test]
-fn four_processes_open_and_write_one_new_record() {
+fn four_processes_can_open_and_write_one_new_database() {
     let folder = TempDir::new().unwrap();
     let path = folder.path().join("record.sqlite");
     let names = ["a", "b", "c", "d"];
@@ -112,7 +112,7 @@ fn four_processes_open_and_write_one_new_record() {
 /// Eight processes race to create the same database, in several rounds. Every setup step must wait for the lock instead
 /// of failing.
 #[test]
-fn a_new_record_is_made_by_many_at_once() {
+fn many_processes_can_create_the_same_database_concurrently() {
     for _ in 0..12 {
         let folder = TempDir::new().unwrap();
         let path = folder.path().join("record.sqlite");
@@ -127,7 +127,7 @@ fn a_new_record_is_made_by_many_at_once() {
 }
 
 #[test]
-fn what_was_saved_survives_sigkill() {
+fn saved_answers_survive_sigkill() {
     for round in 0..20 {
         let folder = TempDir::new().unwrap();
         let path = folder.path().join("record.sqlite");
@@ -158,7 +158,7 @@ fn what_was_saved_survives_sigkill() {
 /// Four processes find the database corrupt at the same time. Only one moves it aside, and all four write to its
 /// replacement without losing an answer.
 #[test]
-fn a_damaged_record_is_set_aside_once() {
+fn concurrent_processes_quarantine_a_corrupt_database_only_once() {
     for round in 0..5 {
         let folder = TempDir::new().unwrap();
         let path = folder.path().join("record.sqlite");
@@ -194,7 +194,7 @@ fn allow(path: &Path, mode: u32) {
 }
 
 #[test]
-fn a_folder_without_the_right_to_write_is_named() {
+fn writing_in_a_read_only_directory_fails_with_an_actionable_error() {
     let folder = TempDir::new().unwrap();
     let path = folder.path().join("record.sqlite");
     drop(Record::open(&path).unwrap());
@@ -214,7 +214,7 @@ fn a_folder_without_the_right_to_write_is_named() {
 }
 
 #[test]
-fn a_record_without_the_right_to_write_can_be_read() {
+fn a_read_only_database_can_be_read() {
     let folder = TempDir::new().unwrap();
     let path = folder.path().join("it's 100% my record?.sqlite");
     let record = Record::open(&path).unwrap();
@@ -262,7 +262,7 @@ fn a_record_without_the_right_to_write_can_be_read() {
 
 /// A read-only database with an old schema is migrated in memory.
 #[test]
-fn an_older_record_without_the_right_to_write_can_be_read() {
+fn a_read_only_database_with_an_older_schema_can_be_read() {
     for (older, answers) in [
         (&include_bytes!("../../fixtures/record-v1.sqlite")[..], 3),
         (&include_bytes!("../../fixtures/record-v2.sqlite")[..], 5),
@@ -292,7 +292,7 @@ fn an_older_record_without_the_right_to_write_can_be_read() {
 /// Release 0.1.0 kept the latest answers in a write-ahead log (WAL). The WAL is next to the symlink's target, not next
 /// to the symlink.
 #[test]
-fn a_linked_record_is_read_with_its_log() {
+fn a_symlinked_database_is_read_with_its_wal() {
     let folder = TempDir::new().unwrap();
     let (there, link) = (
         folder.path().join("there.sqlite"),

@@ -48,7 +48,7 @@ fn refusal(path: &Path) -> RecordError {
 }
 
 #[test]
-fn what_never_was_a_record_is_refused_and_not_moved() {
+fn a_non_database_file_is_rejected_and_not_moved() {
     let folder = TempDir::new().unwrap();
     let path = folder.path().join("notes.txt");
     let notes = "Ask about the write path. attempt, record, KVOR.\n".repeat(200);
@@ -90,7 +90,7 @@ fn killed(folder: &TempDir) -> PathBuf {
 }
 
 #[test]
-fn a_damaged_record_is_set_aside_whole_with_its_log() {
+fn a_corrupt_database_is_quarantined_unchanged_with_its_wal() {
     let folder = TempDir::new().unwrap();
     let path = killed(&folder);
     let mut bytes = fs::read(&path).unwrap();
@@ -125,7 +125,7 @@ fn a_damaged_record_is_set_aside_whole_with_its_log() {
 }
 
 #[test]
-fn a_record_that_lacks_its_end_gives_back_the_rest() {
+fn most_answers_are_salvaged_from_a_truncated_database() {
     let folder = TempDir::new().unwrap();
     let path = written(&folder, 200);
     let sound = fs::read(&path).unwrap();
@@ -136,7 +136,7 @@ fn a_record_that_lacks_its_end_gives_back_the_rest() {
 }
 
 #[test]
-fn what_can_be_read_of_a_damaged_record_goes_into_the_next_one() {
+fn readable_answers_are_salvaged_from_a_corrupt_database_into_the_new_one() {
     let folder = TempDir::new().unwrap();
     let path = written(&folder, 200);
     let sound = fs::read(&path).unwrap();
@@ -161,7 +161,7 @@ fn what_can_be_read_of_a_damaged_record_goes_into_the_next_one() {
 }
 
 #[test]
-fn an_answer_given_while_the_record_is_set_aside_goes_into_the_next_one() {
+fn an_open_handle_writes_to_the_new_database_after_a_quarantine() {
     let folder = TempDir::new().unwrap();
     let path = written(&folder, 40);
     let open = Record::open(&path).unwrap();
@@ -182,7 +182,7 @@ fn an_answer_given_while_the_record_is_set_aside_goes_into_the_next_one() {
 /// SQLite finds a rollback journal by its path. A connection to the moved database could therefore mistake the
 /// replacement's journal for one left by a crash.
 #[test]
-fn who_reads_a_record_that_was_set_aside_leaves_the_next_one_s_journal_alone() {
+fn a_reader_of_a_quarantined_database_leaves_the_new_journal_intact() {
     let folder = TempDir::new().unwrap();
     let path = written(&folder, 3);
     let open = Record::open(&path).unwrap();
@@ -201,7 +201,7 @@ fn who_reads_a_record_that_was_set_aside_leaves_the_next_one_s_journal_alone() {
 /// another thread may have created the replacement database.
 #[cfg(unix)]
 #[test]
-fn a_record_made_while_the_one_set_aside_is_read_keeps_its_journal() {
+fn a_database_created_during_a_read_of_the_quarantined_one_keeps_its_journal() {
     let folder = TempDir::new().unwrap();
     let path = written(&folder, 3);
     let open = Record::open(&path).unwrap();
@@ -230,7 +230,7 @@ fn a_record_made_while_the_one_set_aside_is_read_keeps_its_journal() {
 }
 
 #[test]
-fn no_record_is_opened_while_it_is_being_set_aside() {
+fn a_database_cannot_be_opened_while_it_is_being_quarantined() {
     let folder = TempDir::new().unwrap();
     let path = written(&folder, 3);
     let mover = fs::OpenOptions::new()
@@ -244,7 +244,7 @@ fn no_record_is_opened_while_it_is_being_set_aside() {
 }
 
 #[test]
-fn an_emptied_record_does_not_take_its_log_along() {
+fn an_emptied_database_is_reported_as_corrupt_and_its_wal_is_preserved() {
     let folder = TempDir::new().unwrap();
     let path = killed(&folder);
     fs::write(&path, "").unwrap();
@@ -256,7 +256,7 @@ fn an_emptied_record_does_not_take_its_log_along() {
 
 /// To keep startup fast, opening a large database verifies only part of it. An explicit check finds the corruption.
 #[test]
-fn damage_in_the_depths_of_a_long_record_is_found_by_a_check() {
+fn an_integrity_check_finds_corruption_deep_in_a_large_database() {
     let folder = TempDir::new().unwrap();
     let path = folder.path().join("record.sqlite");
     let record = Record::open(&path).unwrap();
@@ -289,7 +289,7 @@ fn damage_in_the_depths_of_a_long_record_is_found_by_a_check() {
 }
 
 #[test]
-fn a_record_cut_short_or_scribbled_over_is_called_damaged() {
+fn a_truncated_or_overwritten_database_is_reported_as_corrupt() {
     let folder = TempDir::new().unwrap();
     let path = written(&folder, 200);
     let sound = fs::read(&path).unwrap();
@@ -341,7 +341,7 @@ proptest! {
 }
 
 #[test]
-fn a_later_release_s_record_is_refused_by_version() {
+fn a_database_with_a_newer_schema_version_is_rejected() {
     let folder = TempDir::new().unwrap();
     let path = written(&folder, 3);
     let other = rusqlite::Connection::open(&path).unwrap();
@@ -356,7 +356,7 @@ fn a_later_release_s_record_is_refused_by_version() {
 }
 
 #[test]
-fn another_program_s_database_is_refused_unchanged() {
+fn a_database_from_another_program_is_rejected_and_left_unchanged() {
     let folder = TempDir::new().unwrap();
     let path = folder.path().join("bookmarks.sqlite");
     let other = rusqlite::Connection::open(&path).unwrap();
@@ -369,7 +369,7 @@ fn another_program_s_database_is_refused_unchanged() {
 }
 
 #[test]
-fn a_place_that_cannot_hold_a_file_is_named() {
+fn an_unusable_database_path_is_reported() {
     let folder = TempDir::new().unwrap();
     let error = Record::open(folder.path()).unwrap_err();
     assert!(matches!(error, RecordError::NotAFile { .. }), "{error}");
@@ -381,7 +381,7 @@ fn a_place_that_cannot_hold_a_file_is_named() {
 }
 
 #[test]
-fn an_empty_file_becomes_a_record() {
+fn an_empty_file_is_initialized_as_a_database() {
     let folder = TempDir::new().unwrap();
     let path = folder.path().join("record.sqlite");
     fs::write(&path, "").unwrap();

@@ -46,7 +46,7 @@ fn answer<'a>(
 }
 
 #[test]
-fn a_beginner_starts_with_the_first_lessons_and_what_is_not_hard() {
+fn a_beginner_starts_with_early_lessons_and_easier_questions() {
     let bank = bank();
     let asked = answer(
         &mut chooser(&bank, Learner::default(), QuestionPool::Practice, FAR_MS),
@@ -67,7 +67,7 @@ fn lessons(asked: &[&Question]) -> Vec<u8> {
 }
 
 #[test]
-fn no_more_than_two_of_one_lesson_follow_each_other_and_nothing_is_asked_twice() {
+fn at_most_two_consecutive_questions_share_a_lesson_and_none_repeats() {
     let bank = bank();
     let count = 60;
     let asked = answer(
@@ -90,7 +90,7 @@ fn no_more_than_two_of_one_lesson_follow_each_other_and_nothing_is_asked_twice()
 }
 
 #[test]
-fn a_session_asks_more_than_what_is_quickly_answered() {
+fn a_session_on_any_lesson_includes_a_prediction_question() {
     let bank = bank();
     for lesson in bank.lessons() {
         let mut candidates = practised(&bank);
@@ -122,7 +122,7 @@ fn a_weak_learner_is_asked_easier_new_questions_than_a_strong_one() {
 }
 
 #[test]
-fn what_is_about_to_be_forgotten_comes_before_what_is_new_while_there_is_time() {
+fn due_questions_come_before_new_ones_unless_the_interview_is_near() {
     let bank = bank();
     let questions = practised(&bank);
     let mut learner = Learner::default();
@@ -175,7 +175,7 @@ fn what_is_about_to_be_forgotten_comes_before_what_is_new_while_there_is_time() 
 }
 
 #[test]
-fn a_miss_comes_back_after_three_others_when_little_else_is_left() {
+fn a_missed_question_in_a_small_pool_repeats_after_at_least_three_others() {
     let bank = bank();
     let few: Vec<&Question> = practised(&bank).into_iter().take(6).collect();
     let mut chooser =
@@ -189,7 +189,7 @@ fn a_miss_comes_back_after_three_others_when_little_else_is_left() {
 }
 
 #[test]
-fn bringing_every_miss_back_asks_it_after_three_others_once() {
+fn with_repeats_enabled_a_missed_question_is_asked_once_more_after_three_others() {
     let bank = bank();
     let mut chooser =
         chooser(&bank, Learner::default(), QuestionPool::Practice, FAR_MS).bringing_back();
@@ -203,7 +203,7 @@ fn bringing_every_miss_back_asks_it_after_three_others_once() {
 }
 
 #[test]
-fn an_exam_asks_what_was_held_back_and_practice_never_does() {
+fn exams_use_only_reserved_questions_and_practice_never_does() {
     let Desk { bank, record, .. } = &Desk::new();
     let asked = |purpose| {
         let mut chooser = Chooser::new(bank, record, purpose, None, 3, NOW_MS).unwrap();
@@ -222,7 +222,7 @@ fn an_exam_asks_what_was_held_back_and_practice_never_does() {
 }
 
 #[test]
-fn the_horizon_is_the_interview_or_three_weeks() {
+fn the_planning_horizon_is_the_interview_date_or_three_weeks() {
     assert_eq!(horizon(Some(NEAR_MS), NOW_MS), NEAR_MS);
     let usual = NOW_MS + 21 * DAY_MS;
     assert_eq!(horizon(None, NOW_MS), usual);
@@ -231,7 +231,7 @@ fn the_horizon_is_the_interview_or_three_weeks() {
 }
 
 #[test]
-fn the_gain_is_high_for_the_forgotten_and_low_for_the_fresh() {
+fn review_gain_grows_with_time_since_the_last_answer() {
     let bank = bank();
     let question = practised(&bank)[0];
     let answered = |days_ago: i64| {
@@ -253,7 +253,7 @@ proptest! {
 
     /// The same seed and answers select the same questions, and every forecast is a probability from 0 to 1.
     #[test]
-    fn a_session_can_be_played_again(seed: u64, answers in prop::collection::vec(any::<bool>(), 1..30), days in 0..60_i64) {
+    fn question_selection_is_deterministic_for_the_same_seed_and_answers(seed: u64, answers in prop::collection::vec(any::<bool>(), 1..30), days in 0..60_i64) {
         let bank = bank();
         let session = || {
             let interview_ms = NOW_MS + days * DAY_MS;

@@ -18,7 +18,7 @@ fn exam(count: usize) -> SessionOptions<'static> {
 }
 
 #[test]
-fn nothing_is_said_until_the_end_and_then_everything() {
+fn an_exam_withholds_all_feedback_until_the_final_report() {
     let desk = Desk::new();
     let asked_in_exam = RefCell::new(Vec::<Uuid>::new());
     let mut player = Player::new(&desk.bank, |asked| {
@@ -129,7 +129,7 @@ fn an_exam_gives_no_hints_and_leaving_it_gives_the_report() {
 }
 
 #[test]
-fn the_report_fits_its_width_and_can_be_read_out() {
+fn the_report_fits_its_width_and_supports_screen_readers() {
     for (width, plain) in [(40, false), (80, false), (40, true)] {
         let desk = Desk::new();
         let mut player = Player::new(&desk.bank, |asked| vec![wrong_line(asked)]);

@@ -9,7 +9,7 @@ use kvorum_quiz::{Attempt, AttemptKind, Bank, Progress};
 use super::desk::Desk;
 
 #[test]
-fn a_passed_exercise_makes_ready_for_its_lesson() {
+fn a_passed_exercise_raises_readiness_for_its_lesson() {
     let ready = |checks: &[(bool, u8, u32, bool)]| {
         let Desk { bank, record, .. } = Desk::new();
         for (at, &(right, difficulty, hints, exam)) in (1..).zip(checks) {
@@ -58,7 +58,7 @@ fn a_passed_exercise_makes_ready_for_its_lesson() {
 const SESSIONS: u64 = 20;
 
 #[test]
-fn an_exercise_that_failed_brings_questions_of_its_own() {
+fn a_failed_exercise_prioritizes_related_questions() {
     let bank = Bank::embedded().unwrap();
     let call = ExerciseCall {
         lesson: 2,

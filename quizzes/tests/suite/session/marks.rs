@@ -21,7 +21,7 @@ fn short<'b>(desk: &'b Desk, lesson: u8) -> DrawnQuestion<'b> {
 }
 
 #[test]
-fn the_record_keeps_the_proposed_mark_and_the_learner_s_which_counts() {
+fn proposed_and_self_assessed_scores_are_both_saved_and_the_latter_counts() {
     let desk = Desk::new();
     let asked = short(&desk, 1);
     let input = AnswerInput::Text("My own words, which no keyword knows.".to_owned());
@@ -137,7 +137,7 @@ impl Terminal for Keys {
 }
 
 #[test]
-fn i_had_that_corrects_a_verdict() {
+fn the_learner_can_override_an_incorrect_verdict() {
     let desk = Desk::new();
     // If the feedback takes two screens, the first `i` only advances to the second screen.
     let mut keys = Keys::new(&["4", "i", "i", "i", "", "q"]);
@@ -158,7 +158,7 @@ fn i_had_that_corrects_a_verdict() {
 }
 
 #[test]
-fn a_verdict_never_scrolls_past_a_low_screen() {
+fn a_verdict_does_not_scroll_off_a_short_terminal() {
     let desk = Desk::new();
     let mut keys = Keys {
         own_answers: 30,

@@ -15,7 +15,7 @@ fn plain(mode: Mode) -> SessionOptions<'static> {
 }
 
 #[test]
-fn every_thing_is_said_in_a_sentence_with_its_label() {
+fn plain_mode_uses_labeled_sentences_without_graphics_or_color() {
     let desk = Desk::new();
     for mode in [Mode::Practice, Mode::Exam] {
         for is_right in [true, false] {
@@ -48,7 +48,7 @@ fn every_thing_is_said_in_a_sentence_with_its_label() {
 }
 
 #[test]
-fn a_script_is_read_line_by_line() {
+fn plain_mode_announces_a_script_line_by_line() {
     let desk = Desk::new();
     let mut player = Player::new(&desk.bank, |asked| vec![right_line(asked)]);
     desk.run(&mut player, &plain(Mode::Practice)).unwrap();
@@ -61,7 +61,7 @@ fn a_script_is_read_line_by_line() {
 }
 
 #[test]
-fn lines_that_are_typed_are_waited_for_in_words() {
+fn plain_mode_prompts_for_input_in_words() {
     let desk = Desk::new();
     let mut output = Vec::new();
     let mut typed = Lines::new(&b"?\nq\n"[..], &mut output).typed();

@@ -69,7 +69,7 @@ fn reads(outlook: &StudyPlan) -> Option<u8> {
 }
 
 #[test]
-fn every_day_fits_into_its_minutes() {
+fn each_daily_plan_fits_its_time_budget_or_explains_the_overrun() {
     let (new, begun) = (Desk::new(), Desk::new());
     for lesson in 1..=4 {
         begun.practises(lesson, 9, NOW_MS - 6 * DAY_MS);
@@ -108,7 +108,7 @@ fn every_day_fits_into_its_minutes() {
 }
 
 #[test]
-fn three_weeks_have_all_lessons_and_some_exercises() {
+fn a_three_week_plan_covers_all_lessons_and_some_exercises() {
     let outlook = Desk::new().plans(21, 30, NOW_MS);
     assert_eq!(
         kinds(&outlook),
@@ -129,7 +129,7 @@ fn three_weeks_have_all_lessons_and_some_exercises() {
 }
 
 #[test]
-fn where_time_is_short_the_most_asked_comes_first() {
+fn a_short_plan_starts_with_the_most_common_interview_topic() {
     let outlook = Desk::new().plans(4, 30, NOW_MS);
     assert_eq!(reads(&outlook), Some(2), "{outlook:#?}");
     assert!(outlook.lessons.len() < 10, "{outlook:#?}");
@@ -159,7 +159,7 @@ fn the_last_days_are_review_and_speaking() {
 }
 
 #[test]
-fn who_knows_much_starts_further_on() {
+fn a_learner_skips_lessons_passed_in_the_placement_test() {
     let desk = Desk::new();
     for lesson in 1..=10 {
         let knows = lesson <= 3;
@@ -183,7 +183,7 @@ fn who_knows_much_starts_further_on() {
 
 /// Answering questions during the day reduces the remaining work, but doesn't change that day's activities.
 #[test]
-fn a_day_s_plan_stays_and_is_worked_off() {
+fn the_daily_plan_stays_stable_as_its_tasks_are_completed() {
     let desk = Desk::new();
     desk.practises(1, 3, NOW_MS - DAY_MS);
     let before = desk.plans(21, 30, NOW_MS);

@@ -22,7 +22,7 @@ fn line(options: &[kvorum_quiz::bank::PollSide; 2], holds: bool) -> String {
 }
 
 #[test]
-fn a_poll_opens_closes_and_tells_how_the_answer_moved() {
+fn a_poll_opens_closes_and_reports_how_the_answer_changed() {
     for plain in [false, true] {
         let desk = Desk::new();
         let about = desk.bank.poll(2).unwrap().clone();
@@ -96,7 +96,7 @@ fn a_poll_opens_closes_and_tells_how_the_answer_moved() {
 }
 
 #[test]
-fn a_poll_without_an_answer_keeps_nothing_and_stays_open() {
+fn an_unanswered_poll_saves_nothing_and_stays_open() {
     let desk = Desk::new();
     for input in ["", "q\n", "3\n?\nzz\n\n5\n1\n"] {
         let (summary, screen) = desk.piped(input.as_bytes(), &poll(2, false));
@@ -112,7 +112,7 @@ fn a_poll_without_an_answer_keeps_nothing_and_stays_open() {
 }
 
 #[test]
-fn a_lesson_without_a_poll_says_which_have_one() {
+fn the_error_for_a_lesson_without_a_poll_lists_lessons_that_have_one() {
     let desk = Desk::new();
     let none = (1..=10).find(|lesson| desk.bank.poll(*lesson).is_none());
     if let Some(lesson) = none {

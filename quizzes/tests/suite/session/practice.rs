@@ -108,7 +108,7 @@ fn everything_on_the_screen_fits_its_width() {
 }
 
 #[test]
-fn a_miss_is_explained_with_its_misconception_and_the_way_on() {
+fn a_wrong_answer_is_explained_with_its_misconception_and_a_next_step() {
     let desk = Desk::new();
     let mut player = Player::new(&desk.bank, |asked| {
         vec![match asked.question().body.kind() {
@@ -156,7 +156,7 @@ fn a_miss_is_explained_with_its_misconception_and_the_way_on() {
 }
 
 #[test]
-fn a_person_is_asked_until_an_answer_comes_and_waits_between_two_questions() {
+fn an_interactive_session_reprompts_on_invalid_input_and_pauses_between_questions() {
     let desk = Desk::new();
     let mut numbers = 0;
     let mut player = Player::new(&desk.bank, |asked| {
@@ -191,7 +191,7 @@ fn a_person_is_asked_until_an_answer_comes_and_waits_between_two_questions() {
 }
 
 #[test]
-fn s_shows_the_run_of_the_prediction_that_was_answered() {
+fn pressing_s_shows_the_trace_of_the_answered_prediction() {
     for (plain, parts) in [
         (false, ["time", "put", "│", "▶"].as_slice()),
         (
@@ -244,7 +244,7 @@ fn s_shows_the_run_of_the_prediction_that_was_answered() {
 }
 
 #[test]
-fn a_hint_is_what_the_lesson_says_and_then_the_question_s_own() {
+fn the_first_hint_quotes_the_lesson_and_the_second_is_specific_to_the_question() {
     let desk = Desk::new();
     let mut player = Player::new(&desk.bank, |asked| {
         vec!["?".to_owned(), "?".to_owned(), right_line(asked)]
@@ -274,7 +274,7 @@ fn a_hint_is_what_the_lesson_says_and_then_the_question_s_own() {
 }
 
 #[test]
-fn a_review_asks_what_is_due_and_says_when_nothing_is() {
+fn a_review_asks_due_questions_or_reports_that_none_are_due() {
     let desk = Desk::new();
     let review = SessionOptions {
         mode: Mode::Review,
@@ -330,7 +330,7 @@ fn piped_answers_work_and_the_end_of_the_pipe_ends_the_session() {
 }
 
 #[test]
-fn q_stops_and_keeps_what_was_answered() {
+fn pressing_q_stops_the_session_and_keeps_its_answers() {
     let desk = Desk::new();
     let mut asked_so_far = 0;
     let mut player = Player::new(&desk.bank, |asked| {
@@ -361,7 +361,7 @@ impl Terminal for Interrupting {
 }
 
 #[test]
-fn ctrl_c_stops_and_is_told_apart() {
+fn ctrl_c_ends_the_session_as_interrupted() {
     let desk = Desk::new();
     for mode in [Mode::Practice, Mode::Exam, Mode::Poll(2)] {
         let options = SessionOptions {
@@ -385,7 +385,7 @@ fn nonsense(times: usize) -> Vec<String> {
 }
 
 #[test]
-fn a_line_that_is_no_answer_says_what_is_and_does_not_go_on_for_ever() {
+fn invalid_piped_input_is_explained_and_retries_are_limited() {
     let desk = Desk::new();
     let mut passed_over = 0;
     let mut player = Player::new(&desk.bank, |asked| match asked.question().body.kind() {
@@ -420,7 +420,7 @@ fn a_line_that_is_no_answer_says_what_is_and_does_not_go_on_for_ever() {
 }
 
 #[test]
-fn a_lesson_without_questions_says_which_have_some() {
+fn the_error_for_a_lesson_without_questions_lists_lessons_that_have_some() {
     let desk = Desk::new();
     let error = desk
         .run(&mut Lines::new(&b""[..], Vec::new()), &options(Some(11), 5))
@@ -450,7 +450,7 @@ impl Terminal for Closing<'_> {
 }
 
 #[test]
-fn an_answer_is_kept_before_its_feedback_is_shown() {
+fn an_answer_is_saved_before_its_feedback_is_shown() {
     let desk = Desk::new();
     let mut player = Player::new(&desk.bank, |asked| vec![right_line(asked)]);
     let error = desk
@@ -461,7 +461,7 @@ fn an_answer_is_kept_before_its_feedback_is_shown() {
 }
 
 #[test]
-fn exercises_and_quiz_answers_stand_side_by_side_in_progress() {
+fn progress_shows_both_exercises_and_quiz_answers() {
     let desk = Desk::new();
     let mut player = Player::new(&desk.bank, |asked| vec![right_line(asked)]);
     desk.run(&mut player, &options(Some(2), 5)).unwrap();

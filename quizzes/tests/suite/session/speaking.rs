@@ -143,7 +143,7 @@ fn options(count: usize) -> SessionOptions<'static> {
 }
 
 #[test]
-fn a_speech_ends_with_enter_or_with_the_time_and_its_mark_is_kept() {
+fn a_spoken_answer_ends_on_enter_or_timeout_and_its_score_is_saved() {
     let lectern = Lectern::new();
     let mut speaker = Speaker::new(&[(40, ""), (5, "g"), (90, "x"), (1, "h"), (2, "q")]);
     assert_eq!(speaker.speaks(&lectern, &options(3)), Ending::Stopped);
@@ -182,7 +182,7 @@ fn a_speech_ends_with_enter_or_with_the_time_and_its_mark_is_kept() {
 }
 
 #[test]
-fn ctrl_c_ends_a_speech_and_keeps_nothing_of_it() {
+fn ctrl_c_ends_a_spoken_answer_without_saving_it() {
     let lectern = Lectern::new();
     let mut speaker = Speaker::new(&[(3, "^C")]);
     assert_eq!(speaker.speaks(&lectern, &options(2)), Ending::Interrupted);
@@ -191,7 +191,7 @@ fn ctrl_c_ends_a_speech_and_keeps_nothing_of_it() {
 }
 
 #[test]
-fn a_screen_reader_hears_the_time() {
+fn plain_mode_announces_the_remaining_time() {
     let lectern = Lectern::new();
     // The key arrives after the time limit, so it is read as the self-assessment instead of ending the answer.
     let mut speaker = Speaker::new(&[(90, "a")]);
@@ -208,7 +208,7 @@ fn a_screen_reader_hears_the_time() {
 }
 
 #[test]
-fn without_keys_a_line_ends_the_speech() {
+fn with_line_buffered_input_enter_ends_a_spoken_answer() {
     let lectern = Lectern::new();
     let mut screen = Vec::new();
     let mut lines = Lines::new(&b"\nhard\n"[..], &mut screen).typed();
@@ -228,7 +228,7 @@ fn without_keys_a_line_ends_the_speech() {
 }
 
 #[test]
-fn what_fades_comes_before_what_is_new() {
+fn prompts_due_for_review_come_before_new_ones() {
     let lectern = Lectern::new();
     let first = lectern.chosen(None, 3, START_MS);
     assert!(first.iter().all(|prompt| prompt.lesson == 1), "{first:?}");
@@ -249,7 +249,7 @@ fn what_fades_comes_before_what_is_new() {
 }
 
 #[test]
-fn lessons_that_were_begun_take_turns() {
+fn prompts_alternate_between_started_lessons() {
     let lectern = Lectern::new();
     for lesson in [2, 5] {
         let prompt = lectern.chosen(Some(lesson), 1, START_MS)[0];
@@ -264,7 +264,7 @@ fn lessons_that_were_begun_take_turns() {
 }
 
 #[test]
-fn a_pipe_gets_questions_and_points() {
+fn piped_output_lists_questions_and_key_points_and_saves_nothing() {
     let lectern = Lectern::new();
     let sheet = speaking_sheet(
         &lectern.prompts,

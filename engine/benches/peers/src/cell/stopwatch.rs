@@ -82,7 +82,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_request_that_sleeps_does_not_work_and_one_that_spins_does() -> Result<()> {
+    fn working_time_counts_spinning_but_not_sleeping() -> Result<()> {
         const LONG: Duration = Duration::from_millis(50);
         let ((), slept) = time(true, || {
             std::thread::sleep(LONG);

@@ -14,7 +14,7 @@ fn a_shuffle_visits_each_number_once() {
 }
 
 #[test]
-fn a_shuffle_leaves_no_runs() {
+fn about_half_of_adjacent_shuffled_pairs_are_ascending() {
     let count = 100_000;
     let shuffle = Shuffle::new(count, 7);
     let ascending = (1..count)
@@ -24,7 +24,7 @@ fn a_shuffle_leaves_no_runs() {
 }
 
 #[test]
-fn keys_sort_as_their_numbers_and_missing_keys_lie_between() {
+fn keys_sort_numerically_and_missing_keys_sort_between_them() {
     for number_here in [0, 1, 255, 256, 999_999] {
         assert!(key(number_here) < missing_key(number_here));
         assert!(missing_key(number_here) < key(number_here + 1));
@@ -33,7 +33,7 @@ fn keys_sort_as_their_numbers_and_missing_keys_lie_between() {
 }
 
 #[test]
-fn the_first_rank_is_drawn_as_often_as_zipf_says() {
+fn the_top_rank_frequency_matches_the_zipf_distribution() {
     let count = 10_000;
     let zipf = Zipf::new(count);
     let mut random = Random::new(3);

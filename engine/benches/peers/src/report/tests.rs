@@ -44,7 +44,7 @@ fn a_ratio_compares_medians_with_the_fastest_peer() {
 }
 
 #[test]
-fn less_space_is_ahead() {
+fn using_less_space_gives_a_ratio_above_one() {
     let json = report().json();
     let row = &json["space"][0];
     assert_eq!(row["peer"], "rocksdb");
@@ -74,7 +74,7 @@ fn a_row_that_was_cut_short_names_its_engine() {
 }
 
 #[test]
-fn a_size_of_ones_own_takes_the_place_of_the_three() {
+fn a_custom_size_replaces_the_default_sizes() {
     let sizes = |words: &[&str]| {
         let sizes = Args::parse_from([&["peers"], words].concat()).sizes();
         let told = |size: &Size| (size.entries, size.value_bytes, size.memory_bytes);

@@ -7,7 +7,7 @@ fn value(number: u64, version: u64, bytes: usize) -> Vec<u8> {
 }
 
 #[test]
-fn what_was_filled_is_right() {
+fn generated_values_pass_verification() {
     for bytes in [VALUE_BYTES_MIN, 100, 101, 1024] {
         let mut checker = Checker::new(bytes);
         for number in 0..100 {
@@ -19,7 +19,7 @@ fn what_was_filled_is_right() {
 }
 
 #[test]
-fn a_wrong_value_is_noticed() {
+fn a_wrong_value_is_detected() {
     let mut checker = Checker::new(100);
     checker.check(1, &value(2, 0, 100));
     checker.check(1, &value(1, 0, 99));
@@ -28,7 +28,7 @@ fn a_wrong_value_is_noticed() {
 }
 
 #[test]
-fn a_damaged_byte_is_noticed_within_a_few_reads() {
+fn a_corrupt_byte_is_detected_within_a_few_reads() {
     let mut damaged = value(1, 0, 100);
     damaged[77] ^= 1;
     let mut checker = Checker::new(100);
@@ -39,7 +39,7 @@ fn a_damaged_byte_is_noticed_within_a_few_reads() {
 }
 
 #[test]
-fn versions_differ_and_halves_repeat() {
+fn values_differ_by_version_and_each_chunk_repeats_its_first_half() {
     assert_ne!(value(1, 0, 100), value(1, 1, 100));
     let value = value(1, 0, 1024);
     for piece in value.chunks(PIECE_BYTES) {

@@ -34,7 +34,7 @@ proptest! {
     #![proptest_config(cases(2_000))]
 
     #[test]
-    fn no_dot_is_given_twice(steps in prop::collection::vec(step(), 1..40)) {
+    fn no_dot_is_assigned_twice(steps in prop::collection::vec(step(), 1..40)) {
         let mut cells: [Cell; REPLICAS] = Default::default();
         let mut actors: [Actor; REPLICAS] = core::array::from_fn(actor);
         let (mut contexts, mut sent) = (vec![VersionVector::default()], vec![Cell::default()]);
@@ -70,7 +70,7 @@ proptest! {
 }
 
 #[test]
-fn a_cell_that_was_never_removed_goes_on_under_its_epoch() {
+fn a_cell_that_was_never_removed_keeps_its_actor_epoch() {
     let mut cell = Cell::default();
     let first = put(&mut cell, 0, &VersionVector::default(), 1);
     let raised = Actor {
@@ -113,7 +113,7 @@ fn an_old_context_does_not_bring_an_old_epoch_back() {
 }
 
 #[test]
-fn an_actor_that_has_counted_to_the_end_is_refused() {
+fn an_actor_with_an_exhausted_counter_is_rejected() {
     let (cell, mut context) = (Cell::default(), VersionVector::default());
     context.see(Dot {
         actor: actor(0),

@@ -26,7 +26,7 @@ proptest! {
     #![proptest_config(cases(256))]
 
     #[test]
-    fn cells_and_contexts_survive_encoding(cells in cells_of_steps()) {
+    fn cells_and_contexts_round_trip_through_encoding(cells in cells_of_steps()) {
         for cell in cells {
             check_read_back(&cell);
             let context = cell.context();
@@ -44,7 +44,7 @@ proptest! {
     }
 
     #[test]
-    fn a_cell_with_a_flipped_bit_is_an_error_or_another_cell(
+    fn a_cell_with_a_flipped_bit_fails_to_decode_or_decodes_to_a_valid_cell(
         cells in cells_of_steps(), flips in prop::collection::vec(any::<prop::sample::Index>(), 20)
     ) {
         let bytes = cells[0].encode();
@@ -61,14 +61,14 @@ proptest! {
     }
 
     #[test]
-    fn forged_bytes_give_errors(bytes in prop::collection::vec(any::<u8>(), 1..64)) {
+    fn random_bytes_never_panic_the_decoders_or_decode_as_a_context(bytes in prop::collection::vec(any::<u8>(), 1..64)) {
         let _ = Cell::decode(&bytes);
         prop_assert!(Context::decode(b"cart", &bytes).is_err());
     }
 }
 
 #[test]
-fn shared_values_are_parts_of_what_was_read() {
+fn decode_shared_does_not_copy_values() {
     let mut cell = Cell::default();
     put(&mut cell, 0, &VersionVector::default(), 123);
     let bytes = Bytes::from(cell.encode());
@@ -78,7 +78,7 @@ fn shared_values_are_parts_of_what_was_read() {
 }
 
 #[test]
-fn lists_out_of_order_are_refused() {
+fn unsorted_actor_lists_are_rejected() {
     // This encodes a counter for actor n2.1 before one for n1.1, with no single dots, versions or idempotency keys.
     let bytes = [2, 2, 1, 0, 1, 1, 1, 0, 1, 0, 0, 0, 0];
     let error = Cell::decode(&bytes).unwrap_err();
@@ -88,7 +88,7 @@ fn lists_out_of_order_are_refused() {
 }
 
 #[test]
-fn an_epoch_is_shown_from_1() {
+fn an_actor_displays_its_epoch_only_when_nonzero() {
     let first = Actor::new(NodeId(1), 2);
     let later = Actor { epoch: 5, ..first };
     assert_eq!(

@@ -18,7 +18,7 @@ fn cell_until(deadline: u64) -> Cell {
 }
 
 #[test]
-fn a_value_is_read_until_its_deadline_and_not_at_it() {
+fn a_value_expires_exactly_at_its_deadline() {
     let cell = cell_until(100);
     assert_eq!(shown_at(&cell, Wall(99)), ["1"]);
     assert!(!cell.is_dead(Wall(99)));
@@ -41,7 +41,7 @@ fn an_expired_version_still_hides_what_it_superseded() {
 }
 
 #[test]
-fn dropped_bytes_stay_dropped_whoever_merges_and_the_digest_stays() {
+fn expired_values_stay_dropped_after_a_merge_and_the_digest_is_unchanged() {
     let whole = cell_until(100);
     let mut dropped = whole.clone();
     assert!(!dropped.expire(Wall(99)));
@@ -55,7 +55,7 @@ fn dropped_bytes_stay_dropped_whoever_merges_and_the_digest_stays() {
 }
 
 #[test]
-fn what_expired_is_not_what_was_deleted() {
+fn an_expired_version_is_distinct_from_a_tombstone() {
     let mut deleted = Cell::default();
     let none = VersionVector::default();
     let tombstone = Version {
@@ -78,7 +78,7 @@ fn what_expired_is_not_what_was_deleted() {
 }
 
 #[test]
-fn one_value_that_lasts_keeps_a_cell_alive() {
+fn one_unexpired_value_keeps_a_cell_alive() {
     let mut cell = cell_until(100);
     put(&mut cell, 1, &VersionVector::default(), 2);
     assert_eq!(shown_at(&cell, Wall(100)), ["2"]);

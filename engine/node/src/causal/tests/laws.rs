@@ -154,7 +154,7 @@ proptest! {
     }
 
     #[test]
-    fn a_merge_says_news_exactly_when_it_changed_something(
+    fn a_merge_reports_a_change_exactly_when_the_cell_changed(
         steps in prop::collection::vec(step(), 1..40), latest in any::<bool>()
     ) {
         let resolve: &dyn Resolve = if latest { &KeepLatest } else { &KeepSiblings };
@@ -174,7 +174,7 @@ proptest! {
     }
 
     #[test]
-    fn a_version_that_is_alone_is_shown_until_it_ends(
+    fn a_cell_has_a_visible_version_exactly_when_it_is_not_empty(
         steps in prop::collection::vec(step(), 1..40), latest in any::<bool>()
     ) {
         let resolve: &dyn Resolve = if latest { &KeepLatest } else { &KeepSiblings };

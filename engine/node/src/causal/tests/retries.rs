@@ -6,7 +6,7 @@ use crate::base::limits::TOKENS_MAX;
 const TOKEN: Option<Token> = Some(Token(7));
 
 #[test]
-fn a_retry_that_the_cell_knows_writes_nothing() {
+fn a_retry_with_a_known_idempotency_key_writes_nothing() {
     let mut cell = Cell::default();
     let none = VersionVector::default();
     let first = retry(&mut cell, 0, &none, 1, TOKEN);
@@ -33,7 +33,7 @@ fn applied_twice() -> (Cell, Cell) {
 }
 
 #[test]
-fn a_retry_that_two_coordinators_applied_is_one_write_when_they_meet() {
+fn a_retry_applied_by_two_coordinators_merges_into_one_write() {
     let (a, b) = applied_twice();
     let mut met = merged(&b, &a, &KeepSiblings);
     assert_eq!(shown_at(&met, Wall(0)), ["1"]);
@@ -47,7 +47,7 @@ fn a_retry_that_two_coordinators_applied_is_one_write_when_they_meet() {
 }
 
 #[test]
-fn a_copy_goes_with_the_copy_that_was_superseded() {
+fn superseding_a_write_also_supersedes_its_duplicate() {
     for a_is_read in [true, false] {
         let (mut a, mut b) = applied_twice();
         let (read, node) = if a_is_read { (&mut a, 0) } else { (&mut b, 1) };
@@ -60,7 +60,7 @@ fn a_copy_goes_with_the_copy_that_was_superseded() {
 }
 
 #[test]
-fn a_deleted_write_does_not_come_back_as_its_copy_and_does_not_keep_the_cell() {
+fn a_duplicate_does_not_resurrect_a_deleted_write_or_keep_the_cell_alive() {
     let (mut a, b) = applied_twice();
     let seen = a.context().seen;
     let tombstone = Version::tombstone(stamp(6));
@@ -71,7 +71,7 @@ fn a_deleted_write_does_not_come_back_as_its_copy_and_does_not_keep_the_cell() {
 }
 
 #[test]
-fn with_last_write_wins_the_latest_copy_stands_whatever_came_between() {
+fn last_write_wins_keeps_the_latest_duplicate_in_any_merge_order() {
     let none = VersionVector::default();
     let written = |node, number, token| {
         let mut cell = Cell::default();
@@ -92,7 +92,7 @@ fn with_last_write_wins_the_latest_copy_stands_whatever_came_between() {
 }
 
 #[test]
-fn the_newest_tokens_are_remembered() {
+fn only_the_newest_idempotency_keys_are_retained() {
     let mut cell = Cell::default();
     for number in 0..TOKENS_MAX + 2 {
         let seen = cell.context().seen;
@@ -143,7 +143,7 @@ proptest! {
     /// The model tracks logical writes, not duplicates. A write is superseded once a later writer has seen any of its
     /// duplicates.
     #[test]
-    fn once_all_have_met_a_write_shows_once_or_was_superseded(
+    fn after_all_replicas_merge_each_write_appears_once_or_is_superseded(
         steps in prop::collection::vec(step(), 1..30)
     ) {
         let mut model = Model::default();

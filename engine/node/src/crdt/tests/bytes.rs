@@ -25,7 +25,7 @@ proptest! {
     #![proptest_config(cases(300))]
 
     #[test]
-    fn states_survive_encoding((kind, steps) in history_with_deletes()) {
+    fn states_round_trip_through_encoding((kind, steps) in history_with_deletes()) {
         let world = World::play(kind, &steps, |_| {});
         for (state, _) in &world.states {
             prop_assert_eq!(&State::decode(kind, &state.encode()).unwrap(), state);
@@ -33,7 +33,7 @@ proptest! {
     }
 
     #[test]
-    fn damaged_bytes_are_refused_or_read_as_what_they_say(
+    fn corrupt_bytes_are_rejected_or_decode_to_a_valid_state(
         (kind, steps) in history(), flips in prop::collection::vec((any::<prop::sample::Index>(), 1..=255_u8), 1..4)
     ) {
         let state = World::play(kind, &steps, |_| {}).replicas.swap_remove(0).state;
@@ -59,7 +59,7 @@ proptest! {
     }
 
     #[test]
-    fn forged_bytes_give_errors(kind in kinds(), bytes in prop::collection::vec(any::<u8>(), 0..64)) {
+    fn random_bytes_are_rejected_or_decode_to_a_valid_state(kind in kinds(), bytes in prop::collection::vec(any::<u8>(), 0..64)) {
         let mut bytes = bytes;
         survives(kind, &bytes, &State::empty(kind));
         bytes.insert(0, kind as u8 + 1);
@@ -68,7 +68,7 @@ proptest! {
 }
 
 #[test]
-fn bytes_of_another_kind_are_refused() {
+fn bytes_of_another_crdt_type_are_rejected() {
     for (written, read) in [(Kind::GCounter, Kind::PnCounter), (Kind::OrSet, Kind::Map)] {
         let bytes = State::empty(written).encode();
         let error = State::decode(read, &bytes).unwrap_err();
@@ -77,7 +77,7 @@ fn bytes_of_another_kind_are_refused() {
 }
 
 #[test]
-fn a_number_written_too_long_is_refused() {
+fn an_overlong_varint_is_rejected() {
     let mut bytes = State::empty(Kind::OrSet).encode();
     assert_eq!(bytes, [3, 0, 0]);
     bytes.splice(1..2, [0x80, 0]);
@@ -86,7 +86,7 @@ fn a_number_written_too_long_is_refused() {
 }
 
 #[test]
-fn a_counter_takes_the_bytes_that_its_docs_say() {
+fn the_encoded_counter_size_matches_the_docs() {
     let mut state = State::empty(Kind::PnCounter);
     let empty = state.encode().len();
     let change = Change::Add(1_000);
@@ -101,7 +101,7 @@ fn a_counter_takes_the_bytes_that_its_docs_say() {
 }
 
 #[test]
-fn an_element_whose_insert_was_never_seen_is_refused() {
+fn an_element_whose_insert_was_never_seen_is_rejected() {
     let mut set = State::empty(Kind::OrSet);
     set.apply(&insert("x"), &origin(1, 1, 1)).unwrap();
     let mut bytes = set.encode();
@@ -112,7 +112,7 @@ fn an_element_whose_insert_was_never_seen_is_refused() {
 }
 
 #[test]
-fn a_gcounter_that_shrank_is_refused() {
+fn decoding_rejects_a_gcounter_with_decrements() {
     let mut counter = State::empty(Kind::PnCounter);
     let change = Change::Add(-1);
     counter.apply(&change, &origin(1, 1, 1)).unwrap();

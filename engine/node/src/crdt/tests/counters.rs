@@ -21,7 +21,7 @@ fn value(state: &State) -> String {
 }
 
 #[test]
-fn what_both_sides_of_a_partition_added_adds_up() {
+fn increments_from_both_sides_of_a_partition_are_summed() {
     let (mut left, mut right) = (counter(), counter());
     add(&mut left, 5, &origin(1, 1, START_MS));
     add(&mut left, -1, &origin(1, 2, START_MS));
@@ -40,7 +40,7 @@ fn a_retry_at_the_same_replica_counts_once() {
 }
 
 #[test]
-fn a_retry_at_another_replica_counts_once_when_they_meet() {
+fn a_retry_at_another_replica_counts_once_after_a_merge() {
     let (mut left, mut right) = (counter(), counter());
     add(&mut left, 5, &tokened(1, 1, START_MS, 7));
     add(&mut right, 5, &tokened(2, 1, START_MS + 9, 7));
@@ -49,7 +49,7 @@ fn a_retry_at_another_replica_counts_once_when_they_meet() {
 }
 
 #[test]
-fn a_retry_counts_once_after_either_side_has_folded() {
+fn a_retry_counts_once_after_either_replica_compacts_its_entry() {
     for first_to_fold in [1, 2] {
         let (mut left, mut right) = (counter(), counter());
         add(&mut left, 5, &tokened(1, 1, START_MS, 7));
@@ -71,7 +71,7 @@ fn a_retry_counts_once_after_either_side_has_folded() {
 }
 
 #[test]
-fn a_token_is_forgotten_after_the_window_at_its_writer() {
+fn a_writer_expires_its_idempotency_key_after_the_window() {
     let mut state = counter();
     add(&mut state, 5, &tokened(1, 1, START_MS, 7));
     let with_entry = state.encode().len();
@@ -86,7 +86,7 @@ fn a_token_is_forgotten_after_the_window_at_its_writer() {
 }
 
 #[test]
-fn another_writer_folds_an_entry_only_when_its_writer_may_be_gone() {
+fn another_writer_compacts_an_entry_only_after_the_takeover_delay() {
     let mut state = counter();
     add(&mut state, 5, &tokened(1, 1, START_MS, 7));
     let mut early = state.clone();
@@ -102,7 +102,7 @@ fn another_writer_folds_an_entry_only_when_its_writer_may_be_gone() {
 }
 
 #[test]
-fn sides_that_meet_only_after_the_window_count_twice_and_lose_nothing() {
+fn a_retry_merged_only_after_the_idempotency_window_counts_twice() {
     // This is the documented limitation: attempts that are merged only after the idempotency window both count.
     let (mut left, mut right) = (counter(), counter());
     add(&mut left, 5, &tokened(1, 1, START_MS, 7));
@@ -113,7 +113,7 @@ fn sides_that_meet_only_after_the_window_count_twice_and_lose_nothing() {
 }
 
 #[test]
-fn a_token_with_two_amounts_is_refused() {
+fn reusing_an_idempotency_key_with_a_different_amount_is_rejected() {
     let mut state = counter();
     add(&mut state, 5, &tokened(1, 1, START_MS, 7));
     let before = state.clone();
@@ -125,7 +125,7 @@ fn a_token_with_two_amounts_is_refused() {
 }
 
 #[test]
-fn a_dot_is_taken_once() {
+fn a_reused_dot_is_rejected() {
     let mut state = counter();
     add(&mut state, 5, &origin(1, 2, START_MS));
     let error = state
@@ -136,7 +136,7 @@ fn a_dot_is_taken_once() {
 }
 
 #[test]
-fn the_recent_increments_are_bounded_until_they_fold() {
+fn increments_with_idempotency_keys_are_limited_until_the_window_passes() {
     let mut state = counter();
     for number in 1..=COUNTER_RECENT_MAX as u64 {
         add(&mut state, 1, &tokened(1, number, START_MS, number));
@@ -183,7 +183,7 @@ fn a_gcounter_only_grows() {
 }
 
 #[test]
-fn what_an_actor_wrote_before_a_delete_stays_gone() {
+fn increments_an_actor_made_before_its_delete_stay_deleted() {
     let mut state = counter();
     add(&mut state, 10, &origin(1, 1, START_MS));
     add(&mut state, -4, &tokened(1, 2, START_MS, 7));

@@ -22,7 +22,7 @@ proptest! {
     #![proptest_config(cases(500))]
 
     #[test]
-    fn a_delete_takes_what_it_has_seen_out_of_every_state(
+    fn a_delete_removes_observed_updates_from_every_merged_state(
         (kind, steps) in history(), at in 0..REPLICAS
     ) {
         let world = World::play(kind, &steps, |_| {});
@@ -52,7 +52,7 @@ proptest! {
 }
 
 #[test]
-fn a_counter_that_missed_its_delete_counts_from_nothing() {
+fn merging_a_counter_that_missed_a_delete_keeps_only_unobserved_increments() {
     let add = |state: &mut State, by, origin| state.apply(&Change::Add(by), &origin).unwrap();
     let mut counter = State::empty(Kind::PnCounter);
     add(&mut counter, 5, origin(1, 1, 1));
@@ -71,7 +71,7 @@ fn a_counter_that_missed_its_delete_counts_from_nothing() {
 }
 
 #[test]
-fn a_context_takes_away_what_it_has_seen_of_a_state_that_has_gone_on() {
+fn a_delete_with_a_context_removes_observed_updates_and_keeps_later_ones() {
     for (kind, first, later, left) in [
         (Kind::PnCounter, Change::Add(5), Change::Add(1), "1"),
         (Kind::OrSet, insert("x"), insert("y"), "y"),
@@ -100,7 +100,7 @@ fn a_context_takes_away_what_it_has_seen_of_a_state_that_has_gone_on() {
 }
 
 #[test]
-fn a_removal_may_name_an_insert_that_has_not_come() {
+fn a_remove_can_cover_an_insert_that_has_not_arrived_yet() {
     let mut state = State::empty(Kind::OrSet);
     state.apply(&insert("x"), &origin(1, 1, 1)).unwrap();
     state.apply(&insert("y"), &origin(1, 2, 1)).unwrap();

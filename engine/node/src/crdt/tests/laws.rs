@@ -21,7 +21,7 @@ proptest! {
     }
 
     #[test]
-    fn any_order_and_grouping_of_all_states_ends_in_one_state(
+    fn states_converge_under_any_merge_order_and_grouping(
         (kind, steps) in history_with_deletes(), seed in any::<u64>()
     ) {
         let world = World::play(kind, &steps, |_| {});
@@ -39,7 +39,7 @@ proptest! {
     }
 
     #[test]
-    fn a_replica_shows_the_changes_it_has_heard_of((kind, steps) in history()) {
+    fn a_replica_reflects_exactly_the_updates_it_has_received((kind, steps) in history()) {
         let mut world = World::play(kind, &steps, |world| {
             for replica in &world.replicas {
                 assert_eq!(replica.state.values(), world.model(&replica.heard));
@@ -54,7 +54,7 @@ proptest! {
     }
 
     #[test]
-    fn a_change_only_moves_a_state_upwards((kind, steps) in history()) {
+    fn merging_an_earlier_state_into_a_later_one_changes_nothing((kind, steps) in history()) {
         // A new state supersedes the states it was derived from, so merging any of them into it must change nothing.
         let world = World::play(kind, &steps, |_| {});
         for replica in &world.replicas {
@@ -68,7 +68,7 @@ proptest! {
 }
 
 #[test]
-fn states_of_two_kinds_do_not_merge() {
+fn states_of_different_crdt_types_do_not_merge() {
     let mut counter = State::empty(Kind::PnCounter);
     let error = counter.merge(&State::empty(Kind::OrSet)).unwrap_err();
     assert_eq!(error.code(), crate::Code::Corruption);
@@ -78,7 +78,7 @@ fn states_of_two_kinds_do_not_merge() {
 }
 
 #[test]
-fn a_change_that_a_kind_does_not_take_is_refused_with_what_it_takes() {
+fn an_unsupported_operation_is_rejected_with_a_list_of_supported_ones() {
     let mut state = State::empty(Kind::OrSet);
     let error = state.apply(&Change::Add(1), &origin(1, 1, 1)).unwrap_err();
     assert_eq!(
@@ -89,7 +89,7 @@ fn a_change_that_a_kind_does_not_take_is_refused_with_what_it_takes() {
 }
 
 #[test]
-fn a_kind_is_known_by_its_name() {
+fn a_crdt_type_parses_from_its_name() {
     for kind in Kind::ALL {
         assert_eq!(kind.name().parse(), Ok(kind));
     }

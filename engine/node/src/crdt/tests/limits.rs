@@ -40,7 +40,7 @@ fn entries_are_bounded() {
 }
 
 #[test]
-fn bytes_are_bounded_and_two_full_sides_can_be_emptied() {
+fn a_set_merged_past_the_size_limit_rejects_inserts_but_allows_removes() {
     const BYTES: usize = 1_000;
     let fits = CRDT_BYTES_MAX / (BYTES + 10);
     let (left, right) = (full(1, fits, BYTES), full(2, fits, BYTES));
@@ -60,7 +60,7 @@ fn bytes_are_bounded_and_two_full_sides_can_be_emptied() {
 }
 
 #[test]
-fn a_map_is_emptied_past_the_limit_but_not_filled_with_removed_fields() {
+fn an_oversized_map_allows_removing_existing_fields_but_not_absent_ones() {
     let filled = |node, name: &str| {
         let mut map = State::empty(Kind::Map);
         let change = set(name, &"x".repeat(CRDT_BYTES_MAX - 100));
@@ -76,7 +76,7 @@ fn a_map_is_emptied_past_the_limit_but_not_filled_with_removed_fields() {
 }
 
 #[test]
-fn a_register_takes_a_value_of_almost_the_limit() {
+fn a_register_accepts_a_value_just_under_the_size_limit() {
     let mut state = State::empty(Kind::Register);
     let assign = |bytes| Change::Assign(Bytes::from(vec![b'x'; bytes]));
     let refused = state.apply(&assign(VALUE_BYTES_MAX), &origin(1, 1, 1));

@@ -7,7 +7,7 @@ fn lines(state: &State) -> Vec<Bytes> {
 }
 
 #[test]
-fn fields_of_both_sides_stand_and_the_later_stamp_wins_a_field() {
+fn a_map_merge_keeps_all_fields_and_the_later_timestamp_wins_per_field() {
     let (mut left, mut right) = (State::empty(Kind::Map), State::empty(Kind::Map));
     left.apply(&set("name", "Ada"), &origin(1, 1, 10)).unwrap();
     left.apply(&set("town", "Bath"), &origin(1, 2, 11)).unwrap();
@@ -20,7 +20,7 @@ fn fields_of_both_sides_stand_and_the_later_stamp_wins_a_field() {
 }
 
 #[test]
-fn a_late_write_does_not_bring_a_removed_field_back() {
+fn an_older_write_does_not_resurrect_a_removed_field() {
     let (mut left, mut right) = (State::empty(Kind::Map), State::empty(Kind::Map));
     left.apply(&set("town", "Bath"), &origin(1, 1, 10)).unwrap();
     right.apply(&unset("town"), &origin(2, 1, 12)).unwrap();
@@ -30,7 +30,7 @@ fn a_late_write_does_not_bring_a_removed_field_back() {
 }
 
 #[test]
-fn of_equal_stamps_the_higher_dot_wins() {
+fn the_higher_dot_breaks_a_timestamp_tie() {
     let assign = |node, counter, value| {
         let mut state = State::empty(Kind::Register);
         let mut origin = origin(node, counter, 10);
@@ -45,7 +45,7 @@ fn of_equal_stamps_the_higher_dot_wins() {
 }
 
 #[test]
-fn a_register_on_a_clock_that_went_back_loses_what_is_assigned() {
+fn a_register_loses_a_write_made_after_the_clock_moves_backward() {
     let mut state = State::empty(Kind::Register);
     let mut assign = |counter, wall_ms, value| {
         let change = Change::Assign(text(value));

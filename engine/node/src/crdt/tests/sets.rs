@@ -8,7 +8,7 @@ fn shown(state: &State) -> Vec<String> {
 }
 
 #[test]
-fn an_insert_outlives_a_concurrent_remove_and_no_later_one() {
+fn an_insert_survives_a_concurrent_remove_but_not_a_later_one() {
     let mut left = State::empty(Kind::OrSet);
     left.apply(&insert("milk"), &origin(1, 1, 1)).unwrap();
     let mut right = left.clone();
@@ -69,7 +69,7 @@ fn an_insert_needs_a_fresh_dot() {
 }
 
 #[test]
-fn a_delete_of_the_key_takes_what_its_writer_had_inserted() {
+fn deleting_the_key_removes_earlier_inserts_by_the_same_actor() {
     let mut state = State::empty(Kind::OrSet);
     state.apply(&insert("old"), &origin(1, 1, 1)).unwrap();
     let mut sibling = state.clone();

@@ -153,7 +153,7 @@ fn falsely_suspected(trouble: Trouble, health: Health) -> (f64, usize) {
 }
 
 #[test]
-fn a_troubled_observer_accuses_fewer_with_local_health() {
+fn local_health_reduces_false_suspicions_by_a_degraded_observer() {
     let figures = [Trouble::Frozen, Trouble::FrozenAtItsPing, Trouble::Deaf].map(|trouble| {
         let (off, dead_off) = falsely_suspected(trouble, Health::Off);
         let (on, dead_on) = falsely_suspected(trouble, Health::On);
@@ -199,7 +199,7 @@ fn the_load_of_a_swim_member_does_not_grow_with_the_cluster() {
 }
 
 #[test]
-fn a_message_of_swim_is_bounded_in_the_worst_of_times() {
+fn swim_message_size_and_rate_stay_bounded_under_loss_and_partition() {
     for size in [10, 50, 128] {
         let mut cluster = Cluster::new(size, swim(SwimSettings::default()), 1);
         cluster.loss = 0.1;
@@ -219,7 +219,7 @@ fn a_message_of_swim_is_bounded_in_the_worst_of_times() {
 }
 
 #[test]
-fn the_messages_of_phi_are_as_many_but_carry_the_whole_cluster() {
+fn phi_message_rate_is_constant_but_message_size_grows_with_the_cluster() {
     for size in [5, 10, 50, 128] {
         let (messages, _, bytes_max) = load(size, phi(PhiSettings::default()));
         // The rate can be below 2, because a peer with no newer heartbeats does not reply.
@@ -233,7 +233,7 @@ fn the_messages_of_phi_are_as_many_but_carry_the_whole_cluster() {
 #[test]
 #[ignore = "a figure, not a rule"]
 #[expect(clippy::disallowed_methods, reason = "it measures real time")]
-fn what_a_call_costs() {
+fn benchmark_failure_detector_time_per_message() {
     for (name, make) in [
         ("swim", swim(SwimSettings::default())),
         ("phi", phi(PhiSettings::default())),

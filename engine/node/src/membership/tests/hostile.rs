@@ -79,7 +79,7 @@ fn gossip(rng: &mut Rng) -> Gossip {
 }
 
 #[test]
-fn forged_messages_neither_break_a_detector_nor_swell_it() {
+fn forged_messages_do_not_break_a_detector_or_cause_unbounded_growth() {
     let members: Vec<_> = (1..=8).map(n).collect();
     for seed in super::cluster::seeds(40) {
         let mut rng = Rng::from_seed(seed);

@@ -35,7 +35,7 @@ proptest! {
     }
 
     #[test]
-    fn a_merge_prefers_the_higher_incarnation_and_then_the_worse_news(a in states(), b in states()) {
+    fn a_merge_prefers_the_higher_incarnation_then_the_more_severe_state(a in states(), b in states()) {
         let merged = merge_member(a, b);
         prop_assert!(merged == a || merged == b);
         prop_assert_eq!(merged.incarnation, a.incarnation.max(b.incarnation));
@@ -45,14 +45,14 @@ proptest! {
     }
 
     #[test]
-    fn alive_above_a_rumour_outranks_it(rumour in states()) {
+    fn alive_at_a_higher_incarnation_overrides_a_rumor(rumour in states()) {
         prop_assume!(rumour.incarnation != Incarnation::LAST);
         let refuted = MemberState::alive(rumour.incarnation.above());
         prop_assert_eq!(merge_member(rumour, refuted), refuted);
     }
 
     #[test]
-    fn a_restart_outranks_every_rumour_about_the_former_self(rumour in states(), generation in 1..u32::MAX) {
+    fn a_restart_overrides_every_rumor_about_an_earlier_generation(rumour in states(), generation in 1..u32::MAX) {
         prop_assume!(rumour.incarnation.life < generation);
         let restarted = MemberState::alive(Incarnation::starting(generation));
         prop_assert_eq!(merge_member(rumour, restarted), restarted);
@@ -60,14 +60,14 @@ proptest! {
 }
 
 #[test]
-fn the_states_of_one_incarnation_are_in_order() {
+fn liveness_is_ordered_alive_then_suspect_then_dead() {
     assert!(Liveness::Alive < Liveness::Suspect && Liveness::Suspect < Liveness::Dead);
     let names = [Liveness::Alive, Liveness::Suspect, Liveness::Dead].map(Liveness::name);
     assert_eq!(names, ["alive", "suspect", "dead"]);
 }
 
 #[test]
-fn logarithms_in_plain_arithmetic_are_right() {
+fn logarithm_helpers_match_reference_values() {
     let mut worst = 0.0_f64;
     for number in 1..=100_000_u32 {
         let right = f64::from(number).ln();
@@ -78,7 +78,7 @@ fn logarithms_in_plain_arithmetic_are_right() {
 }
 
 #[test]
-fn a_draw_names_others_that_fit_once_each_and_equally_often() {
+fn sampling_picks_eligible_peers_uniformly_without_replacement() {
     let members: Vec<NodeId> = (1..=11).map(NodeId).collect();
     let mut roster = Roster::new(NodeId(6), &members);
     let mut rng = Rng::from_seed(1);

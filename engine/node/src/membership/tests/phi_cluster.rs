@@ -10,7 +10,7 @@ fn usual(size: u32, seed: u64) -> Cluster {
 }
 
 #[test]
-fn a_killed_node_is_dead_at_everyone_soon_after_18_4_seconds() {
+fn all_peers_mark_a_killed_node_dead_after_18_to_70_seconds() {
     for size in [5, 50, 128] {
         let (mut took, mut mean_s) = (Duration::ZERO, 0.0);
         for seed in seeds(5) {
@@ -32,7 +32,7 @@ fn a_killed_node_is_dead_at_everyone_soon_after_18_4_seconds() {
 }
 
 #[test]
-fn a_tenth_of_all_messages_lost_kills_nobody() {
+fn ten_percent_message_loss_marks_no_node_dead() {
     for seed in seeds(3) {
         let mut cluster = usual(20, seed);
         cluster.loss = 0.1;
@@ -42,7 +42,7 @@ fn a_tenth_of_all_messages_lost_kills_nobody() {
 }
 
 #[test]
-fn the_next_heartbeat_takes_a_verdict_back() {
+fn a_restarted_node_is_marked_alive_when_its_heartbeats_resume() {
     for seed in seeds(5) {
         let mut cluster = usual(20, seed);
         cluster.run(30 * SECOND);
@@ -59,7 +59,7 @@ fn the_next_heartbeat_takes_a_verdict_back() {
 }
 
 #[test]
-fn a_healed_partition_joins_by_itself() {
+fn membership_recovers_automatically_after_a_partition_heals() {
     for size in [5, 50, 128] {
         let mut took = Duration::ZERO;
         for seed in seeds(5) {
@@ -78,7 +78,7 @@ fn a_healed_partition_joins_by_itself() {
 }
 
 #[test]
-fn a_one_way_link_does_not_kill() {
+fn a_one_way_link_failure_marks_no_node_dead() {
     let mut cluster = usual(10, 1);
     cluster.cut_one_way(n(1), n(2));
     cluster.run(300 * SECOND);
@@ -86,7 +86,7 @@ fn a_one_way_link_does_not_kill() {
 }
 
 #[test]
-fn an_observer_that_was_frozen_convicts_nobody_with_local_health() {
+fn a_paused_observer_with_local_health_marks_no_node_dead() {
     for (health, convicted) in [(Health::On, 0), (Health::Off, 49)] {
         let settings = PhiSettings {
             health,
@@ -105,7 +105,7 @@ fn an_observer_that_was_frozen_convicts_nobody_with_local_health() {
 }
 
 #[test]
-fn one_seed_is_one_run() {
+fn the_same_seed_produces_the_same_run() {
     let run = |seed| {
         let mut cluster = usual(20, seed);
         cluster.loss = 0.6;

@@ -20,7 +20,7 @@ fn beating(settings: &PhiSettings, every: Duration, beats: u32) -> (PhiDetector,
 }
 
 #[test]
-fn a_mean_of_one_second_convicts_after_18_4_seconds() {
+fn a_one_second_mean_interval_convicts_after_18_4_seconds() {
     let (peer, last) = beating(&PhiSettings::default(), SECOND, 100);
     let silence = peer.convict_at().since(last);
     assert_eq!(silence.as_millis(), 18_420);
@@ -38,7 +38,7 @@ fn a_mean_of_one_second_convicts_after_18_4_seconds() {
 }
 
 #[test]
-fn an_outage_is_no_interval() {
+fn an_outage_is_excluded_from_the_mean_heartbeat_interval() {
     let (mut peer, last) = beating(&PhiSettings::default(), SECOND, 10);
     let back = last.after(Duration::from_secs(1_000));
     peer.heartbeat(back);
@@ -54,14 +54,14 @@ fn an_outage_is_no_interval() {
 }
 
 #[test]
-fn a_burst_does_not_make_a_short_silence_fatal() {
+fn a_heartbeat_burst_does_not_cause_conviction_after_a_short_silence() {
     let (peer, last) = beating(&PhiSettings::default(), MS, 1_000);
     assert_eq!(peer.mean_ns(), 1e9);
     assert!(peer.phi(last.after(10 * SECOND)) < 8.0);
 }
 
 #[test]
-fn the_window_forgets() {
+fn old_intervals_drop_out_of_the_sliding_window() {
     let settings = PhiSettings {
         window: 10,
         ..PhiSettings::default()
@@ -119,7 +119,7 @@ proptest! {
 }
 
 #[test]
-fn a_view_shows_phi_and_knows_oneself() {
+fn the_view_reports_peer_phi_and_includes_the_local_node() {
     let members = [n(1), n(2)];
     let phi = PhiAccrual::new(n(1), 3, &members, PhiSettings::default(), 1, Mono(0));
     let view = phi.view(Mono(0).after(10 * SECOND));

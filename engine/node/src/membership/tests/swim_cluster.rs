@@ -10,7 +10,7 @@ fn usual(size: u32, seed: u64) -> Cluster {
 }
 
 #[test]
-fn a_calm_cluster_accuses_nobody() {
+fn a_healthy_cluster_suspects_no_node() {
     for seed in seeds(5) {
         let mut cluster = usual(50, seed);
         cluster.run(120 * SECOND);
@@ -20,7 +20,7 @@ fn a_calm_cluster_accuses_nobody() {
 }
 
 #[test]
-fn a_killed_node_is_dead_at_everyone_within_a_bound() {
+fn all_peers_mark_a_killed_node_dead_within_a_time_bound() {
     for (size, bound_s) in [(3, 45), (5, 45), (50, 45), (128, 60)] {
         let mut took = Duration::ZERO;
         for seed in seeds(10) {
@@ -38,7 +38,7 @@ fn a_killed_node_is_dead_at_everyone_within_a_bound() {
 }
 
 #[test]
-fn a_tenth_of_all_messages_lost_kills_nobody() {
+fn ten_percent_message_loss_marks_no_node_dead() {
     for seed in seeds(3) {
         let mut cluster = usual(20, seed);
         cluster.loss = 0.1;
@@ -49,7 +49,7 @@ fn a_tenth_of_all_messages_lost_kills_nobody() {
 }
 
 #[test]
-fn a_one_way_link_does_not_kill_a_node_that_others_reach() {
+fn indirect_probes_prevent_suspicion_after_a_one_way_link_failure() {
     for seed in seeds(10) {
         let mut cluster = usual(10, seed);
         cluster.cut_one_way(n(1), n(2));
@@ -73,7 +73,7 @@ fn a_one_way_link_does_not_kill_a_node_that_others_reach() {
 }
 
 #[test]
-fn a_suspect_that_answers_is_alive_again() {
+fn a_suspect_that_refutes_is_marked_alive_again() {
     for seed in seeds(10) {
         let mut cluster = usual(20, seed);
         cluster.run(60 * SECOND);
@@ -91,7 +91,7 @@ fn a_suspect_that_answers_is_alive_again() {
 }
 
 #[test]
-fn a_restarted_node_is_alive_at_everyone_and_learns_who_is_not() {
+fn a_restarted_node_is_marked_alive_and_learns_which_peers_are_dead() {
     for seed in seeds(10) {
         let mut cluster = usual(20, seed);
         cluster.run(20 * SECOND);
@@ -117,7 +117,7 @@ fn a_restarted_node_is_alive_at_everyone_and_learns_who_is_not() {
 }
 
 #[test]
-fn a_healed_partition_joins_by_itself() {
+fn membership_recovers_automatically_after_a_partition_heals() {
     for (size, bound_s) in [(5, 30), (50, 45), (128, 90)] {
         let mut took = Duration::ZERO;
         for seed in seeds(5) {
@@ -139,7 +139,7 @@ fn a_healed_partition_joins_by_itself() {
 }
 
 #[test]
-fn a_node_alone_gives_up_the_others_and_takes_them_back() {
+fn an_isolated_node_marks_its_peers_dead_and_recovers_after_healing() {
     let mut cluster = usual(10, 1);
     cluster.split_after(1);
     cluster.run(900 * SECOND);
@@ -149,7 +149,7 @@ fn a_node_alone_gives_up_the_others_and_takes_them_back() {
 }
 
 #[test]
-fn slow_links_alone_kill_nobody() {
+fn slow_links_alone_mark_no_node_dead() {
     let mut cluster = usual(20, 1);
     // A round trip takes 100 to 700 ms, which sometimes exceeds the probe timeout but never the period.
     cluster.delay = (50 * MS, 350 * MS);
@@ -158,7 +158,7 @@ fn slow_links_alone_kill_nobody() {
 }
 
 #[test]
-fn everybody_knows_the_lives_of_all_soon_after_a_start() {
+fn every_node_learns_all_peer_generations_after_startup() {
     for size in [5, 50, 128] {
         let mut cluster = usual(size, 1);
         let unknown = |it: &Cluster| {
@@ -176,7 +176,7 @@ fn everybody_knows_the_lives_of_all_soon_after_a_start() {
 }
 
 #[test]
-fn one_seed_is_one_run() {
+fn the_same_seed_produces_the_same_run() {
     let run = |seed| {
         let mut cluster = usual(20, seed);
         cluster.loss = 0.2;

@@ -122,7 +122,7 @@ pub(super) fn at(ms: u64) -> Mono {
 }
 
 #[test]
-fn a_silent_target_is_asked_for_through_helpers_and_then_suspect() {
+fn an_unresponsive_target_is_probed_indirectly_and_then_suspected() {
     let mut one = One::new(SwimSettings::default());
     let first = one.run_to(at(0));
     assert_eq!(first.len(), 1);
@@ -157,7 +157,7 @@ fn a_silent_target_is_asked_for_through_helpers_and_then_suspect() {
 }
 
 #[test]
-fn an_ack_by_any_way_is_enough() {
+fn a_direct_or_indirect_ack_completes_a_probe() {
     for by_helper in [false, true] {
         let mut one = One::new(SwimSettings::default());
         let first = one.run_to(at(0)).remove(0);
@@ -175,7 +175,7 @@ fn an_ack_by_any_way_is_enough() {
 }
 
 #[test]
-fn an_ack_to_another_question_or_from_a_node_that_was_not_asked_is_none() {
+fn an_ack_with_the_wrong_sequence_or_from_a_non_member_is_ignored() {
     let mut one = One::new(SwimSettings::default());
     let first = one.run_to(at(0)).remove(0);
     let asked = one.run_to(at(500));
@@ -193,7 +193,7 @@ fn an_ack_to_another_question_or_from_a_node_that_was_not_asked_is_none() {
 }
 
 #[test]
-fn a_helper_pings_and_routes_the_ack_back_or_sends_a_nack() {
+fn a_ping_req_pings_the_target_and_relays_its_ack_or_sends_a_nack() {
     let mut one = One::new(SwimSettings::default());
     one.run_to(at(0));
     let ask = Gossip::PingReq {
@@ -234,7 +234,7 @@ fn every_member_is_probed_once_in_a_pass() {
 }
 
 #[test]
-fn a_node_that_was_frozen_restarts_its_probe_and_accuses_nobody() {
+fn a_paused_node_restarts_its_probe_without_raising_new_suspicions() {
     for health in [Health::On, Health::Off] {
         let mut one = One::new(SwimSettings {
             health,
@@ -272,7 +272,7 @@ fn a_node_that_was_frozen_restarts_its_probe_and_accuses_nobody() {
 }
 
 #[test]
-fn a_pause_that_shows_first_in_the_mail_counts_as_well() {
+fn a_local_pause_is_also_detected_when_a_message_arrives() {
     let mut one = One::new(SwimSettings::default());
     let first = one.run_to(at(0)).remove(0);
     for _ in 0..3 {
@@ -284,7 +284,7 @@ fn a_pause_that_shows_first_in_the_mail_counts_as_well() {
 }
 
 #[test]
-fn bad_health_stretches_the_timeout_and_the_period_and_success_heals_it() {
+fn poor_local_health_extends_the_probe_timeout_and_period_and_an_ack_improves_it() {
     let mut one = One::new(SwimSettings::default());
     let first = one.run_to(at(0)).remove(0);
     let next = one.run_to(at(1_000));
@@ -307,7 +307,7 @@ fn bad_health_stretches_the_timeout_and_the_period_and_success_heals_it() {
 }
 
 #[test]
-fn nacks_from_all_helpers_speak_for_the_prober() {
+fn nacks_from_all_indirect_probes_reduce_the_local_health_penalty() {
     let mut one = One::new(SwimSettings::default());
     one.run_to(at(0));
     for sent in one.run_to(at(500)) {
@@ -318,7 +318,7 @@ fn nacks_from_all_helpers_speak_for_the_prober() {
 }
 
 #[test]
-fn a_cluster_of_one_has_nothing_to_do() {
+fn a_single_node_cluster_sends_no_messages_and_sets_no_timers() {
     let mut swim = Swim::new(n(1), 1, &[n(1)], SwimSettings::default(), 1, Mono(0));
     let mut phi = PhiAccrual::new(n(1), 1, &[n(1)], PhiSettings::default(), 1, Mono(0));
     let mut off = Off::new(&[n(1)]);
@@ -333,7 +333,7 @@ fn a_cluster_of_one_has_nothing_to_do() {
 }
 
 #[test]
-fn settings_out_of_bounds_are_refused_by_name() {
+fn out_of_range_settings_are_rejected_with_the_detector_name() {
     let usual = SwimSettings::default();
     assert!(usual.check().is_ok());
     let slow = SwimSettings {

@@ -45,7 +45,7 @@ fn a_suspect_that_does_not_refute_in_time_is_dead() {
 }
 
 #[test]
-fn a_rumour_about_oneself_is_refuted_above_its_incarnation() {
+fn a_node_refutes_a_rumor_about_itself_with_a_higher_incarnation() {
     let mut one = One::new(SwimSettings::default());
     let acks = one.told(at(0), rumour(n(1), (1, 0), Liveness::Suspect, n(3)));
     let alive = Incarnation {
@@ -80,7 +80,7 @@ fn a_rumour_about_oneself_is_refuted_above_its_incarnation() {
 }
 
 #[test]
-fn a_suspect_is_told_first_and_its_answer_clears_it() {
+fn a_suspect_is_notified_and_cleared_only_by_its_refutation() {
     let mut one = One::new(SwimSettings::default());
     one.told(at(0), rumour(n(3), (1, 0), Liveness::Suspect, n(4)));
     let ack = one.receive(at(1), n(3), ping(Incarnation::starting(1), Vec::new()));
@@ -104,7 +104,7 @@ fn a_suspect_is_told_first_and_its_answer_clears_it() {
 }
 
 #[test]
-fn an_accuser_does_not_raise_the_incarnation_of_the_accused() {
+fn suspecting_a_node_does_not_raise_its_incarnation() {
     let mut one = One::new(SwimSettings::default());
     let refuted = Incarnation {
         life: 3,
@@ -124,7 +124,7 @@ fn an_accuser_does_not_raise_the_incarnation_of_the_accused() {
 }
 
 #[test]
-fn a_rumour_rides_on_a_bounded_number_of_messages_the_least_sent_first() {
+fn updates_are_piggybacked_in_priority_order_up_to_the_retransmit_limit() {
     let settings = SwimSettings {
         retransmit_mult: 2,
         ..SwimSettings::default()
@@ -187,7 +187,7 @@ fn a_message_carries_at_most_its_limit_of_records() {
 }
 
 #[test]
-fn a_stale_rumour_about_oneself_is_answered_again() {
+fn a_stale_rumor_about_a_node_makes_it_gossip_its_state_again() {
     let mut one = One::new(SwimSettings::default());
     let tells = |sent: &[Envelope]| updates(&sent[0].gossip).iter().any(|it| it.node == n(1));
     for _ in 0..50 {
@@ -202,7 +202,7 @@ fn a_stale_rumour_about_oneself_is_answered_again() {
 }
 
 #[test]
-fn the_rumours_sent_least_often_go_first() {
+fn the_least_transmitted_updates_are_sent_first() {
     let members: Vec<NodeId> = (1..=128).map(NodeId).collect();
     let mut swim = Swim::new(n(1), 1, &members, SwimSettings::default(), 1, Mono(0));
     let mut out = Vec::new();
@@ -229,7 +229,7 @@ fn the_rumours_sent_least_often_go_first() {
 }
 
 #[test]
-fn a_dead_member_is_called_now_and_then_and_told() {
+fn a_dead_member_is_periodically_pinged_with_its_dead_status() {
     let mut one = One::new(SwimSettings {
         helpers: 0,
         ..SwimSettings::default()

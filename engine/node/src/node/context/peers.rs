@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn every_time_has_a_bucket_that_ends_after_it() {
+    fn every_latency_is_at_most_the_upper_bound_of_its_bucket() {
         for us in [0, 1, 4, 5, 7, 8, 100, 12_345, 1 << 20, u64::from(u32::MAX)] {
             let took = Duration::from_micros(us);
             assert!(end_of(bucket_of(took)) >= took, "{us}");

@@ -455,7 +455,7 @@ pub(crate) fn get() -> Request {
 }
 
 #[test]
-fn the_key_of_these_tests_is_owned_by_the_first_three_nodes() {
+fn the_fixture_key_is_replicated_on_the_first_three_nodes() {
     let all = placement().owners(crate::node::client_key(&KEY), 5);
     assert_eq!(all, [1, 2, 3, 4, 5].map(NodeId));
 }

@@ -235,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn only_nodes_that_help_are_wanted() {
+    fn each_quorum_selects_only_nodes_in_zones_that_still_lack_a_quorum() {
         let need = Need::of(Level::EachQuorum, &owners(), zone_of, Zone(1)).unwrap();
         let asked = [NodeId(1), NodeId(2)];
         assert!(!need.wants(NodeId(3), &asked, zone_of) && need.wants(NodeId(5), &asked, zone_of));

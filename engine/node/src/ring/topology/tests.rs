@@ -16,7 +16,7 @@ fn founding() -> Topology {
 }
 
 #[test]
-fn a_document_comes_back_from_its_bytes_and_damage_is_noticed() {
+fn a_topology_round_trips_and_truncation_is_detected() {
     let mut moving = founding()
         .with_change(&TopologyChange::Replace(NodeId(2), NodeId(7)), 3)
         .unwrap();
@@ -30,7 +30,7 @@ fn a_document_comes_back_from_its_bytes_and_damage_is_noticed() {
 }
 
 #[test]
-fn one_move_at_a_time_which_is_committed_or_cancelled() {
+fn only_one_topology_change_is_pending_until_it_is_committed_or_canceled() {
     let moving = founding()
         .with_change(&TopologyChange::Join(member(4)), 3)
         .unwrap();
@@ -57,7 +57,7 @@ fn one_move_at_a_time_which_is_committed_or_cancelled() {
 }
 
 #[test]
-fn what_makes_no_sense_is_refused() {
+fn invalid_topology_changes_are_rejected() {
     let refused = |change: &TopologyChange| founding().with_change(change, 3).unwrap_err().code();
     for change in [
         TopologyChange::Join(member(2)),
@@ -73,7 +73,7 @@ fn what_makes_no_sense_is_refused() {
 }
 
 #[test]
-fn a_placement_of_other_members_is_the_one_that_was_made_so() {
+fn a_ring_updated_to_new_members_matches_one_built_from_scratch() {
     let members: Vec<Member> = (1..=5).map(member).collect();
     let ring = Ring::new(members.clone(), 8, 7).unwrap();
     let mut wanted = members;

@@ -134,7 +134,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn two_texts_on_one_line_do_not_overlap() {
+    fn labels_on_the_same_line_do_not_overlap() {
         let mut labels = Labels::default();
         let (tail, tip) = (at(0.0, 0.0), at(200.0, 40.0));
         let stops = [0.5, 0.25, 0.75];
@@ -150,7 +150,7 @@ mod tests {
     }
 
     #[test]
-    fn a_taken_room_is_left_alone() {
+    fn a_label_avoids_an_occupied_area() {
         let mut labels = Labels::default();
         labels.take(at(80.0, -20.0), at(120.0, 30.0));
         let place = labels.along(at(0.0, 0.0), at(200.0, 0.0), 30.0, &[0.5, 0.2]);

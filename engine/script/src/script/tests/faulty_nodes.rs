@@ -67,7 +67,7 @@ const KINDS: [Kind; 7] = [
 ];
 
 #[test]
-fn one_node_shows_what_is_durable_and_a_restart_takes_nothing_back() {
+fn a_single_node_serves_only_durable_data_and_keeps_it_across_restarts() {
     for Kind {
         conflict,
         first,
@@ -109,7 +109,7 @@ fn one_node_shows_what_is_durable_and_a_restart_takes_nothing_back() {
 }
 
 #[test]
-fn what_a_failed_sync_has_lost_is_in_no_digest_no_scan_and_no_tree() {
+fn a_replica_does_not_serve_a_write_whose_fsync_failed_until_it_is_repaired() {
     goes(
         "cluster nodes=3 conflict=lww repair=off readrepair=off hints=off seed=3
          put a 1 write=3
@@ -133,7 +133,7 @@ fn what_a_failed_sync_has_lost_is_in_no_digest_no_scan_and_no_tree() {
 /// n1 can't store the value that read repair sends it. The read must fail rather than return a value that could later
 /// disappear.
 #[test]
-fn a_read_counts_no_copy_that_a_disk_has_refused() {
+fn a_failed_read_repair_write_does_not_count_toward_the_read_quorum() {
     for fault in ["full", "failsync"] {
         goes(&format!(
             "cluster nodes=3 conflict=orset readrepair=blocking repair=off hints=off seed=2
@@ -154,7 +154,7 @@ fn a_read_counts_no_copy_that_a_disk_has_refused() {
 }
 
 #[test]
-fn a_write_has_a_healthy_quorum_without_the_node_whose_disk_refuses_it() {
+fn a_write_reaches_quorum_without_the_node_whose_disk_rejects_it() {
     // A failed fsync leaves its own write in doubt. After that, the disk rejects all writes.
     let faults = [
         "disk n2 full",
@@ -195,7 +195,7 @@ fn a_write_has_a_healthy_quorum_without_the_node_whose_disk_refuses_it() {
 }
 
 #[test]
-fn where_no_other_disk_will_do_a_full_one_says_so_at_once() {
+fn a_write_fails_with_disk_full_when_its_quorum_needs_a_full_disk() {
     goes(
         "cluster nodes=3 seed=5
          disk n1 full
@@ -215,7 +215,7 @@ fn where_no_other_disk_will_do_a_full_one_says_so_at_once() {
 
 /// Uses clock errors that exceed the maximum skew allowed for a timestamp.
 #[test]
-fn a_node_whose_clock_is_off_fails_no_write_and_no_later_one() {
+fn clock_skew_on_one_node_does_not_fail_current_or_later_writes() {
     for Kind {
         conflict,
         first,
@@ -245,7 +245,7 @@ fn a_node_whose_clock_is_off_fails_no_write_and_no_later_one() {
 }
 
 #[test]
-fn a_node_that_comes_back_with_a_wrong_clock_asks_before_it_stamps() {
+fn a_node_restarted_with_a_skewed_clock_issues_no_skewed_timestamps() {
     for fault in ["+1h", "-1h"] {
         goes(&format!(
             "cluster nodes=3 conflict=lww seed=7
@@ -268,7 +268,7 @@ fn a_node_that_comes_back_with_a_wrong_clock_asks_before_it_stamps() {
 /// While isolated, n2 can't detect that its clock is wrong. The bad timestamps that it wrote remain after the clock is
 /// corrected.
 #[test]
-fn stamps_of_a_clock_that_was_wrong_do_not_fail_the_writes_of_the_next_hour() {
+fn future_timestamps_do_not_fail_writes_after_the_clock_is_corrected() {
     goes(
         "cluster nodes=3 conflict=lww seed=8
          kill n2
@@ -290,7 +290,7 @@ fn stamps_of_a_clock_that_was_wrong_do_not_fail_the_writes_of_the_next_hour() {
 
 /// With only two nodes, neither can tell whose clock is right.
 #[test]
-fn a_write_that_is_refused_for_a_clock_is_told_so() {
+fn a_write_rejected_for_clock_skew_names_the_skewed_clock() {
     let refused = last(
         "cluster nodes=2 replication=2 read=1 write=2 seed=9
          kill n1
@@ -308,7 +308,7 @@ fn a_write_that_is_refused_for_a_clock_is_told_so() {
 }
 
 #[test]
-fn a_hint_that_is_refused_comes_again() {
+fn a_rejected_hint_is_retried() {
     goes(
         "cluster nodes=2 replication=2 read=1 write=1 repair=off readrepair=off seed=9
          kill n1

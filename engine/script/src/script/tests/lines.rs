@@ -280,7 +280,7 @@ scan read=serial !! the consistency level of a scan must be a number, one, two, 
 "#;
 
 #[test]
-fn every_verb_works_as_it_says() {
+fn every_verb_has_a_passing_example() {
     let mut wrong = Vec::new();
     for text in WORK {
         match tried(text) {
@@ -297,7 +297,7 @@ fn every_verb_works_as_it_says() {
 }
 
 #[test]
-fn every_verb_refuses_what_makes_no_sense_with_a_message_that_helps() {
+fn every_verb_rejects_invalid_input_with_a_helpful_message() {
     let refused: Vec<(String, &str)> = cases_of(REFUSED).collect();
     let told = refused
         .iter()
@@ -326,7 +326,7 @@ fn all_verbs() -> BTreeSet<String> {
 }
 
 #[test]
-fn every_word_of_expect_and_show_is_run_here() {
+fn every_expect_and_show_subcommand_has_an_example() {
     for verb in ["expect", "show"] {
         for word in verbs::find(verb).unwrap().words {
             let line = format!("{verb} {word}");
@@ -390,7 +390,7 @@ minreplicas 0 2 !! 3 !! minreplicas=3
 "#;
 
 #[test]
-fn every_setting_of_a_cluster_is_taken_or_refused_by_name() {
+fn every_cluster_setting_accepts_valid_values_and_rejects_invalid_ones() {
     let mut named = Vec::new();
     for row in VALUES.trim().lines() {
         let [taken, bad, said] = row.split(" !! ").collect::<Vec<_>>()[..] else {
@@ -427,7 +427,7 @@ fn a_gossip_interval_above_an_hour_is_rejected_unless_detection_is_off() {
 }
 
 #[test]
-fn a_small_cluster_gets_the_copies_and_quorums_that_fit() {
+fn default_replication_factor_and_quorums_shrink_to_fit_a_small_cluster() {
     assert!(ran("cluster nodes=1\nput k v\nget k -> v").ok);
     assert!(
         ran("cluster nodes=2\nkill n2\nget k via n1 -> error unavailable").ok,
@@ -437,7 +437,7 @@ fn a_small_cluster_gets_the_copies_and_quorums_that_fit() {
 }
 
 #[test]
-fn what_show_prints_names_what_it_is_about() {
+fn show_subcommands_print_the_expected_details() {
     for (text, lines) in [
         (
             "run 5s\nshow members via n1",

@@ -4,7 +4,7 @@ use super::registers::goes;
 use super::*;
 
 #[test]
-fn a_join_goes_on_without_a_member_that_died() {
+fn a_join_completes_while_another_member_is_down() {
     for died in ["join n6 -> ok\nkill n2", "kill n2\njoin n6 -> ok"] {
         goes(&format!(
             "cluster nodes=5 seed=1
@@ -24,7 +24,7 @@ fn a_join_goes_on_without_a_member_that_died() {
 }
 
 #[test]
-fn what_the_dead_member_alone_was_given_is_handed_over_when_it_is_back() {
+fn writes_held_only_by_a_node_that_is_down_during_a_join_are_not_lost() {
     for settings in ["", "hints=off"] {
         let mut text = format!("cluster nodes=5 write=1 {settings} seed=1\nisolate n2\n");
         for key in 0..40 {
@@ -48,7 +48,7 @@ fn what_the_dead_member_alone_was_given_is_handed_over_when_it_is_back() {
 }
 
 #[test]
-fn a_move_that_waits_says_for_whom_and_what_to_do() {
+fn a_blocked_topology_change_names_the_down_nodes_and_suggests_a_fix() {
     let waits = |text: &str| {
         let step = last(&format!("{text}\nexpect moved within=300s"));
         assert!(!step.ok, "{text}");

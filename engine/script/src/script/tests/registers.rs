@@ -26,7 +26,7 @@ fn refused(text: &str) -> String {
 }
 
 #[test]
-fn a_change_of_a_register_says_what_must_hold() {
+fn a_register_write_applies_only_if_its_conditions_hold() {
     runs(
         "put k tea if=exists               -> error conflict
          put k tea if=absent               -> ok
@@ -69,7 +69,7 @@ fn a_variable_keeps_the_version_of_a_register() {
 }
 
 #[test]
-fn a_sum_is_told_and_a_retry_of_it_is_not_added_again() {
+fn incr_returns_the_new_value_and_applies_a_retry_only_once() {
     runs(
         "incr n                     -> 1
          incr n -3 via n2           -> -2
@@ -86,7 +86,7 @@ fn a_sum_is_told_and_a_retry_of_it_is_not_added_again() {
 }
 
 #[test]
-fn requests_of_registers_are_started_pinned_to_a_node_and_named_like_others() {
+fn register_requests_support_start_via_and_other_common_options() {
     runs(
         "table seats conflict=cas replication=5
          start ann: put s1 ann if=absent table=seats via n1 client=1 timeout=2s
@@ -106,7 +106,7 @@ fn requests_of_registers_are_started_pinned_to_a_node_and_named_like_others() {
 }
 
 #[test]
-fn a_paused_holder_has_a_lower_token_than_the_next_and_renews_nothing() {
+fn an_expired_lease_holder_has_a_lower_fencing_token_and_cannot_renew() {
     runs(
         "table locks conflict=cas
          lease acquire file ann ttl=10s table=locks -> 1
@@ -121,7 +121,7 @@ fn a_paused_holder_has_a_lower_token_than_the_next_and_renews_nothing() {
 }
 
 #[test]
-fn a_register_is_shown_with_what_each_owner_promised_and_accepted() {
+fn show_key_prints_the_promised_and_accepted_state_of_each_replica() {
     let shown = |lines: &str| {
         let text = format!("cluster nodes=3 conflict=cas seed=7\n{lines}\nshow key k");
         last(&text).printed
@@ -156,7 +156,7 @@ fn a_register_is_shown_with_what_each_owner_promised_and_accepted() {
 }
 
 #[test]
-fn what_goes_past_agreement_is_refused_with_what_to_write() {
+fn invalid_register_requests_are_rejected_with_a_helpful_message() {
     let registers = "cluster conflict=cas\n";
     for line in ["put cart milk", "delete cart"] {
         let told = refused(&format!("{registers}{line}"));
@@ -196,7 +196,7 @@ fn what_goes_past_agreement_is_refused_with_what_to_write() {
 }
 
 #[test]
-fn a_condition_that_is_none_is_refused_before_anything_runs() {
+fn an_invalid_condition_is_rejected_before_the_script_runs() {
     for (line, said) in [
         (
             "put k v if=gone",
@@ -229,7 +229,7 @@ fn a_condition_that_is_none_is_refused_before_anything_runs() {
 }
 
 #[test]
-fn a_register_that_was_deleted_is_forgotten_by_all_its_owners() {
+fn a_deleted_register_is_garbage_collected_once_all_replicas_are_up() {
     let shown = |lines: &str| {
         let text = format!(
             "cluster nodes=3 conflict=cas grace=1s purge=safe purgeevery=1s seed=7\n\
@@ -251,7 +251,7 @@ fn a_register_that_was_deleted_is_forgotten_by_all_its_owners() {
 }
 
 #[test]
-fn nobody_waits_for_a_register_that_cannot_be_forgotten_yet() {
+fn stalled_register_garbage_collection_does_not_block_requests() {
     // n3 is the primary replica. It keeps retrying garbage collection, which needs n2.
     goes(
         "cluster nodes=3 conflict=cas grace=1s purge=safe purgeevery=1s seed=7
@@ -269,7 +269,7 @@ fn nobody_waits_for_a_register_that_cannot_be_forgotten_yet() {
 }
 
 #[test]
-fn several_registers_are_written_at_once_each_where_its_condition_holds() {
+fn mput_checks_the_condition_of_each_register_independently() {
     runs(
         "mput a 1 b 2 if=absent            -> ok; ok
          mput b 3 c 4 if=absent            -> error conflict; ok
@@ -282,7 +282,7 @@ fn several_registers_are_written_at_once_each_where_its_condition_holds() {
 }
 
 #[test]
-fn a_sum_lives_as_long_as_it_is_told() {
+fn an_incremented_value_expires_after_its_ttl() {
     runs(
         "incr n 5 ttl=2s                   -> 5
          run 1s
@@ -301,7 +301,7 @@ fn a_sum_lives_as_long_as_it_is_told() {
 }
 
 #[test]
-fn leases_are_asked_for_without_waiting() {
+fn lease_requests_can_run_asynchronously() {
     runs(
         "start ann: lease acquire lock ann ttl=10s via n1
          start bob: lease acquire lock bob ttl=10s via n2
@@ -321,7 +321,7 @@ fn leases_are_asked_for_without_waiting() {
 }
 
 #[test]
-fn a_map_is_shown_as_it_is_written() {
+fn a_map_is_printed_in_its_input_syntax() {
     goes(
         "cluster conflict=map seed=7
          set k name:Ann

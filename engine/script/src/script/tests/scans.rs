@@ -3,7 +3,7 @@
 use super::registers::goes;
 
 #[test]
-fn registers_are_scanned_as_others_are() {
+fn register_scans_support_ranges_prefixes_and_paging() {
     goes(
         "cluster nodes=5 conflict=cas seed=1
          scan                          -> (nothing)
@@ -40,7 +40,7 @@ fn a_scan_can_start_at_any_key_and_stop_after_some_pages() {
 }
 
 #[test]
-fn a_table_of_registers_beside_others_is_scanned_by_itself() {
+fn a_register_scan_returns_only_keys_of_its_own_table() {
     goes(
         "cluster nodes=3 seed=1
          table seats conflict=cas
@@ -65,7 +65,7 @@ fn a_table_of_registers_beside_others_is_scanned_by_itself() {
 }
 
 #[test]
-fn a_scan_finishes_what_it_finds_half_done_or_voids_it() {
+fn a_scan_does_not_return_an_uncommitted_register_write() {
     // Only n1 accepts its own write, so the write is not chosen. A scan must not return that value and later revert it.
     goes(
         "cluster nodes=3 conflict=cas timeout=300ms seed=3

@@ -16,7 +16,7 @@ fn holds(text: &str) -> Option<String> {
 }
 
 #[test]
-fn a_write_that_a_wrong_clock_lost_is_lost() {
+fn a_write_lost_to_wall_clock_skew_fails_the_lost_write_check() {
     for second in ["put k eggs via n2", "delete k via n2"] {
         holds(&format!(
             "cluster nodes=3 conflict=lww-wall seed=1
@@ -41,7 +41,7 @@ fn a_write_that_a_wrong_clock_lost_is_lost() {
 }
 
 #[test]
-fn what_a_hybrid_clock_may_lose_is_told_and_fails_nothing() {
+fn an_allowed_hybrid_clock_write_loss_is_reported_but_passes_the_check() {
     let told = holds(
         "cluster nodes=3 conflict=lww read=1 write=1 seed=1
          clock n1 +30s
@@ -61,7 +61,7 @@ fn what_a_hybrid_clock_may_lose_is_told_and_fails_nothing() {
 }
 
 #[test]
-fn whatever_was_written_and_is_gone_is_lost() {
+fn the_lost_write_check_detects_skipped_fsyncs_across_conflict_policies() {
     for (conflict, write, printed) in [
         ("cas", "put k v if=absent", "ok"),
         ("cas", "incr k 5", "5"),
@@ -86,7 +86,7 @@ fn whatever_was_written_and_is_gone_is_lost() {
 }
 
 #[test]
-fn replicas_that_have_not_heard_yet_are_no_proof() {
+fn a_lagging_replica_fails_only_the_convergence_check() {
     holds(
         "cluster nodes=3 repair=off readrepair=off hints=off seed=1
          put k old write=3 as $c
@@ -118,7 +118,7 @@ fn two_clients_may_put_the_same_value() {
 }
 
 #[test]
-fn a_value_that_expires_leaves_a_register_whole() {
+fn the_linearizability_check_allows_ttl_expiry_but_not_stale_reads() {
     holds(
         "cluster nodes=3 readrepair=blocking seed=1
          put k v ttl=1s

@@ -64,7 +64,7 @@ mod tests {
     }
 
     #[test]
-    fn what_overlaps_through_another_node_has_met_it() {
+    fn overlapping_writes_to_a_key_through_different_nodes_count_as_contended() {
         let mut history = History::default();
         for operation in [
             change(1, b"\0a", 0, Some(5)),

@@ -8,7 +8,7 @@ use crate::sim::ClockFault;
 const TTL: Duration = Duration::from_secs(10);
 
 #[test]
-fn a_deadline_is_fixed_once_and_every_replica_hides_the_value_when_its_clock_shows_it() {
+fn the_coordinator_sets_the_expiry_time_and_each_node_applies_its_own_clock() {
     let mut cluster = cluster(|_| {});
     let owners = cluster.owners(b"cart");
     let mut others = cluster.nodes();
@@ -63,7 +63,7 @@ fn a_deadline_is_fixed_once_and_every_replica_hides_the_value_when_its_clock_sho
 }
 
 #[test]
-fn a_holder_counts_on_less_time_than_the_nodes_give_it_and_on_its_latest_renewal_alone() {
+fn a_lease_expires_for_its_holder_first_and_a_stale_handle_cannot_renew_it() {
     let usual = PutOptions::default();
     let mut cluster = cluster(|config| config.conflict = Conflict::Cas);
     for micros in [0_u64, 1, 499, 900, 999] {
@@ -92,7 +92,7 @@ fn a_holder_counts_on_less_time_than_the_nodes_give_it_and_on_its_latest_renewal
 }
 
 #[test]
-fn a_run_ends_before_its_clock_does() {
+fn the_simulation_stops_at_its_time_limit_before_the_clock_overflows() {
     let longest = Duration::from_secs(RUN_SECONDS_MAX);
     let mut cluster = cluster(|config| {
         (config.repair, config.timeout) = (longest, longest);

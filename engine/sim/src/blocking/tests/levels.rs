@@ -68,7 +68,7 @@ fn read_at(level: Level, node: NodeId) -> GetOptions {
 }
 
 #[test]
-fn a_request_succeeds_when_the_owners_that_its_level_names_are_up_and_not_before() {
+fn a_request_succeeds_exactly_when_live_replicas_meet_its_consistency_level() {
     for level in LEVELS {
         for up in 0_u32..16 {
             let mut cluster = two_zones(|config| config.hints = Hints::Off);
@@ -125,7 +125,7 @@ fn a_request_succeeds_when_the_owners_that_its_level_names_are_up_and_not_before
 }
 
 #[test]
-fn a_local_write_through_any_node_is_read_at_once_in_its_zone() {
+fn a_local_quorum_write_via_a_non_replica_is_immediately_readable_in_its_zone() {
     // There is no network partition here. Whichever node coordinates, the write must wait for the replicas in the zone
     // that received the request.
     for seed in 0..20 {

@@ -36,7 +36,7 @@ fn a_key_or_value_over_its_limit_changes_nothing() {
 }
 
 #[test]
-fn a_node_admits_a_burst_and_then_its_rate() {
+fn a_node_allows_a_burst_and_then_enforces_its_rate_limit() {
     let mut cluster = cluster(|config| (config.rate, config.burst) = (10, 5));
     assert_eq!(refused(&mut cluster, 20), 15);
     assert_eq!(cluster.stats().total.overloaded, 15);
@@ -57,7 +57,7 @@ fn a_node_admits_a_burst_and_then_its_rate() {
 }
 
 #[test]
-fn a_full_node_refuses_and_recovers() {
+fn a_node_rejects_requests_above_its_pending_limit_and_recovers() {
     let mut cluster = cluster(|_| {});
     let owner = cluster.owners(b"cart")[0];
     let put = |_| cluster.start_put(b"cart", b"v", &via(owner)).unwrap();
@@ -73,7 +73,7 @@ fn a_full_node_refuses_and_recovers() {
 }
 
 #[test]
-fn what_has_ended_holds_no_place_and_leaves_no_timer() {
+fn completed_requests_release_their_pending_slots_and_timers() {
     let mut cluster = cluster(|config| {
         config.timeout = Duration::from_secs(3_600);
         config.repair = Duration::ZERO;
@@ -96,7 +96,7 @@ fn what_has_ended_holds_no_place_and_leaves_no_timer() {
 }
 
 #[test]
-fn a_load_at_a_rate_takes_its_time_and_tells_how_long_requests_took() {
+fn a_rate_limited_load_is_paced_and_reports_latency() {
     let mut cluster = cluster(|_| {});
     let plan = LoadPlan {
         operations: 200,
@@ -120,7 +120,7 @@ fn a_load_at_a_rate_takes_its_time_and_tells_how_long_requests_took() {
 }
 
 #[test]
-fn a_hot_key_shows_and_even_ones_do_not() {
+fn stats_report_a_hot_key_under_skewed_load_but_not_under_uniform_load() {
     let plan = LoadPlan {
         operations: 2_000,
         ..LoadPlan::default()
@@ -144,7 +144,7 @@ fn a_hot_key_shows_and_even_ones_do_not() {
 }
 
 #[test]
-fn one_sibling_too_many_is_a_conflict_that_says_what_to_do() {
+fn exceeding_the_sibling_limit_is_a_conflict_that_suggests_a_fix() {
     let mut cluster = cluster(|_| {});
     let owner = cluster.owners(b"cart")[0];
     for number in 0..SIBLINGS_MAX {
@@ -167,7 +167,7 @@ fn one_sibling_too_many_is_a_conflict_that_says_what_to_do() {
 }
 
 #[test]
-fn last_write_wins_has_no_siblings_to_be_too_many() {
+fn last_write_wins_never_reaches_the_sibling_limit() {
     let mut cluster = cluster(|config| config.conflict = Conflict::Lww);
     for number in 0..=2 * SIBLINGS_MAX {
         let value = number.to_string();
@@ -178,7 +178,7 @@ fn last_write_wins_has_no_siblings_to_be_too_many() {
 }
 
 #[test]
-fn sessions_and_tables_have_a_limit_and_those_that_are_there_go_on() {
+fn session_and_table_limits_reject_new_ones_while_existing_ones_keep_working() {
     let mut cluster = cluster(|_| {});
     let get = |number: usize| GetOptions {
         session: Some(format!("s{number}")),
@@ -202,7 +202,7 @@ fn sessions_and_tables_have_a_limit_and_those_that_are_there_go_on() {
 }
 
 #[test]
-fn a_batch_has_a_limit_past_which_nothing_is_begun() {
+fn an_oversized_batch_is_rejected_before_any_request_starts() {
     let (mut cluster, usual) = (cluster(|_| {}), PutOptions::default());
     let keys: Vec<&[u8]> = vec![b"a"; BATCH_KEYS_MAX + 1];
     let pairs: Vec<(&[u8], &[u8])> = vec![(b"a", b"v"); BATCH_KEYS_MAX + 1];

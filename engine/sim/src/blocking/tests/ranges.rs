@@ -6,7 +6,7 @@ use super::*;
 use crate::base::limits::VALUE_BYTES_MAX;
 
 #[test]
-fn a_batch_answers_key_by_key_in_its_order() {
+fn a_batch_returns_one_result_per_key_in_request_order() {
     let mut cluster = cluster(|_| {});
     let large = vec![b'v'; VALUE_BYTES_MAX + 1];
     let pairs: [(&[u8], &[u8]); 5] = [
@@ -40,7 +40,7 @@ fn a_batch_answers_key_by_key_in_its_order() {
 }
 
 #[test]
-fn the_contexts_of_a_batch_are_its_keys_own() {
+fn a_batch_put_returns_a_separate_context_for_each_key() {
     let mut cluster = cluster(|_| {});
     let put = PutOptions::default();
     let pairs: [(&[u8], &[u8]); 2] = [(b"a", b"1"), (b"b", b"2")];
@@ -183,7 +183,7 @@ fn pages_of_any_size_leave_no_gap_and_repeat_nothing() {
 }
 
 #[test]
-fn what_is_written_between_pages_is_met_or_not_and_no_key_comes_twice() {
+fn writes_between_scan_pages_cause_no_duplicate_or_skipped_existing_keys() {
     let mut cluster = cluster(|_| {});
     for key in ["b", "d", "f", "h"] {
         cluster
@@ -215,7 +215,7 @@ fn what_is_written_between_pages_is_met_or_not_and_no_key_comes_twice() {
 }
 
 #[test]
-fn a_cursor_is_good_for_its_own_table() {
+fn a_scan_cursor_from_another_table_is_rejected() {
     let (mut cluster, _) = neighbours();
     let usual = GetOptions::default();
     let page = cluster.scan(b"", None, 1, None, &usual).unwrap();

@@ -4,7 +4,7 @@ use super::*;
 use crate::node::Edit;
 
 #[test]
-fn increments_through_all_nodes_at_once_are_all_counted_and_each_once() {
+fn concurrent_increments_through_all_nodes_are_applied_exactly_once() {
     let mut cluster = cluster(|config| {
         config.conflict = Conflict::Cas;
         config.timeout = Duration::from_secs(60);

@@ -50,7 +50,7 @@ fn all_there(cluster: &mut Cluster) {
 }
 
 #[test]
-fn a_node_that_joins_is_given_its_part_and_owns_it_then() {
+fn a_joining_node_receives_its_ranges_and_previous_replicas_drop_them() {
     let mut cluster = filled(|config| config.nodes = 3);
     join(&mut cluster, 4);
     assert!(cluster.is_moving());
@@ -68,7 +68,7 @@ fn a_node_that_joins_is_given_its_part_and_owns_it_then() {
 }
 
 #[test]
-fn a_node_that_leaves_gives_all_away_and_is_asked_no_more() {
+fn a_leaving_node_hands_off_all_data_and_then_rejects_requests() {
     let mut cluster = filled(|_| {});
     cluster
         .change_topology(&TopologyChange::Leave(NodeId(2)), None)
@@ -83,7 +83,7 @@ fn a_node_that_leaves_gives_all_away_and_is_asked_no_more() {
 }
 
 #[test]
-fn a_dead_node_is_replaced_or_removed_without_a_word_from_it() {
+fn a_dead_node_can_be_replaced_or_removed_while_it_is_down() {
     for replaced in [true, false] {
         let mut cluster = filled(|_| {});
         cluster.kill(NodeId(5)).unwrap();
@@ -108,7 +108,7 @@ fn a_dead_node_is_replaced_or_removed_without_a_word_from_it() {
 }
 
 #[test]
-fn weights_zones_and_copies_change_while_it_runs() {
+fn weights_zones_and_replication_factor_can_change_online() {
     let mut cluster = filled(|config| config.zones = 2);
     let heavy = cluster.newcomer(NodeId(3), Some(crate::Zone(2)), Some(4));
     cluster
@@ -130,7 +130,7 @@ fn weights_zones_and_copies_change_while_it_runs() {
 }
 
 #[test]
-fn of_two_plans_at_once_one_is_taken_and_the_other_told() {
+fn one_of_two_concurrent_topology_changes_fails_with_a_conflict() {
     let mut cluster = filled(|_| {});
     cluster.add_machine(NodeId(6)).unwrap();
     let member = cluster.newcomer(NodeId(6), None, None);
@@ -159,7 +159,7 @@ fn of_two_plans_at_once_one_is_taken_and_the_other_told() {
 }
 
 #[test]
-fn a_move_that_is_cancelled_leaves_all_as_it_was() {
+fn a_canceled_join_loses_no_data_and_leaves_the_new_node_empty() {
     let mut cluster = filled(|_| {});
     cluster.add_machine(NodeId(6)).unwrap();
     let member = cluster.newcomer(NodeId(6), None, None);
@@ -189,7 +189,7 @@ fn a_move_that_is_cancelled_leaves_all_as_it_was() {
 }
 
 #[test]
-fn registers_move_with_all_that_was_promised_and_accepted() {
+fn registers_keep_their_versions_across_joins_and_leaves() {
     let mut cluster = cluster(|config| {
         config.conflict = Conflict::Cas;
         config.nodes = 3;
@@ -233,7 +233,7 @@ fn registers_move_with_all_that_was_promised_and_accepted() {
 }
 
 #[test]
-fn a_node_that_lost_its_disk_is_taken_in_again_before_it_votes() {
+fn a_wiped_node_rejoins_with_a_new_incarnation_and_serves_cas_requests() {
     let mut cluster = cluster(|config| config.conflict = Conflict::Cas);
     for number in 0..20 {
         cluster
@@ -259,7 +259,7 @@ fn a_node_that_lost_its_disk_is_taken_in_again_before_it_votes() {
 }
 
 #[test]
-fn all_disks_lost_at_once_found_the_cluster_anew() {
+fn the_cluster_reinitializes_after_all_disks_are_lost() {
     let mut cluster = filled(|_| {});
     for node in cluster.nodes() {
         cluster.wipe(node).unwrap();
@@ -275,7 +275,7 @@ fn all_disks_lost_at_once_found_the_cluster_anew() {
 }
 
 #[test]
-fn an_old_copy_of_a_disk_is_no_better_than_none() {
+fn a_node_restored_from_an_old_backup_rebuilds_like_a_wiped_node() {
     let mut cluster = cluster(|config| config.conflict = Conflict::Cas);
     let add = |cluster: &mut Cluster, via: u32| {
         let options = super::via(NodeId(via));
@@ -350,7 +350,7 @@ fn a_disk_copy_from_the_previous_incarnation_is_detected() {
 }
 
 #[test]
-fn a_disk_that_is_another_node_s_is_refused() {
+fn a_disk_that_belongs_to_another_node_is_rejected() {
     let disks: Vec<_> = (0..2).map(|_| crate::vfs::MemoryDisk::new()).collect();
     let config = ClusterConfig {
         nodes: 2,
@@ -371,7 +371,7 @@ fn a_disk_that_is_another_node_s_is_refused() {
 }
 
 #[test]
-fn a_node_that_dies_while_ranges_move_to_it_goes_on_where_it_was() {
+fn range_streaming_resumes_after_the_joining_node_crashes() {
     let streamed = |dies: bool| {
         let mut cluster = cluster(|config| {
             config.nodes = 4;

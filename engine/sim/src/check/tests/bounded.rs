@@ -1,7 +1,7 @@
 use super::*;
 
 #[test]
-fn repair_may_stream_what_differs_twice_and_its_overhead() {
+fn repair_may_stream_at_most_twice_the_differing_bytes_plus_overhead() {
     let bound = 2 * 1000 + 3 * EXCHANGE_OVERHEAD_BYTES;
     let told = |streamed_bytes| {
         stream_bounded(&StreamFigures {
@@ -25,7 +25,7 @@ fn repair_may_stream_what_differs_twice_and_its_overhead() {
 }
 
 #[test]
-fn a_figure_past_its_limit_is_named() {
+fn a_metric_over_its_limit_is_reported_by_name() {
     let figures = |value| {
         BTreeMap::from([
             ("hints_bytes".to_owned(), LimitedFigure { value, limit: 10 }),

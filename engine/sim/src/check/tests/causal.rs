@@ -16,7 +16,7 @@ fn check(operations: impl IntoIterator<Item = Operation>, disks: &Disks) -> Verd
 }
 
 #[test]
-fn an_overwritten_value_on_a_disk_is_back() {
+fn an_overwritten_value_that_reappears_on_disk_is_a_violation() {
     let (before, after, operations) = overwritten();
     assert_eq!(check(operations.clone(), &disks(&[&after, &after])), Ok(()));
     assert_eq!(
@@ -40,7 +40,7 @@ fn an_overwritten_value_on_a_disk_is_back() {
 }
 
 #[test]
-fn a_read_whose_owners_meet_the_writers_sees_the_write() {
+fn a_read_must_see_an_acknowledged_write_when_their_quorums_overlap() {
     let (_, after, [milk, eggs]) = overwritten();
     let told = |read: Operation| check([milk.clone(), eggs.clone(), read], &disks(&[&after]));
     let stale = |called_ms| answered(get(&["milk"], called_ms, 30), None, &[dot(1)]);
@@ -67,7 +67,7 @@ fn a_read_whose_owners_meet_the_writers_sees_the_write() {
 }
 
 #[test]
-fn a_disk_that_went_back_takes_one_of_the_copies_that_a_read_would_meet_and_a_lost_one_none() {
+fn a_stale_quorum_read_is_allowed_after_disk_rollback_but_not_after_disk_loss() {
     let (_, after, [milk, eggs]) = overwritten();
     let stale = answered(get(&["milk"], 20, 30), None, &[dot(1)]);
     let history = history([milk, eggs, stale]);

@@ -31,7 +31,7 @@ fn check(cells: [&Cell; 2], hints: u64) -> Verdict {
 }
 
 #[test]
-fn owners_that_differ_have_not_converged() {
+fn replicas_that_differ_have_not_converged() {
     let milk = cell(Some("milk"));
     assert_eq!(check([&milk, &milk], 0), Ok(()));
     let violation = check([&milk, &Cell::default()], 0).unwrap_err();
@@ -41,7 +41,7 @@ fn owners_that_differ_have_not_converged() {
 }
 
 #[test]
-fn a_tombstone_against_nothing_is_a_difference() {
+fn a_tombstone_and_a_missing_key_have_not_converged() {
     let tombstone = cell(None);
     assert_eq!(check([&tombstone, &tombstone], 0), Ok(()));
     let violation = check([&Cell::default(), &tombstone], 0).unwrap_err();
@@ -49,7 +49,7 @@ fn a_tombstone_against_nothing_is_a_difference() {
 }
 
 #[test]
-fn hints_that_wait_are_not_delivered() {
+fn undelivered_hints_fail_the_convergence_check() {
     let milk = cell(Some("milk"));
     let violation = check([&milk, &milk], 3).unwrap_err();
     assert_eq!(violation.words, "n2 still keeps 3 hints for others");

@@ -2,7 +2,7 @@ use super::*;
 use crate::node::{Condition, Edit};
 
 #[test]
-fn a_row_tells_a_checker_from_outside_all_that_it_needs() {
+fn an_exported_row_has_the_client_operation_value_and_result() {
     let operations = [
         by(1, 1, put("milk", 0, 5)),
         by(2, 2, get(&["milk"], 5, 6)),
@@ -45,7 +45,7 @@ fn a_row_tells_a_checker_from_outside_all_that_it_needs() {
 }
 
 #[test]
-fn a_change_of_a_register_is_told_with_its_conditions_its_edit_and_its_version() {
+fn an_exported_cas_has_its_conditions_edit_and_version() {
     let cas = |conditions: &[Condition], edit, outcome| {
         let asked = Asked::Cas {
             conditions: conditions.to_vec(),
@@ -100,7 +100,7 @@ fn a_change_of_a_register_is_told_with_its_conditions_its_edit_and_its_version()
 }
 
 #[test]
-fn events_at_one_time_keep_their_order() {
+fn simultaneous_events_keep_their_order() {
     let rows: Vec<Row> = rows(&history([put("milk", 5, 5), get(&["milk"], 5, 5)])).collect();
     let times: Vec<_> = rows
         .iter()
@@ -113,7 +113,7 @@ fn events_at_one_time_keep_their_order() {
 }
 
 #[test]
-fn no_two_values_are_written_alike() {
+fn distinct_values_export_as_distinct_strings() {
     let values: [&[u8]; 5] = [b"\xff", b"\\xff", b"\xff\xff", "\u{fffd}".as_bytes(), b""];
     let put = |value: &&[u8]| {
         let asked = Asked::Put {

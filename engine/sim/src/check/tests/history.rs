@@ -2,7 +2,7 @@ use super::*;
 use crate::base::limits::HISTORY_BYTES_MAX;
 
 #[test]
-fn at_one_time_the_order_of_recording_tells_what_came_first() {
+fn simultaneous_events_are_ordered_as_they_were_recorded() {
     let mut history = History::default();
     let open = |called_ms| operation(Asked::Get, called_ms, 0, Outcome::Open);
     let first = history.open(open(0)).unwrap();
@@ -41,7 +41,7 @@ fn large(key: u32, value: &Bytes) -> Operation {
 }
 
 #[test]
-fn a_run_that_is_longer_than_its_record_keeps_whole_keys_and_says_so() {
+fn a_history_over_its_size_limit_drops_whole_keys_and_reports_it() {
     const KEYS: u32 = 64;
     let value = Bytes::from(vec![0; 1 << 20]);
     let mut history = History::default();
@@ -80,7 +80,7 @@ fn a_run_that_is_longer_than_its_record_keeps_whole_keys_and_says_so() {
 }
 
 #[test]
-fn one_key_that_fills_the_record_goes_and_others_are_kept_again() {
+fn a_key_that_fills_the_history_is_dropped_and_other_keys_are_still_recorded() {
     let value = Bytes::from(vec![0; 1 << 20]);
     let mut history = History::default();
     for _ in 0..2 * (HISTORY_BYTES_MAX >> 20) {
@@ -93,7 +93,7 @@ fn one_key_that_fills_the_record_goes_and_others_are_kept_again() {
 }
 
 #[test]
-fn only_codes_before_anything_was_sent_say_never() {
+fn only_errors_raised_before_sending_count_as_definite_failures() {
     let effect = |code| failed(put("milk", 0, 1), code).effect();
     for code in Code::ALL {
         let never = matches!(

@@ -38,7 +38,7 @@ fn register(version: u64, value: Option<&'static str>) -> BTreeMap<Bytes, node::
 }
 
 #[test]
-fn a_register_is_at_its_latest_acknowledged_change_or_behind_it() {
+fn a_register_must_hold_its_last_acknowledged_write_or_a_newer_one() {
     let told = |operations: &[Operation], held: &BTreeMap<Bytes, node::RegisterState>| {
         changes_kept(
             &history(operations.to_vec()),
@@ -97,7 +97,7 @@ fn set_of(elements: &[&'static str]) -> Disks {
 }
 
 #[test]
-fn an_element_is_there_unless_it_may_have_been_removed_since() {
+fn an_added_set_element_must_remain_unless_it_may_have_been_removed() {
     let milk = || Bytes::from_static(b"milk");
     let told = |operations: Vec<Operation>, elements: &[&'static str]| {
         let (history, disks) = (history(operations), set_of(elements));

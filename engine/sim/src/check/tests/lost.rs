@@ -42,7 +42,7 @@ fn a_write_on_no_replica_is_lost() {
 }
 
 #[test]
-fn a_write_may_vanish_only_under_a_writer_who_saw_it() {
+fn a_write_may_be_replaced_only_by_a_write_whose_context_includes_it() {
     let (mut cell, milk) = first_write("milk", 1, &KeepSiblings);
     let first = acknowledged("milk", Context::default(), milk, &cell);
     let seen = cell.context();
@@ -64,7 +64,7 @@ fn a_write_may_vanish_only_under_a_writer_who_saw_it() {
 }
 
 #[test]
-fn with_last_write_wins_only_a_later_stamp_may_replace() {
+fn with_last_write_wins_only_a_later_timestamp_may_replace_a_write() {
     let (cell, milk) = first_write("milk", 5, &KeepLatest);
     let first = acknowledged("milk", Context::default(), milk, &cell);
     let told = |wall_ms| {
@@ -82,7 +82,7 @@ fn with_last_write_wins_only_a_later_stamp_may_replace() {
 }
 
 #[test]
-fn what_is_promised_depends_on_the_quorum_and_on_lost_disks() {
+fn the_durability_guarantee_depends_on_the_quorum_and_on_lost_disks() {
     let (cell, dot) = first_write("milk", 1, &KeepSiblings);
     let told = |quorum, promise, survivors: &Survivors| {
         let write = Operation {
@@ -124,7 +124,7 @@ fn what_is_promised_depends_on_the_quorum_and_on_lost_disks() {
 }
 
 #[test]
-fn a_disk_lost_before_the_write_takes_no_copy() {
+fn a_disk_lost_before_a_write_does_not_explain_losing_that_write() {
     let (cell, dot) = first_write("milk", 1, &KeepSiblings);
     let write = Operation {
         called: Mono(9_000_000),
@@ -139,7 +139,7 @@ fn a_disk_lost_before_the_write_takes_no_copy() {
 }
 
 #[test]
-fn an_acknowledged_delete_may_not_vanish_either() {
+fn a_lost_acknowledged_delete_is_a_violation() {
     let (mut cell, milk) = first_write("milk", 1, &KeepSiblings);
     let (put, before) = (
         acknowledged("milk", Context::default(), milk, &cell),
@@ -173,7 +173,7 @@ fn an_acknowledged_delete_may_not_vanish_either() {
 }
 
 #[test]
-fn a_delete_of_unknown_end_excuses_only_what_it_could_have_read() {
+fn an_ambiguous_delete_may_remove_only_writes_it_could_have_read() {
     let (mut cell, milk) = first_write("milk", 1, &KeepSiblings);
     let put = acknowledged("milk", Context::default(), milk, &cell);
     let seen = cell.seen().clone();
@@ -199,7 +199,7 @@ fn a_delete_of_unknown_end_excuses_only_what_it_could_have_read() {
 }
 
 #[test]
-fn a_retry_is_as_old_as_its_first_try() {
+fn a_retried_write_is_ordered_by_its_first_attempt() {
     let (mut cell, milk) = first_write("milk", 1, &KeepSiblings);
     let token = |operation: Operation, called, token| Operation {
         called: Mono(called),
@@ -232,7 +232,7 @@ fn a_retry_is_as_old_as_its_first_try() {
 }
 
 #[test]
-fn who_removed_one_copy_of_a_retried_write_has_removed_it() {
+fn deleting_one_attempt_of_a_retried_write_deletes_the_write() {
     let (_, milk) = first_write("milk", 1, &KeepSiblings);
     let copy = Dot {
         actor: Actor::new(NodeId(2), 1),
@@ -290,7 +290,7 @@ fn by_clock(concurrent: Concurrent, operations: Vec<Operation>, cell: &Cell) -> 
 }
 
 #[test]
-fn by_a_wall_clock_a_write_must_win_over_what_was_over_before_it() {
+fn with_wall_clocks_a_write_must_win_over_writes_that_completed_before_it() {
     let (cell, milk, eggs) = overtaken();
     let wall = |operations| by_clock(Concurrent::LatestByWallWins, operations, &cell);
     let violation = wall(vec![milk.clone(), eggs.clone()]).unwrap_err();
@@ -332,7 +332,7 @@ fn by_a_wall_clock_a_write_must_win_over_what_was_over_before_it() {
 }
 
 #[test]
-fn by_a_hybrid_clock_a_write_must_win_over_what_its_writer_had_seen() {
+fn with_hybrid_clocks_a_write_must_win_over_writes_in_its_context() {
     let (cell, milk, eggs) = overtaken();
     let hybrid = |operations| by_clock(Concurrent::LatestWins, operations, &cell);
     assert_eq!(

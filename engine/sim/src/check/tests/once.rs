@@ -29,7 +29,7 @@ fn written(writes: &[(Dot, Option<&'static str>, Option<u64>)]) -> Cell {
 }
 
 #[test]
-fn a_value_under_two_dots_was_applied_twice() {
+fn one_write_stored_under_two_dots_is_reported_as_applied_twice() {
     let once = written(&[(dot(1), Some("milk"), None), (other(1), Some("eggs"), None)]);
     assert_eq!(
         applied_once(&history([]), &disks(&[&once, &once, &Cell::default()])),
@@ -45,7 +45,7 @@ fn a_value_under_two_dots_was_applied_twice() {
 }
 
 #[test]
-fn the_second_copy_of_a_retry_and_two_deletes_are_nothing_twice() {
+fn retry_siblings_and_concurrent_deletes_are_not_reported_as_applied_twice() {
     let retried = written(&[
         (dot(1), Some("milk"), Some(7)),
         (other(1), Some("milk"), Some(7)),
@@ -65,7 +65,7 @@ fn the_second_copy_of_a_retry_and_two_deletes_are_nothing_twice() {
 }
 
 #[test]
-fn a_value_may_stand_as_often_as_it_was_put() {
+fn a_value_may_appear_as_many_times_as_it_was_put() {
     let twice = written(&[(dot(1), Some("milk"), None), (other(1), Some("milk"), None)]);
     let told = |puts: Vec<Operation>| applied_once(&history(puts), &disks(&[&twice])).is_ok();
     assert!(
@@ -83,7 +83,7 @@ fn a_value_may_stand_as_often_as_it_was_put() {
 }
 
 #[test]
-fn a_counter_that_was_deleted_begins_anew() {
+fn a_deleted_counter_restarts_from_zero() {
     let at = |called_ms: u64, ended_ms: u64, operation: Operation| Operation {
         called: Mono(called_ms * 1_000_000),
         ended: Some(Mono(ended_ms * 1_000_000)),
@@ -171,7 +171,7 @@ fn passing(operations: &[Operation], low: i64, high: i64) -> Vec<i64> {
 }
 
 #[test]
-fn one_increment_that_counted_twice_or_not_at_all_is_seen() {
+fn a_duplicated_or_lost_increment_is_detected() {
     assert_eq!(judged([add(1)], Some(1)), Ok(()));
     let twice = judged([add(1)], Some(2)).unwrap_err();
     assert_eq!(
@@ -192,7 +192,7 @@ fn one_increment_that_counted_twice_or_not_at_all_is_seen() {
 }
 
 #[test]
-fn what_is_unknown_counts_or_not_and_what_was_refused_does_not() {
+fn ambiguous_increments_may_count_and_rejected_ones_must_not() {
     let acknowledged = [add(10), add(-3)];
     assert_eq!(passing(&acknowledged, 7, 7), [7]);
     let unknown = [add(10), unsure(add(2)), unsure(add(-1))];
@@ -218,7 +218,7 @@ fn what_is_unknown_counts_or_not_and_what_was_refused_does_not() {
 }
 
 #[test]
-fn tries_under_one_token_are_one_change() {
+fn retries_with_one_idempotency_key_count_as_one_increment() {
     let tries = [
         tokened(7, unsure(add(5))),
         tokened(7, add(5)),
@@ -243,7 +243,7 @@ fn tries_under_one_token_are_one_change() {
 }
 
 #[test]
-fn counters_are_judged_each_by_itself() {
+fn counters_are_checked_independently() {
     let elsewhere = Operation {
         key: Bytes::from_static(b"\0list"),
         ..tokened(7, add(5))
@@ -258,7 +258,7 @@ fn counters_are_judged_each_by_itself() {
 }
 
 #[test]
-fn what_a_lost_disk_may_have_taken_is_not_certain() {
+fn an_increment_whose_only_replica_may_be_on_a_lost_disk_may_be_missing() {
     let one_copy = Operation {
         quorum: 1,
         ..add(5)
@@ -279,7 +279,7 @@ fn what_a_lost_disk_may_have_taken_is_not_certain() {
 }
 
 #[test]
-fn kinds_that_do_not_count_are_passed_over() {
+fn the_counter_check_skips_other_crdt_types() {
     for kind in Kind::ALL {
         let counts = matches!(kind, Kind::GCounter | Kind::PnCounter);
         let verdict = counted_once(

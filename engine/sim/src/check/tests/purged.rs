@@ -36,7 +36,7 @@ fn verdicts(more: Vec<Operation>, disks: &Disks, tombstones: Tombstones) -> [boo
 }
 
 #[test]
-fn a_purged_key_may_be_unknown() {
+fn a_deleted_key_may_leave_no_trace_only_if_tombstones_are_purged() {
     let read = || vec![answered(get(&[], 30, 35), None, &[])];
     let purged = verdicts(read(), &Disks::new(), Tombstones::Purged);
     assert_eq!(purged, [true, true, true]);
@@ -45,14 +45,14 @@ fn a_purged_key_may_be_unknown() {
 }
 
 #[test]
-fn a_replica_that_is_behind_is_not_purged() {
+fn a_stale_read_is_a_violation_even_if_tombstones_are_purged() {
     let stale = answered(get(&["milk"], 30, 35), None, &[dot(1)]);
     let [session, causal, _] = verdicts(vec![stale], &Disks::new(), Tombstones::Purged);
     assert_eq!([session, causal], [false, false]);
 }
 
 #[test]
-fn a_write_of_unknown_end_over_a_purged_key_may_show_what_its_client_had_read() {
+fn an_ambiguous_write_to_a_purged_key_may_restore_an_older_context() {
     // The second of two deletes saw the first, and both were purged. A client that had seen `milk` and the first delete
     // then puts `eggs` with an unknown outcome, and a later read returns `eggs`.
     let (fresh, seen) = (other_incarnation(1), context(&[dot(1), dot(2)]));
@@ -77,7 +77,7 @@ fn a_write_of_unknown_end_over_a_purged_key_may_show_what_its_client_had_read() 
 }
 
 #[test]
-fn where_the_latest_wins_a_delete_of_unknown_end_may_take_along_what_it_had_not_seen() {
+fn with_last_write_wins_an_ambiguous_delete_may_remove_unseen_writes() {
     let milk = answered(put("milk", 0, 5), Some(dot(1)), &[dot(1)]);
     let blind = Asked::Delete {
         context: Some(Context::default()),
@@ -109,7 +109,7 @@ fn where_the_latest_wins_a_delete_of_unknown_end_may_take_along_what_it_had_not_
 }
 
 #[test]
-fn where_the_latest_wins_a_delete_may_take_along_a_write_of_unknown_end() {
+fn with_last_write_wins_a_delete_may_remove_an_ambiguous_write() {
     let blind = Asked::Delete {
         context: Some(Context::default()),
     };
@@ -142,7 +142,7 @@ fn where_the_latest_wins_a_delete_may_take_along_a_write_of_unknown_end() {
 }
 
 #[test]
-fn a_delete_of_unknown_end_may_have_removed_what_it_could_read_and_nothing_later() {
+fn an_ambiguous_delete_may_remove_concurrent_writes_but_not_later_ones() {
     let told = |eggs_ms: u64| {
         let milk = answered(put("milk", 0, 5), Some(dot(1)), &[dot(1)]);
         let gone = Operation {
@@ -173,7 +173,7 @@ fn other_incarnation(counter: u64) -> Dot {
 }
 
 #[test]
-fn what_was_written_after_the_delete_is_not_excused() {
+fn a_write_after_a_purged_delete_must_not_be_lost() {
     let other = other_incarnation(1);
     let eggs = Operation {
         session: Some(1),
@@ -193,8 +193,7 @@ fn what_was_written_after_the_delete_is_not_excused() {
 }
 
 #[test]
-fn an_expired_write_that_was_told_nothing_may_be_missing_from_what_was_put_later_and_from_nothing_else()
- {
+fn a_purged_ambiguous_ttl_write_may_be_missing_only_from_later_write_contexts() {
     let fresh = other_incarnation(1);
     let milk = |expires| Operation {
         expires,

@@ -20,7 +20,7 @@ fn check(operations: impl IntoIterator<Item = Operation>, disks: &Disks) -> Verd
 }
 
 #[test]
-fn a_deleted_value_on_a_disk_is_back() {
+fn a_deleted_value_that_reappears_on_disk_is_a_violation() {
     let informed = Asked::Delete {
         context: Some(context(&[dot(1)])),
     };
@@ -44,7 +44,7 @@ fn a_deleted_value_on_a_disk_is_back() {
 }
 
 #[test]
-fn a_key_without_its_tombstone_is_as_good_as_deleted() {
+fn a_key_with_neither_value_nor_tombstone_counts_as_deleted() {
     let (before, _, operations) = deleted(blind());
     assert_eq!(check(operations.clone(), &Disks::new()), Ok(()));
     assert_eq!(
@@ -55,7 +55,7 @@ fn a_key_without_its_tombstone_is_as_good_as_deleted() {
 }
 
 #[test]
-fn a_deleted_value_in_a_read_is_back() {
+fn a_deleted_value_that_reappears_in_a_read_is_a_violation() {
     let (_, after, [milk, gone]) = deleted(blind());
     let told = |more: Vec<Operation>| {
         let all = [milk.clone(), gone.clone()].into_iter().chain(more);
@@ -86,7 +86,7 @@ fn a_deleted_value_in_a_read_is_back() {
 }
 
 #[test]
-fn a_tombstone_that_stands_again_is_no_value() {
+fn a_tombstone_that_reappears_is_not_a_resurrection() {
     let mut cell = Cell::default();
     let nothing = VersionVector::default();
     write(&mut cell, &nothing, version(None, 1), &KeepSiblings);

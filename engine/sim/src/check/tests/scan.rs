@@ -26,7 +26,7 @@ fn stands(rows: &[(&'static str, u64, &[&'static str])]) -> Stands {
 }
 
 #[test]
-fn a_scan_shows_each_key_once_and_as_it_stands() {
+fn a_scan_must_return_each_key_once_in_order_with_its_current_values() {
     let here = stands(&[("a", 1, &["1"]), ("b", 2, &["2", "3"]), ("gone", 3, &[])]);
     let told = |rows: &[(Bytes, Vec<Bytes>)]| {
         scanned(rows, &here, &here).map_err(|violation| violation.words)
@@ -58,7 +58,7 @@ fn a_scan_shows_each_key_once_and_as_it_stands() {
 }
 
 #[test]
-fn of_what_changes_meanwhile_nothing_is_said() {
+fn keys_that_change_during_a_scan_are_not_checked() {
     let before = stands(&[("a", 1, &["1"]), ("b", 2, &["2"])]);
     let after = stands(&[("a", 9, &["9"]), ("c", 3, &["3"])]);
     for rows in [
@@ -71,7 +71,7 @@ fn of_what_changes_meanwhile_nothing_is_said() {
 }
 
 #[test]
-fn a_register_is_shown_when_its_owners_have_agreed() {
+fn a_scan_must_not_return_an_uncommitted_register_value() {
     let open = Stands::from([(
         Bytes::from_static(b"a"),
         StandingKey {

@@ -18,7 +18,7 @@ fn milk() -> Operation {
 }
 
 #[test]
-fn a_session_that_goes_on_with_what_it_saw_keeps_all_four() {
+fn a_session_that_passes_its_context_meets_all_four_session_guarantees() {
     let eggs = Operation {
         asked: asked_put("eggs", context(&[dot(1)])),
         ..answered(put("eggs", 20, 25), Some(dot(2)), &[dot(1), dot(2)])
@@ -53,7 +53,7 @@ fn a_read_sees_the_writes_of_its_session() {
 }
 
 #[test]
-fn reads_of_a_session_never_go_back() {
+fn reads_in_a_session_must_be_monotonic() {
     let violation = check([
         answered(get(&["eggs"], 0, 5), None, &[dot(1), dot(2)]),
         answered(get(&["milk"], 10, 15), None, &[dot(1)]),
@@ -96,7 +96,7 @@ fn a_write_supersedes_what_its_session_read() {
 }
 
 #[test]
-fn with_last_write_wins_stamps_order_the_writes_of_a_session() {
+fn with_last_write_wins_timestamps_order_the_writes_of_a_session() {
     let stamped = |operation: Operation, wall_ms| {
         let mut answer = operation.answer().unwrap().clone();
         answer.context.stamp.wall_ms = wall_ms;
@@ -118,7 +118,7 @@ fn with_last_write_wins_stamps_order_the_writes_of_a_session() {
 }
 
 #[test]
-fn what_overlaps_or_failed_promises_nothing() {
+fn a_session_read_need_not_see_concurrent_or_ambiguous_writes() {
     let beside = answered(get(&[], 3, 4), None, &[]);
     assert_eq!(check([milk(), beside]), Ok(()));
     let unknown = failed(put("milk", 0, 5), Code::Ambiguous);

@@ -136,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn an_exponential_delay_has_its_mean_and_its_tail() {
+    fn an_exponential_delay_has_the_expected_mean_and_tail() {
         let drawn = draws(Delay::Exponential {
             floor: ms(2),
             mean: ms(5),
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn a_heavy_tail_reaches_far_and_ends_at_its_cap() {
+    fn a_heavy_tailed_delay_has_the_expected_tail_and_respects_its_cap() {
         let drawn = draws(Delay::HeavyTail {
             floor: ms(1),
             cap: ms(10_000),
@@ -165,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn fixed_and_uniform_delays_are_what_they_say() {
+    fn fixed_and_uniform_delays_match_their_distributions() {
         assert!(draws(Delay::Fixed(ms(3))).iter().all(|ns| *ns == 3_000_000));
         let drawn = draws(Delay::Uniform {
             min: ms(1),
@@ -176,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn a_draw_is_the_same_on_every_machine() {
+    fn seeded_delay_samples_match_golden_values() {
         let mut rng = Rng::from_seed(7);
         let (floor, long) = (ms(1), ms(1_000));
         let delays = [
@@ -194,7 +194,7 @@ mod tests {
     const DRAWN: [u64; 3] = [56_305_076, 3_531_803, 1];
 
     #[test]
-    fn bounds_out_of_order_are_refused() {
+    fn invalid_delay_bounds_are_rejected() {
         for delay in [
             Delay::Uniform {
                 min: ms(2),

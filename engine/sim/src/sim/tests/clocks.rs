@@ -11,7 +11,7 @@ fn stamp_ms(world: &mut World, node: NodeId) -> u64 {
 }
 
 #[test]
-fn a_jump_and_a_drift_change_the_stamps_of_one_node_only() {
+fn clock_jumps_and_drift_affect_the_timestamps_of_only_one_node() {
     let mut world = world();
     let start = stamp_ms(&mut world, N1);
     world.clock(N1, ClockFault::Ahead(ms(300))).unwrap();
@@ -28,7 +28,7 @@ fn a_jump_and_a_drift_change_the_stamps_of_one_node_only() {
 }
 
 #[test]
-fn timers_do_not_mind_what_the_wall_clock_shows() {
+fn timers_are_independent_of_the_wall_clock() {
     let mut world = world();
     world.clock(N1, ClockFault::Behind(Duration::MAX)).unwrap();
     assert_eq!(world.wall(N1).unwrap().0, 0);
@@ -42,7 +42,7 @@ fn timers_do_not_mind_what_the_wall_clock_shows() {
 }
 
 #[test]
-fn a_clock_is_the_machines_and_outlives_the_node() {
+fn clock_skew_survives_a_node_restart() {
     let mut world = world();
     let right = world.wall(N1).unwrap();
     world.clock(N1, ClockFault::Ahead(ms(500))).unwrap();

@@ -6,7 +6,7 @@ use crate::causal::Token;
 use crate::sim::DiskFault;
 
 #[test]
-fn a_slow_disk_makes_its_nodes_operations_late() {
+fn a_slow_disk_delays_operations_on_its_node() {
     let mut world = world();
     let key = key_of(&world, N1);
     put(&mut world, N1, &key, "milk", 1).unwrap();
@@ -39,7 +39,7 @@ fn put_here(world: &mut World, key: &Bytes, value: &str) -> Result<Answer> {
 }
 
 #[test]
-fn a_full_disk_refuses_and_takes_writes_again_when_there_is_room() {
+fn a_full_disk_rejects_writes_until_space_is_freed() {
     let mut world = world();
     let key = key_of(&world, N1);
     put(&mut world, N1, &key, "milk", 1).unwrap();
@@ -58,7 +58,7 @@ fn a_full_disk_refuses_and_takes_writes_again_when_there_is_room() {
 }
 
 #[test]
-fn what_was_not_synced_is_vouched_for_by_no_retry_and_no_second_copy() {
+fn a_retried_write_is_not_acknowledged_until_it_is_durable() {
     let mut world = world();
     let key = key_of(&world, N1);
     let tried = |world: &mut World, via: NodeId, quorum: usize| {
@@ -87,7 +87,7 @@ fn what_was_not_synced_is_vouched_for_by_no_retry_and_no_second_copy() {
 }
 
 #[test]
-fn a_lying_disk_shows_it_at_the_next_crash_and_not_before() {
+fn a_disk_that_ignores_fsync_loses_data_only_at_the_next_crash() {
     let mut world = world();
     let key = key_of(&world, N1);
     put(&mut world, N1, &key, "milk", 3).unwrap();
@@ -109,7 +109,7 @@ fn a_lying_disk_shows_it_at_the_next_crash_and_not_before() {
 }
 
 #[test]
-fn a_failed_sync_poisons_the_store_until_its_node_is_restarted() {
+fn a_failed_fsync_poisons_the_store_until_its_node_is_restarted() {
     let mut world = world();
     let key = key_of(&world, N1);
     put(&mut world, N1, &key, "milk", 1).unwrap();
@@ -131,7 +131,7 @@ fn a_failed_sync_poisons_the_store_until_its_node_is_restarted() {
 }
 
 #[test]
-fn a_node_whose_disk_is_damaged_stays_down_and_the_world_goes_on() {
+fn a_node_with_a_corrupt_disk_stays_down_and_the_simulation_continues() {
     let mut damaged = 0;
     for seed in 0..20 {
         let mut world = World::new(config(seed)).unwrap();
@@ -162,7 +162,7 @@ fn a_node_whose_disk_is_damaged_stays_down_and_the_world_goes_on() {
 }
 
 #[test]
-fn nothing_flips_on_an_empty_disk() {
+fn a_bit_flip_on_an_empty_disk_is_a_no_op() {
     let mut world = world();
     world.wipe(N1).unwrap();
     world.disk(N1, DiskFault::Flip).unwrap();
@@ -170,7 +170,7 @@ fn nothing_flips_on_an_empty_disk() {
 }
 
 #[test]
-fn writes_that_wait_for_a_sync_share_the_next_one() {
+fn writes_queued_during_an_fsync_are_group_committed() {
     let mut world = world();
     let key = key_of(&world, N1);
     for number in 0..50 {
@@ -192,7 +192,7 @@ fn writes_that_wait_for_a_sync_share_the_next_one() {
 }
 
 #[test]
-fn a_crash_in_the_middle_of_a_sync_leaves_any_part_of_it() {
+fn a_crash_during_an_fsync_keeps_a_random_part_of_the_pending_writes() {
     let mut left = std::collections::BTreeSet::new();
     for seed in 0..40 {
         let mut world = World::new(config(seed)).unwrap();

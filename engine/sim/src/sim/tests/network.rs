@@ -5,7 +5,7 @@ use crate::base::limits::HELD_MESSAGES_MAX;
 use crate::sim::{Delay, LinkConfig};
 
 #[test]
-fn a_lost_message_is_counted_where_it_is_lost() {
+fn the_loss_counter_matches_the_number_of_dropped_messages() {
     let mut world = world();
     let network = NetworkConfig {
         loss: 0.5,
@@ -20,7 +20,7 @@ fn a_lost_message_is_counted_where_it_is_lost() {
 }
 
 #[test]
-fn a_duplicate_is_delivered_twice_and_each_copy_takes_its_own_time() {
+fn a_duplicated_message_is_delivered_twice_with_independent_delays() {
     let mut world = world();
     let network = NetworkConfig {
         delay_max: ms(9),
@@ -40,7 +40,7 @@ fn a_duplicate_is_delivered_twice_and_each_copy_takes_its_own_time() {
 }
 
 #[test]
-fn a_message_that_is_held_up_is_overtaken_and_only_then_counted() {
+fn a_delayed_message_counts_as_reordered_only_if_it_is_overtaken() {
     let mut world = world();
     let network = NetworkConfig {
         reorder: 0.2,
@@ -67,7 +67,7 @@ fn a_message_that_is_held_up_is_overtaken_and_only_then_counted() {
 }
 
 #[test]
-fn a_link_goes_before_the_network_in_its_own_direction() {
+fn link_settings_override_network_settings_in_one_direction() {
     let mut world = world();
     let slow = LinkConfig {
         delay: Some(Delay::Fixed(ms(50))),
@@ -97,7 +97,7 @@ fn a_link_goes_before_the_network_in_its_own_direction() {
 }
 
 #[test]
-fn a_held_link_keeps_messages_back_and_lets_them_go_in_the_order_they_were_sent() {
+fn a_held_link_queues_messages_and_releases_them_in_send_order() {
     let mut world = world();
     let network = NetworkConfig {
         delay_max: ms(9),
@@ -122,7 +122,7 @@ fn a_held_link_keeps_messages_back_and_lets_them_go_in_the_order_they_were_sent(
 }
 
 #[test]
-fn healing_releases_what_is_held_and_leaves_the_network_as_it_was_set() {
+fn healing_releases_held_messages_and_keeps_link_settings() {
     let mut world = world();
     world.hold(N1, N2).unwrap();
     let lossy = LinkConfig {
@@ -142,7 +142,7 @@ fn healing_releases_what_is_held_and_leaves_the_network_as_it_was_set() {
 }
 
 #[test]
-fn what_is_held_is_bounded_and_the_rest_is_lost() {
+fn a_held_link_drops_messages_above_its_queue_limit() {
     let mut world = world();
     world.keep_trace(crate::sim::trace::TraceKeep::Nothing);
     world.hold(N1, N2).unwrap();
@@ -156,7 +156,7 @@ fn what_is_held_is_bounded_and_the_rest_is_lost() {
 }
 
 #[test]
-fn a_network_that_cannot_be_is_refused_and_changes_nothing() {
+fn an_invalid_network_config_is_rejected_and_changes_nothing() {
     let mut world = world();
     let before = *world.network_config();
     let refused = [

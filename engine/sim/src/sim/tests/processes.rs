@@ -5,7 +5,7 @@ use crate::base::limits::PAUSED_INPUTS_MAX;
 use crate::{Code, Error};
 
 #[test]
-fn a_paused_node_gets_all_that_waited_late_at_once_and_in_order() {
+fn a_paused_node_receives_all_queued_messages_in_order_when_it_resumes() {
     let mut world = world();
     world.pause(N2, ms(100)).unwrap();
     for _ in 0..10 {
@@ -28,7 +28,7 @@ fn a_paused_node_gets_all_that_waited_late_at_once_and_in_order() {
 }
 
 #[test]
-fn a_request_and_a_disk_wait_for_a_paused_node_and_another_pause_makes_it_longer() {
+fn a_pause_stalls_requests_and_disk_io_and_a_second_pause_extends_it() {
     let mut world = world();
     let key = key_of(&world, N1);
     let before = start_put(&mut world, N1, &key, "milk", 1);
@@ -46,7 +46,7 @@ fn a_request_and_a_disk_wait_for_a_paused_node_and_another_pause_makes_it_longer
 }
 
 #[test]
-fn what_waits_for_a_paused_node_is_bounded_and_dies_with_it() {
+fn the_input_queue_of_a_paused_node_is_bounded_and_dropped_on_a_crash() {
     let mut world = world();
     world.pause(N2, Duration::from_secs(60)).unwrap();
     send(&mut world, N1, N2, PAUSED_INPUTS_MAX + 10);

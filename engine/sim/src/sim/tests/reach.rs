@@ -51,7 +51,7 @@ fn an_isolated_node_reaches_nobody_and_nobody_reaches_it() {
 }
 
 #[test]
-fn a_bridge_lets_only_its_middle_through() {
+fn a_bridge_partition_lets_only_the_bridge_node_reach_both_sides() {
     let mut world = world();
     world.bridge(N3, &[N1, N2], &[N4, N5]).unwrap();
     let expected = [
@@ -73,7 +73,7 @@ fn a_bridge_lets_only_its_middle_through() {
 }
 
 #[test]
-fn cuts_add_up_and_a_message_under_way_is_judged_where_it_arrives() {
+fn partitions_accumulate_and_drop_messages_at_send_or_delivery_time() {
     let mut world = world();
     send(&mut world, N1, N2, 1);
     world.partition(&[vec![N1]]).unwrap();

@@ -12,7 +12,7 @@ const OPEN: usize = 64;
 #[test]
 #[ignore = "a figure, not a check"]
 #[expect(clippy::disallowed_methods, reason = "a figure needs a clock")]
-fn puts_on_five_nodes() {
+fn benchmark_puts_on_five_nodes() {
     for keep in [TraceKeep::All, TraceKeep::Nothing] {
         let mut world = world();
         world.keep_trace(keep);

@@ -118,7 +118,7 @@ fn fault_run(seed: u64, keep: TraceKeep) -> (String, u64, FaultCounts) {
 }
 
 #[test]
-fn one_seed_gives_one_run_under_all_faults_and_every_kind_strikes() {
+fn runs_are_deterministic_per_seed_and_inject_every_fault_kind() {
     let (mut hashes, mut counts) = (Vec::new(), FaultCounts::default());
     for seed in 0..30 {
         let run = fault_run(seed, TraceKeep::All);
@@ -138,7 +138,7 @@ fn one_seed_gives_one_run_under_all_faults_and_every_kind_strikes() {
 }
 
 #[test]
-fn a_fault_of_one_concern_shifts_no_draw_of_another() {
+fn disk_clock_and_crash_faults_do_not_change_random_network_delays() {
     let flights = |disturb: fn(&mut World)| {
         let mut world = World::new(WorldConfig {
             network: NetworkConfig::default(),

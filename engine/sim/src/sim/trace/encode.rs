@@ -160,7 +160,7 @@ mod tests {
     use crate::base::id::RequestId;
 
     #[test]
-    fn the_bytes_are_what_the_picture_above_says() {
+    fn an_event_is_encoded_in_the_documented_layout() {
         let mut bytes = Vec::new();
         let what = EventKind::Bridge {
             node: NodeId(3),
@@ -175,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn a_text_for_pictures_is_no_part_of_the_bytes_and_its_digest_is() {
+    fn the_encoding_includes_the_digest_but_not_the_display_text() {
         let encoded = |digest, text: &str| {
             let mut bytes = Vec::new();
             let what = EventKind::Call {

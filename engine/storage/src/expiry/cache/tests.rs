@@ -128,7 +128,7 @@ proptest! {
     #![proptest_config(crate::seeded::cases(300))]
 
     #[test]
-    fn a_cache_shows_the_last_live_value_or_none(
+    fn a_cache_returns_the_latest_unexpired_value_or_none(
         policy in prop::sample::select(&MaxmemoryPolicy::ALL[..]),
         way in way(),
         budget_bytes in 600..6_000_u64,
@@ -147,7 +147,7 @@ proptest! {
     }
 
     #[test]
-    fn a_cache_with_room_is_a_map(way in way(), ops in prop::collection::vec(op(), 1..250)) {
+    fn a_cache_under_its_budget_behaves_like_a_map(way in way(), ops in prop::collection::vec(op(), 1..250)) {
         let mut cache = cache(MaxmemoryPolicy::AllKeysWTinyLfu, 1 << 20, way);
         let (mut model, mut now_ms) = (Model::new(), 0);
         for (stamp, op) in ops.iter().enumerate() {
@@ -167,7 +167,7 @@ proptest! {
 }
 
 #[test]
-fn noeviction_says_what_to_do() {
+fn noeviction_rejects_writes_over_budget_and_suggests_a_fix() {
     let mut cache = cache(MaxmemoryPolicy::NoEviction, 1_200, ActiveExpiry::Wheel);
     let mut stored = 0_u8;
     let error = loop {
@@ -192,7 +192,7 @@ fn noeviction_says_what_to_do() {
 }
 
 #[test]
-fn a_volatile_policy_keeps_what_has_no_deadline() {
+fn a_volatile_policy_never_evicts_keys_without_a_ttl() {
     let mut cache = cache(MaxmemoryPolicy::VolatileLru, 1_200, ActiveExpiry::Wheel);
     for key in 0..5 {
         cache.put(&[key], b"value", NEVER_MS, 0).unwrap();
@@ -215,7 +215,7 @@ fn a_volatile_policy_keeps_what_has_no_deadline() {
 }
 
 #[test]
-fn volatile_ttl_takes_the_nearest_deadline() {
+fn volatile_ttl_evicts_the_keys_closest_to_expiry() {
     let mut cache = cache(MaxmemoryPolicy::VolatileTtl, 1_700, ActiveExpiry::Wheel);
     for key in 0..10_u8 {
         let deadline_ms = 1_000 + u64::from(key);
@@ -234,7 +234,7 @@ fn volatile_ttl_takes_the_nearest_deadline() {
 }
 
 #[test]
-fn what_is_due_goes_before_anything_is_evicted() {
+fn expired_entries_are_reclaimed_before_any_eviction() {
     let mut cache = cache(MaxmemoryPolicy::AllKeysLru, 1_200, ActiveExpiry::Wheel);
     for key in 0..7 {
         let deadline_ms = if key < 3 { 10 } else { NEVER_MS };
@@ -248,7 +248,7 @@ fn what_is_due_goes_before_anything_is_evicted() {
 }
 
 #[test]
-fn a_plain_put_clears_the_deadline() {
+fn a_plain_put_clears_the_ttl() {
     let mut cache = ByteCache::new(CacheConfig::default()).unwrap();
     cache.put(b"k", b"1", 100, 0).unwrap();
     assert_eq!(cache.put(b"k", b"2", NEVER_MS, 50), Ok(Stored::Replaced));
@@ -258,7 +258,7 @@ fn a_plain_put_clears_the_deadline() {
 }
 
 #[test]
-fn what_cannot_fit_is_too_large() {
+fn an_oversized_entry_or_key_is_rejected_as_too_large() {
     let mut small = cache(MaxmemoryPolicy::AllKeysLru, 300, ActiveExpiry::Wheel);
     small.put(b"k", b"v", NEVER_MS, 0).unwrap();
     let refused = small.put(b"big", &[0; 200], NEVER_MS, 0);
@@ -282,7 +282,7 @@ fn what_cannot_fit_is_too_large() {
 }
 
 #[test]
-fn a_config_out_of_its_limits_is_refused() {
+fn an_out_of_range_config_is_rejected() {
     let usual = CacheConfig::default();
     for config in [
         CacheConfig {
@@ -335,7 +335,7 @@ fn half_stale(way: ActiveExpiry, seed: u64) -> ByteCache {
 /// Checks the numbers in lesson 9: about 39,000 expired keys remain after one cycle, 27,000 after 10 cycles and 19,000
 /// after 50 cycles.
 #[test]
-fn sampling_pauses_long_before_a_tenth_is_stale() {
+fn sampled_expiry_goes_idle_with_well_over_a_tenth_of_keys_still_expired() {
     let mut sums = [0.0; 3];
     for seed in 0..8 {
         let mut cache = half_stale(ActiveExpiry::Sampling, seed);
@@ -357,7 +357,7 @@ fn sampling_pauses_long_before_a_tenth_is_stale() {
 }
 
 #[test]
-fn the_wheel_reclaims_all_of_them_within_its_budget() {
+fn the_timer_wheel_reclaims_all_expired_keys_in_bounded_batches() {
     let mut cache = half_stale(ActiveExpiry::Wheel, 0);
     let sweep = cache.expire_due(999, usize::MAX);
     assert_eq!((sweep.expired, sweep.is_idle), (0, true));

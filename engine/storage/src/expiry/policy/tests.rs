@@ -78,12 +78,12 @@ proptest! {
     #![proptest_config(crate::seeded::cases(200))]
 
     #[test]
-    fn lru_is_the_naive_list(ops in ops(), capacity in 1..12_usize) {
+    fn lru_matches_a_naive_list_model(ops in ops(), capacity in 1..12_usize) {
         agrees(&ops, capacity, &mut Lru::default(), &mut Vec::new(), true);
     }
 
     #[test]
-    fn fifo_is_the_naive_queue(ops in ops(), capacity in 1..12_usize) {
+    fn fifo_matches_a_naive_queue_model(ops in ops(), capacity in 1..12_usize) {
         agrees(&ops, capacity, &mut Fifo::default(), &mut Vec::new(), false);
     }
 }
@@ -103,7 +103,7 @@ fn clock_gives_a_used_entry_a_second_chance() {
 }
 
 #[test]
-fn s3_fifo_keeps_what_is_used_and_remembers_what_left() {
+fn s3_fifo_promotes_accessed_keys_and_ghost_hits_to_the_main_queue() {
     let mut policy = S3Fifo::new(10);
     for slot in 0..10 {
         policy.on_insert(slot, item(u64::from(slot)), 0);
@@ -124,7 +124,7 @@ fn s3_fifo_keeps_what_is_used_and_remembers_what_left() {
 }
 
 #[test]
-fn a_ghost_remembers_its_limit_and_little_more() {
+fn the_ghost_queue_tracks_recent_keys_up_to_about_its_capacity() {
     let mut ghost = ghost::Ghost::default();
     ghost.reserve(1_000);
     let hash = |key: u64| item(key + 1).key_hash;
@@ -140,7 +140,7 @@ fn a_ghost_remembers_its_limit_and_little_more() {
 
 /// Checks that the 8-bit counter matches the table in the Redis documentation.
 #[test]
-fn a_logarithmic_counter_reaches_the_documented_figures() {
+fn a_logarithmic_counter_reaches_the_documented_values() {
     for (log_factor, figures) in [
         (1, [18.0, 49.0, 255.0, 255.0]),
         (10, [10.0, 18.0, 142.0, 255.0]),
@@ -169,7 +169,7 @@ fn a_logarithmic_counter_reaches_the_documented_figures() {
 }
 
 #[test]
-fn a_counter_decays_by_one_a_minute() {
+fn an_lfu_counter_decays_by_one_per_decay_period() {
     let counter = LogCounter::new(10, 1, Rng::from_seed(0));
     assert_eq!(counter.decay(18, 0), 18);
     assert_eq!(counter.decay(18, 8), 10);
@@ -181,7 +181,7 @@ fn a_counter_decays_by_one_a_minute() {
 }
 
 #[test]
-fn sampled_lfu_evicts_what_was_hot_long_ago() {
+fn sampled_lfu_evicts_a_formerly_hot_key() {
     let minute = 60_000;
     let mut quiet = Sampled::lfu(Scope::All, 64, Rng::from_seed(3));
     quiet.on_insert(0, item(0), 0);
@@ -237,7 +237,7 @@ fn more_samples_come_closer_to_exact_lru() {
 }
 
 #[test]
-fn an_idle_clock_wraps() {
+fn idle_time_is_correct_when_the_lru_clock_wraps() {
     let mut rank = IdleTime::with_tick(1_000);
     let late_ms = ((1 << 24) - 1) * 1_000;
     let mark = rank.insert(item(0), late_ms);
@@ -246,7 +246,7 @@ fn an_idle_clock_wraps() {
 }
 
 #[test]
-fn a_volatile_scope_follows_the_deadline() {
+fn volatile_policies_track_an_entry_only_while_it_has_a_ttl() {
     for mut policy in [
         Box::new(Random::new(Scope::Volatile, Rng::from_seed(0))) as Box<dyn EvictionPolicy>,
         Box::new(Sampled::lru(Scope::Volatile, 5, Rng::from_seed(0))),
@@ -295,7 +295,7 @@ fn ratio(policy: impl EvictionPolicy + 'static) -> f64 {
 }
 
 #[test]
-fn frequency_beats_recency_among_scans() {
+fn frequency_based_policies_beat_lru_on_a_workload_with_scans() {
     let capacity = u64::from(CAPACITY);
     let random = ratio(Random::new(Scope::All, Rng::from_seed(0)));
     let fifo = ratio(Fifo::default());
@@ -335,7 +335,7 @@ fn around_a_scan(policy: impl EvictionPolicy + 'static) -> (f64, f64) {
 }
 
 #[test]
-fn a_scan_of_twice_the_cache_empties_lru_and_not_tiny_lfu() {
+fn a_large_scan_evicts_the_hot_set_from_lru_but_not_w_tiny_lfu_or_s3_fifo() {
     let capacity = u64::from(CAPACITY);
     let (before, after) = around_a_scan(Lru::default());
     assert!(before > 0.75 && after == 0.0, "lru {before} {after}");
@@ -420,7 +420,7 @@ fn make_room(
 }
 
 #[test]
-fn weights_are_counted_through_every_move() {
+fn queue_byte_counts_return_to_zero_after_churn() {
     let mut policy = S3Fifo::new(CAPACITY_BYTES);
     churn(&mut policy);
     assert_eq!(policy.small_bytes, 0);

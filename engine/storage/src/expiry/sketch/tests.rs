@@ -15,7 +15,7 @@ proptest! {
     #![proptest_config(crate::seeded::cases(100))]
 
     #[test]
-    fn an_estimate_is_never_below_the_truth(keys in prop::collection::vec(0..200_u64, 0..1_200), grow in 0..1_200_usize) {
+    fn an_estimate_is_never_below_the_true_count(keys in prop::collection::vec(0..200_u64, 0..1_200), grow in 0..1_200_usize) {
         let mut sketch = FrequencySketch::new(128);
         let mut exact = BTreeMap::<u64, u64>::new();
         for (at, key) in keys.iter().enumerate() {
@@ -49,7 +49,7 @@ fn estimates_of_distinct_keys_are_nearly_exact_at_capacity() {
 }
 
 #[test]
-fn ten_times_the_capacity_halves_every_counter() {
+fn counters_are_halved_when_accesses_reach_ten_times_the_capacity() {
     let mut sketch = FrequencySketch::new(8);
     assert_eq!(sketch.sample(), 80);
     for _ in 0..79 {
@@ -74,7 +74,7 @@ fn growing_keeps_every_estimate() {
 }
 
 #[test]
-fn poor_hashes_are_spread() {
+fn poorly_distributed_hashes_still_give_accurate_estimates() {
     let mut sketch = FrequencySketch::new(4_096);
     for key in 0..4_096 {
         sketch.record(key << 40);

@@ -70,7 +70,7 @@ proptest! {
     #![proptest_config(crate::seeded::cases(500))]
 
     #[test]
-    fn a_wheel_is_a_sorted_map(start_ms in prop_oneof![Just(0), 1_700_000_000_000..1_800_000_000_000_u64], ops in prop::collection::vec(op(), 1..200)) {
+    fn the_timer_wheel_matches_a_sorted_map_model(start_ms in prop_oneof![Just(0), 1_700_000_000_000..1_800_000_000_000_u64], ops in prop::collection::vec(op(), 1..200)) {
         let mut wheel = Wheel::new(start_ms);
         let mut model = Model { now_ms: start_ms, ..Model::default() };
         for op in ops {
@@ -99,7 +99,7 @@ proptest! {
 }
 
 #[test]
-fn every_millisecond_is_exact_around_each_boundary() {
+fn timers_fire_at_the_exact_millisecond_around_each_level_boundary() {
     for shift in [6, 12, 18, 24, 30, 36, 42, 48, 54, 60] {
         let edge = (1_u64 << 62) + (1 << shift);
         let mut wheel = Wheel::new(edge - 70);
@@ -113,7 +113,7 @@ fn every_millisecond_is_exact_around_each_boundary() {
 }
 
 #[test]
-fn the_end_of_time_is_a_deadline() {
+fn a_timer_at_the_maximum_timestamp_fires() {
     let mut wheel = Wheel::new(u64::MAX - 1);
     wheel.insert(u64::MAX, 0);
     assert_eq!(wheel.advance(u64::MAX - 1), []);
@@ -123,7 +123,7 @@ fn the_end_of_time_is_a_deadline() {
 }
 
 #[test]
-fn a_budget_leaves_the_rest_for_the_next_call() {
+fn a_partial_drain_leaves_the_remaining_timers_for_the_next_call() {
     let mut wheel = Wheel::new(0);
     for id in 0..10 {
         wheel.insert(u64::from(id) * 100, id);

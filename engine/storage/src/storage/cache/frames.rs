@@ -234,7 +234,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_frame_is_taken_again_only_when_its_last_reader_is_gone() {
+    fn a_frame_is_reused_only_after_its_last_reference_is_dropped() {
         let pool = FramePool::new(STEP_BYTES);
         let mut frame = pool.take(3).expect("there is room for one");
         frame.as_mut().copy_from_slice(b"abc");
@@ -248,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn pages_are_touched_ahead_of_reads_and_never_beyond_the_capacity() {
+    fn pages_are_prefaulted_ahead_of_reads_within_the_capacity() {
         let pool = FramePool::new(5 * HUGE_PAGE_BYTES);
         let mut frames = Vec::new();
         let mut ready_after = |more: usize| {
@@ -275,7 +275,7 @@ mod tests {
     }
 
     #[test]
-    fn frames_never_take_more_than_the_capacity_and_a_larger_one_serves_a_smaller_block() {
+    fn the_pool_stays_within_capacity_and_reuses_large_frames_for_small_blocks() {
         let pool = FramePool::new(10 * PACKED_BYTES_MAX);
         assert!(pool.take(PACKED_BYTES_MAX + 1).is_none());
         let frames: Vec<_> = (0..20).map_while(|_| pool.take(PACKED_BYTES_MAX)).collect();

@@ -23,7 +23,7 @@ proptest! {
     #![proptest_config(cases(64))]
 
     #[test]
-    fn what_is_found_is_what_was_kept_and_the_bytes_stay_in_bounds(
+    fn the_cache_returns_only_inserted_blocks_and_stays_within_capacity(
         capacity in 0_usize..60_000,
         policy in policies(),
         operations in prop::collection::vec((0_u64..4, 0_u64..40, 0_usize..3000, any::<bool>()), 1..600),
@@ -46,7 +46,7 @@ proptest! {
 }
 
 #[test]
-fn with_room_for_all_nothing_is_lost() {
+fn nothing_is_evicted_when_all_blocks_fit() {
     let cache = BlockCache::new(64 << 20, CachePolicy::default());
     for offset in 0..5000 {
         cache.insert(offset % 7, offset * 4096, block(offset % 7, offset, 100));
@@ -70,7 +70,7 @@ fn capacity_zero_keeps_nothing() {
 }
 
 #[test]
-fn what_is_used_outlives_what_is_not() {
+fn frequently_read_blocks_survive_eviction() {
     let cache = BlockCache::new(100 << 10, CachePolicy::default());
     for offset in 0..10 {
         cache.insert(1, offset, block(1, offset, 1000));
@@ -84,7 +84,7 @@ fn what_is_used_outlives_what_is_not() {
 }
 
 #[test]
-fn two_threads_share_it() {
+fn two_threads_can_use_the_cache_concurrently() {
     let cache = Arc::new(BlockCache::new(1 << 20, CachePolicy::default()));
     std::thread::scope(|scope| {
         for thread in 0..2_u64 {
@@ -163,7 +163,7 @@ proptest! {
     #![proptest_config(cases(64))]
 
     #[test]
-    fn whatever_is_hot_is_cached(
+    fn every_hot_block_is_also_in_the_cache(
         capacity in 0_usize..60_000,
         policy in policies(),
         operations in prop::collection::vec((0_usize..3, 0_u32..BLOCKS, 1_usize..3000, 0_u8..40), 1..600),
@@ -199,7 +199,7 @@ proptest! {
     }
 
     #[test]
-    fn what_is_touched_outlives_what_is_not(policy in policies()) {
+    fn blocks_read_through_hot_slots_survive_eviction(policy in policies()) {
         let cache = BlockCache::new(100 << 10, policy.clone());
         let reader = Reader::open(1);
         for round in 0..3 {
@@ -245,7 +245,7 @@ fn a_block_that_does_not_parse_is_not_hot() {
 }
 
 #[test]
-fn threads_that_touch_while_others_evict_keep_hot_blocks_cached() {
+fn hot_blocks_stay_cached_under_concurrent_reads_and_evictions() {
     let cache = BlockCache::new(30_000, CachePolicy::default());
     let readers: Vec<Reader> = (0..2).map(Reader::open).collect();
     std::thread::scope(|scope| {

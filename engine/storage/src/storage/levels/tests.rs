@@ -41,7 +41,7 @@ fn files(levels: &Levels<Arc<TableMeta>>) -> Vec<(u8, RunId, FileId)> {
 }
 
 #[test]
-fn runs_are_asked_newest_first() {
+fn runs_are_ordered_newest_first() {
     let levels = three_levels();
     let expected = [(0, 30, 3), (0, 20, 2), (1, 10, 6), (1, 10, 7), (4, 5, 5)];
     assert_eq!(files(&levels), expected);
@@ -56,7 +56,7 @@ fn runs_are_asked_newest_first() {
 }
 
 #[test]
-fn an_edit_changes_what_it_names_and_shares_the_rest() {
+fn an_edit_creates_a_new_version_that_shares_unchanged_runs() {
     let before = three_levels();
     let added = vec![
         (at(1, 10), meta(8, b"p", b"q")),
@@ -79,7 +79,7 @@ fn an_edit_changes_what_it_names_and_shares_the_rest() {
 }
 
 #[test]
-fn an_edit_that_makes_no_sense_is_corruption() {
+fn an_invalid_edit_is_reported_as_corruption() {
     let levels = three_levels();
     let refusal = |added: Vec<(RunPlace, Arc<TableMeta>)>, removed: &[FileId]| match levels
         .apply(added, removed)
@@ -117,7 +117,7 @@ fn an_edit_that_makes_no_sense_is_corruption() {
 }
 
 #[test]
-fn tables_can_be_held_another_way() {
+fn mapping_sstables_to_another_type_preserves_the_level_structure() {
     let levels = three_levels();
     let ids = levels.map(|table| table.id);
     assert_eq!(ids.level(1)[0].tables(), [6, 7]);
@@ -126,7 +126,7 @@ fn tables_can_be_held_another_way() {
 }
 
 #[test]
-fn the_picture_as_text() {
+fn levels_are_formatted_as_text() {
     let levels = three_levels()
         .apply(
             vec![(at(6, 4), meta(8, b"a\x00\xff", &[b'k'; 30]))],
@@ -167,7 +167,7 @@ proptest! {
     #![proptest_config(cases(400))]
 
     #[test]
-    fn searches_find_what_a_walk_finds(
+    fn sorted_run_lookups_match_a_linear_search(
         bounds in prop::collection::btree_set(key(), 2..40),
         gaps in any::<u64>(),
         asked in prop::collection::vec(key(), 1..60),
@@ -202,7 +202,7 @@ proptest! {
 #[test]
 #[ignore = "prints figures of engine/benches/README.md"]
 #[allow(clippy::disallowed_methods)]
-fn speed() {
+fn benchmark_sstable_lookup_in_a_sorted_run() {
     let key = |at: u64| format!("{:016}", at * 1000);
     for (what, count) in [("64 tables", 64_u64), ("1000 tables", 1000)] {
         let tables = (0..count)

@@ -83,7 +83,7 @@ fn disk_with(id: FileId, bytes: &[u8]) -> MemoryDisk {
 }
 
 #[test]
-fn a_replacement_counts_whatever_was_there_and_loading_changes_nothing() {
+fn replace_supersedes_the_existing_manifest_and_load_is_read_only() {
     let (disk, manifest, _) = grown(3);
     drop(manifest);
     let replaced = Manifest::replace(vfs(&disk), &flush(7)).unwrap();
@@ -100,7 +100,7 @@ fn a_replacement_counts_whatever_was_there_and_loading_changes_nothing() {
 }
 
 #[test]
-fn a_store_begins_empty_and_only_once() {
+fn a_new_manifest_is_empty_and_cannot_be_created_twice() {
     let disk = MemoryDisk::new();
     assert!(matches!(
         Manifest::open(vfs(&disk)),
@@ -120,7 +120,7 @@ fn a_store_begins_empty_and_only_once() {
 }
 
 #[test]
-fn edits_add_up_and_are_there_when_it_is_opened_again() {
+fn edits_accumulate_and_survive_a_reopen() {
     let (disk, mut manifest, _) = grown(3);
     let edit = VersionEdit {
         removed: [remove(0, 2, 2), remove(0, 1, 1)]
@@ -162,7 +162,7 @@ fn runs_of_a_level_come_newest_first() {
 }
 
 #[test]
-fn a_table_moves_to_another_level_in_one_edit() {
+fn an_sstable_moves_to_another_level_in_one_edit() {
     let (_, mut manifest, _) = grown(2);
     let edit = VersionEdit {
         removed: remove(0, 1, 1).removed,
@@ -173,7 +173,7 @@ fn a_table_moves_to_another_level_in_one_edit() {
 }
 
 #[test]
-fn edits_that_do_not_fit_are_refused_and_change_nothing() {
+fn invalid_edits_are_rejected_and_change_nothing() {
     let (disk, mut manifest, states) = grown(2);
     let before = file(&disk, 1);
     let mut impossible = table(9, "a", "b");
@@ -221,13 +221,13 @@ fn edits_that_do_not_fit_are_refused_and_change_nothing() {
 }
 
 #[test]
-fn numbers_that_were_given_out_are_not_given_out_again() {
+fn the_next_file_number_is_above_all_used_numbers() {
     let (_, manifest, _) = grown(5);
     assert_eq!(manifest.state().next_file, 6);
 }
 
 #[test]
-fn a_long_manifest_is_written_anew() {
+fn a_long_manifest_is_rewritten() {
     let disk = MemoryDisk::new();
     let (mut manifest, _) = Manifest::create(vfs(&disk)).unwrap();
     let mut longest = 0;
@@ -269,7 +269,7 @@ fn a_large_state_is_written_as_several_edits() {
 }
 
 #[test]
-fn older_manifests_and_drafts_are_cleaned_up_when_it_is_opened() {
+fn open_removes_a_leftover_temporary_manifest() {
     let (disk, _, states) = grown(2);
     let bytes = file(&disk, 1);
     disk.open("000002.kvm.new")
@@ -282,7 +282,7 @@ fn older_manifests_and_drafts_are_cleaned_up_when_it_is_opened() {
 }
 
 #[test]
-fn a_newer_format_is_named() {
+fn a_newer_format_is_rejected_with_its_version_number() {
     let (disk, _, _) = grown(0);
     let mut bytes = file(&disk, 1);
     bytes[8] = 9;

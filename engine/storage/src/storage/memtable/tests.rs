@@ -60,7 +60,7 @@ fn an_empty_memtable_is_small() {
 }
 
 #[test]
-fn a_snapshot_sees_the_version_of_its_time() {
+fn a_snapshot_sees_the_newest_version_at_or_below_its_sequence_number() {
     let table = Memtable::new(0);
     put(&table, b"k", 10, b"ten");
     put(&table, b"k", 20, b"twenty");
@@ -71,7 +71,7 @@ fn a_snapshot_sees_the_version_of_its_time() {
 }
 
 #[test]
-fn tombstones_and_deadlines_come_back_as_they_went_in() {
+fn tombstones_and_expiry_times_round_trip() {
     let table = Memtable::new(0);
     let mut writer = table.writer();
     writer.insert(b"k", hash64(b"k"), 1, EntryKind::Put, 77, b"v");
@@ -105,7 +105,7 @@ fn tombstones_and_deadlines_come_back_as_they_went_in() {
 }
 
 #[test]
-fn keys_that_begin_each_other_are_in_order() {
+fn keys_that_are_prefixes_of_each_other_sort_correctly() {
     let table = Arc::new(Memtable::new(0));
     let mut keys: Vec<Vec<u8>> = (0..40).map(|length| vec![b'a'; length]).collect();
     keys.extend((0..40).map(|length| [vec![b'a'; length], vec![0]].concat()));
@@ -121,7 +121,7 @@ fn keys_that_begin_each_other_are_in_order() {
 }
 
 #[test]
-fn every_byte_can_branch() {
+fn keys_that_branch_on_all_256_byte_values_sort_correctly() {
     let table = Arc::new(Memtable::new(0));
     let mut keys = Vec::new();
     for at in 0..=u8::MAX {
@@ -153,7 +153,7 @@ fn a_value_of_128_mib_is_stored_once_and_read_without_a_copy() {
 }
 
 #[test]
-fn values_around_the_bound_of_large_ones_come_back() {
+fn values_around_the_large_value_threshold_round_trip() {
     let table = Memtable::new(0);
     for (sequence, length) in (4080..4112).chain([60_000, 70_000]).enumerate() {
         let value: Vec<u8> = (0..length).map(|at| (at % 251) as u8).collect();
@@ -208,14 +208,14 @@ fn every_version_of_a_hot_key_is_found() {
 
 #[test]
 #[should_panic(expected = "sequences increase")]
-fn a_sequence_that_does_not_increase_is_refused() {
+fn a_non_increasing_sequence_number_panics() {
     let table = Memtable::new(0);
     put(&table, b"a", 5, b"");
     put(&table, b"b", 5, b"");
 }
 
 #[test]
-fn a_refused_write_leaves_the_memtable_at_work() {
+fn a_rejected_write_leaves_the_memtable_usable() {
     let table = Memtable::new(0);
     put(&table, b"a", 5, b"v");
     let refused = std::panic::catch_unwind(|| put(&table, b"a", 4, b"w"));
@@ -275,7 +275,7 @@ proptest! {
     #![proptest_config(cases(300))]
 
     #[test]
-    fn a_memtable_is_a_sorted_map_of_versions(
+    fn a_memtable_matches_a_sorted_list_of_versions(
         rounds in vec((vec(write(), 0..60), vec((key(), 0..600_u64), 0..20), moves(key)), 1..6),
     ) {
         let table = Arc::new(Memtable::new(0));
@@ -312,7 +312,7 @@ proptest! {
 
     /// Checks that a cursor still visits every existing key when writes happen during iteration.
     #[test]
-    fn a_cursor_outlives_writes_beside_it(
+    fn a_cursor_stays_valid_across_interleaved_writes(
         keys in vec(key(), 1..60),
         later in vec(key(), 0..60),
         start in key(),
@@ -360,7 +360,7 @@ proptest! {
     }
 
     #[test]
-    fn range_deletes_cover_as_a_list_of_them_does(
+    fn range_tombstone_lookups_match_a_linear_search(
         ranges in vec((vec(0..6_u8, 0..4), vec(0..6_u8, 0..4)), 1..200),
         looks in vec((vec(0..6_u8, 0..4), 0..220_u64), 100),
     ) {

@@ -112,7 +112,7 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn the_end_of_a_prefix() {
+    fn prefix_end_returns_the_exclusive_upper_bound_of_a_prefix() {
         assert_eq!(prefix_end(b"ab"), Some(b"ac".to_vec()));
         assert_eq!(prefix_end(b"a\xff\xff"), Some(b"b".to_vec()));
         assert_eq!(prefix_end(b"\xff\xff"), None);
@@ -138,7 +138,7 @@ mod tests {
         }
 
         #[test]
-        fn bounds_hold_what_the_standard_library_says(from in key(), to in key(), key in key(), kinds in 0..9) {
+        fn bounds_follow_standard_library_bound_semantics(from in key(), to in key(), key in key(), kinds in 0..9) {
             let bound = |kind: i32, key: &Vec<u8>| match kind {
                 0 => Bound::Included(key.clone()),
                 1 => Bound::Excluded(key.clone()),

@@ -34,7 +34,7 @@ fn content(store: &Store) -> BTreeMap<Vec<u8>, Vec<u8>> {
 }
 
 #[test]
-fn a_range_delete_covers_what_was_there_and_not_what_comes() {
+fn a_range_delete_removes_earlier_writes_but_not_later_ones() {
     let store = open(&MemoryDisk::new());
     for key in [b"a", b"b", b"c", b"d"] {
         store.put(key, b"old").unwrap();
@@ -65,7 +65,7 @@ fn a_range_delete_covers_what_was_there_and_not_what_comes() {
 }
 
 #[test]
-fn a_value_past_its_deadline_is_not_returned_and_its_space_comes_back() {
+fn an_expired_value_is_not_returned_and_compaction_reclaims_its_space() {
     let clock = Arc::new(ManualClock::default());
     let options = Options {
         clock: Arc::clone(&clock) as Arc<dyn crate::storage::Clock>,

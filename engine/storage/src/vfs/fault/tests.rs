@@ -47,7 +47,7 @@ fn every_call_is_counted_under_its_kind() {
 }
 
 #[test]
-fn the_numbered_call_fails_and_no_other() {
+fn a_fault_injected_at_the_nth_call_fails_only_that_call() {
     for nth in 1..=Call::ALL.len() as u64 {
         let (_, disk) = disk();
         disk.fail(CallFault::Io, Calls::All, FaultAt::Nth(nth));
@@ -65,7 +65,7 @@ fn the_numbered_call_fails_and_no_other() {
 }
 
 #[test]
-fn a_failed_write_leaves_half_of_it() {
+fn a_failed_write_writes_half_of_its_bytes() {
     let (memory, disk) = disk();
     let mut file = disk.open("a").unwrap();
     disk.fail(CallFault::Io, Calls::Of(Call::Append), FaultAt::Nth(2));
@@ -75,7 +75,7 @@ fn a_failed_write_leaves_half_of_it() {
 }
 
 #[test]
-fn a_failed_sync_drops_what_it_should_have_synced() {
+fn a_failed_fsync_loses_the_unsynced_data_on_a_crash() {
     let (memory, disk) = disk();
     let mut file = disk.open("a").unwrap();
     disk.sync_dir().unwrap();
@@ -89,7 +89,7 @@ fn a_failed_sync_drops_what_it_should_have_synced() {
 }
 
 #[test]
-fn a_sync_that_lies_makes_nothing_durable() {
+fn a_fake_fsync_makes_nothing_durable() {
     let (memory, disk) = disk();
     let mut file = disk.open("a").unwrap();
     disk.sync_dir().unwrap();
@@ -104,7 +104,7 @@ fn a_sync_that_lies_makes_nothing_durable() {
 }
 
 #[test]
-fn a_full_disk_reads_and_syncs_until_space_is_freed() {
+fn a_full_disk_allows_reads_and_fsyncs_but_rejects_writes_until_space_is_freed() {
     let (_, disk) = disk();
     let mut file = disk.open("a").unwrap();
     disk.fail(CallFault::Full, Calls::All, FaultAt::From(2));
@@ -122,7 +122,7 @@ fn a_full_disk_reads_and_syncs_until_space_is_freed() {
 }
 
 #[test]
-fn the_room_that_is_left_is_used_to_the_last_byte() {
+fn a_space_limit_allows_writes_up_to_the_last_byte() {
     let (_, disk) = disk();
     let mut file = disk.open("a").unwrap();
     disk.limit_room(10);
@@ -140,7 +140,7 @@ fn the_room_that_is_left_is_used_to_the_last_byte() {
 }
 
 #[test]
-fn a_short_read_is_no_end_of_the_file() {
+fn a_short_read_is_not_treated_as_end_of_file() {
     let (_, disk) = disk();
     let mut file = disk.open("a").unwrap();
     file.append(&[7; 100]).unwrap();
@@ -161,7 +161,7 @@ fn a_short_read_is_no_end_of_the_file() {
 }
 
 #[test]
-fn a_flipped_bit_is_in_the_read_and_not_on_the_disk() {
+fn an_injected_bit_flip_corrupts_the_read_but_not_the_stored_data() {
     let (_, disk) = disk();
     let mut file = disk.open("a").unwrap();
     file.append(&[0; 4]).unwrap();
@@ -173,7 +173,7 @@ fn a_flipped_bit_is_in_the_read_and_not_on_the_disk() {
 }
 
 #[test]
-fn without_power_nothing_works_and_nothing_happens() {
+fn after_power_loss_every_call_fails_and_has_no_effect() {
     let (memory, disk) = disk();
     let mut file = disk.open("a").unwrap();
     let inside = disk.folder("in").unwrap();
@@ -197,7 +197,7 @@ fn without_power_nothing_works_and_nothing_happens() {
 }
 
 #[test]
-fn a_power_cut_at_any_call_leaves_what_was_synced_before() {
+fn power_loss_at_any_call_preserves_synced_data() {
     let crash = Crash {
         unsynced: Unsynced::Percent(0),
         names: Names::Lost,
@@ -229,7 +229,7 @@ fn a_power_cut_at_any_call_leaves_what_was_synced_before() {
 }
 
 #[test]
-fn the_oldest_plan_strikes_first_and_handles_outlive_no_crash() {
+fn the_oldest_injected_fault_fires_first_and_a_crash_closes_handles() {
     let (memory, disk) = disk();
     let mut file = disk.open("a").unwrap();
     disk.fail(CallFault::Full, Calls::All, FaultAt::Nth(1));

@@ -32,7 +32,7 @@ fn over_seeds<T: Ord>(outcome: impl FnMut(u64) -> T) -> Vec<T> {
 }
 
 #[test]
-fn a_crash_keeps_what_was_synced_and_any_first_part_of_an_unsynced_page() {
+fn a_crash_keeps_synced_data_and_any_prefix_of_an_unsynced_page() {
     let lengths = over_seeds(|seed| {
         let (disk, mut file) = with_file(b"synced");
         file.append(b" and four more words").unwrap();
@@ -97,7 +97,7 @@ fn an_unsynced_truncation_may_be_undone() {
 }
 
 #[test]
-fn names_that_were_not_synced_survive_or_not() {
+fn unsynced_directory_changes_may_or_may_not_survive_a_crash() {
     let lists = over_seeds(|seed| {
         let (disk, _) = with_file(b"");
         disk.open("b").unwrap();
@@ -109,7 +109,7 @@ fn names_that_were_not_synced_survive_or_not() {
 }
 
 #[test]
-fn a_rename_puts_one_whole_file_in_the_place_of_the_other() {
+fn a_rename_replaces_its_target_atomically_across_a_crash() {
     let lefts = over_seeds(|seed| {
         let (disk, _) = with_file(b"old");
         let mut file = disk.open("new").unwrap();
@@ -125,7 +125,7 @@ fn a_rename_puts_one_whole_file_in_the_place_of_the_other() {
 }
 
 #[test]
-fn a_sync_after_a_failed_one_does_not_bring_the_bytes_back() {
+fn retrying_a_failed_fsync_does_not_make_the_dropped_pages_durable() {
     let page = [7; 4096];
     let lefts = over_seeds(|seed| {
         let (disk, mut file) = with_file(&page);
@@ -144,7 +144,7 @@ fn a_sync_after_a_failed_one_does_not_bring_the_bytes_back() {
 }
 
 #[test]
-fn another_write_to_a_page_brings_back_what_a_failed_sync_dropped_there() {
+fn writing_to_a_page_dropped_by_a_failed_fsync_lets_the_next_fsync_persist_it() {
     let (disk, mut file) = with_file(b"old ");
     file.append(b"lost ").unwrap();
     disk.fail_next_sync();
@@ -157,7 +157,7 @@ fn another_write_to_a_page_brings_back_what_a_failed_sync_dropped_there() {
 }
 
 #[test]
-fn names_are_lost_when_the_sync_of_the_folder_failed() {
+fn directory_entries_are_lost_after_a_failed_directory_fsync() {
     let disk = MemoryDisk::new();
     disk.open("a").unwrap();
     disk.fail_next_sync();
@@ -179,7 +179,7 @@ fn handles_from_before_a_crash_or_a_wipe_are_closed() {
 }
 
 #[test]
-fn one_seed_gives_one_crash() {
+fn a_crash_is_deterministic_for_a_seed() {
     let run = |seed| {
         let (disk, mut file) = with_file(b"abc");
         file.append(&[9; 1000]).unwrap();
@@ -196,7 +196,7 @@ fn crash(unsynced: Unsynced, names: Names) -> Crash {
 }
 
 #[test]
-fn a_sync_that_lies_leaves_everything_to_the_next() {
+fn a_fake_fsync_persists_nothing_and_a_real_one_does() {
     let (disk, mut file) = with_file(b"a");
     disk.set_syncs(Syncs::Lying);
     file.append(b"b").unwrap();
@@ -215,7 +215,7 @@ fn a_sync_that_lies_leaves_everything_to_the_next() {
 }
 
 #[test]
-fn reordered_names_are_in_order_for_each_name() {
+fn reordered_directory_changes_stay_in_order_per_file_name() {
     let lists = |names| {
         over_seeds(|seed| {
             let (disk, _) = with_file(b"");
@@ -249,7 +249,7 @@ fn reordered_names_are_in_order_for_each_name() {
 }
 
 #[test]
-fn no_name_change_survives_an_older_one_of_the_same_name() {
+fn a_rename_survives_a_crash_only_if_earlier_changes_to_that_name_do() {
     let lefts: Vec<Vec<(char, String)>> = over_seeds(|seed| {
         let disk = MemoryDisk::new();
         for (name, content) in [("a", b"A"), ("b", b"B")] {
@@ -279,7 +279,7 @@ fn no_name_change_survives_an_older_one_of_the_same_name() {
 }
 
 #[test]
-fn a_link_survives_with_its_folder_and_has_the_bytes_of_the_file() {
+fn a_hard_link_survives_a_crash_once_both_directories_are_synced() {
     let (disk, mut file) = with_file(b"synced");
     disk.link("a", "in", "b").unwrap();
     file.append(b" not").unwrap();
@@ -334,7 +334,7 @@ fn a_crash_and_a_wipe_free_the_lock() {
 }
 
 #[test]
-fn a_disk_is_full_at_its_last_byte_and_removing_makes_room() {
+fn a_disk_fills_to_exactly_its_capacity_and_removing_files_frees_space() {
     let disk = MemoryDisk::with_capacity_bytes(10);
     let mut file = disk.open("a").unwrap();
     let full = |result: Result<()>| assert_eq!(result.unwrap_err().code(), crate::Code::DiskFull);
@@ -368,7 +368,7 @@ fn a_disk_is_full_at_its_last_byte_and_removing_makes_room() {
 }
 
 #[test]
-fn a_file_with_two_names_takes_its_room_once() {
+fn a_hard_linked_file_counts_once_toward_disk_usage() {
     let disk = MemoryDisk::with_capacity_bytes(10);
     disk.open("a").unwrap().append(b"1234").unwrap();
     disk.link("a", "in", "b").unwrap();
@@ -438,7 +438,7 @@ proptest! {
     #![proptest_config(cases(300))]
 
     #[test]
-    fn a_crash_leaves_each_sector_as_it_was_or_as_it_became(
+    fn a_crash_leaves_each_sector_entirely_old_or_entirely_new(
         steps in steps(),
         percent in prop::sample::select(vec![0_u8, 25, 50, 100]),
         seed in any::<u64>(),

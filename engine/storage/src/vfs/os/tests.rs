@@ -14,7 +14,7 @@ fn code<T>(result: Result<T>) -> Code {
 }
 
 #[test]
-fn what_was_written_is_there_when_the_folder_is_opened_again() {
+fn written_data_survives_reopening_the_directory() {
     let (folder, disk) = disk();
     disk.open("a").unwrap().append(b"still here").unwrap();
     drop(disk);
@@ -30,7 +30,7 @@ fn what_was_written_is_there_when_the_folder_is_opened_again() {
 }
 
 #[test]
-fn an_open_beside_a_file_of_the_same_name_is_refused() {
+fn opening_a_regular_file_as_a_directory_fails() {
     let (folder, disk) = disk();
     disk.open("a").unwrap();
     assert_eq!(
@@ -42,7 +42,7 @@ fn an_open_beside_a_file_of_the_same_name_is_refused() {
 }
 
 #[test]
-fn a_checkpoint_may_lie_elsewhere_on_the_file_system() {
+fn a_checkpoint_directory_may_be_outside_the_data_directory() {
     let (_folder, disk) = disk();
     let elsewhere = tempfile::tempdir().unwrap();
     disk.open("a").unwrap().append(b"x").unwrap();
@@ -59,7 +59,7 @@ fn a_checkpoint_may_lie_elsewhere_on_the_file_system() {
 }
 
 #[test]
-fn the_lock_says_which_process_holds_it() {
+fn a_lock_error_names_the_process_that_holds_the_lock() {
     let (folder, disk) = disk();
     let _held = disk.lock().unwrap();
     let again = OsDisk::open(folder.path()).unwrap();
@@ -73,7 +73,7 @@ fn the_lock_says_which_process_holds_it() {
 /// Spawning a child process briefly duplicates every file descriptor. Dropping the guard must release the lock even
 /// while such a duplicate exists.
 #[test]
-fn a_folder_is_free_when_its_lock_is_dropped_whoever_copied_the_handle() {
+fn dropping_the_lock_releases_it_even_if_its_descriptor_was_duplicated() {
     let (_folder, disk) = disk();
     let held = disk.hold().unwrap();
     let copied = held.0.as_ref().unwrap().try_clone().unwrap();
@@ -106,7 +106,7 @@ fn a_failure_names_the_operation_the_file_and_the_reason() {
 
 #[cfg(unix)]
 #[test]
-fn what_is_no_file_of_ours_is_not_listed() {
+fn listing_skips_directories_symlinks_and_invalid_names() {
     let (folder, disk) = disk();
     fs::create_dir(folder.path().join("folder")).unwrap();
     fs::write(folder.path().join("b\\c"), b"").unwrap();
@@ -119,7 +119,7 @@ fn what_is_no_file_of_ours_is_not_listed() {
 /// Uses Linux's `/dev/full`, on which every write fails with `ENOSPC`.
 #[cfg(target_os = "linux")]
 #[test]
-fn a_disk_without_room_is_a_full_disk() {
+fn enospc_is_reported_as_disk_full() {
     let mut file = OsFile::open(PathBuf::from("/dev/full"), Access::Write).unwrap();
     let error = file.append(b"x").unwrap_err();
     assert_eq!(error.code(), Code::DiskFull);
@@ -130,7 +130,7 @@ fn a_disk_without_room_is_a_full_disk() {
 }
 
 #[test]
-fn after_a_failed_write_the_end_is_where_the_file_ends() {
+fn a_failed_write_resets_the_append_offset_to_the_end_of_the_file() {
     let (folder, disk) = disk();
     disk.open("a").unwrap().append(b"abc").unwrap();
     let path = folder.path().join("a");
@@ -143,7 +143,7 @@ fn after_a_failed_write_the_end_is_where_the_file_ends() {
 }
 
 #[test]
-fn seeking_does_what_the_positioned_calls_do() {
+fn seek_based_io_matches_positioned_io() {
     let file = tempfile::tempfile().unwrap();
     positioned::seeking::write_all_at(&file, b"abcdef", 0).unwrap();
     positioned::seeking::write_all_at(&file, b"XY", 2).unwrap();
@@ -157,7 +157,7 @@ fn seeking_does_what_the_positioned_calls_do() {
 }
 
 #[test]
-fn a_folder_that_is_only_read_does_not_change() {
+fn a_read_only_disk_rejects_changes_and_takes_a_shared_lock() {
     let (folder, disk) = disk();
     disk.open("a").unwrap().append(b"xyz").unwrap();
     let names = || {

@@ -101,7 +101,7 @@ proptest! {
     }
 
     #[test]
-    fn equal_replicas_have_equal_roots_in_whatever_order_their_keys_came(
+    fn merkle_roots_do_not_depend_on_insertion_order(
         numbers in prop::collection::vec(0_u64..500, 1..120),
         turn in 0_usize..120,
         parts in 1_usize..20,
@@ -126,7 +126,7 @@ proptest! {
 }
 
 #[test]
-fn the_groups_of_five_nodes_are_few_and_their_keys_are_spread_over_the_leaves() {
+fn five_nodes_form_few_replica_groups_with_keys_spread_across_merkle_leaves() {
     let mut replica = replica(1);
     let mut leaves: BTreeMap<OwnerGroup, BTreeSet<u16>> = BTreeMap::new();
     let mut keys: BTreeMap<OwnerGroup, usize> = BTreeMap::new();

@@ -61,7 +61,7 @@ fn merge_is_idempotent_and_accepts_a_repeated_key_in_a_batch() {
 }
 
 #[test]
-fn one_cell_is_merged_as_a_list_of_one() {
+fn merging_one_cell_matches_merging_a_batch_of_one() {
     let (mut one, mut list) = (fresh(), fresh());
     for node in [1, 2, 1] {
         let cell = cell(node, Some(b"milk"));
@@ -74,7 +74,7 @@ fn one_cell_is_merged_as_a_list_of_one() {
 }
 
 #[test]
-fn several_keys_are_read_up_to_a_size_and_the_rest_is_named() {
+fn a_multi_key_read_stops_at_the_byte_limit_and_returns_the_unread_keys() {
     let mut replica = fresh();
     for number in 0..4 {
         write(&mut replica, &key(number), 1, Some(&[b'v'; 1000]));
@@ -145,7 +145,7 @@ fn peer_cannot_write_internal_records() {
 }
 
 #[test]
-fn hints_come_back_in_their_order_and_are_counted_across_a_restart() {
+fn hints_are_read_in_order_and_their_counts_survive_a_restart() {
     let disk = MemoryDisk::new();
     let (mut replica, _) = open(&disk, 1);
     let mut kept = HintCount::default();
@@ -210,7 +210,7 @@ fn hints_come_back_in_their_order_and_are_counted_across_a_restart() {
 }
 
 #[test]
-fn a_hint_past_a_limit_is_refused_and_room_comes_back_with_a_drop() {
+fn a_hint_over_the_limit_is_rejected_until_dropping_hints_frees_space() {
     let mut replica = fresh();
     for number in 0..HINTS_PER_TARGET_MAX as u64 {
         replica.hints.add(TARGET, number + 1, 0);
@@ -295,7 +295,7 @@ fn scan_for_deleted_cells_is_paged_and_skips_live_cells() {
 }
 
 #[test]
-fn only_a_cell_that_has_not_changed_since_is_purged() {
+fn purge_removes_only_dead_cells_whose_digest_is_unchanged() {
     let disk = MemoryDisk::new();
     let (mut replica, _) = open(&disk, 1);
     for number in 0..3 {
@@ -333,7 +333,7 @@ fn only_a_cell_that_has_not_changed_since_is_purged() {
 }
 
 #[test]
-fn epoch_content_and_the_highest_stamp_outlive_a_restart() {
+fn repair_epoch_rebuild_state_and_highest_timestamp_survive_a_restart() {
     let disk = MemoryDisk::new();
     let (mut replica, found) = open(&disk, 1);
     assert_eq!(found, crate::node::Recovered::default());
@@ -403,7 +403,7 @@ fn failed_sync_rolls_back_to_the_last_successful_sync() {
 }
 
 #[test]
-fn a_full_disk_refuses_writes_and_its_trees_stay() {
+fn a_full_disk_rejects_writes_and_merkle_trees_stay_consistent() {
     let disk = MemoryDisk::new();
     let (mut replica, _) = open(&disk, 1);
     write(&mut replica, &key(0), 1, Some(b"milk"));

@@ -68,7 +68,7 @@ proptest! {
     #![proptest_config(cases(64))]
 
     #[test]
-    fn pages_of_a_scan_hold_every_key_of_the_range_once(
+    fn a_paged_scan_returns_every_key_in_the_range_once(
         keys in keys(),
         from in bound(),
         to in bound(),
@@ -95,7 +95,7 @@ proptest! {
     }
 
     #[test]
-    fn pages_of_leaves_name_each_of_their_keys_once(
+    fn a_paged_merkle_leaf_listing_returns_every_key_once(
         keys in keys(),
         keys_max in 0_usize..9,
         looks_max in 0_usize..20,
@@ -134,7 +134,7 @@ proptest! {
     }
 
     #[test]
-    fn pages_of_a_stream_hold_every_shared_key_once(
+    fn a_paged_stream_returns_every_shared_key_once(
         keys in keys(),
         looks_max in 0_usize..20,
         bytes_max in 0_usize..300,

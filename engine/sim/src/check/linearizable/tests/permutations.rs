@@ -360,7 +360,7 @@ proptest! {
     #![proptest_config(cases(30_000))]
 
     #[test]
-    fn a_search_of_gets_and_puts_agrees_with_all_permutations(operations in accesses()) {
+    fn the_checker_matches_brute_force_on_get_and_put_histories(operations in accesses()) {
         let whole = history(operations);
         match judge(&whole, &KEY) {
             Judgement::Linearizable => prop_assert!(is_plain(&whole)),
@@ -389,7 +389,7 @@ proptest! {
     }
 
     #[test]
-    fn a_search_of_changes_agrees_with_all_permutations(operations in changes()) {
+    fn the_checker_matches_brute_force_on_cas_histories(operations in changes()) {
         let whole = history(operations);
         match judge(&whole, &KEY) {
             Judgement::Linearizable => prop_assert!(is_agreed(&whole, Rule::Open), "{}", told(&whole)),

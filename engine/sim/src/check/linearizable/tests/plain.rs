@@ -19,7 +19,7 @@ fn lesson() -> [Operation; 4] {
 }
 
 #[test]
-fn new_then_old_is_not_linearizable() {
+fn reading_a_new_value_and_then_an_old_one_is_not_linearizable() {
     let violation = wrong(lesson());
     assert_eq!(
         violation.words,
@@ -32,14 +32,14 @@ fn new_then_old_is_not_linearizable() {
 }
 
 #[test]
-fn reads_at_one_time_may_differ() {
+fn concurrent_reads_may_return_different_values() {
     let [old, new, a, _] = lesson();
     let b = by(3, 4, get(&["old"], 24, 35));
     right([old, new, a, b]);
 }
 
 #[test]
-fn an_acknowledged_write_is_read() {
+fn a_read_that_misses_an_acknowledged_write_is_a_violation() {
     let violation = wrong([
         by(1, 1, put("old", 0, 5)),
         by(1, 1, put("new", 10, 20)),
@@ -67,7 +67,7 @@ fn an_acknowledged_write_is_read() {
 }
 
 #[test]
-fn a_write_of_unknown_end_happens_once_or_never() {
+fn a_write_with_an_unknown_outcome_applies_at_most_once() {
     let unknown = || failed(put("new", 10, 20), Code::Ambiguous);
     let old = || put("old", 0, 5);
     let never = [
@@ -105,7 +105,7 @@ fn a_write_of_unknown_end_happens_once_or_never() {
 }
 
 #[test]
-fn a_value_that_nobody_has_put_is_no_answer() {
+fn reading_a_value_that_has_not_been_written_is_a_violation() {
     let violation = wrong([get(&["ghost"], 0, 5)]);
     assert!(
         violation
@@ -128,7 +128,7 @@ fn a_value_that_nobody_has_put_is_no_answer() {
 }
 
 #[test]
-fn several_values_are_no_register_s_answer() {
+fn a_read_that_returns_siblings_is_not_linearizable() {
     let violation = wrong([put("a", 0, 5), put("b", 0, 5), get(&["a", "b"], 10, 15)]);
     assert_eq!(
         violation.words,
@@ -142,13 +142,13 @@ fn several_values_are_no_register_s_answer() {
 }
 
 #[test]
-fn a_read_that_failed_says_nothing() {
+fn a_failed_read_is_ignored() {
     let failed_read = failed(get(&[], 10, 15), Code::Unavailable);
     right([put("old", 0, 5), failed_read]);
 }
 
 #[test]
-fn keys_are_judged_one_by_one() {
+fn keys_are_checked_independently() {
     let other = |operation: Operation| Operation {
         key: Bytes::from_static(b"zebra"),
         ..operation
@@ -165,7 +165,7 @@ fn keys_are_judged_one_by_one() {
 }
 
 #[test]
-fn updates_are_no_register_s() {
+fn keys_with_crdt_updates_are_skipped_as_undecided() {
     let update = Operation {
         asked: Asked::Update(Change::Add(1)),
         ..put("", 0, 5)

@@ -77,7 +77,7 @@ pub(super) fn read(text: Option<&str>, version: u64, times: (u64, u64)) -> Opera
 pub(super) const ABSENT: Condition = Condition::Absent;
 
 #[test]
-fn changes_whose_conditions_held_are_a_register_s() {
+fn a_valid_cas_history_is_linearizable() {
     right([
         read(None, 0, (0, 1)),
         made(&[ABSENT], put("a"), 1, (2, 3)),
@@ -91,7 +91,7 @@ fn changes_whose_conditions_held_are_a_register_s() {
 }
 
 #[test]
-fn a_condition_that_did_not_hold_is_found() {
+fn a_cas_that_succeeds_with_a_false_condition_is_a_violation() {
     let violation = wrong([
         made(&[], put("a"), 1, (0, 1)),
         made(&[ABSENT], put("b"), 2, (2, 3)),
@@ -133,7 +133,7 @@ fn a_conflict_needs_a_condition_that_did_not_hold() {
 }
 
 #[test]
-fn one_version_is_made_by_one_change_and_has_one_value() {
+fn each_version_has_one_write_and_one_value() {
     let twice = wrong([
         by(1, 1, made(&[], put("a"), 1, (0, 9))),
         by(2, 2, made(&[], put("b"), 1, (0, 9))),
@@ -156,7 +156,7 @@ fn one_version_is_made_by_one_change_and_has_one_value() {
 }
 
 #[test]
-fn versions_never_go_back() {
+fn versions_never_decrease() {
     let stale = wrong([
         by(1, 1, made(&[], put("a"), 1, (0, 1))),
         by(1, 1, made(&[], put("b"), 2, (2, 3))),
@@ -185,7 +185,7 @@ fn versions_never_go_back() {
 }
 
 #[test]
-fn a_version_that_nobody_made_is_found() {
+fn a_version_that_no_write_produced_is_a_violation() {
     wrong([
         made(&[], put("a"), 1, (0, 1)),
         made(&[], put("b"), 3, (2, 3)),
@@ -200,7 +200,7 @@ fn a_version_that_nobody_made_is_found() {
 }
 
 #[test]
-fn a_change_of_unknown_end_happens_once_or_never() {
+fn a_cas_with_an_unknown_outcome_applies_at_most_once() {
     let first = || made(&[], put("a"), 1, (0, 1));
     let unknown = || perhaps(&[is("a")], put("b"), (2, 3));
     right([first(), unknown(), read(Some("a"), 1, (4, 5))]);
@@ -238,7 +238,7 @@ fn a_change_of_unknown_end_happens_once_or_never() {
 }
 
 #[test]
-fn an_unknown_addition_counts_once_or_never() {
+fn an_increment_with_an_unknown_outcome_applies_at_most_once() {
     let first = || added(1, "1", 1, (0, 1));
     let unknown = || perhaps(&[], Edit::Add(1), (2, 3));
     right([first(), unknown(), added(1, "2", 2, (4, 5))]);
@@ -257,7 +257,7 @@ fn an_unknown_addition_counts_once_or_never() {
 }
 
 #[test]
-fn only_a_register_without_a_value_has_its_version_raised() {
+fn a_version_may_jump_only_while_the_register_is_empty() {
     right([read(None, 0, (0, 1)), made(&[], put("a"), 258, (2, 3))]);
     right([read(None, 0, (0, 1)), read(None, 257, (2, 3))]);
     right([
@@ -282,7 +282,7 @@ fn only_a_register_without_a_value_has_its_version_raised() {
 }
 
 #[test]
-fn what_is_no_number_has_no_sum() {
+fn an_increment_may_be_rejected_for_a_non_numeric_value_or_overflow() {
     let no_sum = |times| failed(made(&[], Edit::Add(1), 0, times), Code::InvalidArgument);
     right([made(&[], put("milk"), 1, (0, 1)), no_sum((2, 3))]);
     let violation = wrong([made(&[], put("7"), 1, (0, 1)), no_sum((2, 3))]);
@@ -298,7 +298,7 @@ fn what_is_no_number_has_no_sum() {
 }
 
 #[test]
-fn tries_under_one_token_are_one_change() {
+fn retries_with_one_idempotency_key_count_as_one_write() {
     let token = |operation: Operation| Operation {
         token: Some(7),
         ..operation
@@ -334,7 +334,7 @@ fn tries_under_one_token_are_one_change() {
 }
 
 #[test]
-fn a_read_of_one_zone_may_be_old_and_shows_what_was_agreed_on() {
+fn a_local_serial_read_may_be_stale_but_returns_only_committed_values() {
     let near = |value, version, times| Operation {
         level: Level::LocalSerial,
         ..read(value, version, times)
@@ -363,7 +363,7 @@ fn a_read_of_one_zone_may_be_old_and_shows_what_was_agreed_on() {
 }
 
 #[test]
-fn what_expires_says_nothing() {
+fn registers_with_a_ttl_are_skipped_as_undecided() {
     let change = || made(&[], put("a"), 1, (0, 1));
     let expiring = Operation {
         expires: true,
@@ -376,7 +376,7 @@ fn what_expires_says_nothing() {
 }
 
 #[test]
-fn what_certainly_did_not_happen_says_nothing() {
+fn a_write_that_definitely_failed_must_have_no_effect() {
     let unavailable = failed(made(&[], put("a"), 0, (0, 1)), Code::Unavailable);
     right([unavailable.clone(), read(None, 0, (2, 3))]);
     wrong([unavailable, read(Some("a"), 1, (2, 3))]);

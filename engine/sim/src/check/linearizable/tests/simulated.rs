@@ -159,7 +159,7 @@ fn accesses(deletes: f64, values: Option<u64>) -> impl Fn(&mut Simulated, usize)
 }
 
 #[test]
-fn long_histories_of_registers_are_decided() {
+fn long_valid_register_histories_are_linearizable() {
     for (deletes, values) in [(0.0, None), (0.15, None), (0.1, Some(4))] {
         right(Simulated::run(7, 10_000, 0.04, accesses(deletes, values)));
     }
@@ -170,7 +170,7 @@ fn long_histories_of_registers_are_decided() {
 }
 
 #[test]
-fn many_short_histories_of_registers_are_decided() {
+fn many_short_valid_register_histories_are_linearizable() {
     for seed in 0..2_000 {
         right(Simulated::run(seed, 60, 0.4, Simulated::change));
         right(Simulated::run(seed, 60, 0.4, accesses(0.1, Some(4))));
@@ -178,7 +178,7 @@ fn many_short_histories_of_registers_are_decided() {
 }
 
 #[test]
-fn a_search_past_its_budget_decides_nothing() {
+fn a_search_that_exceeds_its_budget_is_undecided() {
     let history = history(Simulated::run(1, 200, 0.04, accesses(0.0, Some(4))));
     let places: Vec<usize> = (0..history.operations().len()).collect();
     let within =

@@ -30,7 +30,7 @@ fn overwrite(kind: usize, keys: u64, puts: u64) -> Cost {
 }
 
 #[test]
-fn each_picker_trades_as_it_says() {
+fn each_strategy_has_the_expected_read_write_and_space_amplification() {
     let [leveled, tiered, lazy] = [0, 1, 2].map(|kind| overwrite(kind, 8_000, 24_000));
     assert!(tiered.writes < lazy.writes && lazy.writes < leveled.writes);
     assert!(leveled.space < lazy.space && lazy.space < tiered.space);
@@ -48,7 +48,7 @@ fn each_picker_trades_as_it_says() {
 }
 
 #[test]
-fn tiered_writes_each_entry_once_a_level() {
+fn size_tiered_writes_each_entry_once_per_level() {
     // The 256 flushes have distinct keys and are merged four at a time, into 64, 16, 4 and finally 1 run. Each entry is
     // therefore written 5 times.
     let mut model = Model::new(picker(1), MEMTABLE_BYTES);
@@ -72,7 +72,7 @@ fn leveled_space_is_bounded_by_the_ratio_and_level_0() {
 
 #[test]
 #[ignore = "prints the table in engine/benches/README.md"]
-fn figures() {
+fn benchmark_compaction_amplification() {
     println!("| picker | keys | workload | writes | space | runs asked |");
     println!("|---|---|---|---|---|---|");
     for keys in [8_000, 32_000, 128_000] {

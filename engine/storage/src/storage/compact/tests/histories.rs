@@ -115,42 +115,42 @@ proptest! {
     #![proptest_config(cases(48))]
 
     #[test]
-    fn leveled(steps in steps(1)) {
+    fn leveled_compaction_matches_the_model(steps in steps(1)) {
         run(&mut Model::new(picker(0), MEMTABLE_BYTES), &steps);
     }
 
     #[test]
-    fn size_tiered(steps in steps(1)) {
+    fn size_tiered_compaction_matches_the_model(steps in steps(1)) {
         run(&mut Model::new(picker(1), MEMTABLE_BYTES), &steps);
     }
 
     #[test]
-    fn lazy_leveled(steps in steps(1)) {
+    fn lazy_leveled_compaction_matches_the_model(steps in steps(1)) {
         run(&mut Model::new(picker(2), MEMTABLE_BYTES), &steps);
     }
 
     #[test]
-    fn leveled_in_all_levels(steps in steps(1)) {
+    fn leveled_compaction_with_tiny_levels_matches_the_model(steps in steps(1)) {
         run(&mut Model::new(tiny_leveled(), MEMTABLE_BYTES), &steps);
     }
 
     #[test]
-    fn lazy_leveled_in_all_levels(steps in steps(1)) {
+    fn lazy_leveled_compaction_with_tiny_levels_matches_the_model(steps in steps(1)) {
         run(&mut Model::new(tiny_lazy(), MEMTABLE_BYTES), &steps);
     }
 
     #[test]
-    fn time_window(steps in steps(1)) {
+    fn time_window_compaction_matches_the_model(steps in steps(1)) {
         run(&mut Model::new(picker(3), MEMTABLE_BYTES), &steps);
     }
 
     #[test]
-    fn a_store_that_is_opened_with_another_picker_each_time(steps in steps(7)) {
+    fn switching_compaction_strategies_on_reopen_matches_the_model(steps in steps(7)) {
         run(&mut Model::new(picker(0), MEMTABLE_BYTES), &steps);
     }
 
     #[test]
-    fn fifo_forgets_but_does_not_err(steps in steps(1), bytes_max in 1000_u64..100_000) {
+    fn fifo_compaction_may_drop_data_but_never_returns_wrong_values(steps in steps(1), bytes_max in 1000_u64..100_000) {
         let options = FifoOptions { bytes_max, retention_ms: 4000 };
         let mut model = Model::new(Box::new(FifoPicker::new(options)), MEMTABLE_BYTES);
         model.forgets = true;
@@ -159,7 +159,7 @@ proptest! {
     }
 
     #[test]
-    fn windows_forget_but_do_not_err(steps in steps(1), retention_ms in 1000_u64..5000) {
+    fn time_window_retention_may_drop_data_but_never_returns_wrong_values(steps in steps(1), retention_ms in 1000_u64..5000) {
         let options = TimeWindowOptions { retention_ms, bytes_max: 50_000, ..window() };
         let mut model = Model::new(Box::new(TimeWindow::new(options).unwrap()), MEMTABLE_BYTES);
         model.forgets = true;

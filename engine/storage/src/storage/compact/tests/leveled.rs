@@ -19,7 +19,7 @@ fn flushed(id: FileId, from: u64, to: u64) -> TableMeta {
 }
 
 #[test]
-fn two_or_three_flushes_stay_as_they_are() {
+fn fewer_than_four_level_0_runs_do_not_trigger_compaction() {
     for runs in 1..=3 {
         let tables: Vec<_> = (1..=runs).map(|id| (0, id, flushed(id, 0, 99))).collect();
         let levels = picture(&tables);
@@ -28,7 +28,7 @@ fn two_or_three_flushes_stay_as_they_are() {
 }
 
 #[test]
-fn the_fourth_flush_makes_one_run_of_all() {
+fn the_fourth_flush_compacts_all_of_level_0_into_level_1() {
     let mut tables: Vec<_> = (1..=4).map(|id| (0, id, flushed(id, 0, 99))).collect();
     let plan = pick(&usual(), &picture(&tables), 0).unwrap();
     assert_eq!(plan.reason(), Reason::Level0Runs);
@@ -67,7 +67,7 @@ fn ascending_keys_are_written_once() {
 }
 
 #[test]
-fn every_level_is_within_its_target_at_rest() {
+fn every_level_is_within_its_target_size_after_compaction() {
     let mut model = model();
     let mut rng = rng();
     let mut seen = 0;
@@ -110,7 +110,7 @@ fn a_small_store_has_one_run_below_level_0() {
 }
 
 #[test]
-fn the_table_that_overlaps_least_goes_down_first() {
+fn the_sstable_with_the_least_overlap_is_compacted_first() {
     let mut tables = vec![
         (1, 50, flushed(50, 0, 19)),
         (1, 50, flushed(51, 20, 29)),
@@ -131,7 +131,7 @@ fn the_table_that_overlaps_least_goes_down_first() {
 }
 
 #[test]
-fn neighbours_that_cost_nothing_come_along() {
+fn adjacent_sstables_that_add_no_overlap_are_included_in_a_compaction() {
     let levels = picture(&[
         (1, 50, flushed(50, 0, 9)),
         (1, 50, flushed(51, 20, 29)),
@@ -144,7 +144,7 @@ fn neighbours_that_cost_nothing_come_along() {
 }
 
 #[test]
-fn disjoint_plans_run_beside_each_other() {
+fn disjoint_compactions_can_run_concurrently() {
     let mut tables = Vec::new();
     for at in 0..8 {
         tables.push((1, 50, flushed(50 + at, at * 10, at * 10 + 9)));
@@ -174,7 +174,7 @@ fn disjoint_plans_run_beside_each_other() {
 }
 
 #[test]
-fn level_0_is_merged_within_itself_while_the_way_down_is_taken() {
+fn intra_level_0_compaction_runs_while_level_1_is_busy() {
     let mut tables: Vec<_> = (11..=14).map(|id| (0, id, flushed(id, 0, 99))).collect();
     tables.extend((1..=4).map(|id| (0, id, flushed(id, 0, 99))));
     let levels = picture(&tables);
@@ -205,7 +205,7 @@ fn level_0_is_merged_within_itself_while_the_way_down_is_taken() {
 }
 
 #[test]
-fn small_runs_wait_in_level_0_until_they_are_worth_the_way_down() {
+fn small_runs_are_compacted_within_level_0_when_level_1_is_much_larger() {
     let mut tables: Vec<_> = (11..=14)
         .map(|id| {
             (
@@ -236,7 +236,7 @@ fn small_runs_wait_in_level_0_until_they_are_worth_the_way_down() {
 }
 
 #[test]
-fn a_full_last_level_becomes_the_next_one_unread() {
+fn a_full_last_level_is_trivially_moved_to_the_next_level() {
     let levels = picture(&[
         (
             1,
@@ -272,7 +272,7 @@ fn a_full_last_level_becomes_the_next_one_unread() {
 }
 
 #[test]
-fn runs_that_another_picker_left_become_one() {
+fn runs_left_by_another_strategy_are_combined_into_one() {
     let apart = picture(&[
         (2, 9, flushed(9, 20, 29)),
         (2, 8, flushed(8, 0, 9)),
@@ -300,7 +300,7 @@ fn runs_that_another_picker_left_become_one() {
 }
 
 #[test]
-fn tombstones_go_down_and_then_go() {
+fn tombstones_trigger_compaction_including_in_the_last_level() {
     let mut dense = flushed(50, 0, 19);
     dense.deletes = 60;
     let mut levels = vec![
@@ -341,7 +341,7 @@ fn tombstones_go_down_and_then_go() {
 }
 
 #[test]
-fn deletes_of_everything_leave_nothing() {
+fn deleting_every_key_leaves_no_sstables_after_a_full_compaction() {
     for kind in [0, 2] {
         let mut model = Model::new(picker(kind), MEMTABLE_BYTES);
         fill(&mut model, 4_000, |at| at * 7919 % 4_000);
@@ -370,7 +370,7 @@ fn deletes_of_everything_leave_nothing() {
 }
 
 #[test]
-fn what_a_running_plan_writes_across_is_left_free() {
+fn the_picker_avoids_the_output_range_of_a_running_compaction() {
     // Picks a plan while another compaction is reading files 90 and 91 and writing keys 0 to 60 of `level`.
     let running = |levels: &TableLevels, level: u8| {
         let claims = [RangeClaim {
@@ -419,7 +419,7 @@ fn what_a_running_plan_writes_across_is_left_free() {
 /// Models one million 116-byte entries with 64 MiB memtables and the default options, all scaled down by a factor of
 /// 1,000.
 #[test]
-fn a_million_entries_in_miniature() {
+fn a_scaled_down_fill_and_overwrite_workload_has_low_write_amplification() {
     let options = LeveledOptions {
         level_base_bytes: 256 << 10,
         table_bytes: 64 << 10,

@@ -40,7 +40,7 @@ fn stacked() -> TableLevels {
 }
 
 #[test]
-fn newer_tables_do_not_pass_older_ones() {
+fn a_plan_that_reorders_newer_and_older_sstables_is_rejected() {
     let levels = stacked();
     let passing = merge(
         vec![input(0, 30, &[30]), input(1, 5, &[5, 6, 7])],
@@ -69,7 +69,7 @@ fn newer_tables_do_not_pass_older_ones() {
 }
 
 #[test]
-fn outputs_do_not_overlap_what_stays_in_their_run() {
+fn a_plan_that_creates_overlap_within_a_run_is_rejected() {
     let levels = stacked();
     let inputs = vec![
         input(0, 30, &[30]),
@@ -96,7 +96,7 @@ fn outputs_do_not_overlap_what_stays_in_their_run() {
 }
 
 #[test]
-fn a_plan_names_what_is_there() {
+fn a_plan_with_invalid_sstables_or_levels_is_rejected() {
     let levels = stacked();
     let nowhere = merge(vec![input(0, 20, &[21])], 0, RunTarget::Into(20));
     assert!(refusal(&levels, &nowhere).contains("0 of them"));
@@ -110,7 +110,7 @@ fn a_plan_names_what_is_there() {
 }
 
 #[test]
-fn a_dropped_table_hides_nothing() {
+fn dropping_an_sstable_that_shadows_older_data_is_rejected() {
     let levels = stacked();
     let drop = |tables: &[FileId]| CompactionPlan::Drop {
         tables: tables.to_vec(),
@@ -122,7 +122,7 @@ fn a_dropped_table_hides_nothing() {
 }
 
 #[test]
-fn the_whole_of_level_0_goes_down() {
+fn compacting_all_of_level_0_into_level_1_is_a_valid_plan() {
     let levels = stacked();
     let inputs = vec![
         input(0, 30, &[30]),
@@ -138,7 +138,7 @@ fn the_whole_of_level_0_goes_down() {
 }
 
 #[test]
-fn tombstones_stay_above_what_they_hide() {
+fn tombstones_are_kept_for_key_ranges_with_older_data_below() {
     let levels = picture(&[
         (0, 9, meta(9, 0, 99)),
         (1, 5, meta(5, 0, 99)),
@@ -173,7 +173,7 @@ fn tombstones_stay_above_what_they_hide() {
 }
 
 #[test]
-fn in_a_level_of_several_runs_the_older_ones_count() {
+fn older_runs_in_the_same_level_prevent_dropping_tombstones() {
     let levels = stacked();
     let newest = merge(
         vec![input(0, 30, &[30]), input(0, 20, &[20])],
@@ -185,7 +185,7 @@ fn in_a_level_of_several_runs_the_older_ones_count() {
 }
 
 #[test]
-fn tables_end_where_they_would_overlap_too_much_below() {
+fn output_sstables_are_split_at_the_grandparent_overlap_limit() {
     let below: Vec<(u8, u64, TableMeta)> = (0..10)
         .map(|at| (2, 1, meta(at + 1, at * 10, at * 10 + 9)))
         .collect();
@@ -216,7 +216,7 @@ fn tables_end_where_they_would_overlap_too_much_below() {
 }
 
 #[test]
-fn a_range_drags_along_what_it_overlaps() {
+fn a_range_compaction_includes_transitively_overlapping_sstables() {
     let levels = picture(&[
         (0, 9, meta(9, 20, 40)),
         (0, 8, meta(8, 80, 99)),
@@ -245,7 +245,7 @@ fn a_range_drags_along_what_it_overlaps() {
 }
 
 #[test]
-fn options_that_make_no_sense_are_refused() {
+fn invalid_compaction_options_are_rejected() {
     let refused = [
         Leveled::new(LeveledOptions {
             level0_runs: 1,

@@ -43,7 +43,7 @@ fn picked(tables: &[(u8, u64, TableMeta)]) -> Option<(Vec<FileId>, u8, RunTarget
 }
 
 #[test]
-fn runs_of_a_like_size_are_merged_into_the_next_level() {
+fn runs_of_similar_size_are_compacted_into_the_next_level() {
     assert_eq!(picked(&runs(0, &[100, 100, 100])), None);
     assert_eq!(
         picked(&runs(0, &[100, 90, 110, 100])),
@@ -57,7 +57,7 @@ fn runs_of_a_like_size_are_merged_into_the_next_level() {
 }
 
 #[test]
-fn what_is_not_the_oldest_stays_in_its_level() {
+fn a_compaction_that_excludes_the_oldest_run_stays_in_its_level() {
     assert_eq!(
         picked(&runs(0, &[10, 10, 10, 10, 1000])),
         Some((vec![705, 704, 703, 702], 0, RunTarget::Into(705)))
@@ -65,13 +65,13 @@ fn what_is_not_the_oldest_stays_in_its_level() {
 }
 
 #[test]
-fn small_runs_between_large_ones_come_along() {
+fn small_runs_between_large_ones_are_included_in_the_compaction() {
     let (files, level, _) = picked(&runs(0, &[100, 5, 100, 100, 5, 100])).unwrap();
     assert_eq!((files.len(), level), (6, 1));
 }
 
 #[test]
-fn the_cheapest_merge_comes_first() {
+fn the_cheapest_compaction_is_picked_first() {
     let mut tables = runs(1, &[900, 900, 900, 900]);
     tables.extend(runs(0, &[10, 10, 10, 10]));
     assert_eq!(picked(&tables).unwrap().1, 1);
@@ -80,20 +80,20 @@ fn the_cheapest_merge_comes_first() {
 }
 
 #[test]
-fn the_last_level_merges_in_place() {
+fn the_last_level_is_compacted_in_place() {
     let (_, level, target) = picked(&runs(6, &[10, 10, 10, 10])).unwrap();
     assert_eq!((level, target), (6, RunTarget::Into(104)));
 }
 
 #[test]
-fn at_most_so_many_runs_are_merged_at_once_the_oldest_first() {
+fn a_compaction_takes_the_oldest_runs_up_to_its_input_limit() {
     let (files, ..) = picked(&runs(0, &[10; 40])).unwrap();
     assert_eq!(files.len(), 32);
     assert_eq!(files.last(), Some(&701));
 }
 
 #[test]
-fn there_are_never_more_runs_than_allowed() {
+fn exceeding_the_run_limit_forces_a_compaction() {
     let unlike: Vec<u64> = (0..36).map(|at| 3_u64.pow(at)).collect();
     let (files, level, target) = picked(&runs(0, &unlike)).unwrap();
     assert_eq!(

@@ -17,7 +17,7 @@ fn dropped(plan: Option<CompactionPlan>) -> Vec<FileId> {
 }
 
 #[test]
-fn an_expired_table_goes_unless_something_older_would_show_through() {
+fn an_expired_sstable_is_dropped_unless_it_shadows_older_data() {
     let above = [(0, 9, leased(9, 0, 50, 100)), (1, 4, meta(4, 40, 99))];
     let beside = [(0, 9, leased(9, 0, 39, 100)), (1, 4, meta(4, 40, 99))];
     let beneath = [(0, 9, meta(9, 0, 50)), (1, 4, leased(4, 40, 99, 100))];
@@ -37,7 +37,7 @@ fn an_expired_table_goes_unless_something_older_would_show_through() {
 }
 
 #[test]
-fn expired_tables_make_way_for_each_other() {
+fn overlapping_expired_sstables_are_dropped_together_oldest_first() {
     let levels = picture(&[
         (0, 9, leased(9, 0, 99, 50)),
         (0, 8, leased(8, 0, 99, 60)),
@@ -62,7 +62,7 @@ fn expired_tables_make_way_for_each_other() {
 }
 
 #[test]
-fn tombstones_above_nothing_go_unread() {
+fn a_tombstone_only_sstable_that_shadows_nothing_is_dropped_without_a_rewrite() {
     let mut tombstones = meta(9, 0, 50);
     tombstones.deletes = tombstones.entries;
     let levels = picture(&[(0, 9, tombstones), (1, 4, meta(4, 60, 99))]);
@@ -70,7 +70,7 @@ fn tombstones_above_nothing_go_unread() {
 }
 
 #[test]
-fn an_expired_table_above_older_ones_is_merged_down() {
+fn an_expired_sstable_above_older_data_triggers_compaction() {
     let levels = picture(&[
         (1, 9, leased(9, 0, 50, 100)),
         (
@@ -88,7 +88,7 @@ fn an_expired_table_above_older_ones_is_merged_down() {
 }
 
 #[test]
-fn leases_give_their_space_back() {
+fn compaction_reclaims_the_space_of_expired_entries() {
     for kind in 0..4 {
         let mut model = Model::new(picker(kind), MEMTABLE_BYTES);
         for key in 0..2_000 {
@@ -127,7 +127,7 @@ fn fifo_drops_the_oldest_only() {
 }
 
 #[test]
-fn fifo_drops_what_is_too_old() {
+fn fifo_drops_sstables_older_than_the_retention_period() {
     let options = FifoOptions {
         retention_ms: 1000,
         ..FifoOptions::default()
@@ -157,7 +157,7 @@ fn fifo_drops_what_is_too_old() {
 }
 
 #[test]
-fn windows_are_merged_within_themselves() {
+fn each_time_window_is_compacted_into_its_own_run() {
     let mut model = Model::new(picker(3), MEMTABLE_BYTES);
     model.now_ms = 0;
     // Load 5,000 keys, then flush ten times in each 1,000 ms window.
@@ -184,7 +184,7 @@ fn windows_are_merged_within_themselves() {
 }
 
 #[test]
-fn windows_that_are_over_expire_whole() {
+fn time_windows_older_than_the_retention_period_are_dropped() {
     let options = TimeWindowOptions {
         retention_ms: 3000,
         ..window()

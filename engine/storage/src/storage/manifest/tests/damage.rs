@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn each_byte_flipped_is_damage_or_changes_nothing() {
+fn a_bit_flip_in_any_byte_is_reported_as_corruption_or_is_harmless() {
     let (disk, _, states) = grown(4);
     let bytes = file(&disk, 1);
     let last_mark = bytes.len() - record::RECORD_HEADER_BYTES;
@@ -26,7 +26,7 @@ fn each_byte_flipped_is_damage_or_changes_nothing() {
 }
 
 #[test]
-fn cut_at_any_length_it_holds_the_edits_that_fit() {
+fn a_truncated_manifest_recovers_its_complete_edits() {
     let (disk, _, states) = grown(4);
     let bytes = file(&disk, 1);
     let snapshot = read::read(1, &bytes).unwrap().header.snapshot_bytes as usize;
@@ -54,7 +54,7 @@ fn cut_at_any_length_it_holds_the_edits_that_fit() {
 }
 
 #[test]
-fn a_last_edit_torn_at_any_byte_is_cut_off_whatever_is_behind_it() {
+fn a_torn_last_edit_is_discarded_regardless_of_trailing_bytes() {
     let (disk, mut manifest, states) = grown(2);
     let before = file(&disk, 1).len();
     manifest.commit(&flush(3)).unwrap();
@@ -76,7 +76,7 @@ fn a_last_edit_torn_at_any_byte_is_cut_off_whatever_is_behind_it() {
 }
 
 #[test]
-fn a_mark_that_was_lost_before_an_edit_that_was_not_synced_is_no_damage() {
+fn a_lost_sync_marker_before_an_unsynced_edit_is_not_corruption() {
     let (disk, mut manifest, states) = grown(2);
     let mark = file(&disk, 1).len() - record::RECORD_HEADER_BYTES;
     manifest.commit(&flush(3)).unwrap();
@@ -93,7 +93,7 @@ fn a_mark_that_was_lost_before_an_edit_that_was_not_synced_is_no_damage() {
 }
 
 #[test]
-fn a_record_in_anothers_place_does_not_count() {
+fn a_record_at_the_wrong_offset_or_in_the_wrong_file_is_not_applied() {
     let (disk, _, states) = grown(2);
     let mut bytes = file(&disk, 1);
     let copy = bytes[bytes.len() - 200..].to_vec();
@@ -104,7 +104,7 @@ fn a_record_in_anothers_place_does_not_count() {
 }
 
 #[test]
-fn an_older_manifest_never_takes_the_place_of_a_damaged_one() {
+fn open_never_falls_back_from_a_corrupt_manifest_to_an_older_one() {
     let (disk, mut manifest, _) = grown(2);
     let old = file(&disk, 1);
     manifest.rewrite();

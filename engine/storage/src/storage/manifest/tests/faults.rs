@@ -8,7 +8,7 @@ use crate::seeded::cases;
 use crate::vfs::{CallFault, Calls, Crash, FaultAt, FaultDisk, Names, Unsynced};
 
 #[test]
-fn a_full_disk_refuses_an_edit_and_freed_space_revives_it() {
+fn a_full_disk_rejects_edits_until_space_is_freed() {
     let edit_bytes = {
         let (disk, mut manifest, _) = grown(2);
         let before = disk.bytes();
@@ -38,7 +38,7 @@ fn a_full_disk_refuses_an_edit_and_freed_space_revives_it() {
 }
 
 #[test]
-fn a_rewrite_that_finds_no_room_leaves_the_manifest_at_work() {
+fn a_rewrite_on_a_full_disk_leaves_the_manifest_usable() {
     let (disk, mut manifest, states) = grown(3);
     disk.set_capacity_bytes(disk.bytes() + 100);
     manifest.rewrite();
@@ -51,7 +51,7 @@ fn a_rewrite_that_finds_no_room_leaves_the_manifest_at_work() {
 }
 
 #[test]
-fn a_failed_sync_poisons_it_and_the_edit_is_there_or_not() {
+fn a_failed_fsync_poisons_the_manifest_and_the_edit_stays_atomic() {
     for seed in 0..20 {
         let (disk, mut manifest, states) = grown(2);
         disk.fail_next_sync();
@@ -68,7 +68,7 @@ fn a_failed_sync_poisons_it_and_the_edit_is_there_or_not() {
 /// After a failed fsync, the OS treats the unwritten pages as clean, and a reopened store can't detect that. It must
 /// therefore rewrite a manifest that doesn't end with a sync marker.
 #[test]
-fn one_that_does_not_end_with_a_mark_is_written_anew() {
+fn a_manifest_without_a_final_sync_marker_is_rewritten_on_open() {
     let lost = Crash {
         unsynced: Unsynced::Percent(0),
         names: Names::Lost,
@@ -90,7 +90,7 @@ fn one_that_does_not_end_with_a_mark_is_written_anew() {
 }
 
 #[test]
-fn one_whose_name_was_not_synced_is_written_anew() {
+fn a_manifest_with_an_unsynced_directory_entry_is_rewritten_on_open() {
     let (disk, manifest, states) = grown(2);
     let draft = ManifestDraft::write(&disk, 2, manifest.state()).unwrap();
     disk.fail_next_sync();
@@ -106,7 +106,7 @@ fn one_whose_name_was_not_synced_is_written_anew() {
 }
 
 #[test]
-fn a_failed_sync_of_the_folder_in_a_rewrite_poisons_it_and_no_edit_is_lost() {
+fn a_failed_directory_fsync_while_publishing_a_manifest_loses_no_edits() {
     for seed in 0..20 {
         let (disk, mut manifest, states) = grown(2);
         let draft = ManifestDraft::write(&disk, 2, manifest.state()).unwrap();
@@ -136,7 +136,7 @@ fn workload(disk: Arc<dyn Vfs>, known: &mut ManifestState) -> Result<()> {
 }
 
 #[test]
-fn the_power_may_go_at_any_call() {
+fn committed_edits_survive_power_loss_at_any_io_call() {
     let parts = [0, 25, 50, 100].map(Unsynced::Percent);
     for unsynced in parts.into_iter().chain([Unsynced::Random]) {
         for point in 1.. {
@@ -166,7 +166,7 @@ fn the_power_may_go_at_any_call() {
 }
 
 #[test]
-fn an_edit_is_there_or_not_as_it_was_told_wherever_the_disk_fails() {
+fn recovery_agrees_with_the_commit_result_after_a_failure_at_any_io_call() {
     for fault in [CallFault::Io, CallFault::Full] {
         for point in 1.. {
             let (memory, manifest, states) = grown(2);

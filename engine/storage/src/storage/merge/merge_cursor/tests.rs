@@ -28,7 +28,7 @@ fn named(children: &mut [Vec<Owned>]) -> Vec<Owned> {
 }
 
 #[test]
-fn nothing_merged_is_nothing() {
+fn merging_no_cursors_yields_no_entries() {
     let mut merge = MergeCursor::new(Vec::<VecCursor>::new());
     for step in [Move::First, Move::Last, Move::Before("k".into())] {
         walk(&mut merge, &[], &[step]);
@@ -36,7 +36,7 @@ fn nothing_merged_is_nothing() {
 }
 
 #[test]
-fn a_child_that_keeps_winning_is_the_only_one_moved() {
+fn only_the_child_cursor_with_the_smallest_key_advances() {
     let low = VecCursor::new((0..50).map(|i| Owned::put(&[0, i], 1, b"")).collect());
     let high = VecCursor::new((0..50).map(|i| Owned::put(&[1, i], 1, b"")).collect());
     let moves = Rc::clone(&high.moves);
@@ -52,7 +52,7 @@ proptest! {
     #![proptest_config(cases(1024))]
 
     #[test]
-    fn it_walks_like_the_sorted_list_of_all(
+    fn a_merge_cursor_matches_a_sorted_list_of_all_entries(
         mut children in prop::collection::vec(entries(12), 1..7),
         moves in moves(key),
     ) {
@@ -62,7 +62,7 @@ proptest! {
     }
 
     #[test]
-    fn after_an_error_it_stands_on_none_and_can_be_placed_again(
+    fn an_error_invalidates_the_cursor_until_the_next_seek(
         mut children in prop::collection::vec(entries(8), 1..5),
         first in moves(key),
         second in moves(key),

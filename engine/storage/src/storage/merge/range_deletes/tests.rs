@@ -37,7 +37,7 @@ fn deletes(count: usize) -> impl Strategy<Value = Vec<RangeDelete>> {
 }
 
 #[test]
-fn the_newest_delete_that_the_snapshot_sees_covers() {
+fn covering_returns_the_newest_range_tombstone_visible_to_the_snapshot() {
     let set = RangeDeletes::new([delete("a", "m", 9), delete("f", "t", 4)]);
     assert_eq!(set.covering(b"f", SEQUENCE_MAX), Some(9));
     assert_eq!(set.covering(b"f", 8), Some(4));
@@ -74,7 +74,7 @@ proptest! {
     #![proptest_config(cases(256))]
 
     #[test]
-    fn covering_is_what_a_search_of_the_whole_list_finds(
+    fn covering_matches_a_linear_search(
         list in deletes(20),
         questions in prop::collection::vec((key(), 0_u64..32), 1..40),
     ) {
@@ -85,7 +85,7 @@ proptest! {
     }
 
     #[test]
-    fn a_coverage_finds_the_same_in_any_order(
+    fn coverage_lookups_are_correct_in_any_key_order(
         lists in prop::collection::vec(deletes(8), 0..4),
         mut questions in prop::collection::vec((key(), 0_u64..32), 1..40),
         order in 0..3,
@@ -110,7 +110,7 @@ proptest! {
     }
 
     #[test]
-    fn clipping_keeps_the_inside_and_nothing_else(
+    fn clipping_keeps_range_tombstones_only_within_the_bounds(
         list in deletes(12), from in key(), to in prop::option::of(key()), at in key(), snapshot in 0_u64..32,
     ) {
         let clipped = RangeDeletes::new(list.clone()).clip(&from, to.as_deref());

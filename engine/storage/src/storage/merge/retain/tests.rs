@@ -122,7 +122,7 @@ proptest! {
     #![proptest_config(cases(2048))]
 
     #[test]
-    fn every_reader_left_reads_the_same_after_any_compactions(
+    fn compactions_preserve_reads_at_every_live_snapshot(
         history in history(60),
         cuts in prop::collection::vec(1_u64..60, 0..7),
         snapshots in prop::collection::btree_set(0_u64..60, 0..5),
@@ -158,7 +158,7 @@ proptest! {
     }
 
     #[test]
-    fn at_the_bottom_without_snapshots_only_what_is_read_is_left(
+    fn bottommost_compaction_without_snapshots_keeps_only_live_values(
         history in history(60),
         cuts in prop::collection::vec(1_u64..60, 0..4),
         now_ms in 0..=END_MS,
@@ -181,7 +181,7 @@ proptest! {
     }
 
     #[test]
-    fn a_flush_keeps_tombstones_and_at_most_a_version_for_each_stratum(
+    fn a_flush_keeps_tombstones_and_at_most_one_version_per_snapshot_stripe(
         history in history(60),
         snapshots in prop::collection::btree_set(0_u64..60, 0..3),
     ) {
@@ -228,7 +228,7 @@ fn filtered(entries: Vec<Owned>, snapshots: &[Sequence], bottom: bool) -> Vec<Ow
 }
 
 #[test]
-fn the_filter_removes_and_replaces_what_no_snapshot_sees() {
+fn the_compaction_filter_changes_only_versions_that_no_snapshot_sees() {
     let inputs = || {
         vec![
             Owned::put(b"a", 9, b"remove"),
@@ -259,7 +259,7 @@ fn the_filter_removes_and_replaces_what_no_snapshot_sees() {
 }
 
 #[test]
-fn the_filter_sees_no_older_version() {
+fn the_compaction_filter_skips_older_versions() {
     let entries = filtered(
         vec![Owned::put(b"k", 7, b"new"), Owned::put(b"k", 6, b"remove")],
         &[6],
@@ -270,7 +270,7 @@ fn the_filter_sees_no_older_version() {
 }
 
 #[test]
-fn a_sequence_is_not_forgotten_under_a_range_delete_that_may_stay() {
+fn a_sequence_number_is_not_zeroed_under_a_range_tombstone_that_may_survive() {
     let set = RangeDeletes::new([RangeDelete {
         from: Bytes::from_static(b"a"),
         to: Bytes::from_static(b"z"),
@@ -294,7 +294,7 @@ fn a_sequence_is_not_forgotten_under_a_range_delete_that_may_stay() {
 }
 
 #[test]
-fn an_error_is_given_again_rather_than_an_end() {
+fn next_keeps_returning_an_error_after_a_failure() {
     let left = std::rc::Rc::new(core::cell::Cell::new(2));
     let entries = (0..9).map(|i| Owned::put(&[i], 1, b"")).collect();
     let cursor = VecCursor::new(entries).failing(left);

@@ -111,7 +111,7 @@ fn tables(mut entries: Vec<Owned>, size: usize) -> Vec<(Vec<u8>, Vec<u8>, Vec<Ow
 }
 
 #[test]
-fn a_seek_opens_one_table_and_a_scan_inside_it_no_other() {
+fn seeks_and_scans_within_one_sstable_open_only_that_sstable() {
     let entries: Vec<_> = (0..40).map(|i| Owned::put(&[i], 1, b"")).collect();
     let (mut run, opened) = cursor(&entries, 10, &Rc::new(Cell::new(u32::MAX)));
     run.seek(&[12], 9).unwrap();
@@ -124,7 +124,7 @@ fn a_seek_opens_one_table_and_a_scan_inside_it_no_other() {
 }
 
 #[test]
-fn it_leaves_the_tables_beside_its_own_alone() {
+fn a_run_cursor_stays_within_its_range_of_sstables() {
     let entries: Vec<_> = (0..40).map(|i| Owned::put(&[i], 1, b"")).collect();
     let (mut run, _) = cursor(&entries, 10, &Rc::new(Cell::new(u32::MAX)));
     run.within = 1..3;
@@ -151,13 +151,13 @@ proptest! {
     #![proptest_config(cases(512))]
 
     #[test]
-    fn it_walks_like_the_list_of_all_entries(entries in entries(30), size in 1_usize..6, moves in moves(key)) {
+    fn a_run_cursor_matches_a_sorted_list_of_all_entries(entries in entries(30), size in 1_usize..6, moves in moves(key)) {
         let (mut run, _) = cursor(&entries, size, &Rc::new(Cell::new(u32::MAX)));
         walk(&mut run, &entries, &moves);
     }
 
     #[test]
-    fn after_an_error_it_stands_on_none_and_can_be_placed_again(
+    fn an_error_invalidates_the_cursor_until_the_next_seek(
         entries in entries(30), size in 1_usize..6, first in moves(key), second in moves(key), moves_left in 0_u32..30,
     ) {
         let left = Rc::new(Cell::new(moves_left));

@@ -168,7 +168,7 @@ fn forward(cursor: &mut impl EntryCursor) -> u64 {
 
 #[test]
 #[ignore = "prints figures"]
-fn figures() {
+fn benchmark_merge_iterators() {
     for spread in [true, false] {
         println!("keys: {}", if spread { "spread" } else { "decimal digits" });
         for count in [1, 2, 3, 4, 8] {

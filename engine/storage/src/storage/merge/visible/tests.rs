@@ -106,7 +106,7 @@ proptest! {
     #![proptest_config(cases(1024))]
 
     #[test]
-    fn a_reader_sees_what_the_history_says(
+    fn snapshot_iteration_matches_the_write_history(
         history in history(80),
         cuts in prop::collection::vec(1_u64..80, 0..4),
         (snapshot, now_ms) in (0_u64..81, 0..=END_MS),
@@ -136,7 +136,7 @@ fn hot(versions: u64) -> VecCursor {
 }
 
 #[test]
-fn many_versions_of_a_key_are_passed_by_a_seek() {
+fn many_versions_of_a_key_are_skipped_with_a_seek() {
     for snapshot in [2, 500, SEQUENCE_MAX] {
         let cursor = hot(1000);
         let moves = Rc::clone(&cursor.moves);
@@ -161,7 +161,7 @@ fn many_versions_of_a_key_are_passed_by_a_seek() {
 }
 
 #[test]
-fn a_scan_past_many_newer_keys_seeks_for_none_of_them() {
+fn a_scan_skips_keys_newer_than_its_snapshot_without_extra_seeks() {
     let entries = (0..200).map(|i| Owned::put(&[i], 5, b"")).collect();
     let cursor = VecCursor::new(entries);
     let moves = Rc::clone(&cursor.moves);
@@ -172,7 +172,7 @@ fn a_scan_past_many_newer_keys_seeks_for_none_of_them() {
 }
 
 #[test]
-fn a_long_value_is_shared_both_ways() {
+fn a_large_value_is_not_copied_in_either_scan_direction() {
     let value = Bytes::from(vec![7; COPIED_BYTES_MAX + 1]);
     let mut entry = Owned::put(b"k", 1, b"");
     entry.value = value.clone();

@@ -20,7 +20,7 @@ fn measured_rate(bits_per_key: f64) -> f64 {
 }
 
 #[test]
-fn errors_are_as_rare_as_the_formula_says() {
+fn the_false_positive_rate_matches_the_formula() {
     for bits_per_key in [2.0, 4.0, 6.5, 8.0, 10.0, 14.0, 16.0] {
         let (measured, expected) = (measured_rate(bits_per_key), expected_rate(bits_per_key));
         let ratio = measured / expected;
@@ -32,7 +32,7 @@ fn errors_are_as_rare_as_the_formula_says() {
 }
 
 #[test]
-fn ten_bits_let_about_one_absent_key_of_a_hundred_pass() {
+fn ten_bits_per_key_give_about_one_percent_false_positives() {
     let measured = measured_rate(10.0);
     assert!((0.008..0.0115).contains(&measured), "{measured}");
     let expected = expected_rate(10.0);
@@ -43,7 +43,7 @@ proptest! {
     #![proptest_config(cases(64))]
 
     #[test]
-    fn a_key_that_is_there_always_passes_also_after_decoding(
+    fn a_bloom_filter_has_no_false_negatives_before_or_after_decoding(
         hashes in prop::collection::vec(any::<u64>(), 1..2000),
         bits_per_key in 0.1_f64..30.0,
     ) {
@@ -55,7 +55,7 @@ proptest! {
     }
 
     #[test]
-    fn any_bytes_decode_or_are_refused(bytes in prop::collection::vec(any::<u8>(), 0..300)) {
+    fn arbitrary_bytes_round_trip_or_are_rejected(bytes in prop::collection::vec(any::<u8>(), 0..300)) {
         if let Ok(filter) = BlockedBloom::decode(&bytes) {
             let _ = filter.may_contain(7);
             prop_assert_eq!(filter.encode(), bytes);
@@ -63,7 +63,7 @@ proptest! {
     }
 
     #[test]
-    fn monkey_spends_its_budget_and_favours_small_runs(
+    fn monkey_uses_its_whole_bit_budget_and_favors_small_runs(
         sizes in prop::collection::vec(0_u64..10_000_000, 0..10),
         bits_per_key in 0.5_f64..16.0,
     ) {
@@ -88,7 +88,7 @@ fn cost(bits: &[f64]) -> f64 {
 }
 
 #[test]
-fn monkey_beats_the_same_bits_for_every_run() {
+fn monkey_beats_uniform_bits_per_key() {
     let sizes = [100_u64, 1_000, 10_000, 100_000, 1_000_000];
     for bits_per_key in [1.0, 2.0, 5.0, 10.0] {
         let (monkey, even) = (monkey_bits(&sizes, bits_per_key), [bits_per_key; 5]);

@@ -114,7 +114,7 @@ fn a_flipped_byte_is_reported_and_never_read_as_data() {
 }
 
 #[test]
-fn a_table_cut_anywhere_does_not_open() {
+fn an_sstable_truncated_at_any_length_fails_to_open() {
     let (_, _, bytes, meta) = small_table(Compression::None);
     let context = Setup::default().context();
     for len in 0..bytes.len() {
@@ -131,7 +131,7 @@ fn a_table_cut_anywhere_does_not_open() {
 }
 
 #[test]
-fn a_table_that_is_cut_while_open_errs() {
+fn an_sstable_truncated_while_open_reports_corruption() {
     let (samples, _, bytes, meta) = small_table(Compression::None);
     for len in (0..bytes.len()).step_by(11) {
         let disk = MemoryDisk::new();
@@ -147,7 +147,7 @@ fn a_table_that_is_cut_while_open_errs() {
 }
 
 #[test]
-fn another_table_under_the_name_is_noticed() {
+fn an_sstable_that_does_not_match_its_metadata_fails_to_open() {
     let (_, _, bytes, meta) = small_table(Compression::None);
     let context = Setup::default().context();
     for change in 0..4 {
@@ -198,7 +198,7 @@ impl File for Trickle {
 }
 
 #[test]
-fn short_reads_are_no_damage() {
+fn short_reads_are_not_treated_as_corruption() {
     let (samples, _, bytes, meta) = small_table(Compression::Lz4);
     let disk = MemoryDisk::new();
     let mut file = disk.open("t").unwrap();

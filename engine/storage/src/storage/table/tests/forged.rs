@@ -68,7 +68,7 @@ fn sealed_blocks(table: &TableReader, footer: &TableFooter) -> Vec<Section> {
 }
 
 #[test]
-fn any_byte_may_be_forged_under_a_true_checksum() {
+fn forged_bytes_with_valid_checksums_do_not_cause_a_panic() {
     let samples: Vec<Owned> = (0..60)
         .map(|n| Owned::put(format!("key{n:03}").as_bytes(), n + 1, &[9; 9]))
         .collect();
@@ -108,7 +108,7 @@ fn any_byte_may_be_forged_under_a_true_checksum() {
 }
 
 #[test]
-fn a_footer_may_claim_anything() {
+fn forged_footer_offsets_and_lengths_are_reported_as_corruption() {
     let samples = [Owned::put(b"k", 1, b"v")];
     let setup = Setup::default();
     let (bytes, meta) = file_of(&samples, &[], &setup.options);
@@ -138,7 +138,7 @@ fn a_footer_may_claim_anything() {
 }
 
 #[test]
-fn lz4_may_claim_any_length() {
+fn a_forged_lz4_length_is_reported_as_corruption() {
     let mut block = vec![3; 5000];
     seal(&mut block, 0, 40, Compression::Lz4, &mut Vec::new());
     for claim in [0, 1, 4999, 5001, 100_000, u32::MAX] {
@@ -162,7 +162,7 @@ proptest! {
     #![proptest_config(cases(512))]
 
     #[test]
-    fn any_bytes_are_a_block_or_none(mut bytes in prop::collection::vec(any::<u8>(), 0..400)) {
+    fn parsing_arbitrary_bytes_as_a_block_does_not_panic(mut bytes in prop::collection::vec(any::<u8>(), 0..400)) {
         // Force a small entry count and prefix length, so that the header usually parses and entry decoding gets
         // tested.
         for (at, modulus) in [(0, 40), (1, 1), (2, 1), (3, 2), (4, 20), (5, 1)] {

@@ -37,7 +37,7 @@ fn a_file_is_named_by_its_number() {
 }
 
 #[test]
-fn no_more_tables_are_open_than_allowed() {
+fn open_sstables_never_exceed_the_table_cache_limit() {
     let (_disk, cache, handles) = tables(20, 4);
     assert_eq!(
         cache.open_tables(),
@@ -57,7 +57,7 @@ fn no_more_tables_are_open_than_allowed() {
 }
 
 #[test]
-fn a_table_in_use_stays_open_while_others_come_and_go() {
+fn a_frequently_read_sstable_is_rarely_reopened() {
     let (_disk, _cache, handles) = tables(20, 4);
     value_of(&handles[0]);
     let mut reopened = 0;
@@ -70,7 +70,7 @@ fn a_table_in_use_stays_open_while_others_come_and_go() {
 }
 
 #[test]
-fn a_closed_table_is_readable_by_who_holds_it() {
+fn an_evicted_sstable_stays_readable_through_existing_readers() {
     let (_disk, cache, handles) = tables(3, 1);
     let held = handles[0].reader().unwrap();
     let kept = handles[1].reader_arc().unwrap();
@@ -91,7 +91,7 @@ fn a_missing_file_is_reported_and_not_created() {
 }
 
 #[test]
-fn two_threads_open_and_close_the_same_tables() {
+fn two_threads_can_open_and_close_the_same_sstables() {
     let (_disk, cache, handles) = tables(8, 3);
     std::thread::scope(|scope| {
         for thread in 0..2 {

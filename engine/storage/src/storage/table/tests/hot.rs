@@ -55,7 +55,7 @@ fn hot_blocks(table: &TableReader, context: &TableContext) -> usize {
 }
 
 #[test]
-fn a_block_is_hot_from_its_second_read_on_and_every_read_counts() {
+fn a_block_becomes_hot_on_its_second_read_and_stats_count_every_read() {
     let (samples, context, table) = table(&Setup::default());
     let sample = &samples[700];
     for (hits, hot) in [(0, 0), (1, 1), (2, 1), (3, 1)] {
@@ -72,7 +72,7 @@ fn a_block_is_hot_from_its_second_read_on_and_every_read_counts() {
 }
 
 #[test]
-fn a_scan_that_leaves_the_cache_alone_uses_hot_blocks_and_makes_none() {
+fn a_scan_without_fill_cache_uses_hot_blocks_but_promotes_none() {
     let (_, context, table) = table(&Setup::default());
     assert_eq!(scan(&table, FillCache::Yes), KEYS as usize);
     for _ in 0..2 {
@@ -108,7 +108,7 @@ fn without_a_cache_or_pinned_partitions_nothing_is_hot() {
 }
 
 #[test]
-fn a_table_larger_than_the_cache_has_no_more_hot_than_cached_blocks() {
+fn hot_blocks_never_outnumber_cached_blocks_when_an_sstable_exceeds_the_cache() {
     let setup = Setup {
         cache_bytes: 20_000,
         ..Setup::default()
@@ -138,7 +138,7 @@ fn a_table_larger_than_the_cache_has_no_more_hot_than_cached_blocks() {
 }
 
 #[test]
-fn a_table_that_is_opened_again_makes_its_blocks_hot_again() {
+fn reopening_an_sstable_moves_its_hot_blocks_to_the_new_reader() {
     let (samples, context, first) = table(&Setup::default());
     let reads = |context: &TableContext| context.counters.counts().blocks_read;
     let (bytes, meta) = file_of(&samples, &[], &Setup::default().options);

@@ -42,7 +42,7 @@ proptest! {
     #![proptest_config(cases(192))]
 
     #[test]
-    fn a_table_answers_as_the_sorted_entries_do(
+    fn sstable_reads_match_a_sorted_list_of_entries(
         samples in samples(),
         setup in setups(),
         asked in prop::collection::vec((keys(), any::<prop::sample::Index>(), any::<Option<u8>>()), 40),
@@ -112,7 +112,7 @@ fn versions_of_one_key_fill_many_blocks_and_partitions() {
 }
 
 #[test]
-fn large_values_come_back() {
+fn large_values_round_trip() {
     let mut rng = Rng::from_seed(4);
     let noise: Vec<u8> = (0..1 << 20).map(|_| rng.next_u64() as u8).collect();
     let samples: Vec<Owned> = (0..12_u8)
@@ -147,7 +147,7 @@ fn large_values_come_back() {
 }
 
 #[test]
-fn a_long_value_shares_the_memory_of_its_block_and_a_short_one_does_not_keep_it() {
+fn large_values_share_block_memory_and_small_values_are_copied() {
     let samples = [
         Owned::put(b"k", 1, b"value"),
         Owned::put(b"l", 1, &[7; 9_000]),

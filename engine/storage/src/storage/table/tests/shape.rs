@@ -32,7 +32,7 @@ fn numbered(count: u32) -> Vec<Owned> {
 }
 
 #[test]
-fn the_description_says_what_the_table_holds() {
+fn sstable_metadata_matches_the_contents() {
     let mut samples = vec![
         Owned::put(b"b", 9, b"12345"),
         Owned::put(b"b", 4, b""),
@@ -81,7 +81,7 @@ fn the_description_says_what_the_table_holds() {
 }
 
 #[test]
-fn a_value_that_never_expires_outlasts_all() {
+fn one_value_without_a_ttl_keeps_the_sstable_from_expiring() {
     let mut samples = numbered(2);
     samples[0].deadline_ms = 70;
     assert_eq!(
@@ -93,7 +93,7 @@ fn a_value_that_never_expires_outlasts_all() {
 }
 
 #[test]
-fn range_tombstones_alone_make_a_table() {
+fn an_sstable_may_contain_only_range_tombstones() {
     let (bytes, meta) = file_of(&[], &[range("b", "d", 3)], &TableOptions::default());
     assert_eq!(
         (meta.entries, meta.smallest.as_ref(), meta.end.as_ref()),
@@ -115,7 +115,7 @@ fn range_tombstones_alone_make_a_table() {
 }
 
 #[test]
-fn what_makes_no_table_is_refused() {
+fn the_sstable_builder_rejects_invalid_input() {
     let disk = MemoryDisk::new();
     let builder = || TableBuilder::new(disk.open("t").unwrap(), TableOptions::default());
     assert!(matches!(
@@ -140,7 +140,7 @@ fn what_makes_no_table_is_refused() {
 
 #[test]
 #[should_panic(expected = "in their order")]
-fn keys_that_go_back_are_a_fault_of_the_caller() {
+fn adding_keys_out_of_order_panics() {
     let mut samples = numbered(2);
     samples.swap(0, 1);
     file_of(&samples, &[], &TableOptions::default());
@@ -148,13 +148,13 @@ fn keys_that_go_back_are_a_fault_of_the_caller() {
 
 #[test]
 #[should_panic(expected = "in their order")]
-fn two_entries_of_one_key_and_sequence_are_a_fault_of_the_caller() {
+fn adding_a_duplicate_key_and_sequence_number_panics() {
     let samples = [Owned::put(b"k", 3, b"a"), Owned::put(b"k", 3, b"b")];
     file_of(&samples, &[], &TableOptions::default());
 }
 
 #[test]
-fn the_estimate_comes_near_the_length() {
+fn the_estimated_size_is_within_five_percent_of_the_file_size() {
     for (compression, bits_per_key) in [(Compression::None, 10.0), (Compression::Lz4, 0.0)] {
         let options = TableOptions {
             compression,
@@ -173,7 +173,7 @@ fn the_estimate_comes_near_the_length() {
 }
 
 #[test]
-fn lz4_stays_away_from_what_it_cannot_shrink() {
+fn incompressible_blocks_are_stored_uncompressed() {
     let noise: Vec<u8> = (0..100_000_u64)
         .map(|n| crate::base::hash::hash64(&n.to_be_bytes()) as u8)
         .collect();
@@ -218,7 +218,7 @@ fn partitions_are_pinned_while_the_budget_lasts() {
 }
 
 #[test]
-fn the_filter_spares_reads_and_counts() {
+fn the_bloom_filter_avoids_block_reads_and_updates_its_counters() {
     let setup = Setup::default();
     let samples = numbered(10_000);
     let (bytes, meta) = file_of(&samples, &[], &setup.options);
@@ -271,7 +271,7 @@ impl FilterPolicy for Exact {
 }
 
 #[test]
-fn another_filter_takes_the_place_of_ours() {
+fn a_custom_filter_replaces_the_built_in_bloom_filter() {
     let mut setup = Setup::default();
     setup.options.filter = FilterChoice::Custom(Arc::new(Exact));
     let samples = numbered(500);
@@ -301,7 +301,7 @@ fn another_filter_takes_the_place_of_ours() {
 }
 
 #[test]
-fn a_scan_reads_ahead_and_leaves_the_cache_alone_if_told_to() {
+fn a_scan_reads_ahead_and_respects_fill_cache() {
     for compression in [Compression::None, Compression::Lz4] {
         let mut setup = Setup::default();
         setup.options.compression = compression;
@@ -328,7 +328,7 @@ fn a_scan_reads_ahead_and_leaves_the_cache_alone_if_told_to() {
 }
 
 #[test]
-fn scattered_reads_read_no_more_than_their_blocks() {
+fn random_seeks_do_not_trigger_readahead() {
     let setup = Setup::default();
     let samples = numbered(10_000);
     let (bytes, meta) = file_of(&samples, &[], &setup.options);

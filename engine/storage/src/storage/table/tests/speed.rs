@@ -227,7 +227,7 @@ fn read(
 
 #[test]
 #[ignore = "figures"]
-fn figures() {
+fn benchmark_sstable_builds_and_reads() {
     let (random, decimal, absent) = (keys(0), decimal_keys(), keys(1 << 40));
     println!("random keys, no compression");
     let handle = build(&random, TableOptions::default(), |n| n * 7919 % ENTRIES);

@@ -32,14 +32,14 @@ fn operations_come_out_in_the_order_they_went_in() {
 }
 
 #[test]
-fn a_small_put_costs_three_bytes_beside_its_key_and_value() {
+fn a_small_put_has_three_bytes_of_overhead() {
     let mut batch = WriteBatch::new();
     batch.put([7; 16], [8; 100]);
     assert_eq!(batch.record_bytes(), 3 + 16 + 100);
 }
 
 #[test]
-fn a_range_that_holds_no_key_adds_nothing() {
+fn an_empty_range_delete_adds_nothing_to_the_batch() {
     let mut batch = WriteBatch::new();
     batch.delete_range("b", "b").delete_range("c", "b");
     assert!(batch.is_empty());
@@ -47,7 +47,7 @@ fn a_range_that_holds_no_key_adds_nothing() {
 }
 
 #[test]
-fn a_put_until_never_is_a_put() {
+fn put_until_with_no_expiry_equals_a_plain_put() {
     let (mut until, mut put) = (WriteBatch::new(), WriteBatch::new());
     until.put_until("a", "1", NEVER_MS);
     put.put("a", "1");
@@ -55,7 +55,7 @@ fn a_put_until_never_is_a_put() {
 }
 
 #[test]
-fn a_cleared_batch_is_as_new() {
+fn clear_resets_a_batch_and_its_size_error() {
     let mut batch = WriteBatch::new();
     batch.put(vec![0; STORED_KEY_BYTES_MAX + 1], "1");
     batch.clear();
@@ -85,7 +85,7 @@ fn every_limit_is_checked_before_a_batch_is_written() {
 }
 
 #[test]
-fn hostile_payloads_are_refused() {
+fn malformed_payloads_are_rejected() {
     for payload in [
         &[9, 1, 0][..],                                    // An unknown tag.
         &[TAG_PUT, 1, b'a'],                               // A put without a value.
@@ -107,14 +107,14 @@ proptest! {
     #![proptest_config(cases(256))]
 
     #[test]
-    fn what_validates_reads_back_the_same(bytes in prop::collection::vec(0_u8..6, 0..40)) {
+    fn a_validated_batch_yields_as_many_operations_as_its_length(bytes in prop::collection::vec(0_u8..6, 0..40)) {
         if let Ok(view) = BatchView::validate(&bytes) {
             prop_assert_eq!(view.operations().count(), view.len());
         }
     }
 
     #[test]
-    fn a_cut_batch_is_no_batch_or_fewer_operations(
+    fn a_truncated_batch_is_rejected_or_yields_a_prefix_of_its_operations(
         puts in prop::collection::vec((prop::collection::vec(any::<u8>(), 0..20), prop::collection::vec(any::<u8>(), 0..200)), 1..5),
     ) {
         let mut batch = WriteBatch::new();

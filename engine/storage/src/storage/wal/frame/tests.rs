@@ -14,7 +14,7 @@ fn encoded(header: &FrameHeader) -> Vec<u8> {
 }
 
 #[test]
-fn a_header_reads_back() {
+fn a_frame_header_round_trips() {
     for header in [
         header(),
         FrameHeader::batch(1, 1, 0, b"x"),
@@ -30,14 +30,14 @@ fn a_header_reads_back() {
 }
 
 #[test]
-fn a_small_puts_header_is_short() {
+fn the_frame_header_of_a_small_put_is_15_bytes() {
     let payload = [0; 119];
     let header = FrameHeader::batch(1_000_000, 1, 999_990, &payload);
     assert_eq!(encoded(&header).len(), 15);
 }
 
 #[test]
-fn a_header_counts_only_where_it_was_written() {
+fn a_frame_header_is_valid_only_at_its_own_segment_and_offset() {
     let bytes = encoded(&header());
     for id in (0..10_000).filter(|id| *id != ID) {
         assert_eq!(
@@ -66,7 +66,7 @@ fn the_checksums_of_two_segments_differ_at_every_offset() {
 }
 
 #[test]
-fn no_flipped_bit_and_no_cut_passes() {
+fn a_bit_flipped_or_truncated_frame_header_is_rejected() {
     for header in [header(), FrameHeader::close(12)] {
         let bytes = encoded(&header);
         for bit in 0..bytes.len() * 8 {
@@ -81,14 +81,14 @@ fn no_flipped_bit_and_no_cut_passes() {
 }
 
 #[test]
-fn a_mark_is_never_zero() {
+fn a_frame_marker_is_even_and_nonzero() {
     for id in 0..1_000 {
         assert!(mark(id) >= 2 && mark(id) & 1 == 0);
     }
 }
 
 #[test]
-fn a_segment_header_reads_back_and_no_flipped_bit_passes() {
+fn a_segment_header_round_trips_and_any_bit_flip_is_detected() {
     let header = SegmentHeader {
         id: ID,
         first_sequence: 9,
@@ -115,7 +115,7 @@ fn of_version(header: &SegmentHeader, version: u8) -> [u8; SEGMENT_HEADER_BYTES]
 }
 
 #[test]
-fn format_1_is_read_and_a_newer_one_is_named() {
+fn format_1_is_readable_and_a_newer_format_is_rejected_with_its_version_number() {
     let header = SegmentHeader {
         id: ID,
         first_sequence: 5,
@@ -132,7 +132,7 @@ fn format_1_is_read_and_a_newer_one_is_named() {
 }
 
 #[test]
-fn only_since_format_2_a_segment_may_begin_with_synced_writes() {
+fn a_segment_may_begin_with_durable_writes_in_format_2_but_not_format_1() {
     let header = SegmentHeader {
         id: ID,
         first_sequence: 5,

@@ -176,7 +176,7 @@ fn flipped(bytes: &[u8], at: usize) -> Vec<u8> {
 }
 
 #[test]
-fn each_byte_of_a_closed_log_flipped_is_damage_or_changes_nothing() {
+fn a_bit_flip_in_a_closed_wal_is_reported_as_corruption_or_is_harmless() {
     // These lags are chosen so that the last durable watermark falls on a batch boundary.
     for lag in [1, 4, 1_000] {
         let mut log = Log::new(&options(3, 1));
@@ -199,7 +199,7 @@ fn each_byte_of_a_closed_log_flipped_is_damage_or_changes_nothing() {
 }
 
 #[test]
-fn each_byte_flipped_in_a_log_that_was_synced_write_by_write_is_damage_up_to_the_last_frame() {
+fn a_bit_flip_in_a_fully_synced_wal_is_corruption_except_in_the_last_frame() {
     let mut log = Log::new(&options(3, 1));
     (0..8).for_each(|_| log.append(1));
     let bytes = log.bytes(3);
@@ -217,7 +217,7 @@ fn each_byte_flipped_in_a_log_that_was_synced_write_by_write_is_damage_up_to_the
 }
 
 #[test]
-fn each_byte_flipped_in_a_log_that_was_never_synced_leaves_the_prefix_before_it() {
+fn a_bit_flip_in_an_unsynced_wal_keeps_the_frames_before_it() {
     let mut log = Log::new(&options(3, 1));
     (0..8).for_each(|_| log.append(1_000));
     let bytes = log.bytes(3);
@@ -235,7 +235,7 @@ fn each_byte_flipped_in_a_log_that_was_never_synced_leaves_the_prefix_before_it(
 }
 
 #[test]
-fn a_log_cut_at_any_length_holds_the_prefix_that_fits() {
+fn a_truncated_wal_recovers_its_complete_frames() {
     let mut log = Log::new(&options(3, 1));
     (0..8).for_each(|_| log.append(1));
     let bytes = log.bytes(3);
@@ -252,7 +252,7 @@ fn a_log_cut_at_any_length_holds_the_prefix_that_fits() {
 }
 
 #[test]
-fn a_last_frame_torn_at_any_byte_is_dropped_whatever_is_behind_it() {
+fn a_torn_last_frame_is_dropped_regardless_of_trailing_bytes() {
     let mut log = Log::new(&options(3, 1));
     (0..4).for_each(|_| log.append(1));
     let bytes = log.bytes(3);
@@ -314,7 +314,7 @@ fn frames_from_an_earlier_generation_of_a_recycled_file_are_rejected() {
 }
 
 #[test]
-fn a_gap_inside_a_segment_is_torn_or_damage_like_any_other() {
+fn a_sequence_gap_in_a_segment_is_corruption_only_if_a_missing_write_was_durable() {
     for (durable, damage) in [(0, false), (2, false), (3, true), (4, true)] {
         let mut log = Log::new(&options(1, 1));
         let mut put = WriteBatch::new();
@@ -336,7 +336,7 @@ fn a_gap_inside_a_segment_is_torn_or_damage_like_any_other() {
 }
 
 #[test]
-fn repair_keeps_the_prefix_and_says_what_it_dropped() {
+fn repair_keeps_the_valid_prefix_and_reports_the_corruption() {
     let mut log = Log::new(&options(1, 1));
     (0..6).for_each(|_| log.append(1));
     let bytes = log.bytes(1);
@@ -364,7 +364,7 @@ fn repair_keeps_the_prefix_and_says_what_it_dropped() {
 }
 
 #[test]
-fn a_whole_frame_that_holds_no_batch_is_damage() {
+fn a_complete_frame_with_an_invalid_batch_is_corruption() {
     for payload in [&b"nonsense"[..], &[], batch(3).payload()] {
         let mut log = Log::new(&options(1, 1));
         log.append(1);
@@ -375,7 +375,7 @@ fn a_whole_frame_that_holds_no_batch_is_damage() {
 }
 
 #[test]
-fn frames_that_straddle_what_is_read_at_a_time_are_read() {
+fn frames_that_span_read_buffer_boundaries_are_recovered() {
     let disk = MemoryDisk::new();
     let mut writer = SegmentWriter::create(&disk, &options(1, 1)).unwrap();
     let lengths = [
@@ -409,7 +409,7 @@ fn frames_that_straddle_what_is_read_at_a_time_are_read() {
 }
 
 #[test]
-fn an_error_of_the_reader_of_batches_is_passed_on() {
+fn recovery_propagates_an_error_from_the_batch_callback() {
     let mut log = Log::new(&options(1, 1));
     log.append(1);
     let outcome = recover(&log.disk, Recovery::default(), |_, _| Err(Error::Closed));

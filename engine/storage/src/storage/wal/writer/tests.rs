@@ -41,7 +41,7 @@ fn sequences(disk: &MemoryDisk) -> (Vec<Sequence>, RecoveredLog) {
 }
 
 #[test]
-fn what_is_appended_is_recovered() {
+fn appended_batches_are_recovered() {
     let disk = MemoryDisk::new();
     let mut writer = SegmentWriter::create(&disk, &options(1, 1)).unwrap();
     for sequence in 1..=100 {
@@ -55,7 +55,7 @@ fn what_is_appended_is_recovered() {
 }
 
 #[test]
-fn buffered_frames_reach_the_file_when_asked_and_when_the_buffer_is_full() {
+fn buffered_frames_are_written_on_flush_or_when_the_buffer_is_full() {
     let disk = MemoryDisk::new();
     let mut writer = SegmentWriter::create(&disk, &options(1, 1)).unwrap();
     append(&mut writer, 1, AppendMode::Buffer).unwrap();
@@ -77,7 +77,7 @@ fn buffered_frames_reach_the_file_when_asked_and_when_the_buffer_is_full() {
 }
 
 #[test]
-fn a_batch_longer_than_the_buffer_goes_past_it() {
+fn a_batch_larger_than_the_buffer_bypasses_it() {
     let disk = MemoryDisk::new();
     let mut writer = SegmentWriter::create(&disk, &options(1, 1)).unwrap();
     append(&mut writer, 1, AppendMode::Buffer).unwrap();
@@ -97,7 +97,7 @@ fn a_batch_longer_than_the_buffer_goes_past_it() {
 }
 
 #[test]
-fn a_segment_is_on_the_platter_before_its_first_frame() {
+fn creating_a_segment_fsyncs_its_header_and_rejects_a_duplicate() {
     let disk = MemoryDisk::new();
     SegmentWriter::create(&disk, &options(5, 9)).unwrap();
     assert_eq!(disk.synced_bytes(), SEGMENT_HEADER_BYTES as u64);
@@ -106,7 +106,7 @@ fn a_segment_is_on_the_platter_before_its_first_frame() {
 }
 
 #[test]
-fn a_sync_handle_syncs_what_was_written() {
+fn a_sync_handle_fsyncs_written_frames_and_reports_failures() {
     let disk = MemoryDisk::new();
     let mut writer = SegmentWriter::create(&disk, &options(1, 1)).unwrap();
     append(&mut writer, 1, AppendMode::WriteThrough).unwrap();
@@ -119,7 +119,7 @@ fn a_sync_handle_syncs_what_was_written() {
 }
 
 #[test]
-fn zeros_ahead_are_no_frames_and_are_written_over() {
+fn preallocated_zeros_are_overwritten_and_not_recovered_as_frames() {
     let disk = MemoryDisk::new();
     let zeros = SegmentOptions {
         ahead: Preallocation::Zeros,
@@ -139,7 +139,7 @@ fn zeros_ahead_are_no_frames_and_are_written_over() {
 }
 
 #[test]
-fn a_refused_batch_leaves_nothing_behind_and_freed_space_revives_the_log() {
+fn a_batch_rejected_by_a_full_disk_leaves_no_trace_and_can_be_retried() {
     for ahead in [Preallocation::Nothing, Preallocation::Zeros] {
         for room in 0..150 {
             let disk = MemoryDisk::new();
@@ -168,7 +168,7 @@ fn a_refused_batch_leaves_nothing_behind_and_freed_space_revives_the_log() {
 }
 
 #[test]
-fn a_full_disk_makes_no_segment_and_leaves_no_file() {
+fn creating_a_segment_on_a_full_disk_fails_and_leaves_no_file() {
     let disk = MemoryDisk::with_capacity_bytes(20);
     let refused = SegmentWriter::create(&disk, &options(1, 1));
     assert!(matches!(refused, Err(Error::DiskFull { .. })));
@@ -178,7 +178,7 @@ fn a_full_disk_makes_no_segment_and_leaves_no_file() {
 }
 
 #[test]
-fn obsolete_segments_are_kept_up_to_a_limit_and_made_new_ones() {
+fn obsolete_segments_are_recycled_up_to_a_limit() {
     let disk = MemoryDisk::new();
     let kept = LOG_RECYCLED_MAX as u64;
     for id in 1..=kept + 2 {
@@ -211,7 +211,7 @@ fn obsolete_segments_are_kept_up_to_a_limit_and_made_new_ones() {
 }
 
 #[test]
-fn a_long_segment_is_not_kept() {
+fn an_oversized_segment_is_not_recycled() {
     let disk = MemoryDisk::new();
     SegmentWriter::create(&disk, &options(1, 1)).unwrap();
     let mut file = disk.open(&log_file_name(1)).unwrap();
@@ -222,7 +222,7 @@ fn a_long_segment_is_not_kept() {
 }
 
 #[test]
-fn a_name_is_a_segments_only_in_one_spelling() {
+fn only_canonical_segment_file_names_are_parsed() {
     use crate::storage::wal::log_file_id;
     assert_eq!(log_file_name(123), "000123.kvl");
     assert_eq!(log_file_id("000123.kvl"), Some(123));
@@ -241,7 +241,7 @@ fn a_name_is_a_segments_only_in_one_spelling() {
 
 #[test]
 #[should_panic(expected = "where frame 2 is due")]
-fn a_gap_in_the_sequences_is_a_bug() {
+fn a_gap_in_sequence_numbers_panics() {
     let disk = MemoryDisk::new();
     let mut writer = SegmentWriter::create(&disk, &options(1, 1)).unwrap();
     append(&mut writer, 1, AppendMode::WriteThrough).unwrap();

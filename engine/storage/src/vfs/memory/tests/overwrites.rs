@@ -36,7 +36,7 @@ fn an_unsynced_overwrite_survives_sector_by_sector() {
 }
 
 #[test]
-fn an_overwrite_that_reaches_past_the_end_is_two() {
+fn a_write_past_the_end_is_split_into_an_overwrite_and_an_append() {
     let kept = |percent| {
         let (disk, mut file) = with_file(&[1; 100]);
         file.write_at(50, &[2; 100]).unwrap();
@@ -50,7 +50,7 @@ fn an_overwrite_that_reaches_past_the_end_is_two() {
 }
 
 #[test]
-fn exactly_the_percentage_survives() {
+fn exactly_the_configured_percentage_of_unsynced_data_survives_a_crash() {
     for (percent, kept) in [(0, 0), (25, 2), (50, 4), (99, 7), (100, 8), (255, 8)] {
         let lefts = over_seeds(|seed| {
             let (disk, mut file) = with_file(&[1; 8 * 512]);
@@ -76,7 +76,7 @@ fn exactly_the_percentage_survives() {
 }
 
 #[test]
-fn a_truncation_survives_by_the_percentage_too() {
+fn the_survival_percentage_also_applies_to_unsynced_truncations() {
     let left = |percent| {
         over_seeds(|seed| {
             let (disk, mut file) = with_file(b"abcdef");
@@ -108,7 +108,7 @@ fn an_overwrite_that_a_failed_sync_dropped_is_lost_until_its_page_is_written_aga
 }
 
 #[test]
-fn a_dropped_page_that_is_written_again_and_not_synced_is_as_it_was() {
+fn a_dropped_page_rewritten_without_fsync_is_still_lost_in_a_crash() {
     let (disk, mut file) = with_file(b"old ");
     file.append(b"lost").unwrap();
     disk.fail_next_sync();
@@ -122,7 +122,7 @@ fn a_dropped_page_that_is_written_again_and_not_synced_is_as_it_was() {
 }
 
 #[test]
-fn a_truncation_of_overwritten_bytes_may_bring_back_what_was_there() {
+fn a_crash_may_undo_both_an_overwrite_and_a_later_truncation() {
     for percent in [0, 100] {
         let (disk, mut file) = with_file(&[1; 1200]);
         file.write_at(500, &[2; 600]).unwrap();

@@ -96,7 +96,7 @@ fn without_hints_a_down_replica_is_still_sent_the_write() {
 }
 
 #[test]
-fn hints_are_replayed_in_their_order_one_batch_at_a_time() {
+fn hints_are_replayed_in_order_one_batch_at_a_time() {
     let mut one = TestNode::new(4);
     let value = |letter: u8| vec![letter; HINT_BATCH_BYTES / 2 - 1_000];
     for (id, letter) in (1..).zip(*b"dacb") {
@@ -139,7 +139,7 @@ fn hints_are_replayed_in_their_order_one_batch_at_a_time() {
 }
 
 #[test]
-fn a_late_acknowledgement_of_an_earlier_batch_drops_nothing() {
+fn a_late_ack_for_an_earlier_batch_drops_no_hints() {
     let mut one = TestNode::new(4);
     keep(&mut one, 1, b"milk");
     let (first, _) = replayed(&mut one).unwrap();
@@ -360,7 +360,7 @@ fn full() -> crate::Error {
 }
 
 #[test]
-fn a_hint_waits_for_room_on_a_full_disk() {
+fn a_hint_write_is_retried_until_a_full_disk_has_space() {
     let (mut one, events) = with_a_refused_hint(full());
     assert_eq!(events, Vec::<String>::new());
     for _ in 0..2 {
@@ -412,7 +412,7 @@ fn local_copy_that_waited_for_disk_space_counts() {
 }
 
 #[test]
-fn a_hint_that_the_disk_fails_is_dropped_and_counted() {
+fn a_hint_is_dropped_and_counted_on_a_disk_io_error() {
     let error = crate::Error::Io {
         detail: "bad sector".to_owned(),
     };

@@ -374,7 +374,7 @@ fn member_that_advanced_for_another_round_does_not_confirm() {
 }
 
 #[test]
-fn a_round_of_too_many_keys_or_of_an_earlier_epoch_is_not_answered() {
+fn a_purge_survey_is_ignored_if_oversized_stale_or_received_during_a_rebuild() {
     let mut one = holding(2, settings());
     let many = vec![(KEY, tombstone().digest()); PURGE_KEYS_MAX + 1];
     assert!(say(&mut one, 1, PurgeMessage::Survey(EPOCH, many)).is_empty());

@@ -61,7 +61,7 @@ fn equal_digests_are_enough_and_no_cell_is_fetched() {
 }
 
 #[test]
-fn a_digest_that_differs_is_fetched_and_merged() {
+fn a_digest_mismatch_triggers_a_full_read_and_merge() {
     let (milk, eggs) = (cell(1, Some(b"milk")), cell(2, Some(b"eggs")));
     let mut one = holding(settings(), &milk);
     one.ask(1, get());
@@ -79,7 +79,7 @@ fn a_digest_that_differs_is_fetched_and_merged() {
 }
 
 #[test]
-fn digests_that_come_before_any_cell_wait_for_it_unless_the_level_is_met() {
+fn early_digests_wait_for_the_first_full_response_before_mismatches_are_fetched() {
     let (milk, eggs) = (cell(1, Some(b"milk")), cell(2, Some(b"eggs")));
     let mut one = holding(settings(), &milk);
     let mut request = get();
@@ -125,7 +125,7 @@ fn hedged_read_is_sent_after_the_99th_percentile() {
 }
 
 #[test]
-fn without_a_hedge_nobody_else_is_asked() {
+fn without_hedging_no_extra_replica_is_queried() {
     let mut one = holding(settings(), &cell(1, Some(b"milk")));
     one.ask(1, get());
     one.run_disk();
@@ -204,7 +204,7 @@ fn blocking_read_repair_also_repairs_the_coordinator() {
 }
 
 #[test]
-fn read_repair_that_does_not_block_follows_the_answer() {
+fn async_read_repair_updates_the_stale_replica_without_delaying_the_response() {
     let milk = cell(1, Some(b"milk"));
     let eggs = over(&milk, 1, b"eggs");
     let mended = |read_repair, mutant| {
@@ -278,7 +278,7 @@ fn session_read_waits_for_an_up_to_date_replica() {
 }
 
 #[test]
-fn a_replica_that_is_busy_is_passed_over_at_once() {
+fn a_busy_replica_is_skipped_immediately() {
     let milk = cell(1, Some(b"milk"));
     let mut one = holding(settings(), &milk);
     one.ask(1, get());

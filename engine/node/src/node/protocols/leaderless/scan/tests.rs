@@ -60,7 +60,7 @@ fn page_ends_at_the_byte_limit_and_the_next_resumes_there() {
 }
 
 #[test]
-fn a_row_that_is_larger_than_a_page_goes_alone() {
+fn a_row_larger_than_a_page_is_returned_on_its_own_page() {
     let outputs = scanned(TestNode::new(1), Level::Count(2), |node| {
         let sibling = |by: u32| cell(by, Some(&vec![by as u8; SCAN_BYTES_MAX / 4]));
         let mut siblings = sibling(node);

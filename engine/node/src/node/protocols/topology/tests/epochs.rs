@@ -139,7 +139,7 @@ fn write_is_resent_only_to_a_replica() {
 }
 
 #[test]
-fn hints_are_replayed_under_the_epoch_of_their_replay() {
+fn hints_are_replayed_with_the_current_epoch() {
     let mut one = TestNode::new(4);
     let hold = Message::Write(WriteMessage::Hold(
         ASKED,

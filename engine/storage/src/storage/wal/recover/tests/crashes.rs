@@ -205,7 +205,7 @@ proptest! {
     #![proptest_config(cases(400))]
 
     #[test]
-    fn every_crash_leaves_a_prefix_that_holds_what_was_synced(
+    fn every_crash_leaves_a_prefix_that_includes_all_synced_writes(
         seed in any::<u64>(),
         zeros in any::<bool>(),
         steps in prop::collection::vec(0_u8..40, 1..60),
@@ -228,7 +228,7 @@ proptest! {
 }
 
 #[test]
-fn frames_that_a_disk_wrote_out_of_order_are_dropped_with_what_is_missing_before_them() {
+fn frames_persisted_out_of_order_are_dropped_after_the_first_gap() {
     let mut partial = 0;
     for seed in 0..60 {
         let mut harness = WalHarness::new(seed, Preallocation::Zeros);
@@ -306,7 +306,7 @@ fn workload(disk: &dyn Vfs, known: &mut Known) -> Result<()> {
 }
 
 #[test]
-fn the_power_may_go_at_any_call() {
+fn durable_writes_survive_power_loss_at_any_io_call() {
     let parts = [0, 25, 50, 100].map(Unsynced::Percent);
     let mut points = 0;
     for unsynced in parts.into_iter().chain([Unsynced::Random]) {
@@ -333,7 +333,7 @@ fn the_power_may_go_at_any_call() {
 }
 
 #[test]
-fn a_refused_write_leaves_the_log_at_work_wherever_it_is_refused() {
+fn the_wal_stays_usable_after_any_failed_write_call() {
     for fault in [CallFault::Io, CallFault::Full] {
         for point in 1.. {
             let memory = MemoryDisk::new();
@@ -375,7 +375,7 @@ fn a_refused_write_leaves_the_log_at_work_wherever_it_is_refused() {
 }
 
 #[test]
-fn the_power_may_go_in_the_middle_of_a_close() {
+fn the_wal_recovers_from_power_loss_during_close() {
     for seed in 0..100 {
         let memory = MemoryDisk::new();
         let disk = FaultDisk::over_memory(&memory);
@@ -409,7 +409,7 @@ fn the_power_may_go_in_the_middle_of_a_close() {
 }
 
 #[test]
-fn what_a_dead_process_left_survives_a_power_cut_once_the_log_goes_on() {
+fn writes_recovered_after_a_process_crash_survive_power_loss_once_the_wal_resumes() {
     let lost = Crash {
         unsynced: Unsynced::Percent(0),
         names: Names::Lost,
@@ -432,7 +432,7 @@ fn what_a_dead_process_left_survives_a_power_cut_once_the_log_goes_on() {
 }
 
 #[test]
-fn a_sync_that_lies_is_found_when_a_later_one_did_not() {
+fn an_ignored_fsync_is_detected_when_a_later_segment_is_durable() {
     let mut log = Log::new(&options(1, 1));
     (0..3).for_each(|_| log.append(1));
     log.rotate(3);

@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn the_log_goes_on_from_one_segment_to_the_next() {
+fn recovery_continues_across_segments() {
     let mut log = Log::new(&options(3, 1));
     for _ in 0..4 {
         (0..3).for_each(|_| log.append(1));
@@ -34,7 +34,7 @@ pub(super) fn log_with_a_hole(lag: Sequence, header_durable: Sequence) -> Log {
 }
 
 #[test]
-fn what_later_segments_know_decides_about_a_missing_write() {
+fn a_missing_write_is_corruption_only_if_a_later_segment_marks_it_durable() {
     let missing = log_with_a_hole(1_000, 0).batches[5].0;
     let last = log_with_a_hole(1_000, 0).batches[8].0;
 
@@ -53,7 +53,7 @@ fn what_later_segments_know_decides_about_a_missing_write() {
 }
 
 #[test]
-fn a_segment_that_is_gone_is_damage_when_it_was_synced() {
+fn a_missing_segment_is_corruption_only_if_it_was_synced() {
     for (durable, damage) in [(0, false), (1_000, true)] {
         let mut log = Log::new(&options(1, 1));
         for _ in 0..3 {
@@ -79,7 +79,7 @@ fn a_segment_that_is_gone_is_damage_when_it_was_synced() {
 }
 
 #[test]
-fn a_write_that_is_in_a_table_is_not_missing() {
+fn a_wal_gap_is_allowed_if_its_writes_were_flushed_to_an_sstable() {
     let log = log_with_a_hole(1, 0);
     check_damage(&log.disk, 2);
     let third_begins = log.batches[6].0;
@@ -101,7 +101,7 @@ fn a_write_that_is_in_a_table_is_not_missing() {
 }
 
 #[test]
-fn an_empty_log_ends_where_the_tables_do() {
+fn an_empty_wal_recovers_to_the_last_flushed_sequence_number() {
     let recovery = Recovery {
         flushed_sequence: 77,
         ..Recovery::default()
@@ -133,7 +133,7 @@ fn obsolete_segments_are_not_looked_at() {
 }
 
 #[test]
-fn a_segment_that_begins_before_the_end_of_the_last_is_damage() {
+fn a_segment_that_overlaps_the_previous_one_is_corruption() {
     let mut log = Log::new(&options(1, 1));
     (0..3).for_each(|_| log.append(1));
     SegmentWriter::create(&log.disk, &options(2, 2)).unwrap();
@@ -141,7 +141,7 @@ fn a_segment_that_begins_before_the_end_of_the_last_is_damage() {
 }
 
 #[test]
-fn a_close_mark_is_not_the_end_of_a_log_that_was_opened_again() {
+fn recovery_continues_past_the_close_marker_of_a_reopened_wal() {
     let mut log = Log::new(&options(1, 1));
     log.append(1);
     log.writer.close().unwrap();

@@ -95,7 +95,7 @@ fn segment(disk: &OsDisk, id: FileId, within: In) -> SegmentWriter {
 
 #[test]
 #[ignore = "prints figures"]
-fn appends_and_syncs() {
+fn benchmark_appends_fsyncs_and_recovery() {
     let folder = tempfile::tempdir_in(".").unwrap();
     let disk = OsDisk::open(folder.path()).unwrap();
     let mut id = 0;
@@ -168,7 +168,7 @@ fn appends_and_syncs() {
 
 #[test]
 #[ignore = "prints figures"]
-fn checksums() {
+fn benchmark_checksums() {
     const TIMES: u32 = 200_000;
     for length in [16, 119, 300, 1_050, 4_096] {
         let bytes = vec![7_u8; length];

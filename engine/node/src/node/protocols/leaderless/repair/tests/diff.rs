@@ -76,7 +76,7 @@ proptest! {
 }
 
 #[test]
-fn with_nothing_to_give_it_stops_before_the_first_key_that_has_something_to_give() {
+fn with_no_send_budget_the_diff_stops_before_the_first_key_to_send() {
     let mine = Page::from([(1, (7, 10)), (4, (7, 10))]);
     let theirs = Page::from([(1, (7, 10)), (2, (7, 10))]);
     let room = DiffRoom { give: 0, want: 100 };

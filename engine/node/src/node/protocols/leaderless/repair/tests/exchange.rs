@@ -38,7 +38,7 @@ proptest! {
     #![proptest_config(cases(24))]
 
     #[test]
-    fn one_exchange_makes_two_nodes_agree_and_streams_no_more_than_what_differs(
+    fn one_exchange_syncs_two_nodes_and_streams_only_the_differences(
         seed in any::<u64>(),
         keys in prop_oneof![0_u64..60, 500_u64..4000],
         changes in 0_u64..300,
@@ -85,7 +85,7 @@ proptest! {
 }
 
 #[test]
-fn a_message_that_comes_twice_does_not_double_an_exchange() {
+fn duplicated_messages_at_most_double_the_traffic_of_an_exchange() {
     let messages = |twice| {
         let mut cluster = TestCluster::new(2, 3, 0);
         diverge(&mut cluster, &mut Rng::from_seed(5), 6000, 2000);
@@ -135,7 +135,7 @@ fn leaf_missing_on_one_side_is_repaired_in_both_directions() {
 }
 
 #[test]
-fn cells_that_fill_many_messages_come_in_messages_that_their_receiver_can_write() {
+fn large_repairs_are_split_into_size_limited_messages() {
     let mut cluster = TestCluster::new(2, 3, 0);
     for number in 0..40 {
         let (id, large) = (1 + (number % 2) as u32, vec![b'v'; 900_000]);
@@ -152,7 +152,7 @@ fn cells_that_fill_many_messages_come_in_messages_that_their_receiver_can_write(
 }
 
 #[test]
-fn groups_that_do_not_fit_one_round_are_dealt_with_in_the_next() {
+fn replica_groups_that_exceed_one_round_are_repaired_in_the_next() {
     let mut cluster = TestCluster::new(2, 100, 0);
     let keys = keyspace(cluster.nodes);
     let shared = |key: &Bytes| {
@@ -173,7 +173,7 @@ fn groups_that_do_not_fit_one_round_are_dealt_with_in_the_next() {
 }
 
 #[test]
-fn an_empty_bucket_pauses_an_exchange_and_the_rate_holds() {
+fn repair_streaming_is_throttled_to_its_rate_limit() {
     let (rate, value) = (100_000, vec![b'v'; 50_000]);
     let mut cluster = TestCluster::new(2, 3, rate);
     let keys = 200;

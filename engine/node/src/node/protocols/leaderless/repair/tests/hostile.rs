@@ -156,7 +156,7 @@ proptest! {
     #![proptest_config(cases(200))]
 
     #[test]
-    fn forged_messages_are_refused_or_answered(
+    fn forged_messages_cannot_write_keys_that_the_node_does_not_replicate(
         messages in prop::collection::vec((message(), epoch(), 1_u32..7), 1..40),
         life in 1_u32..3,
     ) {
@@ -185,7 +185,7 @@ proptest! {
 }
 
 #[test]
-fn a_message_past_a_limit_is_refused() {
+fn a_message_with_too_many_keys_or_the_wrong_replica_group_is_rejected() {
     let mut cluster = TestCluster::new(1, 3, 0);
     let keys = (0..=REPAIR_KEYS_MAX as u64).map(key).collect();
     let want = Input::Peer(NodeId(2), 1, Message::Repair(0, RepairMessage::Want(keys)));

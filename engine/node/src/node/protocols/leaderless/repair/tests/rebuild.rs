@@ -107,7 +107,7 @@ fn rebuild_waits_for_the_last_peer_and_persists_its_status() {
 }
 
 #[test]
-fn a_page_that_the_disk_refuses_is_asked_for_again() {
+fn a_rebuild_page_is_requested_again_after_a_disk_full_error() {
     let mut cluster = TestCluster::new(2, 2, 0);
     for number in 0..200 {
         let cells = vec![(key(number), cell(2, Some(&[b'v'; 10_000])))];

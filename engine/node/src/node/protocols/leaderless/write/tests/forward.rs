@@ -46,7 +46,7 @@ fn accepted(one: &mut TestNode) -> u64 {
 }
 
 #[test]
-fn a_forwarded_write_goes_to_one_owner_however_many_were_asked() {
+fn a_write_is_forwarded_to_only_one_replica_even_if_several_accept() {
     let mut one = TestNode::new(4);
     assert_eq!(one.ask(1, put("milk")).sent(), ["n1 ask"]);
     assert_eq!(one.pass(timeout_ms()).sent(), ["n2 ask"]);
@@ -102,7 +102,7 @@ fn acceptance_from_a_non_replica_is_ignored() {
 }
 
 #[test]
-fn a_write_whose_owner_goes_silent_is_ambiguous() {
+fn a_forwarded_write_is_ambiguous_if_the_replica_stops_responding() {
     let mut one = TestNode::new(4);
     one.ask(1, put("milk"));
     one.peer(1, Message::Write(WriteMessage::Accept(ASKED, 7)));
@@ -110,7 +110,7 @@ fn a_write_whose_owner_goes_silent_is_ambiguous() {
 }
 
 #[test]
-fn a_forwarded_write_that_arrives_twice_is_carried_out_once() {
+fn a_forwarded_write_that_arrives_twice_is_applied_once() {
     let twice = |settings| {
         let mut one = TestNode::with(1, settings);
         let number = accepted(&mut one);

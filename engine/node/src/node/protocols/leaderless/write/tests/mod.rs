@@ -16,7 +16,7 @@ fn ack(id: u64) -> Message {
 }
 
 #[test]
-fn a_write_leaves_the_node_once_it_is_durable_there_and_is_answered_when_the_level_is_met() {
+fn a_write_replicates_once_locally_durable_and_returns_at_its_consistency_level() {
     let mut one = TestNode::new(1);
     let outputs = one.ask(1, put("milk"));
     assert!(
@@ -33,7 +33,7 @@ fn a_write_leaves_the_node_once_it_is_durable_there_and_is_answered_when_the_lev
 }
 
 #[test]
-fn only_owners_acknowledge_and_only_what_was_written() {
+fn acks_count_once_per_replica_and_only_after_the_write_is_sent() {
     let mut one = TestNode::new(1);
     one.ask(1, put("milk"));
     assert_eq!(
@@ -52,7 +52,7 @@ fn only_owners_acknowledge_and_only_what_was_written() {
 }
 
 #[test]
-fn a_write_that_times_out_is_ambiguous_and_its_owners_get_hints() {
+fn a_timed_out_write_is_ambiguous_and_stores_hints_for_its_replicas() {
     let mut one = TestNode::new(1);
     one.put(1, "milk");
     assert_eq!(one.pass(TIMEOUT_MS - 1).reply(1), None);
@@ -66,7 +66,7 @@ fn a_write_that_times_out_is_ambiguous_and_its_owners_get_hints() {
 }
 
 #[test]
-fn an_owner_that_is_late_after_the_answer_gets_a_hint_too() {
+fn a_replica_that_times_out_after_the_client_response_still_gets_a_hint() {
     let mut one = TestNode::new(1);
     one.put(1, "milk");
     assert!(one.peer(2, ack(1)).reply(1).is_some());
@@ -122,7 +122,7 @@ fn repeated_idempotency_key_is_not_written_again() {
 }
 
 #[test]
-fn a_write_whose_disk_is_slower_than_its_deadline_reaches_its_owners_or_leaves_hints() {
+fn a_write_that_becomes_durable_after_its_deadline_is_still_replicated_or_hinted() {
     let mut one = TestNode::new(1);
     one.ask(1, put("milk"));
     let outputs = one.pass(TIMEOUT_MS);
@@ -205,7 +205,7 @@ fn write_that_may_be_on_disk_is_not_forwarded() {
 }
 
 #[test]
-fn a_replica_acknowledges_what_is_durable_and_not_before() {
+fn a_replica_acknowledges_a_write_only_after_it_is_durable() {
     let cell = crate::node::replica::tests::fixture::cell(2, Some(b"eggs"));
     let put = || Message::Write(WriteMessage::Put(RequestId(9), 0, KEY, cell.clone()));
     let mut one = TestNode::new(1);

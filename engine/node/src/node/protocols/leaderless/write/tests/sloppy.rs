@@ -126,7 +126,7 @@ fn coordinator_stores_a_hint_at_the_deadline_if_no_fallback_acknowledged() {
 }
 
 #[test]
-fn a_hint_kept_by_the_coordinator_is_no_further_copy() {
+fn a_hint_on_the_coordinator_does_not_count_toward_the_write_quorum() {
     let mut one = sloppy();
     (2..=5).for_each(|node| one.sees(node, Liveness::Dead));
     let outputs = one.put(1, "milk");
@@ -157,7 +157,7 @@ fn any() -> crate::node::Request {
 }
 
 #[test]
-fn at_level_any_a_node_that_reaches_no_owner_keeps_the_write_itself() {
+fn at_consistency_any_a_write_with_no_reachable_replica_is_stored_as_hints() {
     let mut one = TestNode::new(4);
     assert_eq!(one.ask(1, any()).sent(), ["n1 ask"]);
     assert_eq!(one.pass(timeout_ms()).sent(), ["n2 ask"]);
@@ -212,7 +212,7 @@ fn at_level_any_one_reachable_replica_is_a_strict_quorum() {
 }
 
 #[test]
-fn below_level_any_a_strict_write_without_an_owner_is_unavailable() {
+fn at_consistency_one_a_strict_write_with_no_reachable_replica_is_unavailable() {
     let mut one = TestNode::new(4);
     let mut request = put("milk");
     request.level = Level::Count(1);

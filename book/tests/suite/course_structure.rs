@@ -1,0 +1,294 @@
+//! Checks the whole course for a consistent lesson structure, broken links, oversized pages and spelling mistakes.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use kvorum_lessons::{cheatsheet, lessons};
+
+use crate::built::BOOK;
+
+/// The maximum size of a page's markup, in bytes. The print page is exempt because it contains the whole book.
+const PAGE_BYTES_MAX: u64 = 300_000;
+/// Pages that cover the whole book, which are exempt from the per-page checks.
+const WHOLE: [&str; 2] = ["print.html", "toc.html"];
+
+/// The headings that every lesson has, in order.
+const SKELETON: [&str; 13] = [
+    "## Essentials",
+    "## In the interview",
+    "### What to draw",
+    "### A 60-second answer",
+    "### Follow-up questions",
+    "### Common mistakes",
+    "### Numbers to know",
+    "## Deep dives",
+    "## Code",
+    "## Exercises",
+    "## Quiz",
+    "## Cheat sheet",
+    "## Sources",
+];
+
+/// The length of a lesson's summary and essentials together, in words.
+const ESSENTIALS_WORDS_MAX: usize = 1_500;
+/// The minimum number of diagrams that a lesson must show outside collapsed sections.
+const DIAGRAMS_MIN: usize = 5;
+
+/// The standard terms that each lesson's model answer has to use.
+const SPOKEN_TERMS: [&[&str]; 10] = [
+    &["write-ahead log", "fsync"],
+    &["consistent hashing", "virtual nodes"],
+    &["quorum", "replica"],
+    &["cap", "linearizab"],
+    &["lsm tree", "sstable", "compaction", "bloom filter"],
+    &["gossip", "swim"],
+    &["version vector", "crdt"],
+    &["hinted handoff", "read repair", "merkle tree"],
+    &["ttl", "lru"],
+    &["consistent hashing", "quorum", "gossip", "hinted handoff"],
+];
+
+/// The part of `text` between two headings.
+fn between<'t>(text: &'t str, from: &str, to: &str) -> &'t str {
+    let rest = text.split_once(&format!("{from}\n")).unwrap().1;
+    rest.split_once(&format!("\n{to}\n")).unwrap().0
+}
+
+/// Counts the words of prose, ignoring directives and punctuation marks.
+fn word_count(text: &str) -> usize {
+    let lines = text.lines().filter(|line| !line.starts_with("{{#"));
+    let words = lines.flat_map(str::split_whitespace);
+    words
+        .filter(|word| word.contains(char::is_alphanumeric))
+        .count()
+}
+
+#[test]
+fn every_lesson_follows_the_standard_structure() {
+    let mut labs_in_all = 0;
+    for lesson in lessons() {
+        let text = lesson.text().unwrap();
+        let name = lesson.folder();
+        let number = lesson.number;
+        assert!(text.starts_with(&format!("# {}\n", lesson.title)), "{name}");
+        let mut at = 0;
+        for heading in SKELETON {
+            let line = format!("\n{heading}\n");
+            let found = text[at..].find(&line);
+            at +=
+                found.unwrap_or_else(|| panic!("{name}: no '{heading}' after the ones before it"));
+        }
+        let essentials = between(text, "## Essentials", "## In the interview");
+        let ideas = essentials.matches("\n### ").count();
+        assert!(ideas >= 4, "{name}: {ideas} sections of ideas");
+        for directive in [
+            format!("{{{{#poll {number} opening}}}}"),
+            format!("{{{{#poll {number} closing}}}}"),
+            format!("{{{{#quiz {number}}}}}"),
+            "{{#misconceptions ".to_owned(),
+            "{{#source ".to_owned(),
+            "{{#measured ".to_owned(),
+        ] {
+            assert!(text.contains(&directive), "{name}: no {directive}");
+        }
+        let labs: Vec<&str> = text
+            .lines()
+            .filter(|line| line.starts_with("{{#lab "))
+            .collect();
+        let asking = labs.iter().filter(|lab| lab.contains(" ask=")).count();
+        assert!(asking >= 3, "{name}: {asking} labs ask for a prediction");
+        labs_in_all += labs.len();
+        let words = word_count(between(text, lesson.title, "## In the interview"));
+        assert!(words <= ESSENTIALS_WORDS_MAX, "{name}: {words} words");
+        let deep_dives = between(text, "## Deep dives", "## Code");
+        for section in deep_dives.split("\n### ").skip(1) {
+            let (heading, rest) = section.split_once("\n\n").unwrap();
+            assert!(rest.starts_with("{{#level "), "{name}: {heading}");
+        }
+        for language in ["python tab", "java tab", "rust tab"] {
+            assert!(
+                text.contains(&format!("```{language}")),
+                "{name}: no {language}"
+            );
+        }
+        let sheet = cheatsheet(number).unwrap();
+        assert!(sheet.contains("## Key takeaways"), "{name}");
+        assert!(sheet.contains("{{#diagram "), "{name}");
+    }
+    println!("{labs_in_all} labs in the ten lessons");
+    assert!(labs_in_all >= 35, "{labs_in_all}");
+}
+
+#[test]
+fn every_lesson_opens_with_a_diagram_and_shows_the_architecture_so_far() {
+    for lesson in lessons() {
+        let (text, name) = (lesson.text().unwrap(), lesson.folder());
+        let summary = between(text, lesson.title, "## Essentials");
+        assert!(summary.contains("{{#diagram "), "{name}");
+        let architecture = match lesson.number {
+            10 => "{{#diagram architecture}}".to_owned(),
+            number => format!("{{{{#diagram architecture lesson={number}}}}}"),
+        };
+        assert!(text.contains(&architecture), "{name}");
+        let visible = text.split("{{#end}}");
+        let visible = visible.map(|part| part.split("{{#result}}").next().unwrap());
+        let diagrams: usize = visible.map(|it| it.matches("{{#diagram ").count()).sum();
+        assert!(diagrams >= DIAGRAMS_MIN, "{name}: {diagrams} diagrams");
+    }
+}
+
+#[test]
+fn every_lab_has_a_picture_before_it_and_asks_its_question_in_words() {
+    for lesson in lessons() {
+        for section in lesson.text().unwrap().split("\n### ") {
+            let mut has_picture = false;
+            for line in section.lines() {
+                has_picture |= line.starts_with("{{#diagram ") || line.starts_with("{{#ring ");
+                if line.starts_with("{{#lab ") {
+                    assert!(has_picture && line.contains(" question="), "{line}");
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn every_model_answer_names_its_techniques() {
+    for (lesson, terms) in lessons().iter().zip(SPOKEN_TERMS) {
+        let text = lesson.text().unwrap();
+        let answer = between(text, "### A 60-second answer", "### Follow-up questions");
+        let answer = answer.replace("\n> ", " ").to_lowercase();
+        for term in terms {
+            assert!(answer.contains(term), "{}: no '{term}'", lesson.folder());
+        }
+    }
+}
+
+#[test]
+fn no_internal_link_is_broken() {
+    let pages = &BOOK.pages;
+    let ids: BTreeMap<&String, BTreeSet<&str>> = pages
+        .iter()
+        .map(|(name, page)| (name, values(page, " id=\"").collect()))
+        .collect();
+    let mut broken = Vec::new();
+    let mut checked = 0;
+    for (name, page) in pages {
+        if WHOLE.contains(&name.as_str()) || name == "404.html" {
+            continue;
+        }
+        for link in values(page, " href=\"") {
+            if link.contains("://") || link.starts_with("mailto:") {
+                continue;
+            }
+            checked += 1;
+            let (file, part) = link.split_once('#').unwrap_or((link, ""));
+            let (file, _query) = file.split_once('?').unwrap_or((file, ""));
+            let target = match file {
+                "" | "." => name.clone(),
+                file => file.trim_start_matches("./").to_owned(),
+            };
+            let has_part = match ids.get(&target) {
+                Some(ids) => part.is_empty() || ids.contains(part),
+                None => BOOK.paths.contains(&target) && part.is_empty(),
+            };
+            if !has_part {
+                broken.push(format!("{name}: {link}"));
+            }
+        }
+    }
+    assert!(broken.is_empty(), "{broken:#?}");
+    assert!(checked > 100, "{checked}");
+}
+
+/// Returns the text between each occurrence of `before` and the next double quote.
+fn values<'p>(page: &'p str, before: &str) -> impl Iterator<Item = &'p str> {
+    page.split(before)
+        .skip(1)
+        .filter_map(|rest| rest.split('"').next())
+}
+
+#[test]
+fn pages_fit_the_size_limit_and_load_no_external_resources() {
+    for (name, page) in &BOOK.pages {
+        if WHOLE.contains(&name.as_str()) {
+            continue;
+        }
+        // The grader's data isn't markup. It counts toward the download limit in tests/browser/budget.test.js.
+        let data = page.split_once("<script type=\"application/json\" id=\"kvorum-plain\"");
+        let data_bytes = data.and_then(|(_, rest)| rest.find("</script>"));
+        let bytes = page.len() - data_bytes.unwrap_or(0);
+        assert!(bytes as u64 <= PAGE_BYTES_MAX, "{name} has {bytes} bytes");
+        for attribute in [" src=\"", "<link href=\"", "url("] {
+            let outside = values(page, attribute).find(|value| value.contains("://"));
+            assert_eq!(outside, None, "{name}");
+        }
+        // Every diagram must have a text alternative for screen readers.
+        let pictures = page.matches("<svg").count();
+        let named = page.matches("role=\"img\" aria-label=\"").count();
+        let drawn = [
+            "class=\"kv-pic\"",
+            "class=\"diagram-svg\"",
+            "class=\"compare-lanes\"",
+            "class=\"stage\"",
+        ];
+        let drawn: usize = drawn.iter().map(|class| page.matches(class).count()).sum();
+        let decorative = pictures - drawn;
+        assert_eq!(pictures, named + decorative, "{name}");
+    }
+}
+
+#[test]
+fn nothing_is_misspelled() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let mut texts: Vec<(String, String)> = Vec::new();
+    for folder in [root.join("text"), root.join("../lessons")] {
+        for path in markdown(&folder) {
+            texts.push((
+                path.display().to_string(),
+                fs::read_to_string(&path).unwrap(),
+            ));
+        }
+    }
+    assert!(texts.len() >= 20, "{}", texts.len());
+    let mut found = Vec::new();
+    for (name, text) in texts {
+        for mistake in kvorum_quiz::lint::misspelt_words(&prose(&text)) {
+            found.push(format!("{name}{mistake}"));
+        }
+    }
+    assert!(found.is_empty(), "{found:#?}");
+}
+
+fn markdown(folder: &Path) -> Vec<PathBuf> {
+    let mut found = Vec::new();
+    for entry in fs::read_dir(folder).unwrap() {
+        let path = entry.unwrap().path();
+        if path.is_dir() {
+            found.extend(markdown(&path));
+        } else if path.extension().is_some_and(|kind| kind == "md") {
+            found.push(path);
+        }
+    }
+    found.sort();
+    found
+}
+
+/// Returns the prose of a Markdown text, without code or Kvorum directives.
+fn prose(text: &str) -> String {
+    let mut out = String::new();
+    let mut in_fence = false;
+    // Skip the Sources section, because cited titles keep their original spelling.
+    let text = text.split("\n## Sources\n").next().unwrap_or(text);
+    for line in text.lines() {
+        if line.trim_start().starts_with("```") {
+            in_fence = !in_fence;
+        } else if !in_fence && !line.starts_with("{{#") && !line.starts_with("    ") {
+            let kept: Vec<&str> = line.split('`').step_by(2).collect();
+            out.push_str(&kept.join(" "));
+            out.push('\n');
+        }
+    }
+    out
+}

@@ -1,0 +1,301 @@
+//! Tests `kvorum interview` from the first question to the verdict, including resuming after a stop or a kill.
+
+use kvorum_lessons::interview::phase::Phase;
+use kvorum_lessons::interview::{model_answer, scenario};
+
+use crate::command;
+use crate::command::Place;
+
+/// A design that makes the required claims, but loses concurrent adds.
+const DESIGN: &str = r#"scenario = "cart"
+claims = ["no add is refused", "no acknowledged add is lost"]
+nodes = 9
+zones = 3
+replication = 3
+conflict = "lww"
+sloppy = true
+
+[levels]
+add = 2
+page = 1
+"#;
+
+/// Returns the input that ticks every key point of a dimension.
+fn all_points(dimension: &str) -> String {
+    let answer = model_answer::of(scenario::find("cart").unwrap(), Phase::of(dimension));
+    let points = answer
+        .points
+        .iter()
+        .filter(|point| point.dimension == dimension);
+    let numbers: Vec<String> = (1..=points.count())
+        .map(|number| number.to_string())
+        .collect();
+    numbers.join(" ") + "\n"
+}
+
+#[test]
+fn each_level_goes_from_the_first_question_to_a_verdict() {
+    let place = Place::new();
+    let design = place.write("design.toml", DESIGN);
+    let design = design.to_str().unwrap();
+    let said = [
+        "An add is never refused. I leave out payment.\n/next\n",
+        &all_points("requirements"),
+        "Writes decide.\n\n28k\nlots\n7k\n200 GB\n600 GB\n9\n\n",
+        "/next\n",
+        &all_points("api"),
+        "Each node knows the ring.\n\n/next\n",
+        &all_points("high-level"),
+        "/next\n",
+        &all_points("deep-dives"),
+        "A partition blocks adds.\n\n1\n/next\nTwo adds overwrite each other.\n\n/next\n\n",
+        "/next\n",
+        &all_points("trade-offs"),
+        &all_points("communication"),
+    ]
+    .concat();
+    for level in ["junior", "senior", "staff"] {
+        let args = ["interview", "--minutes", "45", "--scenario", "cart"];
+        let more = ["--level", level, "--design", design];
+        let ran = place.feed(&[&args[..], &more].concat(), &said).ends_with(0);
+        let ran = ran
+            .says("held  no add is refused")
+            .says("FELL  no acknowledged add is lost");
+        let ran = ran
+            .says("Estimation         4  ####  checked")
+            .says("API                4  ####  self-assessed");
+        let ran = ran.says("Verdict: lean no hire, ");
+        let at = |text: &str| {
+            ran.out
+                .find(text)
+                .unwrap_or_else(|| panic!("{text}: {ran:#?}"))
+        };
+        assert!(at("1  Yes") < at("FELL") && at("Two adds overwrite") < at("Possible fixes"));
+    }
+    let ran = place.run(&["interview", "--review"]).ends_with(0);
+    ran.says("Shopping cart, staff, 45 min: lean no hire")
+        .says("4c   4c   4c");
+    let page = place.read("interviews/cart-3/verdict.md");
+    assert!(page.contains("A partition blocks adds."), "{page}");
+    let kept = place.run(&["progress", "export"]).ends_with(0);
+    kept.says("interview/cart/failures");
+}
+
+#[test]
+fn an_interrupted_interview_resumes() {
+    let place = Place::new();
+    let args = ["interview", "--minutes", "45", "--scenario", "cart"];
+    let ran = place.feed(&args, "Adds come first.\n\n").ends_with(0);
+    ran.says("Design the storage").says("Everything is saved.");
+    let ran = place.feed(&args, "/next\n").ends_with(0);
+    let ran = ran
+        .says("Resuming the interview")
+        .says("    Adds come first.");
+    assert!(
+        ran.out.find("Self-assessment") < ran.out.find("Design the storage"),
+        "{ran:#?}"
+    );
+    place
+        .run(&args)
+        .ends_with(0)
+        .says("Key points")
+        .says("Everything is saved.");
+    let anew = place
+        .run(&["interview", "--phase", "api", "--new"])
+        .ends_with(0);
+    anew.says("key-value store")
+        .says("What does the API look like");
+}
+
+#[test]
+fn an_interview_ends_early_and_is_assessed_later() {
+    let place = Place::new();
+    let ran = place
+        .feed(
+            &["interview", "--scenario", "cart"],
+            "Half an answer\n/end\n",
+        )
+        .ends_with(0);
+    let ran = ran
+        .says("Ended early, with no verdict")
+        .says("--open cart-1");
+    assert!(!ran.out.contains("Verdict:"), "{ran:#?}");
+    let ran = place
+        .feed(&["interview", "--open", "cart-1"], "99\n0\n")
+        .ends_with(0);
+    ran.says("Half an answer")
+        .says("Type numbers from 1 to")
+        .says("Requirements       1  #...  self-assessed");
+    assert!(
+        place
+            .read("interviews/cart-1/verdict.md")
+            .contains("**Requirements: 1** (self-assessed)")
+    );
+    place
+        .run(&["interview", "--open", "cart-9"])
+        .ends_with(2)
+        .complains("no interview 'cart-9'");
+}
+
+#[test]
+fn an_interview_from_the_first_release_opens() {
+    let place = Place::new();
+    std::fs::create_dir_all(place.path("interviews/cart-1")).unwrap();
+    let journal =
+        include_str!("../../../lessons/tests/fixtures/interviews-0.1.0/cart-1/answers.jsonl");
+    place.write("interviews/cart-1/answers.jsonl", journal);
+    place
+        .run(&["interview", "--review"])
+        .ends_with(0)
+        .says("lean no hire (by keywords)")
+        .says("2k");
+    let ran = place.run(&["interview", "--open", "cart-1"]).ends_with(0);
+    ran.says("Verdict: lean no hire, 2.1")
+        .says("keyword match, earlier version");
+    assert_eq!(place.read("interviews/cart-1/answers.jsonl"), journal);
+}
+
+#[test]
+fn the_interviewer_answers_or_offers_topics() {
+    let place = Place::new();
+    let args = ["interview", "--phase", "requirements", "--scenario", "cart"];
+    let ran = place.feed(
+        &args,
+        "How many users are there?\n\nWhat about the zebras?\n\n1\n",
+    );
+    let ran = ran
+        .ends_with(0)
+        .says("100 million")
+        .says("Type a number to choose a topic");
+    assert!(!ran.out.contains("anything else"), "{ran:#?}");
+    let journal = place.read("interviews/cart-1/answers.jsonl");
+    assert_eq!(journal.matches("\"told\"").count(), 3, "{journal}");
+}
+
+#[test]
+fn partner_mode_prints_an_interviewer_sheet() {
+    let place = Place::new();
+    let list = place.run(&["interview", "--partner"]).ends_with(0);
+    list.says("--partner --scenario cart");
+    let sheet = place
+        .run(&["interview", "--partner", "--scenario", "cart"])
+        .ends_with(0);
+    let sheet = sheet.says("0 to 5  Requirements").says("41 to 45  Wrap-up");
+    assert!(
+        sheet.out.lines().all(|line| line.chars().count() <= 80),
+        "{sheet:#?}"
+    );
+    assert!(!place.record().exists(), "nobody was interviewed");
+}
+
+#[test]
+fn invalid_options_and_design_files_are_rejected() {
+    let place = Place::new();
+    place
+        .run(&["interview", "--scenario", "chart"])
+        .ends_with(2)
+        .complains("no scenario 'chart'; use one of: kv");
+    let design = place.write("bad.toml", "scenario = \"cart\"\nnodes = \"many\"\n");
+    let design = design.to_str().unwrap();
+    let ran = place.run(&["interview", "--phase", "failures", "--design", design]);
+    ran.ends_with(2).complains("line 2");
+    let design = place.write("cart.toml", DESIGN);
+    let design = design.to_str().unwrap();
+    let ran = place.run(&["interview", "--scenario", "locks", "--design", design]);
+    ran.ends_with(2).complains("this design is for 'cart'");
+    place.run(&["interview", "--minutes", "50"]).ends_with(2);
+}
+
+#[cfg(unix)]
+#[test]
+fn a_killed_interview_resumes_with_its_answers() {
+    use command::pty::Typist;
+
+    let place = Place::new();
+    let args = ["interview", "--phase", "estimation", "--scenario", "cart"];
+    let mut typist = Typist::start(place.command(&args), 80);
+    typist.sees("Let's estimate the scale.");
+    typist.sees(" > ");
+    typist.types("7k writes at the peak, so 9 nodes.\r\r");
+    typist.sees("Type each number");
+    typist.sees(" > ");
+    typist.types("/next\r");
+    typist.sees("Key points");
+    let (rows, overflowed) = typist.rows();
+    assert!(!overflowed, "{rows:#?}");
+    typist.signals("-KILL");
+    drop(typist.ends());
+    let mut typist = Typist::start(place.command(&args), 80);
+    typist.sees("Resuming the interview");
+    typist.sees("    7k writes at the peak, so 9 nodes.");
+    typist.sees(" > ");
+    typist.types("\u{3}");
+    let (code, shown) = typist.ends();
+    assert_eq!(code, Some(130), "{shown}");
+    assert!(shown.contains("Everything is saved."), "{shown}");
+}
+
+#[cfg(unix)]
+#[test]
+fn a_command_at_the_design_prompt_does_not_submit_the_design() {
+    use command::pty::Typist;
+
+    let place = Place::new();
+    let args = ["interview", "--phase", "failures", "--scenario", "cart"];
+    let mut typist = Typist::start(place.command(&args), 80);
+    typist.sees("The design is valid");
+    for unknown in ["/oops\r", "x"] {
+        typist.types(unknown);
+        typist.sees("hasn't been submitted");
+    }
+    typist.types("/stop\r");
+    let (code, shown) = typist.ends();
+    assert_eq!(code, Some(0), "{shown}");
+    assert!(shown.contains("Everything is saved."), "{shown}");
+    let journal = place.read("interviews/cart-1/answers.jsonl");
+    assert!(!journal.contains("\"designed\""), "{journal}");
+}
+
+#[test]
+fn a_counterexample_explains_its_disks_and_its_failing_line() {
+    let place = Place::new();
+    let design = "scenario = 'cache'\nclaims = ['no get is refused']\narchitecture = 'primary'\n\
+                  nodes = 6\nzones = 3\ndurability = 'memory'\n";
+    let design = place.write("design.toml", design);
+    let args = [
+        "interview",
+        "--phase",
+        "failures",
+        "--design",
+        design.to_str().unwrap(),
+    ];
+    let ran = place
+        .feed(&args, "/next\n/next\n")
+        .ends_with(0)
+        .says("FELL");
+    let after = |text: &str| {
+        let mut lines = ran.out.lines().skip_while(|line| !line.contains(text));
+        lines.nth(1).unwrap_or_default().trim()
+    };
+    assert!(
+        after("# durability = \"memory\"").ends_with(" lie"),
+        "{ran:#?}"
+    );
+    let result = after("      > ");
+    assert!(
+        result.starts_with("Expected ") && result.contains(", but got error"),
+        "{ran:#?}"
+    );
+}
+
+#[test]
+fn self_assessment_says_who_said_what() {
+    let place = Place::new();
+    let args = ["interview", "--phase", "api", "--scenario", "cart"];
+    let ran = place.feed(&args, "Two calls.\n\n/next\n").ends_with(0);
+    assert!(
+        ran.out.contains("Your answers\n  Interviewer: "),
+        "{ran:#?}"
+    );
+    assert!(ran.out.contains("  You said:\n    Two calls."), "{ran:#?}");
+}

@@ -1,0 +1,85 @@
+//! Tests paging in `kvorum read` and `kvorum man`, with the user's pager, the built-in pager and piped output.
+
+use crate::command::Place;
+
+#[test]
+fn piped_output_is_plain_text_and_includes_lab_results() {
+    let place = Place::new();
+    let ran = place.run(&["read", "2"]).ends_with(0);
+    let ran = ran
+        .says("Consistent Hashing\n==================\n")
+        .says("Lab: Add a node with hash mod N")
+        .says("(D)    hash ring")
+        .says("Diagram: A key belongs to the first node clockwise from its hash.")
+        .says("[Coordinator] --- hash ring")
+        .says("n1   ")
+        .says("kvorum quiz --lesson 2");
+    let (question, result) = ran.out.split_once("\nResult:\n").unwrap();
+    assert!(question.contains("moved: plan join n6") && !question.contains("83.2%"));
+    assert!(result.lines().next().unwrap().ends_with("moved 83.2%"));
+    for line in ran.out.lines() {
+        // Code blocks aren't wrapped, so they may exceed 80 columns.
+        let is_code = line.starts_with("    ");
+        assert!(is_code || line.chars().count() <= 80, "{line}");
+        for markup in ["{{#", "**", "](", "\x1b", "```"] {
+            assert!(!line.contains(markup), "{line}");
+        }
+    }
+    assert!(!place.record().exists());
+}
+
+#[test]
+fn every_diagram_of_a_lesson_or_a_cheat_sheet_has_its_text_form() {
+    let place = Place::new();
+    for lesson in kvorum_lessons::lessons() {
+        let sheet = kvorum_lessons::cheatsheet(lesson.number);
+        for (command, source) in [("read", lesson.text()), ("cheatsheet", sheet)] {
+            let ran = place.run(&[command, &lesson.number.to_string()]);
+            assert_eq!(
+                ran.ends_with(0).out.matches("\nDiagram: ").count(),
+                source.unwrap().matches("{{#diagram ").count(),
+                "kvorum {command} {}",
+                lesson.number
+            );
+        }
+    }
+}
+
+#[test]
+fn an_unknown_lesson_error_lists_the_available_lessons() {
+    let ran = Place::new().run(&["read", "raft"]);
+    ran.ends_with(2).complains("3 replication");
+}
+
+#[cfg(unix)]
+mod on_a_terminal {
+    use crate::command::Place;
+    use crate::command::pty::Typist;
+
+    #[test]
+    fn the_lesson_is_sent_to_the_configured_pager() {
+        let place = Place::new();
+        let mut command = place.command(&["read", "1"]);
+        command.env("PAGER", "head -n 4");
+        let mut typist = Typist::start(command, 80);
+        typist.sees("Core Operations & Single-Node Design");
+        let (code, shown) = typist.ends();
+        assert_eq!((code, shown.lines().count()), (Some(0), 4), "{shown}");
+    }
+
+    #[test]
+    fn built_in_paging_is_used_when_no_pager_is_available() {
+        for (args, keys) in [(&["read", "2"][..], "\rq"), (&["man"], "q")] {
+            let place = Place::new();
+            let mut command = place.command(args);
+            command.env("PATH", place.folder()).env_remove("PAGER");
+            let mut typist = Typist::start(command, 80);
+            for key in keys.chars() {
+                typist.sees("Press Enter for more, q to quit");
+                typist.types(&key.to_string());
+            }
+            assert_eq!(typist.is_over().0, Some(0), "{args:?}");
+            assert!(typist.is_a_shell_s());
+        }
+    }
+}

@@ -1,0 +1,173 @@
+//! Simulates a new learner following the study plan for several days, to check that every suggested command exists and
+//! works.
+
+use clap::Parser as _;
+use kvorum_cli::args::Args;
+use serde_json::Value;
+
+use crate::command;
+use crate::command::Place;
+
+const DAY_MS: i64 = 24 * 60 * 60 * 1000;
+
+/// Simulates the passing of `days` days by shifting every timestamp in the progress database into the past.
+fn let_days_pass(place: &Place, days: i64) {
+    fn shift(value: &mut Value, by_ms: i64) {
+        match value {
+            Value::Object(fields) => {
+                for (name, value) in fields {
+                    match value.as_i64() {
+                        Some(ms) if name == "at_ms" || name == "interview_ms" => {
+                            *value = (ms - by_ms).into();
+                        }
+                        _ => shift(value, by_ms),
+                    }
+                }
+            }
+            Value::Array(values) => values.iter_mut().for_each(|value| shift(value, by_ms)),
+            _ => {}
+        }
+    }
+    let exported = place.run(&["progress", "export"]).ends_with(0).out;
+    let lines = exported.lines().map(|line| {
+        let mut line: Value = serde_json::from_str(line).unwrap();
+        shift(&mut line, days * DAY_MS);
+        format!("{line}\n")
+    });
+    let lines: String = lines.collect();
+    std::fs::remove_file(place.record()).unwrap();
+    place.feed(&["progress", "import", "-"], lines).ends_with(0);
+}
+
+fn today(place: &Place) -> Vec<Value> {
+    let plan = place.run(&["plan", "--json"]).ends_with(0);
+    let plan: Value = serde_json::from_str(&plan.out).unwrap();
+    plan["today"].as_array().unwrap().clone()
+}
+
+/// Returns whether a plan step is a quiz, which piped input can complete.
+fn is_asking(block: &Value) -> bool {
+    let command = block["command"].as_str().unwrap();
+    command.starts_with("kvorum quiz")
+}
+
+/// Runs a plan step if piped input can drive it, and otherwise only checks that its command parses. Returns the kind of
+/// step.
+fn does(place: &Place, block: &Value) -> String {
+    let command = block["command"].as_str().unwrap();
+    let words: Vec<&str> = command.split_whitespace().collect();
+    assert_eq!(words[0], "kvorum");
+    Args::try_parse_from(&words).unwrap_or_else(|refusal| panic!("{command}: {refusal}"));
+    if ["quiz", "cheatsheet", "speak"].contains(&words[1]) {
+        // Any five consecutive lines include a valid answer to any question. An ordering question has four to six
+        // items.
+        let answers = "1\n2 1 3 4\n2 1 3 4 5\n2 1 3 4 5 6\n7\n".repeat(80);
+        let mut args = words[1..].to_vec();
+        if is_asking(block) {
+            args.extend(["--seed", "7"]);
+        }
+        place.feed(&args, answers).ends_with(0);
+    }
+    block["work"].as_str().unwrap().to_owned()
+}
+
+#[test]
+fn commands_from_the_first_and_last_days_of_a_study_plan_work() {
+    let place = Place::new();
+    let args = ["plan", "--interview", "in 3 weeks", "--minutes", "30"];
+    place.run(&args).ends_with(0).says("30 minutes per day");
+    let mut kinds = Vec::new();
+    for passing in [1, 1, 1, 15, 1, 1, 1] {
+        let mut blocks = today(&place);
+        assert!(!blocks.is_empty());
+        let next = |command: &str| {
+            let out = place.run(&[command]).ends_with(0).out;
+            out.rsplit_once("\nNext: ").unwrap().1.to_owned()
+        };
+        assert_eq!(next("plan"), next("progress"));
+        if blocks[0]["work"] == "placement" {
+            kinds.push(does(&place, &blocks[0]));
+            // The placement test determines where the learner starts, so reload the rest of today's plan.
+            blocks = today(&place);
+            assert_eq!(blocks[0]["is_done"], true, "{blocks:#?}");
+        }
+        let to_do = blocks.iter().filter(|block| block["is_done"] == false);
+        kinds.extend(to_do.map(|block| does(&place, block)));
+        let left = today(&place);
+        assert_eq!(left.len(), blocks.len(), "the plan of a day stays");
+        let mut asked = left.iter().filter(|block| is_asking(block));
+        assert!(asked.all(|block| block["is_done"] == true), "{left:#?}");
+        let_days_pass(&place, passing);
+    }
+    for kind in [
+        "placement",
+        "reading",
+        "questions",
+        "review",
+        "speaking",
+        "exam",
+        "drill",
+        "interview",
+    ] {
+        assert!(
+            kinds.iter().any(|had| had == kind),
+            "no {kind} in {kinds:?}"
+        );
+    }
+}
+
+/// Includes time zones 24 hours from UTC, whose date differs from the UTC date no matter when the test runs.
+#[cfg(unix)]
+#[test]
+fn the_interview_date_follows_the_local_calendar() {
+    use kvorum_quiz::plan::day_text;
+    use kvorum_quiz::{Clock as _, SystemClock};
+
+    for hours_east in [-24_i64, -8, 0, 14, 24] {
+        let place = Place::new();
+        let run = |args: &[&str], hours_east: i64| {
+            let mut command = place.command(args);
+            command.env("TZ", format!("ZONE{}", -hours_east));
+            command::Ran::of(command.output().unwrap()).ends_with(0)
+        };
+        let day =
+            |days: i64| day_text(SystemClock.now_ms() + hours_east * DAY_MS / 24 + days * DAY_MS);
+        run(&["plan"], hours_east).says(&format!("Interview on {}, in 21 days;", day(21)));
+        let today = format!("Interview on {}, today", day(0));
+        run(&["plan", "--interview", "today"], hours_east).says(&today);
+        place.feed(
+            &["quiz", "--seed", "7", "--count", "1"],
+            "1\n2 1 3 4\n2 1 3 4 5\n2 1 3 4 5 6\n7\n",
+        );
+        run(&["progress"], hours_east).says(&today);
+        if hours_east <= 0 {
+            // One day later, the interview is over.
+            run(&["plan"], hours_east + 24).says(", in 21 days;");
+        }
+    }
+}
+
+#[test]
+fn answers_dated_in_the_future_come_due_and_are_not_counted_as_todays_work() {
+    let place = Place::new();
+    place
+        .run(&["plan", "--interview", "in 3 weeks"])
+        .ends_with(0);
+    for _ in 0..2 {
+        for block in today(&place).iter().filter(|block| is_asking(block)) {
+            does(&place, block);
+        }
+    }
+    let_days_pass(&place, -400);
+    let blocks = today(&place);
+    assert!(
+        blocks.iter().all(|block| block["is_done"] == false),
+        "{blocks:#?}"
+    );
+    let progress = place.run(&["progress", "--json"]).ends_with(0);
+    let progress: Value = serde_json::from_str(&progress.out).unwrap();
+    assert!(progress["due"].as_u64().unwrap() > 0, "{progress:#}");
+    // A new plan replaces one that is dated in the future.
+    place.run(&["plan", "--interview", "tomorrow"]).ends_with(0);
+    place.run(&["plan"]).ends_with(0).says(", tomorrow;");
+}
