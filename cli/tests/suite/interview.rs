@@ -100,10 +100,11 @@ fn an_interrupted_interview_resumes() {
         .ends_with(0)
         .says("Key points")
         .says("Everything is saved.");
-    let anew = place
+    let fresh = place
         .run(&["interview", "--phase", "api", "--new"])
         .ends_with(0);
-    anew.says("key-value store")
+    fresh
+        .says("key-value store")
         .says("What does the API look like");
 }
 

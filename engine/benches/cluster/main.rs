@@ -132,7 +132,7 @@ fn put_costs() {
     println!("put, one node (N=1)                {one_put:>8.0}");
     println!("put, a store alone, durable        {store_put:>8.0}");
     println!("get, N=3 R=2, five nodes           {five_get:>8.0}");
-    println!("put, N=3 W=2, with all upkeep on   {kept_put:>8.0}");
+    println!("put, N=3 W=2, with maintenance on  {kept_put:>8.0}");
     println!(
         "ratio to three one-node puts       {:>8.2}",
         five_put / (3.0 * one_put)

@@ -190,7 +190,7 @@ fn increments_an_actor_made_before_its_delete_stay_deleted() {
     let mut sibling = state.clone();
     add(&mut sibling, 100, &origin(2, 1, ADOPTED_MS));
     // Dot 3 was a delete of the key, so the actor restarts from an empty state at dot 4.
-    let mut anew = counter();
-    add(&mut anew, 5, &origin(1, 4, ADOPTED_MS));
-    assert_eq!(value(&merged(&anew, &sibling)), "105");
+    let mut fresh = counter();
+    add(&mut fresh, 5, &origin(1, 4, ADOPTED_MS));
+    assert_eq!(value(&merged(&fresh, &sibling)), "105");
 }

@@ -75,7 +75,7 @@ fn deleting_the_key_removes_earlier_inserts_by_the_same_actor() {
     let mut sibling = state.clone();
     sibling.apply(&insert("tea"), &origin(2, 1, 2)).unwrap();
     // Dot 2 was a concurrent delete of the key, so the actor restarts from an empty state at dot 3.
-    let mut anew = State::empty(Kind::OrSet);
-    anew.apply(&insert("new"), &origin(1, 3, 3)).unwrap();
-    assert_eq!(shown(&merged(&anew, &sibling)), ["new", "tea"]);
+    let mut fresh = State::empty(Kind::OrSet);
+    fresh.apply(&insert("new"), &origin(1, 3, 3)).unwrap();
+    assert_eq!(shown(&merged(&fresh, &sibling)), ["new", "tea"]);
 }

@@ -19,9 +19,9 @@ pub(crate) fn preference(cx: &NodeContext, nodes: &mut Nodes) {
 }
 
 /// Makes a request count only the pending replicas during a topology change, if the `NewQuorumOnly` bug is enabled.
-pub(crate) fn owner_sets(cx: &NodeContext, owners: &mut Nodes, coming: &mut Nodes) {
-    if cx.settings.has(Mutant::NewQuorumOnly) && !coming.is_empty() {
-        *owners = core::mem::take(coming);
+pub(crate) fn owner_sets(cx: &NodeContext, owners: &mut Nodes, pending: &mut Nodes) {
+    if cx.settings.has(Mutant::NewQuorumOnly) && !pending.is_empty() {
+        *owners = core::mem::take(pending);
     }
 }
 

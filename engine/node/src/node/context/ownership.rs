@@ -134,14 +134,14 @@ impl NodeContext {
         if is_log_key(key) {
             return self.voters(key);
         }
-        let (mut owners, mut coming) = (self.owners(key), self.pending_owners(key));
-        if coming.iter().all(|node| owners.contains(node)) && coming.len() == owners.len() {
-            coming.clear();
+        let (mut owners, mut pending) = (self.owners(key), self.pending_owners(key));
+        if pending.iter().all(|node| owners.contains(node)) && pending.len() == owners.len() {
+            pending.clear();
         }
-        injected_bugs::owner_sets(self, &mut owners, &mut coming);
+        injected_bugs::owner_sets(self, &mut owners, &mut pending);
         Acceptors {
             owners,
-            coming,
+            coming: pending,
             one_lost: false,
         }
     }

@@ -23,7 +23,7 @@ use crate::node::protocols::leaderless::{
 };
 use crate::node::protocols::partitioned::{HostedReplica, Partitioned};
 use crate::node::protocols::paxos::RegisterProposer;
-use crate::node::protocols::topology::{Reshaping, TopologyProtocol};
+use crate::node::protocols::topology::{TopologyProtocol, TopologyState};
 use crate::node::replica::{Content, Recovered, StoreResult};
 use crate::node::types::{HotKeys, PartitionId, Settings, Stats, TopologyView};
 use admission::WaitingWrite;
@@ -67,7 +67,7 @@ pub struct Boot {
 pub struct Node {
     pub(crate) cx: NodeContext,
     pub(crate) protocols: DataProtocols,
-    topology: Reshaping,
+    topology: TopologyState,
     admission: TokenBucket,
     hot: HotKeys,
     waiting: Vec<WaitingWrite>,
@@ -129,7 +129,7 @@ impl Node {
                 gossip: Gossiper::default(),
                 partitions: None,
             },
-            topology: Reshaping::new(&recovered),
+            topology: TopologyState::new(&recovered),
             admission: TokenBucket::new(settings.admit_rate, settings.admit_burst),
             hot: HotKeys::default(),
             waiting: Vec::new(),

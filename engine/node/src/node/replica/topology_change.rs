@@ -30,7 +30,8 @@ impl Replica {
     /// Stores a new topology and rebuilds the Merkle trees for it. Unless the same topology change is still in
     /// progress, also writes a marker so that [`Self::clean_up`] runs next, even after a crash.
     pub(super) fn adopt(&mut self, view: TopologyView) -> Result<(StoreResult, Disk)> {
-        let since = |view: &TopologyView| view.topology.coming.as_ref().map(|coming| coming.since);
+        let since =
+            |view: &TopologyView| view.topology.coming.as_ref().map(|pending| pending.since);
         let (before, after) = (since(self.keys.topology_view()), since(&view));
         self.batch.put(TOPOLOGY, view.topology.encode());
         if after.is_none() || after != before {

@@ -82,10 +82,10 @@ impl TopologyView {
                 owners
             }
         };
-        let coming = topology.coming.as_ref();
-        let coming = coming.map(|coming| self.placed.place(&owners, &coming.members));
+        let pending = topology.coming.as_ref();
+        let pending = pending.map(|pending| self.placed.place(&owners, &pending.members));
         Ok(Self {
-            coming: coming.transpose()?,
+            coming: pending.transpose()?,
             owners,
             founding: Arc::clone(&self.founding),
             placed: Arc::clone(&self.placed),
@@ -101,12 +101,12 @@ impl TopologyView {
         if (&topology.past, &topology.members) == (&here.past, &here.members) {
             return Some(&self.owners);
         }
-        let coming = self.coming.as_ref()?;
+        let pending = self.coming.as_ref()?;
         let follows = match topology.past.split_last() {
             Some((last, before)) => *last == here.members && before == here.past,
-            None => !coming.goes_by_past(),
+            None => !pending.goes_by_past(),
         };
-        (follows && coming.members() == topology.members).then_some(coming)
+        (follows && pending.members() == topology.members).then_some(pending)
     }
 
     /// Returns the epoch number of this topology.
@@ -135,11 +135,11 @@ impl TopologyView {
     /// empty if no change is in progress.
     #[must_use]
     pub fn pending_owners_of(&self, key: &[u8], replication: usize) -> Nodes {
-        let (Some(placement), Some(coming)) = (&self.coming, &self.topology.coming) else {
+        let (Some(placement), Some(pending)) = (&self.coming, &self.topology.coming) else {
             return Nodes::new();
         };
         let table = key.first().copied().unwrap_or(0);
-        let copies = coming.copies.get(&table).copied().unwrap_or(replication);
+        let copies = pending.copies.get(&table).copied().unwrap_or(replication);
         placement.preference(client_key(key), copies)
     }
 

@@ -50,15 +50,15 @@ pub(super) struct PartitionDirectory {
 /// the new ones, without the members that the change has stopped waiting for.
 fn wanted(cx: &NodeContext) -> (Vec<Member>, usize) {
     let (topology, replication) = (&cx.view.topology, cx.tables.of(&[0]).replication);
-    let Some(coming) = &topology.coming else {
+    let Some(pending) = &topology.coming else {
         return (topology.members.clone(), cx.view.copies(&[0], replication));
     };
-    let replication = coming.copies.get(&0).copied().unwrap_or(replication);
-    let mut live = coming.members.clone();
-    live.retain(|member| !coming.dead.contains(&member.node));
+    let replication = pending.copies.get(&0).copied().unwrap_or(replication);
+    let mut live = pending.members.clone();
+    live.retain(|member| !pending.dead.contains(&member.node));
     match live.len() >= replication {
         true => (live, replication),
-        false => (coming.members.clone(), replication),
+        false => (pending.members.clone(), replication),
     }
 }
 

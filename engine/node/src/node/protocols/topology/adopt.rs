@@ -75,7 +75,8 @@ impl TopologyProtocol<'_> {
             self.state.adopting = None;
         }
         let before: Vec<NodeId> = self.cx.others().collect();
-        let since = |view: &TopologyView| view.topology.coming.as_ref().map(|coming| coming.since);
+        let since =
+            |view: &TopologyView| view.topology.coming.as_ref().map(|pending| pending.since);
         let goes_on = since(&view).is_some() && since(&view) == since(&self.cx.view);
         let same_owners = view.topology.members == self.cx.view.topology.members
             && view.topology.copies == self.cx.view.topology.copies

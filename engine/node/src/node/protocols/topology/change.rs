@@ -163,11 +163,11 @@ impl TopologyProtocol<'_> {
     /// Returns whether this node may gain ranges in the current topology change, which is true for every member of the
     /// new topology.
     fn gains(&self) -> bool {
-        let Some(coming) = &self.cx.view.topology.coming else {
+        let Some(pending) = &self.cx.view.topology.coming else {
             return false;
         };
         // An existing member can gain ranges too, when another member leaves or weights change.
-        coming
+        pending
             .members
             .iter()
             .any(|member| member.node == self.cx.id)
@@ -178,7 +178,7 @@ impl TopologyProtocol<'_> {
     pub(crate) fn advance_change(&mut self) {
         let topology = Arc::clone(&self.cx.view.topology);
         self.check_draining();
-        let Some(coming) = &topology.coming else {
+        let Some(pending) = &topology.coming else {
             return self.host.stop_gaining();
         };
         self.tick_move();
@@ -186,23 +186,23 @@ impl TopologyProtocol<'_> {
         if !self.gains() || waits {
             return;
         }
-        if self.state.moved_here == coming.since {
-            return self.announce_moved(coming.since);
+        if self.state.moved_here == pending.since {
+            return self.announce_moved(pending.since);
         }
-        if self.host.gains_since(coming.since) {
-            return self.host.stop_asking(self.cx, &coming.dead);
+        if self.host.gains_since(pending.since) {
+            return self.host.stop_asking(self.cx, &pending.dead);
         }
         let progress = self.state.progress.clone();
         let sources = topology.members.iter().map(|member| member.node);
-        let sources = sources.filter(|node| *node != self.cx.id && !coming.dead.contains(node));
+        let sources = sources.filter(|node| *node != self.cx.id && !pending.dead.contains(node));
         let left = sources.filter_map(|node| match progress.get(&node) {
-            Some((since, place)) if *since == coming.since => {
+            Some((since, place)) if *since == pending.since => {
                 place.clone().map(|place| (node, Some(place)))
             }
             _ => Some((node, None)),
         });
         let left = left.cold_map();
-        self.host.start_gaining(self.cx, coming.since, left);
+        self.host.start_gaining(self.cx, pending.since, left);
     }
 
     /// Records that all ranges gained in the topology change that began in epoch `since` are durable, and tells the
@@ -210,7 +210,7 @@ impl TopologyProtocol<'_> {
     pub(crate) fn on_gained(&mut self, since: u64) {
         self.state.moved_here = since;
         let of_now = self.cx.view.topology.coming.as_ref();
-        if of_now.is_some_and(|coming| coming.since == since) {
+        if of_now.is_some_and(|pending| pending.since == since) {
             self.announce_moved(since);
         }
     }
@@ -221,8 +221,8 @@ impl TopologyProtocol<'_> {
     }
 
     pub(super) fn on_moved(&mut self, from: NodeId, since: u64) {
-        let coming = self.cx.view.topology.coming.as_ref();
-        if coming.is_none_or(|coming| coming.since != since) {
+        let pending = self.cx.view.topology.coming.as_ref();
+        if pending.is_none_or(|pending| pending.since != since) {
             return;
         }
         self.state.moved.insert(from);
@@ -232,10 +232,10 @@ impl TopologyProtocol<'_> {
     /// Returns whether every member of the new topology has received its ranges, apart from members that are marked as
     /// dead.
     fn is_moved(&self) -> bool {
-        let coming = self.cx.view.topology.coming.as_ref();
-        coming.is_some_and(|coming| {
-            let mut members = coming.members.iter().map(|member| member.node);
-            members.all(|node| self.state.moved.contains(&node) || coming.dead.contains(&node))
+        let pending = self.cx.view.topology.coming.as_ref();
+        pending.is_some_and(|pending| {
+            let mut members = pending.members.iter().map(|member| member.node);
+            members.all(|node| self.state.moved.contains(&node) || pending.dead.contains(&node))
         }) && self.host.partitions_have_moved(self.cx)
     }
 
@@ -333,7 +333,7 @@ fn check_replicas_to_wait_for(settings: &LeaderSettings, document: &Topology) ->
     match document
         .coming
         .as_ref()
-        .and_then(|coming| coming.copies.get(&0))
+        .and_then(|pending| pending.copies.get(&0))
     {
         Some(copies) if *copies <= needed => Err(Error::invalid(format!(
             "the wait and minreplicas settings need {needed} replicas besides the primary, so the replication factor must \

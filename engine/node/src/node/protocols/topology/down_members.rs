@@ -32,12 +32,12 @@ impl TopologyProtocol<'_> {
     /// the first live member makes this proposal.
     pub(super) fn check_down_members(&mut self) {
         let topology = Arc::clone(&self.cx.view.topology);
-        let Some(coming) = &topology.coming else {
+        let Some(pending) = &topology.coming else {
             return;
         };
         let members: Vec<NodeId> = topology.members.iter().map(|member| member.node).collect();
         for node in &members {
-            if self.cx.is_dead(*node) && !coming.dead.contains(node) {
+            if self.cx.is_dead(*node) && !pending.dead.contains(node) {
                 self.state.down.entry(*node).or_insert(self.cx.now.mono);
             } else {
                 self.state.down.remove(node);
@@ -72,7 +72,7 @@ impl TopologyProtocol<'_> {
     /// may be down.
     fn can_go_on_without(&self, down: &[NodeId]) -> bool {
         let topology = &self.cx.view.topology;
-        let (Some(coming), Some(placement)) = (&topology.coming, &self.cx.view.coming) else {
+        let (Some(pending), Some(placement)) = (&topology.coming, &self.cx.view.coming) else {
             return false;
         };
         // Only ring placement lets us enumerate the ranges that move. With any other placement, keep waiting.
@@ -80,13 +80,13 @@ impl TopologyProtocol<'_> {
         else {
             return false;
         };
-        let stay = |node: &NodeId| coming.members.iter().any(|member| member.node == *node);
+        let stay = |node: &NodeId| pending.members.iter().any(|member| member.node == *node);
         let gains = |copies| {
             let moves = plan(before, after, copies).moves;
             moves.iter().any(|moved| down.contains(&moved.to))
         };
         // At most N/2 members may be down, one fewer than a quorum. Members that went down only recently count too.
-        let silent = self.state.down.len() + coming.dead.len();
+        let silent = self.state.down.len() + pending.dead.len();
         down.iter().all(stay)
             && self
                 .copies_of_tables()
@@ -99,8 +99,8 @@ impl TopologyProtocol<'_> {
         let tables = (0..self.cx.tables.len()).filter_map(|id| {
             let table = self.cx.tables.get(id as u8)?;
             let old = self.cx.view.copies(&[id as u8], table.replication);
-            let coming = self.cx.view.topology.coming.as_ref()?;
-            let new = coming.copies.get(&(id as u8)).copied();
+            let pending = self.cx.view.topology.coming.as_ref()?;
+            let new = pending.copies.get(&(id as u8)).copied();
             Some((old, new.unwrap_or(table.replication)))
         });
         tables.cold_set()

@@ -56,7 +56,7 @@ pub use crate::node::types::{TopologyView, is_log_key, log_epoch, log_key};
 
 /// A node's state for proposing, adopting and carrying out topology changes.
 #[derive(Debug, Default)]
-pub(crate) struct Reshaping {
+pub(crate) struct TopologyState {
     /// The epoch of the topology document that is being written to disk, if any.
     adopting: Option<u64>,
     /// Messages that this node can't handle yet, as (sender, sender's epoch, message). A message waits until this node
@@ -80,7 +80,7 @@ pub(crate) struct Reshaping {
     ticks: u32,
 }
 
-impl Reshaping {
+impl TopologyState {
     pub(crate) fn new(recovered: &Recovered) -> Self {
         Self {
             moved_here: recovered.moved,
@@ -100,7 +100,7 @@ struct ProposedDocument {
 /// The topology protocol, with everything that it needs to handle one input.
 pub(crate) struct TopologyProtocol<'a> {
     pub(crate) cx: &'a mut NodeContext,
-    pub(crate) state: &'a mut Reshaping,
+    pub(crate) state: &'a mut TopologyState,
     pub(crate) host: &'a mut dyn TopologyHost,
 }
 

@@ -29,9 +29,9 @@ impl Acceptors {
 
     /// Returns all current and pending acceptors, without duplicates.
     pub fn all(&self) -> impl Iterator<Item = NodeId> + '_ {
-        let coming = self.coming.iter();
-        let coming = coming.filter(|node| !self.owners.contains(node));
-        self.owners.iter().chain(coming).copied()
+        let pending = self.coming.iter();
+        let pending = pending.filter(|node| !self.owners.contains(node));
+        self.owners.iter().chain(pending).copied()
     }
 
     /// Returns whether `node` is a current or pending acceptor.

@@ -220,8 +220,8 @@ impl LeaderRun {
             _ => copies.saturating_sub(1),
         };
         let topology = cluster.topology();
-        let coming = topology.coming.iter().map(|coming| coming.members.len());
-        let members = coming.fold(topology.members.len(), usize::min);
+        let pending = topology.coming.iter().map(|pending| pending.members.len());
+        let members = pending.fold(topology.members.len(), usize::min);
         Ok(of_group.min(members.saturating_sub(1) / 2))
     }
 
