@@ -1,4 +1,4 @@
-//! Sorting and collecting that compile to little machine code, for code where speed does not matter.
+//! Sorting, collecting and dropping that compile to little machine code, for code where speed does not matter.
 //!
 //! The standard library compiles a separate sort, about 7 KB of optimized code, for every element type and comparison
 //! closure. `collect()` into a `BTreeMap` or `BTreeSet` and `BTreeMap::from` contain such a sort too. Those copies were
@@ -9,6 +9,9 @@
 //! the standard methods in code that runs for every request, message or key.
 
 use core::cmp::Ordering;
+use core::fmt;
+use core::mem::ManuallyDrop;
+use core::ops::{Deref, DerefMut};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Stable sorts that share one copy of the sorting algorithm.
@@ -82,9 +85,77 @@ pub trait ColdCollect: Iterator + Sized {
 
 impl<I: Iterator> ColdCollect for I {}
 
+/// Owns a value whose destructor is compiled only in the crate that calls [`ColdDrop::new`].
+///
+/// The compiler normally generates a type's destructor, and those of all its fields, in every crate that drops it. For a
+/// simulated cluster, that includes every collection in the node and the storage engine.
+pub struct ColdDrop<T> {
+    /// This is `None` only after `into_inner` or `drop` has taken the value.
+    value: ManuallyDrop<Option<T>>,
+    clear: fn(&mut Option<T>),
+}
+
+impl<T> ColdDrop<T> {
+    /// Takes ownership of `value`.
+    pub fn new(value: T) -> Self {
+        Self {
+            value: ManuallyDrop::new(Some(value)),
+            clear: |value| *value = None,
+        }
+    }
+
+    /// Returns the value.
+    pub fn into_inner(mut self) -> T {
+        self.value
+            .take()
+            .expect("the value is present until it is dropped")
+    }
+}
+
+impl<T> Deref for ColdDrop<T> {
+    type Target = T;
+
+    fn deref(&self) -> &T {
+        self.value
+            .as_ref()
+            .expect("the value is present until it is dropped")
+    }
+}
+
+impl<T> DerefMut for ColdDrop<T> {
+    fn deref_mut(&mut self) -> &mut T {
+        self.value
+            .as_mut()
+            .expect("the value is present until it is dropped")
+    }
+}
+
+impl<T> Drop for ColdDrop<T> {
+    fn drop(&mut self) {
+        (self.clear)(&mut self.value);
+    }
+}
+
+impl<T: fmt::Debug> fmt::Debug for ColdDrop<T> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        T::fmt(self, f)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_wrapped_value_is_dropped_unless_it_is_taken() {
+        use std::rc::Rc;
+
+        let shared = Rc::new(());
+        drop(ColdDrop::new(Rc::clone(&shared)));
+        assert_eq!(Rc::strong_count(&shared), 1);
+        let taken = ColdDrop::new(Rc::clone(&shared)).into_inner();
+        assert_eq!(Rc::strong_count(&taken), 2);
+    }
 
     #[test]
     fn matches_the_standard_library_on_all_short_inputs() {

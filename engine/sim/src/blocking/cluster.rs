@@ -10,6 +10,7 @@ use super::policy::Conflict;
 use super::sessions::Sessions;
 use super::settings::ClusterConfig;
 use super::tickets::Tickets;
+use crate::base::cold::ColdDrop;
 use crate::base::limits::RUN_SECONDS_MAX;
 use crate::base::stop::Stop;
 use crate::base::time::{ExactMicros, Mono};
@@ -51,7 +52,7 @@ pub struct Cluster {
     pub(super) tables: Arc<Tables>,
     /// Each table's conflict resolution strategy, indexed by table ID.
     pub(super) conflicts: Vec<Conflict>,
-    pub(super) world: World,
+    pub(super) world: ColdDrop<World>,
     pub(super) history: History,
     pub(super) sessions: Sessions,
     /// The nodes that lost their disk, each with the time of its most recent loss.
@@ -175,7 +176,7 @@ impl Cluster {
             config,
             placement,
             tables,
-            world,
+            world: ColdDrop::new(world),
             sessions: Sessions::default(),
             lost: BTreeMap::new(),
             spoiled: BTreeSet::new(),
@@ -194,7 +195,7 @@ impl Cluster {
         EndedRun {
             config: self.config,
             journal: self.journal,
-            trace: self.world.into_trace(),
+            trace: self.world.into_inner().into_trace(),
         }
     }
 

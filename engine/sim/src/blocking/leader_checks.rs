@@ -6,6 +6,7 @@ use bytes::Bytes;
 
 use super::checks::{CheckKind, unreadable};
 use super::cluster::Cluster;
+use crate::base::cold::ColdCollect;
 use crate::base::hash::hash64_with;
 use crate::base::text::one_line;
 use crate::base::time::{Mono, Wall};
@@ -100,7 +101,7 @@ impl PartitionChecks<'_> {
             operations.filter(|(place, it)| it.answer().is_some() && !discarded.contains(place));
         let mut retries: BTreeSet<_> = kept
             .filter_map(|(_, it)| Some((&it.key, it.token?)))
-            .collect();
+            .cold_set();
         // The attempts with one idempotency key are one write, which is lost only if all of them are.
         let is_lost = |place: &usize| {
             let write = &self.0.history[*place];
@@ -138,7 +139,7 @@ impl PartitionChecks<'_> {
             })
         };
         let places = 0..self.0.history.operations().len();
-        places.filter(is_discarded).collect()
+        places.filter(is_discarded).cold_set()
     }
 
     fn point_of(&self, key: &[u8]) -> PartitionId {
@@ -160,7 +161,7 @@ impl PartitionChecks<'_> {
                     .retain(|key, _| group.range.covers(self.point_of(key)));
                 Some((*node, data))
             });
-            let data = replicas.collect();
+            let data = replicas.cold_map();
             StoredGroup { group, data }
         };
         let groups = self.0.world.groups(GroupDetail::Logs);

@@ -7,6 +7,7 @@ use bytes::Bytes;
 
 use super::host::Host;
 use super::world::{SETTLE_MAX, World, not_settled};
+use crate::base::cold::ColdCollect;
 use crate::base::time::Mono;
 use crate::node::{
     HostedReplica, LeaderSettings, Node, PartitionId, PartitionRange, RegisterState,
@@ -254,7 +255,7 @@ impl World {
     fn gather(&self, detail: GroupDetail, wanted: impl Fn(PartitionId) -> bool) -> Vec<GroupFacts> {
         let initial = PartitionId::initial(self.leaders().partitions).filter(|id| wanted(*id));
         let mut groups: BTreeMap<PartitionId, Vec<ReplicaFacts>> =
-            initial.map(|id| (id, Vec::new())).collect();
+            initial.map(|id| (id, Vec::new())).cold_map();
         let mut add = |replica: ReplicaFacts| {
             groups.entry(replica.range.id).or_default().push(replica);
         };
@@ -355,7 +356,7 @@ impl World {
             let with_data = stored.filter(|replica| !replica.state.config.voters.is_empty());
             let data = with_data.map(|replica| {
                 let id = replica.range.id;
-                let keys = scan_partition(store, id)?.into_iter().collect();
+                let keys = scan_partition(store, id)?.into_iter().cold_map();
                 let applied = replica.applied;
                 Ok((id, ReplicaData { applied, keys }))
             });
