@@ -3,11 +3,10 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { kvorum } from "./programs.js";
+import { staticSite } from "./programs.js";
 import { folder, open, served, violations } from "./served.js";
 
-const site = join(folder, "site");
-kvorum("book", "build", "--out", site);
+const site = staticSite(folder);
 const address = pathToFileURL(join(site, "architectures.html")).href;
 
 const onPage = (title, settings, body) =>

@@ -154,7 +154,7 @@ for (const { name, start, isStatic } of [
     const downloadsPath = mkdtempSync(join(folder, "downloads-"));
     const browser = await start({ downloadsPath });
     context.after(() => browser.close());
-    const home = isStatic ? `${hosted.home}index.html` : servedLink();
+    const home = isStatic ? `${hosted.home}index.html` : await servedLink();
     /** The two versions of Playwright have different types. @type {any} */
     const page = await browser.newPage({ viewport: { width: 1280, height: 900 } });
     page.setDefaultTimeout(WAIT_MS);

@@ -12,7 +12,7 @@ export { KVORUM };
 const WAIT_MS = 90_000;
 export const folder = mkdtempSync(join(tmpdir(), "kvorum-browser-"));
 export const record = join(folder, "record.sqlite");
-let server, browser, home, token;
+let server, browser, starting;
 
 // Starts `kvorum learn`, and returns the process and the link that it prints.
 export const learn = (env = {}, port = "0") =>
@@ -31,9 +31,16 @@ export const learn = (env = {}, port = "0") =>
     child.on("exit", (code) => reject(new Error(`kvorum learn ended with ${code}: ${told}`)));
   });
 
+// Starts this file's server on first use, because it takes seconds to build the book and many files never need it.
+const ownServer = () => {
+  starting ??= learn().then(({ child, link }) => {
+    server = child;
+    return { link, home: new URL("/", link).href, token: new URL(link).searchParams.get("token") };
+  });
+  return starting;
+};
+
 before(async () => {
-  const { child, link } = await learn();
-  [server, home, token] = [child, new URL("/", link).href, new URL(link).searchParams.get("token")];
   browser = await launch();
 });
 
@@ -44,16 +51,20 @@ after(async () => {
 });
 
 // The link that `kvorum learn` printed.
-export const servedLink = () => `${home}?token=${token}`;
+export const servedLink = async () => (await ownServer()).link;
 
 // What the native engine answers.
 export const served = async (call, sent) => {
+  const { home, token } = await ownServer();
   const headers = { "Content-Type": "application/json", Authorization: `Bearer ${token}` };
   return (await fetch(`${home}api/${call}`, { method: "POST", headers, body: JSON.stringify(sent) })).json();
 };
 
 // A page of the book on which nothing may go wrong behind the reader's back.
 export const open = async (name, settings = {}) => {
+  const own = URL.canParse(name) ? undefined : await ownServer();
+  const address = new URL(name, own?.home);
+  if (own) address.searchParams.set("token", own.token);
   const context = await browser.newContext(settings);
   const page = await context.newPage();
   page.setDefaultTimeout(WAIT_MS);
@@ -62,10 +73,8 @@ export const open = async (name, settings = {}) => {
   page.on("pageerror", (error) => wrong.push(String(error)));
   page.on("request", (request) => {
     const { protocol, origin } = new URL(request.url());
-    if (protocol.startsWith("http") && origin !== new URL(name, home).origin) wrong.push(`asked ${request.url()}`);
+    if (protocol.startsWith("http") && origin !== address.origin) wrong.push(`asked ${request.url()}`);
   });
-  const address = new URL(name, home);
-  if (address.href.startsWith(home)) address.searchParams.set("token", token);
   await page.goto(address.href);
   return { page, wrong, close: () => context.close() };
 };
@@ -75,7 +84,7 @@ export const visit = async (names, settings, check) => {
   const { page, wrong, close } = await open(names[0], settings);
   try {
     for (const [index, name] of names.entries()) {
-      if (index > 0) await page.goto(new URL(name, home).href);
+      if (index > 0) await page.goto(new URL(name, (await ownServer()).home).href);
       await check(page, name, wrong);
     }
   } finally {
@@ -87,10 +96,12 @@ export const visit = async (names, settings, check) => {
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 export const violations = async (page) => {
   await page.evaluate(() => window.kvorum?.revealAll?.());
-  await page.evaluate(axe);
+  if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axe);
   const { violations } = await page.evaluate(() =>
     /** @type {any} */ (window).axe.run(document, {
       runOnly: ["wcag2a", "wcag2aa"],
+      // Building a selector for each element that passes takes longer than checking the rules.
+      resultTypes: ["violations"],
       rules: { "label-content-name-mismatch": { enabled: true } },
       preload: location.protocol !== "file:",
     }),
