@@ -79,11 +79,14 @@ impl Words {
             }
             while taken == 0 && width(word) > columns {
                 let (head, rest) = word.split_at(columns.min(word.len() - 1));
-                lines.last_mut().expect("there is one").extend(head);
+                lines
+                    .last_mut()
+                    .expect("the line list must be nonempty")
+                    .extend(head);
                 lines.push(Vec::new());
                 word = rest;
             }
-            let line = lines.last_mut().expect("there is one");
+            let line = lines.last_mut().expect("the line list must be nonempty");
             if taken > 0 {
                 // A space between two words of the same style gets that style too.
                 let ends = line.last().zip(word.first());

@@ -130,7 +130,11 @@ fn stale_left(way: ActiveExpiry, seed: u64) -> Result<[u64; 4]> {
     }
     let stale = (0..100_000_u64).step_by(2);
     let readable = stale.filter(|key| cache.get(&key.to_be_bytes(), 2_000).is_some());
-    assert_eq!(readable.count(), 0, "an expired value is never returned");
+    assert_eq!(
+        readable.count(),
+        0,
+        "the cache must not return expired values"
+    );
     Ok(left)
 }
 

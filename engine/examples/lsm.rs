@@ -62,7 +62,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     let mut rng = Rng::from_seed(7);
     #[expect(
         clippy::disallowed_methods,
-        reason = "an example shows how long it took"
+        reason = "the example reports elapsed real time"
     )]
     let start = Instant::now();
     for _ in 0..entries {

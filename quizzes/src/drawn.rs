@@ -31,7 +31,7 @@ impl<'a> DrawnQuestion<'a> {
         let mut rng = Rng::from_seed(hash64_with(seed, question.id.as_bytes()));
         let drawn = question.combination(drawn(question, seed));
         let (words, numbers) = bind(drawn.into_iter(), &question.derived)
-            .expect("the bank was checked with every value of every parameter");
+            .expect("a validated question must accept every parameter combination");
         let order = shuffled(&question.body, &mut rng);
         Self {
             question,
@@ -116,14 +116,14 @@ impl<'a> DrawnQuestion<'a> {
 
     /// Fills in the `{{name}}` placeholders in `text`.
     pub(crate) fn fill(&self, text: &str) -> String {
-        fill(text, &self.words).expect("the bank was checked with these names")
+        fill(text, &self.words).expect("a validated question must define every placeholder")
     }
 
     /// Fills in the placeholders in a feedback text, replacing `{{answer}}` with the correct answer `key`.
     pub(crate) fn fill_after(&self, text: &str, key: &str) -> String {
         let mut words = self.words.clone();
         words.insert("answer".to_owned(), key.to_owned());
-        fill(text, &words).expect("the bank was checked with these names")
+        fill(text, &words).expect("a validated question must define every placeholder")
     }
 
     /// Returns the anticipated wrong answers of a numeric or prediction question, each with its misconception.
@@ -160,7 +160,7 @@ impl<'a> DrawnQuestion<'a> {
     /// Evaluates one of the question's own formulas, which were validated with the bank.
     pub(crate) fn value(&self, formula: &str) -> f64 {
         self.evaluate(formula)
-            .expect("the bank was checked with every value of every parameter")
+            .expect("a validated question's formula must evaluate for all parameter values")
     }
 }
 

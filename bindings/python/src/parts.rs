@@ -59,7 +59,7 @@ impl RaisedError {
     pub fn stop(&self) -> Stop {
         let (raised, looked) = (self.clone(), Mutex::new(None::<Instant>));
         Stop::watched(move || {
-            #[expect(clippy::disallowed_methods, reason = "a person waits, not the cluster")]
+            #[expect(clippy::disallowed_methods, reason = "signals are polled in real time")]
             let now = Instant::now();
             let mut looked = looked.lock().unwrap_or_else(PoisonError::into_inner);
             if looked.is_some_and(|looked| now.duration_since(looked) < SIGNALS_EVERY) {

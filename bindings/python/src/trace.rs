@@ -91,7 +91,10 @@ impl PyTrace {
         signature = (*, width=None, upkeep=false, start=None, end=None, max_messages=None, last=None),
         text_signature = "($self, *, width=100, upkeep=False, start=None, end=None, max_messages=200, last=None)"
     )]
-    #[expect(clippy::too_many_arguments, reason = "each is a keyword in Python")]
+    #[expect(
+        clippy::too_many_arguments,
+        reason = "the parameters are Python keyword arguments"
+    )]
     fn text(
         &self,
         py: Python<'_>,

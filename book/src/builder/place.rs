@@ -82,7 +82,7 @@ pub(super) fn written(out_dir: &Path) -> Result<Written, BookError> {
     )))
 }
 
-#[expect(clippy::disallowed_methods, reason = "a site is real files")]
+#[expect(clippy::disallowed_methods, reason = "the site is stored on disk")]
 fn page(out_dir: &Path, path: &str) -> Option<Vec<u8>> {
     fs::read(out_dir.join(path)).ok()
 }
@@ -152,7 +152,7 @@ enum Found {
     Other,
 }
 
-#[expect(clippy::disallowed_methods, reason = "a site is real files")]
+#[expect(clippy::disallowed_methods, reason = "the site is stored on disk")]
 fn found(out_dir: &Path, path: &str) -> io::Result<Found> {
     let mut at = out_dir.to_path_buf();
     let mut parts = path.split('/').peekable();

@@ -337,5 +337,5 @@ fn longest_segment(points: &[Xy]) -> (Xy, Xy) {
     let segments = points.windows(2).map(|pair| (pair[0], pair[1]));
     let length = |(from, to): &(Xy, Xy)| (*to - *from).length();
     let longest = segments.max_by(|one, other| length(one).total_cmp(&length(other)));
-    longest.expect("the line has two points")
+    longest.expect("a line must have at least two points")
 }

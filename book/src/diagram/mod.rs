@@ -32,7 +32,9 @@ pub struct WhiteboardDiagram {
     #[serde(default)]
     additions: Vec<String>,
     text: String,
-    /// The lesson after which a growing diagram is shown. `None` shows the finished diagram.
+    /// Which stage to draw, for a diagram that gains parts with each lesson. For example,
+    /// `lesson=3` in the `{{#diagram}}` directive gives `Some(3)`, which draws the diagram as of
+    /// lesson 3 and highlights that lesson's additions. `None` draws the finished diagram.
     #[serde(skip)]
     lesson: Option<usize>,
 }

@@ -1,5 +1,5 @@
 //! The WebAssembly entry points. A request names its call as `GROUP/NAME`, such as `study/next`.
-#![expect(unsafe_code, reason = "a page finds functions by their names")]
+#![expect(unsafe_code, reason = "JavaScript needs unmangled export names")]
 
 use kvorum_stage::{Declined, buffer};
 use serde_json::Value;

@@ -1,5 +1,5 @@
 //! The entry points of the WebAssembly module that lessons load.
-#![expect(unsafe_code, reason = "a page finds functions by their names")]
+#![expect(unsafe_code, reason = "JavaScript needs unmangled export names")]
 
 use std::cell::RefCell;
 

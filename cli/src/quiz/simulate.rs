@@ -34,7 +34,11 @@ pub fn simulate(args: &SimulateArgs, terminal: &mut Terminal) -> Result<Exit, St
     }
     if args.json {
         let text = serde_json::to_string_pretty(&report);
-        writeln!(terminal, "{}", text.expect("a report always has a text"))?;
+        writeln!(
+            terminal,
+            "{}",
+            text.expect("the report must serialize to JSON")
+        )?;
     } else {
         let (columns, colour) = (terminal.columns(), terminal.is_coloured());
         write!(terminal, "{}", report.render(columns, colour))?;

@@ -2,7 +2,7 @@
 //! node joins.
 #![expect(
     clippy::disallowed_methods,
-    reason = "what a lookup takes is read from the real clock"
+    reason = "lookup latency is measured with the real clock"
 )]
 
 use std::hint::black_box;

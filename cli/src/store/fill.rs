@@ -63,7 +63,7 @@ pub(super) fn load(
             let refuse = |why| Stop::Usage(format!("{shown}: cannot be read: {why}"));
             #[expect(
                 clippy::disallowed_methods,
-                reason = "a file of pairs is read line by line: it may be large"
+                reason = "the input file may be large, so it is streamed line by line"
             )]
             let opened = File::open(file).map_err(refuse)?;
             Box::new(opened)

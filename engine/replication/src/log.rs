@@ -180,7 +180,11 @@ impl ReplicatedLog {
     }
 
     pub(crate) fn push(&mut self, entry: LogEntry) {
-        assert_eq!(entry.position.index, self.last().index + 1, "log gap");
+        assert_eq!(
+            entry.position.index,
+            self.last().index + 1,
+            "log entries must have consecutive indexes"
+        );
         self.entries.push_back(entry);
     }
 

@@ -52,9 +52,18 @@ const TEXTS: [&str; 6] = [
     "java/solution.java",
 ];
 
-/// Builds a `Folder` from an exercise's path and its `check.rs` module. Add `part`, `front` or `whole` if the exercise
-/// also has cluster tests, `growth` if it has growth tests, `races` if it has thread-safety tests, or `levels` if it
-/// has levels.
+/// Builds a `Folder` from an exercise's path and its `check.rs` module. An optional third argument
+/// adds more tests.
+///
+/// For cluster tests, choose by the role of the learner's code:
+///
+/// - `part`: it replaces one of the engine's components. The module defines `part::PART`.
+/// - `front`: it runs in front of the cluster, as a cache does. The module defines `front::FRONT`.
+/// - `whole`: it implements a whole node, and several such nodes run on a simulated network. The
+///   module defines `FAULT_PROFILE`.
+///
+/// Otherwise, pass `growth` for growth tests, `races` for thread-safety tests, or `levels` for an
+/// exercise with several levels.
 macro_rules! folder {
     ($path:literal, $module:ident, races) => {
         Folder {

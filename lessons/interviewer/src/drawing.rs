@@ -180,7 +180,7 @@ fn read(design: &Design) -> Option<&ClientOperation> {
 #[must_use]
 pub fn text(design: &Design) -> String {
     let draw = |trace: &Trace, options: &SpacetimeOptions| spacetime_text(trace, options, COLUMNS);
-    let (scene, walks) = walks(design, draw).expect("a design that was read can be built");
+    let (scene, walks) = walks(design, draw).expect("a parsed design must run in the simulator");
     let mut text = zones_text(design, &scene);
     for walk in &walks {
         let _ = write!(text, "\n{}\n{}", walk.title, walk.picture);
@@ -290,7 +290,8 @@ fn zones_svg(design: &Design, scene: &Rehearsal<'_>) -> String {
 /// Panics if the design can't be simulated, which doesn't happen for a design that parsed successfully.
 #[must_use]
 pub fn svg(design: &Design) -> String {
-    let (scene, walks) = walks(design, spacetime_svg).expect("a design that was read can be built");
+    let (scene, walks) =
+        walks(design, spacetime_svg).expect("a parsed design must run in the simulator");
     let key = design.scenario.data.key.as_bytes();
     let copies = design.number("replication") as usize;
     let placement = match design.architecture().has_leaders() || design.is_ranged() {

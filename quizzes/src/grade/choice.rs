@@ -12,11 +12,13 @@ pub(super) fn single(
     choices: &[AnswerOption],
     chosen: usize,
 ) -> Grading {
-    let picked = &choices[asked.bank_index(chosen).expect("the position fits")];
+    let picked = &choices[asked
+        .bank_index(chosen)
+        .expect("the chosen option must exist")];
     let right = choices
         .iter()
         .find(|choice| choice.is_right())
-        .expect("a single choice has a right option");
+        .expect("a single-choice question must have a correct option");
     Grading {
         right: picked.is_right(),
         answer: asked.fill(&picked.text),
@@ -36,13 +38,19 @@ pub(super) fn multiple(
 ) -> Grading {
     let picked: Vec<usize> = chosen
         .iter()
-        .map(|&position| asked.bank_index(position).expect("the position fits"))
+        .map(|&position| {
+            asked
+                .bank_index(position)
+                .expect("the chosen option must exist")
+        })
         .collect();
     let mut notes = Vec::new();
     let mut misconceptions = Vec::new();
     let mut hit = 0;
     for position in 1..=choices.len() {
-        let index = asked.bank_index(position).expect("the position is shown");
+        let index = asked
+            .bank_index(position)
+            .expect("every displayed position must map to an option");
         let choice = &choices[index];
         let is_picked = picked.contains(&index);
         let is_judged_right = is_picked == choice.is_right();

@@ -17,7 +17,11 @@ pub(super) fn judge(
 ) -> Grading {
     let given: Vec<usize> = order
         .iter()
-        .map(|&position| asked.bank_index(position).expect("the position fits"))
+        .map(|&position| {
+            asked
+                .bank_index(position)
+                .expect("the chosen item must exist")
+        })
         .collect();
     let hit = given
         .iter()

@@ -140,7 +140,7 @@ impl SimulationReport {
     #[must_use]
     pub fn published() -> Self {
         let printed = include_str!("../../simulation.json");
-        serde_json::from_str(printed).expect("the file in the program was printed by the command")
+        serde_json::from_str(printed).expect("the embedded simulation.json must be a valid report")
     }
 }
 

@@ -92,7 +92,7 @@ impl StudyLog {
             attempt.answer = attempt.answer.chars().take(ANSWER_CHARS_MAX).collect();
         }
         self.added
-            .push(serde_json::to_string(&entry).expect("an entry has only string keys"));
+            .push(serde_json::to_string(&entry).expect("a study log entry must serialize to JSON"));
         self.apply(entry);
     }
 

@@ -157,7 +157,7 @@ pub fn export_lines(
     let plans = store.plans()?.into_iter().map(RecordLine::Plan);
     let resets = store.resets()?.into_iter().map(RecordLine::Reset);
     let lines = attempts.chain(plans).chain(resets);
-    Ok(lines.map(|line| serde_json::to_string(&line).expect("a line has only string keys")))
+    Ok(lines.map(|line| serde_json::to_string(&line).expect("a record must serialize to JSON")))
 }
 
 /// A line of an export that can't be imported.

@@ -49,7 +49,10 @@ impl Interrupts {
     pub(crate) fn stop(&self) -> Stop {
         let (noticed, looked) = (self.clone(), Mutex::new(None::<Instant>));
         Stop::watched(move || {
-            #[expect(clippy::disallowed_methods, reason = "a thread waits, not the cluster")]
+            #[expect(
+                clippy::disallowed_methods,
+                reason = "interrupts are polled in real time"
+            )]
             let now = Instant::now();
             let mut looked = looked.lock().unwrap_or_else(PoisonError::into_inner);
             if looked.is_some_and(|looked| now.duration_since(looked) < LOOK_EVERY) {

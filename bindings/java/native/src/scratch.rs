@@ -62,7 +62,7 @@ pub fn perform_in_scratch<'local>(
     if address == 0 {
         return NO_ROOM;
     }
-    #[expect(unsafe_code, reason = "Java's memory is reached by its address")]
+    #[expect(unsafe_code, reason = "the Java buffer is passed as a raw address")]
     // SAFETY: Each Java thread has its own `Scratch` buffer of `room` bytes, created by `allocateDirect` and kept alive
     // as long as the thread. That thread is inside this call, so nothing else reads or writes the buffer.
     let scratch = unsafe { core::slice::from_raw_parts_mut(address as *mut u8, room) };

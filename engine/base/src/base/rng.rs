@@ -28,13 +28,16 @@ impl Rng {
 
     /// Returns a random index in `0..len`. Panics if `len` is 0.
     pub fn index(&mut self, len: usize) -> usize {
-        assert!(len > 0, "an index needs at least one element");
+        assert!(len > 0, "a random index requires a nonempty range");
         self.below(len as u64) as usize
     }
 
     /// Returns a random number in `low..=high`.
     pub fn between(&mut self, low: u64, high: u64) -> u64 {
-        assert!(low <= high, "an empty range has no draw");
+        assert!(
+            low <= high,
+            "the lower bound must not exceed the upper bound"
+        );
         low + self.below((high - low).saturating_add(1))
     }
 

@@ -179,7 +179,7 @@ impl KeyspaceCommand {
         static SORTED: LazyLock<Vec<(u128, &KeyspaceCommand)>> = LazyLock::new(|| {
             let all = COMMAND_GROUPS.iter().flat_map(|(_, commands)| *commands);
             let pack = |command: &KeyspaceCommand| {
-                packed(command.name.as_bytes()).expect("names have at most 16 bytes")
+                packed(command.name.as_bytes()).expect("a command name must fit in 16 bytes")
             };
             let mut all: Vec<_> = all.map(|command| (pack(command), command)).collect();
             all.sort_unstable_by_key(|(name, _)| *name);

@@ -39,7 +39,7 @@ impl StoreRegion<'_> {
 /// Returns the first key after all the keys that start with `prefix`, which must contain a byte below 255.
 pub(crate) fn prefix_end(prefix: &[u8]) -> DataKey {
     let last = prefix.iter().rposition(|byte| *byte < u8::MAX);
-    let last = last.expect("every prefix starts with a tag below 255");
+    let last = last.expect("a key prefix must contain a byte below 255");
     let mut end = DataKey::from_slice(&prefix[..=last]);
     end[last] += 1;
     end

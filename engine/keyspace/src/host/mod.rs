@@ -783,7 +783,7 @@ impl ShardHost {
             let (request, to) = self
                 .sent
                 .remove(&ticket)
-                .expect("the ticket was just listed");
+                .expect("an abandoned request must still be in the sent table");
             self.send_cancel(to.node, ticket);
             if !request.work.writes() {
                 self.wait(request, now);

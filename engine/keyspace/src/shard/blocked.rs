@@ -54,7 +54,7 @@ impl BlockedTable {
         let command = self
             .commands
             .remove(&step)
-            .expect("the step came from this table");
+            .expect("the step must identify a blocked command");
         for key in &command.keys {
             let key = (command.db, key.clone());
             if self

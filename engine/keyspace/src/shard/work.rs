@@ -17,7 +17,7 @@ pub struct ClientWork {
 }
 
 impl ClientWork {
-    /// Returns whether any step can have an effect.
+    /// Returns whether any step contains a write command. See [`WorkStep::writes`].
     #[must_use]
     pub fn writes(&self) -> bool {
         self.steps.iter().any(WorkStep::writes)
@@ -37,7 +37,10 @@ pub enum WorkStep {
 }
 
 impl WorkStep {
-    /// Returns whether the step can have an effect.
+    /// Returns whether the step contains a write command, even one that ends up changing nothing.
+    ///
+    /// If the leader's reply is lost, a read-only step can safely be sent again. A write may
+    /// already have been applied, so the client is told that its outcome is unknown.
     #[must_use]
     pub fn writes(&self) -> bool {
         match self {

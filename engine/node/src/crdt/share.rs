@@ -243,7 +243,10 @@ impl Share {
     /// Adds `delta` with dot `counter`. An increment with an idempotency key is stored as its own `entry`; any other
     /// goes straight into the sum.
     pub(super) fn add(&mut self, counter: u64, delta: i64, entry: Option<TokenIncrement>) {
-        assert!(counter > self.at, "a dot is given once");
+        assert!(
+            counter > self.at,
+            "a new dot's counter must exceed the previous counter"
+        );
         self.at = counter;
         match entry {
             Some(entry) => _ = self.recent.insert(counter, entry),

@@ -280,7 +280,10 @@ impl State {
             Self::Map(map) => map.encode(&mut out),
             Self::Register(register) => register.encode(&mut out),
         }
-        assert!(out.len() <= self.bytes_at_most(), "the bound holds");
+        assert!(
+            out.len() <= self.bytes_at_most(),
+            "an encoded CRDT must not exceed its computed size bound"
+        );
         out
     }
 

@@ -8,7 +8,7 @@ const TERMS: u32 = 18;
 
 /// Returns the natural logarithm of `number`, with a relative error of about 1e-15. Panics if `number` is 0.
 pub(super) fn ln(number: u32) -> f64 {
-    assert!(number > 0, "0 has no logarithm");
+    assert!(number > 0, "the logarithm's argument must be positive");
     // number = 2^exponent * m with m in 1..2, and ln m = 2 artanh((m - 1) / (m + 1)).
     let exponent = number.ilog2();
     let m = f64::from(number) / f64::from(1_u32 << exponent);

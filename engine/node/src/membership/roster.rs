@@ -24,7 +24,9 @@ impl Roster {
             ids.len() <= NODES_MAX as usize,
             "a cluster has at most {NODES_MAX} nodes"
         );
-        let me = ids.binary_search(&me).expect("it was just put in");
+        let me = ids
+            .binary_search(&me)
+            .expect("the member list must include the local node");
         let others = (0..ids.len()).filter(|place| *place != me).collect();
         Self { ids, me, others }
     }

@@ -119,7 +119,7 @@ impl BoundedLoads {
         first.unwrap_or_else(|| {
             let mut walk = self.ring.walk(position).map(|(_, node)| node);
             walk.find(has_room)
-                .expect("capacities sum to more than the keys")
+                .expect("total node capacity must exceed the number of keys")
         })
     }
 
@@ -179,7 +179,7 @@ impl BoundedLoads {
                 let joiner = self
                     .nodes
                     .get_mut(&member.node)
-                    .expect("it has just joined");
+                    .expect("the joining node must have a key set");
                 joiner.passed_on.insert(key.clone());
             }
         }
@@ -198,7 +198,7 @@ impl BoundedLoads {
         let keys = self
             .nodes
             .remove(&node)
-            .expect("a member of the ring has its keys");
+            .expect("the leaving node must have a key set");
         let mut moved = BTreeMap::new();
         for key in keys.held {
             for other in self.nodes.values_mut() {
@@ -225,7 +225,7 @@ impl BoundedLoads {
                     .held
                     .last()
                     .cloned()
-                    .expect("it holds too many");
+                    .expect("a node that is over capacity must hold at least one key");
                 self.forget(&last, *node);
                 self.put(&last, self.candidate(&last));
                 moved.entry(last).or_insert(*node);
@@ -258,10 +258,16 @@ impl BoundedLoads {
     fn put(&mut self, key: &[u8], node: NodeId) {
         let walk = self.ring.walk(Token::of_key(key)).map(|(_, met)| met);
         for met in walk.take_while(|met| *met != node) {
-            let keys = self.nodes.get_mut(&met).expect("a walk meets members only");
+            let keys = self
+                .nodes
+                .get_mut(&met)
+                .expect("a ring walk must visit only members");
             keys.passed_on.insert(key.to_vec());
         }
-        let keys = self.nodes.get_mut(&node).expect("keys go to members only");
+        let keys = self
+            .nodes
+            .get_mut(&node)
+            .expect("a key must be assigned to a ring member");
         keys.held.insert(key.to_vec());
         self.placed.insert(key.to_vec(), node);
     }
@@ -271,11 +277,14 @@ impl BoundedLoads {
         let keys = self
             .nodes
             .get_mut(&node)
-            .expect("keys are held by members only");
+            .expect("the node that holds a key must be a ring member");
         keys.held.remove(key);
         let walk = self.ring.walk(Token::of_key(key)).map(|(_, met)| met);
         for met in walk.take_while(|met| *met != node) {
-            let keys = self.nodes.get_mut(&met).expect("a walk meets members only");
+            let keys = self
+                .nodes
+                .get_mut(&met)
+                .expect("a ring walk must visit only members");
             keys.passed_on.remove(key);
         }
     }

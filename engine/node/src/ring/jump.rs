@@ -12,7 +12,7 @@ use crate::{NodeId, Result};
 /// result is the last such bucket below `buckets`, which takes about ln(`buckets`) iterations to find.
 #[must_use]
 pub fn jump_hash(key: u64, buckets: u32) -> u32 {
-    assert!(buckets > 0, "a key needs at least one bucket");
+    assert!(buckets > 0, "jump hash requires at least one bucket");
     let mut state = key;
     let mut bucket = 0;
     loop {

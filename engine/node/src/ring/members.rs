@@ -113,7 +113,10 @@ impl MemberList {
             if chosen.contains(&node) || passed_over.contains(&node) {
                 continue;
             }
-            let zone = self.get(node).expect("a walk visits members only").zone;
+            let zone = self
+                .get(node)
+                .expect("a ring walk must visit only members")
+                .zone;
             if zones_used.contains(&zone) {
                 passed_over.push(node);
             } else {
@@ -130,7 +133,11 @@ impl MemberList {
         }
         let missing = wanted - chosen.len().min(wanted);
         chosen.extend(passed_over.into_iter().take(missing));
-        assert_eq!(chosen.len(), wanted, "a walk visits every member");
+        assert_eq!(
+            chosen.len(),
+            wanted,
+            "the ring walk must find the requested number of replicas"
+        );
         chosen
     }
 }

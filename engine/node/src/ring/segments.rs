@@ -49,7 +49,11 @@ impl SegmentTable {
         }
         buckets.resize((1 << bits) + 1, tokens.len() as u32);
 
-        let number = |node| members.place_of(node).expect("a token's node is a member") as u8;
+        let number = |node| {
+            members
+                .place_of(node)
+                .expect("a vnode must belong to a member") as u8
+        };
         let owners: Vec<u8> = tokens.iter().map(|(_, node)| number(*node)).collect();
         let count = members.as_slice().len();
         let listed = count.min(LISTED);

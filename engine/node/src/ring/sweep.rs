@@ -33,7 +33,7 @@ impl ZoneRule {
         let number = |zone| zones.iter().position(|other| *other == zone);
         let zone_of = list
             .iter()
-            .map(|member| number(member.zone).expect("a member's zone is among the zones") as u8);
+            .map(|member| number(member.zone).expect("every member's zone must be listed") as u8);
         Self {
             zone_of: zone_of.collect(),
             zones: zones.len() as u32,

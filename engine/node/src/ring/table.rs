@@ -146,7 +146,7 @@ impl CellTable {
     fn place(&self, node: NodeId) -> usize {
         self.members
             .place_of(node)
-            .expect("a cell's owner is a member")
+            .expect("a partition's replica must be a cluster member")
     }
 
     /// Returns the first `copies` replicas of a cell. If the cell's own list is too short, it continues with the
@@ -322,7 +322,7 @@ impl CellTable {
                     *node,
                 )
             });
-            let node = emptiest.expect("a member is left that is not in the list");
+            let node = emptiest.expect("a member must remain outside the partition's replica list");
             quotas.copies[self.place(node)] += 1;
             self.cells[cell].push(node);
         }
@@ -331,7 +331,7 @@ impl CellTable {
             let due = |rank: &usize| quotas.surplus_firsts(self.place(list[*rank]));
             let first = (0..list.len())
                 .min_by_key(due)
-                .expect("a cell has an owner");
+                .expect("a partition must have at least one replica");
             quotas.firsts[self.place(list[first])] += 1;
             self.cells[cell][..=first].rotate_right(1);
         }

@@ -417,10 +417,15 @@ impl Raft {
         }
     }
 
-    /// Returns how far the log can be compacted, up to `index`, without discarding the entries that follow a snapshot.
+    /// Returns the highest log index, at most `index`, through which the log can be compacted.
     ///
-    /// Otherwise a busy leader would compact past each snapshot while sending it, and the member would never catch up.
-    /// A member that exceeds the limits installs its snapshot anyway and then gets a newer one.
+    /// A follower that catches up from a snapshot also needs the entries after that snapshot, so
+    /// the leader keeps them. Otherwise, a busy leader would discard them during each transfer, and
+    /// the follower would need one snapshot after another.
+    ///
+    /// To bound the log's size, the leader stops keeping entries for a follower that would hold
+    /// back more than `CATCH_UP_ENTRIES_MAX` entries or `CATCH_UP_BYTES_MAX` bytes. That follower
+    /// still installs its current snapshot, and then receives a newer one.
     pub(super) fn compaction_limit(&self, index: u64) -> u64 {
         let RaftRole::Leader(leader) = &self.role else {
             return index;

@@ -67,7 +67,7 @@ impl Svg {
     }
 
     fn element(&mut self, written: core::fmt::Result) {
-        assert!(written.is_ok(), "a String takes every write");
+        assert!(written.is_ok(), "writing to a String must not fail");
         self.body.push('\n');
     }
 

@@ -49,7 +49,10 @@ pub(super) fn send(
     if let Some(replicas) = request.wait {
         request.options.write = Some(cluster.wait_level(replicas)?);
     }
-    // A leader orders all writes, so a plain put or delete needs no condition.
+    // A write to a register normally goes through `change`, which rejects a put or delete that has
+    // no condition. In the leader-based modes every key is a register, but the leader already
+    // orders all writes. There, a put or delete without `context=` or `if=` is sent as an ordinary
+    // write.
     let is_plain = cluster.mode().has_leaders()
         && request.context.is_none()
         && matches!(request.action, Action::Put(..) | Action::Delete(_));

@@ -193,7 +193,7 @@ impl CommandCall {
         let run = self
             .command
             .on_keys
-            .expect("the front end keeps its own commands");
+            .expect("a command that runs on keys must have an `on_keys` handler");
         run(keys, &self.words).unwrap_or_else(|error| error)
     }
 }

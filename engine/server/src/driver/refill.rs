@@ -67,7 +67,7 @@ impl PendingRefill {
             });
             let StoreResult::Tree(TreeResult::Stream { page, next, .. }) = run(&mut old, read)?
             else {
-                unreachable!("a stream operation returns a page");
+                unreachable!("a stream operation must return a page");
             };
             run(replica, StoreOp::Import(page, None))?;
             replica.sync()?;

@@ -788,7 +788,7 @@ impl Cluster {
         }
         assert!(
             visited.is_ok(),
-            "listing skipped requests finds no violation"
+            "listing skipped requests must not report a violation"
         );
     }
 }

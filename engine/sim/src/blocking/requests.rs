@@ -564,7 +564,10 @@ impl Cluster {
                 self.journal.note_told(ticket, &Context::default());
                 self.give_up(ticket);
             }
-            assert!(stepped?, "an open request always has its deadline to come");
+            assert!(
+                stepped?,
+                "a pending request must have a timeout in the event queue"
+            );
         }
     }
 

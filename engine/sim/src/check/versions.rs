@@ -25,7 +25,9 @@ const ONCE: &str = "a write is applied once";
 pub(crate) struct AppliedKeys {
     /// The keys that have a value.
     pub(crate) held: BTreeMap<Bytes, RegisterState>,
-    /// The keys in the history whose partition has committed entries that no replica has applied yet.
+    /// The keys in the history for which `held` may be out of date, because their partition has
+    /// committed log entries that no replica has applied yet. Checks against `held` skip these
+    /// keys, or a write that is only waiting to be applied would look lost.
     pub(crate) pending: BTreeSet<Bytes>,
 }
 

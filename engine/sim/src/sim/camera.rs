@@ -125,7 +125,10 @@ fn look_at_replicas(world: &mut World, node: NodeId) {
     if missing.is_empty() {
         return;
     }
-    // A replica that isn't running may still be on disk, because a node loads its replicas some time after it starts.
+    // `missing` lists the replicas that the recording shows on this node but that aren't running.
+    // Each was either deleted or not loaded yet, because a node loads its replicas some time after
+    // it starts. Read the disk to tell which: a deleted replica disappears from the recording, and
+    // any other is shown as stopped.
     let stored = world.with_store(node, read_partitions);
     for partition in missing {
         let is_gone = stored

@@ -50,7 +50,9 @@ impl World {
                 request,
                 body,
             } => self.input(node, Input::Client(request, body)),
-            SimEvent::Resume { .. } => unreachable!("a node went on above"),
+            SimEvent::Resume { .. } => {
+                unreachable!("resume events must be handled before this dispatch")
+            }
         }
     }
 

@@ -100,7 +100,9 @@ impl<T> EventQueue<T> {
             }
             None => {
                 self.dues.push(Some(due));
-                EventSlot(u32::try_from(self.dues.len() - 1).expect("an agenda is not so long"))
+                EventSlot(
+                    u32::try_from(self.dues.len() - 1).expect("an event slot must fit in a u32"),
+                )
             }
         };
         let number = self.number_next;
@@ -137,7 +139,7 @@ impl<T> EventQueue<T> {
     pub(super) fn call_off(&mut self, slot: EventSlot) {
         assert!(
             self.dues[slot.0 as usize].take().is_some(),
-            "what is called off is still to come"
+            "an event must be pending when it is canceled"
         );
         self.called_off += 1;
         if self.called_off >= REBUILD_AT_MIN && self.called_off > self.len() {

@@ -338,7 +338,7 @@ impl World {
         let Some((at, due)) = self.event_queue.pop() else {
             return Ok(false);
         };
-        assert!(at >= self.now, "time goes forward");
+        assert!(at >= self.now, "simulated time must not move backward");
         self.now = at;
         self.happen(due);
         Ok(true)

@@ -57,7 +57,7 @@ impl<T: Copy + Default> Chain<T> {
 
     /// Initializes the state of `slot` without adding it to a list.
     pub(super) fn occupy(&mut self, slot: Slot, state: T) {
-        assert!(slot < SLOTS_MAX, "slot {slot} is past the last one");
+        assert!(slot < SLOTS_MAX, "slot {slot} exceeds the slot limit");
         let index = slot as usize;
         let node = ChainNode {
             newer: UNLINKED,
@@ -71,7 +71,10 @@ impl<T: Copy + Default> Chain<T> {
             };
             self.nodes.resize(index + 1, empty);
         }
-        assert_eq!(self.nodes[index].newer, UNLINKED, "slot {slot} is taken");
+        assert_eq!(
+            self.nodes[index].newer, UNLINKED,
+            "slot {slot} must be unlinked before reuse"
+        );
         self.nodes[index] = node;
     }
 

@@ -149,7 +149,7 @@ impl Wheel {
             self.now_ms = start_ms;
             let oldest = self.levels[level].lists[digit].oldest();
             if level == 0 {
-                let id = oldest.expect("a taken list holds an entry");
+                let id = oldest.expect("an occupied timer wheel bucket must have an entry");
                 self.unlink(id);
                 self.len -= 1;
                 let deadline_ms = self.chain.state(id).deadline_ms;

@@ -23,7 +23,7 @@ impl Clock for SystemClock {
     fn now(&self) -> Wall {
         #[expect(
             clippy::disallowed_methods,
-            reason = "the driver is where time comes from"
+            reason = "the driver supplies real time to the engine"
         )]
         let now = SystemTime::now();
         let since = now.duration_since(UNIX_EPOCH).unwrap_or_default();

@@ -115,7 +115,7 @@ impl ByteBudget {
 
 #[expect(
     clippy::disallowed_methods,
-    reason = "the driver is where time comes from"
+    reason = "the driver supplies real time to the engine"
 )]
 fn now() -> Instant {
     Instant::now()

@@ -52,23 +52,27 @@ fn log_file(bytes: &[u8], flushed_sequence: Sequence) {
     let after = disk
         .open(&log_file_name(1))
         .and_then(|file| file.read_all());
-    assert_eq!(before, after, "recovery changes nothing");
+    assert_eq!(before, after, "WAL replay must not modify the segment");
     if let Err(error) = &refused {
         check_refusal(error);
     }
     let (batches, recovered) = replay(&disk, flushed_sequence, OnDamage::DropRest);
     let Ok(recovered) = recovered else { return };
-    assert!(batches.starts_with(&refusing), "both read the same prefix");
+    assert!(
+        batches.starts_with(&refusing),
+        "strict replay must return a prefix of what lenient replay returns"
+    );
     assert_eq!(recovered.frames, batches.len() as u64);
 
     // Resuming must copy every recovered, unflushed write to the new segment, so the old segment can be deleted.
-    resume(&disk, &recovered, 2).expect("a memory disk has no faults");
-    disk.remove(&log_file_name(1)).expect("it is there");
+    resume(&disk, &recovered, 2).expect("in-memory I/O must not fail");
+    disk.remove(&log_file_name(1))
+        .expect("the old WAL segment must exist");
     let (resumed_batches, resumed) = replay(&disk, flushed_sequence, OnDamage::Refuse);
-    let resumed = resumed.expect("a log that was written again is whole");
+    let resumed = resumed.expect("the rewritten WAL must replay without errors");
     assert!(
         batches.ends_with(&resumed_batches),
-        "it holds the same writes"
+        "the rewritten WAL must contain a suffix of the recovered batches"
     );
     assert_eq!(resumed.last_sequence, recovered.last_sequence);
     assert_eq!(resumed.torn, None);
@@ -106,13 +110,13 @@ fn check_rewrite(batches: &Replayed) {
         ahead: Preallocation::Nothing,
         recycled: None,
     };
-    let mut writer = SegmentWriter::create(&disk, &options).expect("a memory disk has no faults");
+    let mut writer = SegmentWriter::create(&disk, &options).expect("in-memory I/O must not fail");
     for (sequence, bytes) in batches {
-        let batch = BatchView::validate(bytes).expect("it was replayed");
+        let batch = BatchView::validate(bytes).expect("a replayed batch must be valid");
         let appended = writer.append(*sequence, batch.len(), bytes, 0, AppendMode::Buffer);
-        appended.expect("a memory disk has no faults");
+        appended.expect("in-memory I/O must not fail");
     }
-    writer.close().expect("a memory disk has no faults");
+    writer.close().expect("in-memory I/O must not fail");
     let (again, recovered) = replay(&disk, *first_sequence - 1, OnDamage::Refuse);
     assert!(recovered.is_ok_and(|recovered| recovered.closed));
     assert_eq!(&again, batches);
@@ -162,7 +166,9 @@ fn payload(bytes: &[u8]) {
         };
     }
     assert_eq!(batch.len(), view.len());
-    batch.check().expect("what was read back is within limits");
+    batch
+        .check()
+        .expect("a decoded batch must be within the size limits");
     assert!(batch.operations().eq(view.operations()));
 }
 
@@ -182,14 +188,17 @@ pub fn manifest(input: &[u8]) {
                 assert_eq!(state, opened);
                 check_state(&disk);
             }
-            (inspected, opened) => panic!("inspected {inspected:?}, opened {opened:?}"),
+            (inspected, opened) => {
+                panic!("manifest inspect and open disagree: {inspected:?} versus {opened:?}")
+            }
         }
     } else if let Ok(edit) = VersionEdit::decode(rest) {
         let mut bytes = Vec::new();
         edit.encode(&mut bytes);
         assert_eq!(VersionEdit::decode(&bytes).as_ref(), Ok(&edit));
         let created = Manifest::create(Arc::new(disk.clone()));
-        let (mut manifest, state) = created.expect("the disk is empty");
+        let (mut manifest, state) =
+            created.expect("creating a manifest on an empty disk must succeed");
         let fits = state.after(&edit);
         assert_eq!(manifest.commit(&edit).is_ok(), fits.is_ok());
         assert_eq!(manifest.state(), &fits.unwrap_or(state));
@@ -202,14 +211,16 @@ pub fn manifest(input: &[u8]) {
 /// edit.
 fn check_state(disk: &MemoryDisk) {
     let opened = Manifest::open(Arc::new(disk.clone()));
-    let (mut manifest, state) = opened.expect("it opened before");
+    let (mut manifest, state) = opened.expect("a valid manifest must reopen");
     assert_eq!(Manifest::inspect(disk).as_ref(), Ok(&state));
     if state.next_file < u64::MAX {
         let edit = VersionEdit {
             next_file: Some(state.next_file + 1),
             ..VersionEdit::default()
         };
-        manifest.commit(&edit).expect("the edit fits");
+        manifest
+            .commit(&edit)
+            .expect("the manifest must accept a higher next file number");
         assert_eq!(Manifest::inspect(disk).as_ref(), Ok(manifest.state()));
     }
     assert_eq!(manifests(disk).map(|ids| ids.len()), Ok(1));
@@ -235,7 +246,7 @@ pub fn table(input: &[u8]) {
     if keys.is_empty() {
         return;
     }
-    let file = disk.open(&name).expect("a memory disk has no faults");
+    let file = disk.open(&name).expect("in-memory I/O must not fail");
     let options = TableOptions {
         block_bytes: *BLOCK_BYTES_RANGE.start(),
         compression: if mode % 4 == 1 {
@@ -254,18 +265,20 @@ pub fn table(input: &[u8]) {
             deadline_ms: NEVER_MS,
             value: rest,
         };
-        builder.add(entry).expect("the entries are in order");
+        builder
+            .add(entry)
+            .expect("the SSTable builder must accept sorted entries");
     }
-    builder.finish(1).expect("a memory disk has no faults");
-    let reader = open_table(&disk, &name).expect("what was written can be read");
+    builder.finish(1).expect("in-memory I/O must not fail");
+    let reader = open_table(&disk, &name).expect("a newly written SSTable must open");
     reader
         .verify(&mut |_| {})
-        .expect("what was written is whole");
+        .expect("a newly written SSTable must pass verification");
     for key in keys {
         let found = reader
             .get(key, hash64(key), 1)
-            .expect("what was written can be read");
-        assert_eq!(found.expect("it was written").value, rest);
+            .expect("a lookup in a newly written SSTable must succeed");
+        assert_eq!(found.expect("a written key must be found").value, rest);
     }
 }
 
@@ -290,7 +303,7 @@ fn read_table(reader: &Arc<TableReader>) {
         moved = cursor.next();
     }
     if verified.is_ok() {
-        assert_eq!(moved, Ok(()), "a table that verifies can be scanned");
+        assert_eq!(moved, Ok(()), "scanning a verified SSTable must succeed");
         assert_eq!(keys.len() as u64, reader.meta().entries);
         assert!(keys.is_sorted());
     }
@@ -298,7 +311,7 @@ fn read_table(reader: &Arc<TableReader>) {
         let found = reader.get(key, hash64(key), SEQUENCE_MAX);
         assert!(
             verified.is_err() || matches!(found, Ok(Some(_))),
-            "a key of the scan is found"
+            "a lookup must find every key that the scan returned"
         );
     }
     let mut moved = cursor.seek_last();
@@ -314,7 +327,7 @@ fn check_refusal(error: &Error) {
             error,
             Error::Corruption { .. } | Error::InvalidArgument { .. }
         ),
-        "hostile bytes give {error:?}"
+        "malformed input caused an unexpected kind of error: {error:?}"
     );
 }
 
@@ -324,5 +337,5 @@ fn put_file(disk: &MemoryDisk, name: &str, bytes: &[u8]) {
         file.sync()
     });
     put.and_then(|()| disk.sync_dir())
-        .expect("a memory disk has no faults");
+        .expect("in-memory I/O must not fail");
 }

@@ -146,7 +146,7 @@ impl FaultDisk {
     /// Panics if a hook is already registered.
     pub fn before_sync(&self, hook: impl Fn(&str) + Send + Sync + 'static) {
         let set = self.shared.before_sync.0.set(Box::new(hook));
-        assert!(set.is_ok(), "one hook is called before syncs");
+        assert!(set.is_ok(), "only one `before_sync` hook may be registered");
     }
 
     /// Cancels all scheduled [`CallFault::Full`] faults and removes the free space limit.

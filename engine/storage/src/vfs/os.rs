@@ -324,7 +324,7 @@ fn make_folder(path: &Path) -> Result<()> {
 #[cfg(unix)]
 #[expect(
     clippy::disallowed_methods,
-    reason = "this is where vfs reaches the system"
+    reason = "this module implements the VFS on the real file system"
 )]
 fn sync_folder(path: &Path) -> Result<()> {
     fs::File::open(path)

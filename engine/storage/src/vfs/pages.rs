@@ -7,7 +7,7 @@
 
 #![expect(
     unsafe_code,
-    reason = "pages come from a system call, and a prefetch is an intrinsic"
+    reason = "page allocation needs a system call, and prefetching needs a CPU intrinsic"
 )]
 
 use core::ops::Deref;

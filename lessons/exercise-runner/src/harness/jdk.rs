@@ -3,7 +3,7 @@
 //! those classes.
 #![expect(
     clippy::disallowed_methods,
-    reason = "this runs a compiler and keeps what it makes"
+    reason = "this runs the Java compiler and caches its output"
 )]
 
 use std::env::consts::EXE_SUFFIX;

@@ -190,7 +190,7 @@ impl Rehearsal<'_> {
         let operation = |name: &str| {
             known
                 .operation(name)
-                .expect("a claim names known operations")
+                .expect("a claim must name an operation that its scenario defines")
         };
         match claim {
             Claim::Kept(write) => match operation(write) {

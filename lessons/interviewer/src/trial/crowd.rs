@@ -48,7 +48,7 @@ impl Rehearsal<'_> {
             .scenario()
             .data
             .limit
-            .expect("a claim about a limit has one");
+            .expect("a scenario with a limit claim must define a limit");
         let most = (times * limit as f64) as u64;
         let mut through = 0;
         self.strike()?;

@@ -220,7 +220,7 @@ impl Rehearsal<'_> {
         let known = self.scenario();
         let delete = known
             .doing(OperationKind::Delete)
-            .expect("a claim about deletes has one");
+            .expect("a scenario with a deletion claim must define a delete operation");
         let first = known.data.first.as_str();
         self.prepare()?;
         // The other client adds an item to what it has read. In half of the runs, it reads before the delete.
@@ -258,8 +258,10 @@ impl Rehearsal<'_> {
         let known = self.scenario();
         let read = known
             .doing(OperationKind::Read)
-            .expect("every scenario reads");
-        let write = known.writing().expect("every scenario writes");
+            .expect("the scenario must define a read operation");
+        let write = known
+            .writing()
+            .expect("the scenario must define a write operation");
         self.strike()?;
         if !is_success(&self.do_one(write, Client::Near, WantedAnswer::Any)?) {
             return Ok(unacknowledged(write));

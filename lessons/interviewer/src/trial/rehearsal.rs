@@ -112,7 +112,9 @@ impl<'a> Rehearsal<'a> {
         let mut play = WrittenScript::new(keep);
         play.say(heading);
         play.act(&setup.line)?;
-        let cluster = play.cluster().expect("a cluster line has made one");
+        let cluster = play
+            .cluster()
+            .expect("the setup line must have created a cluster");
         let data = &design.scenario.data;
         let key = key(design, if deletes { &data.first } else { &data.words[0] });
 
@@ -145,7 +147,9 @@ impl<'a> Rehearsal<'a> {
 
     /// Returns the simulated cluster in its current state.
     pub(crate) fn cluster(&self) -> &Cluster {
-        self.play.cluster().expect("a scene opens with a cluster")
+        self.play
+            .cluster()
+            .expect("the setup line must have created a cluster")
     }
 
     /// Returns the replicas of the scenario's key.

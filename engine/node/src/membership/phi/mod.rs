@@ -120,7 +120,10 @@ impl<S: Suspicion> PhiAccrual<S> {
         seed: u64,
         now: Mono,
     ) -> Self {
-        assert!(settings.check().is_ok(), "settings are checked by now");
+        assert!(
+            settings.check().is_ok(),
+            "the failure detector settings must be valid"
+        );
         let roster = Roster::new(me, members);
         let mut rng = Rng::from_seed(seed);
         let wait_ns = match settings.phase {

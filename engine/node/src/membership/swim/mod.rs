@@ -124,7 +124,7 @@ impl Swim {
         seed: u64,
         now: Mono,
     ) -> Self {
-        assert!(settings.check().is_ok(), "settings are checked by now");
+        assert!(settings.check().is_ok(), "the SWIM settings must be valid");
         let roster = Roster::new(me, members);
         let members = roster.len() as u32;
         let mut rng = Rng::from_seed(seed);

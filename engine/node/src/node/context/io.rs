@@ -81,7 +81,10 @@ impl Outbox {
 
     /// Takes back an emptied vector so that its allocation is reused.
     pub fn reuse(&mut self, outputs: Vec<Output>) {
-        assert!(outputs.is_empty(), "what is in it was not carried out");
+        assert!(
+            outputs.is_empty(),
+            "the output buffer must be drained before reuse"
+        );
         if self.0.is_empty() {
             self.0 = outputs;
         }

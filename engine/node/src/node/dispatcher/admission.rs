@@ -120,7 +120,7 @@ impl Node {
             | RequestKind::Scan { .. }
             | RequestKind::Cas { .. }
             | RequestKind::Reshape(_) => {
-                unreachable!("it was begun before")
+                unreachable!("reads, scans, CAS and topology changes must not reach the write path")
             }
         };
         self.write(id, request, owners, write)

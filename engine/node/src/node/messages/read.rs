@@ -22,7 +22,7 @@ pub enum ReadPart {
 #[derive(Clone, Debug)]
 #[expect(
     clippy::large_enum_variant,
-    reason = "a whole cell is the common answer, and a box would cost each read an allocation"
+    reason = "most replies are full cells, so boxing would add an allocation per read"
 )]
 pub enum ReadReply {
     /// The full cell, with all of its versions.

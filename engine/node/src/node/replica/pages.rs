@@ -121,7 +121,10 @@ pub(super) fn keys_in(
         ScanCursor::default(),
         wanted.upto.map(Bytes::copy_from_slice),
     );
-    // Registers are listed under their stored keys, which sort after those of all cells.
+    // Scan two ranges of the store: cells, whose first byte is a table id below `RECORDS`, and then
+    // Paxos registers, whose first byte is `REGISTERS`. A register keeps that prefix in the result,
+    // so it sorts after every cell, and one pair of `after` and `upto` bounds can page through both
+    // ranges.
     for (first, end) in [(0, RECORDS), (REGISTERS, REGISTERS + 1)] {
         let (first, end): (&[u8], &[u8]) = (&[first], &[end]);
         if wanted.after.is_some_and(|after| after >= end)

@@ -130,7 +130,7 @@ impl Replica {
                 let found = self.scan_registers(from, to, *keys_max, *bytes_max)?;
                 return Ok((found, Disk::Clean));
             }
-            (_, None) => unreachable!("only a scan has no key"),
+            (_, None) => unreachable!("every register operation except a scan must have a key"),
         };
         self.keys.check(&key)?;
         let stored = read_stored(&self.store, &key)?;

@@ -129,7 +129,7 @@ impl StoreResult {
     pub(crate) fn failure(self) -> Error {
         match self {
             Self::Failed(error) | Self::Undurable(error) => error,
-            other => unreachable!("a disk gives what was asked for, and not {other:?}"),
+            other => unreachable!("the store returned the wrong kind of result: {other:?}"),
         }
     }
 }

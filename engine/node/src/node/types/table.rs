@@ -227,7 +227,7 @@ impl Tables {
     #[must_use]
     #[expect(
         clippy::len_without_is_empty,
-        reason = "there is always the default table"
+        reason = "the list is never empty, because it includes the default table"
     )]
     pub fn len(&self) -> usize {
         self.all.len()

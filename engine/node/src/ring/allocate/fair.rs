@@ -43,7 +43,9 @@ pub fn fair_copies(members: &MemberList, rule: &ZoneRule, copies: usize) -> Vec<
         let mut zones = vec![0.0; rule.zones()];
         for place in 0..list.len() {
             let share = match open(place) {
-                true => open_shares.next().expect("one share for each open member"),
+                true => open_shares
+                    .next()
+                    .expect("each remaining member must have a computed share"),
                 false => weights[place] / zone_weights[zone_of(place)],
             };
             zones[zone_of(place)] += share;

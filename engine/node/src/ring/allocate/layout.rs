@@ -135,7 +135,7 @@ fn fair_holdings(members: &MemberList, rule: &ZoneRule, copies: usize) -> Vec<f6
     let list = members.as_slice();
     assert!(
         list.len() <= 128,
-        "members are numbered by the bits of a u128"
+        "the member count must not exceed 128, the width of the member bitmask"
     );
     let weight: u32 = list.iter().map(|member| member.weight).sum();
     let shares = fair_copies(members, rule, copies).into_iter().zip(list);
@@ -341,7 +341,7 @@ impl RingLayout {
     /// share that the joiner should hold with that token.
     pub(super) fn best(&mut self, part: f64) -> Candidate {
         self.best_of(0..self.ring.len(), part)
-            .expect("so few tokens leave a segment of two units")
+            .expect("the ring must have a segment wide enough to split for a new token")
     }
 
     /// Like [`best`](Self::best), but compares only a sample of `samples` segments, plus the segment `also` if it is

@@ -63,7 +63,11 @@ pub(super) fn choose(
     if tokens.is_empty() {
         return first(joiner, count, seed);
     }
-    let number = |node| members.place_of(node).expect("a token's node is a member") as MemberIndex;
+    let number = |node| {
+        members
+            .place_of(node)
+            .expect("a vnode must belong to a member") as MemberIndex
+    };
     let joiner = number(joiner);
     let cuts = tokens
         .iter()

@@ -274,7 +274,9 @@ impl Topology {
                 }
                 pending.copies.insert(*table, *copies);
             }
-            TopologyChange::Cancel => unreachable!("a cancelled move has no members to come"),
+            TopologyChange::Cancel => {
+                unreachable!("a cancellation must not create a pending topology")
+            }
         }
         Ok(())
     }

@@ -164,7 +164,7 @@ fn split(rng: &mut Rng, nodes: u32) -> String {
             node == anchor || (node != (anchor + 1) % u64::from(nodes) && rng.chance(0.5));
         let side = if goes_left { &mut left } else { &mut right };
         let written = write!(side, " n{}", node + 1);
-        assert!(written.is_ok(), "a String takes every write");
+        assert!(written.is_ok(), "writing to a String must not fail");
     }
     format!("partition{left} |{right}")
 }

@@ -21,7 +21,12 @@ use crate::node::{Condition, Edit};
 pub(super) struct VersionedValue {
     value: Option<Bytes>,
     version: u64,
-    /// Whether `version` is only a lower bound. This is always the case for a register without a value.
+    /// Whether the real version may be higher than `version`.
+    ///
+    /// A register without a value can be garbage collected at any time, and then restarts above all
+    /// its former versions. Clients don't see that happen, so the checker knows only a lower bound
+    /// for such a register. Later writes increment the bound, until a response or a successful
+    /// version condition reveals the exact version.
     open: bool,
 }
 

@@ -210,8 +210,13 @@ impl Recording {
         self.admits(kind, TAKE_ALIKE_MAX)
     }
 
-    /// Returns whether there is room for a message of a leader-based cluster. Omitted heartbeats and messages about
-    /// partitions without a tracked key don't count as hidden events, because a reader doesn't miss them.
+    /// Returns whether to record a message in a leader-based cluster, and counts it against the
+    /// recording's limits.
+    ///
+    /// A message that doesn't fit normally increments `folded`, the number of omitted events that
+    /// the viewer is told about. Background traffic is left out of that number, because the viewer
+    /// isn't following it: routine messages such as heartbeats, and messages for partitions that
+    /// the recording doesn't follow or that have no tracked key.
     pub(in crate::sim) fn admits_leader_message(
         &mut self,
         from: NodeId,

@@ -69,7 +69,7 @@ impl EventKind {
 /// The kinds of events that a trace records.
 #[expect(
     missing_docs,
-    reason = "a field is what its name says, and each variant tells the rest"
+    reason = "each variant's documentation covers its fields"
 )]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum EventKind {

@@ -76,7 +76,9 @@ impl Entries {
 
     #[inline]
     pub(super) fn get(&self, slot: Slot) -> &CacheEntry {
-        self.slots[slot].as_ref().expect("a taken slot")
+        self.slots[slot]
+            .as_ref()
+            .expect("the cache slot must be occupied")
     }
 
     /// Adds an entry and returns its slot. The key must not be present yet.
@@ -92,7 +94,9 @@ impl Entries {
 
     /// Replaces the value and expiration time of the entry in `slot`.
     pub(super) fn replace(&mut self, slot: Slot, key: &[u8], value: &[u8], deadline_ms: u64) {
-        let entry = self.slots[slot].as_mut().expect("a taken slot");
+        let entry = self.slots[slot]
+            .as_mut()
+            .expect("the cache slot must be occupied");
         entry.bytes = joined(key, value);
         entry.deadline_ms = deadline_ms;
     }

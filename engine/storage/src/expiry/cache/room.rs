@@ -119,7 +119,10 @@ impl ByteCache {
             self.volatile_bytes += bytes;
             self.tracker.insert(slot, entry.deadline_ms);
         }
-        assert!(self.bytes <= self.budget_bytes, "room was made before");
+        assert!(
+            self.bytes <= self.budget_bytes,
+            "the cache must stay within its memory budget after a write"
+        );
     }
 
     pub(super) fn remove(&mut self, slot: Slot, cause: RemovalCause) {

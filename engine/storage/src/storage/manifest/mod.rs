@@ -257,8 +257,11 @@ impl Manifest {
                 .and_then(|()| self.file.sync());
             if cut.is_err() {
                 self.poison = Some(format!("an edit was not written ({error})"));
-                // Write a stray byte after the last sync marker. If the store is reopened without a reboot, this tells
-                // it not to trust the file and to rewrite it.
+                // The truncation may have reached the OS page cache but not the disk. After a
+                // reboot, the store reads what is really on disk. If it is reopened without one, it
+                // reads the cached file, which may end in a sync marker and look durable even
+                // though a power failure could bring the failed edit back. A stray byte after the
+                // marker makes `Loaded::open` write a new manifest instead of reusing this one.
                 let _ = self.file.write_at(self.bytes, &[0]);
             }
             return Err(error);

@@ -46,10 +46,16 @@ impl<T> AppendList<T> {
         let chunk = &self.chunks[chunk];
         if chunk.get().is_none() {
             let room = (0..FIRST_CHUNK.max(at)).map(|_| OnceLock::new()).collect();
-            assert!(chunk.set(room).is_ok(), "one writer appends");
+            assert!(
+                chunk.set(room).is_ok(),
+                "the append-only list must have a single writer"
+            );
         }
-        let slot = &chunk.get().expect("it was just made")[place];
-        assert!(slot.set(value).is_ok(), "one writer appends");
+        let slot = &chunk.get().expect("the list chunk must be allocated")[place];
+        assert!(
+            slot.set(value).is_ok(),
+            "the append-only list must have a single writer"
+        );
         self.len.store(at + 1, Ordering::Release);
         at
     }

@@ -8,7 +8,7 @@
 
 #![expect(
     unsafe_code,
-    reason = "passes on what Words asks of those who read and write bytes"
+    reason = "the arena passes WordChunk's safety requirements for byte access on to its callers"
 )]
 
 use super::sync::{AtomicU64, OnceLock};
@@ -86,11 +86,11 @@ impl Arena {
         }
         assert!(
             length <= 1 << 31,
-            "a memtable holds less than 32 GiB of keys and values"
+            "a memtable must hold less than 32 GiB of keys and values"
         );
         let (chunk, _) = locate(length as Offset);
         let fresh = self.chunks[chunk].set(WordChunk::zeroed(length)).is_ok();
-        assert!(fresh, "one writer makes each chunk once");
+        assert!(fresh, "an arena chunk must be allocated only once");
         bump.next = length;
         bump.end = length * 2;
     }
@@ -147,7 +147,7 @@ impl Arena {
         let (chunk, start) = locate(at);
         let words = self.chunks[chunk]
             .get()
-            .expect("an offset lies in a chunk that was made");
+            .expect("an arena offset must point into an allocated chunk");
         (words, start)
     }
 }

@@ -100,7 +100,9 @@ impl HashIndex {
         if (fill.keys + 1) * LOAD_MAX.1 > fill.slots * LOAD_MAX.0 {
             self.grow(fill);
         }
-        let table = self.table().expect("it has just grown if it was empty");
+        let table = self
+            .table()
+            .expect("the hash index must be allocated before an insert");
         // Release ordering ensures that a reader that sees the slot also sees the fully written record.
         put(
             table,
@@ -129,7 +131,7 @@ impl HashIndex {
         }
         let generation = (slots / SLOTS_MIN).ilog2() as usize;
         let fresh = self.generations[generation].set(longer).is_ok();
-        assert!(fresh, "one writer makes each table once");
+        assert!(fresh, "a hash index generation must be allocated only once");
         self.current.store(generation + 1, Ordering::Release);
         fill.slots = slots;
         fill.bytes += slots * WORD_BYTES;

@@ -119,7 +119,7 @@ impl Radix {
                 }
                 NodeShape::List(_) | NodeShape::Direct if link.depth() < depth => link
                     .find(arena, u32::from(key[link.depth()]))
-                    .expect("a key with these bytes was found on this way"),
+                    .expect("the radix tree must have a branch for an already matched prefix"),
                 _ => return (slot, link),
             };
             slot = at;
@@ -153,7 +153,7 @@ impl Radix {
             }
             (Some(_), None) => NodeLink::make_end(arena, bump, depth, link, leaf),
             (None, Some(_)) => NodeLink::make_end(arena, bump, depth, leaf, link),
-            (None, None) => panic!("a key is added to the tree once"),
+            (None, None) => panic!("a key must not be inserted into the radix tree twice"),
         };
         self.store(records, slot, node);
     }
@@ -189,7 +189,7 @@ fn any_record(records: &Records, link: NodeLink) -> Offset {
     while link.shape() != NodeShape::Leaf {
         let (_, child) = link
             .at_or_after(&records.arena, 0)
-            .expect("a node has branches");
+            .expect("an inner radix tree node must have a child");
         link = child;
     }
     link.offset()

@@ -75,7 +75,10 @@ impl Ranges {
         // Merge in the fragment lists (skylines) of the preceding tombstones that this Fenwick tree node covers.
         let mut older = before;
         while older > number & before {
-            let layer = self.deletes.get(older - 1).expect("it was added");
+            let layer = self
+                .deletes
+                .get(older - 1)
+                .expect("every earlier range tombstone must be in the list");
             skyline = overlay(&skyline, &layer.skyline);
             older &= older - 1;
         }

@@ -20,7 +20,7 @@
 
 #![expect(
     unsafe_code,
-    reason = "keys and values are read as the bytes that were written before their record was published"
+    reason = "readers borrow key and value bytes, which are written before the record is published"
 )]
 
 use bytes::Bytes;
@@ -247,7 +247,7 @@ impl Records {
     fn large_value(&self, head: VersionHead) -> &Bytes {
         self.large
             .get(head.length as usize)
-            .expect("a large value is kept before its version is written")
+            .expect("a large value must be stored before the version that refers to it")
     }
 
     /// Returns the value of `version`. Large values are shared by reference count, and small values are copied.

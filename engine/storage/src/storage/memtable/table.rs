@@ -245,7 +245,7 @@ impl MemtableWriter<'_> {
         deadline_ms: u64,
         value: &[u8],
     ) {
-        assert!(key.len() <= DEPTH_MAX, "a key has less than 16 MiB");
+        assert!(key.len() <= DEPTH_MAX, "a key must be smaller than 16 MiB");
         self.advance(sequence);
         let table = self.table;
         let writing = &mut *self.writing;
@@ -289,7 +289,7 @@ impl MemtableWriter<'_> {
         let is_first = writing.sequence_min == Sequence::MAX;
         assert!(
             sequence <= SEQUENCE_MAX && (is_first || sequence > writing.sequence_max),
-            "sequences increase"
+            "sequence numbers must increase and fit in 56 bits"
         );
         if is_first {
             writing.sequence_min = sequence;

@@ -207,7 +207,7 @@ fn every_version_of_a_hot_key_is_found() {
 }
 
 #[test]
-#[should_panic(expected = "sequences increase")]
+#[should_panic(expected = "sequence numbers must increase")]
 fn a_non_increasing_sequence_number_panics() {
     let table = Memtable::new(0);
     put(&table, b"a", 5, b"");

@@ -6,7 +6,7 @@
 
 #![expect(
     unsafe_code,
-    reason = "a key and a value are written as bytes beside words that other threads read"
+    reason = "keys and values are written as raw bytes next to atomics that other threads read"
 )]
 
 use super::sync::AtomicU64;

@@ -131,7 +131,7 @@ impl<C: EntryCursor, B: FnMut(&[u8]) -> bool> Retain<C, B> {
     #[inline]
     #[expect(
         clippy::should_implement_trait,
-        reason = "what it gives borrows from it: it cannot be an Iterator"
+        reason = "the returned item borrows from `self`, which `Iterator` doesn't allow"
     )]
     pub fn next(&mut self) -> Result<Option<Entry<'_>>> {
         if let Some(error) = &self.failed {

@@ -154,7 +154,7 @@ impl<C: EntryCursor> Visible<C> {
     #[inline]
     #[expect(
         clippy::should_implement_trait,
-        reason = "what it gives borrows from it: it cannot be an Iterator"
+        reason = "the returned item borrows from `self`, which `Iterator` doesn't allow"
     )]
     pub fn next(&mut self) -> Result<Option<Pair<'_>>> {
         match self.forward() {

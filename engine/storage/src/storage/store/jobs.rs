@@ -70,7 +70,7 @@ pub(super) enum JobTarget {
 /// The outcome of trying to start a manual compaction of a key range.
 #[expect(
     clippy::large_enum_variant,
-    reason = "it is made once for a compaction"
+    reason = "only one value is created per compaction, so its size doesn't matter"
 )]
 pub(super) enum RangeJob {
     /// No job is needed: either there is nothing to compact, or the plan only moved or dropped SSTables and is already

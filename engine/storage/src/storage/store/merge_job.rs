@@ -197,7 +197,10 @@ impl MergeOutput {
             let file = store.env.vfs.open(&table_file_name(id))?;
             self.open = Some((id, TableBuilder::new(file, self.options.clone())));
         }
-        let (_, builder) = self.open.as_mut().expect("it was opened above");
+        let (_, builder) = self
+            .open
+            .as_mut()
+            .expect("the compaction's output SSTable must be open");
         Ok(builder)
     }
 

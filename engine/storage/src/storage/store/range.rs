@@ -69,7 +69,9 @@ impl Range {
 
     #[inline]
     fn visible(&mut self) -> &mut RangeCursor {
-        self.cursor.as_mut().expect("it is not being dropped")
+        self.cursor
+            .as_mut()
+            .expect("a range must have a cursor until it is dropped")
     }
 
     /// Returns the next key-value pair, or `None` after the last one. On a new iterator, returns the first pair.
@@ -79,7 +81,7 @@ impl Range {
     #[inline]
     #[expect(
         clippy::should_implement_trait,
-        reason = "what it returns borrows from the range"
+        reason = "the returned item borrows from `self`, which `Iterator` doesn't allow"
     )]
     pub fn next(&mut self) -> Result<Option<(&[u8], &[u8])>> {
         self.visible().next()

@@ -16,7 +16,7 @@ use crate::storage::table::{FillCache, TableCursor, TableHandle};
 /// One input of a merge: a cursor over either a memtable or the SSTables of a sorted run.
 #[expect(
     clippy::large_enum_variant,
-    reason = "a box would cost an allocation for each run of each scan"
+    reason = "boxing would add an allocation per sorted run to every scan"
 )]
 #[derive(Debug)]
 pub(super) enum MergeSource {

@@ -119,12 +119,18 @@ impl TableBuilder {
                 limit: RECORD_BYTES_MAX,
             });
         }
-        assert!(entry.sequence <= SEQUENCE_MAX, "sequences have 56 bits");
+        assert!(
+            entry.sequence <= SEQUENCE_MAX,
+            "a sequence number must fit in 56 bits"
+        );
         let mut new_key = true;
         if self.first_key.is_some() {
             let (last_key, last_sequence) = (&self.last_key, self.last_sequence);
             let sorted = order(last_key, last_sequence, entry.key, entry.sequence);
-            assert!(sorted.is_lt(), "a table's entries come in their order");
+            assert!(
+                sorted.is_lt(),
+                "SSTable entries must be added in sorted order"
+            );
             new_key = last_key != entry.key;
         } else {
             self.first_key = Some(Bytes::copy_from_slice(entry.key));
@@ -171,7 +177,10 @@ impl TableBuilder {
                 "a range tombstone ends above its start, or it covers nothing",
             ));
         }
-        assert!(delete.sequence <= SEQUENCE_MAX, "sequences have 56 bits");
+        assert!(
+            delete.sequence <= SEQUENCE_MAX,
+            "a sequence number must fit in 56 bits"
+        );
         let meta = &mut self.properties.meta;
         meta.range_deletes += 1;
         meta.sequence_min = meta.sequence_min.min(delete.sequence);

@@ -35,7 +35,10 @@ pub(super) struct Handle {
 
 impl Handle {
     fn encode(self) -> [u8; HANDLE_BYTES] {
-        assert!(self.offset <= OFFSET_MASK, "a table has less than 256 TiB");
+        assert!(
+            self.offset <= OFFSET_MASK,
+            "an SSTable must be smaller than 256 TiB"
+        );
         let mut out = [0; HANDLE_BYTES];
         out[..OFFSET_BYTES].copy_from_slice(&self.offset.to_le_bytes()[..OFFSET_BYTES]);
         out[OFFSET_BYTES..].copy_from_slice(&self.bytes.to_le_bytes());
@@ -153,7 +156,10 @@ pub(super) fn top_of(partitions: &[(BlockBound, Handle)]) -> Vec<u8> {
     let mut bytes = Vec::new();
     for (bound, handle) in partitions {
         let added = push(&mut block, bound, *handle, usize::MAX);
-        assert!(added, "a table has fewer than 2^24 partitions");
+        assert!(
+            added,
+            "an SSTable must have fewer than 2^24 index partitions"
+        );
     }
     if !block.is_empty() {
         block.finish_into(&mut bytes);

@@ -43,7 +43,7 @@ pub struct TableContext {
 enum IndexPartitions {
     Pinned(
         Vec<PinnedPartition>,
-        #[expect(dead_code, reason = "held for its drop")] PinCharge,
+        #[expect(dead_code, reason = "releases its memory budget on drop")] PinCharge,
     ),
     /// The partitions are loaded on demand through the block cache.
     Cached,
@@ -61,7 +61,7 @@ struct PinnedPartition {
 #[derive(Debug)]
 struct Hot {
     slots: Arc<HotSlots<Block>>,
-    #[expect(dead_code, reason = "held for its drop")]
+    #[expect(dead_code, reason = "releases its memory budget on drop")]
     charge: PinCharge,
 }
 

@@ -226,7 +226,7 @@ impl ReaderGuard {
     /// Never panics in practice, because a guard always holds a reader.
     #[must_use]
     pub fn into_arc(self) -> Arc<TableReader> {
-        Guard::into_inner(self.reader).expect("a guard is made of a reader")
+        Guard::into_inner(self.reader).expect("a reader guard must hold an SSTable reader")
     }
 }
 
@@ -235,7 +235,9 @@ impl Deref for ReaderGuard {
 
     #[inline]
     fn deref(&self) -> &TableReader {
-        self.reader.as_ref().expect("a guard is made of a reader")
+        self.reader
+            .as_ref()
+            .expect("a reader guard must hold an SSTable reader")
     }
 }
 

@@ -213,13 +213,14 @@ impl SegmentWriter {
         durable_sequence: Sequence,
         mode: AppendMode,
     ) -> Result<()> {
-        assert!(!self.closed, "a closed log takes no batch");
+        assert!(!self.closed, "a WAL segment must be open for an append");
         assert!(
             first_sequence == self.next_sequence && durable_sequence < first_sequence,
-            "frame {first_sequence} (durable {durable_sequence}) where frame {} is due",
+            "a WAL frame starts at sequence {first_sequence}, but must start at {} and above the \
+             durable sequence {durable_sequence}",
             self.next_sequence
         );
-        assert!(operations > 0, "an empty batch takes no place in the log");
+        assert!(operations > 0, "a WAL batch must not be empty");
         let header =
             FrameHeader::batch(first_sequence, operations as u64, durable_sequence, payload);
         self.add(&header, payload, mode)

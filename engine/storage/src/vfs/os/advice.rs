@@ -1,7 +1,10 @@
 //! Passes access pattern hints to the Linux page cache with `posix_fadvise` and `sync_file_range`. Errors are ignored,
 //! because hints affect only performance.
 
-#![expect(unsafe_code, reason = "the standard library has no such call")]
+#![expect(
+    unsafe_code,
+    reason = "the standard library has no API for file access hints"
+)]
 
 use std::fs::File;
 use std::os::fd::AsRawFd as _;

@@ -44,7 +44,7 @@ const READ_AT_ONCE: usize = 16;
 /// What a read does next, given the replies so far.
 #[expect(
     clippy::large_enum_variant,
-    reason = "it is returned and matched at once, so a box would only add an allocation"
+    reason = "the caller matches on the value immediately, so boxing would only add an allocation"
 )]
 enum ReadProgress {
     Wait,

@@ -136,7 +136,10 @@ impl BlockWriter {
 
     /// Encodes the block, appends it to `out` and resets the writer for the next block.
     pub(in crate::storage::table) fn finish_into(&mut self, out: &mut Vec<u8>) {
-        assert!(!self.entries.is_empty(), "a block holds entries");
+        assert!(
+            !self.entries.is_empty(),
+            "an SSTable block must not be empty"
+        );
         let count = self.entries.len();
         let prefix_bytes = self.shared;
         // Use 32-bit entry offsets if the last entry might start beyond the range of a `u16`. The total entry size is

@@ -139,7 +139,7 @@ fn the_sstable_builder_rejects_invalid_input() {
 }
 
 #[test]
-#[should_panic(expected = "in their order")]
+#[should_panic(expected = "in sorted order")]
 fn adding_keys_out_of_order_panics() {
     let mut samples = numbered(2);
     samples.swap(0, 1);
@@ -147,7 +147,7 @@ fn adding_keys_out_of_order_panics() {
 }
 
 #[test]
-#[should_panic(expected = "in their order")]
+#[should_panic(expected = "in sorted order")]
 fn adding_a_duplicate_key_and_sequence_number_panics() {
     let samples = [Owned::put(b"k", 3, b"a"), Owned::put(b"k", 3, b"b")];
     file_of(&samples, &[], &TableOptions::default());

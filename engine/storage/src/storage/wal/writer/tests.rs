@@ -240,7 +240,7 @@ fn only_canonical_segment_file_names_are_parsed() {
 }
 
 #[test]
-#[should_panic(expected = "where frame 2 is due")]
+#[should_panic(expected = "must start at 2 and")]
 fn a_gap_in_sequence_numbers_panics() {
     let disk = MemoryDisk::new();
     let mut writer = SegmentWriter::create(&disk, &options(1, 1)).unwrap();
