@@ -371,7 +371,7 @@ fn a_missing_manifest_is_reported_as_repairable_corruption() {
     place
         .run(&["store", "stats", "cart"])
         .ends_with(3)
-        .complains("no manifest is")
+        .complains("but no manifest")
         .complains("kvorum store repair cart");
     place
         .run(&["store", "verify", "cart"])
@@ -456,7 +456,7 @@ fn a_path_that_is_not_a_store_is_rejected_and_left_unchanged() {
         place
             .run(&["store", action, "empty"])
             .ends_with(2)
-            .complains("empty: there is no manifest: this is no store");
+            .complains("empty: the folder has no manifest, so it is not a Kvorum store");
     }
     assert!(!place.path("nowhere").exists());
     let left: Vec<_> = fs::read_dir(place.path("empty")).unwrap().collect();

@@ -271,8 +271,8 @@ fn invalid_vnode_configurations_are_rejected() {
         assert!(error.contains(part), "{error}");
     };
     refused(&[(5, 1)], "n2 has no token");
-    refused(&[(5, 1), (6, 2), (7, 3)], "n3, which is no member");
-    refused(&[(5, 1), (6, 2), (5, 2)], "given twice, to n1 and to n2");
+    refused(&[(5, 1), (6, 2), (7, 3)], "n3, which is not a member");
+    refused(&[(5, 1), (6, 2), (5, 2)], "assigned twice, to n1 and to n2");
     refused(&[], "n1 has no token");
     let none = Ring::allocated(members.clone(), 16, 0, 7)
         .unwrap_err()

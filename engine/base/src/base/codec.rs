@@ -56,7 +56,7 @@ impl<'a> Reader<'a> {
     pub fn take(&mut self, count: usize) -> Result<&'a [u8]> {
         let Some((head, rest)) = self.rest.split_at_checked(count) else {
             return Err(Error::corruption(format!(
-                "{count} bytes expected, {} left",
+                "the data is truncated: {count} bytes expected, {} left",
                 self.rest.len()
             )));
         };
@@ -89,7 +89,7 @@ impl<'a> Reader<'a> {
                 return Ok(value);
             }
         }
-        Err(Error::corruption("a number longer than 64 bits"))
+        Err(Error::corruption("a varint does not fit in 64 bits"))
     }
 
     /// Reads a signed integer written by [`put_signed`].
@@ -106,7 +106,8 @@ impl<'a> Reader<'a> {
     /// # Errors
     /// Returns [`Error::Corruption`] if the varint is truncated or does not fit in 32 bits.
     pub fn varint32(&mut self) -> Result<u32> {
-        u32::try_from(self.varint()?).map_err(|_| Error::corruption("a number longer than 32 bits"))
+        u32::try_from(self.varint()?)
+            .map_err(|_| Error::corruption("a varint does not fit in 32 bits"))
     }
 
     /// Reads a length-prefixed slice of at most `limit` bytes.
@@ -118,7 +119,7 @@ impl<'a> Reader<'a> {
         match usize::try_from(length) {
             Ok(length) if length <= limit => self.take(length),
             _ => Err(Error::corruption(format!(
-                "a slice of {length} bytes, the limit is {limit}"
+                "a field declares a length of {length} bytes, but the limit is {limit}"
             ))),
         }
     }
@@ -132,7 +133,7 @@ impl<'a> Reader<'a> {
             return Ok(());
         }
         Err(Error::corruption(format!(
-            "{} bytes after the end",
+            "found {} unexpected bytes after the end of the encoded data",
             self.rest.len()
         )))
     }

@@ -118,7 +118,7 @@ fn decode(bytes: &[u8], own_value: impl Fn(&[u8]) -> Bytes) -> Result<Cell> {
         let version = decode_version(&mut input, &own_value)?;
         if !seen.covers(dot) || !live.push(dot, version) {
             return Err(Error::corruption(format!(
-                "version {dot} stands twice, or out of order, or was never seen"
+                "version {dot} is duplicated, out of order, or missing from the key's version vector"
             )));
         }
     }
@@ -126,12 +126,16 @@ fn decode(bytes: &[u8], own_value: impl Fn(&[u8]) -> Bytes) -> Result<Cell> {
     let own = match input.byte()? {
         0 => None,
         1 => Some(Actor::decode(&mut input)?),
-        flag => return Err(Error::corruption(format!("an actor flag of {flag}"))),
+        flag => {
+            return Err(Error::corruption(format!(
+                "a stored key has the invalid actor flag {flag}"
+            )));
+        }
     };
     input.end()?;
     if let Some(actor) = own.filter(|actor| seen.highest(*actor) == 0) {
         return Err(Error::corruption(format!(
-            "actor {actor} wrote here, and no write of it was seen"
+            "actor {actor} is recorded as the local writer but is missing from the key's version vector"
         )));
     }
     Ok(Cell {
@@ -146,7 +150,9 @@ fn decode_version(input: &mut Reader<'_>, own_value: &impl Fn(&[u8]) -> Bytes) -
     let stamp = Stamp::decode(input)?;
     let flags = input.byte()?;
     if flags & !(HAS_VALUE | HAS_DEADLINE) != 0 {
-        return Err(Error::corruption(format!("version flags of {flags}")));
+        return Err(Error::corruption(format!(
+            "a version has the invalid flags {flags}"
+        )));
     }
     let deadline = match flags & HAS_DEADLINE {
         0 => None,

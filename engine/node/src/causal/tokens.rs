@@ -111,7 +111,7 @@ impl TokenLog {
         }
         if count > TOKENS_MAX as u64 {
             return Err(Error::corruption(format!(
-                "{count} tokens, the limit is {TOKENS_MAX}"
+                "a record has {count} idempotency keys, but the limit is {TOKENS_MAX}"
             )));
         }
         let mut all: Vec<TokenUse> = Vec::new();
@@ -124,7 +124,8 @@ impl TokenLog {
             let known = TokenUse { stamp, token, dot };
             if !seen.covers(dot) || all.last().is_some_and(|last| *last >= known) {
                 return Err(Error::corruption(format!(
-                    "the token of {dot} stands twice, or out of order, or its write was never seen"
+                    "the idempotency key of write {dot} is duplicated or out of order, or the write is missing from \
+                     the version vector"
                 )));
             }
             all.push(known);

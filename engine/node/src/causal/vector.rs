@@ -233,7 +233,7 @@ impl VersionVector {
             let ascends = vector.counters.last().is_none_or(|last| last.0 < actor);
             if counter == 0 || !ascends {
                 return Err(Error::corruption(format!(
-                    "actor {actor} stands twice, out of order, or with no write"
+                    "the version vector entry for actor {actor} is duplicated, out of order, or zero"
                 )));
             }
             vector.counters.push((actor, counter));
@@ -243,7 +243,7 @@ impl VersionVector {
             let follows = vector.counter(dot.actor).saturating_add(1);
             if dot.counter <= follows || vector.beyond.last().is_some_and(|last| *last >= dot) {
                 return Err(Error::corruption(format!(
-                    "dot {dot} stands twice, or out of order"
+                    "dot {dot} is duplicated or out of order in a version vector"
                 )));
             }
             vector.beyond.push(dot);

@@ -54,7 +54,7 @@ impl GCounter {
             return Ok(Self(counter));
         }
         Err(Error::corruption(
-            "a gcounter that something was taken from",
+            "a grow-only counter (gcounter) contains a decrement",
         ))
     }
 }

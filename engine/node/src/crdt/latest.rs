@@ -68,7 +68,11 @@ impl StampedValue {
             value: match input.byte()? {
                 0 => None,
                 1 => Some(whole.slice_ref(input.slice(VALUE_BYTES_MAX)?)),
-                flag => return Err(Error::corruption(format!("a value flag of {flag}"))),
+                flag => {
+                    return Err(Error::corruption(format!(
+                        "a CRDT value has the invalid presence flag {flag}"
+                    )));
+                }
             },
         })
     }
@@ -182,7 +186,7 @@ impl Latest {
         }
         if beaten.peek().is_some() || !self.0.is_sound() {
             return Err(Error::corruption(
-                "a value of no field, or one whose write was never seen",
+                "a CRDT value belongs to an unknown field, or its write is missing from the version vector",
             ));
         }
         Ok(self)

@@ -155,13 +155,15 @@ impl OrSet {
                 dots.push(Dot::decode(input)?);
             }
             if dots.is_empty() || !dots.is_sorted_by(|a, b| a < b) {
-                return Err(Error::corruption("an element with no insert, or one twice"));
+                return Err(Error::corruption(
+                    "an OR-set element has no dots (write IDs), or its dots are duplicated or out of order",
+                ));
             }
             set.inserts.writes.insert(element, dots);
         }
         if !set.inserts.is_sound() {
             return Err(Error::corruption(
-                "an element with an insert that was never seen",
+                "an OR-set element has a dot (write ID) that is missing from the set's version vector",
             ));
         }
         if !input.rest().is_empty() {

@@ -218,7 +218,9 @@ impl PnCounter {
         while !input.rest().is_empty() {
             let (actor, deleted) = (Actor::decode(input)?, Deleted::decode(input)?);
             let Some(share) = shares.remove(&actor) else {
-                return Err(Error::corruption("a delete of what nobody has added"));
+                return Err(Error::corruption(
+                    "a counter records a delete for an actor that has no entry in the counter",
+                ));
             };
             shares.insert(actor, share.with_deleted(deleted));
         }

@@ -52,7 +52,9 @@ impl Register {
             if written.value.is_some() {
                 winner.writes.insert(KEY, vec![written]);
             } else if written != nothing() {
-                return Err(Error::corruption("a register that was assigned nothing"));
+                return Err(Error::corruption(
+                    "a CRDT register has write metadata but no value",
+                ));
             }
         }
         let value = Latest(winner).with_rest(input, whole)?;

@@ -354,13 +354,17 @@ impl Share {
             };
             if counter <= upto || counter > at {
                 return Err(Error::corruption(format!(
-                    "an increment {counter} that is folded, or not yet written"
+                    "counter increment {counter} is listed as recent, but it is already in the compacted total or is \
+                     newer than its actor's latest write"
                 )));
             }
             recent.insert(counter, entry);
         }
         if at == 0 || upto > at {
-            return Err(Error::corruption(format!("{upto} of {at} dots folded")));
+            return Err(Error::corruption(format!(
+                "a counter entry is compacted up to write {upto}, but its latest write is {at}: the latest write must \
+                 be nonzero and no earlier"
+            )));
         }
         Ok(Self {
             at,

@@ -237,7 +237,7 @@ impl State {
             _ => {
                 let (mine, theirs) = (self.kind(), other.kind());
                 return Err(Error::corruption(format!(
-                    "a state of kind {theirs} stands beside one of kind {mine}"
+                    "cannot merge a CRDT of kind {theirs} into one of kind {mine}"
                 )));
             }
         }
@@ -312,7 +312,8 @@ impl State {
         input.end()?;
         if state.encode() != bytes {
             return Err(Error::corruption(format!(
-                "a state of kind {kind} that no node writes: out of order, twice, or too long"
+                "a CRDT of kind {kind} is not canonically encoded: it has out-of-order entries, duplicates, or extra \
+                 bytes"
             )));
         }
         Ok(state)

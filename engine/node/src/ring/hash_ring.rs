@@ -127,7 +127,7 @@ impl Ring {
         for (token, node) in &tokens {
             let place = members.place_of(*node).ok_or_else(|| {
                 Error::invalid(format!(
-                    "token {token} belongs to {node}, which is no member"
+                    "token {token} belongs to {node}, which is not a member"
                 ))
             })?;
             has_token[place] = true;
@@ -135,14 +135,14 @@ impl Ring {
         if let Some(place) = has_token.iter().position(|has| !has) {
             let node = members.as_slice()[place].node;
             return Err(Error::invalid(format!(
-                "{node} has no token: each member has at least one"
+                "{node} has no token: give each member at least one"
             )));
         }
         tokens.sort_unstable();
         match tokens.windows(2).find(|pair| pair[0].0 == pair[1].0) {
             None => Ok(tokens),
             Some(pair) => Err(Error::invalid(format!(
-                "token {} is given twice, to {} and to {}: each position has one token",
+                "token {} is assigned twice, to {} and to {}: tokens must be unique",
                 pair[0].0, pair[0].1, pair[1].1
             ))),
         }

@@ -75,13 +75,13 @@ impl FileFormat {
         let (kind, bytes) = (self.kind, header_bytes(N));
         let Some((header, _)) = file.split_at_checked(bytes) else {
             return Err(Error::corruption(format!(
-                "{} bytes are too few for the header of a {kind}, which has {bytes}",
+                "the file is truncated: it has {} bytes, but a {kind} header needs {bytes}",
                 file.len()
             )));
         };
         if &header[..8] != self.magic {
             return Err(Error::corruption(format!(
-                "this is no Kvorum {kind}: the magic differs"
+                "bad magic number: the file is corrupt or is not a Kvorum {kind}"
             )));
         }
         if crc32fast::hash(&header[..bytes - 4]) != u32_at(header, bytes - 4) {
@@ -93,13 +93,14 @@ impl FileFormat {
         if !self.versions.contains(&version) {
             let (oldest, newest) = self.versions.clone().into_inner();
             return Err(Error::invalid(format!(
-                "the {kind} has format {version}, this build reads {oldest} to {newest}: use the build that wrote it"
+                "the {kind} has format {version}, but this build reads formats {oldest} to {newest}: use the build \
+                 that wrote it"
             )));
         }
         let found = u64_at(header, 12);
         if found != id {
             return Err(Error::corruption(format!(
-                "the file holds {kind} {found}, its name says {id}"
+                "the header identifies the file as {kind} {found}, but the file name says {id}"
             )));
         }
         Ok((

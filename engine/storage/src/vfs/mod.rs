@@ -220,7 +220,7 @@ pub trait File: Debug + Send + Sync {
                 let len = self.len()?;
                 return Err(if from < len {
                     Error::io(format!(
-                        "the disk gives no byte at {from} of a file of {len}"
+                        "a read at offset {from} returned no data, although the file has {len} bytes"
                     ))
                 } else {
                     Error::corruption(format!(
@@ -240,7 +240,7 @@ pub trait File: Debug + Send + Sync {
     /// Same as [`read_exact_at`](Self::read_exact_at), for example if the file is truncated during the read.
     fn read_all(&self) -> Result<Vec<u8>> {
         let len = usize::try_from(self.len()?)
-            .map_err(|_| Error::invalid("a file longer than this machine's memory"))?;
+            .map_err(|_| Error::invalid("the file is too large to read into memory"))?;
         let mut bytes = vec![0; len];
         self.read_exact_at(0, &mut bytes)?;
         Ok(bytes)

@@ -16,13 +16,13 @@ pub(super) fn check_name(name: &str) -> Result<()> {
     } else if name.len() > NAME_BYTES_MAX {
         "is longer than 255 bytes"
     } else if name == "." || name == ".." {
-        "leads to another folder"
+        "refers to a folder"
     } else if name.contains(['/', '\\']) {
-        "names a path: names are flat"
+        "contains a path separator"
     } else if name.contains('\0') {
-        "holds a NUL"
+        "contains a NUL byte"
     } else if name == LOCK_NAME {
-        "belongs to the folder's lock"
+        "is reserved for the lock file"
     } else {
         return Ok(());
     };

@@ -129,7 +129,7 @@ impl OsDisk {
             Ok(found) if found.is_file() => Ok(path),
             Ok(_) => Err(no_such_file(&path)),
             Err(error) if error.kind() == ErrorKind::NotFound => Err(no_such_file(&path)),
-            Err(error) => Err(report(&error, "look at", &path)),
+            Err(error) => Err(report(&error, "read the metadata of", &path)),
         }
     }
 
@@ -207,7 +207,7 @@ impl Vfs for OsDisk {
         match fs::metadata(&path) {
             Ok(found) => Ok(found.is_file()),
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(false),
-            Err(error) => Err(report(&error, "look at", &path)),
+            Err(error) => Err(report(&error, "read the metadata of", &path)),
         }
     }
 
@@ -329,7 +329,7 @@ fn make_folder(path: &Path) -> Result<()> {
 fn sync_folder(path: &Path) -> Result<()> {
     fs::File::open(path)
         .and_then(|folder| sync_all(&folder))
-        .map_err(|error| report(&error, "sync the folder", path))
+        .map_err(|error| report(&error, "fsync the folder", path))
 }
 
 /// Does nothing. Outside Unix, a directory can't be opened as a file to fsync it, and NTFS journals directory changes

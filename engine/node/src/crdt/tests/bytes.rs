@@ -108,7 +108,12 @@ fn an_element_whose_insert_was_never_seen_is_rejected() {
     // The last byte is the counter of the element's dot. Change it to a write that the set has not seen.
     *bytes.last_mut().unwrap() = 2;
     let error = State::decode(Kind::OrSet, &bytes).unwrap_err();
-    assert!(error.to_string().contains("never seen"), "{error}");
+    assert!(
+        error
+            .to_string()
+            .contains("missing from the set's version vector"),
+        "{error}"
+    );
 }
 
 #[test]
@@ -119,5 +124,8 @@ fn decoding_rejects_a_gcounter_with_decrements() {
     let mut bytes = counter.encode();
     bytes[0] = State::empty(Kind::GCounter).encode()[0];
     let error = State::decode(Kind::GCounter, &bytes).unwrap_err();
-    assert!(error.to_string().contains("taken from"), "{error}");
+    assert!(
+        error.to_string().contains("contains a decrement"),
+        "{error}"
+    );
 }

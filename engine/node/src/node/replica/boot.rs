@@ -65,7 +65,7 @@ impl Replica {
         } = Survey::of(&store, id, &keys)?;
         if let Some(owner) = metadata.identity.filter(|owner| *owner != id) {
             return Err(Error::invalid(format!(
-                "this is the disk of {owner}, and {id} was to use it: one disk is one node's; give {id} an empty one"
+                "this disk belongs to {owner}, so {id} cannot use it: give {id} its own disk or an empty one"
             )));
         }
         (found.repair_epoch, found.content) = (metadata.repair_epoch, metadata.content);

@@ -110,7 +110,7 @@ pub(super) fn named_by(key: &[u8]) -> Result<(NodeId, u64)> {
         .split_first_chunk::<5>()
         .and_then(|([_, target @ ..], number)| Some((target, number.try_into().ok()?)));
     let (target, number) =
-        parts.ok_or_else(|| Error::corruption("a hint under a key that is none of a hint"))?;
+        parts.ok_or_else(|| Error::corruption("a stored hint has a malformed key"))?;
     Ok((
         NodeId(u32::from_be_bytes(*target)),
         u64::from_be_bytes(number),

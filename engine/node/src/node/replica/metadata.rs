@@ -106,7 +106,7 @@ impl Metadata {
 
 fn damaged(key: &[u8]) -> Error {
     Error::corruption(format!(
-        "the record '{}' makes no sense",
+        "the node metadata record '{}' is malformed",
         key.escape_ascii()
     ))
 }

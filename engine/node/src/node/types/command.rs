@@ -266,5 +266,7 @@ pub(crate) fn take_optional(input: &mut Reader<'_>) -> Result<Option<u64>> {
 }
 
 fn unknown(what: &str, tag: u8) -> Error {
-    Error::corruption(format!("no {what} has the tag {tag}"))
+    Error::corruption(format!(
+        "a replicated log entry has the unknown {what} tag {tag}"
+    ))
 }

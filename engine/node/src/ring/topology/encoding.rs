@@ -73,7 +73,11 @@ impl Topology {
             coming: match reader.byte()? {
                 0 => None,
                 1 => Some(pending(&mut reader)?),
-                other => return Err(Error::corruption(format!("a topology of kind {other}"))),
+                other => {
+                    return Err(Error::corruption(format!(
+                        "a topology has the invalid pending-change flag {other}"
+                    )));
+                }
             },
         };
         reader.end()?;
@@ -103,7 +107,7 @@ fn count(reader: &mut Reader<'_>, limit: usize) -> Result<usize> {
     match usize::try_from(count) {
         Ok(count) if count <= limit => Ok(count),
         _ => Err(Error::corruption(format!(
-            "a topology with {count} of what there are at most {limit}"
+            "a list in a topology has {count} entries, but the limit is {limit}"
         ))),
     }
 }
@@ -118,7 +122,9 @@ fn members(reader: &mut Reader<'_>) -> Result<Vec<Member>> {
             weight: reader.varint32()?,
         });
     }
-    MemberList::new(list.clone()).map_err(|why| Error::corruption(format!("a topology: {why}")))?;
+    MemberList::new(list.clone()).map_err(|why| {
+        Error::corruption(format!("a topology has an invalid member list ({why})"))
+    })?;
     Ok(list)
 }
 

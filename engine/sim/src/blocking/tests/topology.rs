@@ -367,7 +367,10 @@ fn a_disk_that_belongs_to_another_node_is_rejected() {
     drop(on([0, 1]).unwrap());
     drop(on([0, 1]).unwrap());
     let refused = on([1, 0]).unwrap_err();
-    assert!(refused.to_string().contains("the disk of n2"), "{refused}");
+    assert!(
+        refused.to_string().contains("this disk belongs to n2"),
+        "{refused}"
+    );
 }
 
 #[test]

@@ -21,18 +21,20 @@ pub fn check_plan<T: Describe>(levels: &Levels<T>, plan: &CompactionPlan) -> Res
     let mut leaving = BTreeSet::new();
     for id in plan.files() {
         if !leaving.insert(id) {
-            return Err(Error::invalid(format!("file {id} is named twice")));
+            return Err(Error::invalid(format!(
+                "the compaction plan lists SSTable {id} twice"
+            )));
         }
     }
     if leaving.is_empty() {
-        return Err(Error::invalid("the plan names no table"));
+        return Err(Error::invalid("the compaction plan lists no SSTables"));
     }
     let found: Vec<(RunPlace, &TableMeta)> = (plan.tables(levels))
         .map(|(place, table)| (place, table.meta()))
         .collect();
     if found.len() != leaving.len() {
         return Err(Error::invalid(format!(
-            "the plan names {} files, {} of them are where it says",
+            "the compaction plan lists {} SSTables, but only {} of them are in the sorted runs that it specifies",
             leaving.len(),
             found.len()
         )));
@@ -44,7 +46,7 @@ pub fn check_plan<T: Describe>(levels: &Levels<T>, plan: &CompactionPlan) -> Res
     };
     if usize::from(target.level) >= LEVELS_MAX {
         return Err(Error::invalid(format!(
-            "there is no level {}",
+            "the compaction plan targets level {}, which does not exist",
             target.level
         )));
     }
@@ -61,7 +63,7 @@ pub fn check_plan<T: Describe>(levels: &Levels<T>, plan: &CompactionPlan) -> Res
             for pair in sorted.windows(2) {
                 if pair[0].end > pair[1].smallest {
                     return Err(Error::invalid(format!(
-                        "files {} and {} overlap and would move into one run",
+                        "SSTables {} and {} overlap, so compaction cannot move them into the same sorted run",
                         pair[0].id, pair[1].id
                     )));
                 }
@@ -99,7 +101,7 @@ impl<'a, T: Describe> Staying<'a, T> {
             for (beneath, other) in self.touching(&table.smallest, &table.end) {
                 if place.is_newer_than(beneath) {
                     return Err(Error::invalid(format!(
-                        "file {} would be dropped, and what it hides in file {} would come back",
+                        "dropping SSTable {} could resurrect overwritten or deleted data in the older SSTable {}",
                         table.id, other.id
                     )));
                 }
@@ -115,7 +117,8 @@ impl<'a, T: Describe> Staying<'a, T> {
                 let up = target.is_newer_than(other_place) && other_place.is_newer_than(place);
                 if down || up {
                     return Err(Error::invalid(format!(
-                        "file {} would pass file {}, which overlaps it",
+                        "compaction would move data from SSTable {} past the overlapping SSTable {}, which would \
+                         reorder newer and older writes",
                         table.id, other.id
                     )));
                 }
@@ -127,7 +130,7 @@ impl<'a, T: Describe> Staying<'a, T> {
     fn check_target(&self, target: RunPlace, from: &[u8], to: &[u8]) -> Result<()> {
         match self.touching(from, to).find(|(place, _)| *place == target) {
             Some((_, other)) => Err(Error::invalid(format!(
-                "what is written would overlap file {} in run {} of level {}",
+                "the compaction output would overlap SSTable {} in sorted run {} of level {}",
                 other.id, target.run, target.level
             ))),
             None => Ok(()),

@@ -217,7 +217,9 @@ impl<T: Describe + Clone> Levels<T> {
         let mut gone = BTreeSet::new();
         for &id in removed {
             if !gone.insert(id) {
-                return Err(Error::corruption(format!("file {id} removed twice")));
+                return Err(Error::corruption(format!(
+                    "SSTable {id} is removed twice in one manifest edit"
+                )));
             }
         }
         let leaves = gone.clone();
@@ -227,13 +229,15 @@ impl<T: Describe + Clone> Levels<T> {
             let id = table.meta().id;
             if usize::from(place.level) >= LEVELS_MAX {
                 return Err(Error::corruption(format!(
-                    "file {id} in level {}, the last is {}",
+                    "SSTable {id} is added to level {}, but the last level is {}",
                     place.level,
                     LEVELS_MAX - 1
                 )));
             }
             if !ids_joining.insert(id) {
-                return Err(Error::corruption(format!("file {id} added twice")));
+                return Err(Error::corruption(format!(
+                    "SSTable {id} is added twice in one manifest edit"
+                )));
             }
             let key = (place.level, core::cmp::Reverse(place.run));
             joining.entry(key).or_default().push(table);
@@ -247,7 +251,9 @@ impl<T: Describe + Clone> Levels<T> {
                 if gone.remove(id) {
                     leaving += 1;
                 } else if ids_joining.contains(id) {
-                    return Err(Error::corruption(format!("file {id} is there already")));
+                    return Err(Error::corruption(format!(
+                        "cannot add SSTable {id}: it is already in the LSM tree"
+                    )));
                 }
             }
             let mut tables = joining
@@ -268,7 +274,7 @@ impl<T: Describe + Clone> Levels<T> {
         }
         if let Some(id) = gone.first() {
             return Err(Error::corruption(format!(
-                "file {id} removed, but not there"
+                "cannot remove SSTable {id}: it is not in the LSM tree"
             )));
         }
         for ((level, core::cmp::Reverse(run)), tables) in joining {

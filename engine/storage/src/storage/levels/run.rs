@@ -35,13 +35,16 @@ impl<T: Describe> SortedRun<T> {
     /// Returns [`Error::Corruption`] if `tables` is empty, an SSTable has an empty key range, or two SSTables overlap.
     pub fn new(place: RunPlace, mut tables: Vec<T>) -> Result<Self> {
         if tables.is_empty() {
-            return Err(Error::corruption(format!("run {} is empty", place.run)));
+            return Err(Error::corruption(format!(
+                "sorted run {} is empty",
+                place.run
+            )));
         }
         tables.cold_sort_by(|a, b| a.meta().smallest.cmp(&b.meta().smallest));
         for table in tables.iter().map(Describe::meta) {
             if table.smallest >= table.end {
                 return Err(Error::corruption(format!(
-                    "file {} has an empty range: {:?} to {:?}",
+                    "SSTable {} has an empty key range: {:?} to {:?}",
                     table.id, table.smallest, table.end
                 )));
             }
@@ -50,7 +53,7 @@ impl<T: Describe> SortedRun<T> {
             let (a, b) = (pair[0].meta(), pair[1].meta());
             if a.end > b.smallest {
                 return Err(Error::corruption(format!(
-                    "files {} and {} of run {} in level {} overlap at {:?}",
+                    "SSTables {} and {} of sorted run {} in level {} overlap at key {:?}",
                     a.id, b.id, place.run, place.level, b.smallest
                 )));
             }

@@ -87,28 +87,37 @@ fn an_invalid_edit_is_reported_as_corruption() {
         Err(Error::Corruption { detail }) => detail,
         other => panic!("{other:?}"),
     };
-    assert_eq!(refusal(vec![], &[99]), "file 99 removed, but not there");
-    assert_eq!(refusal(vec![], &[5, 5]), "file 5 removed twice");
+    assert_eq!(
+        refusal(vec![], &[99]),
+        "cannot remove SSTable 99: it is not in the LSM tree"
+    );
+    assert_eq!(
+        refusal(vec![], &[5, 5]),
+        "SSTable 5 is removed twice in one manifest edit"
+    );
     let same = || meta(3, b"a", b"b");
     assert_eq!(
         refusal(vec![(at(2, 1), same())], &[]),
-        "file 3 is there already"
+        "cannot add SSTable 3: it is already in the LSM tree"
     );
     assert_eq!(
         refusal(vec![(at(2, 1), same()), (at(3, 1), same())], &[3]),
-        "file 3 added twice"
+        "SSTable 3 is added twice in one manifest edit"
     );
     assert_eq!(
         refusal(vec![(at(7, 1), meta(9, b"a", b"b"))], &[]),
-        "file 9 in level 7, the last is 6"
+        "SSTable 9 is added to level 7, but the last level is 6"
     );
     let crossing = refusal(vec![(at(1, 10), meta(9, b"l", b"n"))], &[]);
     assert_eq!(
         crossing,
-        "files 6 and 9 of run 10 in level 1 overlap at b\"l\""
+        "SSTables 6 and 9 of sorted run 10 in level 1 overlap at key b\"l\""
     );
     let empty = refusal(vec![(at(2, 1), meta(9, b"b", b"b"))], &[]);
-    assert!(empty.starts_with("file 9 has an empty range"), "{empty}");
+    assert!(
+        empty.starts_with("SSTable 9 has an empty key range"),
+        "{empty}"
+    );
     assert!(
         levels
             .apply(vec![(at(1, 10), meta(9, b"l", b"n"))], &[6, 7])
@@ -200,7 +209,7 @@ proptest! {
 }
 
 #[test]
-#[ignore = "prints figures of engine/benches/README.md"]
+#[ignore = "prints benchmark results"]
 #[allow(clippy::disallowed_methods)]
 fn benchmark_sstable_lookup_in_a_sorted_run() {
     let key = |at: u64| format!("{:016}", at * 1000);

@@ -90,7 +90,7 @@ impl VersionEdit {
                 FIELD_LAST_SEQUENCE => edit.last_sequence = Some(reader.varint()?),
                 field => {
                     return Err(Error::corruption(format!(
-                        "no part of an edit has the tag {field}"
+                        "a manifest edit has the unknown field tag {field}"
                     )));
                 }
             }

@@ -107,7 +107,7 @@ impl Manifest {
     pub fn create(vfs: Arc<dyn Vfs>) -> Result<(Self, ManifestState)> {
         if !manifests(&*vfs)?.is_empty() {
             return Err(Error::invalid(
-                "there is a manifest already: open the store instead",
+                "a manifest already exists: open the store instead of creating it",
             ));
         }
         let state = ManifestState::default();
@@ -166,7 +166,9 @@ impl Manifest {
 
     fn read(vfs: &dyn Vfs) -> Result<(Box<dyn File>, ManifestContent)> {
         let Some(id) = manifests(vfs)?.pop() else {
-            return Err(Error::invalid("there is no manifest: this is no store"));
+            return Err(Error::invalid(
+                "the folder has no manifest, so it is not a Kvorum store: check the path",
+            ));
         };
         let file = vfs.open(&manifest_file_name(id))?;
         let read = read::read(id, &file.read_all()?)?;
@@ -222,7 +224,7 @@ impl Manifest {
     pub fn commit(&mut self, edit: &VersionEdit) -> Result<()> {
         if let Some(why) = &self.poison {
             return Err(Error::io(format!(
-                "the manifest takes no edit since {why}: open the store again"
+                "the manifest is read-only because {why}: check the disk, then reopen the store"
             )));
         }
         let next = self.state.after(edit)?;
@@ -256,7 +258,9 @@ impl Manifest {
                 .truncate(self.bytes)
                 .and_then(|()| self.file.sync());
             if cut.is_err() {
-                self.poison = Some(format!("an edit was not written ({error})"));
+                self.poison = Some(format!(
+                    "a write failed and could not be rolled back ({error})"
+                ));
                 // The truncation may have reached the OS page cache but not the disk. After a
                 // reboot, the store reads what is really on disk. If it is reopened without one, it
                 // reads the cached file, which may end in a sync marker and look durable even
@@ -267,7 +271,7 @@ impl Manifest {
             return Err(error);
         }
         if let Err(error) = self.file.sync() {
-            self.poison = Some(format!("an edit was not synced ({error})"));
+            self.poison = Some(format!("an fsync failed ({error})"));
             return Err(error);
         }
         self.bytes += record.len() as u64;
@@ -311,7 +315,9 @@ impl Manifest {
             }
         };
         if let Err(error) = draft.publish(&*self.vfs) {
-            self.poison = Some(format!("a new manifest was not given its name ({error})"));
+            self.poison = Some(format!(
+                "the rename or directory fsync that installs a new manifest failed ({error})"
+            ));
             return;
         }
         let old = manifest_file_name(self.id);

@@ -58,7 +58,7 @@ pub(super) fn read(id: FileId, file: &[u8]) -> Result<ManifestContent> {
         };
         if record.number != read.next_number {
             let what = format!(
-                "record {} stands where record {} belongs",
+                "found record {} where record {} was expected",
                 record.number, read.next_number
             );
             return Err(damaged(id, offset, &what));
@@ -77,11 +77,15 @@ pub(super) fn read(id: FileId, file: &[u8]) -> Result<ManifestContent> {
     }
     read.whole_bytes = offset as u64;
     if read.whole_bytes < header.snapshot_bytes {
-        return Err(damaged(id, offset, "the snapshot does not hold"));
+        return Err(damaged(
+            id,
+            offset,
+            "the manifest's initial snapshot is truncated or corrupt",
+        ));
     }
     if let Some(witness) = witness(file, id, offset, read.next_number) {
         let what = format!(
-            "record {} does not hold, and was synced: so says the record at byte {witness}",
+            "record {} is corrupt, although the record at byte {witness} shows that it was fsynced",
             read.next_number
         );
         return Err(damaged(id, offset, &what));

@@ -47,7 +47,7 @@ impl ManifestState {
         for (place, file) in &edit.removed {
             if self.levels.find(*file).map(|(at, _)| at) != Some(*place) {
                 return Err(Error::corruption(format!(
-                    "table {file} is removed from run {} of level {}, where it is not",
+                    "cannot remove SSTable {file}: it is not in sorted run {} of level {}",
                     place.run, place.level
                 )));
             }
@@ -67,13 +67,21 @@ impl ManifestState {
             .map(|(place, meta)| place.run.max(meta.id))
             .max();
         next.next_file = next.next_file.max(used.unwrap_or(0).saturating_add(1));
-        advance("log minimum", &mut next.log_min, edit.log_min)?;
-        advance("next file", &mut next.next_file, edit.next_file)?;
+        advance(
+            "oldest live WAL segment number",
+            &mut next.log_min,
+            edit.log_min,
+        )?;
+        advance("next file number", &mut next.next_file, edit.next_file)?;
         let last_sequence = edit.last_sequence;
-        advance("last sequence", &mut next.last_sequence, last_sequence)?;
+        advance(
+            "last sequence number",
+            &mut next.last_sequence,
+            last_sequence,
+        )?;
         if next.last_sequence > SEQUENCE_MAX {
             return Err(Error::corruption(
-                "the last sequence is past the last there is",
+                "the last sequence number exceeds the maximum",
             ));
         }
         next.next_file = next.next_file.max(next.log_min);
@@ -108,20 +116,20 @@ const TABLE_BYTES: usize = 60;
 
 fn check_table(meta: &TableMeta) -> Result<()> {
     let what = if meta.smallest.len().max(meta.end.len()) > RANGE_BOUND_BYTES_MAX {
-        "has a key past the limit"
+        "has a boundary key that exceeds the size limit"
     } else if meta.sequence_min > meta.sequence_max || meta.sequence_max > SEQUENCE_MAX {
-        "has impossible sequences"
+        "has an invalid range of sequence numbers"
     } else {
         return Ok(());
     };
-    Err(Error::corruption(format!("table {} {what}", meta.id)))
+    Err(Error::corruption(format!("SSTable {} {what}", meta.id)))
 }
 
 fn advance(what: &str, number: &mut u64, to: Option<u64>) -> Result<()> {
     let Some(to) = to else { return Ok(()) };
     if to < *number {
         return Err(Error::corruption(format!(
-            "the {what} goes back from {number} to {to}"
+            "a manifest edit decreases the {what} from {number} to {to}"
         )));
     }
     *number = to;

@@ -100,7 +100,7 @@ pub(super) fn manifest_is_not_missing(files: &[String]) -> Result<()> {
     match files.iter().find(ours) {
         None => Ok(()),
         Some(name) => Err(Error::corruption(format!(
-            "'{name}' is there and no manifest is: nothing was changed; rebuild this node from its replicas, \
+            "the folder contains '{name}' but no manifest: nothing was changed; rebuild this node from its replicas, \
              or repair the store"
         ))),
     }
@@ -139,7 +139,7 @@ pub fn scrub(
             TableReader::open(vfs.open(&name)?, Some(Arc::clone(meta)), &context)
                 .and_then(|table| table.verify(&mut |_| {}))
         } else {
-            Err(Error::corruption("the file is not there"))
+            Err(Error::corruption("the file is missing"))
         };
         // If the store is open, a compaction may have deleted this SSTable in the meantime. That is not corruption.
         if checked.is_err() && Manifest::inspect(&**vfs)?.levels.find(meta.id).is_none() {

@@ -94,7 +94,7 @@ impl Maintenance {
     pub(super) fn announce_to(&self, listener: Listener) -> Result<()> {
         self.listener
             .set(listener)
-            .map_err(|_| Error::invalid("this store already has a pool: stop it first"))
+            .map_err(|_| Error::invalid("a background pool or listener was already attached to this store: reopen the store to attach another"))
     }
 
     /// Notifies the listener, if there is one, that a flush or compaction may be due.

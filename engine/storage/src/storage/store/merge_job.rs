@@ -79,13 +79,17 @@ impl MergeJob {
             ..
         } = *plan
         else {
-            return Err(Error::invalid("only a merge takes a job"));
+            return Err(Error::invalid(
+                "a compaction job requires a merge plan, not a move or a drop",
+            ));
         };
         let mut sources = Vec::new();
         let mut deletes = Vec::new();
         for input in plan.inputs() {
             let Some(run) = view.levels.run(input.place()) else {
-                return Err(Error::corruption("a plan names a run that is not there"));
+                return Err(Error::corruption(
+                    "the compaction plan refers to a sorted run that does not exist",
+                ));
             };
             let taken = run.tables().iter();
             let taken = taken.filter(|table| input.tables.contains(&table.meta().id));

@@ -147,8 +147,8 @@ pub(super) fn check_log(files: &[String], state: &ManifestState) -> Result<()> {
     let made = state.log_min > 0 && state.log_min < state.next_file;
     if made && !files.contains(&name) {
         return Err(Error::corruption(format!(
-            "the log '{name}' is missing: nothing was changed; rebuild this node from its replicas, or repair \
-             the store and lose the writes that are in no table"
+            "the WAL segment '{name}' is missing: nothing was changed; rebuild this node from its replicas, or repair \
+             the store and lose the writes that were not flushed to an SSTable"
         )));
     }
     Ok(())

@@ -120,7 +120,12 @@ pub fn repair(vfs: &Arc<dyn Vfs>) -> Result<RepairReport> {
         if report.manifest {
             vfs.remove(&name)?;
         } else {
-            set_aside(&**vfs, &name, "it is not whole", &mut report)?;
+            set_aside(
+                &**vfs,
+                &name,
+                "the manifest is corrupt or unreadable",
+                &mut report,
+            )?;
         }
     }
     vfs.sync_dir()?;
@@ -143,7 +148,9 @@ fn whole(
 ) -> Result<Option<Arc<TableMeta>>> {
     let name = table_file_name(id);
     if !vfs.exists(&name)? {
-        report.set_aside.push(format!("{name}: it is not there"));
+        report
+            .set_aside
+            .push(format!("{name}: the file is missing"));
         return Ok(None);
     }
     let file = vfs.open(&name)?;
@@ -151,7 +158,10 @@ fn whole(
         .and_then(|table| table.verify(&mut |_| {}).map(|()| Arc::clone(table.meta())));
     match read {
         Ok(meta) if meta.id != id => {
-            let why = format!("it is table {} by its own account", meta.id);
+            let why = format!(
+                "its contents identify it as SSTable {}, which does not match its file name",
+                meta.id
+            );
             set_aside(&**vfs, &name, &why, report)?;
             Ok(None)
         }

@@ -96,7 +96,7 @@ impl Store {
         snapshot.belongs_to(&self.snapshots)?;
         if !self.env.is_poisoned() {
             return Err(Error::invalid(
-                "this store takes writes: read at the snapshot",
+                "cannot roll back a store that still accepts writes: read from the snapshot instead",
             ));
         }
         self.views.return_to(snapshot.sequence);

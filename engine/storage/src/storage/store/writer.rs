@@ -86,7 +86,9 @@ impl StoreWriter {
         let last = first + batch.len() as u64 - 1;
         if last > SEQUENCE_MAX {
             return Err(Error::Overloaded {
-                detail: format!("this store has done {SEQUENCE_MAX} writes: copy it to a new one"),
+                detail: format!(
+                    "this store has used all {SEQUENCE_MAX} sequence numbers: copy its data to a new store"
+                ),
             });
         }
         let mode = match durability {

@@ -114,7 +114,7 @@ impl TableBuilder {
         let raw_bytes = entry.key.len() + entry.value.len();
         if raw_bytes > RECORD_BYTES_MAX {
             return Err(Error::TooLarge {
-                what: "a table's entry",
+                what: "an SSTable entry",
                 actual: raw_bytes,
                 limit: RECORD_BYTES_MAX,
             });
@@ -174,7 +174,7 @@ impl TableBuilder {
     pub fn add_range_delete(&mut self, delete: RangeDelete) -> Result<()> {
         if delete.from >= delete.to {
             return Err(Error::invalid(
-                "a range tombstone ends above its start, or it covers nothing",
+                "a range tombstone's end key must be greater than its start key",
             ));
         }
         assert!(
@@ -232,7 +232,9 @@ impl TableBuilder {
 
     fn write_chunk(&mut self) -> Result<()> {
         if self.written_bytes == 0 && !self.file.is_empty()? {
-            return Err(Error::invalid("a table goes to an empty file"));
+            return Err(Error::invalid(
+                "cannot write an SSTable to a file that is not empty",
+            ));
         }
         self.body.update(&self.chunk);
         self.file.append(&self.chunk)?;
@@ -264,7 +266,9 @@ impl TableBuilder {
     /// - Returns an I/O error if a write or the fsync fails.
     pub fn finish(mut self, id: FileId) -> Result<TableMeta> {
         if self.is_empty() {
-            return Err(Error::invalid("a table holds at least one entry"));
+            return Err(Error::invalid(
+                "cannot finish an empty SSTable: add at least one entry",
+            ));
         }
         if !self.block.is_empty() {
             self.finish_block()?;
@@ -324,7 +328,7 @@ impl TableBuilder {
 /// either small or holds one entry of at most [`RECORD_BYTES_MAX`] bytes.
 fn bytes_of(bytes: usize) -> Result<u32> {
     u32::try_from(bytes).map_err(|_| Error::TooLarge {
-        what: "a table's block",
+        what: "an SSTable block",
         actual: bytes,
         limit: u32::MAX as usize,
     })

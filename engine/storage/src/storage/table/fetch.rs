@@ -190,7 +190,8 @@ impl BlockSource<'_> {
             self.read_window(handle, ahead)?;
             covered = ahead.covered(handle);
         }
-        let sealed = covered.ok_or_else(|| Error::corruption("a block outside its section"))?;
+        let sealed = covered
+            .ok_or_else(|| Error::corruption("an SSTable block extends outside its section"))?;
         let frame = match check(&sealed, handle.offset)? {
             SealedForm::Lz4(block) => self.decompressed(&block)?,
             SealedForm::Raw(bytes) if fill == FillCache::No => {

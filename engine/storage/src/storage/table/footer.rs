@@ -93,7 +93,8 @@ impl TableFooter {
         }
         if version != FORMAT_VERSION {
             return Err(Error::corruption(format!(
-                "the table has format {version}, this build reads {FORMAT_VERSION}: use the build that wrote it"
+                "the SSTable has format {version}, but this build reads format {FORMAT_VERSION}: use the build that \
+                 wrote it"
             )));
         }
         footer.check(file_bytes)?;
@@ -108,14 +109,14 @@ impl TableFooter {
                 Some(end) if section.offset == at => at = end,
                 _ => {
                     return Err(Error::corruption(
-                        "a table's sections overlap or leave gaps",
+                        "an SSTable's sections overlap or leave gaps",
                     ));
                 }
             }
         }
         if at.checked_add(FOOTER_BYTES as u64) != Some(file_bytes) {
             return Err(Error::corruption(
-                "a table's sections and its length do not fit together",
+                "the section sizes in an SSTable's footer do not match the file size",
             ));
         }
         Ok(())

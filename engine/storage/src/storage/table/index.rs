@@ -183,7 +183,7 @@ pub(super) fn handle_at(block: &Block, index: usize, limit: u64) -> Result<Handl
     let handle = Handle::decode(block.value(&block.slot(index)?))?;
     if handle.end() > limit {
         return Err(Error::corruption(
-            "a table's index names a block beyond its section",
+            "an SSTable's index points to a block beyond the end of its section",
         ));
     }
     Ok(handle)

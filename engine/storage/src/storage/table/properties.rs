@@ -71,7 +71,7 @@ impl Properties {
         meta.end = Bytes::copy_from_slice(reader.slice(section.len())?);
         let filter_name = reader.slice(section.len())?;
         let filter_name = core::str::from_utf8(filter_name)
-            .map_err(|_| Error::corruption("a table's filter has a name that is no text"))?;
+            .map_err(|_| Error::corruption("an SSTable's filter name is not valid UTF-8"))?;
         let filter_name = filter_name.to_owned();
         reader.end()?;
         Ok(Self {

@@ -41,7 +41,7 @@ pub(super) fn decode(section: &Bytes) -> Result<Vec<RangeDelete>> {
     let count = reader.varint()?;
     if count > section.len() as u64 / BYTES_MIN {
         return Err(Error::corruption(
-            "more range tombstones than fit their section",
+            "an SSTable's range tombstone count is too large for its section",
         ));
     }
     let mut deletes = Vec::with_capacity(count as usize);
@@ -50,7 +50,9 @@ pub(super) fn decode(section: &Bytes) -> Result<Vec<RangeDelete>> {
         let to = Bytes::copy_from_slice(reader.slice(section.len())?);
         let sequence = reader.varint()?;
         if from >= to {
-            return Err(Error::corruption("a range tombstone that covers nothing"));
+            return Err(Error::corruption(
+                "an SSTable has a range tombstone with an empty key range",
+            ));
         }
         deletes.push(RangeDelete { from, to, sequence });
     }

@@ -150,7 +150,9 @@ impl TableReader {
             top => Some(Block::parse(top)?),
         };
         if top.as_ref().map_or(0, Block::count) as u64 != properties.partitions {
-            return Err(Error::corruption("a table's top index misses partitions"));
+            return Err(Error::corruption(
+                "an SSTable's top-level index does not match the partition count in its properties",
+            ));
         }
         let mut data_end = footer.filter.offset;
         if let Some(top) = &top {
@@ -192,11 +194,11 @@ impl TableReader {
         for index in 0..top.count() {
             let handle = handle_at(top, index, end)?;
             let start = handle.offset.checked_sub(self.data_end);
-            let start = start.ok_or_else(|| Error::corruption("a partition among data blocks"))?;
+            let start = start.ok_or_else(|| Error::corruption("an SSTable's top-level index points into the data blocks instead of at an index partition"))?;
             let sealed = section.slice(start as usize..(handle.end() - self.data_end) as usize);
             let block = Block::parse(unseal(sealed, handle.offset)?)?;
             let first = u32::try_from(data_blocks)
-                .map_err(|_| Error::corruption("a table with more blocks than bytes"))?;
+                .map_err(|_| Error::corruption("an SSTable's index lists too many data blocks"))?;
             data_blocks += block.count();
             partitions.push(PinnedPartition { block, first });
         }

@@ -38,7 +38,7 @@ impl FileScan<'_> {
         if bytes > held {
             let left = self.end() - self.at;
             if bytes > left {
-                return Err(self.wrong("has a block that reaches into its footer"));
+                return Err(self.wrong("a block extends into the footer"));
             }
             // Refill from the start of the block. This rereads the part that is already buffered, which is only a few
             // KiB per chunk.
@@ -57,7 +57,7 @@ impl FileScan<'_> {
 
     fn block(&mut self, handle: Handle) -> Result<Block> {
         if handle.offset != self.at {
-            return Err(self.wrong("has blocks that overlap or leave gaps"));
+            return Err(self.wrong("blocks overlap or leave gaps"));
         }
         let sealed = self.take(handle.sealed_bytes())?;
         Block::parse(unseal(sealed, handle.offset)?)
@@ -69,7 +69,7 @@ impl FileScan<'_> {
 }
 
 fn wrong(id: u64, at: u64, what: &str) -> Error {
-    Error::corruption(format!("table {id} {what}, near offset {at}"))
+    Error::corruption(format!("SSTable {id}, near offset {at}: {what}"))
 }
 
 /// The SSTable properties recomputed from the entries, for comparison with the stored properties.
@@ -104,7 +104,7 @@ impl TableReader {
             last: None,
         };
         if read_footer(self.file(), self.file().len()?)? != self.footer {
-            return Err(scan.wrong("has another footer than when it was opened"));
+            return Err(scan.wrong("the footer has changed since the file was opened"));
         }
         self.verify_data(&mut scan, &mut tally)?;
         if let Some(top) = self.top() {
@@ -114,7 +114,7 @@ impl TableReader {
         }
         let (sections_at, end) = (scan.at, scan.end());
         if sections_at != self.footer.filter.offset {
-            return Err(scan.wrong("has a gap before its filter"));
+            return Err(scan.wrong("there is a gap before the filter block"));
         }
         let sections = scan.take(end - sections_at)?;
         for section in [
@@ -128,7 +128,7 @@ impl TableReader {
             unseal(sections.slice(start..start + sealed), section.offset)?;
         }
         if scan.body.clone().finalize() != self.meta().checksum {
-            return Err(scan.wrong("fails the checksum of the whole file"));
+            return Err(scan.wrong("the checksum of the whole file does not match"));
         }
         self.verify_counts(tally)
     }
@@ -145,14 +145,18 @@ impl TableReader {
                 tally.properties.data_blocks += 1;
                 let lower = bound_of(&partition, index)?;
                 if index == 0 && bound_of(top, number)? != lower {
-                    return Err(scan.wrong("has a top index that differs from its partition"));
+                    return Err(scan.wrong(
+                        "the top-level index key differs from the first key of its index partition",
+                    ));
                 }
                 if tally
                     .last
                     .as_ref()
                     .is_some_and(|last| !precedes(last, &lower))
                 {
-                    return Err(scan.wrong("has an index bound that is not above the block before"));
+                    return Err(scan.wrong(
+                        "an index key does not sort after the last entry of the previous block",
+                    ));
                 }
                 self.verify_block(&block, &lower, tally)
                     .map_err(|error| match error {
@@ -176,20 +180,26 @@ impl TableReader {
             block.rebuild_key(&slot, &mut key);
             let here = (key, slot.sequence);
             if index == 0 && precedes(&here, lower) {
-                return Err(Error::corruption("has an index bound above its block"));
+                return Err(Error::corruption(
+                    "an index key sorts after the first entry of its block",
+                ));
             }
             if tally
                 .last
                 .as_ref()
                 .is_some_and(|last| !precedes(last, &here))
             {
-                return Err(Error::corruption("has entries out of order"));
+                return Err(Error::corruption("entries are out of order"));
             }
             if block.rank(&here.0, |newer| newer > here.1)? != index {
-                return Err(Error::corruption("has an entry that no search finds"));
+                return Err(Error::corruption(
+                    "an entry cannot be found by searching its block",
+                ));
             }
             if !self.filter.may_contain(hash64(&here.0)) {
-                return Err(Error::corruption("has a key that its filter denies"));
+                return Err(Error::corruption(
+                    "the filter reports a stored key as absent",
+                ));
             }
             let meta = &mut tally.properties.meta;
             meta.entries += 1;
@@ -233,7 +243,7 @@ impl TableReader {
             return Ok(());
         }
         Err(Error::corruption(format!(
-            "table {} says {:?} of itself and holds {counted:?}",
+            "the properties of SSTable {} do not match its contents: stored {:?}, computed {counted:?}",
             self.meta().id,
             self.properties
         )))

@@ -354,10 +354,14 @@ fn check_next(reader: &mut Reader<'_>) -> Result<()> {
             let from = reader.slice(RANGE_BOUND_BYTES_MAX)?;
             let to = reader.slice(RANGE_BOUND_BYTES_MAX)?;
             if from >= to {
-                return Err(Error::corruption("a range delete that holds no key"));
+                return Err(Error::corruption("a range delete has an empty key range"));
             }
         }
-        tag => return Err(Error::corruption(format!("no operation has the tag {tag}"))),
+        tag => {
+            return Err(Error::corruption(format!(
+                "a write batch has the unknown operation tag {tag}"
+            )));
+        }
     }
     Ok(())
 }

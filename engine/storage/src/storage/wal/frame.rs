@@ -43,7 +43,7 @@ use crate::{Error, Result};
 
 const FORMAT: FileFormat = FileFormat {
     magic: b"KVORUMWL",
-    kind: "log segment",
+    kind: "WAL segment",
     versions: 1..=2,
 };
 
@@ -139,7 +139,7 @@ impl SegmentHeader {
         };
         if first == 0 || first > SEQUENCE_MAX || durable > durable_max {
             return Err(Error::corruption(
-                "the segment header has impossible sequences",
+                "the WAL segment header has invalid sequence numbers",
             ));
         }
         Ok(Self {

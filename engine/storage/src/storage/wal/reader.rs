@@ -84,14 +84,14 @@ impl SegmentReader {
         let bytes = self.from(offset, FRAME_HEADER_BYTES_MAX)?;
         let Some((header, header_bytes)) = FrameHeader::decode(id, offset, bytes) else {
             return Ok(FrameAt::Broken {
-                why: "has no whole frame header",
+                why: "has a missing or corrupt frame header",
             });
         };
         let payload_at = offset + header_bytes as u64;
         let end = payload_at + header.payload_bytes as u64;
         if end > self.bytes {
             return Ok(FrameAt::Broken {
-                why: "is cut short",
+                why: "is truncated",
             });
         }
         let payload = &self.from(payload_at, header.payload_bytes)?[..header.payload_bytes];

@@ -286,8 +286,10 @@ impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
             return Ok(false);
         }
         if let Some(next) = self.next.filter(|next| first < *next) {
-            let what =
-                format!("the segment begins with write {first}, the one before ends behind {next}");
+            let what = format!(
+                "the segment starts at sequence number {first} and overlaps the previous segment, which ends just \
+                     before {next}"
+            );
             return Err(damaged(segment.id, 0, &what));
         }
         self.next = Some(first);
@@ -306,7 +308,7 @@ impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
         let (why, closed) = loop {
             if next >= void {
                 match check_void(&mut reader, offset, next, end) {
-                    Ok(()) => break ("is void", false),
+                    Ok(()) => break ("is superseded by a later segment", false),
                     Err(error) => {
                         self.recovered.damage = Some(self.forgive(error)?);
                         void = Sequence::MAX;
@@ -320,7 +322,10 @@ impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
             let (header, payload, end) = match reader.frame(offset)? {
                 FrameAt::Broken { why } => break (why, false),
                 FrameAt::Whole { header, .. } if header.first_sequence != next => {
-                    break ("has another's frame in its place", false);
+                    break (
+                        "is replaced by a frame with a different sequence number",
+                        false,
+                    );
                 }
                 FrameAt::Whole {
                     header,
@@ -332,13 +337,13 @@ impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
             if header.kind == FrameKind::Close {
                 self.recovered.whole_bytes += end - offset;
                 offset = end;
-                break ("comes after the close of the log", true);
+                break ("comes after the WAL's close marker", true);
             }
             match batch(id, offset, &header, payload) {
                 Ok(batch) => (self.apply)(next, batch)?,
                 Err(error) => {
                     self.recovered.damage = Some(self.forgive(error)?);
-                    break ("is no batch", false);
+                    break ("is not a valid write batch", false);
                 }
             }
             self.pass(id, offset, next);
@@ -436,7 +441,7 @@ impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
             (Some(damage), _, _) => Some(damage),
             (None, Some(witness), Some(at)) => {
                 let what = format!(
-                    "write {missing} {why}, and was synced: byte {} of '{}' says that every write up to {} was",
+                    "write {missing} {why}, although byte {} of '{}' shows that every write up to {} was fsynced",
                     witness.offset,
                     log_file_name(witness.segment),
                     witness.durable_sequence

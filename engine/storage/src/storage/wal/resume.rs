@@ -115,8 +115,8 @@ fn walk(
         return Ok(());
     }
     Err(Error::io(format!(
-        "write {next} of the log was there and is no more: the disk gives back other bytes than before; open the \
-         store again"
+        "write {next} was read from the WAL during recovery but is missing on a second read: check the disk, then \
+         reopen the store"
     )))
 }
 

@@ -49,7 +49,7 @@ impl OpenFile {
 
     fn len(&self) -> Result<u64> {
         let found = self.file.metadata();
-        let found = found.map_err(|error| self.failed(&error, "look at"))?;
+        let found = found.map_err(|error| self.failed(&error, "read the metadata of"))?;
         Ok(found.len())
     }
 

@@ -87,5 +87,5 @@ pub(crate) use {enums, structs};
 
 #[cold]
 pub(crate) fn unknown_tag(of: &str, tag: u8) -> crate::Error {
-    crate::Error::corruption(format!("no {of} has the tag {tag}"))
+    crate::Error::corruption(format!("a message has the unknown tag {tag} for {of}"))
 }

@@ -101,7 +101,7 @@ impl<T: Wire> Wire for Vec<T> {
         let count = usize::take(input)?;
         if count > MESSAGE_ITEMS_MAX {
             return Err(Error::corruption(format!(
-                "a list of {count} items, the limit is {MESSAGE_ITEMS_MAX}"
+                "a list in a message has {count} items, but the limit is {MESSAGE_ITEMS_MAX}"
             )));
         }
         // Don't preallocate from the untrusted count. Grow the vector only as items are decoded.

@@ -242,7 +242,7 @@ impl RegisterState {
             1 => Some(Bytes::copy_from_slice(reader.slice(VALUE_BYTES_MAX)?)),
             other => {
                 return Err(Error::corruption(format!(
-                    "a register's value of kind {other}"
+                    "a register's value has the invalid presence flag {other}"
                 )));
             }
         };
@@ -250,7 +250,7 @@ impl RegisterState {
         // One more entry is the marker for evicted changes.
         if count > REGISTER_OPS_REMEMBERED as u64 + 1 {
             return Err(Error::corruption(format!(
-                "a register that remembers {count} changes, the limit is {REGISTER_OPS_REMEMBERED}"
+                "a register lists {count} recent changes, but the limit is {REGISTER_OPS_REMEMBERED}"
             )));
         }
         let mut done = SmallVec::new();

@@ -47,25 +47,25 @@ fn a_plan_that_reorders_newer_and_older_sstables_is_rejected() {
         1,
         RunTarget::Into(5),
     );
-    assert!(refusal(&levels, &passing).contains("file 30 would pass file 20"));
+    assert!(refusal(&levels, &passing).contains("SSTable 30 past the overlapping SSTable 20"));
     let skipping = merge(
         vec![input(0, 30, &[30]), input(0, 10, &[10])],
         0,
         RunTarget::Into(10),
     );
-    assert!(refusal(&levels, &skipping).contains("file 30 would pass file 20"));
+    assert!(refusal(&levels, &skipping).contains("SSTable 30 past the overlapping SSTable 20"));
     let lifting = merge(
         vec![input(0, 30, &[30]), input(0, 10, &[10])],
         0,
         RunTarget::Into(30),
     );
-    assert!(refusal(&levels, &lifting).contains("file 10 would pass file 20"));
+    assert!(refusal(&levels, &lifting).contains("SSTable 10 past the overlapping SSTable 20"));
     let upwards = merge(
         vec![input(0, 20, &[20]), input(0, 10, &[10])],
         0,
         RunTarget::New,
     );
-    assert!(refusal(&levels, &upwards).contains("file 20 would pass file 30"));
+    assert!(refusal(&levels, &upwards).contains("SSTable 20 past the overlapping SSTable 30"));
 }
 
 #[test]
@@ -78,21 +78,21 @@ fn a_plan_that_creates_overlap_within_a_run_is_rejected() {
         input(1, 5, &[5, 7]),
     ];
     let gap = merge(inputs, 1, RunTarget::Into(5));
-    assert!(refusal(&levels, &gap).contains("overlap file 6"));
+    assert!(refusal(&levels, &gap).contains("overlap SSTable 6"));
     let moved = CompactionPlan::Move {
         inputs: vec![input(0, 10, &[10])],
         target_level: 1,
         target: RunTarget::Into(5),
         reason: Reason::Manual,
     };
-    assert!(refusal(&levels, &moved).contains("overlap file"));
+    assert!(refusal(&levels, &moved).contains("overlap SSTable"));
     let pair = CompactionPlan::Move {
         inputs: vec![input(0, 20, &[20]), input(0, 10, &[10])],
         target_level: 1,
         target: RunTarget::New,
         reason: Reason::Manual,
     };
-    assert!(refusal(&levels, &pair).contains("overlap and would move into one run"));
+    assert!(refusal(&levels, &pair).contains("cannot move them into the same sorted run"));
 }
 
 #[test]
@@ -103,10 +103,10 @@ fn a_plan_with_invalid_sstables_or_levels_is_rejected() {
     let misplaced = merge(vec![input(1, 5, &[20])], 1, RunTarget::Into(5));
     assert!(refusal(&levels, &misplaced).contains("0 of them"));
     let twice = merge(vec![input(0, 20, &[20, 20])], 0, RunTarget::Into(20));
-    assert!(refusal(&levels, &twice).contains("named twice"));
+    assert!(refusal(&levels, &twice).contains("lists SSTable 20 twice"));
     let beyond = merge(vec![input(1, 5, &[5])], 7, RunTarget::New);
-    assert!(refusal(&levels, &beyond).contains("no level 7"));
-    assert!(refusal(&levels, &merge(Vec::new(), 1, RunTarget::New)).contains("no table"));
+    assert!(refusal(&levels, &beyond).contains("level 7, which does not exist"));
+    assert!(refusal(&levels, &merge(Vec::new(), 1, RunTarget::New)).contains("no SSTables"));
 }
 
 #[test]
@@ -116,7 +116,7 @@ fn dropping_an_sstable_that_shadows_older_data_is_rejected() {
         tables: tables.to_vec(),
         reason: Reason::Expired,
     };
-    assert!(refusal(&levels, &drop(&[20])).contains("would come back"));
+    assert!(refusal(&levels, &drop(&[20])).contains("could resurrect"));
     check_plan(&levels, &drop(&[5])).unwrap();
     check_plan(&levels, &drop(&[10, 5, 6, 7])).unwrap();
 }

@@ -85,7 +85,7 @@ pub(super) struct EntrySlot {
 
 #[cold]
 pub(super) fn malformed() -> Error {
-    Error::corruption("a block of a table passes its checksum and yet makes no sense")
+    Error::corruption("an SSTable block has a valid checksum but malformed contents")
 }
 
 #[inline]

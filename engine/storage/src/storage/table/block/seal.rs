@@ -98,7 +98,10 @@ pub(in crate::storage::table) struct Lz4Block<'a> {
 /// form.
 pub(in crate::storage::table) fn check(sealed: &[u8], offset: u64) -> Result<SealedForm<'_>> {
     let Some(payload_bytes) = sealed.len().checked_sub(SEAL_BYTES) else {
-        return Err(damaged(offset, "is shorter than a seal"));
+        return Err(damaged(
+            offset,
+            "is too short to contain its checksum trailer",
+        ));
     };
     let (covered, stored) = sealed.split_at(payload_bytes + 1);
     if checksum(covered, offset).to_le_bytes() != stored {
@@ -107,7 +110,10 @@ pub(in crate::storage::table) fn check(sealed: &[u8], offset: u64) -> Result<Sea
     match covered[payload_bytes] {
         FORM_RAW => Ok(SealedForm::Raw(payload_bytes)),
         FORM_LZ4 => Lz4Block::new(&sealed[..payload_bytes], offset).map(SealedForm::Lz4),
-        form => Err(damaged(offset, &format!("has the unknown form {form}"))),
+        form => Err(damaged(
+            offset,
+            &format!("has the unknown compression type {form}"),
+        )),
     }
 }
 
@@ -127,11 +133,14 @@ pub(in crate::storage::table) fn unseal(sealed: Bytes, offset: u64) -> Result<By
 impl<'a> Lz4Block<'a> {
     fn new(payload: &'a [u8], offset: u64) -> Result<Self> {
         let Some((length, compressed)) = payload.split_first_chunk::<RAW_LENGTH_BYTES>() else {
-            return Err(damaged(offset, "is cut short"));
+            return Err(damaged(offset, "is truncated"));
         };
         let raw_bytes = u32::from_le_bytes(*length) as usize;
         if raw_bytes > compressed.len().saturating_mul(LZ4_RATIO_MAX) {
-            return Err(damaged(offset, "claims a length that lz4 cannot reach"));
+            return Err(damaged(
+                offset,
+                "declares an uncompressed length that is impossible for LZ4",
+            ));
         }
         Ok(Self {
             compressed,
@@ -144,7 +153,7 @@ impl<'a> Lz4Block<'a> {
     pub(in crate::storage::table) fn decompress_into(&self, raw: &mut [u8]) -> Result<()> {
         match lz4_flex::block::decompress_into(self.compressed, raw) {
             Ok(written) if written == self.raw_bytes => Ok(()),
-            _ => Err(damaged(self.offset, "does not decompress")),
+            _ => Err(damaged(self.offset, "cannot be decompressed")),
         }
     }
 }

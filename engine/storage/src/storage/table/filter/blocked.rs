@@ -131,7 +131,8 @@ impl BlockedBloom {
     /// # Errors
     /// Returns [`Corruption`](Error::Corruption) if the length or the probe count is invalid.
     pub fn decode(bytes: &[u8]) -> Result<Self> {
-        let wrong = || Error::corruption("a table's filter makes no sense");
+        let wrong =
+            || Error::corruption("an SSTable's Bloom filter has an invalid length or probe count");
         let (&probes, bits) = bytes.split_last().ok_or_else(wrong)?;
         let (lines, rest) = bits.as_chunks::<LINE_BYTES>();
         let probes = u32::from(probes);

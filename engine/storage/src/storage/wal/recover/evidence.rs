@@ -35,7 +35,8 @@ pub(super) fn check_void(
     {
         if header.durable_sequence >= void {
             let what = format!(
-                "the segment begins with write {void}, and byte {offset} of '{}' says that it was synced before",
+                "the segment supersedes the writes from {void} onward, but byte {offset} of '{}' shows that the first \
+                 of them was already fsynced",
                 log_file_name(reader.header.id)
             );
             return Err(damaged(heir, 0, &what));
@@ -76,11 +77,16 @@ pub(super) fn batch<'a>(
     header: &FrameHeader,
     payload: &'a [u8],
 ) -> Result<BatchView<'a>> {
-    let batch = BatchView::validate(payload)
-        .map_err(|error| damaged(id, offset, &format!("the frame is whole, but {error}")))?;
+    let batch = BatchView::validate(payload).map_err(|error| {
+        damaged(
+            id,
+            offset,
+            &format!("the frame has a valid checksum, but its write batch is malformed ({error})"),
+        )
+    })?;
     if batch.len() as u64 != header.operations {
         let what = format!(
-            "the frame is whole, but holds {} operations and says {}",
+            "the frame has a valid checksum, but it contains {} operations and its header declares {}",
             batch.len(),
             header.operations
         );
@@ -91,8 +97,8 @@ pub(super) fn batch<'a>(
 
 pub(super) fn damaged(id: FileId, offset: u64, what: &str) -> Error {
     Error::corruption(format!(
-        "log '{}', byte {offset}: {what}; nothing was changed: rebuild this node from its replicas, or \
-         repair the store and lose the writes from there on",
+        "WAL segment '{}', byte {offset}: {what}; nothing was changed: rebuild this node from its replicas, or repair \
+         the store and lose the writes from there on",
         log_file_name(id)
     ))
 }
