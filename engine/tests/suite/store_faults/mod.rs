@@ -5,6 +5,7 @@
 //! `FULL=1` injects a fault at every disk call; by default only a sample is tested. `SEED=` selects a different
 //! workload.
 
+mod repair;
 mod syncs;
 
 use std::sync::Arc;
@@ -20,7 +21,7 @@ use crate::store_support::*;
 const ACTIONS: usize = 400;
 
 /// A store on a fault-injecting disk, with the record of the writes made to it.
-struct Patient {
+struct FaultyStore {
     memory: MemoryDisk,
     disk: FaultDisk,
     clock: Arc<ManualClock>,
@@ -28,7 +29,7 @@ struct Patient {
     store: Store,
 }
 
-impl Patient {
+impl FaultyStore {
     /// Opens a store on `disk`. Faults already scheduled on the disk can make this fail.
     fn open(memory: &MemoryDisk, disk: &FaultDisk) -> Result<Self, Error> {
         let clock = Arc::new(ManualClock::default());
@@ -142,9 +143,9 @@ impl Patient {
 
 /// Returns the number of disk calls of the given kind that the workload makes when there are no faults.
 fn calls(actions: &[Action], calls: Calls) -> u64 {
-    let mut patient = Patient::healthy();
-    assert_eq!(patient.run(actions), []);
-    patient.disk.calls(calls)
+    let mut fixture = FaultyStore::healthy();
+    assert_eq!(fixture.run(actions), []);
+    fixture.disk.calls(calls)
 }
 
 /// Returns whether `error` has a message and a code that a disk fault can legitimately cause.
@@ -155,7 +156,7 @@ fn is_clear(error: &Error) -> bool {
 
 /// Runs the workload with `fault` injected, then checks the store before and after reopening it. If `dropped` is set, a
 /// failed fsync discards the data that it should have written.
-fn strike(
+fn run_with_fault(
     actions: &[Action],
     fault: CallFault,
     kinds: Calls,
@@ -171,8 +172,8 @@ fn strike(
     };
     disk.fail(fault, kinds, when);
     let mut rng = Rng::from_seed(7);
-    let mut patient = match Patient::open(&memory, &disk) {
-        Ok(patient) => patient,
+    let mut fixture = match FaultyStore::open(&memory, &disk) {
+        Ok(fixture) => fixture,
         Err(why) if is_clear(&why) => {
             disk.heal();
             let (store, _) =
@@ -181,12 +182,12 @@ fn strike(
         }
         Err(why) => return Err(format!("open: {why}")),
     };
-    let errors = patient.run(actions);
+    let errors = fixture.run(actions);
     if let Some(unclear) = errors.iter().find(|error| !is_clear(error)) {
         return Err(format!("an error that says nothing of the disk: {unclear}"));
     }
-    patient.after_the_fault()?;
-    patient.reopened(crash, &mut rng)
+    fixture.after_the_fault()?;
+    fixture.reopened(crash, &mut rng)
 }
 
 #[test]
@@ -206,7 +207,7 @@ fn a_failed_disk_call_loses_no_acknowledged_write() {
                 continue;
             }
             for dropped in [true, false] {
-                let struck = strike(
+                let struck = run_with_fault(
                     &actions,
                     CallFault::Io,
                     Calls::All,
@@ -236,7 +237,7 @@ fn a_persistent_disk_failure_loses_no_acknowledged_write() {
     for kind in Call::ALL {
         let all = calls(&actions, Calls::Of(kind));
         for nth in (1..=all).step_by((all as usize / count(6, 60) as usize).max(1)) {
-            let struck = strike(
+            let struck = run_with_fault(
                 &actions,
                 CallFault::Io,
                 Calls::Of(kind),
@@ -264,12 +265,12 @@ fn short_reads_change_nothing() {
         let memory = MemoryDisk::new();
         let disk = FaultDisk::over_memory(&memory);
         disk.fail(CallFault::ShortRead, Calls::All, when);
-        let mut patient = Patient::open(&memory, &disk).unwrap();
-        assert_eq!(patient.run(&actions), [], "SEED={seed}");
-        assert_eq!(patient.reads(), Ok(()), "SEED={seed}");
-        drop(patient.store);
-        let (store, _) = open_tiny(Arc::new(disk), patient.tracker.now_ms).unwrap();
-        patient.tracker.prefix(&store).unwrap();
+        let mut fixture = FaultyStore::open(&memory, &disk).unwrap();
+        assert_eq!(fixture.run(&actions), [], "SEED={seed}");
+        assert_eq!(fixture.reads(), Ok(()), "SEED={seed}");
+        drop(fixture.store);
+        let (store, _) = open_tiny(Arc::new(disk), fixture.tracker.now_ms).unwrap();
+        fixture.tracker.prefix(&store).unwrap();
     }
 }
 
@@ -282,17 +283,17 @@ fn a_bit_flip_during_a_read_never_yields_a_wrong_value() {
     let mut points = 0;
     for nth in (1..=reads + 300).step_by(count(17, 1) as usize) {
         let fault = CallFault::FlipBit(nth.wrapping_mul(0x9E37_79B9) >> 3);
-        let mut patient = Patient::healthy();
-        patient.disk.fail(fault, Calls::All, FaultAt::Nth(nth));
-        let errors = patient.run(&actions);
+        let mut fixture = FaultyStore::healthy();
+        fixture.disk.fail(fault, Calls::All, FaultAt::Nth(nth));
+        let errors = fixture.run(&actions);
         let unclear = errors.iter().find(|error| !is_clear(error));
         assert_eq!(unclear, None, "SEED={seed}, read {nth}");
         // If the workload did not reach the faulty read, the bit flip hits one of the reads in this check.
-        if let Err(why) = patient.tracker.prefix_or_refused(&patient.store) {
+        if let Err(why) = fixture.tracker.prefix_or_refused(&fixture.store) {
             panic!("SEED={seed}, bit flipped in read {nth}: {why}");
         }
-        patient.disk.heal();
-        if let Err(why) = patient.reopened(None, &mut Rng::from_seed(nth)) {
+        fixture.disk.heal();
+        if let Err(why) = fixture.reopened(None, &mut Rng::from_seed(nth)) {
             panic!("SEED={seed}, bit flipped in read {nth}, reopened: {why}");
         }
         points += 1;
@@ -306,53 +307,53 @@ fn a_bit_flip_during_a_read_never_yields_a_wrong_value() {
 /// Runs the workload on a disk that `plan` causes to fill up. Checks that reads keep working, writes fail with
 /// `DiskFull`, and the store recovers once space is freed. Returns whether the disk became full.
 fn starve(actions: &[Action], plan: impl Fn(&FaultDisk)) -> Result<bool, String> {
-    let mut patient = Patient::healthy();
-    plan(&patient.disk);
+    let mut fixture = FaultyStore::healthy();
+    plan(&fixture.disk);
     let mut was_full = false;
     let mut snapshot = None;
     for action in actions {
         let one = core::slice::from_ref(action);
-        for error in patient
+        for error in fixture
             .tracker
-            .run(one, &patient.store, &patient.clock, OnError::GoOn)
+            .run(one, &fixture.store, &fixture.clock, OnError::GoOn)
         {
             if error.code() != Code::DiskFull {
                 return Err(format!("{action:?} on a full disk gives: {error}"));
             }
             if !was_full {
-                patient
+                fixture
                     .reads()
                     .map_err(|why| format!("once it is full: {why}"))?;
-                snapshot = patient.store.snapshot().ok();
+                snapshot = fixture.store.snapshot().ok();
             }
             was_full = true;
         }
     }
-    if patient.store.stats().poisoned {
+    if fixture.store.stats().poisoned {
         return Err("a full disk poisons the store".into());
     }
-    patient
+    fixture
         .reads()
         .map_err(|why| format!("on the full disk: {why}"))?;
-    patient.disk.free_space();
+    fixture.disk.free_space();
     drop(snapshot);
     let changes = [Change::Put(key(5), b"there is room again".to_vec())];
-    let outcome = patient
+    let outcome = fixture
         .tracker
-        .write(&patient.store, &changes, Durability::Fsync);
+        .write(&fixture.store, &changes, Durability::Fsync);
     outcome.map_err(|why| format!("a write once there is room: {why}"))?;
-    patient
+    fixture
         .store
         .flush()
         .map_err(|why| format!("a flush once there is room: {why}"))?;
-    patient
+    fixture
         .store
         .compact(b"", None)
         .map_err(|why| format!("a merge once there is room: {why}"))?;
-    patient
+    fixture
         .reads()
         .map_err(|why| format!("once there is room: {why}"))?;
-    patient.reopened(Some(worst()), &mut Rng::from_seed(1))?;
+    fixture.reopened(Some(worst()), &mut Rng::from_seed(1))?;
     Ok(was_full)
 }
 
@@ -361,10 +362,10 @@ fn a_full_disk_rejects_writes_and_the_store_recovers_without_reopening() {
     let watch = Watch::start();
     let seed = seed(6);
     let actions = workload(seed, ACTIONS);
-    let mut patient = Patient::healthy();
-    let before = patient.disk.bytes_written();
-    assert_eq!(patient.run(&actions), []);
-    let bytes = patient.disk.bytes_written() - before;
+    let mut fixture = FaultyStore::healthy();
+    let before = fixture.disk.bytes_written();
+    assert_eq!(fixture.run(&actions), []);
+    let bytes = fixture.disk.bytes_written() - before;
     let (mut points, mut starved) = (0, 0);
     let step = (bytes / count(100, 2_000)).max(1);
     for room in (0..bytes).step_by(step as usize) {

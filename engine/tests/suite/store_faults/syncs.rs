@@ -4,35 +4,35 @@ use super::*;
 
 #[test]
 fn a_failed_wal_fsync_poisons_the_store_with_a_clear_error() {
-    let mut patient = Patient::healthy();
+    let mut fixture = FaultyStore::healthy();
     let put = |n: u64| [Change::Put(key(n), b"v".to_vec())];
-    patient
+    fixture
         .tracker
-        .write(&patient.store, &put(1), Durability::Fsync)
+        .write(&fixture.store, &put(1), Durability::Fsync)
         .unwrap();
-    patient
+    fixture
         .disk
         .fail(CallFault::Io, Calls::Of(Call::Sync), FaultAt::Nth(1));
-    let refused = patient
+    let refused = fixture
         .tracker
-        .write(&patient.store, &put(2), Durability::Fsync)
+        .write(&fixture.store, &put(2), Durability::Fsync)
         .unwrap_err();
     assert!(refused.to_string().contains("open it again"), "{refused}");
     assert_eq!(
-        patient.store.get(&key(2)),
+        fixture.store.get(&key(2)),
         Ok(None),
-        "nobody was promised it, so nobody sees it"
+        "a failed write must not be visible"
     );
     for durability in [Durability::Memory, Durability::Os, Durability::Fsync] {
-        let refused = patient
+        let refused = fixture
             .tracker
-            .write(&patient.store, &put(3), durability)
+            .write(&fixture.store, &put(3), durability)
             .unwrap_err();
         assert!(refused.to_string().contains("open it again"), "{refused}");
     }
-    assert!(patient.store.stats().poisoned);
-    patient.after_the_fault().unwrap();
-    patient
+    assert!(fixture.store.stats().poisoned);
+    fixture.after_the_fault().unwrap();
+    fixture
         .reopened(Some(worst()), &mut Rng::from_seed(1))
         .unwrap();
 }
@@ -45,7 +45,7 @@ fn a_failed_sync_that_reached_the_disk_loses_nothing() {
     let actions = workload(seed, ACTIONS);
     for nth in 1..=calls(&actions, Calls::Of(Call::Sync)) {
         let kind = Calls::Of(Call::Sync);
-        if let Err(why) = strike(
+        if let Err(why) = run_with_fault(
             &actions,
             CallFault::Io,
             kind,
@@ -66,7 +66,7 @@ fn a_failed_directory_fsync_loses_no_acknowledged_write() {
     for nth in 1..=syncs {
         for crash in [Some(worst()), None] {
             let kind = Calls::Of(Call::SyncDir);
-            if let Err(why) = strike(
+            if let Err(why) = run_with_fault(
                 &actions,
                 CallFault::Io,
                 kind,
@@ -94,18 +94,22 @@ fn fake_fsyncs_leave_a_prefix_of_writes_or_detected_corruption() {
             .filter(|(way, _)| full() || way % 4 == number % 4)
         {
             let end = actions.len() * (share % 4 + 1) / 4;
-            let mut patient = Patient::healthy();
-            patient
+            let mut fixture = FaultyStore::healthy();
+            fixture
                 .disk
                 .fail(CallFault::Lie, Calls::All, FaultAt::From(from));
-            let errors = patient.run(&actions[..end]);
-            assert_eq!(errors, [], "a lie is not noticed");
-            let Patient {
+            let errors = fixture.run(&actions[..end]);
+            assert_eq!(
+                errors,
+                [],
+                "a fake fsync must not cause errors before the crash"
+            );
+            let FaultyStore {
                 memory,
                 tracker,
                 store,
                 ..
-            } = patient;
+            } = fixture;
             memory.crash_with(crash, &mut Rng::from_seed(from));
             drop(store);
             let clock = Arc::new(ManualClock::default());
@@ -133,35 +137,35 @@ fn fake_fsyncs_leave_a_prefix_of_writes_or_detected_corruption() {
 /// be lost too.
 #[test]
 fn a_failed_directory_fsync_for_the_wal_also_fails_a_flush_in_progress() {
-    let mut patient = Patient::healthy();
+    let mut fixture = FaultyStore::healthy();
     let mut number = 0;
-    let mut write = |patient: &mut Patient| {
+    let mut write = |fixture: &mut FaultyStore| {
         number += 1;
         let put = [Change::Put(key(number % 40), vec![b'v'; 100])];
-        patient
+        fixture
             .tracker
-            .write(&patient.store, &put, Durability::Fsync)
+            .write(&fixture.store, &put, Durability::Fsync)
     };
-    while patient.store.stats().memtables_sealed == 0 {
-        write(&mut patient).unwrap();
+    while fixture.store.stats().memtables_sealed == 0 {
+        write(&mut fixture).unwrap();
     }
     // Run one background step, so that a flush creates its SSTable file and then pauses.
-    patient.store.step(1).unwrap();
-    let names = patient.disk.list().unwrap();
+    fixture.store.step(1).unwrap();
+    let names = fixture.disk.list().unwrap();
     assert!(names.iter().any(|name| name.ends_with(".kvt")), "{names:?}");
-    patient
+    fixture
         .disk
         .fail(CallFault::Io, Calls::Of(Call::SyncDir), FaultAt::Nth(1));
     let refused = loop {
-        if let Err(why) = write(&mut patient) {
+        if let Err(why) = write(&mut fixture) {
             break why;
         }
     };
     assert_eq!(refused.code(), Code::Io);
     // The flush must not finish. Otherwise the manifest would reference an SSTable with no directory entry, and the WAL
     // holding its data would be deleted.
-    assert!(patient.store.settle().is_err());
-    patient
+    assert!(fixture.store.settle().is_err());
+    fixture
         .reopened(Some(worst()), &mut Rng::from_seed(1))
         .unwrap();
 }
@@ -174,25 +178,25 @@ fn writes_are_durable_in_a_store_reopened_after_a_failed_fsync() {
         .into_iter()
         .flat_map(|kind| ways().map(move |crash| (kind, crash)))
     {
-        let mut patient = Patient::healthy();
+        let mut fixture = FaultyStore::healthy();
         let put = |n: u64| [Change::Put(key(n), format!("put {n}").into_bytes())];
-        let tracker = &mut patient.tracker;
+        let tracker = &mut fixture.tracker;
         tracker
-            .write(&patient.store, &put(1), Durability::Fsync)
+            .write(&fixture.store, &put(1), Durability::Fsync)
             .unwrap();
-        patient
+        fixture
             .disk
             .fail(CallFault::Io, Calls::Of(kind), FaultAt::Nth(1));
         let failed = tracker
-            .write(&patient.store, &put(2), Durability::Fsync)
-            .and_then(|()| patient.store.flush());
+            .write(&fixture.store, &put(2), Durability::Fsync)
+            .and_then(|()| fixture.store.flush());
         assert_eq!(failed.unwrap_err().code(), Code::Io);
-        let Patient {
+        let FaultyStore {
             memory,
             mut tracker,
             store,
             ..
-        } = patient;
+        } = fixture;
         // Simulate a process exit without a reboot, so the page cache survives.
         drop(store);
         let (store, _) = open_tiny(Arc::new(memory.clone()), 0).unwrap();

@@ -1,6 +1,6 @@
 //! Repairs a corrupt store by rebuilding it from the files that are still intact.
 //!
-//! If the manifest is readable, repair keeps its level layout and drops only the unreadable SSTables. Otherwise, each
+//! If the manifest is readable, repair keeps its level layout and drops only the missing or corrupt SSTables. Otherwise, each
 //! intact SSTable becomes its own sorted run in level 0, ordered by its newest write. In that case an SSTable that
 //! compaction had already replaced may be restored alongside its replacement, so a long-deleted key can reappear; the
 //! report shows whether the manifest was lost. WAL frames are kept up to the first missing or corrupt one.
@@ -38,8 +38,8 @@ pub struct RepairReport {
     pub log_bytes_lost: u64,
 }
 
-/// Makes the folder `vfs` hold a store that opens, from the files that are whole. Nothing that is damaged is removed,
-/// it is renamed; a store that is whole stays as it is. A store that was changed gets a [`REPAIRED_FILE`].
+/// Rebuilds the store in `vfs` from its intact files, so that it can be opened. Corrupt SSTables and manifests are
+/// renamed rather than deleted. A healthy store is left unchanged, and any other store gets a [`REPAIRED_FILE`].
 ///
 /// # Errors
 /// Returns [`Error::InvalidArgument`], without changing anything, if the store is open, doesn't exist, or has a
@@ -55,6 +55,7 @@ pub fn repair(vfs: &Arc<dyn Vfs>) -> Result<RepairReport> {
             }
             None
         }
+        Err(Error::Io { detail }) => return Err(unreadable("the manifest", &detail)),
         Err(_) => None,
     };
     report.manifest = state.is_some();
@@ -65,7 +66,7 @@ pub fn repair(vfs: &Arc<dyn Vfs>) -> Result<RepairReport> {
             edit.log_min = Some(state.log_min);
             edit.next_file = Some(state.next_file);
             for (place, meta) in state.levels.tables() {
-                if let Some(meta) = whole(vfs, meta.id, Some(meta), &mut report)? {
+                if let Some(meta) = verify_table(vfs, meta.id, Some(meta), &mut report)? {
                     edit.added.push((place, meta));
                 }
             }
@@ -120,12 +121,7 @@ pub fn repair(vfs: &Arc<dyn Vfs>) -> Result<RepairReport> {
         if report.manifest {
             vfs.remove(&name)?;
         } else {
-            set_aside(
-                &**vfs,
-                &name,
-                "the manifest is corrupt or unreadable",
-                &mut report,
-            )?;
+            set_aside(&**vfs, &name, "the manifest is corrupt", &mut report)?;
         }
     }
     vfs.sync_dir()?;
@@ -140,7 +136,7 @@ fn mark_repaired(vfs: &dyn Vfs) -> Result<()> {
 
 /// Verifies SSTable `id` and returns its metadata. If the file is missing, corrupt or doesn't match `expected`, records
 /// that in `report` and returns `None`.
-fn whole(
+fn verify_table(
     vfs: &Arc<dyn Vfs>,
     id: FileId,
     expected: Option<&Arc<TableMeta>>,
@@ -170,10 +166,21 @@ fn whole(
             report.entries += meta.entries;
             Ok(Some(meta))
         }
+        Err(Error::Io { detail }) => Err(unreadable(&name, &detail)),
         Err(why) => {
             set_aside(&**vfs, &name, &why.to_string(), report)?;
             Ok(None)
         }
+    }
+}
+
+/// An I/O error may be temporary and doesn't show that a file is corrupt, so the user decides whether to give it up.
+fn unreadable(file: &str, detail: &str) -> Error {
+    Error::Io {
+        detail: format!(
+            "cannot read {file} ({detail}): check the disk and the file's permissions, then run the repair again. \
+             To repair the store without this file, move it out of the folder first"
+        ),
     }
 }
 
@@ -194,7 +201,7 @@ fn salvage(vfs: &Arc<dyn Vfs>, edit: &mut VersionEdit, report: &mut RepairReport
     ids.cold_sort();
     let mut metas = Vec::new();
     for id in ids {
-        metas.extend(whole(vfs, id, None, report)?);
+        metas.extend(verify_table(vfs, id, None, report)?);
     }
     metas.cold_sort_by_key(|meta| (meta.sequence_max, meta.id));
     let highest = metas.iter().map(|meta| meta.id).max().unwrap_or(0);
