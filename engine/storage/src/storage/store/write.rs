@@ -195,21 +195,16 @@ impl Condition {
     }
 
     fn holds(&self, value: Option<&[u8]>) -> Result<()> {
-        let wanted = match (self, value) {
+        let problem = match (self, value) {
             (Self::Absent(_), None) | (Self::Present(_), Some(_)) => return Ok(()),
             (Self::Equals(_, wanted), Some(value)) if wanted == value => return Ok(()),
-            (Self::Absent(_), _) => "no value",
-            (Self::Present(_), _) => "a value",
-            (Self::Equals(..), _) => "another value",
+            (_, None) => "does not exist",
+            (Self::Absent(_), Some(_)) => "already exists",
+            (Self::Equals(..), Some(_)) => "does not have the expected value",
         };
         let key = self.key().escape_ascii();
-        let found = if value.is_some() {
-            "has one"
-        } else {
-            "has none"
-        };
         Err(Error::Conflict {
-            detail: format!("the key '{key}' should have {wanted}, but it {found}"),
+            detail: format!("the condition failed because the key '{key}' {problem}"),
         })
     }
 }
