@@ -167,7 +167,7 @@ mod on_a_terminal {
         std::thread::sleep(std::time::Duration::from_millis(800));
         typist.types("\r");
         let again = typist.sees("\n> ");
-        assert!(!again.contains("no answer"), "{again}");
+        assert!(!again.contains("isn't a valid answer"), "{again}");
         typist.types("q");
         let shown = typist.sees("No questions answered.");
         assert!(!shown.contains("That isn't a valid answer"), "{shown}");

@@ -60,13 +60,16 @@ fn runs(command: &mut Command) {
 
 #[test]
 fn the_python_exercise_tests_pass_on_the_solutions() {
-    if !has(&["python3", "-m", "pytest"]) {
+    // `tests/run` installs pytest in this virtual environment, so the test is never skipped there.
+    let venv = concat!(env!("CARGO_MANIFEST_DIR"), "/../.venv/bin/python");
+    let has_pytest = |python: &&str| has(&[python, "-m", "pytest"]);
+    let Some(python) = [venv, "python3"].into_iter().find(has_pytest) else {
         return;
-    }
+    };
     let folder = tempfile::tempdir().unwrap();
     let workshop = solved(folder.path(), Language::Python);
     runs(
-        Command::new("python3")
+        Command::new(python)
             .args(["-B", "-m", "pytest", "-q", "-k", "not the_whole_check"])
             .current_dir(workshop.root()),
     );

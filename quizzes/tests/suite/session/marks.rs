@@ -147,13 +147,8 @@ fn the_learner_can_override_an_incorrect_verdict() {
         .iter()
         .map(|attempt| attempt.right)
         .collect();
-    match marks.as_slice() {
-        [true] => {}
-        marks => {
-            assert_eq!(marks, [false, true], "{}", keys.screen);
-            assert!(keys.screen.contains("Both scores are saved."));
-        }
-    }
+    assert_eq!(marks, [false, true], "{}", keys.screen);
+    assert!(keys.screen.contains("Both scores are saved."));
     assert_eq!((summary.answered, summary.right), (1, 1));
 }
 

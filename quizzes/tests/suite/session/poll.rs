@@ -114,11 +114,8 @@ fn an_unanswered_poll_saves_nothing_and_stays_open() {
 #[test]
 fn the_error_for_a_lesson_without_a_poll_lists_lessons_that_have_one() {
     let desk = Desk::new();
-    let none = (1..=10).find(|lesson| desk.bank.poll(*lesson).is_none());
-    if let Some(lesson) = none {
-        let mut lines = Lines::new(&b""[..], Vec::new());
-        let error = desk.run(&mut lines, &poll(lesson, false)).unwrap_err();
-        let expected = format!("lesson {lesson} has no poll; lessons with a poll: ");
-        assert!(error.to_string().starts_with(&expected), "{error}");
-    }
+    let mut lines = Lines::new(&b""[..], Vec::new());
+    let error = desk.run(&mut lines, &poll(11, false)).unwrap_err();
+    let expected = "lesson 11 has no poll; lessons with a poll: 1";
+    assert!(error.to_string().starts_with(expected), "{error}");
 }

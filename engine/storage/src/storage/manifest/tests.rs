@@ -169,7 +169,9 @@ fn an_sstable_moves_to_another_level_in_one_edit() {
         ..add(1, 1, table(1, "a1", "z"))
     };
     manifest.commit(&edit).unwrap();
-    assert_eq!(manifest.state().levels.tables().count(), 2);
+    let tables = manifest.state().levels.tables();
+    let levels: Vec<_> = tables.map(|(place, meta)| (meta.id, place.level)).collect();
+    assert_eq!(levels, [(2, 0), (1, 1)]);
 }
 
 #[test]
