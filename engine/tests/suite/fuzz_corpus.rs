@@ -46,7 +46,7 @@ fn the_sstable_reader_handles_every_fuzz_seed() {
 }
 
 #[test]
-#[ignore = "writes the seeds anew"]
+#[ignore = "regenerates the fuzzing corpus"]
 #[expect(
     clippy::disallowed_methods,
     reason = "seeds are files of the repository"

@@ -222,7 +222,7 @@ fn crossbeam(keys_of: Keys, count: u64) {
 }
 
 #[test]
-#[ignore = "prints figures"]
+#[ignore = "prints benchmark results"]
 fn benchmark_memtable_against_crossbeam() {
     let count = std::env::var("ENTRIES").map_or(500_000, |text| text.parse().unwrap());
     for keys in [Keys::Decimal, Keys::Binary] {

@@ -176,7 +176,7 @@ fn ours(keys: &[Bytes]) {
 }
 
 #[test]
-#[ignore = "prints figures"]
+#[ignore = "prints benchmark results"]
 fn benchmark_replica_against_bare_store() {
     let keys = keys();
     for _ in 0..3 {

@@ -9,6 +9,9 @@ use crate::NodeId;
 use crate::causal::VersionVector;
 
 /// An argument to, or a return value from, a method of a learner's object.
+///
+/// The Python and Java bindings pass these values within one process. The exercise runner sends its own `Value` type to a
+/// separate process. Merging the two would break callers, because their `Int` and `Bytes` variants hold different types.
 #[derive(Clone, Debug, PartialEq)]
 pub enum PartValue {
     /// Python's `None` or Java's `null`.

@@ -231,7 +231,7 @@ fn phi_message_rate_is_constant_but_message_size_grows_with_the_cluster() {
 /// Measures the real time spent per message. Run it manually with `cargo test --release -p kvorum-node --lib
 /// membership -- --ignored --nocapture`.
 #[test]
-#[ignore = "a figure, not a rule"]
+#[ignore = "prints benchmark results"]
 #[expect(clippy::disallowed_methods, reason = "it measures real time")]
 fn benchmark_failure_detector_time_per_message() {
     for (name, make) in [

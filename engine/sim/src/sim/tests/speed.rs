@@ -10,7 +10,7 @@ const PUTS: u64 = 200_000;
 const OPEN: usize = 64;
 
 #[test]
-#[ignore = "a figure, not a check"]
+#[ignore = "prints benchmark results"]
 #[expect(clippy::disallowed_methods, reason = "a figure needs a clock")]
 fn benchmark_puts_on_five_nodes() {
     for keep in [TraceKeep::All, TraceKeep::Nothing] {

@@ -167,7 +167,7 @@ fn forward(cursor: &mut impl EntryCursor) -> u64 {
 }
 
 #[test]
-#[ignore = "prints figures"]
+#[ignore = "prints benchmark results"]
 fn benchmark_merge_iterators() {
     for spread in [true, false] {
         println!("keys: {}", if spread { "spread" } else { "decimal digits" });

@@ -226,7 +226,7 @@ fn read(
 }
 
 #[test]
-#[ignore = "figures"]
+#[ignore = "prints benchmark results"]
 fn benchmark_sstable_builds_and_reads() {
     let (random, decimal, absent) = (keys(0), decimal_keys(), keys(1 << 40));
     println!("random keys, no compression");

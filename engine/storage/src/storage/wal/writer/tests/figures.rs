@@ -94,7 +94,7 @@ fn segment(disk: &OsDisk, id: FileId, within: In) -> SegmentWriter {
 }
 
 #[test]
-#[ignore = "prints figures"]
+#[ignore = "prints benchmark results"]
 fn benchmark_appends_fsyncs_and_recovery() {
     let folder = tempfile::tempdir_in(".").unwrap();
     let disk = OsDisk::open(folder.path()).unwrap();
@@ -167,7 +167,7 @@ fn benchmark_appends_fsyncs_and_recovery() {
 }
 
 #[test]
-#[ignore = "prints figures"]
+#[ignore = "prints benchmark results"]
 fn benchmark_checksums() {
     const TIMES: u32 = 200_000;
     for length in [16, 119, 300, 1_050, 4_096] {
