@@ -149,7 +149,10 @@ fn verify_table(
             .push(format!("{name}: the file is missing"));
         return Ok(None);
     }
-    let file = vfs.open(&name)?;
+    let file = match vfs.open(&name) {
+        Err(Error::Io { detail }) => return Err(unreadable(&name, &detail)),
+        opened => opened?,
+    };
     let read = TableReader::open(file, expected.cloned(), &inspect::context())
         .and_then(|table| table.verify(&mut |_| {}).map(|()| Arc::clone(table.meta())));
     match read {
