@@ -40,7 +40,7 @@ impl WorkStep {
     /// Returns whether the step contains a write command, even one that ends up changing nothing.
     ///
     /// If the leader's reply is lost, a read-only step can safely be sent again. A write may
-    /// already have been applied, so the client is told that its outcome is unknown.
+    /// already have been applied, so the client receives an error that says the outcome is unknown.
     #[must_use]
     pub fn writes(&self) -> bool {
         match self {

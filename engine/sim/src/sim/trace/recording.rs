@@ -214,7 +214,7 @@ impl Recording {
     /// recording's limits.
     ///
     /// A message that doesn't fit normally increments `folded`, the number of omitted events that
-    /// the viewer is told about. Background traffic is left out of that number, because the viewer
+    /// the recording reports. Background traffic is left out of that number, because the viewer
     /// isn't following it: routine messages such as heartbeats, and messages for partitions that
     /// the recording doesn't follow or that have no tracked key.
     pub(in crate::sim) fn admits_leader_message(
