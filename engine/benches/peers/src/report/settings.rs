@@ -23,13 +23,13 @@ fn conditions(args: &Args, file_system: &str) -> Vec<String> {
         format!("             code for {}", target()),
         "data         16-byte keys, values half compressible and checked when read".into(),
         "compression  none on the first two levels, lz4 below; redb has none".into(),
-        "durability   fillsync: on the disk before the call returns (fdatasync; redb commits Immediate)".into(),
-        "             else: handed to the system, not synced; redb commits None: less, kept in its cache".into(),
-        "settled      flush, then wait until no compaction runs or is due: before every workload but".into(),
-        "             fills, and before space is measured; redb: durable commits".into(),
-        "reads        redb reads in a transaction it keeps open, but for mixed".into(),
-        format!("slowest      a row of writes is cut short below {} a second", args.speed_min()),
-        format!("rounds       {rounds:?}, engines in turn, order rotating; medians; a process for each cell"),
+        "durability   fillsync: fdatasync before each call returns; redb uses Durability::Immediate".into(),
+        "             others: written to the OS without fsync; redb uses Durability::None, which is weaker".into(),
+        "settled      flushed, with no compaction pending (redb: a durable commit); this happens before".into(),
+        "             each workload except the fills, and before disk usage is measured".into(),
+        "reads        redb keeps one read transaction open, except in the mixed workload".into(),
+        format!("slowest      a write workload stops early below {} writes per second", args.speed_min()),
+        format!("rounds       {rounds:?}, with engines in rotating order and separate processes; results are medians"),
     ]
 }
 
