@@ -118,7 +118,7 @@ pub(super) fn repair(path: &Path, terminal: &mut Terminal) -> Result<Exit, Stop>
     if !report.manifest {
         writeln!(
             terminal,
-            "The manifest was damaged, so deleted keys may reappear."
+            "The manifest was damaged, so old values and deleted keys may reappear."
         )?;
     }
     if !report.set_aside.is_empty() {

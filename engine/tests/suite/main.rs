@@ -37,6 +37,7 @@ mod store_damage;
 mod store_faults;
 mod store_figures;
 mod store_histories;
+mod store_lost_manifest;
 mod store_maintenance;
 mod store_memory;
 mod store_model;

@@ -1,6 +1,7 @@
 //! Opens and closes a store. Opening loads the list of SSTables from the manifest, then replays the WAL to recover the
 //! writes that were not yet flushed.
 
+use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 
 use super::commit::TableSet;
@@ -18,7 +19,9 @@ use crate::storage::describe::FileId;
 use crate::storage::manifest::{self, Loaded, Manifest, ManifestState};
 use crate::storage::memtable::Memtable;
 use crate::storage::options::Options;
-use crate::storage::table::{PinBudget, TableCache, TableContext, TableCounters, table_file_id};
+use crate::storage::table::{
+    PinBudget, TableCache, TableContext, TableCounters, table_file_id, table_file_name,
+};
 use crate::storage::wal::{self, OnDamage, RecoveredLog, Recovery, log_file_id, log_file_name};
 use crate::vfs::Vfs;
 use crate::{Error, Result};
@@ -132,6 +135,7 @@ fn load_manifest(vfs: &Arc<dyn Vfs>, files: &[String]) -> Result<Option<Loaded>>
     if !manifest::manifests(&**vfs)?.is_empty() {
         let loaded = Manifest::load(Arc::clone(vfs))?;
         check_log(files, loaded.state())?;
+        check_tables(files, loaded.state())?;
         return Ok(Some(loaded));
     }
     manifest_is_not_missing(files)?;
@@ -152,6 +156,32 @@ pub(super) fn check_log(files: &[String], state: &ManifestState) -> Result<()> {
         )));
     }
     Ok(())
+}
+
+/// Returns an error if the manifest seems to have lost a compaction: it lists a missing SSTable and omits a newer one.
+/// The newer one may hold the only copy of the data, so it must not be deleted as an orphan.
+pub(super) fn check_tables(files: &[String], state: &ManifestState) -> Result<()> {
+    let present: BTreeSet<FileId> = ids(files, table_file_id).collect();
+    let listed = state.levels.tables().map(|(_, meta)| meta.id);
+    match listed.filter(|id| !present.contains(id)).min() {
+        Some(missing) if has_unlisted_table_after(missing, files, state) => {
+            Err(Error::corruption(format!(
+                "the manifest lists the missing SSTable '{}' and omits a newer one, so it may be truncated: nothing was \
+             changed; rebuild this node from its replicas, or repair the store",
+                table_file_name(missing)
+            )))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Returns whether `files` has an SSTable that was created after file `id` and isn't in the manifest.
+pub(super) fn has_unlisted_table_after(
+    id: FileId,
+    files: &[String],
+    state: &ManifestState,
+) -> bool {
+    ids(files, table_file_id).any(|table| table > id && state.levels.find(table).is_none())
 }
 
 /// Replays the WAL into new memtables, without modifying any file.

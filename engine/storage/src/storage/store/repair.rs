@@ -1,19 +1,24 @@
 //! Repairs a corrupt store by rebuilding it from the files that are still intact.
 //!
-//! If the manifest is readable, repair keeps its level layout and drops only the missing or corrupt SSTables. Otherwise, each
-//! intact SSTable becomes its own sorted run in level 0, ordered by its newest write. In that case an SSTable that
-//! compaction had already replaced may be restored alongside its replacement, so a long-deleted key can reappear; the
-//! report shows whether the manifest was lost. WAL frames are kept up to the first missing or corrupt one.
+//! If the manifest is usable, repair keeps its level layout and drops only the missing or corrupt SSTables. Otherwise, it
+//! merges all intact SSTables into one sorted run. That can include an SSTable that compaction had replaced but not yet
+//! deleted, so a deleted key or an old value can reappear; the report shows whether the manifest was lost. WAL frames are
+//! kept up to the first missing or corrupt one.
+
+mod merge;
 
 use std::sync::Arc;
 
 use super::inspect::{self, manifest_is_not_missing};
-use super::open::check_log;
+use super::open::{check_log, check_tables, has_unlisted_table_after};
 use crate::base::cold::ColdSort;
 use crate::storage::describe::{FileId, TableMeta};
 use crate::storage::levels::RunPlace;
-use crate::storage::manifest::{Manifest, VersionEdit, manifest_file_name, manifests};
+use crate::storage::manifest::{
+    Manifest, ManifestState, VersionEdit, manifest_file_name, manifests,
+};
 use crate::storage::table::{TableReader, table_file_id, table_file_name};
+use crate::storage::wal::segments::sequence_before_log;
 use crate::storage::wal::{self, OnDamage, Recovery, log_file_id};
 use crate::vfs::Vfs;
 use crate::{Error, Result};
@@ -30,7 +35,7 @@ pub struct RepairReport {
     pub tables: u64,
     /// The number of entries in the SSTables that were kept.
     pub entries: u64,
-    /// Whether the manifest was readable.
+    /// Whether the manifest was readable and up to date.
     pub manifest: bool,
     /// The discarded files, each with the reason. Those that still existed were renamed with a `.damaged` suffix.
     pub set_aside: Vec<String>,
@@ -48,6 +53,7 @@ pub fn repair(vfs: &Arc<dyn Vfs>) -> Result<RepairReport> {
     let _lock = vfs.lock()?;
     let mut report = RepairReport::default();
     let state = match Manifest::inspect(&**vfs) {
+        Ok(state) if is_outdated(&**vfs, &state)? => None,
         Ok(state) => Some(state),
         Err(why @ Error::InvalidArgument { .. }) => {
             if !manifests(&**vfs)?.is_empty() || manifest_is_not_missing(&vfs.list()?).is_ok() {
@@ -193,24 +199,34 @@ fn set_aside(vfs: &dyn Vfs, name: &str, why: &str, report: &mut RepairReport) ->
     Ok(())
 }
 
-/// Adds each intact SSTable to `edit` as its own sorted run in level 0. SSTables with newer writes get higher run
-/// numbers, so lookups search them first.
+/// Returns whether the manifest has lost its last edits: the files show a flush or a compaction that it doesn't record.
+fn is_outdated(vfs: &dyn Vfs, state: &ManifestState) -> Result<bool> {
+    let files = vfs.list()?;
+    let lacks_flush = has_unlisted_table_after(state.log_min, &files, state)
+        && sequence_before_log(vfs)? > Some(state.last_sequence);
+    Ok(lacks_flush || check_tables(&files, state).is_err())
+}
+
+/// Adds the data of all intact SSTables to `edit`, as one sorted run in level 0.
 fn salvage(vfs: &Arc<dyn Vfs>, edit: &mut VersionEdit, report: &mut RepairReport) -> Result<()> {
-    let mut ids: Vec<FileId> = vfs
-        .list()?
+    // Compaction resets sequence numbers and drops tombstones, so the SSTables may not show how much was flushed. The WAL
+    // does, because a segment is deleted only after its writes have been flushed.
+    edit.last_sequence = sequence_before_log(&**vfs)?;
+    let files = vfs.list()?;
+    let mut ids: Vec<FileId> = files
         .iter()
         .filter_map(|name| table_file_id(name))
         .collect();
     ids.cold_sort();
-    let mut metas = Vec::new();
-    for id in ids {
-        metas.extend(verify_table(vfs, id, None, report)?);
+    let mut tables = Vec::new();
+    for &id in &ids {
+        tables.extend(verify_table(vfs, id, None, report)?);
     }
-    metas.cold_sort_by_key(|meta| (meta.sequence_max, meta.id));
-    let highest = metas.iter().map(|meta| meta.id).max().unwrap_or(0);
-    for (run, meta) in (highest + 1..).zip(metas) {
+    let log_ids = files.iter().filter_map(|name| log_file_id(name));
+    let run = log_ids.chain(ids).max().unwrap_or(0) + 1;
+    for meta in merge::into_one_run(vfs, tables, run + 1, merge::MERGED_TABLE_BYTES)? {
         edit.added.push((RunPlace { level: 0, run }, meta));
     }
-    edit.next_file = Some(highest + 2 + edit.added.len() as u64);
+    edit.next_file = Some(run + 1 + edit.added.len() as u64);
     Ok(())
 }

@@ -9,11 +9,13 @@
 //! file never has a stale header. An obsolete segment is renamed back to `.kvr` for reuse. Its disk blocks are already
 //! allocated and written, which makes fsyncs of the next segment cheaper.
 
+use super::reader::SegmentReader;
 use super::{LOG_RECYCLED_MAX, LOG_SPARE_BYTES_MAX};
-use crate::Result;
 use crate::base::cold::ColdSort;
 use crate::storage::describe::FileId;
+use crate::storage::entry::Sequence;
 use crate::vfs::Vfs;
+use crate::{Error, Result};
 
 const SEGMENT_SUFFIX: &str = ".kvl";
 const SPARE_SUFFIX: &str = ".kvr";
@@ -48,6 +50,18 @@ pub fn segments(vfs: &dyn Vfs) -> Result<Vec<FileId>> {
         .collect();
     ids.cold_sort();
     Ok(ids)
+}
+
+/// Returns the sequence number of the last write before the oldest WAL segment, or `None` if no segment has a valid header.
+pub(in crate::storage) fn sequence_before_log(vfs: &dyn Vfs) -> Result<Option<Sequence>> {
+    for id in segments(vfs)? {
+        match SegmentReader::open(vfs, id) {
+            Ok(reader) => return Ok(Some(reader.header.first_sequence.saturating_sub(1))),
+            Err(Error::Corruption { .. }) => {}
+            Err(why) => return Err(why),
+        }
+    }
+    Ok(None)
 }
 
 /// Returns the names of the spare files that can be recycled as WAL segments, oldest first.
