@@ -4,6 +4,7 @@ import fcntl
 import os
 import pty
 import re
+import select
 import shlex
 import struct
 import subprocess
@@ -52,7 +53,8 @@ class Terminal:
         end = time.monotonic() + SECONDS_MAX
         while text not in self.shown:
             assert time.monotonic() < end, f"no {text!r} in {self.shown!r}"
-            self.shown += os.read(self.keys, 4096).decode(errors="replace")
+            if select.select([self.keys], [], [], 1)[0]:
+                self.shown += os.read(self.keys, 4096).decode(errors="replace")
         self.shown = self.shown.partition(text)[2]
 
     def types(self, keys: str) -> None:
