@@ -158,8 +158,8 @@ pub(super) fn check_log(files: &[String], state: &ManifestState) -> Result<()> {
     Ok(())
 }
 
-/// Returns an error if the manifest seems to have lost a compaction: it lists a missing SSTable and omits a newer one.
-/// The newer one may hold the only copy of the data, so it must not be deleted as an orphan.
+/// Returns an error if the manifest lists a missing SSTable and omits a newer one, as it does if the record of a
+/// compaction was truncated. The newer SSTable may hold the only copy of the data, so it must not be deleted as an orphan.
 pub(super) fn check_tables(files: &[String], state: &ManifestState) -> Result<()> {
     let present: BTreeSet<FileId> = ids(files, table_file_id).collect();
     let listed = state.levels.tables().map(|(_, meta)| meta.id);
@@ -167,7 +167,7 @@ pub(super) fn check_tables(files: &[String], state: &ManifestState) -> Result<()
         Some(missing) if has_unlisted_table_after(missing, files, state) => {
             Err(Error::corruption(format!(
                 "the manifest lists the missing SSTable '{}' and omits a newer one, so it may be truncated: nothing was \
-             changed; rebuild this node from its replicas, or repair the store",
+                 changed; rebuild this node from its replicas, or repair the store",
                 table_file_name(missing)
             )))
         }

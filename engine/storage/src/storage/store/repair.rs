@@ -31,9 +31,9 @@ pub const REPAIRED_FILE: &str = "REPAIRED";
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct RepairReport {
-    /// The number of SSTables kept.
+    /// The number of intact SSTables whose data was kept, counted before any merge.
     pub tables: u64,
-    /// The number of entries in the SSTables that were kept.
+    /// The number of entries in those SSTables.
     pub entries: u64,
     /// Whether the manifest was readable and up to date.
     pub manifest: bool,
