@@ -1,15 +1,17 @@
 //! The state of one client's connection, and the commands that only change that state.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::{Bytes, BytesMut};
 
+use super::external::ExternalSession;
 use super::memory::SessionMemory;
+use super::progress::SessionCounts;
 use super::routing::ShardFanOut;
 use super::table::unknown_subcommand;
-use super::{REDIS_VERSION, SessionRequest};
+use super::{REDIS_VERSION, SessionRequest, SessionStats};
 use crate::data::Fallible;
-use crate::host::{ShardHost, SubscriptionKey};
+use crate::host::SubscriptionKey;
 use crate::limits::{INPUT_AHEAD_BYTES_MAX, REPLY_BYTES_MAX};
 use crate::resp::words::{integer, option, shown, syntax};
 use crate::resp::{Protocol, RequestParser, Resp};
@@ -61,6 +63,8 @@ pub struct ClientSession {
     pub(super) is_closing: bool,
     pub(super) eviction: Option<String>,
     pub(super) memory: SessionMemory,
+    pub(super) counts: SessionCounts,
+    pub(super) external: ExternalSession,
 
     pub(super) id: u64,
     pub(super) address: String,
@@ -84,6 +88,10 @@ pub struct ClientSession {
     pub(super) may_block: bool,
 }
 
+pub(super) fn authentication_required() -> Resp {
+    Resp::Error("NOAUTH Authentication required.".to_owned())
+}
+
 impl ClientSession {
     /// Returns the replies that the driver hasn't sent yet.
     #[must_use]
@@ -94,6 +102,7 @@ impl ClientSession {
     /// Records that the driver has sent the first `bytes` bytes of [`unsent`](Self::unsent).
     pub fn mark_sent(&mut self, bytes: usize) {
         self.sent += bytes;
+        self.memory.has_sent = true;
         // The buffer is compacted only once more than half of it is sent, which amortizes the cost of copying.
         if self.sent > self.unsent().len() {
             self.output.drain(..core::mem::take(&mut self.sent));
@@ -138,6 +147,32 @@ impl ClientSession {
     pub fn close_with(&mut self, why: &str) {
         self.reply(&Resp::err(format_args!("Protocol error: {why}")));
         self.is_closing = true;
+    }
+
+    /// Returns the next request's arguments, or the reason why the input isn't RESP.
+    pub(super) fn parse(&mut self, stats: &mut SessionStats) -> Option<Result<Vec<Bytes>, String>> {
+        let words = match self.parser.parse(&mut self.input) {
+            Ok(words) => words?,
+            Err(why) => return Some(Err(why)),
+        };
+        // Answer an HTTP request and close the connection. Otherwise any web page could make a browser send Redis
+        // commands in the body of a request.
+        if !core::mem::replace(&mut self.has_spoken, true)
+            && let [method, path, version] = &words[..]
+            && path.starts_with(b"/")
+            && version.starts_with(b"HTTP/")
+        {
+            self.http_path = Some(if method == "GET" {
+                path.clone()
+            } else {
+                Bytes::new()
+            });
+            self.is_closing = true;
+            return None;
+        }
+        stats.commands += 1;
+        self.counts.started += 1;
+        Some(Ok(words))
     }
 
     pub(super) fn can_advance(&self) -> bool {
@@ -189,7 +224,8 @@ impl ClientSession {
 
     pub(super) fn hello(
         &mut self,
-        host: &ShardHost,
+        is_cluster: bool,
+        role: &str,
         password: Option<&Bytes>,
         words: &[Bytes],
     ) -> Fallible<Resp> {
@@ -241,14 +277,9 @@ impl ClientSession {
             ("id", Resp::Integer(self.id as i64)),
             (
                 "mode",
-                Resp::text(if host.options().shards > 1 {
-                    "cluster"
-                } else {
-                    "standalone"
-                }),
+                Resp::text(if is_cluster { "cluster" } else { "standalone" }),
             ),
-            // Every node accepts writes.
-            ("role", Resp::text("master")),
+            ("role", Resp::text(role)),
             ("modules", Resp::Array(Vec::new())),
         ]))
     }
@@ -290,7 +321,7 @@ impl ClientSession {
     pub(super) fn client_command(
         &mut self,
         words: &[Bytes],
-        others: &dyn Fn() -> String,
+        others: &BTreeMap<u64, Option<Box<Self>>>,
     ) -> Fallible<Resp> {
         match (&*option(&words[1]), &words[2..]) {
             ("id", []) => Ok(Resp::Integer(self.id as i64)),
@@ -304,7 +335,10 @@ impl ClientSession {
                 _ => Err(crate::resp::words::syntax()),
             },
             ("info", []) => Ok(Resp::text(self.describe())),
-            ("list", []) => Ok(Resp::text(others() + &self.describe())),
+            ("list", []) => {
+                let others = others.values().flatten().map(|other| other.describe());
+                Ok(Resp::text(String::from_iter(others) + &self.describe()))
+            }
             _ => Err(unknown_subcommand(words)),
         }
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 
-use super::client::{Awaited, ClientSession, OpenTransaction};
+use super::client::{Awaited, ClientSession, OpenTransaction, authentication_required};
 use super::memory::{copy_words, step_bytes, words_bytes};
 use super::pubsub::describe_subscriptions;
 use super::routing::{ShardFanOut, common_slot, route, shard_for};
@@ -63,28 +63,8 @@ impl SessionTurn<'_> {
     }
 
     fn parse(&mut self) -> Option<SessionRequest> {
-        let client = &mut *self.client;
-        let words = match client.parser.parse(&mut client.input) {
-            Ok(words) => words?,
-            Err(why) => return Some(SessionRequest::Malformed(why)),
-        };
-        // Answer an HTTP request and close the connection. Otherwise any web page could make a browser send Redis
-        // commands in the body of a request.
-        if !core::mem::replace(&mut client.has_spoken, true)
-            && let [method, path, version] = &words[..]
-            && path.starts_with(b"/")
-            && version.starts_with(b"HTTP/")
-        {
-            client.http_path = Some(if method == "GET" {
-                path.clone()
-            } else {
-                Bytes::new()
-            });
-            client.is_closing = true;
-            return None;
-        }
-        self.shared.stats.commands += 1;
-        Some(SessionRequest::new(words))
+        let parsed = self.client.parse(&mut self.shared.stats)?;
+        Some(parsed.map_or_else(SessionRequest::Malformed, SessionRequest::new))
     }
 
     /// Adds an ordinary command to the steps that go to the leader next. Returns the request instead if it must be
@@ -118,6 +98,7 @@ impl SessionTurn<'_> {
         let blocks = |step: &WorkStep| matches!(step, WorkStep::Command(call) if call.command().waits_for.is_some());
         (client.awaited, client.may_block) = (awaited, client.steps.iter().any(blocks));
         client.memory.submitted = client.steps.iter().map(step_bytes).sum();
+        client.counts.on_submit(&client.steps);
         let work = ClientWork {
             db: client.db,
             protocol: client.protocol,
@@ -144,6 +125,7 @@ impl SessionTurn<'_> {
     ) {
         let client = &mut *self.client;
         (client.db, client.steps, client.may_block) = (rest.db, rest.steps, false);
+        client.counts.on_answer(&replies, client.steps.len());
         self.shared.stats.failed += u64::from(mark.is_none());
         match (core::mem::take(&mut client.awaited), mark) {
             (Awaited::FanOut(mut fan_out), _) => {
@@ -237,7 +219,7 @@ impl SessionTurn<'_> {
             }
         };
         if !self.client.is_authenticated && !matches!(name, "auth" | "hello" | "quit" | "reset") {
-            return Err(Resp::Error("NOAUTH Authentication required.".to_owned()));
+            return Err(authentication_required());
         }
         if self.client.is_listening()
             && !name.ends_with("subscribe")
@@ -325,7 +307,13 @@ impl SessionTurn<'_> {
                 self.collect_watch_positions(words, Vec::new());
                 return Ok(None);
             }
-            "hello" => client.hello(self.host, password, &words[1..])?,
+            // Every node accepts writes, so each is a master.
+            "hello" => client.hello(
+                self.host.options().shards > 1,
+                "master",
+                password,
+                &words[1..],
+            )?,
             "auth" => client.authenticate(password, &words[1..])?,
             "reset" => {
                 client.reset(password);
@@ -351,16 +339,7 @@ impl SessionTurn<'_> {
             "readonly" | "readwrite" | "asking" => Ok(Resp::OK),
             "pubsub" => describe_subscriptions(self.host, words),
             "command" => describe_commands(words),
-            "client" => {
-                let others = || {
-                    self.others
-                        .values()
-                        .flatten()
-                        .map(|other| other.describe())
-                        .collect()
-                };
-                self.client.client_command(words, &others)
-            }
+            "client" => self.client.client_command(words, self.others),
             "wait" => {
                 integer(&words[1])?;
                 crate::resp::words::parse_timeout_ms(&words[2])?;

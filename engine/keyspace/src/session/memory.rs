@@ -25,6 +25,10 @@ pub(super) struct SessionMemory {
     pub(super) subscriptions: usize,
     /// This session's part of [`MemoryBudget::used_bytes`].
     pub(super) counted: usize,
+    /// Whether the client's socket has accepted data since the last count.
+    pub(super) has_sent: bool,
+    /// The value of [`MemoryBudget::runs`] when the session last ran or sent data.
+    active_at: u64,
 }
 
 #[derive(Debug)]
@@ -34,6 +38,8 @@ pub(super) struct MemoryBudget {
     pub(super) used_bytes: usize,
     /// The clients that were evicted since the last [`ClientSessions::deliver`].
     pub(super) evicted: Vec<u64>,
+    /// The number of times that any session has run.
+    runs: u64,
 }
 
 impl Default for MemoryBudget {
@@ -42,12 +48,23 @@ impl Default for MemoryBudget {
             limit_bytes: CLIENT_MEMORY_BYTES_MAX,
             used_bytes: 0,
             evicted: Vec::new(),
+            runs: 0,
         }
     }
 }
 
 impl MemoryBudget {
+    pub(super) fn recount_after_run(&mut self, client: &mut ClientSession) {
+        self.recount(client);
+        self.runs += 1;
+        client.memory.active_at = self.runs;
+    }
+
     pub(super) fn recount(&mut self, client: &mut ClientSession) {
+        if core::mem::take(&mut client.memory.has_sent) {
+            // The data was sent at some time before the latest run.
+            client.memory.active_at = client.memory.active_at.max(self.runs.saturating_sub(1));
+        }
         let bytes = client.memory_bytes();
         self.used_bytes =
             self.used_bytes - core::mem::replace(&mut client.memory.counted, bytes) + bytes;
@@ -118,6 +135,7 @@ impl ClientSession {
             + self.parser.held_bytes()
             + words_bytes(request.iter().chain(&self.name))
             + work
+            + self.external.bytes
             + self
                 .transaction
                 .as_ref()
@@ -158,20 +176,40 @@ impl ClientSessions {
         self.budget.used_bytes
     }
 
-    /// Evicts the largest clients until the rest fit. Their memory is freed at once, without waiting for the driver.
     pub(super) fn enforce_memory_limit(&mut self, host: &mut ShardHost) {
+        self.evict_clients(Some(host));
+    }
+
+    /// Of the clients that hold at least half as much as the largest, returns the one that has been idle the longest. This
+    /// spares a client that is busy reading one large reply.
+    fn next_to_evict(&self) -> Option<u64> {
+        let clients = || {
+            self.sessions
+                .values()
+                .flatten()
+                .filter(|client| client.eviction.is_none())
+        };
+        let largest = clients().map(|client| client.memory.counted).max()?;
+        let large = clients().filter(|client| 2 * client.memory.counted >= largest);
+        large
+            .min_by_key(|client| client.memory.active_at)
+            .map(|client| client.id)
+    }
+
+    /// Evicts large clients until the rest fit. Their memory is freed at once, without waiting for the driver.
+    pub(super) fn evict_clients(&mut self, mut host: Option<&mut ShardHost>) {
         let limit_bytes = self.budget.limit_bytes;
         while self.budget.used_bytes > limit_bytes && self.count_memory() > limit_bytes {
-            let candidates = self
-                .sessions
-                .values_mut()
-                .flatten()
-                .filter(|client| client.eviction.is_none());
-            let Some(client) = candidates.max_by_key(|client| client.memory.counted) else {
+            let Some(Some(client)) = self
+                .next_to_evict()
+                .and_then(|id| self.sessions.get_mut(&id))
+            else {
                 return;
             };
-            host.cancel(client.id);
-            self.shared.subscribers.remove_all(host, client);
+            if let Some(host) = &mut host {
+                host.cancel(client.id);
+                self.shared.subscribers.remove_all(host, client);
+            }
             let old = core::mem::take(&mut **client);
             let why = describe_eviction(limit_bytes, old.memory.counted);
             match old.awaited {

@@ -5,7 +5,9 @@
 
 mod client;
 mod dispatch;
+mod external;
 mod memory;
+mod progress;
 mod pubsub;
 mod routing;
 mod table;
@@ -18,8 +20,10 @@ use kvorum::NodeId;
 
 pub use self::client::ClientSession;
 use self::dispatch::SessionTurn;
+pub use self::external::ExternalCommands;
 use self::memory::MemoryBudget;
 pub use self::memory::describe_eviction;
+pub use self::progress::SessionProgress;
 use self::pubsub::{LocalSubscribers, encode_push};
 pub use self::routing::advertised_leader;
 pub use self::table::{SESSION_COMMANDS, SessionCommand, unknown_subcommand};
@@ -154,13 +158,11 @@ impl ClientSessions {
 
     /// Ends a session, with its subscriptions and any command that it has blocked on.
     pub fn disconnect(&mut self, id: u64, host: &mut ShardHost, node: &mut dyn NodeCommands) {
-        if let Some(mut client) = self.sessions.remove(&id).flatten() {
+        if let Some(mut client) = self.remove_session(id) {
             if !matches!(client.awaited, client::Awaited::Nothing) {
                 host.cancel(id);
             }
             self.shared.subscribers.remove_all(host, &mut client);
-            self.shared.stats.clients = self.sessions.len();
-            self.budget.used_bytes -= client.memory.counted;
             node.disconnected(id);
         }
     }
@@ -237,6 +239,29 @@ impl ClientSessions {
         changed.append(&mut self.budget.evicted);
     }
 
+    /// Takes a session out to run it, unless it has been evicted.
+    fn take_session(&mut self, id: u64) -> Option<Box<ClientSession>> {
+        let mut client = self
+            .sessions
+            .get_mut(&id)?
+            .take_if(|client| client.eviction.is_none())?;
+        client.memory.input_peak = client.memory.input_peak.max(client.input.len());
+        Some(client)
+    }
+
+    fn return_session(&mut self, mut client: Box<ClientSession>) {
+        client.shrink_input();
+        self.budget.recount_after_run(&mut client);
+        self.sessions.insert(client.id, Some(client));
+    }
+
+    fn remove_session(&mut self, id: u64) -> Option<Box<ClientSession>> {
+        let client = self.sessions.remove(&id)??;
+        self.shared.stats.clients = self.sessions.len();
+        self.budget.used_bytes -= client.memory.counted;
+        Some(client)
+    }
+
     fn process_session(
         &mut self,
         id: u64,
@@ -244,11 +269,7 @@ impl ClientSessions {
         node: &mut dyn NodeCommands,
         first: impl FnOnce(&mut SessionTurn<'_>),
     ) {
-        let entry = self.sessions.get_mut(&id);
-        if let Some(mut client) =
-            entry.and_then(|entry| entry.take_if(|client| client.eviction.is_none()))
-        {
-            client.memory.input_peak = client.memory.input_peak.max(client.input.len());
+        if let Some(mut client) = self.take_session(id) {
             let mut turn = SessionTurn {
                 client: &mut client,
                 others: &self.sessions,
@@ -258,9 +279,7 @@ impl ClientSessions {
             };
             first(&mut turn);
             turn.advance();
-            client.shrink_input();
-            self.budget.recount(&mut client);
-            self.sessions.insert(id, Some(client));
+            self.return_session(client);
             self.enforce_memory_limit(host);
         }
     }
