@@ -22,3 +22,13 @@ def programs(tmp_path_factory: pytest.TempPathFactory) -> Path:
     for line in lines:
         subprocess.run(line.split(), cwd=folder, check=True, timeout=600)
     return folder
+
+
+@pytest.fixture(scope="session")
+def node_programs(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """A copy of clients/, with the packages of its package.json installed."""
+    folder = tmp_path_factory.mktemp("node")
+    shutil.copytree(Path(__file__).parent / "clients", folder, dirs_exist_ok=True)
+    install = "npm install --no-audit --no-fund --ignore-scripts --omit=optional"
+    subprocess.run(install.split(), cwd=folder, check=True, timeout=600)
+    return folder
