@@ -34,6 +34,18 @@ pub struct SnapshotChunk {
 }
 
 impl SnapshotChunk {
+    /// Returns the only chunk of an empty snapshot.
+    pub(crate) fn without_data(last: LogPosition, config: GroupConfig) -> Self {
+        Self {
+            last,
+            config,
+            checksum: chunk_checksum(last, &[]),
+            total_bytes: 0,
+            offset: 0,
+            data: Bytes::new(),
+        }
+    }
+
     /// Appends the chunk to `out`.
     pub fn encode(&self, out: &mut Vec<u8>) {
         self.last.encode(out);

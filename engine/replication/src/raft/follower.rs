@@ -5,7 +5,10 @@ use kvorum_base::time::Mono;
 use super::membership::ConfigHistory;
 use super::{APPENDS_IN_FLIGHT_MAX, Raft, RaftMessage, RaftRole};
 use crate::transfer::{ChunkOutcome, SnapshotReceiver};
-use crate::{GroupMessage, LogEntry, LogPosition, ReplicaId, ReplicatedLog, SnapshotChunk};
+use crate::{
+    GroupConfig, GroupMessage, LogEntry, LogPosition, ReplicaId, ReplicatedLog, Replicator as _,
+    SnapshotChunk,
+};
 
 /// The state of a follower or learner. It is reset for each new leader, so it never refers to an overwritten entry.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -212,6 +215,24 @@ impl Raft {
         } else if self.has_room_for_message() {
             self.heartbeats.push((leader, GroupMessage::Raft(reply)));
         }
+    }
+
+    /// Reports that the host has received the state as of `last` from the leader of `term`, and has set it aside. Unless
+    /// that state is out of date, the next write has a snapshot without data, which tells the host to switch to it.
+    pub fn install_staged_snapshot(
+        &mut self,
+        now: Mono,
+        leader: ReplicaId,
+        term: u64,
+        last: LogPosition,
+        config: GroupConfig,
+    ) {
+        let chunk = Box::new(SnapshotChunk::without_data(last, config));
+        self.step(
+            now,
+            leader,
+            GroupMessage::Raft(RaftMessage::InstallSnapshot { term, chunk }),
+        );
     }
 
     pub(super) fn on_install_snapshot(&mut self, leader: ReplicaId, chunk: SnapshotChunk) {

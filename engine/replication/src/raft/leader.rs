@@ -402,6 +402,20 @@ impl Raft {
         }
     }
 
+    /// Returns the members that need a snapshot and aren't receiving one from Raft. A host whose state doesn't fit in
+    /// memory can ignore [`Ready::snapshot_wanted`](crate::Ready::snapshot_wanted), copy the state to these members itself,
+    /// and then call [`install_staged_snapshot`](Self::install_staged_snapshot) on each of them.
+    pub fn members_needing_snapshot(&self) -> impl Iterator<Item = ReplicaId> {
+        let peers = match &self.role {
+            RaftRole::Leader(leader) => &leader.peers[..],
+            _ => &[],
+        };
+        let waiting = peers
+            .iter()
+            .filter(|peer| peer.flow == PeerFlow::NeedsSnapshot);
+        waiting.map(|peer| peer.id)
+    }
+
     /// Hands the snapshot to the members that wait for one. The leader keeps no other reference to it.
     pub(super) fn start_sending_snapshot(&mut self, snapshot: GroupSnapshot) {
         let RaftRole::Leader(leader) = &mut self.role else {
