@@ -31,7 +31,9 @@ pub const STRING_BYTES_MAX: usize = 16 << 20;
 /// The maximum size of the key under which a collection stores an element, in bytes.
 pub const ELEMENT_KEY_BYTES_MAX: usize = KEY_BYTES_MAX + 32;
 /// The maximum amount of data that one command, transaction or script can write, in bytes.
-pub const WRITE_BYTES_MAX: usize = 24 << 20;
+pub const WRITE_BYTES_MAX: usize = 256 << 20;
+/// The size of a batch of changes, in bytes, above which it is split into several log entries.
+pub const UNSPLIT_BATCH_BYTES_MAX: usize = 8 << 20;
 /// The size of a batch of changes, in bytes, at which a leader stops adding commands to it.
 pub const BATCH_BYTES_MAX: usize = 4 << 20;
 /// The maximum number of batches that a leader has proposed and not yet applied. Later commands share the next batch.
@@ -42,6 +44,14 @@ pub const WORK_STEPS_MAX: usize = 512;
 pub const WORK_REPLY_BYTES_MAX: usize = 1 << 20;
 /// The maximum total size of the replies that a leader holds until a majority confirms them, in bytes.
 pub const HELD_REPLY_BYTES_MAX: usize = 256 << 20;
+/// The maximum size of a write's reply that a leader saves for a retry, in bytes. The retry of a larger one gets an error.
+pub const SAVED_REPLY_BYTES_MAX: usize = 20 << 20;
+/// The total size of the replies that a leader has saved for one node, in bytes, at which that node's writes wait.
+pub const SAVED_REPLIES_BYTES_MAX: usize = 256 << 20;
+/// The size of the data in one piece of a snapshot, in bytes. The leader serves clients between two pieces.
+pub const SNAPSHOT_PIECE_BYTES: usize = 64 << 10;
+/// The maximum number of pieces of a snapshot that have been sent and not yet stored.
+pub const SNAPSHOT_PIECES_IN_FLIGHT_MAX: usize = 8;
 /// The number of watched keys that a leader is sure to remember. If it has forgotten one, `EXEC` aborts.
 pub const WATCHED_KEYS_MAX: usize = 1 << 16;
 /// The size of the applied log entries that a replica keeps for followers that fall behind, in bytes.
@@ -64,7 +74,9 @@ pub const SCRIPT_WORK_MS_MAX: usize = 250;
 /// The real time after which a live node stops a script whose work was underestimated, in milliseconds.
 pub const SCRIPT_ELAPSED_MS_MAX: u64 = 500;
 /// The real time after which a live leader with followers stops a command or a transaction, in milliseconds.
-pub const STEP_ELAPSED_MS_MAX: u64 = 500;
+pub const STEP_ELAPSED_MS_MAX: u64 = 20_000;
+/// The maximum time by which slow commands can extend a request's timeout, in milliseconds.
+pub const BUSY_WAIT_MS_MAX: u64 = 60_000;
 /// The maximum number of times that the words `and`, `or`, `elseif` and `break` occur in a script. Lua compiles a chain of
 /// them in quadratic time, and can't be interrupted while it does.
 pub const SCRIPT_JUMPS_MAX: usize = 1 << 13;

@@ -1,14 +1,14 @@
-//! A batch of changes, which becomes one entry in the Raft log.
+//! A batch of changes, which becomes one entry in the Raft log. A large batch becomes several numbered parts.
 //!
 //! ```text
-//! entry  = version:1  change...
+//! entry  = 1 change...  |  2 part:2 parts:2 change...
 //! change = 0 key value  |  1 key  |  2 prefix  |  3 channel message
 //! ```
 //!
 //! The four kinds are a put, a delete, the deletion of all keys with a prefix, and a published message. Each string is
 //! preceded by its length as a varint.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 
 use bytes::Bytes;
 use kvorum::base::codec::{Reader, put_slice};
@@ -17,8 +17,11 @@ use kvorum::storage::WriteBatch;
 use kvorum::{Error, Result};
 
 use super::region::{DataKey, StoreRegion, prefix_end};
+use crate::limits::{BATCH_BYTES_MAX, UNSPLIT_BATCH_BYTES_MAX};
 
-const VERSION: u8 = 1;
+const WHOLE: u8 = 1;
+const PART: u8 = 2;
+const PART_HEADER_BYTES: usize = 5;
 const PUT: u8 = 0;
 const DELETE: u8 = 1;
 const DELETE_PREFIX: u8 = 2;
@@ -38,11 +41,43 @@ pub(crate) struct ChangeBatch {
     pub(super) bytes: usize,
 }
 
+/// An entry's place in a batch that spans several entries.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct BatchPart {
+    /// The first part has number 0.
+    pub(crate) number: usize,
+    pub(crate) count: usize,
+}
+
+impl BatchPart {
+    pub(crate) fn from_entry(entry: &[u8]) -> Option<Self> {
+        let &[PART, a, b, c, d, ..] = entry else {
+            return None;
+        };
+        Some(Self {
+            number: u16::from_be_bytes([a, b]).into(),
+            count: u16::from_be_bytes([c, d]).into(),
+        })
+    }
+}
+
 impl ChangeBatch {
-    pub(crate) fn encode(&self) -> Bytes {
-        let mut out = Vec::with_capacity(1 + self.bytes);
-        out.push(VERSION);
+    /// Appends the batch's log entries to `entries`. Tests lower `size_percent` to get smaller parts.
+    pub(crate) fn encode(&self, size_percent: usize, entries: &mut VecDeque<Bytes>) {
+        let scale = |bytes: usize| bytes / 100 * size_percent.clamp(1, 100);
+        let is_split = self.bytes > scale(UNSPLIT_BATCH_BYTES_MAX);
+        let header: &[u8] = if is_split {
+            &[PART; PART_HEADER_BYTES]
+        } else {
+            &[WHOLE]
+        };
+        let mut out = Vec::with_capacity(header.len() + self.bytes.min(UNSPLIT_BATCH_BYTES_MAX));
+        out.extend_from_slice(header);
+        let mut parts = Vec::new();
         let mut change = |tag, strings: &[&[u8]]| {
+            if is_split && out.len() >= scale(BATCH_BYTES_MAX) {
+                parts.push(core::mem::replace(&mut out, header.to_vec()));
+            }
             out.push(tag);
             strings
                 .iter()
@@ -60,10 +95,17 @@ impl ChangeBatch {
         for [channel, message] in &self.messages {
             change(PUBLISH, &[channel, message]);
         }
-        // Release the spare capacity, because the log keeps the entry in memory for a while. `self.bytes` overestimates
-        // the size if a key was written repeatedly.
-        out.shrink_to_fit();
-        out.into()
+        let count = parts.len() as u16 + 1;
+        for (number, mut entry) in (0..count).zip(parts.into_iter().chain([out])) {
+            if is_split {
+                entry[1..PART_HEADER_BYTES]
+                    .copy_from_slice([number, count].map(u16::to_be_bytes).as_flattened());
+            }
+            // Release the spare capacity, because the log keeps the entry in memory for a while. `self.bytes`
+            // overestimates the size if a key was written repeatedly.
+            entry.shrink_to_fit();
+            entries.push_back(entry.into());
+        }
     }
 }
 
@@ -75,10 +117,14 @@ pub(crate) fn decode_changes(
     published: &mut Vec<[Bytes; 2]>,
 ) -> Result<()> {
     let mut reader = Reader::new(entry);
-    if reader.byte()? != VERSION {
-        return Err(Error::corruption(
-            "a log entry was written by a later release; use that release",
-        ));
+    match reader.byte()? {
+        WHOLE => {}
+        PART => _ = reader.take(PART_HEADER_BYTES - 1)?,
+        _ => {
+            return Err(Error::corruption(
+                "a log entry was written by a later release; use that release",
+            ));
+        }
     }
     while !reader.rest().is_empty() {
         let (tag, first) = (reader.byte()?, reader.slice(ENTRY_BYTES_MAX)?);

@@ -3,6 +3,7 @@
 //! | Stored key | Value |
 //! |---|---|
 //! | `h` | the header: each database's id and number of keys |
+//! | `r` slot | the replies to one batch of writes, for retries |
 //! | `s` digest | a Lua script |
 //! | `d` database `k` hash key | a [`KeyRecord`]: a string, or a collection's type, id and length |
 //! | `d` database `x` deadline key | nothing; this index finds expired keys without a scan |
@@ -23,12 +24,13 @@ mod timer;
 
 use core::cell::Cell;
 use core::ops::Range;
+use std::collections::VecDeque;
 
 use bytes::Bytes;
 use kvorum::base::rng::Rng;
 use kvorum::{Error, NodeId};
 
-pub(crate) use self::changes::decode_changes;
+pub(crate) use self::changes::{BatchPart, decode_changes};
 pub use self::header::KeyCounts;
 pub(crate) use self::header::ShardHeader;
 use self::header::{DatabaseHeader, HEADER_KEY};
@@ -80,13 +82,13 @@ impl LeaderData {
         }
     }
 
-    /// Encodes the open batch as a log entry. The header is added here, so that a batch contains it only once.
-    pub(crate) fn encode_batch(&mut self) -> Bytes {
+    /// Encodes the open batch as log entries. The header is added here, so that a batch contains it only once.
+    pub(crate) fn encode_batch(&mut self, size_percent: usize, entries: &mut VecDeque<Bytes>) {
         if core::mem::take(&mut self.header_changed) {
             self.overlay
                 .write(DataKey::from_slice(HEADER_KEY), Some(self.header.encode()));
         }
-        self.overlay.open().encode()
+        self.overlay.open().encode(size_percent, entries);
     }
 }
 
@@ -309,7 +311,7 @@ impl<'a> Keyspace<'a> {
         self.db = db;
         self.expired.clear();
         self.write_limit = usize::MAX;
-        // Deleting the expired keys counts toward the limits, because the batch must fit in a log entry. Undoing the
+        // Deleting the expired keys counts toward the limits, because the batch is kept in memory. Undoing the
         // deletions here is safe, because a limit error doesn't tell the client that any key has expired.
         if core::mem::take(&mut self.is_over_limit) {
             reply = undo(self, write_limit_error());

@@ -12,6 +12,9 @@ use super::changes::{CHANGE_OVERHEAD_BYTES, ChangeBatch};
 use super::region::{DataKey, StoreRegion};
 use crate::limits::BATCHES_IN_FLIGHT_MAX;
 
+/// The capacity that the undo log keeps after a large command.
+const UNDO_ENTRIES_KEPT: usize = 1 << 12;
+
 /// The direction of a scan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ScanOrder {
@@ -90,7 +93,7 @@ impl ChangeOverlay {
         self.newest_first().find_map(|batch| batch.writes.get(key))
     }
 
-    pub(super) fn write(&mut self, key: DataKey, value: Option<Bytes>) {
+    pub(crate) fn write(&mut self, key: DataKey, value: Option<Bytes>) {
         self.open.bytes += CHANGE_OVERHEAD_BYTES + key.len() + value.as_ref().map_or(0, Bytes::len);
         let previous = self.open.writes.insert(DataKey::from_slice(&key), value);
         self.undo.push((key, previous));
@@ -130,6 +133,7 @@ impl ChangeOverlay {
     /// Invalidates all marks.
     pub(super) fn clear_undo_log(&mut self) {
         self.undo.clear();
+        self.undo.shrink_to(UNDO_ENTRIES_KEPT);
     }
 
     /// Merges the overlay with the store, and calls `visit` for each key in `from..to` until it returns `false`.

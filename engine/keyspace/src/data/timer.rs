@@ -1,7 +1,4 @@
-//! Stops a slow command before the followers miss their heartbeats.
-//!
-//! Commands run on the thread that sends heartbeats. If one ran for an election timeout, it would depose the leader, and a
-//! read would then be sent to the next leader and depose that one too.
+//! Stops a command that would hold up the shard's other clients for too long.
 
 use core::time::Duration;
 

@@ -17,7 +17,7 @@ use crate::shard::{
 
 /// The version of this wire format. The other table types use the same handshake with a different format, so this
 /// number is far above their versions to keep the two formats apart.
-pub const HOST_WIRE_VERSION: u32 = 1002;
+pub const HOST_WIRE_VERSION: u32 = 1003;
 
 /// A message between two nodes. The network may lose or delay messages, but like TCP it must not duplicate them.
 #[derive(Debug)]
@@ -40,7 +40,7 @@ pub enum HostMessage {
     },
     /// A client's work, for the leader.
     Forward {
-        /// The number that the result must carry.
+        /// The number that the result must carry. It identifies the request and the term in which it may run.
         ticket: u64,
         /// The shard that the work is for.
         shard: usize,

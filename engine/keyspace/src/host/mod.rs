@@ -6,28 +6,34 @@
 //! 2. Pass in whatever has happened, with [`ShardHost::submit`], [`ShardHost::receive`] and [`ShardHost::synced`].
 //! 3. Call [`ShardHost::poll`]. Everything since the last call shares one log entry and one fsync.
 //! 4. Empty the [`HostOutput`], send [`ShardHost::take_reports`], and check [`ShardHost::should_replace_store`].
+//!
+//! One turn of this loop can take seconds. During such a turn, another thread should send [`ShardHost::busy_notice`].
 
 mod clock;
 mod health;
 mod message;
+mod notice;
 mod report;
 mod requests;
 mod subscriptions;
 
 use core::cell::Cell;
+use core::ops::Range;
 use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use bytes::Bytes;
+use kvorum::base::mutant::Mutant;
 use kvorum::base::rng::Rng;
-use kvorum::base::time::{Mono, Pretty};
+use kvorum::base::time::Mono;
 use kvorum::replication::{GroupOptions, ReplicaId};
 use kvorum::storage::Store;
 use kvorum::{Error, NodeId, Result};
 
 use self::clock::MajorityClock;
 pub use self::message::{HOST_WIRE_VERSION, HostMessage};
+use self::notice::{NOTICE_TICKET, Notice};
 pub use self::report::HealthReport;
 pub use self::requests::WorkAnswer;
 use self::requests::{ClientRequest, ForwardedWork, RequestTarget};
@@ -36,14 +42,12 @@ use crate::commands::{LuaScripts, ScriptClock};
 use crate::data::CommandContext;
 use crate::limits::{DEFERRED_FORWARDS_MAX, WORK_OPERATIONS_MAX};
 use crate::shard::{
-    ClientWork, ReplicaSettings, ShardOutput, ShardReplica, WantedMembers, WorkOrigin, WorkResult,
+    ClientWork, ReplicaSettings, ShardOutput, ShardReplica, TransferMessage, WantedMembers,
+    WorkOrigin, WorkResult,
 };
 
 /// The number of ticks between two reports of all subscriptions. The reports repair the effect of lost messages.
 const SUBSCRIPTION_REPORT_TICKS: u64 = 20;
-/// The number of silent heartbeat intervals after which a node holds new work instead of forwarding it to the leader. If
-/// the leader is dead, the work can then go to its successor instead of ending with an unknown outcome.
-const SILENT_TICKS_MAX: u32 = 4;
 /// How long a node waits after `Store::make_room` has failed before it asks the driver to try again.
 const ROOM_RETRY_AFTER: Duration = Duration::from_secs(1);
 
@@ -64,6 +68,7 @@ pub struct HostOptions {
     /// Whether a log entry counts as stored only after an fsync. Otherwise the driver should fsync once per second.
     pub fsyncs_entries: bool,
     /// How much of the log to keep for slow followers, as a percentage of the limits. Tests lower it to force snapshots.
+    /// The pieces of snapshots and the parts of large batches get smaller by the same factor.
     pub kept_log_percent: usize,
     /// A random number that differs each time the node starts.
     pub seed: u64,
@@ -86,6 +91,24 @@ pub struct HostOutput {
     /// Whether the driver must call [`Store::make_room`], on any thread, and then [`ShardHost::made_room`]. Until then
     /// the node writes nothing, but it still sends heartbeats and answers reads.
     pub wants_room: bool,
+}
+
+impl HostOutput {
+    fn send_transfer(
+        &mut self,
+        shard: usize,
+        from: ReplicaId,
+        to: ReplicaId,
+        message: TransferMessage,
+    ) {
+        let generations = [from.generation, to.generation];
+        let notice = Notice::Transfer {
+            shard,
+            generations,
+            message,
+        };
+        self.messages.push((to.node, notice.to_message()));
+    }
 }
 
 /// The time and the services that commands use.
@@ -163,12 +186,15 @@ pub struct ShardHost {
     deferred: VecDeque<ForwardedWork>,
     /// Whether `deferred` goes before `waiting` in the next turn. They alternate, so that neither starves.
     deferred_goes_first: bool,
-    next_ticket: u64,
+    /// The numbers of the requests that this process has started.
+    request_numbers: Range<u64>,
+    /// Whether a slow command has held up requests since the last tick.
+    was_held_up: bool,
 }
 
 impl ShardHost {
     /// Supplies a real clock, which stops a script that takes much longer than its counted work suggests, and any command
-    /// that would cause an election. Without one, the node stays deterministic.
+    /// that reaches its time limit. Without one, the node stays deterministic.
     pub fn set_script_clock(&mut self, clock: ScriptClock) {
         self.services.scripts.clock = Some(clock);
     }
@@ -178,9 +204,23 @@ impl ShardHost {
     /// # Errors
     /// Fails if the store can't be read or fsynced.
     pub fn open(store: &Arc<Store>, options: HostOptions, now: Mono) -> Result<Self> {
+        Self::open_with_mutant(store, options, now, None)
+    }
+
+    /// Like [`open`](Self::open), but injects a bug, to show that a checker finds it.
+    #[doc(hidden)]
+    pub fn open_with_mutant(
+        store: &Arc<Store>,
+        options: HostOptions,
+        now: Mono,
+        mutant: Option<Mutant>,
+    ) -> Result<Self> {
         // After a process crash, the store may hold writes that were never fsynced. Raft assumes that all of it is durable.
         store.sync()?;
         let mut rng = Rng::from_seed(options.seed);
+        // Start at a random number, so that no request is mistaken for one of this node's previous process.
+        let first_request = kvorum::base::hash::hash64(&options.seed.to_le_bytes())
+            >> (65 - WorkOrigin::REQUEST_BITS);
         let mut open = |shard| {
             let raft = GroupOptions {
                 heartbeat: options.heartbeat,
@@ -190,7 +230,7 @@ impl ShardHost {
                 lease_reads: false,
                 min_replicas: 0,
                 seed: rng.next_u64(),
-                mutant: None,
+                mutant,
             };
             let HostOptions {
                 id,
@@ -240,9 +280,8 @@ impl ShardHost {
             waiting: VecDeque::new(),
             deferred: VecDeque::new(),
             deferred_goes_first: false,
-            // Start at a random ticket, so that a late result for this node's previous process doesn't match a new
-            // request.
-            next_ticket: rng.next_u64() >> 8,
+            request_numbers: first_request..first_request,
+            was_held_up: false,
         })
     }
 
@@ -346,11 +385,16 @@ impl ShardHost {
     /// canceled. The client must not submit more work before that, which keeps its commands in order.
     pub fn submit(&mut self, client: u64, shard: usize, work: ClientWork) {
         let deadline = self.now().after(self.options.timeout);
+        self.request_numbers.end += 1;
         let request = ClientRequest {
+            number: self.request_numbers.end - 1,
             client,
             shard,
             work,
             deadline,
+            resend_at: deadline,
+            progressed_at: self.now(),
+            is_in_doubt: false,
             blocked_since: None,
             has_lost_contact: false,
         };
@@ -425,6 +469,12 @@ impl ShardHost {
                     work,
                 });
             }
+            HostMessage::Result(NOTICE_TICKET, WorkResult::Done(done)) => {
+                // Every notice is repeated, so a malformed one can be treated as lost.
+                if let Ok(notice) = Notice::decode(&done.replies.into()) {
+                    self.on_notice(from, notice);
+                }
+            }
             HostMessage::Result(ticket, result) => self.on_result(from, ticket, result),
             HostMessage::Cancel(ticket) => {
                 self.deferred
@@ -443,8 +493,57 @@ impl ShardHost {
         }
     }
 
+    /// Returns the message that tells a peer that this node is alive but busy. While one turn takes longer than the
+    /// heartbeat interval, the driver should send it to every peer at that interval. The peers then start no election, and
+    /// their requests keep waiting.
+    #[must_use]
+    pub fn busy_notice() -> HostMessage {
+        Notice::Busy.to_message()
+    }
+
+    fn on_notice(&mut self, from: NodeId, notice: Notice) {
+        let now = self.now();
+        match notice {
+            Notice::Busy => {
+                self.was_held_up = true;
+                // A node that has restarted is no longer the leader that this node remembers.
+                if !self.reconnected.contains(&from) {
+                    self.replicas
+                        .iter_mut()
+                        .for_each(|replica| replica.on_peer_busy(now, from));
+                }
+            }
+            Notice::Finished(finished) => {
+                self.replicas
+                    .iter_mut()
+                    .for_each(|replica| replica.forget_finished(from, &finished));
+            }
+            Notice::Transfer {
+                shard,
+                generations: [generation, to],
+                message,
+            } => {
+                let (here, from) = (
+                    self.options.id,
+                    ReplicaId {
+                        node: from,
+                        generation,
+                    },
+                );
+                if let Some(replica) = self
+                    .replicas
+                    .get_mut(shard)
+                    .filter(|_| to == here.generation)
+                    && let Some(answer) = replica.on_transfer(now, from, message)
+                {
+                    self.output.send_transfer(shard, here, from, answer);
+                }
+            }
+        }
+    }
+
     /// Reports that a peer has opened a new connection, which means that it has restarted or lost messages. This node
-    /// stops waiting for the results of work that it sent to the peer. It also tells the peer to retry the peer's own
+    /// retries the work that it has sent to the peer. It also tells the peer to retry the peer's own
     /// blocked or deferred work, which has had no effect yet.
     pub fn peer_reconnected(&mut self, peer: NodeId) {
         for (request, _) in self.sent.values_mut().filter(|(_, to)| to.node == peer) {
@@ -516,11 +615,15 @@ impl ShardHost {
             }
         }
         self.run_deferred();
+        self.was_held_up |= self.is_busy();
         self.services.turn_operations.set(0);
         self.from_replicas.ignores_room = now < self.room_retry_at;
         for (shard, replica) in self.replicas.iter_mut().enumerate() {
             self.services
                 .with_context(|context| replica.drive(context, &mut self.from_replicas))?;
+            for (to, message) in self.from_replicas.transfers.drain(..) {
+                self.output.send_transfer(shard, here, to, message);
+            }
             for (to, message) in self.from_replicas.messages.drain(..) {
                 let generations = [here.generation, to.generation];
                 self.output.messages.push((
@@ -533,6 +636,7 @@ impl ShardHost {
                 ));
             }
         }
+        self.was_held_up |= core::mem::take(&mut self.from_replicas.is_busy);
         let mut results = core::mem::take(&mut self.from_replicas.results);
         for (WorkOrigin { node, ticket }, result) in results.drain(..) {
             match node == here.node {
@@ -594,7 +698,10 @@ impl ShardHost {
                 replica.tick(context, &self.members, &is_reachable, reminds, results)
             });
         }
-        self.fail_sent_requests();
+        self.check_requests();
+        let finished = Notice::Finished(self.finished_requests());
+        self.broadcast(|| finished.to_message());
+        self.on_notice(id.node, finished);
     }
 
     fn broadcast(&mut self, message: impl Fn() -> HostMessage) {
@@ -655,178 +762,6 @@ impl ShardHost {
             self.services.with_context(|context| {
                 replica.run(context, work.origin, &work.work, work.waited, results)
             });
-        }
-    }
-
-    /// Returns the node that can take work for a shard right now.
-    fn target_node(&self, shard: usize) -> Option<RequestTarget> {
-        let replica = &self.replicas[shard];
-        let status = replica.status();
-        let node = status.leader?.node;
-        let is_ready = match node == self.options.id.node {
-            true => replica.accepts_work() && !self.is_busy(),
-            false => {
-                self.has_heard(node, self.options.heartbeat * SILENT_TICKS_MAX)
-                    && !self.reconnected.contains(&node)
-            }
-        };
-        is_ready.then_some(RequestTarget {
-            node,
-            term: status.hard.term,
-        })
-    }
-
-    fn send(&mut self, mut request: ClientRequest) {
-        request.has_lost_contact = false;
-        let (now, shard) = (self.now(), request.shard);
-        let Some(to) = self.target_node(shard) else {
-            return self.retry_later(request, now);
-        };
-        let (ticket, waited) = (self.next_ticket, request.elapsed(now));
-        self.next_ticket += 1;
-        if to.node == self.options.id.node {
-            let (replica, results) = (&mut self.replicas[shard], &mut self.from_replicas.results);
-            let origin = WorkOrigin {
-                node: to.node,
-                ticket,
-            };
-            self.services.with_context(|context| {
-                replica.run(context, origin, &request.work, waited, results)
-            });
-        } else {
-            let work = request.work.clone();
-            self.output.messages.push((
-                to.node,
-                HostMessage::Forward {
-                    ticket,
-                    shard,
-                    waited,
-                    work,
-                },
-            ));
-        }
-        self.sent.insert(ticket, (request, to));
-    }
-
-    /// Queues a request that has had no effect for another attempt, unless waiting is pointless.
-    fn retry_later(&mut self, request: ClientRequest, until: Mono) {
-        let shard = request.shard;
-        if self.now() < request.deadline
-            && !self.is_isolated(shard)
-            && !self.replicas[shard].is_stalled()
-        {
-            return self.waiting.push_back((request, until));
-        }
-        self.fail(request, &self.why_unavailable(shard), false);
-    }
-
-    fn fail(&mut self, request: ClientRequest, why: &str, was_sent: bool) {
-        let damage = self.members.damaged.values().next();
-        self.output
-            .answers
-            .push(match self.likely_cause.as_ref().or(damage) {
-                Some(cause) => request.fail(&format!("{cause}; {why}"), was_sent),
-                None => request.fail(why, was_sent),
-            });
-    }
-
-    fn why_unavailable(&self, shard: usize) -> String {
-        let (here, timeout, replica) = (
-            self.options.id.node,
-            Pretty(self.options.timeout),
-            &self.replicas[shard],
-        );
-        match (
-            replica
-                .problem()
-                .filter(|_| replica.is_stalled())
-                .or(self.sync_problem.as_ref()),
-            self.leader(shard),
-        ) {
-            (Some(full), _) => format!("{here} can't write its log ({full})"),
-            (None, Some(leader)) => {
-                format!("the leader {leader} didn't finish the request within {timeout}")
-            }
-            (None, None) if self.is_isolated(shard) => {
-                format!("{here} can't reach a majority of the nodes")
-            }
-            (None, None) => format!("no leader was elected within {timeout}"),
-        }
-    }
-
-    fn send_cancel(&mut self, leader: NodeId, ticket: u64) {
-        match leader == self.options.id.node {
-            true => self.replicas.iter_mut().for_each(|replica| {
-                replica.cancel(WorkOrigin {
-                    node: leader,
-                    ticket,
-                })
-            }),
-            false => self
-                .output
-                .messages
-                .push((leader, HostMessage::Cancel(ticket))),
-        }
-    }
-
-    fn on_result(&mut self, from: NodeId, ticket: u64, result: WorkResult) {
-        let now = self.now();
-        let Some((mut request, to)) = self.sent.remove(&ticket) else {
-            if matches!(result, WorkResult::Blocked) {
-                self.send_cancel(from, ticket);
-            }
-            return;
-        };
-        match result {
-            WorkResult::Done(done) => self.output.answers.push(request.finish(done)),
-            WorkResult::Blocked => {
-                request.blocked_since.get_or_insert(now);
-                request.deadline = now.after(self.options.timeout);
-                self.sent.insert(ticket, (request, to));
-            }
-            WorkResult::Rewritten(call) => {
-                request.work.steps[0] = crate::shard::WorkStep::Command(call);
-                self.sent.insert(ticket, (request, to));
-            }
-            WorkResult::Retry => self.retry_later(request, now.after(self.options.heartbeat / 2)),
-            WorkResult::Unknown => {
-                let why = format!(
-                    "{from} stopped being the leader before a majority had confirmed the write"
-                );
-                self.fail(request, &why, true);
-            }
-        }
-    }
-
-    /// Ends the requests that have timed out, and those whose leader is gone.
-    fn fail_sent_requests(&mut self) {
-        let now = self.now();
-        let is_gone = |request: &ClientRequest, to: &RequestTarget| {
-            let replica = &self.replicas[request.shard];
-            // A deposed leader that is still reachable reports each outcome itself.
-            request.has_lost_contact
-                || replica.is_stalled()
-                || replica.status().hard.term > to.term && !self.is_reachable(to.node)
-        };
-        let ended = self
-            .sent
-            .iter()
-            .filter(|(_, (request, to))| now >= request.deadline || is_gone(request, to));
-        for ticket in ended.map(|(ticket, _)| *ticket).collect::<Vec<_>>() {
-            let (request, to) = self
-                .sent
-                .remove(&ticket)
-                .expect("an abandoned request must still be in the sent table");
-            self.send_cancel(to.node, ticket);
-            if !request.work.writes() {
-                self.retry_later(request, now);
-                continue;
-            }
-            let why = match self.is_reachable(to.node) && !request.has_lost_contact {
-                true => self.why_unavailable(request.shard),
-                false => format!("the leader {} became unreachable", to.node),
-            };
-            self.fail(request, &why, true);
         }
     }
 }

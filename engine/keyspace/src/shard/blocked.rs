@@ -25,6 +25,7 @@ pub(super) struct BlockedCommand {
 pub(super) struct BlockedTable {
     commands: BTreeMap<u64, BlockedCommand>,
     by_key: BTreeMap<(usize, Bytes), BTreeSet<u64>>,
+    by_origin: BTreeMap<WorkOrigin, u64>,
 }
 
 impl BlockedTable {
@@ -40,6 +41,11 @@ impl BlockedTable {
         &self.commands[&step]
     }
 
+    /// Returns the step in which a request arrived, if it is blocked.
+    pub(super) fn find(&self, origin: WorkOrigin) -> Option<u64> {
+        self.by_origin.get(&origin).copied()
+    }
+
     pub(super) fn insert(&mut self, step: u64, command: BlockedCommand) {
         for key in &command.keys {
             self.by_key
@@ -47,6 +53,7 @@ impl BlockedTable {
                 .or_default()
                 .insert(step);
         }
+        self.by_origin.insert(command.origin, step);
         self.commands.insert(step, command);
     }
 
@@ -55,6 +62,7 @@ impl BlockedTable {
             .commands
             .remove(&step)
             .expect("the step must identify a blocked command");
+        self.by_origin.remove(&command.origin);
         for key in &command.keys {
             let key = (command.db, key.clone());
             if self

@@ -15,8 +15,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use kvorum::base::codec::{Reader, put_varint};
 use kvorum::replication::{
-    DurableState, GroupConfig, GroupSnapshot, HardState, LogEntry, LogPosition, LogWrite, Payload,
-    ReplicaId,
+    DurableState, GroupConfig, HardState, LogEntry, LogPosition, LogWrite, Payload, ReplicaId,
 };
 use kvorum::storage::{Durability, Store, WriteBatch};
 use kvorum::{Error, Result};
@@ -167,7 +166,6 @@ impl ShardDisk {
         self.batch.clear();
         let (mut state, mut last) = (self.state.clone(), self.last);
         if let Some(snapshot) = &write.snapshot {
-            self.stage_snapshot(snapshot)?;
             for prefix in [self.region().prefix, [self.shard, LOG]] {
                 self.batch.delete_range(prefix, prefix_end(&prefix));
             }
@@ -198,19 +196,44 @@ impl ShardDisk {
         Ok(())
     }
 
-    /// Writes a snapshot to the unused region, after deleting whatever an interrupted attempt has left there.
-    fn stage_snapshot(&self, snapshot: &GroupSnapshot) -> Result<()> {
-        let prefix = [self.shard, FIRST_REGION + (self.state.region ^ 1)];
-        let mut batch = WriteBatch::new();
+    fn spare_region(&self) -> StoreRegion<'_> {
+        StoreRegion {
+            store: &self.store,
+            prefix: [self.shard, FIRST_REGION + (self.state.region ^ 1)],
+        }
+    }
+
+    /// Deletes whatever an interrupted snapshot transfer has left.
+    pub(super) fn clear_spare_region(&self) -> Result<()> {
+        let (prefix, mut batch) = (self.spare_region().prefix, WriteBatch::new());
         batch.delete_range(prefix, prefix_end(&prefix));
-        self.store.write(&batch, Durability::Memory)?;
-        import_pairs(
-            StoreRegion {
-                store: &self.store,
-                prefix,
-            },
-            &snapshot.data,
-        )
+        self.store.write(&batch, Durability::Memory).map(drop)
+    }
+
+    /// Stores a piece of a snapshot: first the commands of log entries, and then exported data.
+    pub(super) fn write_spare_region(&self, changes: &[Bytes], pairs: &[u8]) -> Result<()> {
+        let mut batch = WriteBatch::new();
+        for command in changes {
+            decode_changes(command, self.spare_region(), &mut batch, &mut Vec::new())?;
+        }
+        if !changes.is_empty() {
+            self.store.write(&batch, Durability::Memory)?;
+        }
+        import_pairs(self.spare_region(), pairs)
+    }
+
+    /// Marks the next `count` entries as applied, without applying them.
+    pub(super) fn skip(&mut self, count: usize) -> Result<()> {
+        let applied = self.state.applied + count as u64;
+        let state = StoredReplica {
+            applied,
+            ..self.state.clone()
+        };
+        self.batch.clear();
+        state.put(self.shard, &mut self.batch);
+        self.store.write(&self.batch, Durability::Memory)?;
+        self.state = state;
+        Ok(())
     }
 
     /// Applies committed entries atomically, and returns the messages that they publish.

@@ -1,4 +1,4 @@
-//! Reads a shard's data as of one log index, for a Raft snapshot or a backup.
+//! Reads a shard's data as of one log index, for a backup.
 //!
 //! The data is a sequence of keys and values, each preceded by its length as a varint. It is read in chunks from a
 //! snapshot of the store, so the node keeps serving in the meantime.
@@ -9,8 +9,9 @@ use std::sync::Arc;
 use kvorum::Result;
 use kvorum::base::codec::{Reader, put_slice};
 use kvorum::replication::ENTRY_BYTES_MAX;
-use kvorum::storage::{Durability, Snapshot, Store, WriteBatch};
+use kvorum::storage::{Durability, Range, Snapshot, Store, WriteBatch};
 
+use super::replies::RECORD_TAG;
 use crate::data::{DataKey, StoreRegion, prefix_end};
 
 /// The size at which a chunk ends, in bytes. Its last value can make it larger.
@@ -32,7 +33,7 @@ impl ShardExport {
             snapshot: store.snapshot()?,
             store,
             prefix,
-            next: Some(DataKey::from_slice(&prefix)),
+            next: Some(DataKey::new()),
         })
     }
 
@@ -44,21 +45,37 @@ impl ShardExport {
         let Some(from) = &self.next else {
             return Ok(false);
         };
-        let (end, full) = (prefix_end(&self.prefix), out.len() + CHUNK_BYTES);
-        let mut range =
-            self.store
-                .range_at(&self.snapshot, Bound::Included(from), Bound::Excluded(&end))?;
-        while let Some((key, value)) = range.next()? {
+        let (from, end) = ([&self.prefix, &from[..]].concat(), prefix_end(&self.prefix));
+        let range = self.store.range_at(
+            &self.snapshot,
+            Bound::Included(&from),
+            Bound::Excluded(&end),
+        )?;
+        // No client of a restored cluster can retry a request to the original one.
+        self.next = read_pairs(range, CHUNK_BYTES, |key| key[0] != RECORD_TAG, out)?;
+        Ok(self.next.is_some())
+    }
+}
+
+/// Appends about `bytes` bytes of a region's keys and values to `out`. Returns the key to continue at, if any are left.
+pub(super) fn read_pairs(
+    mut range: Range,
+    bytes: usize,
+    includes: fn(&[u8]) -> bool,
+    out: &mut Vec<u8>,
+) -> Result<Option<DataKey>> {
+    let full = out.len() + bytes;
+    out.reserve(bytes + bytes / 8);
+    while let Some(([_shard, _region, key @ ..], value)) = range.next()? {
+        if includes(key) {
             if out.len() >= full {
-                self.next = Some(DataKey::from_slice(key));
-                return Ok(true);
+                return Ok(Some(DataKey::from_slice(key)));
             }
-            put_slice(out, &key[self.prefix.len()..]);
+            put_slice(out, key);
             put_slice(out, value);
         }
-        self.next = None;
-        Ok(false)
     }
+    Ok(None)
 }
 
 /// Writes exported data to a region, without an fsync.

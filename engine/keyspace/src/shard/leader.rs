@@ -6,14 +6,16 @@
 //! - The reply to a read also waits until a majority confirms that this replica is still the leader (ReadIndex).
 
 use core::time::Duration;
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 
 use bytes::Bytes;
+use kvorum::base::mutant::Mutant;
 use kvorum::base::time::Mono;
-use kvorum::replication::{Raft, Replicator as _};
+use kvorum::replication::{GroupOptions, Raft, Replicator as _};
 use kvorum::{NodeId, Result};
 
 use super::blocked::{BlockedCommand, BlockedTable};
+use super::replies::{FinishedRequests, ReplyTable, RequestHistory};
 use super::watches::WatchTable;
 use super::work::{
     ClientWork, QueuedCommand, ShardMark, WatchedKey, WorkDone, WorkResult, WorkStep,
@@ -67,11 +69,14 @@ pub(super) struct ShardLeader {
     step: u64,
     watches: WatchTable,
     blocked: BlockedTable,
+    replies: ReplyTable,
     /// The keys that have been written, and whose blocked commands haven't been retried yet.
     ready_keys: VecDeque<(usize, Bytes)>,
 
-    /// The log index of each batch that is proposed and not yet applied.
+    /// The last log index of each batch that is proposed and not yet applied.
     proposed: VecDeque<u64>,
+    /// The entries of the next batch that Raft hasn't accepted yet. That batch takes no more changes.
+    unproposed: VecDeque<Bytes>,
     /// The number of batches that have been applied. Batches are numbered from 1.
     applied_batches: u64,
     /// The last batch that flushed or swapped a database. Every read depends on it.
@@ -91,16 +96,26 @@ pub(super) struct ShardLeader {
 }
 
 impl ShardLeader {
-    pub(super) fn new(term: u64, now: Mono, region: StoreRegion<'_>, seed: u64) -> Result<Self> {
+    pub(super) fn new(
+        term: u64,
+        now: Mono,
+        region: StoreRegion<'_>,
+        options: GroupOptions,
+    ) -> Result<Self> {
         Ok(Self {
             term,
             since: now,
-            data: LeaderData::new(ShardHeader::load(region)?, seed ^ term),
+            data: LeaderData::new(ShardHeader::load(region)?, options.seed ^ term),
             step: 0,
             watches: WatchTable::default(),
             blocked: BlockedTable::default(),
+            replies: match options.mutant {
+                Some(Mutant::IgnoreToken) => ReplyTable::default(),
+                _ => ReplyTable::load(region)?,
+            },
             ready_keys: VecDeque::new(),
             proposed: VecDeque::new(),
+            unproposed: VecDeque::new(),
             applied_batches: 0,
             layout_batch: 0,
             started_round: 0,
@@ -115,7 +130,7 @@ impl ShardLeader {
     }
 
     pub(super) fn has_room(&self) -> bool {
-        self.data.overlay.open_bytes() < BATCH_BYTES_MAX
+        self.data.overlay.open_bytes() + self.replies.open_bytes() < BATCH_BYTES_MAX
             && self.held_bytes < HELD_REPLY_BYTES_MAX
             && self.successor.is_none()
     }
@@ -135,7 +150,39 @@ impl ShardLeader {
     }
 
     fn proposed_batches(&self) -> u64 {
-        self.applied_batches + self.proposed.len() as u64
+        self.applied_batches + self.proposed.len() as u64 + u64::from(self.is_proposing())
+    }
+
+    /// Returns whether a batch is only partly in the log. No other entry may come between its parts.
+    pub(super) fn is_proposing(&self) -> bool {
+        !self.unproposed.is_empty()
+    }
+
+    /// Handles a request that this leader or an earlier one has already seen. Returns `false` if the request is new.
+    fn answer_retry(&mut self, origin: WorkOrigin, results: &mut WorkResults) -> bool {
+        if let Some(step) = self.blocked.find(origin) {
+            let call = self.blocked.get(step).call.clone();
+            results.extend(
+                [WorkResult::Rewritten(call), WorkResult::Blocked].map(|result| (origin, result)),
+            );
+            return true;
+        }
+        match self.replies.look_up(origin) {
+            RequestHistory::New => return false,
+            RequestHistory::Answered(done) => self.hold_reply(origin, done, true, true),
+            RequestHistory::Finished => {}
+        }
+        true
+    }
+
+    pub(super) fn forget_finished(&mut self, node: NodeId, finished: &FinishedRequests) {
+        self.blocked
+            .remove_if(|it| it.origin.node == node && finished.contains(it.origin.request()));
+        self.replies.on_report(node, finished, &mut self.data);
+    }
+
+    pub(super) fn forget_removed_nodes(&mut self, members: &BTreeSet<NodeId>) {
+        self.replies.expire_removed_nodes(members, &mut self.data);
     }
 
     /// Runs the first steps of `work`. `waited` is how long its first step has already been blocked on other leaders.
@@ -147,6 +194,17 @@ impl ShardLeader {
         waited: Duration,
         results: &mut WorkResults,
     ) {
+        if !origin.is_for_term(self.term) {
+            return results.push((origin, WorkResult::Retry));
+        }
+        if self.answer_retry(origin, results) {
+            return;
+        }
+        let writes = work.writes();
+        let saves_reply = writes && origin.is_repeatable();
+        if saves_reply && !self.replies.has_room_for(origin.node) {
+            return results.push((origin, WorkResult::Retry));
+        }
         let before = self.data.overlay.open_bytes();
         let mut replies = Vec::with_capacity(REPLY_BYTES_RESERVED * work.steps.len());
         let (mut steps, mut db, mut read_uncommitted) = (0, work.db, false);
@@ -249,12 +307,10 @@ impl ShardLeader {
             replies,
             mark: self.position(view),
         };
-        self.hold_reply(
-            origin,
-            done,
-            changed && work.writes(),
-            changed || read_uncommitted,
-        );
+        if saves_reply {
+            self.replies.save(origin, &done, changed);
+        }
+        self.hold_reply(origin, done, changed && writes, changed || read_uncommitted);
         self.serve_blocked(view);
     }
 
@@ -371,11 +427,20 @@ impl ShardLeader {
             replies,
             mark: self.position(view),
         };
+        if command.call.command().writes && command.origin.is_repeatable() {
+            self.replies.save(
+                command.origin,
+                &done,
+                has_effect && self.data.overlay.open_bytes() > 0,
+            );
+        }
         self.hold_reply(command.origin, done, has_effect, true);
     }
 
     pub(super) fn cancel(&mut self, origin: WorkOrigin) {
-        self.blocked.remove_if(|command| command.origin == origin);
+        if let Some(step) = self.blocked.find(origin) {
+            self.blocked.remove(step);
+        }
     }
 
     /// Removes the blocked commands that came from `node`, and tells the node to retry them. If the node has crashed,
@@ -444,13 +509,24 @@ impl ShardLeader {
 
     /// Proposes the open batch and starts a ReadIndex round, if they are needed. Raft may reject either one when it is
     /// busy, and then a later call tries again.
-    pub(super) fn propose(&mut self, now: Mono, raft: &mut Raft) {
+    pub(super) fn propose(&mut self, now: Mono, raft: &mut Raft, size_percent: usize) {
         if self.data.overlay.open_bytes() > 0
             && self.proposed.len() < BATCHES_IN_FLIGHT_MAX
-            && let Ok(position) = raft.propose(now, self.data.encode_batch())
+            && !self.is_proposing()
         {
+            self.replies.write_record(&mut self.data);
+            self.data.encode_batch(size_percent, &mut self.unproposed);
             self.data.overlay.seal();
-            self.proposed.push_back(position.index);
+        }
+        // The parts of a large batch go out a few at a time, so that no single write or fsync is large.
+        while let Some(entry) = self.unproposed.front()
+            && raft.log().last().index - raft.status().commit <= BATCHES_IN_FLIGHT_MAX as u64
+            && let Ok(position) = raft.propose(now, entry.clone())
+        {
+            self.unproposed.pop_front();
+            if self.unproposed.is_empty() {
+                self.proposed.push_back(position.index);
+            }
         }
         if self.wants_round && raft.read(now, self.started_round + 1).is_ok() {
             self.started_round += 1;

@@ -5,7 +5,10 @@ mod disk;
 mod export;
 mod leader;
 mod members;
+mod parts;
+mod replies;
 mod salvage;
+mod transfer;
 mod watches;
 mod work;
 
@@ -16,10 +19,10 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use kvorum::base::time::Mono;
+use kvorum::replication::raft::{CATCH_UP_BYTES_MAX, CATCH_UP_ENTRIES_MAX};
 use kvorum::replication::{
-    ENTRY_BYTES_MAX, GroupConfig, GroupMessage, GroupOptions, GroupRole, GroupSnapshot,
-    GroupStatus, LogEntry, LogPosition, PeerProgress, Raft, ReadOutcome, Ready, ReplicaId,
-    Replicator as _, SNAPSHOT_BYTES_MAX,
+    GroupConfig, GroupMessage, GroupOptions, GroupRole, GroupStatus, LogEntry, LogPosition,
+    PeerProgress, Raft, RaftMessage, ReadOutcome, Ready, ReplicaId, Replicator as _,
 };
 use kvorum::ring::SLOTS;
 use kvorum::storage::{Durability, Store};
@@ -31,14 +34,19 @@ pub use self::export::ShardExport;
 use self::leader::{LeaderView, ShardLeader};
 pub(crate) use self::members::WantedMembers;
 use self::members::{MemberChange, next_change};
+use self::parts::{NextEntries, batch_part, continues_batch, next_entries};
+pub(crate) use self::replies::FinishedRequests;
 pub use self::salvage::{check_shards, last_log_position, latest_members, salvage_shard};
+pub(crate) use self::transfer::TransferMessage;
+use self::transfer::{SnapshotReceiver, SnapshotSender};
+pub(crate) use self::work::WorkOrigin;
 pub use self::work::{
     ClientWork, QueuedCommand, ShardMark, WatchedKey, WorkDone, WorkResult, WorkStep,
 };
 use crate::data::{CommandContext, KeyCounts, ShardHeader};
 use crate::limits::{DATABASES, KEPT_LOG_BYTES_MAX, KEPT_LOG_ENTRIES_MAX};
 
-/// How long a leader waits before it checks again whether a shard has become small enough for a snapshot.
+/// How long a leader waits before it starts again on a snapshot that it was unable to read.
 const SNAPSHOT_RETRY: Duration = Duration::from_secs(30);
 
 /// Returns the shard that owns a hash slot. Each of the `shards` shards owns one range of slots.
@@ -53,14 +61,6 @@ pub fn slots_of_shard(shard: usize, shards: usize) -> Range<usize> {
     (shard * SLOTS).div_ceil(shards)..((shard + 1) * SLOTS).div_ceil(shards)
 }
 
-/// Identifies one attempt to run some work.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct WorkOrigin {
-    /// The node that the client is connected to.
-    pub(crate) node: NodeId,
-    pub(crate) ticket: u64,
-}
-
 pub(crate) type WorkResults = Vec<(WorkOrigin, WorkResult)>;
 
 /// What the replicas of a node have produced.
@@ -68,6 +68,9 @@ pub(crate) type WorkResults = Vec<(WorkOrigin, WorkResult)>;
 pub(crate) struct ShardOutput {
     pub(crate) results: WorkResults,
     pub(crate) messages: Vec<(ReplicaId, GroupMessage)>,
+    pub(crate) transfers: Vec<(ReplicaId, TransferMessage)>,
+    /// Whether a large batch has made progress, which explains why requests are waiting.
+    pub(crate) is_busy: bool,
     pub(crate) published: Vec<[Bytes; 2]>,
     /// Whether a snapshot has replaced log entries, which may have held published messages.
     pub(crate) skipped_messages: bool,
@@ -90,15 +93,6 @@ pub(crate) struct ReplicaSettings {
     pub(crate) fsyncs_entries: bool,
     /// The size of the applied entries to keep, as a percentage of the limits.
     pub(crate) kept_log_percent: usize,
-}
-
-/// A Raft snapshot that is being read from the store.
-#[derive(Debug)]
-struct SnapshotDraft {
-    export: ShardExport,
-    last: LogPosition,
-    config: GroupConfig,
-    data: Vec<u8>,
 }
 
 fn has_store_work(ready: &Ready) -> bool {
@@ -126,9 +120,10 @@ pub struct ShardReplica {
     kept_bytes: usize,
     /// The applied index before which the log isn't compacted again.
     compact_after: u64,
-    draft: Option<SnapshotDraft>,
-    /// When to start again on a snapshot that was too large or unreadable. Raft asks only once in each term.
-    retry_snapshot_at: Option<Mono>,
+    /// The committed parts of a batch whose last part isn't committed yet.
+    incomplete_batch: Vec<LogEntry>,
+    sender: SnapshotSender,
+    receiver: SnapshotReceiver,
     problem: Option<Error>,
     has_healthy_peer: bool,
     /// Until when this damaged replica relies on the leader's word that the group has removed it.
@@ -168,8 +163,9 @@ impl ShardReplica {
             unsynced: VecDeque::new(),
             kept_bytes,
             compact_after: 0,
-            draft: None,
-            retry_snapshot_at: None,
+            incomplete_batch: Vec::new(),
+            sender: SnapshotSender::new(settings.kept_log_percent),
+            receiver: SnapshotReceiver::default(),
             problem: None,
             has_healthy_peer: false,
             released_until: Mono(0),
@@ -214,8 +210,7 @@ impl ShardReplica {
             .map_or(0, ShardLeader::blocked_commands)
     }
 
-    /// Returns what currently keeps this replica from working: a full disk, a damaged SSTable that blocks compaction, or
-    /// a shard that is too large for a snapshot.
+    /// Returns what currently keeps this replica from working: a full disk, or a damaged SSTable that blocks compaction.
     #[must_use]
     pub fn problem(&self) -> Option<&Error> {
         self.problem.as_ref()
@@ -232,8 +227,21 @@ impl ShardReplica {
     /// Starts reading the shard's data as of the last applied entry.
     ///
     /// # Errors
-    /// Fails if the store has too many open snapshots.
+    /// Fails if the store has too many open snapshots, or if the replica was interrupted in the middle of a large write.
     pub fn export(&self) -> Result<ShardExport> {
+        if self
+            .raft
+            .log()
+            .after(self.applied())
+            .next()
+            .is_some_and(continues_batch)
+        {
+            let detail = format!(
+                "shard {} has applied only part of a large write; try again",
+                self.shard
+            );
+            return Err(Error::Unavailable { detail });
+        }
         ShardExport::new(Arc::clone(&self.disk.store), self.disk.region().prefix)
     }
 
@@ -275,7 +283,7 @@ impl ShardReplica {
 
     pub(crate) fn has_background_work(&self) -> bool {
         !self.is_stalled()
-            && (self.draft.is_some()
+            && (self.sender.can_send()
                 || self
                     .leader
                     .as_ref()
@@ -289,7 +297,7 @@ impl ShardReplica {
     ) -> Option<(&'a mut ShardLeader, LeaderView<'a>)> {
         let context = CommandContext {
             slots: self.slots.as_ref(),
-            // Without followers, a slow command can't cause an election.
+            // Followers wait for a busy leader only for a limited time. A single node needs no limit.
             clock: context
                 .clock
                 .filter(|_| self.disk.state.config.voters.len() > 1),
@@ -341,10 +349,74 @@ impl ShardReplica {
     ) {
         // The message may come from a leader that has added this replica again.
         self.released_until = Mono(0);
-        if !self.is_stalled() {
+        // Snapshots arrive only as transfers. Any other would switch to an empty region.
+        let is_snapshot = matches!(
+            message,
+            GroupMessage::Raft(RaftMessage::InstallSnapshot { .. })
+        );
+        if !self.is_stalled() && !is_snapshot {
             self.raft.step(now, from, message);
             self.check_leadership(results);
         }
+    }
+
+    /// Handles a message of a snapshot transfer, and returns the answer if there is one already.
+    pub(crate) fn on_transfer(
+        &mut self,
+        now: Mono,
+        from: ReplicaId,
+        message: TransferMessage,
+    ) -> Option<TransferMessage> {
+        match message {
+            TransferMessage::Piece(piece) if self.raft.status().leader == Some(from) => {
+                return self.receiver.on_piece(now, from, *piece);
+            }
+            TransferMessage::Piece(_) => {}
+            TransferMessage::Receipt(id, stored) => self.sender.on_receipt(now, from, id, stored),
+        }
+        None
+    }
+
+    /// Gives Raft an empty message in place of the one that a busy node can't send. It postpones timeouts, but neither
+    /// commits an entry nor confirms a read.
+    pub(crate) fn on_peer_busy(&mut self, now: Mono, node: NodeId) {
+        let GroupStatus {
+            role, hard, leader, ..
+        } = self.raft.status();
+        let term = hard.term;
+        let (from, message) = match role {
+            GroupRole::Leader => (
+                self.raft.config().0.on(node),
+                RaftMessage::Appended { term, matched: 0 },
+            ),
+            _ => {
+                let (matched, sent_at) = Default::default();
+                (
+                    leader,
+                    RaftMessage::Heartbeat {
+                        term,
+                        matched,
+                        commit: 0,
+                        round: 0,
+                        sent_at,
+                        for_read: false,
+                    },
+                )
+            }
+        };
+        if let Some(from) = from.filter(|from| from.node == node && !self.is_stalled()) {
+            self.raft.step(now, from, GroupMessage::Raft(message));
+        }
+    }
+
+    pub(crate) fn forget_finished(&mut self, node: NodeId, finished: &FinishedRequests) {
+        if let Some(leader) = &mut self.leader {
+            leader.forget_finished(node, finished);
+        }
+    }
+
+    pub(crate) fn is_alone(&self) -> bool {
+        self.members().members().nth(1).is_none()
     }
 
     pub(crate) fn on_synced(&mut self, now: Mono, writes: u64, results: &mut WorkResults) {
@@ -393,6 +465,7 @@ impl ShardReplica {
             return;
         };
         leader.tick(view, is_reachable, reminds, results);
+        leader.forget_removed_nodes(&wanted.nodes);
         let (Some(leader), election) = (&mut self.leader, self.settings.raft.election) else {
             return;
         };
@@ -412,7 +485,7 @@ impl ShardReplica {
             };
         let preferred = Some(self.shard).filter(|_| self.settings.shards > 1 && is_settled);
         match next_change(&self.raft, now, self.settings.id, wanted, preferred) {
-            _ if leader.successor.is_some() => {}
+            _ if leader.successor.is_some() || leader.is_proposing() => {}
             // If Raft is busy, the next tick proposes the change again.
             Some(MemberChange::Reconfigure(config)) => _ = self.raft.reconfigure(now, config),
             Some(MemberChange::HandOver(node)) if is_settled => {
@@ -449,15 +522,13 @@ impl ShardReplica {
     }
 
     fn drive_raft(&mut self, now: Mono, is_time_known: bool, out: &mut ShardOutput) -> Result<()> {
-        match self.continue_snapshot(now) {
-            Err(why) if self.is_damage(&why) => {
-                self.retry_snapshot_at = Some(now.after(SNAPSHOT_RETRY))
-            }
+        match self.sender.send(now, &self.raft, &self.disk, out) {
+            Err(why) if self.is_damage(&why) => self.sender.restart_at(now.after(SNAPSHOT_RETRY)),
             other => other?,
         }
         loop {
             self.collect_ready(now, out);
-            let progressed = self.store_write(now, out)? | self.apply_committed(out)?;
+            let progressed = self.store_write(now, out)? | self.apply_committed(now, out)?;
             self.check_leadership(&mut out.results);
             if is_time_known
                 && let Err(why) = self.start_leading(now)
@@ -476,12 +547,15 @@ impl ShardReplica {
             if has_store_work(&self.ready) {
                 return Ok(());
             }
-            if self.ready.snapshot_wanted {
-                self.start_snapshot()?;
+            if progressed || !self.deferred.is_empty() {
+                continue;
             }
-            if !progressed && self.deferred.is_empty() {
-                return self.compact_log(out);
+            if !self.receiver.has_work(now) || !self.can_write(out) {
+                return self.compact_log(now, out);
             }
+            self.receiver
+                .store_next(now, &mut self.raft, &self.disk, out)?;
+            self.check_leadership(&mut out.results);
         }
     }
 
@@ -498,7 +572,7 @@ impl ShardReplica {
             return;
         }
         if let Some(leader) = &mut self.leader {
-            leader.propose(now, &mut self.raft);
+            leader.propose(now, &mut self.raft, self.settings.kept_log_percent);
             // Waiting until the leader is idle means that no client gets an unknown outcome from a handover.
             if let Some((node, _)) = leader.successor.filter(|_| leader.is_idle())
                 && let Some(successor) = self.raft.config().0.on(node)
@@ -517,7 +591,7 @@ impl ShardReplica {
         out.messages.append(&mut ready.messages);
         out.messages.append(&mut ready.heartbeats);
         self.ready.reads.append(&mut later.reads);
-        if has_store_work(&later) || later.snapshot_wanted {
+        if has_store_work(&later) {
             self.deferred.push_back(later);
         }
     }
@@ -552,6 +626,7 @@ impl ShardReplica {
         )?;
         if write.snapshot.is_some() {
             self.kept_bytes = 0;
+            self.incomplete_batch.clear();
             out.skipped_messages = true;
         }
         if needs_fsync {
@@ -565,19 +640,43 @@ impl ShardReplica {
     }
 
     /// Applies the committed entries, and returns whether there were any.
-    fn apply_committed(&mut self, out: &mut ShardOutput) -> Result<bool> {
+    fn apply_committed(&mut self, now: Mono, out: &mut ShardOutput) -> Result<bool> {
+        if self.ready.write.is_some() || self.ready.committed.is_empty() {
+            return Ok(false);
+        }
+        self.ready
+            .committed
+            .splice(..0, self.incomplete_batch.drain(..));
         let mut any = false;
-        while self.ready.write.is_none() && !self.ready.committed.is_empty() && self.can_write(out)
+        // All parts of a batch are applied in one turn, so that a backup can't start between them.
+        while let Some(first) = self.ready.committed.first()
+            && (any && continues_batch(first) || self.can_write(out))
         {
             any = true;
-            // A long backlog is applied in parts, because a write to the store has a size limit.
-            let (mut count, mut bytes) = (0, 0);
-            for entry in &self.ready.committed {
-                if count > 0 && bytes + entry.command_bytes() > ENTRY_BYTES_MAX {
+            out.is_busy |= batch_part(first).is_some();
+            let count = match next_entries(&self.ready.committed) {
+                NextEntries::Apply(count) => count,
+                NextEntries::Skip(count) => {
+                    self.disk.skip(count)?;
+                    self.kept_bytes += self
+                        .ready
+                        .committed
+                        .drain(..count)
+                        .map(|it| it.command_bytes())
+                        .sum::<usize>();
+                    // A transfer in progress would pass the skipped entries on.
+                    self.sender.restart_at(now);
+                    continue;
+                }
+                NextEntries::Wait => {
+                    self.incomplete_batch.append(&mut self.ready.committed);
                     break;
                 }
-                (count, bytes) = (count + 1, bytes + entry.command_bytes());
-            }
+            };
+            let bytes: usize = self.ready.committed[..count]
+                .iter()
+                .map(LogEntry::command_bytes)
+                .sum();
             let published = self.disk.apply(&self.ready.committed[..count])?;
             self.ready.committed.drain(..count);
             self.kept_bytes += bytes;
@@ -594,89 +693,59 @@ impl ShardReplica {
         if self.leader.is_none() && self.applied() == self.last_index() {
             let status = self.raft.status();
             if status.role == GroupRole::Leader {
-                let seed = self.settings.raft.seed;
                 self.leader = Some(ShardLeader::new(
                     status.hard.term,
                     now,
                     self.disk.region(),
-                    seed,
+                    self.settings.raft,
                 )?);
             }
         }
         Ok(())
     }
 
-    fn start_snapshot(&mut self) -> Result<()> {
-        self.ready.snapshot_wanted = false;
-        let index = self.applied();
-        if let Some(term) = self.raft.log().term_at(index) {
-            let (last, config) = (LogPosition { term, index }, self.members().clone());
-            self.draft = Some(SnapshotDraft {
-                export: self.export()?,
-                last,
-                config,
-                data: Vec::new(),
-            });
-        }
-        Ok(())
-    }
-
-    fn continue_snapshot(&mut self, now: Mono) -> Result<()> {
-        if self.retry_snapshot_at.take_if(|at| *at <= now).is_some() {
-            match self.leader {
-                Some(_) => self.start_snapshot()?,
-                None => self.problem = None,
-            }
-        }
-        let Some(mut draft) = self.draft.take() else {
-            return Ok(());
+    /// Lowers `index` to keep the entries that a transfer or a responsive follower still needs, unless they are too many.
+    fn compaction_limit(&self, now: Mono, index: u64) -> u64 {
+        let log = self.raft.log();
+        let followers = self
+            .members()
+            .members()
+            .filter_map(|member| self.raft.progress(now, member));
+        let matched = followers.filter(|it| it.active).map(|it| it.matched);
+        let is_affordable = |after: &u64| {
+            let kept = log
+                .after(*after)
+                .take_while(|entry| entry.position.index <= self.applied());
+            (log.base().index..index).contains(after)
+                && self.applied() - after <= CATCH_UP_ENTRIES_MAX
+                && kept.map(LogEntry::command_bytes).sum::<usize>() <= CATCH_UP_BYTES_MAX
         };
-        let has_more = draft.export.read_chunk(&mut draft.data)?;
-        if draft.data.len() > SNAPSHOT_BYTES_MAX {
-            self.retry_snapshot_at = Some(now.after(SNAPSHOT_RETRY));
-            self.problem = Some(Error::invalid(format!(
-                "shard {} has more than {SNAPSHOT_BYTES_MAX} bytes, so it can't be copied to another node; \
-                 delete keys, or use a cluster with more shards",
-                self.shard
-            )));
-        } else if has_more {
-            self.draft = Some(draft);
-        } else {
-            let SnapshotDraft {
-                last, config, data, ..
-            } = draft;
-            self.raft.offer_snapshot(
-                now,
-                GroupSnapshot {
-                    last,
-                    config,
-                    data: data.into(),
-                },
-            );
-            self.problem = None;
-        }
-        Ok(())
+        matched
+            .chain(self.sender.indexes())
+            .filter(is_affordable)
+            .fold(index, u64::min)
     }
 
     /// Discards the older half of the applied entries once they exceed a limit.
-    fn compact_log(&mut self, out: &mut ShardOutput) -> Result<()> {
+    fn compact_log(&mut self, now: Mono, out: &mut ShardOutput) -> Result<()> {
         let (base, applied) = (self.raft.log().base().index, self.applied());
         // A replica without peers keeps little, because no follower can need its entries.
-        let divisor = match self.members().members().nth(1) {
-            Some(_) => 100 * self.settings.shards.min(4),
-            None => 800,
+        let divisor = match self.is_alone() {
+            false => 100 * self.settings.shards.min(4),
+            true => 800,
         };
         let limit = |max: usize| max / divisor * self.settings.kept_log_percent;
         let is_long = self.kept_bytes > limit(KEPT_LOG_BYTES_MAX)
             || applied.saturating_sub(base) > limit(KEPT_LOG_ENTRIES_MAX as usize) as u64;
-        if is_long && self.draft.is_none() && applied >= self.compact_after {
-            self.raft.compact(applied - (applied - base) / 2);
+        if is_long && applied >= self.compact_after {
+            self.raft
+                .compact(self.compaction_limit(now, applied - (applied - base) / 2));
             let log = self.raft.log();
             let kept = log
                 .after(log.base().index)
                 .take_while(|entry| entry.position.index <= applied);
             self.kept_bytes = kept.map(LogEntry::command_bytes).sum();
-            // Raft may have kept entries that a new member still needs. Postpone the next compaction, because an
+            // The log may keep entries that a member still needs. Postpone the next compaction, because an
             // immediate retry would be wasted work.
             self.compact_after = applied + 1 + (applied - log.base().index) / 16;
         }

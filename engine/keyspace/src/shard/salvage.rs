@@ -8,6 +8,7 @@ use kvorum::storage::Store;
 
 use super::ShardExport;
 use super::disk::ShardDisk;
+use super::parts::{NextEntries, next_entries};
 use crate::data::ShardHeader;
 
 /// Checks that the state and the log of each replica can be read.
@@ -58,10 +59,22 @@ pub fn latest_members(store: &Arc<Store>, shard: usize) -> Result<GroupConfig> {
 /// Fails if the store can't be read or written.
 pub fn salvage_shard(store: &Arc<Store>, shard: usize) -> Result<(ShardExport, u64)> {
     let (mut disk, durable) = ShardDisk::open(Arc::clone(store), shard as u8)?;
-    for entry in &durable.entries {
-        // In a repaired store, this stops at the first gap in the log.
-        if entry.position.index == disk.state.applied + 1 {
-            disk.apply(core::slice::from_ref(entry))?;
+    let first = disk.state.applied + 1;
+    let unapplied = durable
+        .entries
+        .into_iter()
+        .skip_while(|entry| entry.position.index < first);
+    // In a repaired store, this stops at the first gap in the log.
+    let entries: Vec<_> = (first..)
+        .zip(unapplied)
+        .map_while(|(index, entry)| (entry.position.index == index).then_some(entry))
+        .collect();
+    loop {
+        let rest = &entries[(disk.state.applied + 1 - first) as usize..];
+        match next_entries(rest) {
+            NextEntries::Apply(count) => _ = disk.apply(&rest[..count])?,
+            NextEntries::Skip(count) => disk.skip(count)?,
+            NextEntries::Wait => break,
         }
     }
     let keys = ShardHeader::load(disk.region())?

@@ -1,9 +1,45 @@
 //! The unit of work that a client's connection sends to a shard's leader, and the leader's result.
 
 use bytes::Bytes;
+use kvorum::NodeId;
 
 use crate::commands::KeyspaceCall;
 use crate::resp::Protocol;
+
+/// Identifies a request, and the term in which it may run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct WorkOrigin {
+    /// The node that the client is connected to.
+    pub(crate) node: NodeId,
+    /// From the highest bit: the low 11 bits of the term, whether the request is repeatable, and the request's number.
+    pub(crate) ticket: u64,
+}
+
+impl WorkOrigin {
+    pub(crate) const REQUEST_BITS: u32 = 52;
+
+    pub(crate) fn new(node: NodeId, request: u64, term: u64, is_repeatable: bool) -> Self {
+        let attempt = term << 1 | u64::from(is_repeatable);
+        Self {
+            node,
+            ticket: attempt << Self::REQUEST_BITS | request,
+        }
+    }
+
+    /// Returns the number that all attempts of the request share.
+    pub(crate) fn request(self) -> u64 {
+        self.ticket & ((1 << Self::REQUEST_BITS) - 1)
+    }
+
+    /// Returns whether the node may send the request again without knowing its outcome, so the leader must save the reply.
+    pub(crate) fn is_repeatable(self) -> bool {
+        self.ticket >> Self::REQUEST_BITS & 1 == 1
+    }
+
+    pub(super) fn is_for_term(self, term: u64) -> bool {
+        self == Self::new(self.node, self.request(), term, self.is_repeatable())
+    }
+}
 
 /// Consecutive commands of one client, all for the same shard. The leader runs them in order.
 #[derive(Clone, Debug, Default)]
@@ -39,8 +75,7 @@ pub enum WorkStep {
 impl WorkStep {
     /// Returns whether the step contains a write command, even one that ends up changing nothing.
     ///
-    /// If the leader's reply is lost, a read-only step can safely be sent again. A write may
-    /// already have been applied, so the client receives an error that says the outcome is unknown.
+    /// The leader saves the reply to such a step, so that sending it again after a lost reply doesn't run it twice.
     #[must_use]
     pub fn writes(&self) -> bool {
         match self {

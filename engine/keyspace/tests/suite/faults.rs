@@ -676,7 +676,10 @@ fn a_transaction_that_finds_more_expired_data_than_fits_in_a_log_entry_leaves_th
     keys.iter().for_each(|key| drop(sim.ask(&["EXISTS", key])));
     sim.machine(1).skew_ms = 200_000;
     sim.step();
-    assert_eq!(shown(&sim.ask(&["EXEC"])), "-ERR");
+    assert_eq!(
+        sim.ask(&["EXEC"]),
+        Resp::array(keys.iter().map(|_| Resp::Integer(0)))
+    );
     sim.run_ms(100);
     assert_eq!(sim.ask(&["SET", "later", "1"]), Resp::OK);
     assert_eq!(sim.ask(&["DBSIZE"]), Resp::Integer(1));

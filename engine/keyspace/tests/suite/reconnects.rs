@@ -1,15 +1,12 @@
 //! What happens to forwarded work when the connection between two nodes breaks. The first leader is n1.
 
-use std::collections::BTreeSet;
-
 use crate::cluster::{Sim, shown};
 
 /// A simulated time that is far below the request timeout and the election timeout.
 const PROMPT_MS: u64 = 200;
 
 #[test]
-fn a_forwarded_write_ends_promptly_and_never_runs_twice() {
-    let mut outcomes = BTreeSet::new();
+fn a_forwarded_write_succeeds_and_runs_exactly_once() {
     // The connection breaks at every stage: before the leader has the write, before it commits, and after it replies.
     for (restarts, after_ms) in (0..8).flat_map(|ms| [(false, ms), (true, ms)]) {
         let mut sim = Sim::three_nodes(1);
@@ -24,16 +21,12 @@ fn a_forwarded_write_ends_promptly_and_never_runs_twice() {
         }
         let broke_ms = sim.now_ms;
         let reply = shown(&sim.wait(client));
-        // A write that the new process has turned away waits for an election, and then succeeds.
-        assert!(reply == "1" || sim.now_ms - broke_ms < PROMPT_MS, "{reply}");
+        // After a restart, the write waits for an election.
+        assert!(restarts || sim.now_ms - broke_ms < PROMPT_MS, "{reply}");
         sim.run_ms(4000);
         assert_eq!(sim.reply(client), None);
-        outcomes.insert(format!("{reply} {}", sim.say(client, "GET count")));
+        assert_eq!([reply, sim.say(client, "GET count")], ["1", "1"]);
     }
-    assert_eq!(
-        Vec::from_iter(outcomes),
-        ["-AMBIGUOUS 1", "-AMBIGUOUS nil", "1 1"]
-    );
 }
 
 #[test]

@@ -60,11 +60,9 @@ fn watch_notices_every_kind_of_change() {
 fn a_transaction_that_writes_too_much_changes_nothing() {
     let mut sim = Sim::single();
     let client = sim.connect(1);
-    let replies = sim.say(
-        client,
-        "MULTI;SET small 1;SETRANGE a 15000000 x;SETRANGE b 15000000 x;EXEC;DBSIZE",
-    );
-    assert_eq!(replies, "OK; QUEUED; QUEUED; QUEUED; -ERR; 0");
+    let large = "SETRANGE a 15000000 x;".repeat(18);
+    let replies = sim.say(client, &format!("MULTI;SET small 1;{large}EXEC;DBSIZE"));
+    assert_eq!(replies, format!("OK; {}-ERR; 0", "QUEUED; ".repeat(19)));
 }
 
 #[test]
@@ -299,6 +297,8 @@ fn a_subscriber_whose_node_skips_messages_is_disconnected() {
     let [subscriber, idle, publisher] = [3, 3, 1].map(|node| sim.connect(node));
     assert_eq!(sim.say(subscriber, "SUBSCRIBE news"), "[subscribe news 1]");
     sim.isolate(3);
+    // The leader keeps its log for a follower until that follower is unresponsive.
+    sim.run_ms(1000);
     sim.say(publisher, "PUBLISH news missed");
     for _ in 0..10 {
         assert_eq!(sim.ask(&["SET", "key", &"x".repeat(100_000)]), Resp::OK);

@@ -8,11 +8,11 @@ use kvorum_keyspace::resp::Resp;
 
 use crate::cluster::{Sim, shown};
 
-/// Gives n1 a real clock that advances by 20 ms whenever it is read, as if the machine were very slow.
+/// Gives n1 a real clock that advances by 800 ms whenever it is read, as if the machine were very slow.
 fn slow_down(sim: &mut Sim) {
     thread_local!(static READINGS: Cell<u32> = const { Cell::new(0) });
     let host = &mut sim.machine(1).process.as_mut().unwrap().host;
-    host.set_script_clock(|| Duration::from_millis(20) * READINGS.replace(READINGS.get() + 1));
+    host.set_script_clock(|| Duration::from_millis(800) * READINGS.replace(READINGS.get() + 1));
 }
 
 fn add_members(sim: &mut Sim, count: usize) {

@@ -1,0 +1,76 @@
+//! The messages between nodes that [`HostMessage`] has no variant for.
+//!
+//! That enum is public and exhaustive, so it can't grow. A notice travels as the result for a reserved ticket, which
+//! every driver already delivers.
+
+use kvorum::base::codec::Reader;
+use kvorum::{Error, Result};
+
+use super::HostMessage;
+use super::message::put_numbers;
+use crate::shard::{FinishedRequests, ShardMark, TransferMessage, WorkDone, WorkResult};
+
+/// The ticket that marks a notice. No request has it.
+pub(super) const NOTICE_TICKET: u64 = u64::MAX;
+
+#[derive(Debug)]
+pub(super) enum Notice {
+    /// The sender is alive, but a slow command keeps it from sending anything else.
+    Busy,
+    /// The requests that the sender will never send again.
+    Finished(FinishedRequests),
+    /// A part of a snapshot transfer.
+    Transfer {
+        shard: usize,
+        /// The generations of the sender's and the recipient's replicas.
+        generations: [u64; 2],
+        message: TransferMessage,
+    },
+}
+
+impl Notice {
+    pub(super) fn to_message(&self) -> HostMessage {
+        let mut out = Vec::new();
+        match self {
+            Self::Busy => out.push(0),
+            Self::Finished(finished) => {
+                out.push(1);
+                finished.encode(&mut out);
+            }
+            Self::Transfer {
+                shard,
+                generations: [from, to],
+                message,
+            } => {
+                put_numbers(&mut out, &[2, *shard as u64, *from, *to]);
+                message.encode(&mut out);
+            }
+        }
+        let done = WorkDone {
+            steps: 0,
+            db: 0,
+            replies: out,
+            mark: ShardMark::default(),
+        };
+        HostMessage::Result(NOTICE_TICKET, WorkResult::Done(done))
+    }
+
+    pub(super) fn decode(input: &bytes::Bytes) -> Result<Self> {
+        let mut reader = Reader::new(input);
+        let notice = match reader.byte()? {
+            0 => Self::Busy,
+            1 => Self::Finished(FinishedRequests::decode(&mut reader)?),
+            2 => Self::Transfer {
+                shard: reader.varint32()? as usize,
+                generations: [reader.varint()?, reader.varint()?],
+                message: TransferMessage::decode(input, &mut reader)?,
+            },
+            tag => {
+                return Err(Error::corruption(format!(
+                    "a notice has the unknown type {tag}"
+                )));
+            }
+        };
+        reader.end().map(|()| notice)
+    }
+}

@@ -1,0 +1,387 @@
+//! Streams a shard to a replica that the log can't bring up to date, while both nodes keep serving clients.
+//!
+//! The leader reads its data in key order, one piece per turn, and the receiver writes each piece to its spare region.
+//! The data keeps changing in the meantime, so each piece also has the entries that were applied since the last one.
+//! Entries are plain puts and deletes, which give the same result on a key that isn't copied yet. ZooKeeper's fuzzy
+//! snapshots rely on the same property.
+//!
+//! The last piece therefore leaves the receiver at the leader's current index, however long the transfer took. Neither
+//! node holds more than a few pieces in memory, and the leader can keep compacting its log and its store.
+
+use core::time::Duration;
+use std::collections::{BTreeMap, VecDeque};
+
+use bytes::Bytes;
+use kvorum::Result;
+use kvorum::base::codec::{Reader, put_slice, put_varint};
+use kvorum::base::time::Mono;
+use kvorum::replication::{GroupConfig, LogPosition, Payload, Raft, ReplicaId, Replicator as _};
+
+use super::ShardOutput;
+use super::disk::ShardDisk;
+use super::export::read_pairs;
+use crate::data::DataKey;
+use crate::limits::{BATCH_BYTES_MAX, SNAPSHOT_PIECE_BYTES, SNAPSHOT_PIECES_IN_FLIGHT_MAX};
+
+/// How long a sender first waits for a receipt before it repeats its pieces. The wait doubles with each repetition.
+const RESEND_AFTER: Duration = Duration::from_millis(150);
+const RESEND_AFTER_MAX: Duration = Duration::from_secs(2);
+/// How long a transfer can be without any message from the other side before it's abandoned.
+const SILENCE_MAX: Duration = Duration::from_secs(30);
+
+/// The leader's term, and a number that grows with each transfer that this leader starts.
+type TransferId = [u64; 2];
+
+#[derive(Clone, Debug)]
+pub(crate) struct SnapshotPiece {
+    transfer: TransferId,
+    sequence: u64,
+    /// The commands of the entries that the leader has applied since the previous piece.
+    changes: Vec<Bytes>,
+    /// The next keys and values, which were read after those entries were applied.
+    pairs: Bytes,
+    /// In the last piece, the entry that the copy is now exact for, and the members at that entry.
+    end: Option<(LogPosition, GroupConfig)>,
+}
+
+impl SnapshotPiece {
+    fn bytes(&self) -> usize {
+        self.changes
+            .iter()
+            .chain([&self.pairs])
+            .map(Bytes::len)
+            .sum()
+    }
+}
+
+#[derive(Debug)]
+pub(crate) enum TransferMessage {
+    Piece(Box<SnapshotPiece>),
+    /// The number of pieces that the receiver has stored. It is 0 if the receiver doesn't know the transfer.
+    Receipt(TransferId, u64),
+}
+
+impl TransferMessage {
+    pub(crate) fn encode(&self, out: &mut Vec<u8>) {
+        let (tag, [term, number], count) = match self {
+            Self::Receipt(transfer, stored) => (0, *transfer, *stored),
+            Self::Piece(piece) => (
+                1 + u64::from(piece.end.is_some()),
+                piece.transfer,
+                piece.sequence,
+            ),
+        };
+        for field in [tag, term, number, count] {
+            put_varint(out, field);
+        }
+        if let Self::Piece(piece) = self {
+            out.reserve(piece.bytes());
+            put_varint(out, piece.changes.len() as u64);
+            for string in piece.changes.iter().chain([&piece.pairs]) {
+                put_slice(out, string);
+            }
+            if let Some((last, config)) = &piece.end {
+                last.encode(out);
+                config.encode(out);
+            }
+        }
+    }
+
+    /// Decodes a message from `reader`, which reads `input`.
+    pub(crate) fn decode(input: &Bytes, reader: &mut Reader<'_>) -> Result<Self> {
+        let (tag, transfer) = (reader.varint()?, [reader.varint()?, reader.varint()?]);
+        if tag == 0 {
+            return Ok(Self::Receipt(transfer, reader.varint()?));
+        }
+        let read_string =
+            |reader: &mut Reader<'_>| reader.slice(input.len()).map(|it| input.slice_ref(it));
+        Ok(Self::Piece(Box::new(SnapshotPiece {
+            transfer,
+            sequence: reader.varint()?,
+            changes: (0..reader.varint()?)
+                .map(|_| read_string(reader))
+                .collect::<Result<_>>()?,
+            pairs: read_string(reader)?,
+            end: match tag {
+                1 => None,
+                _ => Some((LogPosition::decode(reader)?, GroupConfig::decode(reader)?)),
+            },
+        })))
+    }
+}
+
+#[derive(Debug)]
+struct OutgoingTransfer {
+    id: TransferId,
+    /// The key at which the next piece starts, or `None` after the last piece.
+    next_key: Option<DataKey>,
+    next_sequence: u64,
+    /// The last log index that the pieces so far include.
+    index: u64,
+    /// The pieces without a receipt. The last piece stays here until Raft learns that the snapshot is durable.
+    in_flight: VecDeque<SnapshotPiece>,
+    heard_at: Mono,
+    resend_at: Mono,
+    backoff: Duration,
+}
+
+impl OutgoingTransfer {
+    fn can_send(&self) -> bool {
+        self.next_key.is_some()
+            && self.in_flight.len() < SNAPSHOT_PIECES_IN_FLIGHT_MAX
+            && self
+                .in_flight
+                .iter()
+                .map(SnapshotPiece::bytes)
+                .sum::<usize>()
+                < 2 * BATCH_BYTES_MAX
+    }
+
+    fn read_piece(
+        &mut self,
+        raft: &Raft,
+        disk: &ShardDisk,
+        piece_bytes: usize,
+    ) -> Result<SnapshotPiece> {
+        let (mut changes, mut bytes, mut pairs) = (Vec::new(), 0, Vec::new());
+        for entry in raft.log().after(self.index) {
+            if self.index == disk.state.applied || bytes >= BATCH_BYTES_MAX {
+                break;
+            }
+            if let Payload::Command(command) = &entry.payload {
+                changes.push(command.clone());
+                bytes += command.len();
+            }
+            self.index += 1;
+        }
+        if let Some(from) = self
+            .next_key
+            .as_ref()
+            .filter(|_| self.index == disk.state.applied)
+        {
+            // The copy must advance faster than clients can add data ahead of it.
+            let bytes = piece_bytes.max(2 * bytes).min(2 * BATCH_BYTES_MAX);
+            let range = disk.region().range(from, &[u8::MAX])?;
+            self.next_key = read_pairs(range, bytes, |_| true, &mut pairs)?;
+        }
+        let term = raft
+            .log()
+            .term_at(self.index)
+            .filter(|_| self.next_key.is_none());
+        self.next_sequence += 1;
+        Ok(SnapshotPiece {
+            transfer: self.id,
+            sequence: self.next_sequence - 1,
+            changes,
+            pairs: pairs.into(),
+            end: term.map(|term| {
+                (
+                    LogPosition {
+                        term,
+                        index: self.index,
+                    },
+                    disk.state.config.clone(),
+                )
+            }),
+        })
+    }
+}
+
+/// The leader's side.
+#[derive(Debug)]
+pub(super) struct SnapshotSender {
+    transfers: BTreeMap<ReplicaId, OutgoingTransfer>,
+    started: u64,
+    piece_bytes: usize,
+    paused_until: Mono,
+}
+
+impl SnapshotSender {
+    /// Creates a sender whose pieces have `size_percent` of the usual size.
+    pub(super) fn new(size_percent: usize) -> Self {
+        Self {
+            transfers: BTreeMap::new(),
+            started: 0,
+            piece_bytes: (SNAPSHOT_PIECE_BYTES * size_percent.min(100) / 100).max(1),
+            paused_until: Mono(0),
+        }
+    }
+
+    pub(super) fn can_send(&self) -> bool {
+        self.transfers.values().any(OutgoingTransfer::can_send)
+    }
+
+    /// Returns, for each transfer, the index after which it still needs the log.
+    pub(super) fn indexes(&self) -> impl Iterator<Item = u64> {
+        self.transfers.values().map(|transfer| transfer.index)
+    }
+
+    /// Abandons all transfers, and starts none before `time`.
+    pub(super) fn restart_at(&mut self, time: Mono) {
+        self.transfers.clear();
+        self.paused_until = time;
+    }
+
+    /// Starts and ends transfers as Raft needs them, and sends at most one new piece for each.
+    pub(super) fn send(
+        &mut self,
+        now: Mono,
+        raft: &Raft,
+        disk: &ShardDisk,
+        out: &mut ShardOutput,
+    ) -> Result<()> {
+        let term = raft.status().hard.term;
+        self.transfers.retain(|member, transfer| {
+            transfer.id[0] == term
+                && transfer.index >= raft.log().base().index
+                && now.since(transfer.heard_at) < SILENCE_MAX
+                && raft
+                    .members_needing_snapshot()
+                    .any(|other| other == *member)
+        });
+        for member in raft.members_needing_snapshot() {
+            let is_active = raft
+                .progress(now, member)
+                .is_some_and(|progress| progress.active);
+            let may_start = is_active
+                && now >= self.paused_until
+                && disk.state.applied >= raft.log().base().index;
+            if !may_start && !self.transfers.contains_key(&member) {
+                continue;
+            }
+            let transfer = self.transfers.entry(member).or_insert_with(|| {
+                self.started += 1;
+                OutgoingTransfer {
+                    id: [term, self.started],
+                    next_key: Some(DataKey::new()),
+                    next_sequence: 0,
+                    index: disk.state.applied,
+                    in_flight: VecDeque::new(),
+                    heard_at: now,
+                    resend_at: now.after(RESEND_AFTER),
+                    backoff: RESEND_AFTER,
+                }
+            });
+            let mut sent = transfer.in_flight.len();
+            if is_active && now >= transfer.resend_at {
+                transfer.backoff = RESEND_AFTER_MAX.min(2 * transfer.backoff);
+                (transfer.resend_at, sent) = (now.after(transfer.backoff), 0);
+            }
+            if transfer.can_send() {
+                let piece = transfer.read_piece(raft, disk, self.piece_bytes)?;
+                transfer.in_flight.push_back(piece);
+            }
+            let pieces = transfer.in_flight.range(sent..).cloned();
+            out.transfers
+                .extend(pieces.map(|piece| (member, TransferMessage::Piece(Box::new(piece)))));
+        }
+        Ok(())
+    }
+
+    pub(super) fn on_receipt(&mut self, now: Mono, from: ReplicaId, id: TransferId, stored: u64) {
+        let Some(transfer) = self
+            .transfers
+            .get_mut(&from)
+            .filter(|transfer| transfer.id == id)
+        else {
+            return;
+        };
+        transfer.heard_at = now;
+        if stored == 0 {
+            // The receiver has restarted, or has missed the first piece.
+            self.transfers.remove(&from);
+            return;
+        }
+        let is_stored = |piece: &mut SnapshotPiece| piece.sequence < stored && piece.end.is_none();
+        while transfer.in_flight.pop_front_if(is_stored).is_some() {
+            (transfer.resend_at, transfer.backoff) = (now.after(RESEND_AFTER), RESEND_AFTER);
+        }
+    }
+}
+
+/// The follower's side of one transfer.
+#[derive(Debug)]
+struct IncomingTransfer {
+    id: TransferId,
+    leader: ReplicaId,
+    stored: u64,
+    /// The pieces that wait for room in the store.
+    queue: VecDeque<SnapshotPiece>,
+    heard_at: Mono,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct SnapshotReceiver(Option<IncomingTransfer>);
+
+impl SnapshotReceiver {
+    /// Queues a piece if it is the next one. Otherwise, returns the receipt that tells the leader where to continue.
+    pub(super) fn on_piece(
+        &mut self,
+        now: Mono,
+        leader: ReplicaId,
+        piece: SnapshotPiece,
+    ) -> Option<TransferMessage> {
+        let id = piece.transfer;
+        if piece.sequence == 0 && self.0.as_ref().is_none_or(|current| current.id < id) {
+            self.0 = Some(IncomingTransfer {
+                id,
+                leader,
+                stored: 0,
+                queue: VecDeque::new(),
+                heard_at: now,
+            });
+        }
+        let Some(transfer) = self.0.as_mut().filter(|current| current.id == id) else {
+            return Some(TransferMessage::Receipt(id, 0));
+        };
+        transfer.heard_at = now;
+        let queued = transfer.queue.len();
+        if piece.sequence == transfer.stored + queued as u64
+            && queued < SNAPSHOT_PIECES_IN_FLIGHT_MAX
+        {
+            transfer.queue.push_back(piece);
+            return None;
+        }
+        (transfer.stored > 0).then_some(TransferMessage::Receipt(id, transfer.stored))
+    }
+
+    /// Returns whether [`store_next`](Self::store_next) has something to write.
+    pub(super) fn has_work(&self, now: Mono) -> bool {
+        self.0
+            .as_ref()
+            .is_some_and(|it| !it.queue.is_empty() || now.since(it.heard_at) >= SILENCE_MAX)
+    }
+
+    /// Stores one piece, or deletes what an abandoned transfer has stored. After the last piece, Raft asks for the write
+    /// that switches regions. The caller must make that write before it calls this again.
+    pub(super) fn store_next(
+        &mut self,
+        now: Mono,
+        raft: &mut Raft,
+        disk: &ShardDisk,
+        out: &mut ShardOutput,
+    ) -> Result<()> {
+        let Some(transfer) = &mut self.0 else {
+            return Ok(());
+        };
+        let Some(piece) = transfer.queue.front() else {
+            disk.clear_spare_region()?;
+            self.0 = None;
+            return Ok(());
+        };
+        if piece.sequence == 0 {
+            disk.clear_spare_region()?;
+        }
+        disk.write_spare_region(&piece.changes, &piece.pairs)?;
+        if let Some((last, config)) = piece.end.clone() {
+            raft.install_staged_snapshot(now, transfer.leader, transfer.id[0], last, config);
+        }
+        transfer.queue.pop_front();
+        transfer.stored += 1;
+        out.transfers.push((
+            transfer.leader,
+            TransferMessage::Receipt(transfer.id, transfer.stored),
+        ));
+        Ok(())
+    }
+}

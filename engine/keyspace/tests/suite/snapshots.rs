@@ -1,0 +1,76 @@
+//! A follower catches up from a streamed snapshot while clients change the data. The first leader is n1.
+
+use crate::cluster::Sim;
+
+const KEYS: u64 = 1500;
+
+fn contents(sim: &Sim, node: u32) -> Vec<u8> {
+    let (mut export, mut data) = (sim.host(node).replicas()[0].export().unwrap(), Vec::new());
+    while export.read_chunk(&mut data).unwrap() {}
+    data
+}
+
+/// Refills n3 under load, and calls `interrupt` partway through. Returns the number of writes during the transfer.
+fn refill(interrupt: fn(&mut Sim)) -> usize {
+    let mut sim = Sim::three_nodes(1);
+    let client = sim.connect(2);
+    sim.kill(3);
+    sim.run_ms(1000);
+    for keys in Vec::from_iter(0..KEYS).chunks(50) {
+        let writes = Vec::from_iter(keys.iter().map(|key| format!("SETRANGE k{key} 700 x")));
+        sim.say(client, &writes.join(";"));
+    }
+    sim.start(3);
+    let (loaded, mut writes) = (sim.host(2).replicas()[0].applied(), 0);
+    while sim.host(3).replicas()[0].applied() < loaded {
+        let [a, b] = [(); 2].map(|()| sim.rng.below(KEYS));
+        let replies = sim.say(
+            client,
+            &format!("DEL k{a};SET k{b} {writes};RPUSH list {a}"),
+        );
+        assert!(
+            !replies.contains('-') && writes < 20_000,
+            "{replies} after {writes} writes"
+        );
+        writes += 1;
+        if writes == 100 {
+            interrupt(&mut sim);
+        }
+    }
+    assert!(writes > 100);
+    sim.run_ms(1000);
+    assert!(contents(&sim, 2) == contents(&sim, 3));
+    writes
+}
+
+#[test]
+fn one_transfer_is_enough_although_the_log_is_compacted_in_the_meantime() {
+    // The log keeps 327 entries in these tests.
+    let writes = refill(|_| {});
+    assert!((327..1500).contains(&writes), "{writes}");
+}
+
+#[test]
+fn a_transfer_survives_lost_messages() {
+    refill(|sim| {
+        sim.cut.extend([(1, 3), (3, 1)]);
+        sim.run_ms(1000);
+        sim.cut.clear();
+    });
+}
+
+#[test]
+fn a_transfer_starts_over_when_the_receiver_crashes() {
+    refill(|sim| {
+        sim.crash(3);
+        sim.start(3);
+    });
+}
+
+#[test]
+fn a_leader_that_needs_the_receiver_for_its_majority_can_still_refill_it() {
+    refill(|sim| {
+        sim.kill(1);
+        sim.run_ms(3000);
+    });
+}
