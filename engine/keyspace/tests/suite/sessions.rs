@@ -60,9 +60,9 @@ fn watch_notices_every_kind_of_change() {
 fn a_transaction_that_writes_too_much_changes_nothing() {
     let mut sim = Sim::single();
     let client = sim.connect(1);
-    let large = "SETRANGE a 15000000 x;".repeat(18);
+    let large = "SETRANGE a 15000000 x;SETRANGE a 0 y;SETRANGE a 0 z;".repeat(9);
     let replies = sim.say(client, &format!("MULTI;SET small 1;{large}EXEC;DBSIZE"));
-    assert_eq!(replies, format!("OK; {}-ERR; 0", "QUEUED; ".repeat(19)));
+    assert_eq!(replies, format!("OK; {}-ERR; 0", "QUEUED; ".repeat(28)));
 }
 
 #[test]

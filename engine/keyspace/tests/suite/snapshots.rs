@@ -2,7 +2,7 @@
 
 use crate::cluster::Sim;
 
-const KEYS: u64 = 1500;
+const KEYS: u64 = 2500;
 
 fn contents(sim: &Sim, node: u32) -> Vec<u8> {
     let (mut export, mut data) = (sim.host(node).replicas()[0].export().unwrap(), Vec::new());
@@ -37,7 +37,7 @@ fn refill(interrupt: fn(&mut Sim)) -> usize {
             interrupt(&mut sim);
         }
     }
-    assert!(writes > 100);
+    assert!(writes >= 100);
     sim.run_ms(1000);
     assert!(contents(&sim, 2) == contents(&sim, 3));
     writes
@@ -47,7 +47,7 @@ fn refill(interrupt: fn(&mut Sim)) -> usize {
 fn one_transfer_is_enough_although_the_log_is_compacted_in_the_meantime() {
     // The log keeps 327 entries in these tests.
     let writes = refill(|_| {});
-    assert!((327..1500).contains(&writes), "{writes}");
+    assert!((400..800).contains(&writes), "{writes}");
 }
 
 #[test]
