@@ -24,12 +24,13 @@ AREA_OF = {form.split()[0]: area for area, _, form in FORMS}
 CONNECTION = Area(
     {
         "s": """exec; discard; unwatch; watch; multi x; client setname M; client getname; pubsub channels [PATTERN];
-            pubsub numsub [M]; pubsub numpat; unsubscribe M; punsubscribe M; auth x; hello 4; wait 0 x; reset x"""
+            pubsub numsub [M]; pubsub numpat; unsubscribe M; punsubscribe M; auth x; hello 4; wait 0 x; reset x;
+            pubsub shardchannels [PATTERN]; pubsub shardnumsub [M]; sunsubscribe M"""
     },
-    never_cut=frozenset({"multi", "hello", "reset", "client", "pubsub", "unsubscribe", "punsubscribe"}),
+    never_cut=frozenset({"multi", "hello", "reset", "client", "pubsub", "unsubscribe", "punsubscribe", "sunsubscribe"}),
 )
 WITH_SUBCOMMANDS = {"object", "script"}
-SUBSCRIPTIONS = {"subscribe", "psubscribe"}
+SUBSCRIPTIONS = {"subscribe", "psubscribe", "ssubscribe"}
 # These describe the server or its cluster, or end the connection, so a single Redis is no reference for them.
 # Each has a valid call, a pattern for its reply, and an invalid call if there is one.
 NOT_COMPARED = {
@@ -62,7 +63,7 @@ FAIL_ONLY_BY_ARITY = {
     "persist",
 }
 FAIL_ONLY_BY_ARITY |= {"pexpiretime", "ping", "pttl", "publish", "punsubscribe", "randomkey", "reset", "setnx", "time"}
-FAIL_ONLY_BY_ARITY |= {"touch", "ttl", "type", "unlink", "unsubscribe", "unwatch"}
+FAIL_ONLY_BY_ARITY |= {"spublish", "sunsubscribe", "touch", "ttl", "type", "unlink", "unsubscribe", "unwatch"}
 # The outcomes that the forms reach seldom or never.
 SEQUENCES = [
     "multi; multi; watch s1; discard",

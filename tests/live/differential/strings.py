@@ -53,7 +53,7 @@ FORMS = {
         ttl K; pttl K; expiretime K; pexpiretime K; persist K; keys PATTERN; dbsize; randomkey; dump K; time; ping [V];
         scan 0 count 999 [match PATTERN] [type TYPE]; scan x; echo V; select DB; swapdb DB DB; publish M V; nosuch [a];
         object refcount h1x; object encoding nothing; object x; restore K I V [replace] [absttl] [idletime I] [freq I];
-        flushdb MODE x; flushall x""",
+        flushdb MODE x; flushall x; spublish M V""",
     "lez": """rpush digits DIGIT DIGIT; sort digits [ORDER] [limit I I] [get GET] [get GET] [store K];
         sort digits by s* [ORDER]; sort digits by h*->a [ORDER]; sort digits by nosort [ORDER] [limit I I];
         sort K [ORDER] [store K]; sort_ro K alpha [ORDER] [limit I I] [store K]; sort K by nosort store K""",

@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 use super::strings::{edit_string, get_string};
 use super::{KeyspaceCommand, read_command, write_command};
-use crate::data::{Fallible, KeyRecord, Keyspace};
+use crate::data::{EventClass, Fallible, KeyRecord, Keyspace};
 use crate::resp::words::{integer, keyword, string_places, syntax};
 use crate::resp::{Resp, whole_number};
 
@@ -43,6 +43,20 @@ fn put_bit(bytes: &mut [u8], offset: usize, bit: bool) {
     *byte = if bit { *byte | mask } else { *byte & !mask };
 }
 
+/// Like [`edit_string`], and announces the change if there is one.
+fn edit_bits(
+    keyspace: &mut Keyspace<'_>,
+    key: &Bytes,
+    length: usize,
+    change: impl FnOnce(&mut [u8]) -> Resp,
+) -> Fallible<Resp> {
+    let (reply, is_changed) = edit_string(keyspace, key, length, change)?;
+    if is_changed {
+        keyspace.notify(EventClass::String, "setbit", key)?;
+    }
+    Ok(reply)
+}
+
 fn get_bit(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let offset = bit_offset(&words[2], 1)?;
     Ok(bit_at(
@@ -59,7 +73,7 @@ fn set_bit(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
         b"1" => true,
         _ => return Err(Resp::err("bit is not an integer or out of range")),
     };
-    edit_string(keyspace, &words[1], offset / 8 + 1, |bytes| {
+    edit_bits(keyspace, &words[1], offset / 8 + 1, |bytes| {
         let before = bit_at(bytes, offset);
         put_bit(bytes, offset, bit);
         before.into()
@@ -184,9 +198,11 @@ fn bit_op(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     if &operation[..] == b"not" {
         result.iter_mut().for_each(|byte| *byte = !*byte);
     }
-    match length {
-        0 => _ = keyspace.remove(&words[2])?,
-        _ => keyspace.save(&words[2], &KeyRecord::string(result.into(), None))?,
+    if length == 0 {
+        keyspace.remove_and_notify(&words[2])?;
+    } else {
+        keyspace.save(&words[2], &KeyRecord::string(result.into(), None))?;
+        keyspace.notify(EventClass::String, "set", &words[2])?;
     }
     Ok(length.into())
 }
@@ -327,7 +343,7 @@ fn bit_field(keyspace: &mut Keyspace<'_>, words: &[Bytes], may_write: bool) -> F
             ))
         }
         Some(_) if !may_write => Err(Resp::err("BITFIELD_RO only supports the GET subcommand")),
-        Some(end) => edit_string(keyspace, &words[1], end.div_ceil(8), |bytes| {
+        Some(end) => edit_bits(keyspace, &words[1], end.div_ceil(8), |bytes| {
             Resp::array(accesses.iter().map(|access| access.apply(bytes)))
         }),
     }

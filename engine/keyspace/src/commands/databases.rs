@@ -3,7 +3,7 @@
 use bytes::Bytes;
 
 use super::{KeyspaceCommand, read_command, write_command};
-use crate::data::{Fallible, Keyspace};
+use crate::data::{ChannelKind, Fallible, Keyspace};
 use crate::limits::{DATABASES, KEY_BYTES_MAX};
 use crate::resp::Resp;
 use crate::resp::words::{integer, keyword, syntax, wrong_count};
@@ -28,7 +28,8 @@ pub(super) const CONNECTION_COMMANDS: &[KeyspaceCommand] = &[
 
 #[rustfmt::skip]
 pub(super) const PUBSUB_COMMANDS: &[KeyspaceCommand] = &[
-    write_command("publish", 3, "Sends a message to a channel's subscribers", publish).keyless(),
+    write_command("publish", 3, "Sends a message to a channel's subscribers", |keyspace, words| publish(keyspace, words, ChannelKind::Ordinary)).keyless(),
+    write_command("spublish", 3, "Sends a message to a shard channel's subscribers", |keyspace, words| publish(keyspace, words, ChannelKind::Shard)),
 ];
 
 /// Parses a 32-bit integer, as Redis does before it checks a database's number.
@@ -95,14 +96,16 @@ fn swap_databases(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp
     Ok(Resp::OK)
 }
 
-fn publish(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+fn publish(keyspace: &mut Keyspace<'_>, words: &[Bytes], kind: ChannelKind) -> Fallible<Resp> {
     // Every node matches the channel against its subscribers' patterns, which takes time in proportion to its length.
     if words[1].len() > KEY_BYTES_MAX {
         return Err(Resp::err(format_args!(
             "a channel can have at most {KEY_BYTES_MAX} bytes"
         )));
     }
-    keyspace.publish(&words[1], &words[2]).map(Resp::from)
+    keyspace
+        .publish_to(kind, &words[1], &words[2])
+        .map(Resp::from)
 }
 
 fn time(keyspace: &mut Keyspace<'_>, _: &[Bytes]) -> Fallible<Resp> {

@@ -11,9 +11,9 @@ use kvorum::base::codec::{Reader, put_slice};
 use kvorum::base::hash::hash64;
 
 use super::contents::{read_contents, write_contents};
-use super::expiry::{now_ms, save_with_deadline};
+use super::expiry::now_ms;
 use super::streams::StoredStream;
-use crate::data::{Fallible, Keyspace, ValueType};
+use crate::data::{EventClass, Fallible, Keyspace, ValueType};
 use crate::resp::Resp;
 use crate::resp::deadlines::TimeUnit;
 use crate::resp::words::{float, integer, keyword, syntax};
@@ -71,13 +71,19 @@ pub(super) fn restore(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<
         }
         _ => return Err(Resp::err("DUMP payload version or checksum are wrong")),
     };
-    keyspace.remove(key)?;
-    write_contents(keyspace, key, kind, contents)?;
-    if deadline_ms.is_some()
-        && let Some(record) = keyspace.get(key)?
-    {
-        save_with_deadline(keyspace, key, record, deadline_ms)?;
+    if deadline_ms.is_some_and(|deadline_ms| deadline_ms <= now_ms(keyspace)) {
+        return keyspace.remove_and_notify(key).map(|_| Resp::OK);
     }
+    keyspace.remove(key)?;
+    keyspace.without_events(|keyspace| write_contents(keyspace, key, kind, contents))?;
+    if deadline_ms.is_some()
+        && let Some(mut record) = keyspace.get(key)?
+    {
+        record.deadline_ms = deadline_ms.map(i64::cast_unsigned);
+        keyspace.save(key, &record)?;
+    }
+    keyspace.notify(EventClass::New, "new", key)?;
+    keyspace.notify(EventClass::Generic, "restore", key)?;
     Ok(Resp::OK)
 }
 

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 
 use super::{KeyspaceCommand, read_command, write_command};
-use crate::data::{Fallible, KeyRecord, Keyspace};
+use crate::data::{EventClass, Fallible, KeyRecord, Keyspace};
 use crate::resp::Resp;
 use crate::resp::deadlines::ExpireConditions;
 use crate::resp::deadlines::TimeUnit::{self, Ms, Seconds, UnixMs, UnixSeconds};
@@ -26,7 +26,7 @@ pub(super) fn now_ms(keyspace: &Keyspace<'_>) -> i64 {
     keyspace.context.now_ms.cast_signed()
 }
 
-/// Saves a record with a new deadline, or deletes the key if that deadline isn't in the future.
+/// Saves a record with a new deadline, or deletes the key if that deadline isn't in the future. Announces either change.
 pub(super) fn save_with_deadline(
     keyspace: &mut Keyspace<'_>,
     key: &Bytes,
@@ -34,10 +34,15 @@ pub(super) fn save_with_deadline(
     deadline_ms: Option<i64>,
 ) -> Fallible<()> {
     if deadline_ms.is_some_and(|deadline_ms| deadline_ms <= now_ms(keyspace)) {
-        return keyspace.remove(key).map(drop);
+        return keyspace.remove_and_notify(key).map(drop);
     }
     record.deadline_ms = deadline_ms.map(i64::cast_unsigned);
-    keyspace.save(key, &record)
+    keyspace.save(key, &record)?;
+    keyspace.notify(
+        EventClass::Generic,
+        deadline_ms.map_or("persist", |_| "expire"),
+        key,
+    )
 }
 
 fn expire(keyspace: &mut Keyspace<'_>, words: &[Bytes], unit: TimeUnit) -> Fallible<Resp> {

@@ -4,7 +4,7 @@ use bytes::Bytes;
 
 use super::databases::{database_index, reject_in_cluster_mode};
 use super::{KeyspaceCommand, dump, read_command, sort, write_command};
-use crate::data::{CURSOR_BYTES, Fallible, KeyRecord, Keyspace, ValueType};
+use crate::data::{CURSOR_BYTES, EventClass, Fallible, KeyRecord, Keyspace, ValueType};
 use crate::limits::REPLY_BYTES_MAX;
 use crate::resp::pattern::{KeyPattern, ScanWords};
 use crate::resp::words::{keyword, option, syntax, unknown_subcommand, wrong_count};
@@ -41,7 +41,7 @@ const COMPARISONS_PER_OPERATION: usize = 512;
 fn delete(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     words[1..]
         .iter()
-        .map(|key| keyspace.remove(key).map(usize::from))
+        .map(|key| keyspace.remove_and_notify(key).map(usize::from))
         .sum::<Fallible<usize>>()
         .map(Resp::from)
 }
@@ -76,7 +76,11 @@ fn rename(keyspace: &mut Keyspace<'_>, words: &[Bytes], replaces: bool) -> Falli
         return Ok(false.into());
     }
     keyspace.detach(from)?;
-    keyspace.save(to, &record).map(|()| true.into())
+    keyspace.remove(to)?;
+    keyspace.save(to, &record)?;
+    keyspace.notify(EventClass::Generic, "rename_from", from)?;
+    keyspace.notify(EventClass::Generic, "rename_to", to)?;
+    Ok(true.into())
 }
 
 /// Runs `action` with another database selected.
@@ -108,7 +112,11 @@ fn copy_to(
         return Ok(false);
     }
     let copy = keyspace.duplicate(&record, db)?;
-    in_database(keyspace, db, |keyspace| keyspace.save(to, &copy)).map(|()| true)
+    in_database(keyspace, db, |keyspace| {
+        keyspace.remove(to)?;
+        keyspace.save(to, &copy)
+    })
+    .map(|()| true)
 }
 
 fn copy(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
@@ -123,13 +131,26 @@ fn copy(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     if db != 0 {
         reject_in_cluster_mode(keyspace, "Copying to another database")?;
     }
-    copy_to(keyspace, &words[1], (db, &words[2]), replaces).map(Resp::from)
+    let is_copied = copy_to(keyspace, &words[1], (db, &words[2]), replaces)?;
+    if is_copied {
+        in_database(keyspace, db, |keyspace| {
+            keyspace.notify(EventClass::Generic, "copy_to", &words[2])
+        })?;
+    }
+    Ok(is_copied.into())
 }
 
 fn move_key(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     reject_in_cluster_mode(keyspace, "MOVE")?;
     let (key, db) = (&words[1], database_index(&words[2])?);
-    Ok((copy_to(keyspace, key, (db, key), false)? && keyspace.remove(key)?).into())
+    let is_moved = copy_to(keyspace, key, (db, key), false)? && keyspace.remove(key)?;
+    if is_moved {
+        keyspace.notify(EventClass::Generic, "move_from", key)?;
+        in_database(keyspace, db, |keyspace| {
+            keyspace.notify(EventClass::Generic, "move_to", key)
+        })?;
+    }
+    Ok(is_moved.into())
 }
 
 /// Examines about `count` keys, starting at `cursor`. Returns the next cursor and the keys that `wants` accepts.

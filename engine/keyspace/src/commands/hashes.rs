@@ -7,7 +7,7 @@ use super::collections::table::{SlotTable, TableKey};
 use super::collections::{CollectionPage, ReplySize};
 use super::{KeyspaceCommand, read_command, write_command};
 use crate::data::ValueType::Hash;
-use crate::data::{Fallible, Keyspace};
+use crate::data::{EventClass, Fallible, Keyspace};
 use crate::resp::{Resp, decimal, words};
 
 #[rustfmt::skip]
@@ -31,7 +31,7 @@ pub(super) const COMMANDS: &[KeyspaceCommand] = &[
     read_command("hvals", 2, "Returns all values.", |keyspace, words| {
         map_fields(keyspace, &words[1], |hash, keyspace, key, size| size.track_bulk(hash.value(keyspace, key)?)).map(Resp::Array)
     }),
-    write_command("hdel", -3, "Removes fields.", |keyspace, words| Ok(SlotTable::remove_all(keyspace, words, Hash)?.into())),
+    write_command("hdel", -3, "Removes fields.", remove),
     read_command("hexists", 3, "Checks whether a field exists.", |keyspace, words| match open(keyspace, &words[1])? {
         Some(hash) => Ok(hash.contains(keyspace, &words[2])?.into()),
         None => Ok(false.into()),
@@ -66,7 +66,16 @@ fn set(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
         added += usize::from(hash.insert(keyspace, field, value)?);
     }
     hash.save(keyspace, &words[1])?;
+    keyspace.notify(EventClass::Hash, "hset", &words[1])?;
     Ok(added.into())
+}
+
+fn remove(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    let removed = SlotTable::remove_all(keyspace, words, Hash)?;
+    if removed > 0 {
+        keyspace.notify(EventClass::Hash, "hdel", &words[1])?;
+    }
+    Ok(removed.into())
 }
 
 fn get_fields(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
@@ -104,18 +113,20 @@ fn map_fields<T>(
 fn update(
     keyspace: &mut Keyspace<'_>,
     words: &[Bytes],
+    event: &'static str,
     next: impl FnOnce(&[u8]) -> Fallible<Bytes>,
 ) -> Fallible<Bytes> {
     let mut hash = SlotTable::open_or_create(keyspace, &words[1], Hash)?;
     let value = next(hash.get(keyspace, &words[2])?.as_deref().unwrap_or(b"0"))?;
     hash.insert(keyspace, &words[2], &value)?;
     hash.save(keyspace, &words[1])?;
+    keyspace.notify(EventClass::Hash, event, &words[1])?;
     Ok(value)
 }
 
 fn add_integer(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let mut sum = words::integer(&words[3])?;
-    update(keyspace, words, |old| {
+    update(keyspace, words, "hincrby", |old| {
         sum = words::sum(
             words::integer(old).map_err(|_| Resp::err("hash value is not an integer"))?,
             sum,
@@ -129,7 +140,7 @@ fn add_float(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     if words::float(&words[3])?.is_infinite() {
         return Err(Resp::err("value is NaN or Infinity"));
     }
-    let sum = update(keyspace, words, |old| {
+    let sum = update(keyspace, words, "hincrbyfloat", |old| {
         words::float(old).map_err(|_| Resp::err("hash value is not a float"))?;
         decimal::add_floats(old, &words[3])
     });

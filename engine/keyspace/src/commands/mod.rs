@@ -5,6 +5,7 @@
 
 mod bitmaps;
 mod collections;
+mod config;
 mod contents;
 mod databases;
 mod dump;
@@ -213,7 +214,7 @@ impl KeyspaceCall {
     /// Returns the reply for an unknown command or a wrong number of arguments.
     pub fn new(words: Vec<Bytes>) -> Fallible<Self> {
         let name = words.first().map_or(&[][..], |name| name);
-        match KeyspaceCommand::named(name) {
+        match KeyspaceCommand::named(name).or_else(|| config::find(&words)) {
             Some(command) => Self::of(command, words),
             None => {
                 if let Some(error) = streams::unsupported(name) {

@@ -9,7 +9,7 @@ use super::collections::table::SlotTable;
 use super::collections::{CollectionPage, ReplySize};
 use super::{KeyspaceCommand, read_command, write_command};
 use crate::data::ValueType::Set;
-use crate::data::{Fallible, Keyspace};
+use crate::data::{EventClass, Fallible, Keyspace};
 use crate::resp::{Resp, whole_number, words};
 
 /// The length up to which a set of integers is listed in ascending order. Redis does the same, as a side effect of its
@@ -19,7 +19,7 @@ const SORTED_INTEGERS_MAX: usize = 512;
 #[rustfmt::skip]
 pub(super) const COMMANDS: &[KeyspaceCommand] = &[
     write_command("sadd", -3, "Adds members to a set.", |keyspace, words| Ok(add(keyspace, &words[1], &words[2..])?.into())),
-    write_command("srem", -3, "Removes members.", |keyspace, words| Ok(SlotTable::remove_all(keyspace, words, Set)?.into())),
+    write_command("srem", -3, "Removes members.", remove),
     read_command("scard", 2, "Counts the members.", |keyspace, words| {
         Ok(Resp::Integer(open(keyspace, &words[1])?.map_or(0, |set| set.len() as i64)))
     }),
@@ -61,8 +61,17 @@ fn add(keyspace: &mut Keyspace<'_>, key: &Bytes, members: &[Bytes]) -> Fallible<
     }
     if added > 0 {
         set.save(keyspace, key)?;
+        keyspace.notify(EventClass::Set, "sadd", key)?;
     }
     Ok(added)
+}
+
+fn remove(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    let removed = SlotTable::remove_all(keyspace, words, Set)?;
+    if removed > 0 {
+        keyspace.notify(EventClass::Set, "srem", &words[1])?;
+    }
+    Ok(removed.into())
 }
 
 fn move_member(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
@@ -76,6 +85,7 @@ fn move_member(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let is_moved = source.remove(keyspace, &words[3])?;
     if is_moved {
         source.save(keyspace, &words[1])?;
+        keyspace.notify(EventClass::Set, "srem", &words[1])?;
         add(keyspace, &words[2], &words[3..])?;
     }
     Ok(is_moved.into())
@@ -91,6 +101,7 @@ fn pop(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
         (Some(set), Some(count)) if count as u64 >= set.len() => {
             let all = combine_sets(keyspace, Intersection, &words[1..2])?;
             keyspace.remove(&words[1])?;
+            keyspace.notify(EventClass::Set, "spop", &words[1])?;
             return Ok(all);
         }
         (Some(mut set), _) => {
@@ -102,6 +113,7 @@ fn pop(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
                 popped.push(size.track_bulk(member)?);
             }
             set.save(keyspace, &words[1])?;
+            keyspace.notify(EventClass::Set, "spop", &words[1])?;
         }
     }
     Ok(if count.is_some() {
@@ -155,7 +167,18 @@ fn combine_and_store(
             .insert(keyspace, &member, &Bytes::new())
             .map(|_| true)
     })?;
+    if result.len() == 0 {
+        return keyspace
+            .remove_and_notify(&words[1])
+            .map(|_| Resp::Integer(0));
+    }
     result.save(keyspace, &words[1])?;
+    let event = match operator {
+        Union => "sunionstore",
+        Intersection => "sinterstore",
+        Difference => "sdiffstore",
+    };
+    keyspace.notify(EventClass::Set, event, &words[1])?;
     Ok(Resp::Integer(result.len() as i64))
 }
 

@@ -4,7 +4,7 @@ use bytes::Bytes;
 use kvorum::ring::slot;
 
 use super::contents::{invoke, read_contents, write_contents};
-use crate::data::{Fallible, Keyspace, ValueType};
+use crate::data::{EventClass, Fallible, Keyspace, ValueType};
 use crate::limits::{KEY_BYTES_MAX, REPLY_BYTES_MAX};
 use crate::resp::Resp;
 use crate::resp::words::{float, integer, keyword, syntax};
@@ -114,11 +114,19 @@ pub(super) fn run(keyspace: &mut Keyspace<'_>, words: &[Bytes], may_store: bool)
         ));
     };
     let count = results.len();
-    keyspace.remove(destination)?;
-    if count > 0 {
-        let elements = results.into_iter().map(Option::unwrap_or_default).collect();
-        write_contents(keyspace, destination, ValueType::List, elements)?;
+    if count == 0 {
+        return keyspace
+            .remove_and_notify(destination)
+            .map(|_| count.into());
     }
+    if !keyspace.remove(destination)? {
+        keyspace.notify(EventClass::New, "new", destination)?;
+    }
+    let elements = results.into_iter().map(Option::unwrap_or_default).collect();
+    keyspace.without_events(|keyspace| {
+        write_contents(keyspace, destination, ValueType::List, elements)
+    })?;
+    keyspace.notify(EventClass::List, "sortstore", destination)?;
     Ok(count.into())
 }
 

@@ -13,7 +13,7 @@ use super::collections::{CollectionPage, ReplySize};
 use super::{KeyspaceCommand, read_command, write_command};
 use crate::data::ScanOrder::{Ascending, Descending};
 use crate::data::ValueType::SortedSet;
-use crate::data::{Fallible, Keyspace, ScanOrder};
+use crate::data::{EventClass, Fallible, Keyspace, ScanOrder};
 use crate::resp::scores::RangeBy::{Name, Rank, Score};
 use crate::resp::scores::{MemberRange, RangeBy, RangeQuery, ScoreOptions};
 use crate::resp::{Resp, words};
@@ -104,6 +104,8 @@ fn add(keyspace: &mut Keyspace<'_>, words: &[Bytes], mut options: ScoreOptions) 
     }
     if changed > 0 {
         set.save(keyspace, &words[1])?;
+        let event = if options.incr { "zincr" } else { "zadd" };
+        keyspace.notify(EventClass::SortedSet, event, &words[1])?;
     }
     Ok(match options {
         ScoreOptions { incr: true, .. } => last.map(Resp::Double).into(),
@@ -123,6 +125,7 @@ fn remove(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
         }
         if removed > 0 {
             set.save(keyspace, &words[1])?;
+            keyspace.notify(EventClass::SortedSet, "zrem", &words[1])?;
         }
     }
     Ok(Resp::Integer(removed))
@@ -247,9 +250,19 @@ fn range(
 }
 
 /// Replaces a key with a sorted set, and replies with its length.
-fn store(keyspace: &mut Keyspace<'_>, key: &Bytes, set: StoredSortedSet) -> Fallible<Resp> {
+fn store(
+    keyspace: &mut Keyspace<'_>,
+    key: &Bytes,
+    set: StoredSortedSet,
+    event: &'static str,
+) -> Fallible<Resp> {
     let len = set.len();
-    set.save(keyspace, key)?;
+    if len == 0 {
+        keyspace.remove_and_notify(key)?;
+    } else {
+        set.save(keyspace, key)?;
+        keyspace.notify(EventClass::SortedSet, event, key)?;
+    }
     Ok(Resp::Integer(len as i64))
 }
 
@@ -259,7 +272,7 @@ fn store_range(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
         .unwrap_or_else(|| StoredSortedSet::create(keyspace));
     let (ranks, _) = select(keyspace, &mut source, &query)?;
     let copy = source.copy(keyspace, ranks)?;
-    store(keyspace, &words[1], copy)
+    store(keyspace, &words[1], copy, "zrangestore")
 }
 
 /// Opens the sorted set `words[1]`, and finds the ranks between the bounds `words[2]` and `words[3]`.
@@ -288,6 +301,12 @@ fn remove_range(keyspace: &mut Keyspace<'_>, words: &[Bytes], by: RangeBy) -> Fa
     };
     set.remove_ranks(keyspace, ranks.clone())?;
     set.save(keyspace, &words[1])?;
+    let event = match by {
+        Rank => "zremrangebyrank",
+        Score => "zremrangebyscore",
+        Name => "zremrangebylex",
+    };
+    keyspace.notify(EventClass::SortedSet, event, &words[1])?;
     Ok(Resp::Integer((ranks.end - ranks.start) as i64))
 }
 
@@ -305,6 +324,11 @@ fn pop(
     if count > 0 {
         set.remove_ranks(keyspace, ranks)?;
         set.save(keyspace, key)?;
+        let event = match order {
+            Ascending => "zpopmin",
+            Descending => "zpopmax",
+        };
+        keyspace.notify(EventClass::SortedSet, event, key)?;
     }
     Ok(Some(popped.into_iter().map(to_reply_pair).collect()))
 }
@@ -390,7 +414,12 @@ fn combine_sorted_sets(
             combination.for_each_member(keyspace, &mut |keyspace, (member, score)| {
                 result.set(keyspace, &member, None, score).map(|()| true)
             })?;
-            store(keyspace, &words[1], result)
+            let event = match operator {
+                Union => "zunionstore",
+                Intersection => "zinterstore",
+                Difference => "zdiffstore",
+            };
+            store(keyspace, &words[1], result, event)
         }
         CombinedInto::Reply => {
             let mut members = combination.members(keyspace)?;

@@ -4,7 +4,7 @@ use bytes::Bytes;
 
 use super::expiry::{now_ms, save_with_deadline};
 use super::{KeyspaceCommand, lcs, read_command, write_command};
-use crate::data::{Fallible, KeyRecord, Keyspace, ValueType};
+use crate::data::{EventClass, Fallible, KeyRecord, Keyspace, ValueType};
 use crate::limits::{REPLY_BYTES_MAX, STRING_BYTES_MAX};
 use crate::resp::Resp;
 use crate::resp::deadlines::{StringOptions, TimeUnit};
@@ -45,13 +45,13 @@ pub(super) fn get_string(keyspace: &mut Keyspace<'_>, key: &Bytes) -> Fallible<O
 }
 
 /// Changes a string in place and keeps its TTL. The string is first created or padded with zeros to have at least
-/// `length` bytes.
+/// `length` bytes. Returns the result of `change`, and whether the string has changed.
 pub(super) fn edit_string<T>(
     keyspace: &mut Keyspace<'_>,
     key: &Bytes,
     length: usize,
     change: impl FnOnce(&mut [u8]) -> T,
-) -> Fallible<T> {
+) -> Fallible<(T, bool)> {
     let old = keyspace.get_as(key, ValueType::String)?;
     if length > STRING_BYTES_MAX {
         return Err(Resp::err(format_args!(
@@ -62,13 +62,14 @@ pub(super) fn edit_string<T>(
     let mut value = vec![0; length.max(before.len())];
     value[..before.len()].copy_from_slice(before);
     let result = change(&mut value);
-    if old.is_none() || value != before {
+    let is_changed = old.is_none() || value != before;
+    if is_changed {
         keyspace.save(
             key,
             &KeyRecord::string(value.into(), old.and_then(|old| old.deadline_ms)),
         )?;
     }
-    Ok(result)
+    Ok((result, is_changed))
 }
 
 fn get(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
@@ -80,6 +81,7 @@ fn set(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let mut deadline_ms = options
         .deadline_ms(now_ms(keyspace), &words[0])?
         .map(i64::cast_unsigned);
+    let sets_deadline = deadline_ms.is_some();
     let before = options.gets.then(|| get(keyspace, words)).transpose()?;
     if options.must_exist.is_some() || options.is_opposite {
         let old = keyspace.get(key)?;
@@ -93,21 +95,26 @@ fn set(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
             deadline_ms = old.and_then(|old| old.deadline_ms);
         }
     }
-    match deadline_ms.is_some_and(|deadline_ms| deadline_ms < keyspace.context.now_ms) {
-        true => _ = keyspace.remove(key)?,
-        false => keyspace.save(key, &KeyRecord::string(words[2].clone(), deadline_ms))?,
+    keyspace.save(key, &KeyRecord::string(words[2].clone(), deadline_ms))?;
+    keyspace.notify(EventClass::String, "set", key)?;
+    if sets_deadline {
+        keyspace.notify(EventClass::Generic, "expire", key)?;
+    }
+    if deadline_ms.is_some_and(|deadline_ms| deadline_ms < keyspace.context.now_ms) {
+        // Reading an expired key deletes it.
+        keyspace.get(key)?;
     }
     Ok(before.unwrap_or(Resp::OK))
 }
 
 fn set_for(keyspace: &mut Keyspace<'_>, words: &[Bytes], unit: TimeUnit) -> Fallible<Resp> {
     let deadline_ms = unit.positive_deadline_ms(&words[2], now_ms(keyspace), &words[0])?;
-    save_with_deadline(
-        keyspace,
+    keyspace.save(
         &words[1],
-        KeyRecord::string(words[3].clone(), None),
-        Some(deadline_ms),
+        &KeyRecord::string(words[3].clone(), Some(deadline_ms.cast_unsigned())),
     )?;
+    keyspace.notify(EventClass::String, "set", &words[1])?;
+    keyspace.notify(EventClass::Generic, "expire", &words[1])?;
     Ok(Resp::OK)
 }
 
@@ -118,7 +125,7 @@ fn get_and_set(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
 
 fn get_and_delete(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let before = get(keyspace, words)?;
-    keyspace.remove(&words[1]).map(|_| before)
+    keyspace.remove_and_notify(&words[1]).map(|_| before)
 }
 
 fn get_and_expire(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
@@ -152,6 +159,7 @@ fn get_all(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
 fn set_all(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     for [key, value] in pairs(words, 1)? {
         keyspace.save(key, &KeyRecord::string(value.clone(), None))?;
+        keyspace.notify(EventClass::String, "set", key)?;
     }
     Ok(Resp::OK)
 }
@@ -176,17 +184,20 @@ fn overwrite(
     key: &Bytes,
     from: usize,
     bytes: &[u8],
+    event: &'static str,
 ) -> Fallible<Resp> {
     let end = from.saturating_add(bytes.len());
-    edit_string(keyspace, key, end, |value| {
+    let (length, _) = edit_string(keyspace, key, end, |value| {
         value[from..end].copy_from_slice(bytes);
-        value.len().into()
-    })
+        value.len()
+    })?;
+    keyspace.notify(EventClass::String, event, key)?;
+    Ok(length.into())
 }
 
 fn append(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let end = get_string(keyspace, &words[1])?.map_or(0, |value| value.len());
-    overwrite(keyspace, &words[1], end, &words[2])
+    overwrite(keyspace, &words[1], end, &words[2], "append")
 }
 
 fn set_range(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
@@ -194,7 +205,7 @@ fn set_range(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
         usize::try_from(integer(&words[2])?).map_err(|_| Resp::err("offset is out of range"))?;
     match words[3].is_empty() {
         true => length(keyspace, words),
-        false => overwrite(keyspace, &words[1], from, &words[3]),
+        false => overwrite(keyspace, &words[1], from, &words[3], "setrange"),
     }
 }
 
@@ -216,6 +227,7 @@ fn increment_by(keyspace: &mut Keyspace<'_>, key: &Bytes, by: i64) -> Fallible<R
         key,
         &KeyRecord::string(text, old.and_then(|old| old.deadline_ms)),
     )?;
+    keyspace.notify(EventClass::String, "incrby", key)?;
     Ok(Resp::Integer(sum))
 }
 
@@ -233,5 +245,6 @@ fn add_float(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
         &words[1],
         &KeyRecord::string(sum.clone(), old.and_then(|old| old.deadline_ms)),
     )?;
+    keyspace.notify(EventClass::String, "incrbyfloat", &words[1])?;
     Ok(Resp::Bulk(sum))
 }

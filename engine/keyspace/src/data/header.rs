@@ -4,6 +4,7 @@ use bytes::Bytes;
 use kvorum::Result;
 use kvorum::base::codec::{Reader, put_varint};
 
+use super::events::EventFlags;
 use super::region::{DataKey, StoreRegion};
 use crate::limits::DATABASES;
 
@@ -47,21 +48,32 @@ pub(super) fn push_id(key: &mut DataKey, mut id: u64) {
 
 #[derive(Debug)]
 pub(crate) struct ShardHeader {
-    next_id: u64,
+    pub(super) next_id: u64,
     pub(super) databases: [DatabaseHeader; DATABASES],
+    /// A copy of the setting for keyspace notifications, which has its own stored key.
+    pub(super) events: EventFlags,
 }
 
 impl ShardHeader {
     pub(crate) fn load(region: StoreRegion<'_>) -> Result<Self> {
+        Ok(Self {
+            events: EventFlags::load(region)?,
+            ..Self::decode(region.get(HEADER_KEY)?.as_deref())?
+        })
+    }
+
+    /// Decodes a stored header. A shard that was never written has none.
+    pub(super) fn decode(stored: Option<&[u8]>) -> Result<Self> {
         let mut header = Self {
+            events: EventFlags::default(),
             next_id: DATABASES as u64,
             databases: core::array::from_fn(|id| DatabaseHeader {
                 id: id as u64,
                 ..DatabaseHeader::default()
             }),
         };
-        if let Some(stored) = region.get(HEADER_KEY)? {
-            let mut reader = Reader::new(&stored);
+        if let Some(stored) = stored {
+            let mut reader = Reader::new(stored);
             header.next_id = reader.varint()?;
             for database in &mut header.databases {
                 database.id = reader.varint()?;

@@ -4,7 +4,9 @@ use bytes::{Buf as _, Bytes};
 use kvorum::base::hash::hash64;
 
 use super::header::DatabaseHeader;
-use super::{DataKey, Fallible, KeyCounts, KeyRecord, Keyspace, ScanOrder, ValueType, prefix_end};
+use super::{
+    DataKey, EventClass, Fallible, KeyCounts, KeyRecord, Keyspace, ScanOrder, ValueType, prefix_end,
+};
 use crate::limits::{DATABASES, KEY_BYTES_MAX, STRING_BYTES_MAX};
 use crate::resp::Resp;
 
@@ -237,6 +239,13 @@ impl Keyspace<'_> {
         let old = self.stored_record(&record_key)?;
         if old.is_none() && new.is_none() {
             return Ok(());
+        }
+        let has_expired = old.as_ref().is_some_and(|old| self.has_expired(old));
+        if has_expired {
+            self.notify(EventClass::Expired, "expired", key)?;
+        }
+        if new.is_some() && (old.is_none() || has_expired) {
+            self.notify(EventClass::New, "new", key)?;
         }
         if let Some(old) = &old
             && drops_elements

@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `h` | the header: each database's id and number of keys |
 //! | `r` slot | the replies to one batch of writes, for retries |
+//! | `n` | the setting for keyspace notifications |
 //! | `s` digest | a Lua script |
 //! | `d` database `k` hash key | a [`KeyRecord`]: a string, or a collection's type, id and length |
 //! | `d` database `x` deadline key | nothing; this index finds expired keys without a scan |
@@ -14,7 +15,9 @@
 //! valid on every node.
 
 mod changes;
+mod channel;
 mod elements;
+mod events;
 mod header;
 mod keys;
 mod overlay;
@@ -31,6 +34,9 @@ use kvorum::base::rng::Rng;
 use kvorum::{Error, NodeId};
 
 pub(crate) use self::changes::{BatchPart, decode_changes};
+pub(crate) use self::channel::ChannelKind;
+pub use self::events::EventClass;
+pub(crate) use self::events::{EVENTS_SETTING, EventFlags, EventSetting};
 pub use self::header::KeyCounts;
 pub(crate) use self::header::ShardHeader;
 use self::header::{DatabaseHeader, HEADER_KEY};
@@ -160,6 +166,7 @@ pub(crate) struct Savepoint {
     header_undo: usize,
     touched: usize,
     replaced: usize,
+    events: EventFlags,
 }
 
 /// One shard's data as a command sees it on the leader, including the changes that aren't committed yet.
@@ -261,9 +268,19 @@ impl<'a> Keyspace<'a> {
     /// Adds a message to the log, so that every node delivers it once the command is committed. Returns the number of
     /// subscribers.
     pub fn publish(&mut self, channel: &Bytes, message: &Bytes) -> Fallible<usize> {
+        self.publish_to(ChannelKind::Ordinary, channel, message)
+    }
+
+    pub(crate) fn publish_to(
+        &mut self,
+        kind: ChannelKind,
+        name: &[u8],
+        message: &Bytes,
+    ) -> Fallible<usize> {
+        let channel = kind.encode(name);
         self.data.overlay.publish(channel.clone(), message.clone());
         self.check_write_limit()?;
-        Ok((self.context.subscribers)(channel))
+        Ok((self.context.subscribers)(&channel))
     }
 
     /// Returns the source of a stored script. Scripts are replicated, so `EVALSHA` keeps working after a failover.
@@ -344,6 +361,7 @@ impl<'a> Keyspace<'a> {
             header_undo: self.data.header_undo.len(),
             touched: self.data.touched.len(),
             replaced: self.data.replaced.len(),
+            events: self.data.header.events,
         }
     }
 
@@ -355,6 +373,7 @@ impl<'a> Keyspace<'a> {
         }
         data.touched.truncate(to.touched);
         data.replaced.truncate(to.replaced);
+        data.header.events = to.events;
     }
 
     fn database(&self) -> &DatabaseHeader {

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use kvorum::NodeId;
 
+use crate::data::ChannelKind;
 use crate::resp::pattern::KeyPattern;
 
 /// A channel or a pattern.
@@ -14,8 +15,33 @@ use crate::resp::pattern::KeyPattern;
 pub struct SubscriptionKey {
     /// Whether the name is a glob pattern, as in `PSUBSCRIBE`.
     pub is_pattern: bool,
-    /// The name.
+    /// The name. That of a shard channel has a reserved prefix.
     pub name: Bytes,
+}
+
+impl SubscriptionKey {
+    /// Returns the entries of a table that receive a message on `channel`.
+    pub(crate) fn matching<'a, T>(
+        table: &'a BTreeMap<Self, T>,
+        channel: &[u8],
+    ) -> impl Iterator<Item = (&'a Self, &'a T)> {
+        let exact = Self {
+            is_pattern: false,
+            name: Bytes::copy_from_slice(channel),
+        };
+        let first_pattern = Self {
+            is_pattern: true,
+            name: Bytes::new(),
+        };
+        let (kind, name) = ChannelKind::decode(channel);
+        let patterns = table
+            .range(first_pattern..)
+            .take_while(move |_| kind == ChannelKind::Ordinary)
+            .filter(move |(key, _)| {
+                KeyPattern::new(&key.name).is_ok_and(|pattern| pattern.matches(name))
+            });
+        table.get_key_value(&exact).into_iter().chain(patterns)
+    }
 }
 
 /// The subscriptions of each reachable node.
@@ -51,26 +77,8 @@ impl ClusterSubscriptions {
 
     /// Returns the number of subscriptions that a message on `channel` matches.
     pub(super) fn receiver_count(&self, channel: &[u8]) -> usize {
-        let exact = SubscriptionKey {
-            is_pattern: false,
-            name: Bytes::copy_from_slice(channel),
-        };
-        let first_pattern = SubscriptionKey {
-            is_pattern: true,
-            name: Bytes::new(),
-        };
-        let matches = |key: &SubscriptionKey| {
-            KeyPattern::new(&key.name).is_ok_and(|pattern| pattern.matches(channel))
-        };
-        let on_node = |counts: &BTreeMap<SubscriptionKey, u64>| {
-            let patterns = counts
-                .range(&first_pattern..)
-                .filter(|(key, _)| matches(key));
-            patterns
-                .map(|(_, count)| count)
-                .chain(counts.get(&exact))
-                .sum::<u64>()
-        };
-        self.0.values().map(on_node).sum::<u64>() as usize
+        let tables = self.0.values();
+        let matching = tables.flat_map(|counts| SubscriptionKey::matching(counts, channel));
+        matching.map(|(_, count)| count).sum::<u64>() as usize
     }
 }

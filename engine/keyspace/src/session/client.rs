@@ -8,6 +8,7 @@ use super::external::ExternalSession;
 use super::memory::SessionMemory;
 use super::progress::SessionCounts;
 use super::routing::ShardFanOut;
+use super::subscribing::PendingSubscription;
 use super::table::unknown_subcommand;
 use super::{REDIS_VERSION, SessionRequest, SessionStats};
 use crate::data::Fallible;
@@ -36,6 +37,8 @@ pub(super) enum Awaited {
     Marks(Vec<Bytes>, Vec<u64>),
     /// This node's replicas, which must reach these log indexes by a deadline.
     Applied(Vec<Bytes>, Vec<u64>, kvorum::base::time::Mono),
+    /// The next step of a change to its subscriptions.
+    Subscription(Box<PendingSubscription>),
 }
 
 /// The commands between `MULTI` and `EXEC`.
@@ -76,6 +79,10 @@ pub struct ClientSession {
     pub(super) transaction: Option<OpenTransaction>,
     pub(super) watched: Vec<WatchedKey>,
     pub(super) subscriptions: BTreeSet<SubscriptionKey>,
+    /// How many of the subscriptions are to shard channels.
+    pub(super) shard_channels: usize,
+    /// Whether the client has sent `READONLY`, as a cluster client does when it connects to a replica.
+    pub(super) expects_replica: bool,
 
     pub(super) parser: RequestParser,
     /// A parsed request that must wait for the replies to `steps`.
@@ -190,7 +197,7 @@ impl ClientSession {
 
     pub(super) fn reset(&mut self, password: Option<&Bytes>) {
         (self.transaction, self.name, self.db, self.protocol) = (None, None, 0, Protocol::Resp2);
-        self.watched = Vec::new();
+        (self.watched, self.expects_replica) = (Vec::new(), false);
         self.is_authenticated = password.is_none();
     }
 
@@ -304,7 +311,11 @@ impl ClientSession {
     /// Returns this client's line of `CLIENT LIST`.
     pub(super) fn describe(&self) -> String {
         let Self {
-            id, address, db, ..
+            id,
+            address,
+            db,
+            shard_channels,
+            ..
         } = self;
         let name = shown(self.name.as_deref().unwrap_or_default());
         let patterns = self
@@ -312,9 +323,12 @@ impl ClientSession {
             .iter()
             .filter(|key| key.is_pattern)
             .count();
-        let (channels, version) = (self.subscriptions.len() - patterns, self.protocol_version());
+        let (channels, version) = (
+            self.subscriptions.len() - patterns - shard_channels,
+            self.protocol_version(),
+        );
         format!(
-            "id={id} addr={address} name={name} db={db} sub={channels} psub={patterns} resp={version}\n"
+            "id={id} addr={address} name={name} db={db} sub={channels} psub={patterns} ssub={shard_channels} resp={version}\n"
         )
     }
 

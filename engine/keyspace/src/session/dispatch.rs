@@ -6,7 +6,6 @@ use bytes::Bytes;
 
 use super::client::{Awaited, ClientSession, OpenTransaction, authentication_required};
 use super::memory::{copy_words, step_bytes, words_bytes};
-use super::pubsub::describe_subscriptions;
 use super::routing::{ShardFanOut, common_slot, route, shard_for};
 use super::table::describe_commands;
 use super::{NodeCommands, SessionRequest, SharedSessionState};
@@ -108,7 +107,7 @@ impl SessionTurn<'_> {
         self.shared.has_submitted = true;
     }
 
-    fn submit_one(&mut self, shard: usize, step: WorkStep, awaited: Awaited) {
+    pub(super) fn submit_one(&mut self, shard: usize, step: WorkStep, awaited: Awaited) {
         self.client.shard = shard;
         self.client.steps.push(step);
         self.submit(awaited);
@@ -136,6 +135,9 @@ impl SessionTurn<'_> {
                 indexes.push(mark.index);
                 self.collect_watch_positions(words, indexes);
             }
+            (Awaited::Subscription(pending), _) => {
+                self.on_subscription_answer(pending, mark, &replies)
+            }
             (awaited, _) => {
                 if let Awaited::Watch(keys) = awaited {
                     // If the WATCH failed, the default mark makes the transaction abort.
@@ -151,7 +153,7 @@ impl SessionTurn<'_> {
         }
     }
 
-    fn continue_fan_out(&mut self, mut fan_out: Box<ShardFanOut>) {
+    pub(super) fn continue_fan_out(&mut self, mut fan_out: Box<ShardFanOut>) {
         match fan_out.shards.pop_front() {
             Some(shard) => self.submit_one(
                 shard,
@@ -178,10 +180,10 @@ impl SessionTurn<'_> {
         self.check_applied();
     }
 
-    /// Runs a waiting `BACKUP` command if this node has caught up.
+    /// Runs a waiting `BACKUP` command or subscription if this node has caught up.
     pub(super) fn check_applied(&mut self) {
         let Awaited::Applied(words, indexes, deadline) = &self.client.awaited else {
-            return;
+            return self.resume_subscription();
         };
         let reply = if self
             .host
@@ -296,13 +298,10 @@ impl SessionTurn<'_> {
                 return Err(Resp::err("WATCH inside MULTI is not allowed"));
             }
             "watch" => return self.watch(copy_words(&words[1..])).map(|()| None),
-            "subscribe" | "unsubscribe" | "psubscribe" | "punsubscribe" => {
-                return self
-                    .shared
-                    .subscribers
-                    .update_subscriptions(self.host, client, name, &words[1..])
-                    .map(|()| None);
+            _ if name.ends_with("subscribe") => {
+                return self.start_subscription(name, &words[1..]).map(|()| None);
             }
+            "config" => return self.run_config(&words).map(|()| None),
             "backup" => {
                 self.collect_watch_positions(words, Vec::new());
                 return Ok(None);
@@ -330,14 +329,21 @@ impl SessionTurn<'_> {
     }
 
     /// Runs one of this node's commands that are also allowed in a transaction.
-    fn run_node_command(&mut self, name: &str, words: &[Bytes]) -> Fallible<Resp> {
+    pub(super) fn run_node_command(&mut self, name: &str, words: &[Bytes]) -> Fallible<Resp> {
         match name {
             "unwatch" => {
                 self.client.watched = Vec::new();
                 Ok(Resp::OK)
             }
-            "readonly" | "readwrite" | "asking" => Ok(Resp::OK),
-            "pubsub" => describe_subscriptions(self.host, words),
+            "readonly" | "readwrite" => {
+                self.client.expects_replica = name == "readonly";
+                Ok(Resp::OK)
+            }
+            "asking" => Ok(Resp::OK),
+            "pubsub" => self
+                .shared
+                .subscribers
+                .describe(self.host, self.client, words),
             "command" => describe_commands(words),
             "client" => self.client.client_command(words, self.others),
             "wait" => {
@@ -420,8 +426,22 @@ impl SessionTurn<'_> {
             match request {
                 SessionRequest::Call(call) => queued.push(QueuedCommand::Call(call)),
                 SessionRequest::Local(command, words) => {
-                    let (reply, mut encoded) =
-                        (self.run_node_command(command.name, &words), Vec::new());
+                    let reply = match command.name {
+                        "config" => match self.queued_config_call(&words) {
+                            Ok(call) => {
+                                answered_bytes +=
+                                    call.words().iter().map(Bytes::len).sum::<usize>();
+                                if answered_bytes > REQUEST_BYTES_MAX {
+                                    return Err(Resp::too_long());
+                                }
+                                queued.push(QueuedCommand::Call(call));
+                                continue;
+                            }
+                            Err(reply) => Ok(reply),
+                        },
+                        name => self.run_node_command(name, &words),
+                    };
+                    let mut encoded = Vec::new();
                     reply
                         .unwrap_or_else(|error| error)
                         .encode(self.client.protocol, &mut encoded);

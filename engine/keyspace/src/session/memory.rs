@@ -126,6 +126,7 @@ impl ClientSession {
         let work = match &self.awaited {
             Awaited::Nothing if self.steps.is_empty() => 0,
             Awaited::Marks(words, _) | Awaited::Applied(words, ..) => words_bytes(words),
+            Awaited::Subscription(pending) => pending.memory_bytes(),
             _ => memory.submitted,
         };
         // The parser replaces a larger buffer as soon as it has taken the large argument from it.

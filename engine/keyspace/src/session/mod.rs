@@ -4,12 +4,14 @@
 //! work. It submits nothing more until that work is answered, so a client's commands always run in order.
 
 mod client;
+mod config;
 mod dispatch;
 mod external;
 mod memory;
 mod progress;
 mod pubsub;
 mod routing;
+mod subscribing;
 mod table;
 
 use core::net::SocketAddr;
@@ -24,7 +26,7 @@ pub use self::external::ExternalCommands;
 use self::memory::MemoryBudget;
 pub use self::memory::describe_eviction;
 pub use self::progress::SessionProgress;
-use self::pubsub::{LocalSubscribers, encode_push};
+use self::pubsub::{LocalSubscribers, send_message};
 pub use self::routing::advertised_leader;
 pub use self::table::{SESSION_COMMANDS, SessionCommand, unknown_subcommand};
 use crate::commands::{KeyspaceCall, KeyspaceCommand};
@@ -104,7 +106,7 @@ struct SharedSessionState {
     stats: SessionStats,
     password: Option<Bytes>,
     subscribers: LocalSubscribers,
-    /// The clients whose `BACKUP` command waits for this node to apply more of the log.
+    /// The clients whose `BACKUP` command or subscription waits for this node to apply more of the log.
     catching_up: Vec<u64>,
     has_submitted: bool,
 }
@@ -216,17 +218,7 @@ impl ClientSessions {
                 };
                 // As in Redis, a subscriber that falls far behind is disconnected, so it knows that it has missed messages.
                 client.is_closing = client.unsent().len() > REPLY_BYTES_MAX;
-                let kind = Resp::text(if pattern.is_some() {
-                    "pmessage"
-                } else {
-                    "message"
-                });
-                let names = pattern.iter().chain([&channel, &message]).map(Resp::from);
-                encode_push(
-                    [kind].into_iter().chain(names).collect(),
-                    client.protocol,
-                    &mut client.output,
-                );
+                send_message(client, pattern.as_ref(), &channel, &message);
                 changed.push(id);
                 self.budget.recount(client);
                 self.enforce_memory_limit(host);

@@ -103,6 +103,8 @@ pub(super) fn route(
 enum ReplyMerge {
     /// All replies should be equal.
     Last,
+    /// The first shard replies with a version, which the others receive as a further argument.
+    Versioned,
     Sum,
     Concatenate,
     FirstFound,
@@ -189,6 +191,17 @@ impl ShardFanOut {
         })
     }
 
+    /// Prepares a change to a setting that every shard stores.
+    pub(super) fn for_setting(shards: usize, call: KeyspaceCall) -> Self {
+        Self {
+            call,
+            shards: (0..shards).collect(),
+            merge: ReplyMerge::Versioned,
+            count: 0,
+            body: Vec::new(),
+        }
+    }
+
     /// Adds one shard's encoded reply. After an error, the remaining shards are skipped.
     pub(super) fn add(&mut self, reply: Vec<u8>) {
         let number = |line: &[u8]| option(line).trim().parse::<u64>().unwrap_or(0);
@@ -198,6 +211,13 @@ impl ShardFanOut {
             (ReplyMerge::Sum | ReplyMerge::Concatenate, [b':' | b'*', count @ ..]) => {
                 self.count += number(count);
                 self.body.extend_from_slice(&reply[first.len() + 1..]);
+            }
+            (ReplyMerge::Versioned, [b':', version @ ..]) => {
+                let mut words = self.call.words().to_vec();
+                words.push(number(version).to_string().into());
+                self.call = KeyspaceCall::of(self.call.command(), words)
+                    .expect("a versioned command must accept a version");
+                (self.merge, self.body) = (ReplyMerge::Last, reply);
             }
             (ReplyMerge::Page { shard, next }, [b'*', ..]) => {
                 let cursor = match number(lines.nth(1).unwrap_or_default()) {

@@ -76,6 +76,18 @@ pub const SESSION_COMMANDS: &[SessionCommand] = &[
         "Stops receiving the messages that match patterns.",
     ),
     command(
+        "ssubscribe",
+        -2,
+        "pubsub",
+        "Receives the messages of shard channels.",
+    ),
+    command(
+        "sunsubscribe",
+        -1,
+        "pubsub",
+        "Stops receiving the messages of shard channels.",
+    ),
+    command(
         "pubsub",
         -2,
         "pubsub",
@@ -105,14 +117,9 @@ pub const SESSION_COMMANDS: &[SessionCommand] = &[
         "readonly",
         1,
         "cluster",
-        "Has no effect, because the leader serves all reads.",
+        "Marks a cluster client's connection to a replica. The leader still serves all reads.",
     ),
-    command(
-        "readwrite",
-        1,
-        "cluster",
-        "Has no effect, because the leader serves all reads.",
-    ),
+    command("readwrite", 1, "cluster", "Undoes READONLY."),
     command(
         "asking",
         1,
@@ -138,7 +145,12 @@ pub const SESSION_COMMANDS: &[SessionCommand] = &[
         "server",
         "Reports the node's state and statistics.",
     ),
-    command("config", -2, "server", "Reads the node's settings."),
+    command(
+        "config",
+        -2,
+        "server",
+        "Reads the settings, and turns keyspace notifications on or off.",
+    ),
     command(
         "role",
         1,
@@ -250,7 +262,7 @@ fn docs((command, _): (SessionCommand, Option<&KeyspaceCommand>)) -> (&'static s
 /// Builds a `COMMAND INFO` entry. Redis Cluster clients use it to find a command's keys.
 fn info((command, entry): (SessionCommand, Option<&KeyspaceCommand>)) -> Resp {
     let keys = match command.name {
-        "watch" => KeyPositions::Range {
+        "watch" | "ssubscribe" | "sunsubscribe" => KeyPositions::Range {
             first: 1,
             last: -1,
             step: 1,
@@ -272,7 +284,7 @@ fn info((command, entry): (SessionCommand, Option<&KeyspaceCommand>)) -> Resp {
             KeyPositions::Counted { .. } | KeyPositions::AfterStreams
         )
         .then_some("movablekeys"),
-        (command.group == "pubsub" || command.name == "publish").then_some("pubsub"),
+        (command.group == "pubsub").then_some("pubsub"),
     ];
     let flags = Resp::Set(flags.into_iter().flatten().map(Resp::status).collect());
     let head = [
