@@ -35,6 +35,13 @@ pub(super) fn extend_command(path: &str, command: clap::Command) -> clap::Comman
     let command = match path {
         "estimate" => HardwareArgs::augment_args(command),
         "plan" => PlanActionArgs::augment_args(command),
+        "restore" => command.arg(
+            Arg::new("shards")
+                .long("shards")
+                .value_name("COUNT")
+                .value_parser(clap::value_parser!(usize))
+                .help("The number of shards in the new cluster [default: as many as in the backup]"),
+        ),
         "serve" => ServeModeArgs::augment_args(command),
         "torture" => command.arg(
             Arg::new(SERVICES)
@@ -79,6 +86,7 @@ pub(crate) enum CommandExtension {
     Design(DesignArgs),
     Estimate(HardwareArgs),
     Plan(PlanActionArgs),
+    RestoreShards(Option<usize>),
     Serve(ServeModeArgs),
     TortureServices,
 }
@@ -95,6 +103,9 @@ impl CommandLine {
                 CommandExtension::Estimate(HardwareArgs::from_arg_matches(own)?)
             }
             Some(("plan", own)) => CommandExtension::Plan(PlanActionArgs::from_arg_matches(own)?),
+            Some(("restore", own)) => {
+                CommandExtension::RestoreShards(own.get_one("shards").copied())
+            }
             Some(("serve", own)) => CommandExtension::Serve(ServeModeArgs::from_arg_matches(own)?),
             Some(("torture", own)) if own.get_flag(SERVICES) => CommandExtension::TortureServices,
             Some(("progress", own))

@@ -216,7 +216,7 @@ pub struct BackupArgs {
 /// `kvorum restore`
 #[derive(Clone, Debug, clap::Args)]
 #[command(
-    after_help = "The data folder must be new or empty. The new cluster has as many shards as the original. Start it \
+    after_help = "The data folder must be new or empty. With several shards, only database 0 can have keys. Start the cluster \
          with `kvorum serve`. If the restore is interrupted, run it again."
 )]
 pub struct RestoreArgs {

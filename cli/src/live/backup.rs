@@ -117,6 +117,14 @@ fn from_stores(
 /// # Errors
 /// Fails if the backup is damaged, or if the folder isn't empty or can't be written.
 pub fn restore(args: &RestoreArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
+    restore_with_shards(args, None, terminal)
+}
+
+pub(crate) fn restore_with_shards(
+    args: &RestoreArgs,
+    shards: Option<usize>,
+    terminal: &mut Terminal,
+) -> Result<Exit, Stop> {
     let folder = ClusterFolder(args.folder.data.clone());
     if args.file.is_dir() {
         return Err(Stop::Usage(format!(
@@ -126,7 +134,7 @@ pub fn restore(args: &RestoreArgs, terminal: &mut Terminal) -> Result<Exit, Stop
     }
     let spinner = terminal.spinner("Checking the backup".to_owned());
     let progress = |done| spinner.set_message(format!("Wrote {}", bytes(done)));
-    let restored = backup::restore(&args.file, &folder, args.nodes, &progress);
+    let restored = backup::restore_with_shards(&args.file, &folder, args.nodes, shards, &progress);
     spinner.finish_and_clear();
     let summary = restored.map_err(to_cli_error)?;
     terminal.print_prose(&format!(
@@ -134,7 +142,7 @@ pub fn restore(args: &RestoreArgs, terminal: &mut Terminal) -> Result<Exit, Stop
         format_key_count(&summary),
         folder.0.display(),
         count_with_noun(args.nodes, "node"),
-        count_with_noun(summary.shards, "shard"),
+        count_with_noun(shards.unwrap_or(summary.shards), "shard"),
     ))?;
     terminal.suggest_command(
         "Start it with: ",

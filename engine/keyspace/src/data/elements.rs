@@ -7,7 +7,7 @@ use super::{DataKey, Fallible, KeyRecord, Keyspace, ScanOrder, prefix_end};
 use crate::limits::ELEMENT_KEY_BYTES_MAX;
 use crate::resp::Resp;
 
-const ELEMENTS: u8 = b'e';
+pub(super) const ELEMENTS: u8 = b'e';
 /// The length up to which a collection is deleted element by element. A larger collection gets a range tombstone. Range
 /// tombstones are cheaper to write, but too many of them slow down reads.
 const DELETED_SINGLY_MAX: u64 = 128;

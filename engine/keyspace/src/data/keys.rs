@@ -12,8 +12,8 @@ use crate::resp::Resp;
 
 /// The size of a scan cursor, in bytes. A number of this size is exact in JavaScript and Lua.
 pub const CURSOR_BYTES: usize = 6;
-const RECORDS: u8 = b'k';
-const DEADLINES: u8 = b'x';
+pub(super) const RECORDS: u8 = b'k';
+pub(super) const DEADLINES: u8 = b'x';
 
 /// Returns the hash by which a key is ordered. A scan cursor is the hash at which the scan continues.
 #[must_use]

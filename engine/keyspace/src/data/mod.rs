@@ -23,6 +23,7 @@ mod keys;
 mod overlay;
 mod record;
 mod region;
+mod reshard;
 mod timer;
 
 use core::cell::Cell;
@@ -45,6 +46,7 @@ pub use self::overlay::ScanOrder;
 use self::overlay::{ChangeOverlay, OverlaySavepoint};
 pub use self::record::{KeyRecord, ValueType};
 pub(crate) use self::region::{DataKey, StoreRegion, prefix_end};
+pub use self::reshard::{ReshardPlan, Resharder};
 use self::timer::{StepTimer, timeout_error};
 use crate::commands::ScriptClock;
 use crate::limits::WRITE_BYTES_MAX;

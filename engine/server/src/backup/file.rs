@@ -32,7 +32,7 @@ const END: u32 = u32::MAX;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct BackupSummary {
-    /// The number of shards. A restored cluster has the same number.
+    /// The number of shards in the cluster that was backed up.
     pub shards: usize,
     /// The number of keys, including any that had expired but weren't deleted yet.
     pub keys: u64,
@@ -163,8 +163,21 @@ impl BackupReader {
         }
     }
 
+    /// Reads a whole file, and calls `visit` with each chunk and its shard.
+    pub(super) fn for_each_chunk(
+        mut self,
+        progress: &dyn Fn(u64),
+        mut visit: impl FnMut(usize, &[u8]) -> Result<()>,
+    ) -> Result<BackupSummary> {
+        while let Some((shard, chunk)) = self.next_chunk()? {
+            visit(shard, &chunk)?;
+            progress(self.summary.bytes);
+        }
+        Ok(self.summary)
+    }
+
     /// Returns the next chunk with its shard, or `None` at the end of a complete file.
-    pub(super) fn next_chunk(&mut self) -> Result<Option<(usize, Vec<u8>)>> {
+    fn next_chunk(&mut self) -> Result<Option<(usize, Vec<u8>)>> {
         let shard = u32::from_le_bytes(self.read_array()?);
         let length = u32::from_le_bytes(self.read_array()?) as usize;
         if length > REPLY_BYTES_MAX || (shard != END && shard as usize >= self.summary.shards) {

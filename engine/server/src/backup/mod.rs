@@ -1,7 +1,7 @@
 //! Backs up a Raft cluster to a file, and creates a new cluster from such a file.
 //!
 //! A backup holds the data of every shard, but no log, no members and no cluster ID. A restored cluster can therefore
-//! have any number of nodes, and its nodes can't be mistaken for those of the original.
+//! have any number of nodes and shards, and its nodes can't be mistaken for those of the original.
 //!
 //! Each function calls `progress` with the number of bytes that it has processed so far.
 
@@ -13,6 +13,7 @@ use std::path::Path;
 
 use kvorum::live;
 use kvorum::{Error, NodeId, Result};
+use kvorum_keyspace::data::{ReshardPlan, Resharder};
 use kvorum_keyspace::shard::import_chunk;
 
 pub use self::file::BackupSummary;
@@ -70,6 +71,20 @@ pub fn restore(
     nodes: u32,
     progress: &dyn Fn(u64),
 ) -> Result<BackupSummary> {
+    restore_with_shards(path, folder, nodes, None, progress)
+}
+
+/// Like [`restore`], but spreads the keys over `shards` shards, if that is given.
+///
+/// # Errors
+/// Also fails if the number is out of range, or if it is above 1 and a database other than 0 has keys.
+pub fn restore_with_shards(
+    path: &Path,
+    folder: &ClusterFolder,
+    nodes: u32,
+    shards: Option<usize>,
+    progress: &dyn Fn(u64),
+) -> Result<BackupSummary> {
     if folder.holds_cluster() {
         return Err(Error::invalid(format!(
             "{} already holds a cluster; choose a new or empty folder with --data",
@@ -77,18 +92,26 @@ pub fn restore(
         )));
     }
     // Check the whole file before creating anything.
-    let mut reader = BackupReader::open(path)?;
-    while reader.next_chunk()?.is_some() {}
-    let summary = reader.summary;
+    let reader = BackupReader::open(path)?;
+    let old_shards = reader.summary.shards;
+    let shards = shards.unwrap_or(old_shards);
+    let mut resharding = (shards != old_shards)
+        .then(|| ReshardPlan::new(old_shards, shards))
+        .transpose()?;
+    let summary = reader.for_each_chunk(&|_| {}, |shard, chunk| {
+        resharding
+            .as_mut()
+            .map_or(Ok(()), |plan| plan.read_headers(shard, chunk))
+    })?;
     let settings = [
         ("table", "raft".to_owned()),
         ("nodes", nodes.to_string()),
-        ("shards", summary.shards.to_string()),
+        ("shards", shards.to_string()),
     ];
     let settings = BTreeMap::from(settings.map(|(name, value)| (name.to_owned(), value)));
     folder.create_from_backup(settings, |plan| {
         plan.nodes().zip(0..).try_for_each(|(node, done)| {
-            fill_store(path, folder, plan, node, &|bytes| {
+            fill_store(path, folder, plan, node, resharding.as_ref(), &|bytes| {
                 progress(done * summary.bytes + bytes)
             })
         })
@@ -101,14 +124,25 @@ fn fill_store(
     folder: &ClusterFolder,
     plan: &LivePlan,
     node: NodeId,
+    resharding: Option<&ReshardPlan>,
     progress: &dyn Fn(u64),
 ) -> Result<()> {
     folder.recovery(node).write_identity(plan)?;
     let store = live::open(&folder.store(node), store_options(FileBudget::acquire()))?;
-    let mut reader = BackupReader::open(path)?;
-    while let Some((shard, chunk)) = reader.next_chunk()? {
-        import_chunk(&store, shard, &chunk)?;
-        progress(reader.summary.bytes);
+    let reader = BackupReader::open(path)?;
+    if let Some(resharding) = resharding {
+        let mut resharder = Resharder::new(resharding, &store)?;
+        // Each of the two passes counts as half of the file.
+        let summary = reader.for_each_chunk(&|bytes| progress(bytes / 2), |shard, chunk| {
+            resharder.copy_keys(shard, chunk)
+        })?;
+        BackupReader::open(path)?.for_each_chunk(
+            &|bytes| progress(summary.bytes.midpoint(bytes)),
+            |shard, chunk| resharder.copy_elements(shard, chunk),
+        )?;
+        resharder.finish()?;
+    } else {
+        reader.for_each_chunk(progress, |shard, chunk| import_chunk(&store, shard, chunk))?;
     }
     initialize_restored_store(&store, folder, plan, node)?;
     store.close()
