@@ -43,20 +43,6 @@ fn put_bit(bytes: &mut [u8], offset: usize, bit: bool) {
     *byte = if bit { *byte | mask } else { *byte & !mask };
 }
 
-/// Like [`edit_string`], and announces the change if there is one.
-fn edit_bits(
-    keyspace: &mut Keyspace<'_>,
-    key: &Bytes,
-    length: usize,
-    change: impl FnOnce(&mut [u8]) -> Resp,
-) -> Fallible<Resp> {
-    let (reply, is_changed) = edit_string(keyspace, key, length, change)?;
-    if is_changed {
-        keyspace.notify(EventClass::String, "setbit", key)?;
-    }
-    Ok(reply)
-}
-
 fn get_bit(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let offset = bit_offset(&words[2], 1)?;
     Ok(bit_at(
@@ -73,11 +59,15 @@ fn set_bit(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
         b"1" => true,
         _ => return Err(Resp::err("bit is not an integer or out of range")),
     };
-    edit_bits(keyspace, &words[1], offset / 8 + 1, |bytes| {
+    let (before, is_changed) = edit_string(keyspace, &words[1], offset / 8 + 1, |bytes| {
         let before = bit_at(bytes, offset);
         put_bit(bytes, offset, bit);
-        before.into()
-    })
+        before
+    })?;
+    if is_changed {
+        keyspace.notify(EventClass::String, "setbit", &words[1])?;
+    }
+    Ok(before.into())
 }
 
 /// Parses the option `BYTE` or `BIT`, and returns the number of bits in that unit.
@@ -343,8 +333,30 @@ fn bit_field(keyspace: &mut Keyspace<'_>, words: &[Bytes], may_write: bool) -> F
             ))
         }
         Some(_) if !may_write => Err(Resp::err("BITFIELD_RO only supports the GET subcommand")),
-        Some(end) => edit_bits(keyspace, &words[1], end.div_ceil(8), |bytes| {
-            Resp::array(accesses.iter().map(|access| access.apply(bytes)))
-        }),
+        Some(end) => write_fields(keyspace, &words[1], end.div_ceil(8), &accesses),
     }
+}
+
+fn write_fields(
+    keyspace: &mut Keyspace<'_>,
+    key: &Bytes,
+    length: usize,
+    accesses: &[FieldAccess],
+) -> Fallible<Resp> {
+    let grows = get_string(keyspace, key)?.is_none_or(|old| old.len() < length);
+    let mut has_written = false;
+    let (replies, _) = edit_string(keyspace, key, length, |bytes| {
+        Resp::array(accesses.iter().map(|access| {
+            let (before, reply) = (access.read(bytes), access.apply(bytes));
+            // As in Redis, a write that overflows isn't announced, even though it pads the string.
+            has_written |= access.change.is_some()
+                && reply != Resp::Nil
+                && (grows || access.read(bytes) != before);
+            reply
+        }))
+    })?;
+    if has_written {
+        keyspace.notify(EventClass::String, "setbit", key)?;
+    }
+    Ok(replies)
 }

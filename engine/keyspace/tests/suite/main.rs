@@ -8,6 +8,7 @@ mod damage;
 mod failover;
 mod faults;
 mod memory;
+mod pubsub;
 mod reconnects;
 mod scripts;
 mod sessions;
