@@ -67,6 +67,7 @@ FAIL_ONLY_BY_ARITY |= {"spublish", "sunsubscribe", "touch", "ttl", "type", "unli
 # The outcomes that the forms reach seldom or never.
 SEQUENCES = [
     "multi; multi; watch s1; discard",
+    "pexpireat s1 x",
     "multi; set s1 1; exec x; exec; get s1",
     "watch s1; set s1 2; exec x; multi; exec",
     "auth default any; wait 0 -1; client no-evict on; client no-evict x; reset",
