@@ -77,6 +77,9 @@ pub fn run<I: IntoIterator<Item = OsString>>(args: I) -> u8 {
         (Some(Command::Restore(restore)), CommandExtension::RestoreShards(shards)) => {
             live::backup::restore_with_shards(restore, *shards, &mut terminal)
         }
+        (Some(Command::Torture(options)), CommandExtension::TortureTable(table)) => {
+            experiment::torture::torture_table(options, table.replay.as_deref(), &mut terminal)
+        }
         (Some(Command::Serve(serve)), CommandExtension::Serve(options)) => {
             let serve = live::mode::apply_mode(serve, options);
             serve.and_then(|serve| live::serve::serve(&serve, &mut terminal))

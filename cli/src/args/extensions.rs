@@ -4,6 +4,7 @@
 use clap::error::ErrorKind;
 use clap::{Arg, ArgAction, ArgMatches, Args as _, FromArgMatches as _, Subcommand as _};
 
+use super::engine::TortureTableArgs;
 use super::{
     Args, Command, DesignArgs, HardwareArgs, PlanActionArgs, RecordAction, RecordArgs,
     ServeModeArgs,
@@ -43,7 +44,7 @@ pub(super) fn extend_command(path: &str, command: clap::Command) -> clap::Comman
                 .help("The number of shards in the new cluster [default: as many as in the backup]"),
         ),
         "serve" => ServeModeArgs::augment_args(command),
-        "torture" => command.arg(
+        "torture" => TortureTableArgs::augment_args(command).arg(
             Arg::new(SERVICES)
                 .long(SERVICES)
                 .action(ArgAction::SetTrue)
@@ -89,6 +90,7 @@ pub(crate) enum CommandExtension {
     RestoreShards(Option<usize>),
     Serve(ServeModeArgs),
     TortureServices,
+    TortureTable(TortureTableArgs),
 }
 
 impl CommandLine {
@@ -108,6 +110,9 @@ impl CommandLine {
             }
             Some(("serve", own)) => CommandExtension::Serve(ServeModeArgs::from_arg_matches(own)?),
             Some(("torture", own)) if own.get_flag(SERVICES) => CommandExtension::TortureServices,
+            Some(("torture", own)) if own.contains_id("table") || own.contains_id("replay") => {
+                CommandExtension::TortureTable(TortureTableArgs::from_arg_matches(own)?)
+            }
             Some(("progress", own))
                 if own
                     .subcommand_name()

@@ -41,6 +41,7 @@ mod store_load;
 mod study_plan;
 mod thread_safety;
 mod torture_command;
+mod torture_table;
 mod tour;
 #[cfg(unix)]
 mod typed_text;

@@ -9,6 +9,7 @@ mod seeds;
 mod summary;
 
 use std::io::Write as _;
+use std::path::Path;
 
 use indicatif::ProgressBar;
 use kvorum::script::torture::{Failure, Plan};
@@ -18,6 +19,7 @@ use crate::args::TortureArgs;
 use crate::console::interrupt::Interrupt;
 use crate::console::terminal::{BAD, GOOD, Terminal, printable, printable_path};
 use crate::exit::{Exit, Stop};
+use crate::files::read_script;
 use modes::{ScenarioFamily, TortureMode};
 use runs::{Runs, RunsEnded};
 use seeds::Seeds;
@@ -31,7 +33,7 @@ const MUTANT_SEEDS_USUAL: u64 = 500;
 /// # Errors
 /// Returns [`Stop::Interrupted`] on Ctrl-C, after printing a summary of the completed runs.
 pub fn torture(args: &TortureArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
-    run_family(args, ScenarioFamily::Store(args.mode), terminal)
+    run_family(args, &ScenarioFamily::Store(args.mode), terminal)
 }
 
 /// Like [`torture`], with `--services`.
@@ -41,20 +43,37 @@ pub(crate) fn torture_services(args: &TortureArgs, terminal: &mut Terminal) -> R
             "--services runs only in raft mode; remove --mode".to_owned(),
         ));
     }
-    run_family(args, ScenarioFamily::Services, terminal)
+    run_family(args, &ScenarioFamily::Services, terminal)
+}
+
+/// Like [`torture`], with `--table raft`, or with `--replay` and its file.
+pub(crate) fn torture_table(
+    args: &TortureArgs,
+    replay: Option<&Path>,
+    terminal: &mut Terminal,
+) -> Result<Exit, Stop> {
+    let Some(file) = replay else {
+        return run_family(args, &ScenarioFamily::Table, terminal);
+    };
+    let scenario = read_script(file)?.parse();
+    let scenario = scenario.map_err(|error| Stop::Usage(format!("{}: {error}", file.display())))?;
+    run_family(args, &ScenarioFamily::Replay(scenario), terminal)
 }
 
 fn run_family(
     args: &TortureArgs,
-    family: ScenarioFamily,
+    family: &ScenarioFamily,
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
     if args.list_mutants {
-        mutants::list_mutants(terminal)?;
+        mutants::print_mutants(family.mutants(), terminal)?;
         return Ok(Exit::Done);
     }
-    let plan = plan_from_args(args);
-    let seeds = Seeds::from_args(args, plan.mutant.map(|_| MUTANT_SEEDS_USUAL))?;
+    let plan = plan_from_args(args, family);
+    let seeds = match family {
+        ScenarioFamily::Replay(scenario) => Seeds::One(scenario.seed(), "--replay"),
+        _ => Seeds::from_args(args, plan.mutant.map(|_| MUTANT_SEEDS_USUAL))?,
+    };
     let one = |what: &str| {
         seeds.single_seed().ok_or_else(|| {
             Stop::Usage(format!(
@@ -85,7 +104,7 @@ fn run_family(
 
 fn run_seeds(
     args: &TortureArgs,
-    family: ScenarioFamily,
+    family: &ScenarioFamily,
     plan: &Plan,
     seeds: &Seeds,
     terminal: &mut Terminal,
@@ -100,9 +119,9 @@ fn run_seeds(
     let threads = args
         .threads
         .map_or_else(core_count, |threads| threads as usize);
-    let runs = Runs::new(seeds.first(), seeds.count(), *plan, family, threads);
-    let ended = runs.run_each_seed(&interrupt, |outcomes| {
-        total.add(outcomes);
+    let runs = Runs::new(seeds.first(), seeds.count(), *plan, family.clone(), threads);
+    let ended = runs.run_each_seed(&interrupt, |report| {
+        total.add(report);
         bar.inc(1);
         if !terminal.is_watched() && !terminal.wants_json() && total.is_due() {
             total.print_progress(terminal)?;
@@ -198,8 +217,8 @@ fn core_count() -> usize {
     std::thread::available_parallelism().map_or(1, usize::from)
 }
 
-fn plan_from_args(args: &TortureArgs) -> Plan {
-    let usual = Plan::default();
+fn plan_from_args(args: &TortureArgs, family: &ScenarioFamily) -> Plan {
+    let usual = family.default_plan();
     Plan {
         steps: args.steps.unwrap_or(usual.steps),
         nodes: args.nodes.unwrap_or(usual.nodes),
@@ -210,7 +229,7 @@ fn plan_from_args(args: &TortureArgs) -> Plan {
 fn show_failure(
     failure: &Failure,
     args: &TortureArgs,
-    family: ScenarioFamily,
+    family: &ScenarioFamily,
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
     writeln!(terminal, "{BAD}FAILED{BAD:#} at seed {}", failure.seed)?;
@@ -222,6 +241,12 @@ fn show_failure(
         writeln!(terminal, "{picture}")?;
     }
     show_replay(failure.seed, args, family, terminal)?;
+    if matches!(family, ScenarioFamily::Table) {
+        terminal.suggest_command(
+            "or save the script and run:  ",
+            "kvorum torture --replay FILE",
+        )?;
+    }
     writeln!(terminal)?;
     terminal.title("Script that reproduces the failure")?;
     writeln!(terminal, "{}", printable(failure.script.trim_end()))?;
@@ -232,11 +257,14 @@ fn show_failure(
 fn show_replay(
     seed: u64,
     args: &TortureArgs,
-    family: ScenarioFamily,
+    family: &ScenarioFamily,
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
+    if matches!(family, ScenarioFamily::Replay(_)) {
+        return Ok(());
+    }
     let mut command = format!("kvorum torture --seed {seed}");
-    command.push_str(&family.replay_option(seed, &plan_from_args(args)));
+    command.push_str(&family.replay_option(seed, &plan_from_args(args, family)));
     let given = [
         ("steps", args.steps.map(|steps| steps.to_string())),
         ("nodes", args.nodes.map(|nodes| nodes.to_string())),

@@ -1,9 +1,13 @@
 //! Chooses the replication mode and the kind of scenario for each seed.
 
 use clap::ValueEnum;
+use kvorum::base::mutant::Mutant;
 use kvorum::check::History;
 use kvorum::node::ReplicationMode;
-use kvorum::script::torture::{Outcomes, Plan, history_in, run_seed_in, script_in, services};
+use kvorum::script::torture::{Plan, history_in, run_seed_in, script_in, services};
+use kvorum_keyspace_sim::{DEFAULT_PLAN, MUTANTS, TableScenario};
+
+use super::summary::SeedReport;
 
 /// The value of `kvorum torture --mode`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -19,42 +23,69 @@ pub enum TortureMode {
 }
 
 /// The kind of scenario that a seed generates.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub(super) enum ScenarioFamily {
     /// Requests to the store, in the mode that `--mode` chooses.
     Store(Option<TortureMode>),
     /// Requests to a Raft cluster and its data services.
     Services,
+    /// Redis commands for the live server's default table.
+    Table,
+    /// One given scenario for that table.
+    Replay(TableScenario),
 }
 
 impl ScenarioFamily {
-    pub(super) fn run_seed(self, seed: u64, plan: &Plan) -> kvorum::Result<Outcomes> {
+    pub(super) fn default_plan(&self) -> Plan {
         match self {
-            Self::Store(mode) => run_seed_in(mode_for_seed(mode, plan, seed), seed, plan),
-            Self::Services => services::run_seed(seed, plan),
+            Self::Store(_) | Self::Services => Plan::default(),
+            Self::Table | Self::Replay(_) => DEFAULT_PLAN,
         }
     }
 
-    pub(super) fn script(self, seed: u64, plan: &Plan) -> kvorum::Result<String> {
+    pub(super) fn mutants(&self) -> &'static [Mutant] {
         match self {
+            Self::Store(_) | Self::Services => Mutant::ALL,
+            Self::Table | Self::Replay(_) => MUTANTS,
+        }
+    }
+
+    pub(super) fn run_seed(&self, seed: u64, plan: &Plan) -> kvorum::Result<SeedReport> {
+        match *self {
+            Self::Store(mode) => {
+                run_seed_in(mode_for_seed(mode, plan, seed), seed, plan).map(Into::into)
+            }
+            Self::Services => services::run_seed(seed, plan).map(Into::into),
+            Self::Table => Ok(TableScenario::generate(seed, plan)?.run_and_shrink().into()),
+            Self::Replay(ref scenario) => Ok(scenario.run().into()),
+        }
+    }
+
+    pub(super) fn script(&self, seed: u64, plan: &Plan) -> kvorum::Result<String> {
+        match *self {
             Self::Store(mode) => script_in(mode_for_seed(mode, plan, seed), seed, plan),
             Self::Services => services::script(seed, plan),
+            Self::Table => Ok(TableScenario::generate(seed, plan)?.to_string()),
+            Self::Replay(ref scenario) => Ok(scenario.to_string()),
         }
     }
 
-    pub(super) fn history(self, seed: u64, plan: &Plan) -> kvorum::Result<History> {
-        match self {
+    pub(super) fn history(&self, seed: u64, plan: &Plan) -> kvorum::Result<History> {
+        match *self {
             Self::Store(mode) => history_in(mode_for_seed(mode, plan, seed), seed, plan),
             Self::Services => services::history(seed, plan),
+            Self::Table => Ok(TableScenario::generate(seed, plan)?.run().registers),
+            Self::Replay(ref scenario) => Ok(scenario.run().registers),
         }
     }
 
     /// Returns the option that generates this seed's scenario again, with a leading space, if it needs one.
-    pub(super) fn replay_option(self, seed: u64, plan: &Plan) -> String {
-        match self {
+    pub(super) fn replay_option(&self, seed: u64, plan: &Plan) -> String {
+        match *self {
             Self::Store(None) => String::new(),
             Self::Store(mode) => format!(" --mode {}", mode_for_seed(mode, plan, seed)),
             Self::Services => " --services".to_owned(),
+            Self::Table | Self::Replay(_) => " --table raft".to_owned(),
         }
     }
 }

@@ -51,13 +51,17 @@ impl TypedValueParser for MutantName {
 /// # Errors
 /// Fails if the output can't be written.
 pub fn list_mutants(terminal: &mut Terminal) -> Result<(), Stop> {
+    print_mutants(Mutant::ALL, terminal)
+}
+
+pub(super) fn print_mutants(mutants: &[Mutant], terminal: &mut Terminal) -> Result<(), Stop> {
     if terminal.wants_json() {
         let describe =
             |mutant: &Mutant| json!({ "name": mutant.name(), "breaks": mutant.breaks() });
         return terminal
-            .print_json(&json!({ "mutants": Vec::from_iter(Mutant::ALL.iter().map(describe)) }));
+            .print_json(&json!({ "mutants": Vec::from_iter(mutants.iter().map(describe)) }));
     }
-    for mutant in Mutant::ALL {
+    for mutant in mutants {
         let name = format!("{COMMAND}{:<NAME_COLUMNS$}{COMMAND:#} ", mutant.name());
         terminal.print_item(name, NAME_COLUMNS + 1, Style::new(), mutant.breaks())?;
     }

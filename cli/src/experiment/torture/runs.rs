@@ -9,9 +9,10 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use kvorum::script::torture::{Failure, Outcomes, Plan};
+use kvorum::script::torture::{Failure, Plan};
 
 use super::modes::ScenarioFamily;
+use super::summary::SeedReport;
 use crate::console::interrupt::Interrupt;
 use crate::exit::Stop;
 
@@ -41,8 +42,8 @@ pub enum RunsEnded {
 /// The result of running one seed.
 #[derive(Debug)]
 enum SeedRan {
-    /// The run completed. Contains its outcomes, and the trace hash of the second run if the seed ran twice.
-    Whole(Box<Outcomes>, Option<String>),
+    /// The run completed. Contains its report, and the trace hash of the second run if the seed ran twice.
+    Whole(Box<SeedReport>, Option<String>),
     Panicked(String),
     Refused(kvorum::Error),
 }
@@ -95,7 +96,7 @@ impl Runs {
         }
     }
 
-    /// Runs the seeds up to the first failure, and passes each run's outcomes to `take`. Runs that are still in
+    /// Runs the seeds up to the first failure, and passes each run's report to `take`. Runs that are still in
     /// progress at that point finish in the background without delaying the return.
     ///
     /// # Errors
@@ -104,7 +105,7 @@ impl Runs {
     pub fn run_each_seed(
         self,
         interrupt: &Interrupt,
-        take: impl FnMut(&Outcomes) -> Result<(), Stop>,
+        take: impl FnMut(&SeedReport) -> Result<(), Stop>,
     ) -> Result<RunsEnded, Stop> {
         let (sender, receiver) = channel();
         let threads = u64::try_from(self.threads)
@@ -136,7 +137,7 @@ impl Shared {
                 return;
             }
             let seed = self.first + place;
-            let ran = catch_unwind(|| run_seed(self.family, seed, &self.plan))
+            let ran = catch_unwind(|| run_seed(&self.family, seed, &self.plan))
                 .unwrap_or_else(|panic| SeedRan::Panicked(panic_message(&*panic)));
             if sender.send((place, ran)).is_err() {
                 return;
@@ -169,7 +170,7 @@ impl Shared {
         &self,
         receiver: &Receiver<(u64, SeedRan)>,
         interrupt: &Interrupt,
-        mut take: impl FnMut(&Outcomes) -> Result<(), Stop>,
+        mut take: impl FnMut(&SeedReport) -> Result<(), Stop>,
     ) -> Result<RunsEnded, Stop> {
         let mut waiting: BTreeMap<u64, SeedRan> = BTreeMap::new();
         let mut turn = 0;
@@ -201,16 +202,16 @@ impl Shared {
 }
 
 /// Runs one seed. If the run passes and the seed is a multiple of `TWICE_EVERY`, runs it again to check determinism.
-fn run_seed(family: ScenarioFamily, seed: u64, plan: &Plan) -> SeedRan {
-    let outcomes = match family.run_seed(seed, plan) {
-        Ok(outcomes) => Box::new(outcomes),
+fn run_seed(family: &ScenarioFamily, seed: u64, plan: &Plan) -> SeedRan {
+    let report = match family.run_seed(seed, plan) {
+        Ok(report) => Box::new(report),
         Err(error) => return SeedRan::Refused(error),
     };
-    if !seed.is_multiple_of(TWICE_EVERY) || outcomes.failure.is_some() {
-        return SeedRan::Whole(outcomes, None);
+    if !seed.is_multiple_of(TWICE_EVERY) || report.outcomes.failure.is_some() {
+        return SeedRan::Whole(report, None);
     }
     match family.run_seed(seed, plan) {
-        Ok(second) => SeedRan::Whole(outcomes, Some(second.trace_hash)),
+        Ok(second) => SeedRan::Whole(report, Some(second.outcomes.trace_hash)),
         Err(error) => SeedRan::Refused(error),
     }
 }
@@ -225,20 +226,20 @@ fn panic_message(panic: &(dyn Any + Send)) -> String {
 fn handle_seed_result(
     seed: u64,
     ran: SeedRan,
-    take: &mut impl FnMut(&Outcomes) -> Result<(), Stop>,
+    take: &mut impl FnMut(&SeedReport) -> Result<(), Stop>,
 ) -> Result<RunsEnded, Stop> {
-    let (mut outcomes, second) = match ran {
-        SeedRan::Whole(outcomes, second) => (outcomes, second),
+    let (mut report, second) = match ran {
+        SeedRan::Whole(report, second) => (report, second),
         SeedRan::Panicked(message) => return Ok(RunsEnded::Panicked(seed, message)),
         SeedRan::Refused(error) => return Err(error.into()),
     };
-    take(&outcomes)?;
-    if let Some(failure) = outcomes.failure.take() {
+    take(&report)?;
+    if let Some(failure) = report.outcomes.failure.take() {
         return Ok(RunsEnded::Broken(failure));
     }
     Ok(match second {
-        Some(second) if second != outcomes.trace_hash => {
-            RunsEnded::Differs(seed, outcomes.trace_hash, second)
+        Some(second) if second != report.outcomes.trace_hash => {
+            RunsEnded::Differs(seed, report.outcomes.trace_hash, second)
         }
         _ => RunsEnded::Held,
     })
@@ -260,8 +261,8 @@ mod tests {
     fn hashes(first: u64, count: u64, threads: usize) -> Vec<String> {
         let mut hashes = Vec::new();
         let ended = Runs::new(first, count, SHORT, ScenarioFamily::Store(None), threads)
-            .run_each_seed(&Interrupt::default(), |outcomes| {
-                hashes.push(outcomes.trace_hash.clone());
+            .run_each_seed(&Interrupt::default(), |report| {
+                hashes.push(report.outcomes.trace_hash.clone());
                 Ok(())
             });
         assert!(matches!(ended, Ok(RunsEnded::Held)), "{ended:?}");

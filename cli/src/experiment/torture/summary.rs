@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use kvorum::base::hash::hash64_with;
 use kvorum::script::torture::Outcomes;
+use kvorum_keyspace_sim::TableReport;
 use serde_json::{Value, json};
 
 use super::seeds::Seeds;
@@ -23,6 +24,44 @@ const KIND_NAME_COLUMNS: usize = 10;
 /// The name of the fault counter that measures bytes rather than events. It is left out of the total number of faults.
 const IN_BYTES: &str = "bytes-lost";
 
+/// The result of one run, of any kind of scenario.
+#[derive(Debug)]
+pub struct SeedReport {
+    pub outcomes: Outcomes,
+    faults: BTreeMap<&'static str, u64>,
+    table: Option<TableCounts>,
+}
+
+/// The statistics that only `--table` has.
+#[derive(Clone, Copy, Debug, Default)]
+struct TableCounts {
+    snapshot_pieces: u64,
+    skipped_ttl_checks: u64,
+}
+
+impl From<Outcomes> for SeedReport {
+    fn from(outcomes: Outcomes) -> Self {
+        Self {
+            faults: outcomes.faults.iter().collect(),
+            outcomes,
+            table: None,
+        }
+    }
+}
+
+impl From<TableReport> for SeedReport {
+    fn from(report: TableReport) -> Self {
+        Self {
+            outcomes: report.outcomes,
+            faults: report.faults,
+            table: Some(TableCounts {
+                snapshot_pieces: report.snapshot_pieces,
+                skipped_ttl_checks: report.skipped_ttl_check.into(),
+            }),
+        }
+    }
+}
+
 /// The combined statistics of all completed torture runs.
 #[derive(Debug)]
 pub struct Total {
@@ -36,6 +75,7 @@ pub struct Total {
     moves: u64,
     messages: u64,
     faults: BTreeMap<&'static str, u64>,
+    table: Option<TableCounts>,
     virtual_ns: u128,
     /// A hash of the trace hashes of all runs, combined in seed order.
     trace_hash: u64,
@@ -58,12 +98,14 @@ impl Total {
             moves: 0,
             messages: 0,
             faults: BTreeMap::new(),
+            table: None,
             virtual_ns: 0,
             trace_hash: 0,
         }
     }
 
-    pub fn add(&mut self, outcomes: &Outcomes) {
+    pub fn add(&mut self, report: &SeedReport) {
+        let outcomes = &report.outcomes;
         self.seeds += 1;
         self.operations += outcomes.operations;
         self.acknowledged += outcomes.acknowledged;
@@ -71,8 +113,13 @@ impl Total {
         self.contended += outcomes.contended;
         self.moves += outcomes.moves;
         self.messages += outcomes.messages;
-        for (name, count) in outcomes.faults.iter() {
+        for (name, count) in &report.faults {
             *self.faults.entry(name).or_default() += count;
+        }
+        if let Some(counts) = report.table {
+            let total = self.table.get_or_insert_default();
+            total.snapshot_pieces += counts.snapshot_pieces;
+            total.skipped_ttl_checks += counts.skipped_ttl_checks;
         }
         self.virtual_ns += u128::from(outcomes.virtual_time.0);
         self.trace_hash = hash64_with(self.trace_hash, outcomes.trace_hash.as_bytes());
@@ -98,7 +145,7 @@ impl Total {
     }
 
     pub fn to_json(&self) -> Value {
-        json!({
+        let mut report = json!({
             "seeds": self.seeds,
             "operations": self.operations,
             "acknowledged": self.acknowledged,
@@ -110,7 +157,12 @@ impl Total {
             "trace_hash": format!("{:016x}", self.trace_hash),
             "simulated_seconds": self.virtual_ns as f64 / 1e9,
             "wall_seconds": self.clock.elapsed().as_secs_f64(),
-        })
+        });
+        if let Some(table) = self.table {
+            report["snapshot_pieces"] = table.snapshot_pieces.into();
+            report["skipped_ttl_checks"] = table.skipped_ttl_checks.into();
+        }
+        report
     }
 
     pub fn print_summary(
@@ -160,6 +212,17 @@ impl Total {
         writeln!(terminal, "faults          {}", format_with_commas(faults))?;
         for line in self.fault_count_table(terminal.columns() - NAME_COLUMNS) {
             writeln!(terminal, "{:NAME_COLUMNS$}{line}", "")?;
+        }
+        if let Some(table) = self.table {
+            let pieces = format_with_commas(table.snapshot_pieces);
+            writeln!(terminal, "snapshot pieces {pieces}")?;
+            if table.skipped_ttl_checks > 0 {
+                let runs = format_with_commas(table.skipped_ttl_checks);
+                writeln!(
+                    terminal,
+                    "not checked     TTL accuracy in {runs} of the runs, where a node guessed the time"
+                )?;
+            }
         }
         writeln!(terminal, "trace hash      {:016x}", self.trace_hash)?;
         let hours = self.virtual_ns as f64 / 3.6e12;

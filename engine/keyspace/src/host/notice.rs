@@ -74,3 +74,21 @@ impl Notice {
         reader.end().map(|()| notice)
     }
 }
+
+impl HostMessage {
+    /// Returns whether the message is a piece of a snapshot, so that a simulation can interrupt the transfer.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_snapshot_piece(&self) -> bool {
+        let Self::Result(NOTICE_TICKET, WorkResult::Done(done)) = self else {
+            return false;
+        };
+        matches!(
+            Notice::decode(&done.replies.clone().into()),
+            Ok(Notice::Transfer {
+                message: TransferMessage::Piece(_),
+                ..
+            })
+        )
+    }
+}

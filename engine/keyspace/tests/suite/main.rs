@@ -1,8 +1,9 @@
 //! The tests of the replicated keyspace, in one binary.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
+use kvorum_keyspace_sim::cluster;
+
 mod clocks;
-mod cluster;
 mod collections;
 mod damage;
 mod failover;

@@ -1,0 +1,52 @@
+//! Whole scenarios: random ones, injected bugs, and the shrunk failures that random runs have found.
+
+use kvorum::script::torture::Plan;
+
+use crate::{DEFAULT_PLAN, MUTANTS, TableReport, TableScenario};
+
+#[track_caller]
+fn passes(scenario: &TableScenario) -> TableReport {
+    let report = scenario.run();
+    if let Some(failure) = &report.outcomes.failure {
+        panic!("{}\n{}", failure.message, failure.script);
+    }
+    report
+}
+
+#[test]
+fn random_scenarios_pass_and_most_requests_succeed() {
+    let (mut operations, mut acknowledged) = (0, 0);
+    for seed in 1..=8 {
+        let outcomes = passes(&TableScenario::generate(seed, &DEFAULT_PLAN).unwrap()).outcomes;
+        operations += outcomes.operations;
+        acknowledged += outcomes.acknowledged;
+    }
+    assert!(
+        acknowledged > 1600.max(operations / 2),
+        "{acknowledged} of {operations}"
+    );
+}
+
+#[test]
+fn every_injected_bug_fails_a_scenario_that_passes_without_it() {
+    for &mutant in MUTANTS {
+        let plan = Plan {
+            mutant: Some(mutant),
+            ..DEFAULT_PLAN
+        };
+        let mut scenarios = (1..=200).map(|seed| TableScenario::generate(seed, &plan).unwrap());
+        let failing = scenarios.find(|scenario| scenario.run().violated_rule.is_some());
+        passes(&TableScenario {
+            mutant: None,
+            ..failing.expect(mutant.name())
+        });
+    }
+}
+
+#[test]
+fn the_documented_scenario_crashes_the_sender_of_a_snapshot() {
+    let (_, rest) = include_str!("../README.md").split_once("```text").unwrap();
+    let report = passes(&rest.split_once("```").unwrap().0.parse().unwrap());
+    assert_eq!(report.faults["crash"], 1);
+    assert!(report.snapshot_pieces > 24);
+}
