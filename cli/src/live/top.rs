@@ -26,14 +26,12 @@ impl TopColumn {
     }
 }
 
-const LEADERLESS_COLUMNS: [TopColumn; 9] = [
+const LEADERLESS_COLUMNS: [TopColumn; 7] = [
     TopColumn("process", 8, "process", format_integer),
     TopColumn("life", 5, "incarnation", format_integer),
     TopColumn("sees", 5, "members_up", format_integer),
     TopColumn("requests/s", 11, "requests_per_second", format_integer),
     TopColumn("errors/s", 9, "errors_per_second", format_integer),
-    TopColumn("p50", 7, "p50_at_most_us", format_latency_bound),
-    TopColumn("p99", 7, "p99_at_most_us", format_latency_bound),
     TopColumn("syncs/s", 8, "syncs_per_second", format_integer),
     TopColumn("hints", 7, "hints", format_integer),
 ];
@@ -47,6 +45,12 @@ const RAFT_COLUMNS: [TopColumn; 8] = [
     TopColumn("disk", 10, "disk_bytes", bytes),
     TopColumn("ops/s", 7, "requests_per_second", format_integer),
     TopColumn("fail/s", 7, "errors_per_second", format_integer),
+];
+/// The columns of the second table, which every kind of cluster has.
+const LATENCY_COLUMNS: [TopColumn; 3] = [
+    TopColumn("p50", 8, "p50_at_most_us", format_latency_bound),
+    TopColumn("p99", 8, "p99_at_most_us", format_latency_bound),
+    TopColumn("p99.9", 8, "p999_at_most_us", format_latency_bound),
 ];
 
 fn format_integer(value: u64) -> String {
@@ -110,14 +114,15 @@ pub fn top(args: &TopArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
                 format_row(&node.to_string(), state, &cells, columns)
             )?;
         }
-        let warnings = warning_lines(&all, terminal.columns());
-        for line in &warnings {
+        let mut below = latency_lines(&all, &before);
+        below.extend(warning_lines(&all, terminal.columns()));
+        for line in &below {
             writeln!(terminal, "{line}")?;
         }
         if args.once || !terminal.is_watched() || !cluster.folder.is_served() {
             return Ok(Exit::Done);
         }
-        let lines = cluster.plan.nodes().count() + warnings.len();
+        let lines = cluster.plan.nodes().count() + below.len();
         (before, back_up) = (all, format!("\x1b[{lines}A\x1b[J"));
     }
 }
@@ -130,11 +135,47 @@ fn to_json(cluster: &RunningCluster, all: &NodeReadings, before: &NodeReadings) 
         for TopColumn(_, _, field, _) in columns(cluster) {
             object[field] = values.next().flatten().into();
         }
+        for (column, value) in LATENCY_COLUMNS.iter().zip(latencies(node, all, before)) {
+            object[column.2] = value.into();
+        }
         object
     });
     let data_loss = cluster.folder.data_loss_warning(&cluster.plan);
     let warnings = Vec::from_iter(data_loss.iter().chain(warnings(all)));
     json!({ "nodes": Vec::from_iter(nodes), "warnings": warnings })
+}
+
+/// Returns a node's value for each of the [`LATENCY_COLUMNS`], over the interval since `before`.
+fn latencies(node: NodeId, all: &NodeReadings, before: &NodeReadings) -> [Option<u64>; 3] {
+    [500, 990, 999].map(|per_thousand| {
+        let (now, before) = (all.get(&node)?, before.get(&node)?);
+        let more = |name: &str| {
+            now.numeric_field(name)
+                .saturating_sub(before.numeric_field(name))
+        };
+        let commands = more("timed_commands");
+        let enough = now.fields.keys().filter(|name| {
+            commands > 0 && more(name).saturating_mul(1000) >= commands * per_thousand
+        });
+        enough
+            .filter_map(|name| name.strip_prefix("within_us_")?.parse().ok())
+            .min()
+    })
+}
+
+/// Returns an empty line, and then the latency table for the nodes that responded.
+fn latency_lines(all: &NodeReadings, before: &NodeReadings) -> Vec<String> {
+    let titles = LATENCY_COLUMNS.map(|TopColumn(title, ..)| title.to_owned());
+    let mut lines = vec![
+        String::new(),
+        format_row("node", "", &titles, &LATENCY_COLUMNS),
+    ];
+    for &node in all.keys() {
+        let cells = LATENCY_COLUMNS.iter().zip(latencies(node, all, before));
+        let cells = Vec::from_iter(cells.map(|(column, value)| column.format(value)));
+        lines.push(format_row(&node.to_string(), "", &cells, &LATENCY_COLUMNS));
+    }
+    lines
 }
 
 /// Returns the nodes' warnings about damaged stores and wrong clocks.
@@ -236,19 +277,8 @@ fn leaderless_values(now: &NodeReading, before: &NodeReading) -> Vec<Option<u64>
             .saturating_sub(before.numeric_field(name))
     };
     let rate = |count| Some(rate_per_second(count, now, before));
-    // Exclude the previous `INFO` request, which counts as one command and is assumed to be in the fastest latency
-    // bucket.
-    let others = |name: &str| more(name).saturating_sub(1);
-    let commands = others("commands");
-    let percentile = |percent: u64| {
-        let enough = now
-            .fields
-            .keys()
-            .filter(|name| commands > 0 && others(name) * 100 >= commands * percent);
-        enough
-            .filter_map(|name| name.strip_prefix("within_us_")?.parse().ok())
-            .min()
-    };
+    // Exclude this command's own requests.
+    let commands = more("commands").saturating_sub(now.requests);
     let [process, incarnation, sees, hints] =
         ["process_id", "life", "members_up", "hints"].map(|name| Some(now.numeric_field(name)));
     vec![
@@ -257,8 +287,6 @@ fn leaderless_values(now: &NodeReading, before: &NodeReading) -> Vec<Option<u64>
         sees,
         rate(commands),
         rate(more("errors")),
-        percentile(50),
-        percentile(99),
         rate(more("syncs")),
         hints,
     ]

@@ -40,7 +40,10 @@ pub const CURSORS_MAX: usize = 1 << 12;
 pub const SILENCE_MAX: Duration = Duration::from_secs(300);
 /// How long a connection can stall in the middle of a request, or leave its replies unread, before it is closed.
 pub const STALL_MAX: Duration = Duration::from_secs(30);
-/// The maximum request timeout, and also the maximum delay that the `slow` fault can inject.
+/// How long a Raft node that is stuck in one turn of its event loop keeps telling its peers that it is alive. After that,
+/// they replace it as their leader.
+pub const BUSY_TURN_MAX: Duration = Duration::from_secs(30);
+/// The maximum request timeout, and also the maximum delay that a fault can inject.
 pub const TIMEOUT_MAX: Duration = Duration::from_secs(60);
 /// The maximum size of a message between peers, in bytes.
 pub const FRAME_BYTES_MAX: usize = RECORD_BYTES_MAX;

@@ -21,6 +21,8 @@ pub const FAULT_WORDS: &str = "Faults:
   isolate n3               drop all messages to and from the node
   partition n1 \"|\" n2 n3   drop all messages between the groups
   slow n3 20ms             delay the node's messages to other nodes
+  slowclients n1 2s        delay the node's replies to its clients
+  dropreply n1             commit the next write, but disconnect its client
   heal                     remove all network faults and delays
   clock n2 +30s            skew the node's wall clock; also -30s, or fine";
 
@@ -32,6 +34,9 @@ pub struct LiveFaults {
     /// The (sender, receiver) pairs whose messages are dropped.
     pub(crate) cut: BTreeSet<(NodeId, NodeId)>,
     pub(crate) slow: BTreeMap<NodeId, Duration>,
+    pub(crate) slow_clients: BTreeMap<NodeId, Duration>,
+    /// The nodes that will drop the reply to their next write.
+    pub(crate) drop_reply: BTreeSet<NodeId>,
     pub(crate) clock_ms: BTreeMap<NodeId, i64>,
 }
 
@@ -59,7 +64,11 @@ impl LiveFaults {
                 self.partition(&groups.collect::<Result<Vec<_>>>()?);
             }
             ["slow", one, by] => self.slow.extend([(node(one)?, parse_delay(by)?)]),
-            ["heal"] => (self.cut, self.slow) = Default::default(),
+            ["slowclients", one, by] => self.slow_clients.extend([(node(one)?, parse_delay(by)?)]),
+            ["dropreply", some @ ..] if !some.is_empty() => self.drop_reply.extend(nodes(some)?),
+            ["heal"] => {
+                (self.cut, self.slow, self.slow_clients, self.drop_reply) = Default::default()
+            }
             ["clock", one, "fine"] => drop(self.clock_ms.remove(&node(one)?)),
             ["clock", one, jump] => self.clock_ms.extend([(node(one)?, parse_jump_ms(jump)?)]),
             _ => {
@@ -88,6 +97,8 @@ impl LiveFaults {
         self.down.remove(&node);
         self.cut.retain(|(from, to)| *from != node && *to != node);
         self.slow.remove(&node);
+        self.slow_clients.remove(&node);
+        self.drop_reply.remove(&node);
         self.clock_ms.remove(&node);
     }
 
@@ -146,8 +157,13 @@ impl fmt::Display for LiveFaults {
                 false => writeln!(f, "oneway {from} {to}")?,
             }
         }
-        for (node, by) in &self.slow {
-            writeln!(f, "slow {node} {}ms", by.as_micros().div_ceil(1000))?;
+        for (fault, delays) in [("slow", &self.slow), ("slowclients", &self.slow_clients)] {
+            for (node, by) in delays {
+                writeln!(f, "{fault} {node} {}ms", by.as_micros().div_ceil(1000))?;
+            }
+        }
+        for node in &self.drop_reply {
+            writeln!(f, "dropreply {node}")?;
         }
         self.clock_ms
             .iter()

@@ -8,6 +8,7 @@
 //! lock        held by the supervisor
 //! lives/n1    the node's incarnation number, kept outside its store so that a lost store is detected
 //! n1/         the node's store
+//! n1.dropreply   present until the node has dropped a reply for `kvorum fault`
 //! n1.log      the node's log output
 //! n1.pid      the node's process ID, present while the node is serving
 //! ```
@@ -25,6 +26,7 @@ use kvorum::script::values::name;
 use kvorum::{Error, NodeId, Result};
 
 use super::{LiveFaults, LivePlan};
+use crate::limits::PROCESSES_MAX;
 
 /// The files that may exist in a directory without a cluster, for example after an interrupted first start.
 const LEFT_BY_FOUNDING: [&str; 4] = ["lock", "lives", "cluster.new", "lost+found"];
@@ -65,7 +67,7 @@ impl ClusterFolder {
         let plan = LivePlan::for_new_cluster(asked, RandomState::new().hash_one(&self.0))?;
         self.create_folders()?;
         let lock = self.lock()?;
-        if plan.is_raft() {
+        if plan.is_raft() || plan.requires_password() {
             self.make_private()?;
         }
         plan.nodes()
@@ -204,6 +206,10 @@ impl ClusterFolder {
             for line in text.lines().filter(|line| !line.split(' ').any(is_removed)) {
                 faults.strike(line, plan).map_err(io_error(&path))?;
             }
+            faults.drop_reply.extend(
+                plan.nodes()
+                    .filter(|node| self.reply_drop_file(*node).exists()),
+            );
         }
         Ok(faults)
     }
@@ -213,7 +219,25 @@ impl ClusterFolder {
     /// # Errors
     /// Returns [`Error::Io`] if the file can't be written.
     pub fn set_faults(&self, faults: &LiveFaults) -> Result<()> {
-        replace_atomically(&self.0.join("faults"), &faults.to_string())
+        let mut lasting = faults.clone();
+        for node in (1..=PROCESSES_MAX).map(NodeId) {
+            let path = self.reply_drop_file(node);
+            match lasting.drop_reply.remove(&node) {
+                true => fs::write(&path, "").map_err(io_error(&path))?,
+                false => _ = self.take_reply_drop(node),
+            }
+        }
+        replace_atomically(&self.0.join("faults"), &lasting.to_string())
+    }
+
+    /// A fault that applies once has its own file, so that a node can end it without rewriting the other faults.
+    fn reply_drop_file(&self, node: NodeId) -> PathBuf {
+        self.store(node).with_extension("dropreply")
+    }
+
+    /// Ends a node's `dropreply` fault, and returns whether it was active.
+    pub(crate) fn take_reply_drop(&self, node: NodeId) -> bool {
+        fs::remove_file(self.reply_drop_file(node)).is_ok()
     }
 
     pub(crate) fn last_incarnation(&self, node: NodeId) -> Result<u32> {

@@ -192,17 +192,12 @@ impl LivePlan {
                     .ok_or_else(|| wrong("use raft, cas, lww or siblings"))?
                     .1;
             }
-            ("shards" | "auth", _) if !self.is_raft() => {
-                let what = if name == "auth" {
-                    "a password"
-                } else {
-                    "--shards"
-                };
+            ("shards", _) if !self.is_raft() => {
                 let why = self.leaderless_setting().map_or(String::new(), |name| {
                     format!(", which has no {name}= setting")
                 });
                 return Err(Error::invalid(format!(
-                    "{what} requires --mode raft{why}; this cluster's table type is {}",
+                    "--shards requires --mode raft{why}; this cluster's table type is {}",
                     self.table()
                 )));
             }
@@ -340,6 +335,14 @@ impl LivePlan {
     #[must_use]
     pub fn has(&self, node: NodeId) -> bool {
         self.members.contains(&node) || self.leaving.contains(&node)
+    }
+
+    /// Returns a node's Redis ID: 40 hexadecimal digits, hashed from the cluster ID and the node ID. Hashing hides the
+    /// cluster ID from clients, because a connection that presents it is accepted as a peer.
+    pub(crate) fn redis_id(&self, node: NodeId) -> String {
+        sha1_smol::Sha1::from(format!("{} {node}", self.id))
+            .digest()
+            .to_string()
     }
 
     /// Returns the address on which a node serves clients, peers and Prometheus.

@@ -1,4 +1,4 @@
-//! The commands that the front end handles itself, because they concern a connection, the node or the whole keyspace.
+//! The commands that need no register queue, because they concern a connection, the node or the whole keyspace.
 
 use super::AcrossRegisters::Refused;
 use super::{RedisCommand, front_end_command};
@@ -25,9 +25,9 @@ pub(super) const CONNECTION: &[RedisCommand] = &[
     front_end_command("ping", -1, "Checks that this node responds"),
     front_end_command("echo", 2, "Returns the given message"),
     front_end_command("hello", -1, "Chooses RESP2 or RESP3"),
-    front_end_command("auth", -2, "Accepts the user 'default', which has no password"),
+    front_end_command("auth", -2, "Authenticates the connection"),
     front_end_command("select", 2, "Selects database 0, the only database"),
-    front_end_command("client", -2, "ID, GETNAME, SETNAME, SETINFO, INFO"),
+    front_end_command("client", -2, "ID, GETNAME, SETNAME, SETINFO, INFO, LIST, NO-EVICT"),
     front_end_command("readonly", 1, "Has no effect, because every node serves reads"),
     front_end_command("readwrite", 1, "Has no effect, because every node accepts writes"),
     front_end_command("reset", 1, "Resets the connection to its initial state"),

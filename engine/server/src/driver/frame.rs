@@ -4,13 +4,14 @@
 //! ```text
 //! greeting = cb 'K' 'V' 'P'  oldest version:4  newest version:4  cluster:8  from:4  to:4
 //! answer   = negotiated version:4,  or 0:4 followed by the reason for rejection
-//! frame    = length:4  crc32:4  sender's epoch:varint  message
+//! frame    = length:4  crc32:4  body
+//! body     = sender's epoch:varint  message,  or a message of the Raft table
 //! ```
 //!
 //! Field sizes are in bytes, and integers are little-endian. The greeting's format never changes, so that nodes from
 //! different releases can negotiate a protocol version.
 
-use bytes::{Buf as _, BufMut as _, BytesMut};
+use bytes::{Buf as _, BufMut as _, Bytes, BytesMut};
 use kvorum::base::codec::{Reader, put_varint};
 use kvorum::node::{Message, WIRE_VERSION};
 use kvorum::{Error, NodeId, Result};
@@ -79,10 +80,24 @@ pub(crate) fn parse_greeting_for_version(
 
 /// Encodes a message as a frame and appends it to `out`.
 pub fn put_frame(epoch: u64, message: &Message, out: &mut Vec<u8>) {
-    let start = out.len();
-    out.put_bytes(0, HEADER_BYTES);
+    put_body(out, |out| encode_message(epoch, message, out));
+}
+
+pub(crate) fn encode_message(epoch: u64, message: &Message, out: &mut Vec<u8>) {
     put_varint(out, epoch);
     message.encode(out);
+}
+
+pub(crate) fn decode_message(body: &[u8]) -> Result<(u64, Message)> {
+    let mut body = Reader::new(body);
+    Ok((body.varint()?, Message::decode(body.rest())?))
+}
+
+/// Appends a frame, whose body `encode` appends.
+pub(crate) fn put_body(out: &mut Vec<u8>, encode: impl FnOnce(&mut Vec<u8>)) {
+    let start = out.len();
+    out.put_bytes(0, HEADER_BYTES);
+    encode(out);
     let (mut header, body) = out[start..].split_at_mut(HEADER_BYTES);
     header.put_u32_le(body.len() as u32);
     header.put_u32_le(crc32fast::hash(body));
@@ -94,6 +109,13 @@ pub fn put_frame(epoch: u64, message: &Message, out: &mut Vec<u8>) {
 /// # Errors
 /// Returns [`Error::Corruption`] if the frame is too long or damaged.
 pub fn take_frame(input: &mut BytesMut) -> Result<Option<(u64, Message)>> {
+    take_body(input)?
+        .map(|body| decode_message(&body))
+        .transpose()
+}
+
+/// Like [`take_frame`], but returns the body without decoding it.
+pub(crate) fn take_body(input: &mut BytesMut) -> Result<Option<Bytes>> {
     let Some((mut header, rest)) = input.split_at_checked(HEADER_BYTES) else {
         return Ok(None);
     };
@@ -109,8 +131,6 @@ pub fn take_frame(input: &mut BytesMut) -> Result<Option<(u64, Message)>> {
     if crc32fast::hash(body) != checksum {
         return Err(Error::corruption("a frame fails its checksum"));
     }
-    let mut body = Reader::new(body);
-    let taken = (body.varint()?, Message::decode(body.rest())?);
-    input.advance(HEADER_BYTES + length);
-    Ok(Some(taken))
+    input.advance(HEADER_BYTES);
+    Ok(Some(input.split_to(length).freeze()))
 }

@@ -1,18 +1,16 @@
-//! The event loop that runs one [`Node`] in real time.
+//! Gives one [`Node`] real clocks, timers and a disk.
 //!
-//! Tasks pass inputs to the node as they arrive, and the node's outputs are queued. Each iteration of the loop sends
-//! the queued messages, runs all queued storage operations with one fsync, and reports the results to the node. The
-//! node acknowledges a write only after that report, so an acknowledgment never precedes its fsync. Messages are sent
-//! first so that a key's replicas fsync in parallel.
+//! Inputs go to the node as they arrive, and its outputs are queued. Each turn of the event loop sends the queued
+//! messages, runs all queued storage operations with one fsync, and reports the results to the node. The node
+//! acknowledges a write only after that report, so an acknowledgment never precedes its fsync. Messages are sent first so
+//! that a key's replicas fsync in parallel.
 
-mod backlog;
 mod boot;
 mod disk;
 pub mod frame;
-mod link;
-mod peer;
 mod refill;
 mod resources;
+mod tasks;
 mod timers;
 mod uptime;
 
@@ -20,26 +18,23 @@ use core::cell::{Cell, Ref, RefCell};
 use core::time::Duration;
 use std::collections::BTreeMap;
 use std::io::Write as _;
-use std::pin::pin;
 use std::rc::Rc;
 use std::time::{Instant, SystemTime};
 
-use kvorum::base::id::RequestId;
+use kvorum::base::id::{RequestId, TimerId};
 use kvorum::base::time::{Mono, Now, Wall, nanos};
 use kvorum::node::{AdminCommand, Answer, Input, Node, Outbox, Output, Request};
 use kvorum::{Error, NodeId, Result};
-use tokio::sync::{Notify, oneshot};
-use tokio::task::{spawn_local, yield_now};
+use tokio::sync::oneshot;
 
-use crate::cluster::{ClusterFolder, LivePlan};
-pub(crate) use backlog::SendBacklog;
+use crate::cluster::LivePlan;
+use crate::front::{FrameKind, FrontEnd};
 pub(crate) use boot::{
     CANNOT_OPEN_STORE, EMPTY, OLD_COPY, REPAIRED, explain_failure, reject_store, store_options,
 };
 use disk::LiveDisk;
-use link::{LinkFault, PeerLink};
-pub(crate) use peer::serve_peer;
 pub(crate) use resources::{FileBudget, free_disk_bytes};
+pub(crate) use tasks::{LocalTasks, WakeQueue};
 use timers::TimerQueue;
 use uptime::UptimeClock;
 
@@ -51,120 +46,110 @@ const ROUNDING_MS: u64 = 2;
 /// With less free space than this, a replica may be unable to log one large write.
 pub(crate) const LOW_DISK_BYTES: u64 = 2 << 20;
 
-/// A node together with its disk, timers and peer connections. No `RefCell` borrow may be held across an `await`.
+/// A node together with its disk and timers. No `RefCell` borrow may be held across an `await`.
 #[derive(Debug)]
 pub(crate) struct LiveNode {
     pub(crate) id: NodeId,
     pub(crate) incarnation: u32,
     pub(crate) plan: LivePlan,
-    pub(crate) files: FileBudget,
-    folder: ClusterFolder,
+    pub(crate) front: Rc<FrontEnd>,
     node: RefCell<Node>,
     out: RefCell<Outbox>,
     disk: RefCell<LiveDisk>,
-    timers: RefCell<TimerQueue>,
-    links: BTreeMap<NodeId, Rc<PeerLink>>,
+    timers: RefCell<TimerQueue<TimerId>>,
+    /// Dropping a sender wakes its task.
+    sleepers: RefCell<TimerQueue<oneshot::Sender<()>>>,
     asked: RefCell<BTreeMap<RequestId, oneshot::Sender<Result<Answer>>>>,
     last_request: Cell<u64>,
     uptime: UptimeClock,
     clock: Cell<Now>,
-    clock_off_ms: Cell<i64>,
-    wants_turn: Cell<bool>,
-    wake: Notify,
 }
 
 impl LiveNode {
     /// Opens the node's store and starts a new incarnation of the node.
-    pub(crate) fn boot(folder: &ClusterFolder, plan: LivePlan, id: NodeId) -> Result<Self> {
-        let files = FileBudget::acquire();
-        let (boot, disk) = boot::open(folder, &plan, id, files)?;
+    pub(crate) fn boot(front: &Rc<FrontEnd>, plan: LivePlan) -> Result<Self> {
+        let id = front.id;
+        let (boot, disk) = boot::open(&front.folder, &plan, id, front.files)?;
         let (incarnation, mut out) = (boot.incarnation, Outbox::default());
         let now = Now {
             mono: Mono(0),
             wall: Wall(unix_time().as_millis() as u64),
         };
         let peers = plan.nodes().filter(|peer| *peer != id);
-        let live = Self {
+        peers.for_each(|peer| front.links.lock().keep_open(peer));
+        Ok(Self {
             id,
             incarnation,
-            files,
-            folder: folder.clone(),
+            front: Rc::clone(front),
             uptime: UptimeClock::start(),
             node: Node::boot(boot, now, &mut out).into(),
             out: out.into(),
             disk: disk.into(),
             timers: RefCell::default(),
-            links: peers.map(|peer| (peer, Rc::default())).collect(),
+            sleepers: RefCell::default(),
             asked: RefCell::default(),
             last_request: (u64::from(incarnation as u16) << REQUEST_BITS).into(),
             clock: now.into(),
-            clock_off_ms: Cell::default(),
-            wants_turn: Cell::default(),
-            wake: Notify::new(),
             plan,
-        };
-        live.read_faults()?;
-        Ok(live)
+        })
     }
 
-    /// Runs the event loop. This returns only if the disk fails.
-    pub(crate) async fn drive(&self) -> Error {
-        for (&peer, link) in &self.links {
-            let (link, address) = (Rc::clone(link), self.plan.address(peer));
-            let greeting = frame::greeting(self.plan.id, self.id, peer);
-            spawn_local(async move { link.maintain_connection(address, &greeting).await });
-        }
-        let mut timer = pin!(tokio::time::sleep(Duration::ZERO));
+    /// Runs the queued storage operations, and reports their results to the node. This fails only if the disk does.
+    pub(crate) fn run_storage(&self) -> Result<()> {
         let mut done = Vec::new();
-        loop {
-            self.fire_timers();
-            self.links.values().for_each(|link| link.flush());
-            if let Err(why) = self.disk.borrow_mut().run_queued(&mut done) {
-                return why;
-            }
-            self.read_clock();
-            for (op, result) in done.drain(..) {
-                self.handle_input(Input::Stored(op, result));
-            }
-            self.links.values().for_each(|link| link.flush());
-            if self.disk.borrow().queue.is_empty() {
-                self.wants_turn.set(false);
-                let due = self.next_deadline().into();
-                if timer.is_elapsed() || due < timer.deadline() {
-                    timer.as_mut().reset(due);
-                }
-                tokio::select! {
-                    biased;
-                    () = self.wake.notified() => {}
-                    () = &mut timer => self.wants_turn.set(true),
-                }
-            }
-            // Let other tasks read their sockets first, so that their writes share the next fsync.
-            yield_now().await;
+        self.disk.borrow_mut().run_queued(&mut done)?;
+        self.read_clock();
+        for (op, result) in done {
+            self.handle_input(Input::Stored(op, result));
         }
+        Ok(())
     }
 
-    fn next_deadline(&self) -> Instant {
-        let timer = self
-            .timers
-            .borrow()
-            .next_deadline()
-            .map(|due| Instant::now() + due.saturating_sub(self.uptime.elapsed()));
-        let due = timer.into_iter().chain(self.disk.borrow().sync_due).min();
-        due.unwrap_or_else(|| Instant::now() + self.plan.config.gossip)
+    /// Returns the time until the next timer, storage operation or periodic fsync is due.
+    pub(crate) fn idle_time(&self) -> Duration {
+        let disk = self.disk.borrow();
+        if !disk.queue.is_empty() {
+            return Duration::ZERO;
+        }
+        let timers = [
+            self.timers.borrow().next_deadline(),
+            self.sleepers.borrow().next_deadline(),
+        ];
+        let timer = timers
+            .into_iter()
+            .flatten()
+            .min()
+            .map(|due| due.saturating_sub(self.uptime.elapsed()));
+        let sync = disk
+            .sync_due
+            .map(|due| due.saturating_duration_since(Instant::now()));
+        timer
+            .into_iter()
+            .chain(sync)
+            .fold(self.plan.config.gossip, Duration::min)
     }
 
-    fn fire_timers(&self) {
-        let now = self.read_clock().mono;
+    pub(crate) fn fire_timers(&self) {
+        let now = self.clock.get().mono;
         let take_due = || self.timers.borrow_mut().take_due(now);
         for timer in core::iter::from_fn(take_due).flatten() {
             self.handle_input(Input::Timer(timer));
         }
+        while self.sleepers.borrow_mut().take_due(now).is_some() {}
+    }
+
+    /// Pauses the calling task.
+    pub(crate) async fn sleep(&self, pause: Duration) {
+        let (sleeper, dropped) = oneshot::channel();
+        self.sleepers
+            .borrow_mut()
+            .arm(sleeper, self.clock.get().mono.after(pause));
+        _ = dropped.await;
     }
 
     /// Reads the system clocks and caches the result, so that many inputs can share one reading.
     pub(crate) fn read_clock(&self) -> Now {
-        let off_us = self.clock_off_ms.get().saturating_mul(1000);
+        let off_us = self.front.clock_skew_ms().saturating_mul(1000);
         let wall_us = (unix_time().as_micros() as u64).saturating_add_signed(off_us);
         let mono = Mono(nanos(self.uptime.elapsed()));
         self.clock.set(Now {
@@ -185,7 +170,7 @@ impl LiveNode {
         self.node.borrow().now()
     }
 
-    fn handle_input(&self, input: Input) {
+    pub(crate) fn handle_input(&self, input: Input) {
         let (mut node, mut out) = (self.node.borrow_mut(), self.out.borrow_mut());
         node.handle(self.clock.get(), input, &mut out);
         for output in out.drain() {
@@ -200,20 +185,20 @@ impl LiveNode {
                     // The requester may no longer be waiting for the result.
                     drop(asker.send(result.map_err(|error| self.explain_full_disk(error))));
                 }
-                return;
             }
-            Output::Cancel(_) => return,
-            Output::Event(text) => return log(text),
+            Output::Cancel(_) => {}
+            Output::Event(text) => log(text),
             Output::Send(to, message) => {
-                if let Some(link) = self.links.get(&to) {
-                    link.push(epoch, &message);
+                if to != self.id && self.plan.has(to) {
+                    let encode = |out: &mut Vec<u8>| frame::encode_message(epoch, &message, out);
+                    self.front
+                        .links
+                        .lock()
+                        .push(to, FrameKind::Protocol, encode);
                 }
             }
             Output::Store(id, op) => self.disk.borrow_mut().queue.push((id, op)),
             Output::Arm(timer, at) => self.timers.borrow_mut().arm(timer, at),
-        }
-        if !self.wants_turn.replace(true) {
-            self.wake.notify_one();
         }
     }
 
@@ -224,13 +209,15 @@ impl LiveNode {
             let was_full = self.disk.borrow().last_full;
             let state = if was_full.is_some_and(|at| at.elapsed() <= self.plan.config.timeout) {
                 "full"
-            } else if free_disk_bytes(&self.folder.0).is_some_and(|free| free < LOW_DISK_BYTES) {
+            } else if free_disk_bytes(&self.front.folder.0)
+                .is_some_and(|free| free < LOW_DISK_BYTES)
+            {
                 // All nodes share this folder, so the other replicas are short of space too.
                 "full or almost full"
             } else {
                 return error;
             };
-            let folder = self.folder.0.display();
+            let folder = self.front.folder.0.display();
             *detail =
                 format!("the disk that holds {folder} is {state}, so free some space; {detail}");
         }
@@ -247,56 +234,18 @@ impl LiveNode {
         async { answer.await.unwrap_or(Err(Error::Closed)) }
     }
 
-    /// Reloads the faults file that `kvorum fault` writes, and applies this node's network and clock faults.
-    pub(crate) fn read_faults(&self) -> Result<()> {
-        let faults = self.folder.faults(&self.plan)?;
-        for (&peer, link) in &self.links {
-            link.fault.set(match faults.slow.get(&self.id) {
-                _ if faults.cut.contains(&(self.id, peer)) => LinkFault::Cut,
-                Some(by) => LinkFault::Slow(*by),
-                None => LinkFault::Whole,
-            });
-        }
-        self.clock_off_ms
-            .set(faults.clock_ms.get(&self.id).copied().unwrap_or(0));
-        Ok(())
-    }
-
     /// Borrows the node's state machine for inspection.
     pub(crate) fn state_machine(&self) -> Ref<'_, Node> {
         self.node.borrow()
     }
 
-    /// Returns whether `node` is this node or a peer with an open connection.
-    pub(crate) fn is_connected_to(&self, node: NodeId) -> bool {
-        self.links.get(&node).is_none_or(|link| link.is_connected())
-    }
-
     /// Whether the cluster may have lost acknowledged writes, and the operator hasn't dismissed the warning.
     pub(crate) fn warns_of_data_loss(&self) -> bool {
-        self.folder.data_loss_warning(&self.plan).is_some()
+        self.front.folder.data_loss_warning(&self.plan).is_some()
     }
 
-    /// Returns the driver's metrics: the number of fsyncs and of dropped messages.
-    pub(crate) fn counters(&self) -> [(&'static str, u64, &'static str); 2] {
-        let dropped = self.links.values().map(|link| link.dropped.get()).sum();
-        [
-            (
-                "syncs",
-                self.disk.borrow().syncs,
-                "The number of fsyncs of the write-ahead log.",
-            ),
-            (
-                "messages_dropped",
-                dropped,
-                "The number of messages to peers that were dropped.",
-            ),
-        ]
-    }
-
-    /// Returns the total number of bytes queued for all peers.
-    pub(crate) fn queued_bytes(&self) -> usize {
-        self.links.values().map(|link| link.queued_bytes()).sum()
+    pub(crate) fn sync_count(&self) -> u64 {
+        self.disk.borrow().syncs
     }
 
     /// Makes every write durable and closes the WAL.

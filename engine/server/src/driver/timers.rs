@@ -3,18 +3,23 @@
 use core::time::Duration;
 use std::collections::BTreeMap;
 
-use kvorum::base::id::TimerId;
 use kvorum::base::time::Mono;
 
 const NANOS_PER_MS: u64 = 1_000_000;
 
 /// Pending timers, grouped by the millisecond in which they fire. Canceled timers stay in the queue, because it is
 /// cheaper for the node to ignore them when they fire than to search for them here.
-#[derive(Debug, Default)]
-pub(super) struct TimerQueue(BTreeMap<u64, Vec<TimerId>>);
+#[derive(Debug)]
+pub(super) struct TimerQueue<T>(BTreeMap<u64, Vec<T>>);
 
-impl TimerQueue {
-    pub(super) fn arm(&mut self, timer: TimerId, at: Mono) {
+impl<T> Default for TimerQueue<T> {
+    fn default() -> Self {
+        Self(BTreeMap::new())
+    }
+}
+
+impl<T> TimerQueue<T> {
+    pub(super) fn arm(&mut self, timer: T, at: Mono) {
         self.0
             .entry(at.0.div_ceil(NANOS_PER_MS))
             .or_default()
@@ -26,7 +31,7 @@ impl TimerQueue {
         self.0.keys().next().copied().map(Duration::from_millis)
     }
 
-    pub(super) fn take_due(&mut self, now: Mono) -> Option<Vec<TimerId>> {
+    pub(super) fn take_due(&mut self, now: Mono) -> Option<Vec<T>> {
         let first = self.0.first_entry()?;
         (*first.key() <= now.0 / NANOS_PER_MS).then(|| first.remove())
     }

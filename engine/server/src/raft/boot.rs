@@ -6,9 +6,9 @@
 
 use core::time::Duration;
 use std::hash::{BuildHasher as _, RandomState};
+use std::rc::Rc;
 use std::time::Instant;
 
-use bytes::Bytes;
 use kvorum::base::codec::{Reader, put_varint};
 use kvorum::live::{self, LiveStore};
 use kvorum::replication::ReplicaId;
@@ -19,13 +19,11 @@ use kvorum_keyspace::shard::{check_shards, create_shards};
 
 use super::admin::RaftAdmin;
 use super::scrubber::summarize_damage;
-use crate::cluster::{
-    ClusterFolder, ClusterPassword, HighWaterFile, HighWaterMark, LivePlan, PASSWORD_VARIABLE,
-    SyncWhen,
-};
+use crate::cluster::{ClusterFolder, HighWaterFile, HighWaterMark, LivePlan, SyncWhen};
 use crate::driver::{
     EMPTY, FileBudget, OLD_COPY, REPAIRED, explain_failure, log, reject_store, store_options,
 };
+use crate::front::FrontEnd;
 
 const HEARTBEAT: Duration = Duration::from_millis(50);
 const ELECTION: Duration = Duration::from_millis(750);
@@ -40,11 +38,7 @@ const DIVERGED: &str = "has a Raft log that contradicts the leader's";
 pub(super) struct BootedNode {
     pub store: LiveStore,
     pub options: HostOptions,
-    pub plan: LivePlan,
     pub admin: RaftAdmin,
-    pub password: Option<Bytes>,
-    pub clients_max: usize,
-    pub connections_max: usize,
 }
 
 /// What a store records about its node.
@@ -91,10 +85,9 @@ impl StoredNode {
     }
 }
 
-pub(super) fn boot(folder: &ClusterFolder, plan: LivePlan, id: NodeId) -> Result<BootedNode> {
-    let password = read_password(&plan)?;
-    let (files, recovery) = (FileBudget::acquire(), folder.recovery(id));
-    files.log_shortage();
+pub(super) fn boot(front: &Rc<FrontEnd>, plan: LivePlan) -> Result<BootedNode> {
+    let (folder, id, files) = (&front.folder, front.id, front.files);
+    let recovery = folder.recovery(id);
     let (mut store, mut stored, was_damaged) = open_or_replace_store(folder, &plan, id, files)?;
     let last = folder.last_incarnation(id)?;
     let incarnation = last
@@ -158,23 +151,11 @@ pub(super) fn boot(folder: &ClusterFolder, plan: LivePlan, id: NodeId) -> Result
         kept_log_percent: 100,
         seed: RandomState::new().hash_one(id),
     };
-    let admin = RaftAdmin::new(
-        folder,
-        &plan,
-        id,
-        store.store(),
-        mark,
-        incarnation,
-        files.clients,
-    )?;
+    let admin = RaftAdmin::new(front, &plan, store.store(), mark, incarnation)?;
     Ok(BootedNode {
         store,
         options,
-        plan,
         admin,
-        password,
-        clients_max: files.clients,
-        connections_max: files.connections,
     })
 }
 
@@ -209,18 +190,6 @@ fn initial_members(plan: &LivePlan) -> Vec<ReplicaId> {
         generation: 0,
     };
     (1..=plan.config.nodes).map(founder).collect()
-}
-
-fn read_password(plan: &LivePlan) -> Result<Option<Bytes>> {
-    if !plan.requires_password() {
-        return Ok(None);
-    }
-    match ClusterPassword::read(None)? {
-        Some(password) => Ok(Some(password.expose().to_owned().into())),
-        None => Err(Error::invalid(format!(
-            "this cluster requires a password; set {PASSWORD_VARIABLE}"
-        ))),
-    }
 }
 
 /// Opens the store. If it is too damaged for that and the other nodes can refill it, this sets it aside and opens an

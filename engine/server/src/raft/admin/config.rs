@@ -80,7 +80,7 @@ impl RaftAdmin {
             ("bind", address.ip().to_string()),
             ("port", address.port().to_string()),
             ("databases", DATABASES.to_string()),
-            ("maxclients", self.clients_max.to_string()),
+            ("maxclients", self.front.files.clients.to_string()),
             ("proto-max-bulk-len", STRING_BYTES_MAX.to_string()),
         ];
         settings.extend(fixed.map(|(name, value)| (name, value.to_owned())));

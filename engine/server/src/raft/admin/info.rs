@@ -1,18 +1,15 @@
-//! The `INFO` command. It has the sections that Redis tools read, then `Raft` with one line per shard, and `Kvorum` with
-//! the node's metrics.
-
-use core::fmt::Display;
+//! What the Raft table adds to `INFO`: fields that Redis tools read, and the section `Raft` with one line per shard.
 
 use bytes::Bytes;
 use kvorum::replication::ReplicaId;
 use kvorum_keyspace::host::ShardHost;
 use kvorum_keyspace::resp::Resp;
-use kvorum_keyspace::resp::words::option;
-use kvorum_keyspace::session::{REDIS_VERSION, SessionStats};
+use kvorum_keyspace::session::SessionStats;
 
 use super::RaftAdmin;
 use super::metrics::{blocked_clients, memory_bytes, readable_counts};
 use super::topology::{node_offset, replica_lag, replication_offset};
+use crate::front::{info_field, replica_fields};
 
 impl RaftAdmin {
     pub(super) fn info(
@@ -21,64 +18,20 @@ impl RaftAdmin {
         stats: &SessionStats,
         asked: &[Bytes],
     ) -> Result<Resp, Resp> {
-        let sections: [(&str, &dyn Fn() -> kvorum::Result<String>); 10] = [
-            ("Server", &|| Ok(self.server_section(host))),
-            ("Clients", &|| Ok(self.clients_section(host, stats))),
-            ("Memory", &|| Ok(self.memory_section())),
-            ("Persistence", &|| Ok(self.persistence_section())),
-            ("Stats", &|| Ok(stats_section(stats))),
-            ("Replication", &|| Ok(self.replication_section(host))),
-            ("Cluster", &|| Ok(info_field("cluster_enabled", 1))),
-            ("Raft", &|| Ok(self.raft_section(host))),
-            ("Kvorum", &|| {
-                let metrics = self.metrics(host, stats)?.into_iter();
-                Ok(metrics
-                    .map(|(name, value, _)| info_field(name.trim_end_matches("_total"), value))
-                    .collect())
-            }),
-            ("Keyspace", &|| keyspace_section(host)),
-        ];
-        let mut shown = Vec::new();
-        for (title, fields) in sections {
-            let names = ["all", "default", "everything", &title.to_lowercase()];
-            if asked.is_empty() || asked.iter().any(|word| names.contains(&&*option(word))) {
-                shown.push(format!("# {title}\r\n{}", fields()?));
-            }
-        }
-        Ok(Resp::text(shown.join("\r\n")))
-    }
-
-    fn server_section(&self, host: &ShardHost) -> String {
-        let uptime = self.started.elapsed().as_secs();
-        // Some libraries enforce the hash slot rules themselves when they see `cluster` here.
-        let mode = if host.replicas().len() > 1 {
-            "cluster"
-        } else {
-            "standalone"
+        let fields = |title: &str| {
+            Ok(Some(match title {
+                "Clients" => info_field("blocked_clients", blocked_clients(host)),
+                "Memory" => self.memory_section(),
+                "Persistence" => self.persistence_section(),
+                "Replication" => self.replication_section(host),
+                "Raft" => self.raft_section(host),
+                "Keyspace" => keyspace_section(host)?,
+                _ => return Ok(None),
+            }))
         };
-        [
-            info_field("redis_version", REDIS_VERSION),
-            info_field("kvorum_version", env!("CARGO_PKG_VERSION")),
-            info_field("redis_mode", mode),
-            info_field("os", std::env::consts::OS),
-            info_field("arch_bits", usize::BITS),
-            info_field("process_id", std::process::id()),
-            info_field("tcp_port", self.plan.address(self.id).port()),
-            info_field("uptime_in_seconds", uptime),
-            info_field("uptime_in_days", uptime / 86_400),
-            info_field("node", self.id),
-            info_field("table", self.plan.table()),
-        ]
-        .concat()
-    }
-
-    fn clients_section(&self, host: &ShardHost, stats: &SessionStats) -> String {
-        [
-            info_field("connected_clients", stats.clients),
-            info_field("maxclients", self.clients_max),
-            info_field("blocked_clients", blocked_clients(host)),
-        ]
-        .concat()
+        Ok(self
+            .front
+            .info(stats, asked, &|| self.metrics(host, stats), &fields)?)
     }
 
     fn memory_section(&self) -> String {
@@ -98,7 +51,6 @@ impl RaftAdmin {
 
     fn persistence_section(&self) -> String {
         [
-            info_field("loading", 0),
             info_field("rdb_bgsave_in_progress", 0),
             info_field("rdb_last_save_time", self.last_sync_seconds()),
             info_field("aof_enabled", 1),
@@ -113,15 +65,8 @@ impl RaftAdmin {
         let Some(master) = masters.iter().find(|master| master.node == self.id) else {
             let address = self.plan.address(masters[0].node);
             return [
-                info_field("role", "slave"),
-                info_field("master_host", address.ip()),
-                info_field("master_port", address.port()),
-                info_field(
-                    "master_link_status",
-                    host.leader(0).map_or("down", |_| "up"),
-                ),
+                replica_fields(address, host.leader(0).is_some()),
                 info_field("slave_repl_offset", offset),
-                info_field("slave_read_only", 0),
                 info_field("connected_slaves", 0),
             ]
             .concat();
@@ -183,17 +128,6 @@ impl RaftAdmin {
     }
 }
 
-fn stats_section(stats: &SessionStats) -> String {
-    [
-        info_field("total_connections_received", stats.connections),
-        info_field("total_commands_processed", stats.commands),
-        info_field("total_net_input_bytes", stats.input_bytes),
-        info_field("total_net_output_bytes", stats.output_bytes),
-        info_field("evicted_keys", 0),
-    ]
-    .concat()
-}
-
 fn keyspace_section(host: &ShardHost) -> kvorum::Result<String> {
     let used = readable_counts(host)?
         .into_iter()
@@ -206,8 +140,4 @@ fn keyspace_section(host: &ShardHost) -> kvorum::Result<String> {
         )
     });
     Ok(lines.collect())
-}
-
-fn info_field(name: impl Display, value: impl Display) -> String {
-    format!("{name}:{value}\r\n")
 }

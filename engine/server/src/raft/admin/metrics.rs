@@ -1,6 +1,5 @@
-//! A node's metrics, and their format for Prometheus. `INFO` reports the same values.
+//! The metrics that the Raft table adds to `INFO` and `/metrics`.
 
-use core::fmt::Write as _;
 use std::fs;
 
 use kvorum::storage::StoreStats;
@@ -14,14 +13,11 @@ use kvorum_keyspace::shard::ShardReplica;
 use super::topology::replica_lag;
 use super::{RaftAdmin, is_voter};
 use crate::driver::free_disk_bytes;
-
-/// A metric's name, value and help text. The name of a counter ends in `_total`.
-pub(super) type NodeMetric = (&'static str, u64, &'static str);
+use crate::front::NodeMetric;
 
 impl RaftAdmin {
-    /// Returns the metrics that have one value per node.
     #[rustfmt::skip]
-    pub(super) fn metrics(&self, host: &ShardHost, stats: &SessionStats) -> Result<Vec<NodeMetric>> {
+    pub(in crate::raft) fn metrics(&self, host: &ShardHost, stats: &SessionStats) -> Result<Vec<NodeMetric>> {
         let (store, counts, path) = (self.store.stats(), readable_counts(host)?, self.folder.store(self.id));
         let leaders = || (0..host.replicas().len()).map(|shard| host.leader(shard));
         let files = fs::read_dir(&path).into_iter().flatten().flatten();
@@ -34,8 +30,6 @@ impl RaftAdmin {
             ("memory_bytes", memory_bytes(&store), "Resident memory. Outside Linux, only the memtables and caches."),
             ("memtable_bytes", store.memtable_bytes, "Memory that the store's memtables use."),
             ("disk_bytes", disk_bytes, "Size of the files in this node's store."),
-            ("clients", stats.clients as u64, "Connected clients."),
-            ("client_memory_bytes", self.client_memory_bytes as u64, "Memory for the clients' requests, transactions, subscriptions and unread replies."),
             ("blocked_clients", blocked_clients(host), "Commands that wait for a key in the shards that this node leads."),
             ("members", self.plan.nodes().count() as u64, "Nodes in the cluster."),
             ("members_up", reachable.count() as u64, "Nodes that this node has heard from recently, including itself."),
@@ -49,15 +43,9 @@ impl RaftAdmin {
             ("possible_data_loss", self.folder.describe_lost_majority(&self.plan).is_some().into(), "1 if so many nodes have lost their stores that no majority is left."),
             ("life", self.incarnation.into(), "The node's incarnation number, which grows with every start."),
             ("generation", host.options().id.generation, "The generation of the node's replicas, which grows when it gets an empty store."),
-            ("uptime_seconds", self.started.elapsed().as_secs(), "Time since the node started."),
             ("backups", self.backups.len() as u64, "Backups that are being read from this node."),
-            ("commands_total", stats.commands, "Commands that clients have sent to this node."),
             ("failed_commands_total", stats.failed, "Commands that failed because the cluster was unavailable, or whose outcome is unknown."),
-            ("connections_total", stats.connections, "Client connections that this node has accepted."),
-            ("input_bytes_total", stats.input_bytes, "Bytes received from clients."),
-            ("output_bytes_total", stats.output_bytes, "Bytes sent to clients."),
             ("leader_changes_total", self.leader_changes, "Times that this node has seen a shard gain a leader."),
-            ("evicted_clients_total", self.evicted_clients, "Clients that were disconnected because of the limit on their total memory."),
             ("scrubs_total", self.scrubber.pass_count(), "Completed passes that verified the store's checksums."),
             ("syncs_total", store.log_syncs, "Fsyncs of the write-ahead log."),
             ("flushes_total", store.flushes, "Memtables flushed to SSTables."),
@@ -65,52 +53,18 @@ impl RaftAdmin {
             ("write_stalls_total", store.stalls_slow + store.stalls_stop, "Writes that had to wait for a flush or a compaction."),
         ];
         metrics.extend(free_disk_bytes(&path).map(|free| ("disk_free_bytes", free, "Free space on the disk that holds the store.")));
-        Ok(metrics)
+        Ok(metrics.into_iter().map(NodeMetric::new).chain(self.shard_metrics(host)).collect())
     }
 
-    /// Builds the complete HTTP response to a `GET` request for `path`.
-    pub(in crate::raft) fn http_response(
-        &mut self,
-        host: &ShardHost,
-        stats: &SessionStats,
-        path: &[u8],
-    ) -> Vec<u8> {
-        let is_metrics = path.split(|byte| *byte == b'?').next() == Some(b"/metrics");
-        let (status, body) = match is_metrics.then(|| self.prometheus_text(host, stats)) {
-            Some(Ok(body)) => ("200 OK", body),
-            Some(Err(why)) => ("500 Internal Server Error", format!("{why}\n")),
-            None => (
-                "404 Not Found",
-                "This port serves the Redis protocol and GET /metrics.\n".to_owned(),
-            ),
+    fn shard_metrics(&self, host: &ShardHost) -> Vec<NodeMetric> {
+        let mut metrics = Vec::new();
+        let mut family = |name: &str, help, samples| {
+            metrics.push(NodeMetric {
+                name: name.to_owned(),
+                help,
+                samples,
+            })
         };
-        let head = "Content-Type: text/plain; version=0.0.4\r\nConnection: close";
-        format!(
-            "HTTP/1.1 {status}\r\n{head}\r\nContent-Length: {}\r\n\r\n{body}",
-            body.len()
-        )
-        .into_bytes()
-    }
-
-    fn prometheus_text(&self, host: &ShardHost, stats: &SessionStats) -> Result<String> {
-        let mut text = String::new();
-        let mut family = |name: &str, help: &str, samples: Vec<(String, u64)>| {
-            let kind = if name.ends_with("_total") {
-                "counter"
-            } else {
-                "gauge"
-            };
-            _ = writeln!(
-                text,
-                "# HELP kvorum_{name} {help}\n# TYPE kvorum_{name} {kind}"
-            );
-            for (labels, value) in samples {
-                _ = writeln!(text, "kvorum_{name}{labels} {value}");
-            }
-        };
-        for (name, value, help) in self.metrics(host, stats)? {
-            family(name, help, vec![(String::new(), value)]);
-        }
         let shards = || host.replicas().iter().enumerate();
         let mut per_shard = |name, help, value: &dyn Fn(usize, &ShardReplica) -> u64| {
             let sample =
@@ -151,7 +105,7 @@ impl RaftAdmin {
         });
         let help = "Committed log entries that a peer lacks. Only the shard's leader reports it.";
         family("replication_lag_entries", help, lags.collect());
-        Ok(text)
+        metrics
     }
 }
 

@@ -9,8 +9,9 @@ mod metrics;
 mod topology;
 
 use std::net::SocketAddr;
+use std::rc::Rc;
 use std::sync::Arc;
-use std::time::{Instant, SystemTime};
+use std::time::SystemTime;
 
 use bytes::Bytes;
 use kvorum::replication::GroupConfig;
@@ -26,8 +27,9 @@ use kvorum_keyspace::shard::shard_of_slot;
 use self::backup::OpenBackups;
 use self::health::LoggedHealth;
 use super::scrubber::StoreScrubber;
-use crate::cluster::{ClusterFolder, HighWaterFile, LiveFaults, LivePlan, format_nodes};
+use crate::cluster::{ClusterFolder, HighWaterFile, LivePlan, format_nodes};
 use crate::driver::{LOW_DISK_BYTES, free_disk_bytes, log};
+use crate::front::FrontEnd;
 
 /// What the node's log last said about a shard.
 #[derive(Clone, Debug, Default)]
@@ -44,9 +46,7 @@ pub(super) struct RaftAdmin {
     id: NodeId,
     store: Arc<Store>,
     incarnation: u32,
-    clients_max: usize,
-    started: Instant,
-    faults: LiveFaults,
+    front: Rc<FrontEnd>,
     wants_refresh: bool,
     mark: HighWaterFile,
     is_mark_failing: bool,
@@ -58,29 +58,24 @@ pub(super) struct RaftAdmin {
     backups: OpenBackups,
     scrubber: StoreScrubber,
     logged_health: LoggedHealth,
-    pub(super) client_memory_bytes: usize,
-    pub(super) evicted_clients: u64,
 }
 
 impl RaftAdmin {
     pub(super) fn new(
-        folder: &ClusterFolder,
+        front: &Rc<FrontEnd>,
         plan: &LivePlan,
-        id: NodeId,
         store: &Arc<Store>,
         mark: HighWaterFile,
         incarnation: u32,
-        clients_max: usize,
     ) -> Result<Self> {
+        let (folder, id) = (&front.folder, front.id);
         Ok(Self {
             folder: folder.clone(),
             plan: plan.clone(),
             id,
             store: Arc::clone(store),
             incarnation,
-            clients_max,
-            started: Instant::now(),
-            faults: folder.faults(plan)?,
+            front: Rc::clone(front),
             wants_refresh: true,
             mark,
             is_mark_failing: false,
@@ -91,8 +86,6 @@ impl RaftAdmin {
             backups: OpenBackups::default(),
             scrubber: StoreScrubber::start(store, &folder.store(id))?,
             logged_health: LoggedHealth::default(),
-            client_memory_bytes: 0,
-            evicted_clients: 0,
         })
     }
 
@@ -100,7 +93,7 @@ impl RaftAdmin {
     ///
     /// # Errors
     /// Fails if a replica has diverged. The node must then stop, and it discards its store when it restarts.
-    pub(super) fn refresh(&mut self, host: &mut ShardHost) -> Result<&LiveFaults> {
+    pub(super) fn refresh(&mut self, host: &mut ShardHost) -> Result<()> {
         self.wants_refresh = false;
         // If a file can't be read right now, its last contents still apply.
         drop(self.read_files());
@@ -134,7 +127,7 @@ impl RaftAdmin {
                 self.id
             ));
         }
-        Ok(&self.faults)
+        Ok(())
     }
 
     /// Returns whether [`refresh`](Self::refresh) should run now, because `kvorum fault` has changed the faults.
@@ -157,8 +150,7 @@ impl RaftAdmin {
 
     fn read_files(&mut self) -> Result<()> {
         self.plan = self.folder.plan()?;
-        self.faults = self.folder.faults(&self.plan)?;
-        Ok(())
+        self.front.read_faults(&self.plan)
     }
 
     fn log_changes(&mut self, host: &ShardHost) {

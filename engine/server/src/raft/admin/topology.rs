@@ -59,7 +59,7 @@ impl RaftAdmin {
         let (name, masters) = (subcommand(words), self.masters(host));
         let reply = match (&*name, words.get(2..).unwrap_or_default()) {
             ("keyslot", [key]) => return Ok(slot(key).into()),
-            ("myid", []) => return Ok(Resp::text(self.redis_id(self.id))),
+            ("myid", []) => return Ok(Resp::text(self.plan.redis_id(self.id))),
             ("info", []) => return Ok(Resp::text(self.cluster_info(host, masters.len()))),
             ("nodes", []) => Resp::text(self.cluster_nodes(host, &masters)),
             ("slots", []) => self.cluster_slots(host, &masters),
@@ -111,14 +111,6 @@ impl RaftAdmin {
         ])
     }
 
-    /// Returns a node's Redis ID: 40 hexadecimal digits, hashed from the cluster ID and the node ID. Hashing hides the
-    /// cluster ID from clients, because a connection that presents it is accepted as a peer.
-    pub(super) fn redis_id(&self, node: NodeId) -> String {
-        sha1_smol::Sha1::from(format!("{} {node}", self.plan.id))
-            .digest()
-            .to_string()
-    }
-
     fn cluster_info(&self, host: &ShardHost, masters: usize) -> String {
         let shards = host.replicas().len();
         let led = (0..shards).filter(|shard| host.leader(*shard).is_some());
@@ -141,7 +133,7 @@ impl RaftAdmin {
                 if node == self.id { "myself," } else { "" },
             );
             let (id, ip, port, epoch) = (
-                self.redis_id(node),
+                self.plan.redis_id(node),
                 address.ip(),
                 address.port(),
                 epoch(host),
@@ -160,7 +152,7 @@ impl RaftAdmin {
                     true => ("slave", "connected"),
                     false => ("slave,fail", "disconnected"),
                 };
-                text += &(line(node, role, &self.redis_id(master.node), link) + "\n");
+                text += &(line(node, role, &self.plan.redis_id(master.node), link) + "\n");
             }
         }
         text
@@ -173,7 +165,7 @@ impl RaftAdmin {
             Resp::array([
                 Resp::text(address.ip()),
                 port,
-                Resp::text(self.redis_id(node)),
+                Resp::text(self.plan.redis_id(node)),
                 Resp::Map(Vec::new()),
             ])
         };
@@ -201,7 +193,7 @@ impl RaftAdmin {
         let described = |&node: &NodeId| {
             let (address, is_master) = (self.plan.address(node), node == master.node);
             Resp::fields([
-                ("id", Resp::text(self.redis_id(node))),
+                ("id", Resp::text(self.plan.redis_id(node))),
                 ("port", Resp::Integer(address.port().into())),
                 ("ip", Resp::text(address.ip())),
                 ("endpoint", Resp::text(address.ip())),

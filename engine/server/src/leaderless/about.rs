@@ -13,9 +13,6 @@ use crate::driver::LiveNode;
 use crate::limits::REQUEST_BYTES_MAX;
 use crate::resp::Resp;
 
-/// The Redis version that this server emulates and reports. Client libraries use it to decide which commands to send.
-pub(super) const REDIS_VERSION: &str = "7.0.0";
-
 pub(super) fn unknown_subcommand(words: &[Bytes]) -> Resp {
     let (command, asked) = (shown(&words[0]).to_uppercase(), shown(&words[1]));
     Resp::err(format_args!(
@@ -61,7 +58,7 @@ pub(super) fn config_command(node: &LiveNode, words: &[Bytes]) -> CommandResult 
         ("bind", Resp::text(address.ip())),
         ("port", Resp::text(address.port())),
         ("databases", Resp::text(1)),
-        ("maxclients", Resp::text(node.files.clients)),
+        ("maxclients", Resp::text(node.front.files.clients)),
         ("maxmemory", Resp::text(0)),
         ("maxmemory-policy", Resp::text("noeviction")),
         ("proto-max-bulk-len", Resp::text(REQUEST_BYTES_MAX)),
@@ -148,7 +145,7 @@ pub(super) fn kvorum_command(node: &LiveNode, words: &[Bytes]) -> CommandResult 
                 .owners_of(&key, node.plan.config.replication);
             Ok(Resp::array(owners.iter().map(Resp::text)))
         }
-        ("faults", []) => Ok(node.read_faults().map(|()| Resp::OK)?),
+        ("faults", []) => Ok(node.front.read_faults(&node.plan).map(|()| Resp::OK)?),
         _ => Err(unknown_subcommand(words)),
     }
 }

@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 use super::queue::{AtomicStep, submit};
 use super::watch::Watch;
-use super::{FrontEnd, table};
+use super::{SharedCommandState, table};
 use crate::commands::{CommandCall, CommandResult};
 use crate::driver::LiveNode;
 use crate::limits::{REQUEST_BYTES_MAX, TRANSACTION_COMMANDS_MAX};
@@ -28,6 +28,10 @@ pub(super) struct RedisTransaction {
 impl RedisTransaction {
     pub(super) fn is_open(&self) -> bool {
         self.queued.is_some()
+    }
+
+    pub(super) fn writes(&self) -> bool {
+        self.queued.iter().flatten().any(|call| call.command.writes)
     }
 
     /// Marks an open transaction as failed after one of its commands was rejected, so that `EXEC` runs none of them.
@@ -93,13 +97,13 @@ impl RedisTransaction {
         Ok(Resp::status("QUEUED"))
     }
 
-    pub(super) async fn execute(self, front: &Rc<FrontEnd>) -> Resp {
+    pub(super) async fn execute(self, shared: &Rc<SharedCommandState>) -> Resp {
         let step = AtomicStep::All(self.queued.unwrap_or_default(), self.watch);
         match self.register {
             _ if self.is_spoilt => Resp::Error(
                 "EXECABORT Transaction discarded because of previous errors.".to_owned(),
             ),
-            Some(name) => submit(front, name, step).wait().await,
+            Some(name) => submit(shared, name, step).wait().await,
             None => Resp::Array(Vec::new()),
         }
     }

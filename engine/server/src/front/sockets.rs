@@ -4,23 +4,24 @@ use core::time::Duration;
 use std::collections::BTreeMap;
 use std::io::{self, Read as _, Write as _};
 use std::net::{Shutdown, SocketAddr};
+use std::rc::Rc;
 
 use bytes::{Buf as _, BytesMut};
 use kvorum::NodeId;
 use kvorum::base::time::Mono;
-use kvorum_keyspace::host::{HOST_WIRE_VERSION, ShardHost};
-use kvorum_keyspace::session::ClientSessions;
+use kvorum_keyspace::session::{ClientSession, ClientSessions};
 use mio::event::Event;
 use mio::net::{TcpListener, TcpStream};
 use mio::{Interest, Registry, Token};
 
-use super::admin::RaftAdmin;
-use super::link::{LinkMessage, take_message};
-use crate::driver::frame::{GREETING_BYTES, MAGIC, parse_greeting_for_version};
+use super::delay::DelayedReplies;
+use super::latency::CommandTimer;
+use super::{FrontEnd, LiveTable, PeerInput};
+use crate::driver::frame::{GREETING_BYTES, MAGIC, parse_greeting_for_version, take_body};
 use crate::driver::log;
-use crate::front::TOO_MANY_CLIENTS;
 use crate::limits::{SILENCE_MAX, STALL_MAX};
 
+const TOO_MANY_CLIENTS: &[u8] = b"-ERR max number of clients reached\r\n";
 /// The tokens below this one belong to the listener, the waker and the outgoing links.
 pub(super) const FIRST_SOCKET: usize = 1 << 20;
 /// The most that one connection can send in one turn of the event loop, in bytes.
@@ -54,19 +55,22 @@ struct IncomingSocket {
     /// Whether the other side has closed the connection, so that reading must go on until it reports the end.
     is_hung_up: bool,
     active_at: Mono,
-    /// The size of the replies that the socket didn't accept, in bytes.
+    /// The size of the replies that the socket didn't accept or that are delayed, in bytes.
     unread: usize,
+    delayed: DelayedReplies,
+    timer: CommandTimer,
+    /// The session's count of writes at the last flush.
+    writes: u64,
 }
 
 /// The parts of a node that handle input.
 #[derive(Debug)]
-pub(super) struct ServingNode {
-    pub(super) host: ShardHost,
+pub(super) struct ServingNode<T> {
+    pub(super) table: T,
     pub(super) sessions: ClientSessions,
-    pub(super) admin: RaftAdmin,
-    pub(super) cluster_id: u64,
-    /// The peers that have just connected.
-    pub(super) greeted: Vec<NodeId>,
+    pub(super) front: Rc<FrontEnd>,
+    /// When the current turn began.
+    pub(super) now: Mono,
 }
 
 #[derive(Debug)]
@@ -83,6 +87,8 @@ pub(super) struct IncomingSockets {
     to_read: [Vec<u64>; 2],
     /// The clients whose sessions may have replies to send.
     pub(super) to_flush: Vec<u64>,
+    /// The clients whose replies an injected delay holds back, each with its next release time.
+    delayed: BTreeMap<u64, Mono>,
 }
 
 fn token(id: u64) -> Token {
@@ -101,11 +107,17 @@ impl IncomingSockets {
             buffer: vec![0; READ_BYTES],
             to_read: Default::default(),
             to_flush: Vec::new(),
+            delayed: BTreeMap::new(),
         }
     }
 
-    pub(super) fn has_input(&self) -> bool {
-        self.to_read.iter().any(|ids| !ids.is_empty())
+    pub(super) fn next_release(&self) -> Option<Mono> {
+        self.delayed.values().min().copied()
+    }
+
+    /// Returns whether a socket must be read or flushed without a further event.
+    pub(super) fn has_work(&self) -> bool {
+        !self.to_flush.is_empty() || self.to_read.iter().any(|ids| !ids.is_empty())
     }
 
     pub(super) fn accept(&mut self, now: Mono, registry: &Registry) {
@@ -138,6 +150,9 @@ impl IncomingSockets {
                     is_hung_up: false,
                     active_at: now,
                     unread: 0,
+                    delayed: DelayedReplies::default(),
+                    timer: CommandTimer::default(),
+                    writes: 0,
                 };
                 self.sockets.insert(self.last_id, socket);
             }
@@ -161,7 +176,7 @@ impl IncomingSockets {
     }
 
     /// Reads once from each socket that has input.
-    pub(super) fn read_all(&mut self, node: &mut ServingNode) {
+    pub(super) fn read_all(&mut self, node: &mut ServingNode<impl LiveTable>) {
         for list in 0..self.to_read.len() {
             let mut ids = core::mem::take(&mut self.to_read[list]);
             ids.retain(|&id| {
@@ -175,7 +190,7 @@ impl IncomingSockets {
     }
 
     /// Returns whether the socket must be read again without a further event.
-    fn read(&mut self, id: u64, node: &mut ServingNode) -> io::Result<bool> {
+    fn read(&mut self, id: u64, node: &mut ServingNode<impl LiveTable>) -> io::Result<bool> {
         let Some(socket) = self
             .sockets
             .get_mut(&id)
@@ -200,7 +215,7 @@ impl IncomingSockets {
         };
         // On Unix, a short read has emptied the socket, which saves a second system call to find that out.
         socket.is_readable = count > 0 && (count == READ_BYTES || socket.is_hung_up || !cfg!(unix));
-        let (input, now) = (&self.buffer[..count], node.host.now());
+        let (input, now) = (&self.buffer[..count], node.now);
         if let (&SocketRole::Silent { is_client }, Some(first)) = (&socket.role, input.first()) {
             if *first == MAGIC[0] {
                 self.clients -= usize::from(is_client);
@@ -218,7 +233,7 @@ impl IncomingSockets {
                 session.input_ended = count == 0;
                 socket.active_at = now;
                 node.sessions.stats().input_bytes += count as u64;
-                node.sessions.advance(id, &mut node.host, &mut node.admin);
+                node.table.advance(&mut node.sessions, id);
                 self.to_flush.push(id);
             }
             _ if count == 0 => {
@@ -236,10 +251,15 @@ impl IncomingSockets {
     }
 
     /// Sends the replies of the clients in `to_flush`.
-    pub(super) fn flush_all(&mut self, node: &mut ServingNode) {
-        let mut ids = core::mem::take(&mut self.to_flush);
+    pub(super) fn flush_all(&mut self, node: &mut ServingNode<impl LiveTable>) {
+        self.to_flush
+            .extend(core::mem::take(&mut self.delayed).into_keys());
+        if self.to_flush.is_empty() {
+            return;
+        }
+        let (mut ids, now) = (core::mem::take(&mut self.to_flush), node.front.now());
         for id in ids.drain(..) {
-            if let Err(why) = self.flush(id, node) {
+            if let Err(why) = self.flush(id, node, now) {
                 self.close(id, node, Some(why));
             }
         }
@@ -247,46 +267,71 @@ impl IncomingSockets {
         self.to_flush = ids;
     }
 
-    fn flush(&mut self, id: u64, node: &mut ServingNode) -> io::Result<()> {
+    fn flush(
+        &mut self,
+        id: u64,
+        node: &mut ServingNode<impl LiveTable>,
+        now: Mono,
+    ) -> io::Result<()> {
         let stats = *node.sessions.stats();
         let (Some(socket), Some(session)) = (self.sockets.get_mut(&id), node.sessions.get(id))
         else {
             return Ok(());
         };
         if let Some(path) = session.http_path.take() {
-            session.send(&node.admin.http_response(&node.host, &stats, &path));
+            session.send(
+                node.front
+                    .http_response(&stats, &path, &|| node.table.metrics(&stats))
+                    .as_bytes(),
+            );
         }
+        let (progress, front) = (session.progress(), &*node.front);
+        let mut figures = front.figures.borrow_mut();
+        socket
+            .timer
+            .update(progress, [node.now, now], &mut figures.latencies);
+        let drops_reply = core::mem::replace(&mut socket.writes, progress.writes) < progress.writes
+            && front.take_reply_drop();
         let (waiting, was_paused) = (session.unsent().len(), session.is_output_full());
-        while !session.unsent().is_empty() {
-            match socket.stream.write(session.unsent()) {
-                Ok(count) => session.mark_sent(count),
-                Err(why) if why.kind() == io::ErrorKind::WouldBlock => break,
-                Err(why) => return Err(why),
-            }
-            socket.active_at = node.host.now();
+        if drops_reply {
+            log(format_args!(
+                "client {}: dropped a reply, as `kvorum fault` asked",
+                socket.from
+            ));
+        } else {
+            // `kvorum fault` and `kvorum top` don't use the data, so they keep working.
+            socket.send_replies(
+                session,
+                now,
+                front.reply_delay().filter(|_| progress.uses_data),
+            )?;
+            self.delayed
+                .extend(socket.delayed.next_release().map(|at| (id, at)));
         }
         let unread = session.unsent().len();
-        socket.unread = unread;
         let (resumes, is_finished) = (
             was_paused && !session.is_output_full(),
-            unread == 0 && session.is_finished() || session.eviction().is_some(),
+            unread == 0 && session.is_finished() || session.eviction().is_some() || drops_reply,
         );
+        figures.unread_bytes -= socket.unread;
+        socket.unread = if is_finished { 0 } else { unread };
+        figures.unread_bytes += socket.unread;
         if let Some(why) = session.eviction() {
             log(format_args!("client {}: {why}", socket.from));
-            node.admin.evicted_clients += 1;
+            figures.evicted += 1;
         }
+        drop(figures);
         if socket.is_readable && session.wants_input() && !self.to_read[1].contains(&id) {
             self.to_read[1].push(id);
         }
         node.sessions.stats().output_bytes += (waiting - unread) as u64;
         if resumes {
-            node.sessions.advance(id, &mut node.host, &mut node.admin);
+            node.table.advance(&mut node.sessions, id);
             self.to_flush.push(id);
         } else if is_finished {
-            node.sessions
-                .disconnect(id, &mut node.host, &mut node.admin);
+            node.table.disconnect(&mut node.sessions, id);
             self.clients -= 1;
-            socket.send_and_close(b"", node.host.now());
+            socket.send_and_close(b"", node.now);
             socket.is_readable = true;
             self.to_read[1].push(id);
         }
@@ -294,8 +339,8 @@ impl IncomingSockets {
     }
 
     /// Closes the connections that have been silent or stalled for too long.
-    pub(super) fn close_stalled(&mut self, node: &mut ServingNode) {
-        let (now, mut closed) = (node.host.now(), Vec::new());
+    pub(super) fn close_stalled(&mut self, node: &mut ServingNode<impl LiveTable>) {
+        let (now, mut closed) = (node.now, Vec::new());
         for (&id, socket) in &mut self.sockets {
             let idle = now.since(socket.active_at);
             match (&socket.role, node.sessions.get(id)) {
@@ -311,7 +356,9 @@ impl IncomingSockets {
                     socket.send_and_close(why.as_bytes(), now);
                 }
                 (SocketRole::Client, Some(session))
-                    if idle >= STALL_MAX && session.waits_for_client() =>
+                    if idle >= STALL_MAX
+                        && session.waits_for_client()
+                        && !self.delayed.contains_key(&id) =>
                 {
                     let why = format!(
                         "a request was left unfinished, or a reply unread, for {}s",
@@ -323,7 +370,9 @@ impl IncomingSockets {
                         _ => closed.push((id, Some(io::Error::other(why)))),
                     }
                 }
-                (SocketRole::Peer(None, _), _) if idle >= STALL_MAX => closed.push((id, None)),
+                (SocketRole::Peer(_, received), _) if idle >= STALL_MAX && !received.is_empty() => {
+                    closed.push((id, None))
+                }
                 (SocketRole::Closing, _) if idle >= LINGER => closed.push((id, None)),
                 _ => {}
             }
@@ -333,19 +382,20 @@ impl IncomingSockets {
             .for_each(|(id, why)| self.close(id, node, why));
     }
 
-    fn close(&mut self, id: u64, node: &mut ServingNode, why: Option<io::Error>) {
+    fn close(&mut self, id: u64, node: &mut ServingNode<impl LiveTable>, why: Option<io::Error>) {
         let Some(socket) = self.sockets.remove(&id) else {
             return;
         };
         if let SocketRole::Peer(Some(peer), _) = socket.role {
-            node.host.peer_disconnected(peer);
+            // An error would only close the connection.
+            drop(node.table.on_peer(peer, PeerInput::Disconnected));
         }
+        node.front.figures.borrow_mut().unread_bytes -= socket.unread;
         self.clients -= usize::from(matches!(
             socket.role,
             SocketRole::Client | SocketRole::Silent { is_client: true }
         ));
-        node.sessions
-            .disconnect(id, &mut node.host, &mut node.admin);
+        node.table.disconnect(&mut node.sessions, id);
         if let Some(why) = why.filter(|why| why.kind() == io::ErrorKind::Other) {
             log(format_args!(
                 "closed the connection from {}: {why}",
@@ -356,6 +406,26 @@ impl IncomingSockets {
 }
 
 impl IncomingSocket {
+    /// Sends as many of the replies as are due and the socket accepts.
+    fn send_replies(
+        &mut self,
+        session: &mut ClientSession,
+        now: Mono,
+        delay: Option<Duration>,
+    ) -> io::Result<()> {
+        let new_bytes = session.unsent().len().saturating_sub(self.unread);
+        let held = self.delayed.update(now, delay, new_bytes);
+        while let due @ 1.. = session.unsent().len().saturating_sub(held) {
+            match self.stream.write(&session.unsent()[..due]) {
+                Ok(count) => session.mark_sent(count),
+                Err(why) if why.kind() == io::ErrorKind::WouldBlock => break,
+                Err(why) => return Err(why),
+            }
+            self.active_at = now;
+        }
+        Ok(())
+    }
+
     /// Sends a few last bytes and starts closing. Errors are ignored, because the other side may be gone already.
     fn send_and_close(&mut self, bytes: &[u8], now: Mono) {
         drop(
@@ -366,40 +436,44 @@ impl IncomingSocket {
         (self.role, self.active_at) = (SocketRole::Closing, now);
     }
 
-    fn read_peer_messages(&mut self, node: &mut ServingNode) -> io::Result<()> {
+    fn read_peer_messages<T: LiveTable>(&mut self, node: &mut ServingNode<T>) -> io::Result<()> {
         let SocketRole::Peer(peer, received) = &mut self.role else {
             return Ok(());
         };
         if let (None, Some(greeting)) = (*peer, received.first_chunk::<GREETING_BYTES>()) {
-            match parse_greeting_for_version(
-                HOST_WIRE_VERSION,
+            let from = parse_greeting_for_version(
+                T::WIRE_VERSION,
                 greeting,
-                node.cluster_id,
-                node.host.options().id.node,
-            ) {
-                Ok(from) => *peer = Some(from),
+                node.front.plan.id,
+                node.front.id,
+            );
+            match from.and_then(|from| {
+                node.table
+                    .on_peer(from, PeerInput::Connected)
+                    .map(|()| from)
+            }) {
+                Ok(from) => {
+                    *peer = Some(from);
+                    node.front.links.lock().retry_now(from);
+                }
                 Err(why) => {
                     log(format_args!(
                         "closed the connection from {}: {why}",
                         self.from
                     ));
-                    self.send_and_close(format!("\0\0\0\0{why}").as_bytes(), node.host.now());
+                    self.send_and_close(format!("\0\0\0\0{why}").as_bytes(), node.now);
                     return Ok(());
                 }
             }
             received.advance(GREETING_BYTES);
-            node.greeted.extend(*peer);
-            peer.iter()
-                .for_each(|peer| node.host.peer_reconnected(*peer));
-            self.stream.write_all(&HOST_WIRE_VERSION.to_le_bytes())?;
+            self.stream.write_all(&T::WIRE_VERSION.to_le_bytes())?;
         }
         while let Some(from) = *peer
-            && let Some(message) = take_message(received)?
+            && let Some(body) = take_body(received).map_err(io::Error::other)?
         {
-            match message {
-                LinkMessage::Host(message) => node.host.receive(from, message),
-                LinkMessage::Health(report) => node.host.receive_report(from, report),
-            }
+            node.table
+                .on_peer(from, PeerInput::Frame(body))
+                .map_err(io::Error::other)?;
         }
         Ok(())
     }

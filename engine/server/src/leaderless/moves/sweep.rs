@@ -7,7 +7,7 @@ use kvorum::Result;
 use kvorum::node::{RequestKind, client_key, full_key};
 
 use super::{CommitRecord, PENDING, RECORD_TAG, compare_and_swap, read_unlocked};
-use crate::front::{FrontEnd, table};
+use crate::leaderless::{SharedCommandState, table};
 
 /// The time between two sweeps for abandoned records.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
@@ -20,16 +20,17 @@ const SWEEP_PAGE_RECORDS: usize = 16;
 ///
 /// A node sweeps only its own records. A coordinator whose commit timed out reads the record to learn the outcome, so
 /// it would mistake a commit for an abort if another node had deleted the record.
-pub(crate) async fn sweep_move_records(front: Rc<FrontEnd>) {
+pub(in crate::leaderless) async fn sweep_move_records(shared: Rc<SharedCommandState>) {
     loop {
-        let pause = sweep(&front).await.map_or(SWEEP_RETRY, |()| SWEEP_INTERVAL);
-        tokio::time::sleep(pause).await;
-        front.node.read_clock();
+        let pause = sweep(&shared)
+            .await
+            .map_or(SWEEP_RETRY, |()| SWEEP_INTERVAL);
+        shared.node.sleep(pause).await;
     }
 }
 
-async fn sweep(front: &FrontEnd) -> Result<()> {
-    let node = &front.node;
+async fn sweep(shared: &SharedCommandState) -> Result<()> {
+    let node = &shared.node;
     // The semicolon is the character after the colon.
     let [start, end] =
         [':', ';'].map(|mark| format!("{RECORD_TAG}{}{mark}", node.id.0).into_bytes());
@@ -46,7 +47,7 @@ async fn sweep(front: &FrontEnd) -> Result<()> {
             let (name, until) = (client_key(full), table::deadline(node));
             let seen = table::read(node, name, until).await?;
             // The check follows the read, so the move that wrote this version has ended if the name is free.
-            let is_abandoned = !front.moves.reserved.borrow().contains(name);
+            let is_abandoned = !shared.moves.reserved.borrow().contains(name);
             let Some(stored) = seen.values.first().filter(|_| is_abandoned) else {
                 continue;
             };

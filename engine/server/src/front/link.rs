@@ -1,25 +1,19 @@
 //! The outgoing connection to one peer, with a bounded queue. The node tolerates message loss, so messages are dropped
 //! while the peer is unreachable or the queue is full.
-//!
-//! The handshake is the one in [`frame`](crate::driver::frame). Each message follows as `length:4 crc32:4 message`.
 
 use core::time::Duration;
 use std::collections::VecDeque;
 use std::io::{self, Read as _, Write as _};
 use std::net::SocketAddr;
+use std::time::Instant;
 
-use bytes::{Buf as _, BufMut as _, BytesMut};
-use kvorum::base::time::Mono;
-use kvorum_keyspace::host::{HealthReport, HostMessage};
 use mio::net::TcpStream;
 use mio::{Interest, Registry, Token};
 
+use crate::driver::frame::put_body;
 use crate::driver::log;
-use crate::limits::{
-    FORWARD_QUEUE_BYTES_MAX, FRAME_BYTES_MAX, LINE_BYTES_MAX, PEER_QUEUE_BYTES_MAX,
-};
+use crate::limits::{FORWARD_QUEUE_BYTES_MAX, LINE_BYTES_MAX, PEER_QUEUE_BYTES_MAX};
 
-const HEADER_BYTES: usize = 8;
 const RECONNECT_EVERY: Duration = Duration::from_millis(50);
 /// The size of the messages to keep for a peer that hasn't started yet, in bytes. They include the vote requests of the
 /// first election.
@@ -27,73 +21,37 @@ const EARLY_BYTES_MAX: usize = 4 << 10;
 /// The capacity that an empty queue keeps, in bytes.
 const KEPT_BYTES: usize = 1 << 20;
 
-/// What one frame carries.
-#[derive(Debug)]
-pub(super) enum LinkMessage {
-    Host(HostMessage),
-    Health(HealthReport),
-}
-
-/// Removes the next message from `input`. Returns `None` if it is incomplete.
-pub(super) fn take_message(input: &mut BytesMut) -> io::Result<Option<LinkMessage>> {
-    let Some((mut header, rest)) = input.split_at_checked(HEADER_BYTES) else {
-        return Ok(None);
-    };
-    let (length, checksum) = (header.get_u32_le() as usize, header.get_u32_le());
-    if length > FRAME_BYTES_MAX {
-        return Err(io::Error::other(format!(
-            "a frame has {length} bytes, the limit is {FRAME_BYTES_MAX}"
-        )));
-    }
-    match rest.get(..length) {
-        None => return Ok(None),
-        Some(body) if crc32fast::hash(body) != checksum => {
-            return Err(io::Error::other("a frame fails its checksum"));
-        }
-        Some(_) => input.advance(HEADER_BYTES),
-    }
-    let body = input.split_to(length).freeze();
-    HealthReport::decode(&body)
-        .and_then(|report| match report {
-            Some(report) => Ok(LinkMessage::Health(report)),
-            None => HostMessage::decode(&body).map(LinkMessage::Host),
-        })
-        .map(Some)
-        .map_err(io::Error::other)
-}
-
-fn put_message(message: &LinkMessage, out: &mut Vec<u8>) {
-    let start = out.len();
-    out.put_bytes(0, HEADER_BYTES);
-    match message {
-        LinkMessage::Host(message) => message.encode(out),
-        LinkMessage::Health(report) => report.encode(out),
-    }
-    let (mut header, body) = out[start..].split_at_mut(HEADER_BYTES);
-    header.put_u32_le(body.len() as u32);
-    header.put_u32_le(crc32fast::hash(body));
+/// What a frame carries, which decides how full the queue can be for it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum FrameKind {
+    Protocol,
+    /// A client's forwarded request, or its result.
+    Client,
 }
 
 #[derive(Debug)]
-pub(super) struct HostLink {
+pub(super) struct PeerLink {
     address: SocketAddr,
     token: Token,
     greeting: Vec<u8>,
     stream: Option<TcpStream>,
     is_connected: bool,
     has_ever_connected: bool,
-    retry_at: Mono,
+    /// Whether frames wait for the next attempt to connect, and are dropped if it fails.
+    pub(super) queues_for_next_attempt: bool,
+    pub(super) dropped_frames: u64,
+    retry_at: Instant,
     queue: Vec<u8>,
     sent: usize,
     /// The frames that an injected delay is holding back, each with its release time.
-    delayed: VecDeque<(Mono, Vec<u8>)>,
+    delayed: VecDeque<(Instant, Vec<u8>)>,
     delayed_bytes: usize,
     /// The peer's answer to the greeting.
     answer: Vec<u8>,
     last_logged: String,
 }
 
-impl HostLink {
+impl PeerLink {
     pub(super) fn new(address: SocketAddr, token: Token, greeting: Vec<u8>) -> Self {
         Self {
             address,
@@ -102,7 +60,9 @@ impl HostLink {
             stream: None,
             is_connected: false,
             has_ever_connected: false,
-            retry_at: Mono(0),
+            queues_for_next_attempt: false,
+            dropped_frames: 0,
+            retry_at: Instant::now(),
             queue: Vec::new(),
             sent: 0,
             delayed: VecDeque::new(),
@@ -112,56 +72,70 @@ impl HostLink {
         }
     }
 
-    /// Queues a message. With `release_at`, it is held back until then.
-    pub(super) fn push(&mut self, message: &LinkMessage, release_at: Option<Mono>) {
-        let is_for_client = matches!(
-            message,
-            LinkMessage::Host(HostMessage::Forward { .. } | HostMessage::Result(..))
-        );
+    /// Queues a frame. With a `delay`, it is held back for that long.
+    pub(super) fn push(
+        &mut self,
+        kind: FrameKind,
+        delay: Option<Duration>,
+        encode: impl FnOnce(&mut Vec<u8>),
+    ) {
         let limit = match (self.is_connected, self.has_ever_connected) {
-            (true, _) if is_for_client => FORWARD_QUEUE_BYTES_MAX,
+            (true, _) if kind == FrameKind::Client => FORWARD_QUEUE_BYTES_MAX,
             (true, _) => PEER_QUEUE_BYTES_MAX,
+            (false, _) if self.queues_for_next_attempt => PEER_QUEUE_BYTES_MAX,
             (false, false) => EARLY_BYTES_MAX,
             (false, true) => 0,
         };
-        if self.queue.len() - self.sent + self.delayed_bytes >= limit {
+        if self.queued_bytes() >= limit {
+            self.dropped_frames += u64::from(self.is_connected);
             return;
         }
-        let Some(at) = release_at else {
-            return put_message(message, &mut self.queue);
+        let Some(delay) = delay else {
+            return put_body(&mut self.queue, encode);
         };
         let mut frame = Vec::new();
-        put_message(message, &mut frame);
+        put_body(&mut frame, encode);
         self.delayed_bytes += frame.len();
-        self.delayed.push_back((at, frame));
+        self.delayed.push_back((Instant::now() + delay, frame));
     }
 
-    pub(super) fn next_release(&self) -> Option<Mono> {
-        self.delayed.front().map(|(at, _)| *at)
+    pub(super) fn queued_bytes(&self) -> usize {
+        self.queue.len() - self.sent + self.delayed_bytes
     }
 
-    /// Makes the next [`flush`](Self::flush) connect at once, because the peer has just connected to this node.
+    pub(super) fn is_accepted(&self, wire_version: u32) -> bool {
+        self.answer == wire_version.to_le_bytes()
+    }
+
+    /// Returns the time of the next attempt to connect, or else of the next release of a delayed frame.
+    pub(super) fn flush_at(&self) -> Option<Instant> {
+        match self.stream {
+            None => Some(self.retry_at),
+            Some(_) => self.delayed.front().map(|(at, _)| *at),
+        }
+    }
+
     pub(super) fn retry_now(&mut self) {
-        self.retry_at = Mono(0);
+        self.retry_at = Instant::now();
     }
 
     /// Connects if needed, and writes as much as the socket accepts.
-    pub(super) fn flush(&mut self, now: Mono, registry: &Registry) {
-        while let Some((_, frame)) = self.delayed.pop_front_if(|(at, _)| *at <= now) {
+    pub(super) fn flush(&mut self, registry: &Registry) {
+        while let Some((_, frame)) = self.delayed.pop_front_if(|(at, _)| *at <= Instant::now()) {
             self.delayed_bytes -= frame.len();
             self.queue.extend(frame);
         }
         let flushed = match self.stream {
-            None if now >= self.retry_at => self.connect(registry),
+            None if Instant::now() >= self.retry_at => self.connect(registry),
             _ => self.write(),
         };
-        self.close_on_error(now, flushed);
+        self.close_on_error(flushed);
     }
 
     /// Handles an event on the socket: the end of a connection attempt, the peer's answer, or a disconnection.
-    pub(super) fn on_event(&mut self, now: Mono, has_input: bool) {
+    pub(super) fn on_event(&mut self, has_input: bool) {
         let checked = self.check(has_input);
-        self.close_on_error(now, checked);
+        self.close_on_error(checked);
     }
 
     fn connect(&mut self, registry: &Registry) -> io::Result<()> {
@@ -228,7 +202,7 @@ impl HostLink {
         Ok(())
     }
 
-    fn close_on_error(&mut self, now: Mono, result: io::Result<()>) {
+    fn close_on_error(&mut self, result: io::Result<()>) {
         let Err(why) = result else {
             return;
         };
@@ -236,12 +210,13 @@ impl HostLink {
             self.last_logged = why.to_string();
             log(format_args!("cannot connect to {}: {why}", self.address));
         }
-        if self.is_connected {
+        if self.is_connected || self.queues_for_next_attempt {
             // Discard the queue, because it may start in the middle of a frame, and resending a frame could run a
             // command twice.
             (self.queue, self.sent, self.delayed, self.delayed_bytes) = Default::default();
         }
-        (self.stream, self.is_connected, self.retry_at) = (None, false, now.after(RECONNECT_EVERY));
+        (self.stream, self.is_connected, self.retry_at) =
+            (None, false, Instant::now() + RECONNECT_EVERY);
         self.answer.clear();
     }
 }
@@ -254,8 +229,8 @@ mod tests {
     fn a_link_reads_only_after_an_event_that_reports_input() {
         let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         let mut poll = mio::Poll::new().unwrap();
-        let mut link = HostLink::new(listener.local_addr().unwrap(), Token(1), Vec::new());
-        link.flush(Mono(0), poll.registry());
+        let mut link = PeerLink::new(listener.local_addr().unwrap(), Token(1), Vec::new());
+        link.flush(poll.registry());
         let (mut peer, _) = listener.accept().unwrap();
         peer.write_all(b"x").unwrap();
         let mut events = mio::Events::with_capacity(1);
@@ -264,9 +239,9 @@ mod tests {
                 .unwrap();
             assert!(!events.is_empty());
         }
-        link.on_event(Mono(0), false);
+        link.on_event(false);
         assert!(link.is_connected && link.answer.is_empty());
-        link.on_event(Mono(0), true);
+        link.on_event(true);
         assert_eq!(link.answer, b"x");
     }
 }

@@ -18,7 +18,7 @@ use crate::resp::Resp;
 /// Returns the members that this node considers to be up, including itself.
 pub(super) fn members_up(node: &LiveNode) -> Vec<NodeId> {
     let is_up = |other: NodeId| {
-        node.is_connected_to(other)
+        node.front.links.lock().is_connected(other)
             && node.state_machine().detector().liveness(other) != Liveness::Dead
     };
     node.plan
@@ -37,7 +37,7 @@ pub(super) fn cluster_command(node: &LiveNode, words: &[Bytes]) -> CommandResult
     let all_slots = [0, SLOTS - 1].map(Resp::from);
     Ok(match (&*option(&words[1]), &words[2..]) {
         ("keyslot", [key]) => slot(key).into(),
-        ("myid", []) => Resp::text(redis_node_id(node, node.id)),
+        ("myid", []) => Resp::text(node.plan.redis_id(node.id)),
         ("info", []) => Resp::text(cluster_info(node, &up)),
         ("nodes", []) => Resp::text(
             node.plan
@@ -52,7 +52,7 @@ pub(super) fn cluster_command(node: &LiveNode, words: &[Bytes]) -> CommandResult
                 Resp::array([
                     Resp::text(address.ip()),
                     port,
-                    Resp::text(redis_node_id(node, member)),
+                    Resp::text(node.plan.redis_id(member)),
                 ])
             });
             Resp::array([Resp::array(all_slots.into_iter().chain(members))])
@@ -70,10 +70,6 @@ pub(super) fn cluster_command(node: &LiveNode, words: &[Bytes]) -> CommandResult
         }
         _ => return Err(unknown_subcommand(words)),
     })
-}
-
-fn redis_node_id(node: &LiveNode, member: NodeId) -> String {
-    format!("{:016x}{:024x}", node.plan.id, member.0)
 }
 
 fn cluster_info(node: &LiveNode, up: &[NodeId]) -> String {
@@ -95,17 +91,17 @@ fn cluster_info(node: &LiveNode, up: &[NodeId]) -> String {
 
 fn cluster_nodes_line(node: &LiveNode, member: NodeId, up: &[NodeId]) -> String {
     let (own, address, epoch) = (
-        redis_node_id(node, member),
+        node.plan.redis_id(member),
         node.plan.address(member),
         node.state_machine().epoch(),
     );
     let myself = if member == node.id { "myself," } else { "" };
     let state = match up.iter().position(|other| *other == member) {
         Some(0) => format!("master - 0 0 {epoch} connected 0-{}", SLOTS - 1),
-        Some(_) => format!("slave {} 0 0 {epoch} connected", redis_node_id(node, up[0])),
+        Some(_) => format!("slave {} 0 0 {epoch} connected", node.plan.redis_id(up[0])),
         None => format!(
             "slave,fail {} 0 0 {epoch} disconnected",
-            redis_node_id(node, up[0])
+            node.plan.redis_id(up[0])
         ),
     };
     format!(
@@ -118,7 +114,7 @@ fn cluster_nodes_line(node: &LiveNode, member: NodeId, up: &[NodeId]) -> String 
 fn shard_node_entry(node: &LiveNode, member: NodeId, up: &[NodeId]) -> Resp {
     let address = node.plan.address(member);
     Resp::fields([
-        ("id", Resp::text(redis_node_id(node, member))),
+        ("id", Resp::text(node.plan.redis_id(member))),
         ("port", Resp::Integer(address.port().into())),
         ("ip", Resp::text(address.ip())),
         ("endpoint", Resp::text(address.ip())),

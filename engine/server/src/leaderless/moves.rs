@@ -28,12 +28,12 @@ use kvorum::ring::slot;
 use kvorum::{Error, Result};
 use tokio::sync::Mutex;
 
-use super::{FrontEnd, table};
+use super::{SharedCommandState, table};
 use crate::commands::CommandCall;
 use crate::driver::LiveNode;
 use crate::keys::{KeyGroup, LOCK_PREFIX, SetMembers};
 use crate::resp::Resp;
-pub(crate) use sweep::sweep_move_records;
+pub(super) use sweep::sweep_move_records;
 
 /// A key that starts with this hash tag is stored in the register `{move}`, so longer names are free for records.
 const RECORD_TAG: &str = "{move}";
@@ -96,13 +96,16 @@ struct CommitRecord {
 }
 
 impl CommitRecord {
-    async fn create(front: &FrontEnd, until: Mono) -> Result<(Self, RecordReservation<'_>)> {
-        let (node, mut names) = (&front.node, RECORD_NAMES);
+    async fn create(
+        shared: &SharedCommandState,
+        until: Mono,
+    ) -> Result<(Self, RecordReservation<'_>)> {
+        let (node, mut names) = (&shared.node, RECORD_NAMES);
         loop {
-            let number = front.moves.rng.borrow_mut().below(names);
+            let number = shared.moves.rng.borrow_mut().below(names);
             let name = Bytes::from(format!("{RECORD_TAG}{}:{number}", node.id.0));
-            if front.moves.reserved.borrow_mut().insert(name.clone()) {
-                let reservation = RecordReservation(&front.moves, name.clone());
+            if shared.moves.reserved.borrow_mut().insert(name.clone()) {
+                let reservation = RecordReservation(&shared.moves, name.clone());
                 match compare_and_swap(node, &name, 0, Some(PENDING.into()), None, until).await {
                     Ok(version) => return Ok((Self { name, version }, reservation)),
                     Err(Error::Conflict { .. }) => {}
@@ -147,8 +150,7 @@ impl CommitRecord {
                     .transpose();
             }
             if node.now().mono < abort_at {
-                tokio::time::sleep(pause).await;
-                node.read_clock();
+                node.sleep(pause).await;
                 pause = PAUSE_MAX.min(pause * 2);
             } else {
                 none_if_retryable(
@@ -299,16 +301,16 @@ pub(super) fn read_unlocked<'a>(
 }
 
 /// Runs a command that moves data from its first key to its second key, which is in another register.
-pub(super) async fn execute_move(front: &FrontEnd, call: &CommandCall) -> Result<Resp> {
-    let (running, until) = (&front.moves.running, table::deadline(&front.node));
+pub(super) async fn execute_move(shared: &SharedCommandState, call: &CommandCall) -> Result<Resp> {
+    let (running, until) = (&shared.moves.running, table::deadline(&shared.node));
     let stripes: BTreeSet<_> = call.keys().map(|key| slot(key) % STRIPES).collect();
     let mut turns = Vec::new();
     for stripe in stripes {
-        turns.push(front.moves.stripes[stripe].lock().await);
+        turns.push(shared.moves.stripes[stripe].lock().await);
     }
     running.set(running.get() + 1);
     let result = loop {
-        if let Some(result) = try_move(front, call, until).await.transpose() {
+        if let Some(result) = try_move(shared, call, until).await.transpose() {
             break result;
         }
     };
@@ -317,8 +319,12 @@ pub(super) async fn execute_move(front: &FrontEnd, call: &CommandCall) -> Result
 }
 
 /// Returns `None` if the move was aborted and can be tried again.
-async fn try_move(front: &FrontEnd, call: &CommandCall, until: Mono) -> Result<Option<Resp>> {
-    let node = &front.node;
+async fn try_move(
+    shared: &SharedCommandState,
+    call: &CommandCall,
+    until: Mono,
+) -> Result<Option<Resp>> {
+    let node = &shared.node;
     let name_of = |key: &Bytes| key.slice_ref(table::register_name(node, key));
     let mut names = [name_of(&call.words[1]), name_of(&call.words[2])];
     names.sort();
@@ -332,7 +338,8 @@ async fn try_move(front: &FrontEnd, call: &CommandCall, until: Mono) -> Result<O
         return Ok(Some(reply));
     }
 
-    let Some((record, _reservation)) = none_if_retryable(CommitRecord::create(front, until).await)?
+    let Some((record, _reservation)) =
+        none_if_retryable(CommitRecord::create(shared, until).await)?
     else {
         return Ok(None);
     };

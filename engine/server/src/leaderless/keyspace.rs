@@ -8,7 +8,7 @@ use kvorum::base::limits::SCAN_KEYS_MAX;
 use kvorum::base::rng::Rng;
 use kvorum::node::{RequestKind, client_key};
 
-use super::{FrontEnd, across, moves, table};
+use super::{SharedCommandState, across, moves, table};
 use crate::commands::pattern::{KeyPattern, ScanWords};
 use crate::commands::words::{option, syntax};
 use crate::commands::{CommandCall, CommandResult};
@@ -111,23 +111,23 @@ impl RegisterWalk {
     }
 }
 
-pub(super) async fn scan(front: &FrontEnd, words: &[Bytes]) -> CommandResult {
+pub(super) async fn scan(shared: &SharedCommandState, words: &[Bytes]) -> CommandResult {
     let scan = ScanWords::read(&words[1..])?;
     let mut walk = match scan.cursor {
         0 => RegisterWalk::FROM_START,
-        cursor => RegisterWalk(front.cursors.borrow().from.get(&cursor).cloned()),
+        cursor => RegisterWalk(shared.cursors.borrow().from.get(&cursor).cloned()),
     };
-    let page = walk.next_page(&front.node, scan.count).await?;
+    let page = walk.next_page(&shared.node, scan.count).await?;
     let mut found = page.ok_or_else(|| {
         Resp::err("invalid cursor: it has expired or belongs to another node; start again at 0")
     })?;
     found.retain(|(key, kind)| {
         scan.wants(key) && scan.of_type.as_ref().is_none_or(|wanted| wanted == kind)
     });
-    front.cursors.borrow_mut().mark_used(scan.cursor);
+    shared.cursors.borrow_mut().mark_used(scan.cursor);
     let cursor = walk
         .0
-        .map_or(0, |from| front.cursors.borrow_mut().register(from));
+        .map_or(0, |from| shared.cursors.borrow_mut().register(from));
     Ok(Resp::array([
         Resp::text(cursor),
         Resp::array(found.iter().map(|(key, _)| key)),
@@ -164,19 +164,19 @@ pub(super) async fn count_and_draw(node: &LiveNode) -> Result<(usize, Resp), Res
     Ok((count, drawn))
 }
 
-pub(super) async fn flush(front: &Rc<FrontEnd>, words: &[Bytes]) -> CommandResult {
+pub(super) async fn flush(shared: &Rc<SharedCommandState>, words: &[Bytes]) -> CommandResult {
     match words {
         [_] => {}
         [_, mode] if matches!(&*option(mode), "sync" | "async") => {}
         _ => return Err(syntax()),
     }
     let mut walk = RegisterWalk::FROM_START;
-    while let Some(page) = walk.next_page(&front.node, SCAN_KEYS_MAX).await? {
+    while let Some(page) = walk.next_page(&shared.node, SCAN_KEYS_MAX).await? {
         if !page.is_empty() {
             let words = [Bytes::from("del")]
                 .into_iter()
                 .chain(page.into_iter().map(|(key, _)| key));
-            across::execute_across_registers(front, &CommandCall::new(words.collect())?).await?;
+            across::execute_across_registers(shared, &CommandCall::new(words.collect())?).await?;
         }
     }
     Ok(Resp::OK)

@@ -9,7 +9,7 @@ use kvorum::Error;
 use kvorum::base::time::Mono;
 
 use super::queue::{AtomicStep, PendingReply, submit};
-use super::{FrontEnd, moves, table};
+use super::{SharedCommandState, moves, table};
 use crate::commands::words::wrong_count;
 use crate::commands::{AcrossRegisters, CommandCall, CommandResult};
 use crate::driver::LiveNode;
@@ -18,19 +18,19 @@ use crate::limits::{PIPELINE_COMMANDS_MAX, REGISTERS_GATHERED_MAX, REPLY_BYTES_M
 use crate::resp::Resp;
 
 pub(super) async fn execute_across_registers(
-    front: &Rc<FrontEnd>,
+    shared: &Rc<SharedCommandState>,
     call: &CommandCall,
 ) -> CommandResult {
     if !(call.words.len() - 1).is_multiple_of(call.command.key_step) {
         return Err(wrong_count(&call.words[0]));
     }
     match call.command.across {
-        AcrossRegisters::KeyByKey => execute_per_key(front, call).await,
-        AcrossRegisters::Moved if front.node.plan.has_registers() => {
-            Ok(moves::execute_move(front, call).await?)
+        AcrossRegisters::KeyByKey => execute_per_key(shared, call).await,
+        AcrossRegisters::Moved if shared.node.plan.has_registers() => {
+            Ok(moves::execute_move(shared, call).await?)
         }
         AcrossRegisters::Gathered | AcrossRegisters::Moved => {
-            gather_and_execute(&front.node, call).await
+            gather_and_execute(&shared.node, call).await
         }
         AcrossRegisters::Refused => Err(table::cross_slot_error()),
     }
@@ -42,12 +42,16 @@ fn partial_failure_error(why: impl core::fmt::Display) -> Resp {
     ))
 }
 
-async fn execute_per_key(front: &Rc<FrontEnd>, call: &CommandCall) -> CommandResult {
+async fn execute_per_key(shared: &Rc<SharedCommandState>, call: &CommandCall) -> CommandResult {
     let command = call.command;
     let begin = |part: &[Bytes]| {
-        let name = part[0].slice_ref(table::register_name(&front.node, &part[0]));
+        let name = part[0].slice_ref(table::register_name(&shared.node, &part[0]));
         let words = [&call.words[..1], part].concat();
-        submit(front, name, AtomicStep::One(CommandCall { command, words }))
+        submit(
+            shared,
+            name,
+            AtomicStep::One(CommandCall { command, words }),
+        )
     };
     let (mut joined, mut bytes) = (Resp::Nil, 0);
     for window in call.words[1..].chunks(PIPELINE_COMMANDS_MAX * command.key_step) {

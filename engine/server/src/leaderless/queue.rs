@@ -10,6 +10,8 @@
 //! of a hot key share one consensus round.
 
 use core::cell::RefCell;
+use core::pin::Pin;
+use core::task::{Context, Poll, Waker};
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use std::rc::Rc;
@@ -21,7 +23,7 @@ use kvorum::{Error, Result};
 use tokio::sync::{Semaphore, oneshot};
 
 use super::watch::{Watch, WatchedVersion};
-use super::{FrontEnd, moves, table};
+use super::{SharedCommandState, moves, table};
 use crate::commands::CommandCall;
 use crate::keys::{KeyGroup, braced_tag, without_placeholder};
 use crate::limits::{REGISTERS_AT_WORK_MAX, REPLY_BYTES_MAX};
@@ -126,38 +128,65 @@ impl RegisterQueues {
 pub(super) struct PendingReply(oneshot::Receiver<Resp>);
 
 impl PendingReply {
+    /// Runs a command as a task of its own.
+    pub(super) fn spawn(
+        shared: &SharedCommandState,
+        command: impl Future<Output = Resp> + 'static,
+    ) -> Self {
+        let (client, reply) = oneshot::channel();
+        // The client may disconnect in the meantime.
+        shared
+            .tasks
+            .spawn(async { drop(client.send(command.await)) });
+        Self(reply)
+    }
+
+    /// Returns the reply if it is ready. Otherwise `waker` is called when it is.
+    pub(super) fn try_take(&mut self, waker: &Waker) -> Option<Resp> {
+        match Pin::new(&mut self.0).poll(&mut Context::from_waker(waker)) {
+            Poll::Ready(reply) => Some(reply.unwrap_or_else(|_| Error::Closed.into())),
+            Poll::Pending => None,
+        }
+    }
+
     pub(super) async fn wait(self) -> Resp {
         self.0.await.unwrap_or_else(|_| Error::Closed.into())
     }
 }
 
 /// Adds a command or transaction to its register's queue, and starts a task for the queue if there is none.
-pub(super) fn submit(front: &Rc<FrontEnd>, name: Bytes, step: AtomicStep) -> PendingReply {
-    let ((client, reply), until) = (oneshot::channel(), table::deadline(&front.node));
+pub(super) fn submit(
+    shared: &Rc<SharedCommandState>,
+    name: Bytes,
+    step: AtomicStep,
+) -> PendingReply {
+    let ((client, reply), until) = (oneshot::channel(), table::deadline(&shared.node));
     let step = WaitingStep {
         step,
         until,
         client,
     };
-    match front.queues.waiting.borrow_mut().entry(name) {
+    match shared.queues.waiting.borrow_mut().entry(name) {
         Entry::Occupied(queue) => queue.into_mut().push(step),
         Entry::Vacant(place) => {
-            tokio::task::spawn_local(process_queue(Rc::clone(front), place.key().clone()));
+            shared
+                .tasks
+                .spawn(process_queue(Rc::clone(shared), place.key().clone()));
             place.insert(vec![step]);
         }
     }
     PendingReply(reply)
 }
 
-async fn process_queue(front: Rc<FrontEnd>, name: Bytes) {
-    while let Some(batch) = front.queues.take(&name) {
-        let _place = front.queues.room.acquire().await;
-        match execute_batch(&front, &name, &batch).await {
+async fn process_queue(shared: Rc<SharedCommandState>, name: Bytes) {
+    while let Some(batch) = shared.queues.take(&name) {
+        let _place = shared.queues.room.acquire().await;
+        match execute_batch(&shared, &name, &batch).await {
             // Retry the commands one at a time, so that only those that exceed the register's size limit are rejected.
             Err(Error::TooLarge { .. }) if batch.len() > 1 => {
                 for step in batch {
                     let alone = vec![step];
-                    let result = execute_batch(&front, &name, &alone).await;
+                    let result = execute_batch(&shared, &name, &alone).await;
                     reply_to_batch(alone, result);
                 }
             }
@@ -174,8 +203,12 @@ fn reply_to_batch(batch: Vec<WaitingStep>, result: Result<Vec<Resp>>) {
     }
 }
 
-async fn execute_batch(front: &FrontEnd, name: &Bytes, batch: &[WaitingStep]) -> Result<Vec<Resp>> {
-    let (node, until) = (&front.node, batch[0].until);
+async fn execute_batch(
+    shared: &SharedCommandState,
+    name: &Bytes,
+    batch: &[WaitingStep],
+) -> Result<Vec<Resp>> {
+    let (node, until) = (&shared.node, batch[0].until);
     let is_blind =
         |waiting: &WaitingStep| matches!(&waiting.step, AtomicStep::One(call) if call.is_blind());
     let must_read = match node.plan.config.conflict {
@@ -183,7 +216,7 @@ async fn execute_batch(front: &FrontEnd, name: &Bytes, batch: &[WaitingStep]) ->
         Conflict::Siblings => true,
         Conflict::Cas if braced_tag(name).is_some() => true,
         // A write that skips the read would overwrite a move's lock and force the move to start again.
-        Conflict::Cas if front.moves.are_running() => true,
+        Conflict::Cas if shared.moves.are_running() => true,
         _ => !batch.iter().all(is_blind),
     };
     loop {
