@@ -38,18 +38,20 @@ def test_the_live_cluster_commands_of_a_lesson_work(tmp_path: Path, lesson: str,
 
 def walkthroughs() -> list[str]:
     """Returns every shell block in the section, because the book's own test assumes that all of them run here."""
-    section = (ROOT / "book/text/live.md").read_text().split("\n## Three things to build\n")[1].split("\n## ")[0]
+    section = (ROOT / "book/text/live.md").read_text().split("\n## Things to build\n")[1].split("\n## ")[0]
     scripts = [block.removeprefix("sh") for block in section.split("```")[1::2]]
-    assert len(scripts) == 3
+    assert len(scripts) == 5
     return scripts
 
 
-@pytest.mark.parametrize("script", walkthroughs(), ids=["lock", "rate limiter", "leaderboard"])
+@pytest.mark.parametrize(
+    "script", walkthroughs(), ids=["lock", "rate limiter", "leaderboard", "double charge", "idempotency key"]
+)
 def test_a_walkthrough_prints_what_its_comments_say(tmp_path: Path, script: str) -> None:
     expected = " ".join(line.partition("  # ")[2] for line in script.splitlines())
-    with serve(tmp_path) as cluster:
-        script = script.replace("redis-cli", f"redis-cli -h {cluster.host}")
-        ran = subprocess.run(["bash", "-ec", script], capture_output=True, text=True, check=True)
+    with serve(tmp_path, "--faults") as cluster:
+        script = script.replace("redis-cli", f"redis-cli -h {cluster.host}").replace("kvorum", shlex.quote(KVORUM))
+        ran = subprocess.run(["bash", "-ec", script], cwd=tmp_path, capture_output=True, text=True, check=True)
     assert ran.stdout.split() == expected.split() != []
 
 

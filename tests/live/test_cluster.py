@@ -138,7 +138,7 @@ def test_clocks_and_links_are_struck_and_top_shows_who_is_down(tmp_path: Path) -
         cluster.fault("slow n2 300ms")
         assert one("get key") == "_$"
         fields = dict(re.findall(r"(\w+):(\d+)", one("info")))
-        assert int(fields["within_us_200000"]) < int(fields["commands"])
+        assert int(fields["within_us_200000"]) < int(fields["timed_commands"])
         assert kvorum(tmp_path, "fault").stdout == "Active faults: kill n3, slow n2 300ms, clock n2 -30000ms.\n"
         eventually(lambda: re.search(r"\nn1 +up +\d+ +1 +2 .*\nn2 +up .*\nn3 +down\n", kvorum(tmp_path, "top").stdout))
         for words, why in [("kill n4", "n1 to n3"), ("burn n1", "cut n1 n2"), ("clock n1 3s", "+30s")]:

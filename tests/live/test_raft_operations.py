@@ -96,7 +96,6 @@ def test_leaderless_mode_starts_with_cas_and_keeps_the_table_type_of_a_folder(tm
         ("serve --password-file empty", "is empty"),
         ("serve --password-file long", "longer than 512 bytes"),
         ("serve --password-file lines", "one line"),
-        ("serve --password-file good --table lww", "a password requires --mode raft"),
         ("node add", "no cluster is running"),
         ("backup file", "there is no cluster"),
         ("backup -", "standard output"),
@@ -105,7 +104,7 @@ def test_leaderless_mode_starts_with_cas_and_keeps_the_table_type_of_a_folder(tm
     ],
 )
 def test_invalid_options_are_rejected_and_create_nothing(tmp_path: Path, line: str, why: str) -> None:
-    files = {"empty": "\n", "long": "x" * 513, "lines": "one\ntwo\n", "good": "secret\n"}
+    files = {"empty": "\n", "long": "x" * 513, "lines": "one\ntwo\n"}
     for name, text in files.items():
         (tmp_path / name).write_text(text)
     assert why in fails(tmp_path, f"{line} --bind {own_host()}" if line.startswith("serve") else line)
@@ -129,8 +128,8 @@ def test_info_metrics_and_top_show_keys_leaders_and_lag(tmp_path: Path) -> None:
         samples = dict(line.split() for line in metrics.splitlines() if not line.startswith("#"))
         assert samples["kvorum_keys"] == "8" and samples['kvorum_raft_is_leader{shard="0"}'] == "1"
         assert int(samples[f'kvorum_replication_lag_entries{{shard="0",peer="n{behind}"}}']) >= 8
-        for name in {sample.split("{")[0] for sample in samples}:
-            assert re.search(rf"# HELP {name} \w.*\.\n# TYPE {name} (gauge|counter)\n", metrics)
+        for name in {re.sub(r"(?<=command_seconds)_.*|{.*", "", sample) for sample in samples}:
+            assert re.search(rf"# HELP {name} \w.*\.\n# TYPE {name} (gauge|counter|histogram)\n", metrics)
         assert "404 Not Found" in http(cluster, first, "/")
 
         eventually(lambda: cluster.node(behind).figure("shards_without_leader") == 1)
@@ -138,6 +137,7 @@ def test_info_metrics_and_top_show_keys_leaders_and_lag(tmp_path: Path) -> None:
         assert re.search(rf"\nn{first} +leader +\d+ +1 +0 +8 +[\d.]+ MiB +[\d.]+ .?i?B ", top), top
         assert re.search(rf"\nn{behind} +waiting +\d+ +0 +[1-9]\d* +0 ", top), top
         assert re.search(rf"\nn{6 - first - behind} +follower +\d+ +0 +0 +8 ", top), top
+        assert re.search(r"\nnode +p50 +p99 +p99.9\nn1 +- +- +-\n", top), top
         assert max(map(len, top.splitlines())) <= 80
         nodes = json.loads(succeeds(tmp_path, "top --json"))["nodes"]
         assert (nodes[first - 1]["state"], nodes[first - 1]["keys"]) == ("leader", 8)

@@ -247,7 +247,7 @@ fn every_code_block_in_the_course_is_runnable_or_marked_as_text_or_shell() {
                     run += 1;
                 }
                 // `tests/live/test_book.py` runs these walkthroughs and checks what they print.
-                Some("sh") if section == "Three things to build" => run += 1,
+                Some("sh") if section == "Things to build" => run += 1,
                 Some("text") => sketches += 1,
                 Some("sh") => shell += 1,
                 _ => panic!("{name}: a fence that nothing runs: ```{info}"),
