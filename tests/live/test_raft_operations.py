@@ -104,7 +104,7 @@ def test_leaderless_mode_starts_with_cas_and_keeps_the_table_type_of_a_folder(tm
     ],
 )
 def test_invalid_options_are_rejected_and_create_nothing(tmp_path: Path, line: str, why: str) -> None:
-    files = {"empty": "\n", "long": "x" * 513, "lines": "one\ntwo\n"}
+    files = {"empty": "\n", "long": "x" * 513, "lines": "one\ntwo\n", "good": "secret\n"}
     for name, text in files.items():
         (tmp_path / name).write_text(text)
     assert why in fails(tmp_path, f"{line} --bind {own_host()}" if line.startswith("serve") else line)

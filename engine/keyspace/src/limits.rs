@@ -92,5 +92,5 @@ pub const WORK_OPERATIONS_MAX: u64 = 50_000;
 /// The largest difference at which two wall clocks still agree, in milliseconds.
 pub const CLOCK_OFFSET_MS_MAX: u64 = 1000;
 /// The maximum memory that all clients of a node hold together, in bytes. It covers unfinished and running requests, open
-/// transactions, watched keys, subscriptions and unread replies. Above it, the node disconnects the largest client.
+/// transactions, watched keys, subscriptions and unread replies. Above it, the node disconnects the largest clients.
 pub const CLIENT_MEMORY_BYTES_MAX: usize = 512 << 20;
