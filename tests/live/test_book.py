@@ -59,3 +59,9 @@ def test_a_walkthrough_prints_what_its_comments_say(tmp_path: Path, script: str)
 def test_the_table_of_commands_is_the_printed_one(tmp_path: Path, page: str, options: str) -> None:
     printed = kvorum(tmp_path, f"serve --commands {options}").stdout
     assert f"```text\n{printed}```" in (ROOT / f"book/text/{page}.md").read_text()
+
+
+def test_the_consumer_group_example_prints_what_its_comments_say(tmp_path: Path) -> None:
+    section = (ROOT / "book/text/live.md").read_text().split("\n## Consumer groups\n")[1].split("\n## ")[0]
+    [block] = section.split("```")[1::2]
+    test_a_walkthrough_prints_what_its_comments_say(tmp_path, block.removeprefix("sh"))

@@ -1,5 +1,6 @@
 """Libraries that were written for Redis work unchanged on a three-node Raft cluster, through a leader or a follower."""
 
+import json
 import shutil
 import subprocess
 import sys
@@ -130,6 +131,31 @@ def test_celery_worker_with_broker_and_results(url: str, tmp_path: Path, monkeyp
     with running(worker, tmp_path, "worker.out"):
         assert output(tmp_path, sys.executable, "celery_tasks.py").split() == ["42", "14"]
     assert "Traceback" not in (tmp_path / "worker.out").read_text()
+
+
+def test_bullmq_finishes_jobs_and_reports_their_events(url: str, node_programs: Path) -> None:
+    assert json.loads(output(node_programs, "node", "bullmq.mjs", url)) == {
+        "reported": [
+            "canceled removed",
+            "child returned 10",
+            "deferred returned 4",
+            "hopeless failed: no such address",
+            "parent returned 22",
+            "plain returned 2",
+            "ranked returned 6",
+            "retried returned 8",
+        ],
+        "counts": {"waiting": 0, "active": 0, "completed": 6, "failed": 1},
+    }
+
+
+def test_asynq_runs_tasks_and_its_inspector_counts_them(url: str) -> None:
+    # Without optimizations, the program's dependencies compile faster.
+    assert output(CLIENTS, "go", "run", "-gcflags=all=-N -l -dwarf=false", "./asynq", url).splitlines() == [
+        "pending=2 scheduled=1 completed=0 archived=0 measured=true",
+        "pending=0 scheduled=0 completed=2 archived=1 measured=true",
+        "hopeless",
+    ]
 
 
 def test_redisson_lock_excludes_clients_of_all_nodes(cluster: Served, tmp_path: Path) -> None:

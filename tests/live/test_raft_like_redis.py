@@ -29,7 +29,7 @@ CONNECTION = Area(
     },
     never_cut=frozenset({"multi", "hello", "reset", "client", "pubsub", "unsubscribe", "punsubscribe", "sunsubscribe"}),
 )
-WITH_SUBCOMMANDS = {"object", "script"}
+WITH_SUBCOMMANDS = {"memory", "object", "script", "xgroup", "xinfo"}
 SUBSCRIPTIONS = {"subscribe", "psubscribe", "ssubscribe"}
 # These describe the server or its cluster, or end the connection, so a single Redis is no reference for them.
 # Each has a valid call, a pattern for its reply, and an invalid call if there is one.
@@ -67,6 +67,7 @@ FAIL_ONLY_BY_ARITY |= {"spublish", "sunsubscribe", "touch", "ttl", "type", "unli
 # The outcomes that the forms reach seldom or never.
 SEQUENCES = [
     "multi; multi; watch s1; discard",
+    "multi; exec; ping",
     "pexpireat s1 x",
     "multi; set s1 1; exec x; exec; get s1",
     "watch s1; set s1 2; exec x; multi; exec",
@@ -204,8 +205,8 @@ def test_every_command_is_compared_and_has_the_arity_and_keys_that_redis_has(tmp
     with serve(tmp_path, "--table raft --nodes 1") as cluster, redis_server(tmp_path) as host:
         table, redis = {entry[1][1:]: entry for entry in cluster.node(1)("command")[1:]}, Wire(host)
         assert set(table) - COMPARED == set(NOT_COMPARED)
-        # Redis lists the key of OBJECT under each subcommand instead.
-        for name in set(table) - {"backup", "kvorum", "object"}:
+        # Redis lists the key of a command like OBJECT under each subcommand instead.
+        for name in set(table) - {"backup", "kvorum", "memory", "object", "xgroup", "xinfo"}:
             own, other = table[name], redis("command info", name)[1]
             assert (own[1:3], own[4:7]) == (other[1:3], other[4:7])
         node = cluster.node(1)
@@ -217,7 +218,7 @@ def test_every_command_is_compared_and_has_the_arity_and_keys_that_redis_has(tmp
         for command in (area.draw(rng, letters, form) for area, letters, form in FORMS):
             keys = redis("command getkeys", *command)
             if isinstance(keys, list) and keys != ["*"] and command[0] != "sort":
-                assert node("command getkeys", *command) == keys, f"SEED={SEED}"
+                assert node("command getkeys", *command) == keys, f"SEED={SEED} {command}"
 
 
 def test_the_commands_that_are_not_compared_work_and_reject_bad_arguments(tmp_path: Path) -> None:
@@ -233,14 +234,10 @@ def test_the_commands_that_are_not_compared_work_and_reject_bad_arguments(tmp_pa
         assert node("wait 0 0") == ":0" and node("pubsub x").startswith("-ERR unknown subcommand")
 
 
-def test_the_other_stream_commands_say_that_streams_are_not_supported(tmp_path: Path) -> None:
-    with serve(tmp_path, "--table raft --nodes 1") as cluster, redis_server(tmp_path) as host:
-        node = cluster.node(1)
-        names = {name[1:].split("|")[0] for name in Wire(host)("acl cat stream")[1:]} - COMPARED
-        assert len(names) == 11
-        for name in names:
-            assert "streams are not supported" in node(name.upper(), "x1")
-            assert "streams are not supported" in node("eval", "return redis.call(ARGV[1])", 0, name)
+@pytest.mark.parametrize("protocol", [2, 3])
+def test_consumer_groups_behave_like_those_of_redis(tmp_path: Path, protocol: int) -> None:
+    rng = random.Random(f"{SEED} {protocol}")
+    compare(tmp_path, protocol, (streams.queue(rng) for _ in range(COMMANDS // 100)))
 
 
 def test_a_cluster_client_finds_the_shard_of_a_stream(tmp_path: Path) -> None:
@@ -249,6 +246,9 @@ def test_a_cluster_client_finds_the_shard_of_a_stream(tmp_path: Path) -> None:
         for key in "abcdef":
             assert client.xadd(key, {"name": key}, id="1-1", maxlen=10) == "1-1"
             assert client.xread({key: "0"}, count=1, block=1) == [[key, [("1-1", {"name": key})]]]
+            assert client.xgroup_create(key, "streams", "0")
+            assert client.xreadgroup("streams", "ann", {key: ">"}) == [[key, [("1-1", {"name": key})]]]
+            assert client.xinfo_groups(key)[0]["pending"] == 1 and client.memory_usage(key)
         assert cluster.node(1)("xread streams a b 0 0").startswith("-CROSSSLOT")
 
 

@@ -83,6 +83,13 @@ def test_a_released_raft_cluster_has_all_data(tmp_path: Path, shards: int, sourc
             call(cluster, "restore copy 0", released["dumps"][kind][1:], "replace")
             assert call(cluster, read.format("copy")) == released["reads"][read.format(f"small-{kind}")]
         assert call(cluster, "rpush large-list more") == f":{SIZES['large']}"
+        assert call(cluster, "lrem large-list 1 e300") == ":1" and call(cluster, "lindex large-list 299") == "$e301"
+        call(cluster, "xgroup create large-stream workers 0")
+        assert call(cluster, "xinfo groups large-stream")[1][-2:] == ["$lag", ":151"]
+        assert call(cluster, "xdel large-stream 70-1") == ":1"
+        delivered = call(cluster, "xreadgroup group workers ann streams large-stream >")[1][2][1:]
+        stored = released["reads"]["xrevrange large-stream + -"][1:]
+        assert delivered == [entry for entry in reversed(stored) if entry[1] != "$70-1"]
 
 
 def make_fixture(shards: int, folder: Path) -> None:

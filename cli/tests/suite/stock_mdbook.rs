@@ -249,6 +249,8 @@ fn every_code_block_in_the_course_is_runnable_or_marked_as_text_or_shell() {
                 // `tests/live/test_book.py` runs these walkthroughs and checks what they print.
                 Some("sh") if section == "Things to build" => run += 1,
                 Some("text") => sketches += 1,
+                // `tests/live/test_book.py` also runs this example.
+                Some("sh") if section == "Consumer groups" => run += 1,
                 Some("sh") => shell += 1,
                 _ => panic!("{name}: a fence that nothing runs: ```{info}"),
             }

@@ -19,7 +19,9 @@ pub const REQUEST_WORDS_MAX: usize = 1 << 18;
 pub const DRAWS_MAX: u64 = 1 << 16;
 /// The maximum number of members that a union, an intersection or a difference reads or looks up. A long member counts
 /// several times.
-pub const COMBINE_STEPS_MAX: usize = 1 << 22;
+pub const COMBINE_STEPS_MAX: usize = 1 << 24;
+/// The maximum size of the members that a command such as `ZUNIONSTORE` holds in memory as its result, in bytes.
+pub(crate) const COMBINE_BYTES_MAX: usize = 256 << 20;
 /// The size of the examined elements, in bytes, at which a page of `HSCAN`, `SSCAN` or `ZSCAN` ends, whatever its `COUNT`.
 pub const SCAN_PAGE_BYTES_MAX: usize = 8 << 20;
 /// The number of databases that `SELECT` can choose from.

@@ -18,7 +18,11 @@ return {err='plain'}
 return
 return redis.error_reply(ARGV[1])
 return {redis.error_reply('-A b'), redis.error_reply('A b c'), redis.error_reply(1), redis.status_reply()}
+return cjson.decode('[1.5e+1,1-2.5e1]')
 return redis.status_reply('DONE')
+return {redis.status_reply('\255\n\195'), {ok='\195\169'}}
+return {rawget(_G, 'redis') == redis, rawget(_G, 'nothing') == nil, rawget(string, 'len')('ab'), string.gfind('a b', '%w')()}
+local t = {} for i = 1, 7999 do t[i] = 1 end return select('#', unpack(t))
 return {redis.sha1hex(ARGV[1]), redis.sha1hex(12)}
 redis.sha1hex()
 redis.log(redis.LOG_DEBUG, 'text') return redis.replicate_commands()

@@ -1,11 +1,11 @@
 //! Reads and creates whole values for `SORT`, `DUMP` and `RESTORE`. It goes through each type's own commands, so it
 //! doesn't depend on their layouts, and no input can create an inconsistent collection. Streams are the exception, because
-//! no command returns their last ID.
+//! no command sets all of their state.
 
 use bytes::Bytes;
 
 use super::KeyspaceCall;
-use super::streams::StoredStream;
+use super::streams::{dump_stream, restore_stream};
 use crate::data::{Fallible, Keyspace, ValueType};
 use crate::resp::Resp;
 
@@ -39,10 +39,7 @@ pub(super) fn read_contents(
         ValueType::List => ("lrange", &["0", "-1"]),
         ValueType::Set => ("smembers", &[]),
         ValueType::SortedSet => ("zrange", &["0", "-1", "withscores"]),
-        ValueType::Stream => {
-            let stream = StoredStream::open(keyspace, key)?;
-            return stream.map_or(Ok(Vec::new()), |stream| stream.dump(keyspace));
-        }
+        ValueType::Stream => return dump_stream(keyspace, key),
     };
     let mut contents = Vec::new();
     flatten(
@@ -73,7 +70,7 @@ pub(super) fn write_contents(
         ValueType::List => "rpush",
         ValueType::Set => "sadd",
         ValueType::SortedSet => "zadd",
-        ValueType::Stream => return StoredStream::restore(keyspace, key, &contents),
+        ValueType::Stream => return restore_stream(keyspace, key, &contents),
     };
     invoke(keyspace, name, key, contents).map(drop)
 }

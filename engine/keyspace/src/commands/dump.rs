@@ -12,7 +12,6 @@ use kvorum::base::hash::hash64;
 
 use super::contents::{read_contents, write_contents};
 use super::expiry::now_ms;
-use super::streams::StoredStream;
 use crate::data::{EventClass, Fallible, Keyspace, ValueType};
 use crate::resp::Resp;
 use crate::resp::deadlines::TimeUnit;
@@ -100,7 +99,8 @@ fn decode(kind: u8, strings: &Bytes) -> Option<(ValueType, Vec<Bytes>)> {
         ValueType::SortedSet => contents
             .chunks(2)
             .all(|pair| pair.len() == 2 && float(&pair[0]).is_ok()),
-        ValueType::Stream => StoredStream::is_dump(&contents),
+        // A stream is checked while it is restored.
+        ValueType::Stream => true,
     };
     (is_valid && !contents.is_empty()).then_some((kind, contents))
 }

@@ -15,6 +15,7 @@ mod hashes;
 mod lcs;
 mod lists;
 mod lua;
+mod memory;
 mod scripting;
 mod sets;
 mod sort;
@@ -32,7 +33,7 @@ pub(crate) use self::databases::selected_database;
 pub(crate) use self::lua::LuaScripts;
 pub use self::lua::ScriptClock;
 use crate::data::{Fallible, Keyspace, ValueType};
-use crate::resp::{Resp, whole_number, words};
+use crate::resp::{Resp, words};
 
 /// A command's implementation. The slice holds the command name and then its arguments, and its length has been checked
 /// against the arity. Returning `Err` undoes everything that the command has changed.
@@ -45,6 +46,7 @@ pub const COMMAND_GROUPS: &[(&str, &[KeyspaceCommand])] = &[
     ("generic", generic::COMMANDS),
     ("generic", expiry::COMMANDS),
     ("server", databases::SERVER_COMMANDS),
+    ("server", memory::COMMANDS),
     ("connection", databases::CONNECTION_COMMANDS),
     ("pubsub", databases::PUBSUB_COMMANDS),
     ("hash", hashes::COMMANDS),
@@ -174,6 +176,12 @@ impl KeyspaceCommand {
         }
     }
 
+    /// Returns whether a blocked command must fail when its key is deleted or gets another type. A consumer group
+    /// disappears with its stream, so its readers would wait forever.
+    pub(crate) fn needs_key_while_blocked(&self) -> bool {
+        self.waits_for == Some(ValueType::Stream) && self.writes
+    }
+
     /// Finds a command by its name, in any case.
     #[must_use]
     pub fn named(name: &[u8]) -> Option<&'static Self> {
@@ -217,9 +225,6 @@ impl KeyspaceCall {
         match KeyspaceCommand::named(name).or_else(|| config::find(&words)) {
             Some(command) => Self::of(command, words),
             None => {
-                if let Some(error) = streams::unsupported(name) {
-                    return Err(error);
-                }
                 let quoted = |word: &Bytes| format!("'{}' ", words::shown(word));
                 let first: String = words.iter().skip(1).take(4).map(quoted).collect();
                 let name = words::shown(name);
@@ -271,12 +276,11 @@ impl KeyspaceCall {
                 count_at,
                 destination,
             } => {
+                // When it looks for keys, Redis accepts a count such as `+1`, although the command then rejects it.
                 let count = self
                     .words
                     .get(count_at)
-                    .and_then(|count| whole_number(count));
-                let count = count
-                    .and_then(|count| usize::try_from(count).ok())
+                    .and_then(|count| str::from_utf8(count).ok()?.parse().ok())
                     .unwrap_or(0);
                 let destination = self.words.get(1).filter(|_| destination);
                 destination
@@ -286,7 +290,14 @@ impl KeyspaceCall {
             }
             KeyPositions::AfterStreams => {
                 let mut rest = words;
-                rest.find(|word| word.eq_ignore_ascii_case(b"streams"));
+                while let Some(word) = rest.next()
+                    && !word.eq_ignore_ascii_case(b"streams")
+                {
+                    // The group or the consumer could also be named "streams".
+                    if word.eq_ignore_ascii_case(b"group") {
+                        rest.nth(1);
+                    }
+                }
                 let count = rest.len() / 2;
                 rest.take(count).collect()
             }

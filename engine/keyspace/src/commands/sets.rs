@@ -163,9 +163,7 @@ fn combine_and_store(
     let combination = SetCombination::open(keyspace, operator, &words[2..], Set)?;
     let mut result = SlotTable::create(keyspace, Set);
     combination.for_each_member(keyspace, &mut |keyspace, (member, _)| {
-        result
-            .insert(keyspace, &member, &Bytes::new())
-            .map(|_| true)
+        result.insert_new(keyspace, &member).map(|()| true)
     })?;
     if result.len() == 0 {
         return keyspace

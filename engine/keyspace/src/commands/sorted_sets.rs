@@ -410,10 +410,7 @@ fn combine_sorted_sets(
     match into {
         CombinedInto::Count => combination.count(keyspace, limit),
         CombinedInto::Key => {
-            let mut result = StoredSortedSet::create(keyspace);
-            combination.for_each_member(keyspace, &mut |keyspace, (member, score)| {
-                result.set(keyspace, &member, None, score).map(|()| true)
-            })?;
+            let result = combination.into_sorted_set(keyspace)?;
             let event = match operator {
                 Union => "zunionstore",
                 Intersection => "zinterstore",

@@ -11,6 +11,8 @@ pub(super) const ELEMENTS: u8 = b'e';
 /// The length up to which a collection is deleted element by element. A larger collection gets a range tombstone. Range
 /// tombstones are cheaper to write, but too many of them slow down reads.
 const DELETED_SINGLY_MAX: u64 = 128;
+/// The same limit for the number of stored elements. A short stream can have any number of pending entries.
+const STORED_DELETED_SINGLY_MAX: usize = 1024;
 
 impl Keyspace<'_> {
     /// Returns the value of an element.
@@ -90,10 +92,9 @@ impl Keyspace<'_> {
 
     pub(super) fn drop_elements(&mut self, of: &KeyRecord) -> Fallible<()> {
         let prefix = self.element_key(of, b"");
-        if of.len <= DELETED_SINGLY_MAX {
-            return self.delete_each(&prefix);
+        if of.len > DELETED_SINGLY_MAX || !self.delete_each(&prefix, STORED_DELETED_SINGLY_MAX)? {
+            self.data.overlay.drop_prefix(prefix);
         }
-        self.data.overlay.drop_prefix(prefix);
         Ok(())
     }
 

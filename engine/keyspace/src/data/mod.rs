@@ -300,7 +300,7 @@ impl<'a> Keyspace<'a> {
 
     /// Deletes all stored scripts.
     pub fn flush_scripts(&mut self) -> Fallible<()> {
-        self.delete_each(&script_key(b""))
+        self.delete_each(&script_key(b""), usize::MAX).map(drop)
     }
 
     /// Runs a client's command or transaction, and undoes all of it if it fails, writes too much or takes too long.
@@ -453,18 +453,22 @@ impl<'a> Keyspace<'a> {
         self.check_time()
     }
 
-    /// Deletes the keys with a prefix one by one.
-    fn delete_each(&mut self, prefix: &[u8]) -> Fallible<()> {
+    /// Deletes the keys with a prefix one by one, unless there are more than `most`. Returns whether it did.
+    fn delete_each(&mut self, prefix: &[u8], most: usize) -> Fallible<bool> {
         let mut keys = Vec::new();
         self.scan(
             (prefix, &prefix_end(prefix)),
             ScanOrder::Ascending,
             &mut |key, _| {
                 keys.push(DataKey::from_slice(key));
-                true
+                keys.len() <= most
             },
         )?;
-        keys.into_iter().try_for_each(|key| self.write(key, None))
+        if keys.len() > most {
+            return Ok(false);
+        }
+        keys.into_iter().try_for_each(|key| self.write(key, None))?;
+        Ok(true)
     }
 }
 

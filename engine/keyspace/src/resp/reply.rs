@@ -8,6 +8,10 @@ use kvorum::Error;
 
 use crate::limits::REPLY_BYTES_MAX;
 
+/// The first character of a [`Resp::Status`] that isn't UTF-8. Each later character stands for one byte. A real simple
+/// string can't contain this character.
+const BINARY_STATUS: char = '\n';
+
 /// The RESP version that a connection uses.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Protocol {
@@ -52,6 +56,18 @@ impl Resp {
     /// Creates a simple string.
     pub const fn status(word: &'static str) -> Self {
         Self::Status(Cow::Borrowed(word))
+    }
+
+    /// Creates a simple string from any bytes. Line breaks become spaces.
+    pub(crate) fn status_from_bytes(bytes: &[u8]) -> Self {
+        let one_line = |text: &str| text.replace(['\r', '\n'], " ");
+        Self::Status(Cow::Owned(match str::from_utf8(bytes) {
+            Ok(text) => one_line(text),
+            Err(_) => {
+                let text: String = bytes.iter().copied().map(char::from).collect();
+                format!("{BINARY_STATUS}{}", one_line(&text))
+            }
+        }))
     }
 
     /// Creates an error reply with the generic code `ERR`.
@@ -101,6 +117,11 @@ impl Resp {
             items.iter().for_each(|item| item.encode(protocol, out));
         };
         match (self, protocol) {
+            (Self::Status(Cow::Owned(text)), _) if text.starts_with(BINARY_STATUS) => {
+                out.push(b'+');
+                out.extend(text.chars().skip(1).map(|byte| byte as u8));
+                out.extend_from_slice(b"\r\n");
+            }
             (Self::Status(word), _) => write_line(b'+', word, out),
             // An error may quote client input, so remove line breaks that would corrupt the reply.
             (Self::Error(text), _) => write_line(b'-', &text.replace(['\r', '\n'], " "), out),

@@ -22,7 +22,9 @@ use super::work::{
 };
 use super::{WorkOrigin, WorkResults};
 use crate::commands::KeyspaceCall;
-use crate::data::{CommandContext, Fallible, Keyspace, LeaderData, ShardHeader, StoreRegion};
+use crate::data::{
+    CommandContext, Fallible, Keyspace, LeaderData, ShardHeader, StoreRegion, ValueType,
+};
 use crate::limits::{
     BATCH_BYTES_MAX, BATCHES_IN_FLIGHT_MAX, HELD_REPLY_BYTES_MAX, REPLY_BYTES_MAX,
     WORK_REPLY_BYTES_MAX,
@@ -391,13 +393,21 @@ impl ShardLeader {
                 let command = self.blocked.get(arrived);
                 let mut keyspace = Keyspace::new(&mut self.data, view.region, view.context);
                 (keyspace.db, keyspace.protocol) = (command.db, command.protocol);
-                let Ok(Some(record)) = keyspace.get(&key.1) else {
-                    self.notify_key_changes(view);
-                    break;
-                };
-                // A client that waits for a list keeps waiting if the key becomes a sorted set, and the other way around.
-                if command.call.command().waits_for != Some(record.kind) {
-                    continue;
+                let entry = command.call.command();
+                match keyspace.get(&key.1) {
+                    Ok(Some(record)) if entry.waits_for == Some(record.kind) => {}
+                    Ok(_) if entry.needs_key_while_blocked() => {}
+                    // A client that waits for a list keeps waiting if the key becomes a sorted set, and the other way around.
+                    Ok(Some(_)) => continue,
+                    Ok(None) if entry.waits_for == Some(ValueType::Stream) => {
+                        // A later waiter may belong to a consumer group.
+                        self.notify_key_changes(view);
+                        continue;
+                    }
+                    _ => {
+                        self.notify_key_changes(view);
+                        break;
+                    }
                 }
                 let reply =
                     keyspace.atomically(|keyspace| check_reply_size(command.call.run(keyspace)));

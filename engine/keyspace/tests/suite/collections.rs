@@ -1,4 +1,4 @@
-//! Hashes, lists, sets and sorted sets: their layouts against simple models, their costs, and their limits.
+//! Hashes, lists, sets, sorted sets and streams: their layouts against simple models, their costs, and their limits.
 //! `tests/live` compares their replies with those of Redis.
 
 use core::ops::Bound;
@@ -248,6 +248,185 @@ fn a_hash_matches_its_model_and_leaves_no_element_behind() {
         ]
         .into()
     );
+}
+
+#[test]
+fn a_list_matches_its_model_and_drops_its_index_when_the_queue_has_moved_on() {
+    let mut rng = seeded();
+    for size in [3, 40, 3000] {
+        let mut sim = Sim::single();
+        let mut model: Vec<_> = (0..size).map(|number| format!("old{number}")).collect();
+        in_batches(&mut sim, "rpush l", model.clone());
+        for step in 0..if is_full() { 20_000 } else { 600 } {
+            let (at, new) = (rng.index(model.len()), format!("new{step}"));
+            let (old, mut expected) = (model[at].clone(), None);
+            let command = match (rng.index(2 * size) + 1 >= model.len(), rng.below(4)) {
+                (true, 0) => {
+                    model.insert(0, new.clone());
+                    format!("lpush l {new}")
+                }
+                (true, 1) => {
+                    model.push(new.clone());
+                    format!("rpush l {new}")
+                }
+                (true, kind) => {
+                    let side = kind as usize - 2;
+                    model.insert(at + side, new.clone());
+                    format!("linsert l {} {old} {new}", ["before", "after"][side])
+                }
+                (false, 0) => {
+                    expected = Some(model.remove(0));
+                    "lpop l".to_owned()
+                }
+                (false, 1) => {
+                    expected = model.pop();
+                    "rpop l".to_owned()
+                }
+                (false, kind) => {
+                    model.remove(at);
+                    expected = Some("1".to_owned());
+                    format!("lrem l {} {old}", [1, -1][kind as usize - 2])
+                }
+            };
+            let expected = expected.unwrap_or_else(|| model.len().to_string());
+            assert_eq!(say(&mut sim, &command), expected, "{command}");
+            let first = rng.index(model.len());
+            let page = items(ask(&mut sim, &format!("lrange l {first} {}", first + 49)));
+            assert_eq!(page, model[first..model.len().min(first + 50)]);
+        }
+        ask(&mut sim, "lpush l last");
+        model.reverse();
+        assert!(items(ask(&mut sim, &format!("rpop l {}", model.len()))) == model);
+        assert_eq!(stored_elements(&mut sim), [('p', 1)].into());
+    }
+}
+
+#[test]
+fn a_change_in_the_middle_of_a_list_moves_no_element() {
+    let mut sim = Sim::single();
+    let job = |number: u64| format!("{number:0200}");
+    in_batches(&mut sim, "rpush l", (0..10_000).map(job));
+    for (command, reply, bytes_max) in [
+        (format!("lrem l 1 {}", job(4000)), "1", 1000),
+        // The index grows by the 2,000 positions in between.
+        (format!("lrem l 1 {}", job(6000)), "1", 50_000),
+        (format!("linsert l after {} new", job(5000)), "9999", 2000),
+        ("lpush l new".to_owned(), "10000", 500),
+    ] {
+        let before = store(&mut sim).stats().user_bytes;
+        assert_eq!(say(&mut sim, &command), reply);
+        let written = store(&mut sim).stats().user_bytes - before;
+        assert!(written < bytes_max, "{command} wrote {written} bytes");
+    }
+}
+
+#[test]
+fn a_sorted_set_that_was_built_in_bulk_matches_its_model() {
+    let (mut sim, mut rng, mut model) = (Sim::single(), seeded(), SortedModel::default());
+    let size = if is_full() { 1_000_000 } else { 5000 };
+    model.add(
+        &mut sim,
+        (0..size)
+            .map(|number| (rng.below(9) as i64, name(number)))
+            .collect(),
+    );
+    for command in [
+        "zunionstore z 2 z z weights 3 -2",
+        "zinterstore z 2 z z aggregate max",
+        "zdiffstore z 2 z nothing",
+        "zrangestore z z 0 -1",
+    ] {
+        assert_eq!(ask(&mut sim, command), model.0.len().into(), "{command}");
+        if is_full() {
+            // The whole set doesn't fit in a reply.
+            let (_, member) = &model.ranked()[654_321];
+            assert_eq!(say(&mut sim, &format!("zrank z {member}")), "654321");
+            continue;
+        }
+        model.check(&mut sim, &mut rng);
+        model.remove_some(&mut sim, &mut rng);
+        model.add(
+            &mut sim,
+            (0..500).map(|_| (4, name(rng.below(size)))).collect(),
+        );
+        model.check(&mut sim, &mut rng);
+    }
+}
+
+/// Adds entries with the IDs 1 to `count` to the stream `x`, and delivers them to one consumer of the group `g`.
+fn fill_pending(sim: &mut Sim, count: u64) {
+    let script = "for n = 1, ARGV[1] do redis.call('xadd', 'x', n, 'f', n) end";
+    assert_eq!(
+        sim.ask(&["eval", script, "0", &count.to_string()]),
+        Resp::Nil
+    );
+    ask(sim, "xgroup create x g 0");
+    ask(sim, &format!("xreadgroup group g {} streams x >", name(0)));
+}
+
+#[test]
+fn a_stream_keeps_its_groups_when_it_is_trimmed_and_leaves_no_element_behind() {
+    let mut sim = Sim::single();
+    fill_pending(&mut sim, 3000);
+    let multiples = |of: u64| (1..=3000 / of).map(move |n| (n * of).to_string());
+    assert_eq!(in_batches(&mut sim, "xdel x", multiples(3)), 1000);
+    assert_eq!(in_batches(&mut sim, "xack x g", multiples(2)), 1500);
+    assert_eq!(
+        say(&mut sim, "xautoclaim x g bob 0 2000 count 3 justid"),
+        "[2007-0 [2003-0 2005-0] [2001-0]]"
+    );
+    assert_eq!(say(&mut sim, "xtrim x maxlen 1"), "1999");
+    assert_eq!(
+        say(&mut sim, "xpending x g"),
+        format!("[1499 1-0 2999-0 [[bob 2] [{} 1497]]]", name(0))
+    );
+    assert_eq!(say(&mut sim, "copy x copy"), "1");
+    let before = store(&mut sim).stats().user_bytes;
+    ask(&mut sim, "del copy");
+    assert!(store(&mut sim).stats().user_bytes - before < 1000);
+    assert_eq!(say(&mut sim, "xgroup destroy x g"), "1");
+    assert_eq!(stored_elements(&mut sim), [('p', 1)].into());
+}
+
+#[test]
+fn a_consumer_group_does_not_read_the_tombstones_of_acknowledged_entries() {
+    let [fresh, used] = [2, 5000].map(|count| {
+        let mut sim = Sim::single();
+        fill_pending(&mut sim, count);
+        // The snapshot keeps compactions from dropping what is deleted.
+        let _snapshot = store(&mut sim).snapshot().unwrap();
+        in_batches(&mut sim, "xack x g", (2..count).map(|id| id.to_string()));
+        cost(&mut sim, &mut seeded(), "xpending x g - + 10", 1)[0]
+    });
+    assert!(used <= 2 * fresh, "{fresh} operations grew to {used}");
+}
+
+#[test]
+fn memory_usage_is_close_to_the_size_of_the_data() {
+    let mut sim = Sim::single();
+    for add in [
+        "append k",
+        "rpush k",
+        "hset k #",
+        "xadd k * f",
+        "sadd k",
+        "zadd k 1",
+    ] {
+        assert_eq!(ask(&mut sim, "memory usage k"), Resp::Nil);
+        for number in 0..100 {
+            let add = add.replace('#', &number.to_string());
+            ask(&mut sim, &format!("{add} {number:01000}"));
+        }
+        let bytes: u64 = say(&mut sim, "memory usage k").parse().unwrap();
+        assert!((100_000..140_000).contains(&bytes), "{add}: {bytes}");
+        ask(&mut sim, "del k");
+    }
+    ask(&mut sim, &format!("rpush k a {}", "b".repeat(5000)));
+    let [first, all] = [1, 0].map(|samples| {
+        let bytes = say(&mut sim, &format!("memory usage k samples {samples}"));
+        bytes.parse::<u64>().unwrap()
+    });
+    assert_eq!(all - first, 4999);
 }
 
 #[test]

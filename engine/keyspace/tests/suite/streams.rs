@@ -1,4 +1,4 @@
-//! The stream commands that RQ needs: what `tests/live` can't compare with Redis, such as waiting and failovers.
+//! Streams and consumer groups: what `tests/live` can't compare with Redis, such as waiting and failovers.
 
 use kvorum::base::codec::put_slice;
 use kvorum::base::hash::hash64;
@@ -82,9 +82,18 @@ fn automatic_ids_follow_the_clock_and_grow_when_it_goes_back() {
 }
 
 #[test]
-fn restore_rejects_a_stream_whose_entries_are_invalid() {
+fn restore_rejects_a_stream_whose_entries_or_groups_are_invalid() {
     let entry = |id: u128, rest: &[u8]| [&id.to_be_bytes()[..], rest].concat();
     let (body, pair) = (entry(2, &[0]), b"\x01f\x01v");
+    let group = [&b"\x01g"[..], &entry(1, &[0])].concat();
+    let consumer = |name: u8, id| [&[1, name, 0, 1][..], &entry(id, &[0, 1])].concat();
+    let with_group = |consumers: &[Vec<u8>]| {
+        vec![
+            body.clone(),
+            vec![],
+            [group.clone(), consumers.concat()].concat(),
+        ]
+    };
     let mut sim = Sim::single();
     for (strings, expected) in [
         (vec![body.clone(), entry(1, pair), entry(2, pair)], "OK"),
@@ -96,6 +105,14 @@ fn restore_rejects_a_stream_whose_entries_are_invalid() {
         (vec![body.clone(), entry(1, b"\x01f")], "-ERR"),
         (vec![body.clone(), entry(1, b"\x01f\x09v")], "-ERR"),
         (vec![body.clone(), vec![1]], "-ERR"),
+        (with_group(&[consumer(b'a', 1), consumer(b'b', 2)]), "OK"),
+        (with_group(&[consumer(b'a', 1), consumer(b'b', 1)]), "-ERR"),
+        (with_group(&[consumer(b'a', 1), consumer(b'a', 2)]), "-ERR"),
+        (with_group(&[vec![1, b'a', 0, 9]]), "-ERR"),
+        (
+            vec![body.clone(), vec![], group.clone(), group.clone()],
+            "-ERR",
+        ),
     ] {
         let mut payload = vec![1, 5];
         strings
@@ -105,4 +122,77 @@ fn restore_rejects_a_stream_whose_entries_are_invalid() {
         let reply = sim.ask(&[&b"restore"[..], b"a", b"0", &payload, b"replace"]);
         assert_eq!(shown(&reply), expected, "{strings:?}");
     }
+}
+
+#[test]
+fn each_group_delivers_an_entry_to_the_consumer_that_has_waited_longest() {
+    let mut sim = Sim::single();
+    let writer = sim.connect(1);
+    sim.say(writer, "xgroup create a g $ mkstream;xgroup create a h $");
+    let [ann, bob, other] = ["g ann", "g bob", "h ann"].map(|member| {
+        blocked(
+            &mut sim,
+            1,
+            &format!("xreadgroup group {member} block 0 streams a >"),
+        )
+    });
+    sim.say(writer, "xadd a 1 f 1;xadd a 2 f 2");
+    assert_eq!(
+        [ann, bob, other].map(|reader| shown(&sim.wait(reader))),
+        [1, 2, 1].map(|n| format!("[[a [[{n}-0 [f {n}]]]]]"))
+    );
+    assert_eq!(
+        sim.say(
+            writer,
+            "xpending a g;xreadgroup group g ann block 20 streams a >"
+        ),
+        "[2 1-0 2-0 [[ann 1] [bob 1]]]; nil"
+    );
+}
+
+#[test]
+fn a_blocked_consumer_fails_when_its_group_is_gone() {
+    for (command, error) in [
+        ("xgroup destroy a g", "-NOGROUP"),
+        ("del a", "-NOGROUP"),
+        ("pexpire a 10", "-NOGROUP"),
+        ("rename a b", "-NOGROUP"),
+        ("flushall", "-NOGROUP"),
+        ("set a text", "-WRONGTYPE"),
+    ] {
+        let mut sim = Sim::single();
+        let writer = sim.connect(1);
+        sim.say(writer, "xgroup create a g $ mkstream");
+        let reader = blocked(&mut sim, 1, "xread block 0 streams a $");
+        let consumer = blocked(&mut sim, 1, "xreadgroup group g ann block 0 streams a >");
+        sim.say(writer, command);
+        assert_eq!(shown(&sim.wait(consumer)), error, "{command}");
+        assert_eq!(sim.reply(reader), None, "{command}");
+    }
+}
+
+#[test]
+fn a_new_leader_continues_a_group_with_its_pending_entries() {
+    let mut sim = Sim::three_nodes(1);
+    sim.run_until(Sim::is_settled);
+    let old = sim.leader(0).unwrap();
+    let follower = old % 3 + 1;
+    let client = sim.connect(follower);
+    sim.say(
+        client,
+        "xadd a 1 f 1;xgroup create a g 0;xreadgroup group g ann streams a >",
+    );
+    let bob = blocked(
+        &mut sim,
+        follower,
+        "xreadgroup group g bob block 0 streams a >",
+    );
+    sim.crash(old);
+    sim.run_ms(5000);
+    assert_eq!(sim.say(client, "xadd a 2 f 2"), "2-0");
+    assert_eq!(shown(&sim.wait(bob)), "[[a [[2-0 [f 2]]]]]");
+    assert_eq!(
+        sim.say(client, "xautoclaim a g carol 4000 0 justid;xpending a g"),
+        "[0-0 [1-0] []]; [2 1-0 2-0 [[bob 1] [carol 1]]]"
+    );
 }

@@ -5,11 +5,11 @@ use std::collections::btree_map::Entry;
 
 use bytes::Bytes;
 
-use super::ReplySize;
 use super::sorted::{ScoredMember, StoredSortedSet};
 use super::table::SlotTable;
+use super::{CombinedSize, ReplySize};
 use crate::data::{Fallible, Keyspace, ValueType};
-use crate::limits::{COMBINE_STEPS_MAX, REPLY_BYTES_MAX};
+use crate::limits::COMBINE_STEPS_MAX;
 use crate::resp::Resp;
 
 /// A member costs one step toward `COMBINE_STEPS_MAX`, plus one step for every `STEP_BYTES` bytes of its length.
@@ -156,6 +156,20 @@ impl SetCombination {
         Ok(members)
     }
 
+    /// Returns the result as a new sorted set.
+    pub(in crate::commands) fn into_sorted_set(
+        self,
+        keyspace: &mut Keyspace<'_>,
+    ) -> Fallible<StoredSortedSet> {
+        let (mut members, mut size) = (Vec::new(), CombinedSize::default());
+        self.for_each_member(keyspace, &mut |_, member| {
+            size.track(&member.0)?;
+            members.push(member);
+            Ok(true)
+        })?;
+        StoredSortedSet::from_members(keyspace, members)
+    }
+
     /// Counts the result. The count stops at `limit`, unless that is 0.
     pub(in crate::commands) fn count(
         self,
@@ -190,7 +204,7 @@ impl SetCombination {
             self.inputs.sort_by_key(|(input, _)| input.len());
         }
         if self.operator == SetOperator::Union {
-            let (mut union, mut size) = (BTreeMap::new(), ReplySize::default());
+            let (mut union, mut size) = (BTreeMap::new(), CombinedSize::default());
             for (input, weight) in self.inputs {
                 input.for_each_member(keyspace, &mut |_, (member, score)| {
                     step(&member)?;
@@ -200,8 +214,7 @@ impl SetCombination {
                             *total.get_mut() = self.aggregate.apply(*total.get(), score)
                         }
                         Entry::Vacant(new) => {
-                            size.track(new.key().clone())
-                                .map_err(|_| inputs_too_large_error())?;
+                            size.track(new.key())?;
                             new.insert(score);
                         }
                     }
@@ -236,7 +249,6 @@ impl SetCombination {
 
 fn inputs_too_large_error() -> Resp {
     Resp::err(format_args!(
-        "one command can combine at most {COMBINE_STEPS_MAX} members, into at most {REPLY_BYTES_MAX} bytes; \
-         use fewer or smaller keys"
+        "one command can combine at most {COMBINE_STEPS_MAX} members; use fewer or smaller keys"
     ))
 }

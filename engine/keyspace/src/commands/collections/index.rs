@@ -18,6 +18,8 @@
 //! levels. An insertion changes a count on every level, so the counts are stored apart from the much larger separators.
 //! It then rewrites one leaf and a few dozen bytes per level. A command keeps the nodes that it has read, and writes each
 //! changed node once.
+//!
+//! A [`sequence`](super::sequence) uses the same tree for entries that aren't sorted, and reaches them only by rank.
 
 use core::cmp::Ordering;
 use core::ops::Range;
@@ -34,6 +36,9 @@ const COUNTS: u8 = b'c';
 const SEPARATOR_TEXT: u8 = b'u';
 /// The maximum number of members in a leaf.
 const LEAF_ENTRIES_MAX: usize = 32;
+/// The number of entries that a bulk insertion adds to a leaf at once. One split is then always enough, and appending
+/// leaves the leaves three quarters full.
+const BULK_ENTRIES: usize = LEAF_ENTRIES_MAX * 3 / 4;
 /// The maximum number of children of an inner node.
 const CHILDREN_MAX: usize = 64;
 /// The size of an entry without its key, in bytes.
@@ -91,9 +96,15 @@ impl PackedEntries {
     }
 
     fn pack(score: OrderedScore, key: &[u8]) -> Bytes {
-        [&score.0.to_be_bytes()[..], &[key.len() as u8], key]
-            .concat()
-            .into()
+        let mut packed = Vec::with_capacity(ENTRY_HEAD_BYTES + key.len());
+        Self::pack_into(&mut packed, score, key);
+        packed.into()
+    }
+
+    fn pack_into(packed: &mut Vec<u8>, score: OrderedScore, key: &[u8]) {
+        packed.extend_from_slice(&score.0.to_be_bytes());
+        packed.push(key.len() as u8);
+        packed.extend_from_slice(key);
     }
 
     fn len(&self) -> usize {
@@ -131,10 +142,16 @@ impl PackedEntries {
     }
 }
 
-/// The elements of the sorted set that an index belongs to.
+/// The elements of the collection that an index belongs to.
 pub(super) struct IndexStorage<'a, 'k> {
-    pub(super) keyspace: &'a mut Keyspace<'k>,
-    pub(super) of: &'a KeyRecord,
+    keyspace: &'a mut Keyspace<'k>,
+    of: &'a KeyRecord,
+}
+
+impl<'a, 'k> IndexStorage<'a, 'k> {
+    pub(super) fn new(keyspace: &'a mut Keyspace<'k>, of: &'a KeyRecord) -> Self {
+        Self { keyspace, of }
+    }
 }
 
 fn separator_key(score: OrderedScore, key: &[u8]) -> DataKey {
@@ -260,22 +277,31 @@ impl IndexChild {
         Ok(node)
     }
 
+    /// Inserts `count` packed entries at one place.
     fn insert(
         &mut self,
         storage: &mut IndexStorage<'_, '_>,
         next_id: &mut u64,
-        new: IndexTarget<'_>,
-        key: &[u8],
+        place: IndexPlace<'_>,
+        packed: &[u8],
+        count: u64,
     ) -> Fallible<()> {
         let node = self.load(storage)?;
-        let at = node.search(storage, new)?;
+        let (at, place) = match place {
+            IndexPlace::Sorted(target) => (node.search(storage, target)?, place),
+            IndexPlace::Rank(rank) if node.is_leaf() || rank == 0 => (rank as usize, place),
+            IndexPlace::Rank(rank) => {
+                let (at, previous) = node.child_for_rank(rank - 1);
+                (at, IndexPlace::Rank(previous + 1))
+            }
+        };
         if node.is_leaf() {
-            node.splice(at..at, &PackedEntries::pack(new.0, key))?;
+            node.splice(at..at, packed)?;
         } else {
-            node.children[at].insert(storage, next_id, new, key)?;
+            node.children[at].insert(storage, next_id, place, packed, count)?;
             node.split_if_overfull(storage, next_id, at)?;
         }
-        self.count += 1;
+        self.count += count;
         Ok(())
     }
 
@@ -304,6 +330,13 @@ impl IndexChild {
 
 /// A score and a whole member to search for.
 type IndexTarget<'a> = (OrderedScore, &'a [u8]);
+
+/// Where new entries go.
+#[derive(Clone, Copy)]
+enum IndexPlace<'a> {
+    Sorted(IndexTarget<'a>),
+    Rank(u64),
+}
 
 impl IndexNode {
     fn is_leaf(&self) -> bool {
@@ -490,32 +523,38 @@ pub(super) struct RankIndex {
 }
 
 impl RankIndex {
-    pub(super) fn empty() -> Self {
+    /// Creates an index whose nodes get the ids from `first_id` up.
+    pub(super) fn empty(first_id: u64) -> Self {
         Self {
-            root: IndexChild::new(0, PackedEntries::default(), Vec::new()),
-            next_id: 1,
+            root: IndexChild::new(first_id, PackedEntries::default(), Vec::new()),
+            next_id: first_id + 1,
         }
     }
 
-    pub(super) fn open(record: &KeyRecord) -> Fallible<Self> {
-        let mut body = Reader::new(&record.body);
+    /// Opens an index of `len` entries. `body` holds what [`write`](Self::write) returned.
+    pub(super) fn open(len: u64, body: &mut Reader<'_>) -> Fallible<Self> {
         Ok(Self {
             root: IndexChild {
                 id: body.varint()?,
-                count: record.len,
+                count: len,
                 node: None,
             },
             next_id: body.varint()?,
         })
     }
 
-    /// Writes the changed nodes, and returns the new body of the sorted set's `KeyRecord`.
-    pub(super) fn write(self, storage: &mut IndexStorage<'_, '_>) -> Fallible<Bytes> {
+    /// Writes the changed nodes, and returns the id of the root and the next unused id, for the caller to store.
+    pub(super) fn write(&self, storage: &mut IndexStorage<'_, '_>) -> Fallible<Bytes> {
         self.root.write(storage)?;
         let mut body = Vec::new();
         put_varint(&mut body, self.root.id);
         put_varint(&mut body, self.next_id);
         Ok(body.into())
+    }
+
+    /// Deletes the only node of an index without entries.
+    pub(super) fn delete_empty(self, storage: &mut IndexStorage<'_, '_>) -> Fallible<()> {
+        self.root.delete(storage).map(drop)
     }
 
     pub(super) fn len(&self) -> u64 {
@@ -564,7 +603,45 @@ impl RankIndex {
         new: IndexTarget<'_>,
         key: &[u8],
     ) -> Fallible<()> {
-        self.root.insert(storage, &mut self.next_id, new, key)?;
+        let packed = PackedEntries::pack(new.0, key);
+        self.insert_packed(storage, IndexPlace::Sorted(new), &packed, 1)
+    }
+
+    /// Inserts scores and keys so that the first has the given rank. In a sorted index, they must go at the end, because
+    /// the existing separators aren't checked.
+    pub(super) fn insert_at(
+        &mut self,
+        storage: &mut IndexStorage<'_, '_>,
+        mut rank: u64,
+        mut entries: impl Iterator<Item = (OrderedScore, impl AsRef<[u8]>)>,
+    ) -> Fallible<()> {
+        let mut packed = Vec::new();
+        loop {
+            let mut count = 0;
+            for (score, key) in entries.by_ref().take(BULK_ENTRIES) {
+                PackedEntries::pack_into(&mut packed, score, key.as_ref());
+                count += 1;
+            }
+            if count == 0 {
+                return Ok(());
+            }
+            storage.keyspace.charge(1);
+            storage.keyspace.check_time()?;
+            self.insert_packed(storage, IndexPlace::Rank(rank), &packed, count)?;
+            rank += count;
+            packed.clear();
+        }
+    }
+
+    fn insert_packed(
+        &mut self,
+        storage: &mut IndexStorage<'_, '_>,
+        place: IndexPlace<'_>,
+        packed: &[u8],
+        count: u64,
+    ) -> Fallible<()> {
+        self.root
+            .insert(storage, &mut self.next_id, place, packed, count)?;
         let (size, most) = self.root.load(storage)?.occupancy();
         if size > most {
             let old_root = IndexChild {

@@ -1,9 +1,11 @@
-//! The data structures and helpers that hashes, lists, sets and sorted sets share.
+//! The data structures and helpers that hashes, lists, sets, sorted sets and streams share.
 //!
 //! | Module | Purpose |
 //! |---|---|
 //! | [`names`] | turns a member or field of any length into a short key |
 //! | [`run`] | reads elements that are stored at consecutive positions |
+//! | [`sequence`] | the layout of lists, and of the entries of streams |
+//! | [`maps`] | the ordered maps that hold a stream's consumer groups |
 //! | [`table`] | the layout of hashes and sets |
 //! | [`sorted`], [`index`] | the layout of sorted sets, and their order-statistic tree |
 //! | [`algebra`] | unions, intersections and differences |
@@ -14,10 +16,12 @@
 
 pub(super) mod algebra;
 mod index;
-mod names;
+pub(super) mod maps;
+pub(super) mod names;
 pub(super) mod picks;
 pub(super) mod pops;
-pub(super) mod run;
+mod run;
+pub(super) mod sequence;
 pub(super) mod sorted;
 pub(super) mod table;
 
@@ -25,7 +29,7 @@ use bytes::Bytes;
 use kvorum::Error;
 
 use crate::data::{DataKey, Fallible, KeyRecord, Keyspace};
-use crate::limits::{REPLY_BYTES_MAX, SCAN_PAGE_BYTES_MAX};
+use crate::limits::{COMBINE_BYTES_MAX, REPLY_BYTES_MAX, SCAN_PAGE_BYTES_MAX};
 use crate::resp::pattern::ScanWords;
 use crate::resp::{Resp, words};
 
@@ -37,19 +41,45 @@ const ONE_PAGE_LEN_MAX: u64 = 128;
 pub(super) struct ReplySize(usize);
 
 impl ReplySize {
-    /// Counts a string and returns it, or fails if the reply has become too large.
-    pub(super) fn track(&mut self, string: Bytes) -> Fallible<Bytes> {
-        self.0 += size_of::<Resp>() + string.len();
+    /// Counts some bytes, or fails if the reply has become too large.
+    pub(super) fn add(&mut self, bytes: usize) -> Fallible<()> {
+        self.0 += bytes;
         if self.0 > REPLY_BYTES_MAX {
             Err(Resp::too_long())
         } else {
-            Ok(string)
+            Ok(())
         }
+    }
+
+    /// Counts a string and returns it.
+    pub(super) fn track(&mut self, string: Bytes) -> Fallible<Bytes> {
+        self.add(size_of::<Resp>() + string.len()).map(|()| string)
+    }
+
+    /// Counts a part of the reply and returns it.
+    pub(super) fn track_reply(&mut self, part: Resp) -> Fallible<Resp> {
+        self.add(part.bytes()).map(|()| part)
     }
 
     /// Like [`track`](Self::track), but returns a bulk string.
     pub(super) fn track_bulk(&mut self, string: Bytes) -> Fallible<Resp> {
         self.track(string).map(Resp::Bulk)
+    }
+}
+
+/// The size of the members that a command holds in memory while it computes a set or a sorted set.
+#[derive(Debug, Default)]
+struct CombinedSize(usize);
+
+impl CombinedSize {
+    fn track(&mut self, member: &[u8]) -> Fallible<()> {
+        self.0 += size_of::<sorted::ScoredMember>() + member.len();
+        if self.0 > COMBINE_BYTES_MAX {
+            return Err(Resp::err(format_args!(
+                "the result can have at most {COMBINE_BYTES_MAX} bytes; use fewer or smaller keys, or a smaller range"
+            )));
+        }
+        Ok(())
     }
 }
 

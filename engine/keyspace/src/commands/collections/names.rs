@@ -27,6 +27,14 @@ pub(super) fn key_for_name(name: &[u8]) -> DataKey {
     key
 }
 
+/// Returns the stored size of a name, in bytes. Each layout has its key twice: once to look it up, and once to list it.
+pub(in crate::commands) fn stored_bytes(name: &[u8]) -> usize {
+    match is_long(name) {
+        true => 3 * key_for_name(name).len() + name.len(),
+        false => 2 * name.len(),
+    }
+}
+
 /// Returns whether a name needs a digest, or whether a key has one.
 pub(super) fn is_long(name_or_key: &[u8]) -> bool {
     name_or_key.len() > PREFIX_BYTES

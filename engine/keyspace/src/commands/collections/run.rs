@@ -18,7 +18,7 @@ const AHEAD_BYTES_MAX: usize = 1 << 20;
 /// A cursor over the elements with a tag and a range of positions. The caller can use the keyspace between two steps, but
 /// must not change the elements that the cursor hasn't returned yet.
 #[derive(Debug)]
-pub(in crate::commands) struct ElementRun {
+pub(super) struct ElementRun {
     tag: u8,
     unread: Range<u64>,
     order: ScanOrder,
@@ -26,7 +26,7 @@ pub(in crate::commands) struct ElementRun {
 }
 
 impl ElementRun {
-    pub(in crate::commands) fn new(tag: u8, positions: Range<u64>, order: ScanOrder) -> Self {
+    pub(super) fn new(tag: u8, positions: Range<u64>, order: ScanOrder) -> Self {
         Self {
             tag,
             unread: positions,
@@ -35,7 +35,7 @@ impl ElementRun {
         }
     }
 
-    pub(in crate::commands) fn next(
+    pub(super) fn next(
         &mut self,
         keyspace: &mut Keyspace<'_>,
         of: &KeyRecord,

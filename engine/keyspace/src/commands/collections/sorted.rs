@@ -12,10 +12,12 @@
 use core::ops::{Bound, Range};
 
 use bytes::{Buf as _, Bytes};
+use kvorum::base::codec::Reader;
 
 use super::index::{IndexStorage, OrderedScore, RankIndex};
 use super::{
-    CollectionPage, ONE_PAGE_LEN_MAX, corruption_error, is_cheaper_to_rebuild, names, tagged_key,
+    CollectionPage, CombinedSize, ONE_PAGE_LEN_MAX, corruption_error, is_cheaper_to_rebuild, names,
+    tagged_key,
 };
 use crate::data::{
     CURSOR_BYTES, DataKey, Fallible, KeyRecord, Keyspace, ScanOrder, ValueType, cursor_of,
@@ -63,9 +65,9 @@ impl StoredSortedSet {
             .transpose()
     }
 
-    pub(super) fn from_record(record: KeyRecord) -> Fallible<Self> {
+    pub(in crate::commands) fn from_record(record: KeyRecord) -> Fallible<Self> {
         Ok(Self {
-            index: RankIndex::open(&record)?,
+            index: RankIndex::open(record.len, &mut Reader::new(&record.body))?,
             record,
         })
     }
@@ -73,8 +75,34 @@ impl StoredSortedSet {
     pub(in crate::commands) fn create(keyspace: &mut Keyspace<'_>) -> Self {
         Self {
             record: keyspace.create(ValueType::SortedSet),
-            index: RankIndex::empty(),
+            index: RankIndex::empty(0),
         }
+    }
+
+    /// Creates a sorted set from distinct members in any order. It writes both the index and the scores in ascending
+    /// order, which needs no search for each member.
+    pub(super) fn from_members(
+        keyspace: &mut Keyspace<'_>,
+        members: Vec<ScoredMember>,
+    ) -> Fallible<Self> {
+        let mut set = Self::create(keyspace);
+        let ordered = |(member, score)| (OrderedScore::new(score), member);
+        let mut entries: Vec<_> = members.into_iter().map(ordered).collect();
+        entries.sort_unstable();
+        for (_, member) in entries.iter_mut().filter(|entry| names::is_long(&entry.1)) {
+            let key = names::key_for_name(member);
+            names::store(keyspace, &set.record, &key, member)?;
+            *member = Bytes::copy_from_slice(&key);
+        }
+        let storage = &mut IndexStorage::new(keyspace, &set.record);
+        set.index
+            .insert_at(storage, 0, entries.iter().map(|(score, key)| (*score, key)))?;
+        entries.sort_by_cached_key(|(_, key)| cursor_of(key));
+        for (score, key) in entries {
+            let score = Bytes::copy_from_slice(&score.0.to_be_bytes());
+            keyspace.put_element(&set.record, &member_key(&key), score)?;
+        }
+        Ok(set)
     }
 
     pub(in crate::commands) fn save(
@@ -84,10 +112,9 @@ impl StoredSortedSet {
     ) -> Fallible<()> {
         self.record.len = self.len();
         if self.record.len > 0 {
-            self.record.body = self.index.write(&mut IndexStorage {
-                keyspace,
-                of: &self.record,
-            })?;
+            self.record.body = self
+                .index
+                .write(&mut IndexStorage::new(keyspace, &self.record))?;
         }
         keyspace.save(key, &self.record)
     }
@@ -124,21 +151,13 @@ impl StoredSortedSet {
         match old {
             Some(old) => {
                 let rank = self.rank_at(keyspace, member, old)?;
-                self.index.remove(
-                    &mut IndexStorage {
-                        keyspace,
-                        of: &self.record,
-                    },
-                    rank,
-                )?;
+                self.index
+                    .remove(&mut IndexStorage::new(keyspace, &self.record), rank)?;
             }
             None => names::store(keyspace, &self.record, &key, member)?,
         }
         self.index.insert(
-            &mut IndexStorage {
-                keyspace,
-                of: &self.record,
-            },
+            &mut IndexStorage::new(keyspace, &self.record),
             (new, member),
             &key,
         )
@@ -162,13 +181,9 @@ impl StoredSortedSet {
     ) -> Fallible<ScoredMember> {
         // Charge one operation explicitly. Most calls find their leaf in memory, so no store read is counted for them.
         keyspace.charge(1);
-        let (score, key) = self.index.get(
-            &mut IndexStorage {
-                keyspace,
-                of: &self.record,
-            },
-            rank,
-        )?;
+        let (score, key) = self
+            .index
+            .get(&mut IndexStorage::new(keyspace, &self.record), rank)?;
         Ok((names::load(keyspace, &self.record, key)?, score.get()))
     }
 
@@ -178,13 +193,9 @@ impl StoredSortedSet {
         keyspace: &mut Keyspace<'_>,
         rank: u64,
     ) -> Fallible<()> {
-        let (_, key) = self.index.remove(
-            &mut IndexStorage {
-                keyspace,
-                of: &self.record,
-            },
-            rank,
-        )?;
+        let (_, key) = self
+            .index
+            .remove(&mut IndexStorage::new(keyspace, &self.record), rank)?;
         keyspace.delete_element(&self.record, &member_key(&key))?;
         names::delete(keyspace, &self.record, &key)
     }
@@ -210,12 +221,13 @@ impl StoredSortedSet {
         keyspace: &mut Keyspace<'_>,
         ranks: impl Iterator<Item = u64>,
     ) -> Fallible<Self> {
-        let mut copy = Self::create(keyspace);
+        let (mut members, mut size) = (Vec::new(), CombinedSize::default());
         for rank in ranks {
-            let (member, score) = self.get(keyspace, rank)?;
-            copy.set(keyspace, &member, None, score)?;
+            let member = self.get(keyspace, rank)?;
+            size.track(&member.0)?;
+            members.push(member);
         }
-        Ok(copy)
+        Self::from_members(keyspace, members)
     }
 
     /// Returns the ranks of the members in a range.
@@ -237,13 +249,8 @@ impl StoredSortedSet {
                         _ => {}
                     }
                     let above = OrderedScore(OrderedScore::new(*score).0 + u64::from(with_equal));
-                    self.index.rank(
-                        &mut IndexStorage {
-                            keyspace,
-                            of: &self.record,
-                        },
-                        (above, b""),
-                    )
+                    self.index
+                        .rank(&mut IndexStorage::new(keyspace, &self.record), (above, b""))
                 };
                 (
                     count(bound_position(low, false, &f64::NEG_INFINITY))?,
@@ -321,10 +328,7 @@ impl StoredSortedSet {
     /// Returns the rank of a member that has the given score.
     fn rank_at(&mut self, keyspace: &mut Keyspace<'_>, member: &[u8], score: f64) -> Fallible<u64> {
         let rank = self.index.rank(
-            &mut IndexStorage {
-                keyspace,
-                of: &self.record,
-            },
+            &mut IndexStorage::new(keyspace, &self.record),
             (OrderedScore::new(score), member),
         )?;
         if rank < self.len() {

@@ -70,7 +70,7 @@ impl SlotTable {
         Self(keyspace.create(kind))
     }
 
-    pub(super) fn from_record(record: KeyRecord) -> Self {
+    pub(in crate::commands) fn from_record(record: KeyRecord) -> Self {
         Self(record)
     }
 
@@ -111,31 +111,52 @@ impl SlotTable {
     ) -> Fallible<bool> {
         let key = names::key_for_name(name);
         let old = self.entry(keyspace, &key)?;
+        self.replace(keyspace, (name, &key), old, value)
+    }
+
+    /// Adds a member that is known not to be in the set.
+    pub(in crate::commands) fn insert_new(
+        &mut self,
+        keyspace: &mut Keyspace<'_>,
+        name: &Bytes,
+    ) -> Fallible<()> {
+        let key = names::key_for_name(name);
+        self.replace(keyspace, (name, &key), None, &Bytes::new())
+            .map(drop)
+    }
+
+    fn replace(
+        &mut self,
+        keyspace: &mut Keyspace<'_>,
+        (name, key): (&Bytes, &[u8]),
+        old: Option<TableEntry>,
+        value: &Bytes,
+    ) -> Fallible<bool> {
         let inline = (value.len() <= INLINE_VALUE_BYTES_MAX).then(|| value.clone());
         let new = TableEntry {
             slot: old.as_ref().map_or(self.0.len, |old| old.slot),
             inline,
         };
         if new.inline.is_none() {
-            keyspace.put_element(&self.0, &tagged_key(LARGE_VALUE, &key), value.clone())?;
+            keyspace.put_element(&self.0, &tagged_key(LARGE_VALUE, key), value.clone())?;
         }
         match &old {
             Some(old) if old.inline == new.inline => return Ok(false),
             Some(TableEntry { inline: None, .. }) => {
-                keyspace.delete_element(&self.0, &tagged_key(LARGE_VALUE, &key))?
+                keyspace.delete_element(&self.0, &tagged_key(LARGE_VALUE, key))?
             }
             Some(_) => {}
             None => {
-                names::store(keyspace, &self.0, &key, name)?;
+                names::store(keyspace, &self.0, key, name)?;
                 keyspace.put_element(
                     &self.0,
                     &numbered_key(SLOT, new.slot),
-                    Bytes::copy_from_slice(&key),
+                    Bytes::copy_from_slice(key),
                 )?;
                 self.0.len += 1;
             }
         }
-        self.put_entry(keyspace, &key, &new)?;
+        self.put_entry(keyspace, key, &new)?;
         Ok(old.is_none())
     }
 

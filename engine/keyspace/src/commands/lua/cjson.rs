@@ -237,10 +237,7 @@ impl JsonParser<'_> {
             [mark @ (b'{' | b'}' | b'[' | b']' | b':' | b','), ..] => (JsonToken::Mark(*mark), 1),
             [b'"', ..] => return self.parse_string(),
             [b'-' | b'+' | b'0'..=b'9', ..] => {
-                let length = rest
-                    .iter()
-                    .take_while(|byte| b"0123456789+-.eE".contains(byte))
-                    .count();
+                let length = number_length(rest);
                 let number = str::from_utf8(&rest[..length])
                     .ok()
                     .and_then(|text| text.parse().ok());
@@ -307,4 +304,23 @@ fn utf16_unit(escape: &[u8]) -> Option<u16> {
     digits.iter().try_fold(0, |unit, digit| {
         Some(unit << 4 | char::from(*digit).to_digit(16)? as u16)
     })
+}
+
+/// Returns the length of the number at the start of a text. Like C's `strtod`, it takes the longest valid prefix.
+fn number_length(text: &[u8]) -> usize {
+    let skip_one =
+        |at: usize, of: &[u8]| at + usize::from(text.get(at).is_some_and(|byte| of.contains(byte)));
+    let skip_digits = |at: usize| {
+        at + text[at..]
+            .iter()
+            .take_while(|byte| byte.is_ascii_digit())
+            .count()
+    };
+    let mantissa = skip_digits(skip_one(skip_digits(skip_one(0, b"+-")), b"."));
+    let mark = skip_one(mantissa, b"eE");
+    let sign = skip_one(mark, b"+-");
+    match skip_digits(sign) {
+        end if mark > mantissa && end > sign => end,
+        _ => mantissa,
+    }
 }

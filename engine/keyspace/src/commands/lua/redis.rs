@@ -103,8 +103,7 @@ fn parse(arguments: &MultiValue, read_only: bool) -> Fallible<KeyspaceCall> {
                 .any(|command| name.eq_ignore_ascii_case(command.name.as_bytes()))
             {
                 true => forbidden(),
-                false => streams::unsupported(name)
-                    .unwrap_or_else(|| Resp::err("Unknown Redis command called from script")),
+                false => Resp::err("Unknown Redis command called from script"),
             },
         );
     };

@@ -1,7 +1,5 @@
 //! Converts between RESP replies and Lua values, by the rules in Redis's "Lua API reference".
 
-use std::borrow::Cow;
-
 use bytes::Bytes;
 use mlua::{IntoLua, Lua, Result, Table, Value};
 
@@ -114,8 +112,8 @@ impl ReplyConverter<'_> {
     fn tagged_scalar(table: &Table) -> Result<Option<Resp>> {
         Ok(if let Some(text) = line_field(table, "err")? {
             Some(Resp::Error(text))
-        } else if let Some(text) = line_field(table, "ok")? {
-            Some(Resp::Status(Cow::Owned(text)))
+        } else if let Value::String(text) = table.raw_get("ok")? {
+            Some(Resp::status_from_bytes(&text.as_bytes()))
         } else if let Some(number) = as_number(&table.raw_get("double")?) {
             Some(Resp::Double(number))
         } else if let Some(digits) = line_field(table, "big_number")? {

@@ -18,7 +18,7 @@ local function pick(from, names)
   return picked
 end
 
-local globals = pick(_G, "_VERSION assert error getmetatable ipairs next pairs rawequal rawget select setmetatable tonumber tostring type")
+local globals = pick(_G, "_VERSION assert error getmetatable ipairs next pairs rawequal select setmetatable tonumber tostring type")
 local strings = pick(string, "byte char len sub")
 local tables = pick(table, "getn")
 local coroutines = pick(coroutine, "running status yield")
@@ -27,7 +27,8 @@ local maths = pick(math, [[abs acos asin atan atan2 ceil cos cosh deg exp floor 
 
 -- Read-only tables
 
-local is_proxy = {}
+-- The table behind each proxy.
+local proxied = {}
 
 local function refuse()
   fail("Attempt to modify a readonly table")
@@ -35,12 +36,16 @@ end
 
 local function read_only(contents)
   local proxy = setmetatable({}, { __index = contents, __newindex = refuse, __metatable = false })
-  is_proxy[proxy] = true
+  proxied[proxy] = contents
   return proxy
 end
 
+function globals.rawget(t, key)
+  return (rawget(proxied[t] or t, key))
+end
+
 function globals.rawset(t, key, value)
-  if is_proxy[t] then refuse() end
+  if proxied[t] then refuse() end
   return (rawset(t, key, value))
 end
 
@@ -111,15 +116,17 @@ local function spend_on_items(count, item_ns)
   if count > 16 then spend(count * item_ns) end
 end
 
-function globals.unpack(t, first, last)
+-- Arguments and results share 8,000 stack slots, so this passes on only the arguments that it was given.
+function globals.unpack(t, ...)
+  local first, last = ...
   local count = index(last, length(t)) - index(first, 1) + 1
   if count >= 8000 then fail("too many results to unpack") end
   spend_on_items(count, 10)
-  return unpack(t, first, last)
+  return unpack(t, ...)
 end
 
 function tables.insert(t, ...)
-  if is_proxy[t] then refuse() end
+  if proxied[t] then refuse() end
   if select("#", ...) == 2 then spend_on_items(length(t) - index((...), 1), 20) end
   insert(t, ...)
 end
@@ -228,6 +235,8 @@ function strings.gmatch(s, pattern)
     if at <= #s + 1 then return advance(search(s, pattern, at)) end
   end
 end
+
+strings.gfind = strings.gmatch
 
 -- Replaces %0 to %9 in the third argument of gsub.
 local function expand(template, whole, ...)

@@ -2,6 +2,9 @@
 
 use core::fmt;
 
+use bytes::Buf as _;
+use kvorum::base::codec::Reader;
+
 use crate::data::Fallible;
 use crate::resp::{Resp, whole_number};
 
@@ -9,8 +12,8 @@ use crate::resp::{Resp, whole_number};
 const ID_TEXT_BYTES_MAX: usize = 127;
 
 /// A time in milliseconds in the high half, and a sequence number in the low half.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct StreamEntryId(pub(super) u128);
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct StreamEntryId(u128);
 
 impl StreamEntryId {
     pub(super) const MIN: Self = Self(0);
@@ -18,6 +21,15 @@ impl StreamEntryId {
 
     pub(super) fn new(ms: u64, sequence: u64) -> Self {
         Self(u128::from(ms) << 64 | u128::from(sequence))
+    }
+
+    pub(super) fn read(stored: &mut Reader<'_>) -> Fallible<Self> {
+        Ok(Self(stored.take(size_of::<Self>())?.get_u128()))
+    }
+
+    /// Returns the stored form, which has the same order as the IDs.
+    pub(super) fn to_bytes(self) -> [u8; 16] {
+        self.0.to_be_bytes()
     }
 
     pub(super) fn ms(self) -> u64 {

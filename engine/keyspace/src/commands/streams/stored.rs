@@ -1,58 +1,103 @@
-//! The layout of streams.
+//! The layout of a stream's entries, which form an [`ElementSequence`].
 //!
-//! | Element | Value |
-//! |---|---|
-//! | `p` position:8 | an entry: its ID in 16 bytes, then its fields and values, each preceded by its length |
+//! ```text
+//! entry = id:16  string...
+//! body  = last id:16  head:varint  [entries added:varint  highest deleted id:16]
+//! ```
 //!
-//! Entries are added only at the end and removed only at the start, so the positions have no gaps, as in a list. An ID
-//! is found by binary search, which never reads a tombstone. The body of the stream's `KeyRecord` holds the last ID and
-//! the first position.
+//! The strings are the fields and values, each preceded by its length. An ID is found by binary search, which never
+//! reads a tombstone. Version 0.2.0 didn't write the part of the body that is in brackets.
 
-use core::ops::Range;
+use core::ops::{Range, RangeInclusive};
 
 use bytes::Bytes;
 use kvorum::base::codec::{Reader, put_slice, put_varint};
 
 use super::id::StreamEntryId;
-use crate::commands::collections::run::ElementRun;
-use crate::commands::collections::{
-    ReplySize, corruption_error, is_cheaper_to_rebuild, numbered_key, read_required,
-};
-use crate::data::{Fallible, KeyRecord, Keyspace, ScanOrder, ValueType};
+use crate::commands::collections::maps::OrderedMaps;
+use crate::commands::collections::sequence::{ElementSequence, SequenceCursor, take_from_end};
+use crate::commands::collections::{ReplySize, is_cheaper_to_rebuild};
+use crate::data::{Fallible, Keyspace, ScanOrder, ValueType};
 use crate::resp::Resp;
 
-const POSITION: u8 = b'p';
 /// Approximate trimming removes only whole blocks of this many entries, which is Redis's `stream-node-max-entries`.
 pub(super) const BLOCK_ENTRIES: u64 = 100;
+
+/// An entry's ID, and its fields and values.
+#[derive(Debug)]
+pub(super) struct StreamEntry {
+    pub(super) id: StreamEntryId,
+    pub(super) strings: Vec<Bytes>,
+}
+
+impl StreamEntry {
+    pub(super) fn decode(stored: &Bytes) -> Fallible<Self> {
+        let mut reader = Reader::new(stored);
+        let (id, mut strings) = (StreamEntryId::read(&mut reader)?, Vec::new());
+        while !reader.rest().is_empty() {
+            strings.push(stored.slice_ref(reader.slice(stored.len())?));
+        }
+        Ok(Self { id, strings })
+    }
+
+    /// Decodes an entry that will be part of a reply.
+    fn decode_for_reply(stored: &Bytes, size: &mut ReplySize) -> Fallible<Self> {
+        let entry = Self::decode(stored)?;
+        size.add((3 + entry.strings.len()) * size_of::<Resp>() + stored.len())?;
+        Ok(entry)
+    }
+}
+
+impl From<StreamEntry> for Resp {
+    fn from(entry: StreamEntry) -> Self {
+        let strings = Self::array(entry.strings.into_iter().map(Self::Bulk));
+        Self::array([Self::text(entry.id), strings])
+    }
+}
+
+/// What a stream remembers about its entries after they are removed.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct StreamHistory {
+    /// The highest ID that was ever added.
+    pub(super) last_id: StreamEntryId,
+    /// The number of entries that were ever added.
+    pub(super) added: i64,
+    /// The highest ID that `XDEL` has removed. Trimming doesn't change it.
+    pub(super) max_deleted_id: StreamEntryId,
+}
+
+impl StreamHistory {
+    /// Reads the body of a stream with `len` entries, and also returns its head.
+    pub(super) fn read(body: &mut Reader<'_>, len: u64) -> Fallible<(Self, u64)> {
+        let (last_id, head) = (StreamEntryId::read(body)?, body.varint()?);
+        let (added, max_deleted_id) = match body.rest() {
+            [] => (len, StreamEntryId::MIN),
+            _ => (body.varint()?, StreamEntryId::read(body)?),
+        };
+        Ok((
+            Self {
+                last_id,
+                added: added as i64,
+                max_deleted_id,
+            },
+            head,
+        ))
+    }
+
+    pub(super) fn encode(&self, head: u64) -> Vec<u8> {
+        let mut body = self.last_id.to_bytes().to_vec();
+        put_varint(&mut body, head);
+        put_varint(&mut body, self.added as u64);
+        body.extend(self.max_deleted_id.to_bytes());
+        body
+    }
+}
 
 /// A stream. Changes are complete only after [`save`](Self::save).
 #[derive(Debug)]
 pub(in crate::commands) struct StoredStream {
-    record: KeyRecord,
-    /// The position of the oldest entry.
-    head: u64,
-    /// The highest ID that was ever added. It remains when its entry is removed.
-    pub(super) last_id: StreamEntryId,
-}
-
-fn split_id(stored: &[u8]) -> Fallible<(StreamEntryId, &[u8])> {
-    let (id, rest) = stored.split_first_chunk().ok_or_else(corruption_error)?;
-    Ok((StreamEntryId(u128::from_be_bytes(*id)), rest))
-}
-
-fn decode_entry(stored: &Bytes) -> Fallible<(StreamEntryId, Vec<Bytes>)> {
-    let (id, rest) = split_id(stored)?;
-    let (mut reader, mut strings) = (Reader::new(rest), Vec::new());
-    while !reader.rest().is_empty() {
-        strings.push(stored.slice_ref(reader.slice(rest.len())?));
-    }
-    Ok((id, strings))
-}
-
-/// Returns the last ID and the first position.
-fn decode_body(body: &[u8]) -> Fallible<(StreamEntryId, u64)> {
-    let (last_id, rest) = split_id(body)?;
-    Ok((last_id, Reader::new(rest).varint()?))
+    pub(in crate::commands) entries: ElementSequence,
+    pub(super) history: StreamHistory,
 }
 
 impl StoredStream {
@@ -60,34 +105,38 @@ impl StoredStream {
         keyspace: &mut Keyspace<'_>,
         key: &Bytes,
     ) -> Fallible<Option<Self>> {
-        let Some(record) = keyspace.get_as(key, ValueType::Stream)? else {
+        let Some(mut record) = keyspace.get_as(key, ValueType::Stream)? else {
             return Ok(None);
         };
-        let (last_id, head) = decode_body(&record.body)?;
-        Ok(Some(Self {
-            record,
-            head,
-            last_id,
-        }))
+        let body = core::mem::take(&mut record.body);
+        let mut body = Reader::new(&body);
+        let (history, head) = StreamHistory::read(&mut body, record.len)?;
+        let entries = ElementSequence::open(record, head, body)?;
+        Ok(Some(Self { entries, history }))
+    }
+
+    pub(super) fn open_existing(keyspace: &mut Keyspace<'_>, key: &Bytes) -> Fallible<Self> {
+        Self::open(keyspace, key)?.ok_or_else(|| Resp::err("no such key"))
     }
 
     pub(super) fn create(keyspace: &mut Keyspace<'_>) -> Self {
         Self {
-            record: keyspace.create(ValueType::Stream),
-            head: 0,
-            last_id: StreamEntryId::MIN,
+            entries: ElementSequence::new(keyspace.create(ValueType::Stream), 0),
+            history: StreamHistory::default(),
         }
     }
 
     pub(super) fn save(mut self, keyspace: &mut Keyspace<'_>, key: &Bytes) -> Fallible<()> {
-        let mut body = self.last_id.0.to_be_bytes().to_vec();
-        put_varint(&mut body, self.head);
-        self.record.body = body.into();
-        keyspace.save(key, &self.record)
+        if self.len() == 0 {
+            // The next entry starts a new block.
+            self.entries.head = 0;
+        }
+        let body = self.history.encode(self.entries.head);
+        self.entries.save(keyspace, key, body)
     }
 
     pub(super) fn len(&self) -> u64 {
-        self.record.len
+        self.entries.len()
     }
 
     /// Adds an entry, whose ID must be greater than the last one.
@@ -97,46 +146,41 @@ impl StoredStream {
         id: StreamEntryId,
         strings: &[Bytes],
     ) -> Fallible<()> {
-        let mut entry = id.0.to_be_bytes().to_vec();
+        let mut entry = id.to_bytes().to_vec();
         strings
             .iter()
             .for_each(|string| put_slice(&mut entry, string));
-        self.last_id = id;
-        self.push(keyspace, entry.into())
+        self.history.last_id = id;
+        self.history.added = self.history.added.wrapping_add(1);
+        self.entries
+            .push(keyspace, ScanOrder::Descending, entry.into())
     }
 
-    fn push(&mut self, keyspace: &mut Keyspace<'_>, entry: Bytes) -> Fallible<()> {
-        let key = numbered_key(POSITION, self.head + self.len());
-        self.record.len += 1;
-        keyspace.put_element(&self.record, &key, entry)
-    }
-
-    fn element_run(&self, indexes: Range<u64>, order: ScanOrder) -> ElementRun {
-        ElementRun::new(
-            POSITION,
-            self.head + indexes.start..self.head + indexes.end,
-            order,
-        )
+    /// Returns the ID at an index, or 0-0 if there is no such entry.
+    pub(super) fn id_at(
+        &mut self,
+        keyspace: &mut Keyspace<'_>,
+        index: u64,
+    ) -> Fallible<StreamEntryId> {
+        if index >= self.len() {
+            return Ok(StreamEntryId::MIN);
+        }
+        StreamEntryId::read(&mut Reader::new(&self.entries.get(keyspace, index)?))
     }
 
     /// Returns the number of entries with a lower ID.
     pub(super) fn count_before(
-        &self,
+        &mut self,
         keyspace: &mut Keyspace<'_>,
         id: StreamEntryId,
     ) -> Fallible<u64> {
-        if id > self.last_id {
+        if id > self.history.last_id {
             return Ok(self.len());
         }
         let (mut low, mut high) = (0, self.len());
         while low < high && id > StreamEntryId::MIN {
             let middle = low.midpoint(high);
-            let entry = read_required(
-                keyspace,
-                &self.record,
-                &numbered_key(POSITION, self.head + middle),
-            )?;
-            match split_id(&entry)?.0 < id {
+            match self.id_at(keyspace, middle)? < id {
                 true => low = middle + 1,
                 false => high = middle,
             }
@@ -144,44 +188,69 @@ impl StoredStream {
         Ok(low)
     }
 
-    /// Returns the number of entries with this ID or a lower one.
-    pub(super) fn count_through(
-        &self,
+    /// Returns the index of an entry.
+    pub(super) fn find(
+        &mut self,
         keyspace: &mut Keyspace<'_>,
         id: StreamEntryId,
-    ) -> Fallible<u64> {
-        id.next()
-            .map_or(Ok(self.len()), |next| self.count_before(keyspace, next))
+    ) -> Fallible<Option<u64>> {
+        let index = self.count_before(keyspace, id)?;
+        Ok((index < self.len() && self.id_at(keyspace, index)? == id).then_some(index))
     }
 
-    /// Returns the reply for the entries in a range of indexes.
-    pub(super) fn entries(
-        &self,
+    pub(super) fn read_at(
+        &mut self,
         keyspace: &mut Keyspace<'_>,
-        indexes: Range<u64>,
-        order: ScanOrder,
+        index: u64,
         size: &mut ReplySize,
-    ) -> Fallible<Resp> {
-        let (mut run, mut entries) = (self.element_run(indexes, order), Vec::new());
-        while let Some(entry) = run.next(keyspace, &self.record)? {
-            let (id, strings) = decode_entry(&entry)?;
-            let strings = strings.into_iter().map(|string| size.track_bulk(string));
-            let strings = Resp::Array(strings.collect::<Fallible<_>>()?);
-            entries.push(Resp::array([
-                size.track_bulk(id.to_string().into())?,
-                strings,
-            ]));
+    ) -> Fallible<StreamEntry> {
+        StreamEntry::decode_for_reply(&self.entries.get(keyspace, index)?, size)
+    }
+
+    /// Returns up to `count` entries from one end of a range of IDs.
+    pub(super) fn read(
+        &mut self,
+        keyspace: &mut Keyspace<'_>,
+        ids: RangeInclusive<StreamEntryId>,
+        order: ScanOrder,
+        count: u64,
+        size: &mut ReplySize,
+    ) -> Fallible<Vec<StreamEntry>> {
+        let indexes = take_from_end(&mut self.indexes(keyspace, ids)?, order, count);
+        let (mut cursor, mut entries) = (SequenceCursor::new(indexes, order), Vec::new());
+        while let Some(stored) = self.entries.next(keyspace, &mut cursor)? {
+            entries.push(StreamEntry::decode_for_reply(&stored, size)?);
         }
-        Ok(Resp::Array(entries))
+        Ok(entries)
+    }
+
+    fn indexes(
+        &mut self,
+        keyspace: &mut Keyspace<'_>,
+        ids: RangeInclusive<StreamEntryId>,
+    ) -> Fallible<Range<u64>> {
+        let end = match ids.end().next() {
+            Some(next) => self.count_before(keyspace, next)?,
+            None => self.len(),
+        };
+        Ok(self.count_before(keyspace, *ids.start())?..end)
     }
 
     /// Rounds down `count`, the number of oldest entries to trim, so that the trim ends at a block boundary. A count
     /// that covers the whole stream is not rounded.
-    pub(super) fn round_to_whole_blocks(&self, count: u64) -> u64 {
-        match count == self.len() {
-            true => count,
-            false => count.saturating_sub((self.head + count) % BLOCK_ENTRIES),
+    pub(super) fn round_to_whole_blocks(
+        &mut self,
+        keyspace: &mut Keyspace<'_>,
+        mut count: u64,
+    ) -> Fallible<u64> {
+        if count < self.len() {
+            let block = self.entries.position(keyspace, count)? / BLOCK_ENTRIES;
+            while count > 0 && self.entries.position(keyspace, count - 1)? / BLOCK_ENTRIES == block
+            {
+                count -= 1;
+            }
         }
+        Ok(count)
     }
 
     /// Removes the oldest entries. There must be at least `count`.
@@ -190,62 +259,12 @@ impl StoredStream {
         keyspace: &mut Keyspace<'_>,
         count: u64,
     ) -> Fallible<()> {
-        let kept = self.len() - count;
-        if is_cheaper_to_rebuild(kept, count) {
-            let mut run = self.element_run(count..self.len(), ScanOrder::Ascending);
-            let old = core::mem::replace(&mut self.record, keyspace.create(ValueType::Stream));
-            (self.record.deadline_ms, self.head) = (old.deadline_ms, self.head + count);
-            while let Some(entry) = run.next(keyspace, &old)? {
-                self.push(keyspace, entry)?;
-            }
-        } else {
-            for position in self.head..self.head + count {
-                keyspace.delete_element(&self.record, &numbered_key(POSITION, position))?;
-            }
-            (self.record.len, self.head) = (kept, self.head + count);
+        // Rebuilding would drop the consumer groups together with the old entries.
+        if is_cheaper_to_rebuild(self.len() - count, count)
+            && OrderedMaps::open(keyspace, self.entries.record())?.len() == 0
+        {
+            return self.entries.rebuild(keyspace, count..self.len());
         }
-        if kept == 0 {
-            // The next entry starts a new block.
-            self.head = 0;
-        }
-        Ok(())
-    }
-
-    /// Returns the record's body and then the stored entries, for `DUMP`.
-    pub(in crate::commands) fn dump(&self, keyspace: &mut Keyspace<'_>) -> Fallible<Vec<Bytes>> {
-        let mut run = self.element_run(0..self.len(), ScanOrder::Ascending);
-        let (mut contents, mut size) = (vec![self.record.body.clone()], ReplySize::default());
-        while let Some(entry) = run.next(keyspace, &self.record)? {
-            contents.push(size.track(entry)?);
-        }
-        Ok(contents)
-    }
-
-    /// Returns whether [`dump`](Self::dump) could have returned these strings.
-    pub(in crate::commands) fn is_dump(contents: &[Bytes]) -> bool {
-        let Some(Ok((last_id, _))) = contents.first().map(|body| decode_body(body)) else {
-            return false;
-        };
-        let highest = contents[1..]
-            .iter()
-            .try_fold(StreamEntryId::MIN, |before, entry| {
-                let (id, strings) = decode_entry(entry).ok()?;
-                (id > before && !strings.is_empty() && strings.len() % 2 == 0).then_some(id)
-            });
-        highest.is_some_and(|highest| highest <= last_id)
-    }
-
-    /// Creates a key from strings that have passed [`is_dump`](Self::is_dump).
-    pub(in crate::commands) fn restore(
-        keyspace: &mut Keyspace<'_>,
-        key: &Bytes,
-        contents: &[Bytes],
-    ) -> Fallible<()> {
-        let (mut stream, (last_id, head)) = (Self::create(keyspace), decode_body(&contents[0])?);
-        (stream.last_id, stream.head) = (last_id, head % BLOCK_ENTRIES);
-        for entry in &contents[1..] {
-            stream.push(keyspace, entry.clone())?;
-        }
-        stream.save(keyspace, key)
+        self.entries.shrink(keyspace, ScanOrder::Ascending, count)
     }
 }
