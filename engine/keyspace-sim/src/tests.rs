@@ -50,3 +50,13 @@ fn the_documented_scenario_crashes_the_sender_of_a_snapshot() {
     assert_eq!(report.faults["crash"], 1);
     assert!(report.snapshot_pieces > 24);
 }
+
+#[test]
+fn a_restarted_node_that_leads_again_counts_the_subscribers_of_other_nodes() {
+    let script = "table raft nodes=3 shards=2 seed=1
+        client subscribe via n3 keys=0 every=1s
+        client publish via n3 keys=0 every=20ms
+        failover 2800ms
+        run 2s";
+    passes(&script.parse().unwrap());
+}

@@ -92,7 +92,7 @@ pub(super) fn check(calls: &[&TableCall], promises: RunPromises) -> Verdict {
             return violation(
                 RULE,
                 format!(
-                    "PUBLISH miscounted its subscribers, which numbered from {fewest} to {most}"
+                    "PUBLISH miscounted its subscribers: it had at least {fewest} and at most {most}"
                 ),
                 [publish],
             );

@@ -421,7 +421,6 @@ impl ShardHost {
     pub fn receive(&mut self, from: NodeId, message: HostMessage) {
         let now = self.now();
         self.heard_at.insert(from, now);
-        let results = &mut self.from_replicas.results;
         match message {
             HostMessage::Alive {
                 generation,
@@ -436,7 +435,10 @@ impl ShardHost {
                 generations: [generation, to],
                 message,
             } => {
-                self.reconnected.remove(&from);
+                if self.reconnected.remove(&from) {
+                    // The connection to the peer may still have been down when the peer reconnected.
+                    self.report_subscriptions(from);
+                }
                 // Check the generation, so that a message for a replica that this node has lost doesn't reach the
                 // replica that replaced it.
                 if let Some(replica) = self
@@ -451,7 +453,7 @@ impl ShardHost {
                             generation,
                         },
                         message,
-                        results,
+                        &mut self.from_replicas.results,
                     );
                 }
             }
@@ -550,6 +552,8 @@ impl ShardHost {
             request.has_lost_contact = true;
         }
         self.reconnected.insert(peer);
+        // A peer that has restarted may lead before the next periodic report.
+        self.report_subscriptions(peer);
         let results = &mut self.from_replicas.results;
         for replica in &mut self.replicas {
             replica.requeue_blocked(peer, results);
@@ -677,11 +681,9 @@ impl ShardHost {
             cluster_clients,
         });
         if self.ticks.is_multiple_of(SUBSCRIPTION_REPORT_TICKS) {
-            let counts = self.services.subscriptions.for_node(id.node);
-            self.broadcast(|| HostMessage::Subscriptions {
-                complete: true,
-                counts: counts.clone(),
-            });
+            for peer in self.recipients() {
+                self.report_subscriptions(peer);
+            }
         }
         self.heard_at.retain(|_, at| now.since(*at) < election);
         self.tick_health();
@@ -702,6 +704,14 @@ impl ShardHost {
         let finished = Notice::Finished(self.finished_requests());
         self.broadcast(|| finished.to_message());
         self.on_notice(id.node, finished);
+    }
+
+    fn report_subscriptions(&mut self, peer: NodeId) {
+        let report = HostMessage::Subscriptions {
+            complete: true,
+            counts: self.services.subscriptions.for_node(self.options.id.node),
+        };
+        self.output.messages.push((peer, report));
     }
 
     fn broadcast(&mut self, message: impl Fn() -> HostMessage) {
