@@ -392,10 +392,10 @@ pub struct TortureArgs {
 // The options of `kvorum torture` that test the live server's table. A doc comment would replace the command's summary.
 #[derive(Clone, Debug, clap::Args)]
 pub(crate) struct TortureTableArgs {
-    /// Test the default table of `kvorum serve` with Redis commands
-    #[arg(long, value_parser = ["raft"], conflicts_with_all = ["mode", "services"])]
-    table: Option<String>,
-    /// Run a scenario that --table printed, from a file or from standard input (-)
+    /// Simulate the default table of `kvorum serve`, with Redis commands
+    #[arg(long, conflicts_with_all = ["mode", "services"])]
+    server: bool,
+    /// Run a scenario that --server printed, from a file or from standard input (-)
     #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath, conflicts_with_all = [
         "mode", "services", "seeds", "seed", "steps", "nodes", "threads", "mutant", "list_mutants", "script",
     ])]
@@ -412,7 +412,7 @@ replay with `kvorum run`.
 A seed gives a different scenario in each mode. With --mode all, the seeds take
 turns: seed 1 tests raft, seed 2 primary, seed 3 leaderless, and so on.
 
-With --table raft, the simulated nodes run the live server's code. The defaults
+With --server, the simulated nodes run the live server's code. The defaults
 are 3 nodes and 10 steps, and each step is a fault. Run the printed scenarios
 with --replay instead of `kvorum run`. The history has only GET and SET.
 

@@ -110,7 +110,7 @@ impl CommandLine {
             }
             Some(("serve", own)) => CommandExtension::Serve(ServeModeArgs::from_arg_matches(own)?),
             Some(("torture", own)) if own.get_flag(SERVICES) => CommandExtension::TortureServices,
-            Some(("torture", own)) if own.contains_id("table") || own.contains_id("replay") => {
+            Some(("torture", own)) if own.get_flag("server") || own.contains_id("replay") => {
                 CommandExtension::TortureTable(TortureTableArgs::from_arg_matches(own)?)
             }
             Some(("progress", own))

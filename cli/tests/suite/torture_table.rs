@@ -1,4 +1,4 @@
-//! Tests `kvorum torture --table raft` and `--replay`.
+//! Tests `kvorum torture --server` and `--replay`.
 
 use serde_json::Value;
 
@@ -7,7 +7,7 @@ use crate::command::{Place, Ran};
 const REPLAY: [&str; 4] = ["torture", "--replay", "-", "--json"];
 
 fn torture(options: &str) -> Ran {
-    let line = format!("torture --table raft {options}");
+    let line = format!("torture --server {options}");
     Place::new().run(&Vec::from_iter(line.split(' ')))
 }
 
@@ -27,11 +27,18 @@ fn a_seed_and_its_script_give_the_same_run() {
 
 #[test]
 fn a_failure_is_shrunk_to_a_script_that_fails_only_with_the_bug() {
-    let options = "--steps 2 --mutant skip-fsync";
+    let options = "--steps 1 --mutant skip-fsync";
     let failure = &report(&torture(&format!("{options} --json")).ends_with(1))["failure"];
     let script = failure["script"].as_str().unwrap();
-    assert!(script.lines().count() <= 6, "{script}");
     let place = Place::new();
+    // Without any one of its lines, the script no longer fails the same check.
+    let rule = |failure: &Value| Some(failure["message"].as_str()?.split_once(':')?.0.to_owned());
+    for index in 1..script.lines().count() {
+        let mut lines = Vec::from_iter(script.lines());
+        lines.remove(index);
+        let shorter = report(&place.feed(&REPLAY, lines.join("\n")));
+        assert_ne!(rule(&shorter["failure"]), rule(failure), "{lines:#?}");
+    }
     assert_eq!(
         &report(&place.feed(&REPLAY, script).ends_with(1))["failure"],
         failure
@@ -40,7 +47,7 @@ fn a_failure_is_shrunk_to_a_script_that_fails_only_with_the_bug() {
         .feed(&REPLAY, script.replace(" mutant=skip-fsync", ""))
         .ends_with(0);
     torture(options).ends_with(1).says(script).says(&format!(
-        "kvorum torture --seed {} --table raft {options}",
+        "kvorum torture --seed {} --server {options}",
         failure["seed"]
     ));
 }

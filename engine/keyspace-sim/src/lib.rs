@@ -1,4 +1,4 @@
-//! Deterministic fault testing of the live server's default table, behind `kvorum torture --table raft`.
+//! Deterministic fault testing of the live server's default table, behind `kvorum torture --server`.
 //!
 //! The nodes are the real [`kvorum_keyspace`] hosts, sessions and stores, on the simulator's network and disks. A seed
 //! generates a [`TableScenario`], which is a short script of clients and faults. After its last line, all faults are

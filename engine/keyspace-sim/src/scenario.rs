@@ -153,7 +153,7 @@ impl TableScenario {
             [verb, node] => TableFault::Node(lookup(verb, &NodeFault::NAMES)?, target(node)?),
             _ => {
                 return Err(format!(
-                    "'{}' isn't a valid line; for examples, run kvorum torture --table raft --seed 1 --script",
+                    "'{}' isn't a valid line; for examples, run kvorum torture --server --seed 1 --script",
                     words.join(" ")
                 ));
             }

@@ -46,7 +46,7 @@ pub(crate) fn torture_services(args: &TortureArgs, terminal: &mut Terminal) -> R
     run_family(args, &ScenarioFamily::Services, terminal)
 }
 
-/// Like [`torture`], with `--table raft`, or with `--replay` and its file.
+/// Like [`torture`], with `--server`, or with `--replay` and its file.
 pub(crate) fn torture_table(
     args: &TortureArgs,
     replay: Option<&Path>,

@@ -85,7 +85,7 @@ impl ScenarioFamily {
             Self::Store(None) => String::new(),
             Self::Store(mode) => format!(" --mode {}", mode_for_seed(mode, plan, seed)),
             Self::Services => " --services".to_owned(),
-            Self::Table | Self::Replay(_) => " --table raft".to_owned(),
+            Self::Table | Self::Replay(_) => " --server".to_owned(),
         }
     }
 }

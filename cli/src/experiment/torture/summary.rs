@@ -32,7 +32,7 @@ pub struct SeedReport {
     table: Option<TableCounts>,
 }
 
-/// The statistics that only `--table` has.
+/// The statistics that only `--server` has.
 #[derive(Clone, Copy, Debug, Default)]
 struct TableCounts {
     snapshot_pieces: u64,

@@ -1,4 +1,4 @@
-//! Snapshots, slow and full disks, and expiry. `kvorum torture --table raft` tests random combinations of faults.
+//! Snapshots, slow and full disks, and expiry. `kvorum torture --server` tests random combinations of faults.
 
 use kvorum::storage::Options;
 use kvorum_keyspace::resp::Resp;
