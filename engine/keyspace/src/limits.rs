@@ -54,6 +54,8 @@ pub const SAVED_REPLIES_BYTES_MAX: usize = 256 << 20;
 pub const SNAPSHOT_PIECE_BYTES: usize = 64 << 10;
 /// The maximum number of pieces of a snapshot that have been sent and not yet stored.
 pub const SNAPSHOT_PIECES_IN_FLIGHT_MAX: usize = 8;
+/// The size of the row caches of all leaders on one node, in bytes.
+pub const ROW_CACHE_BYTES_MAX: usize = 32 << 20;
 /// The number of watched keys that a leader is sure to remember. If it has forgotten one, `EXEC` aborts.
 pub const WATCHED_KEYS_MAX: usize = 1 << 16;
 /// The size of the applied log entries that a replica keeps for followers that fall behind, in bytes.

@@ -34,6 +34,13 @@ impl Keyspace<'_> {
         }
     }
 
+    /// Speeds up the reads of keys that are about to be used.
+    pub(crate) fn prefetch<'k>(&self, keys: impl Iterator<Item = &'k Bytes>) {
+        self.data
+            .cache
+            .prefetch(keys.map(|key| self.record_key(key)));
+    }
+
     /// Like [`get`](Self::get), but fails with `WRONGTYPE` if the key has another type.
     pub fn get_as(&mut self, key: &Bytes, kind: ValueType) -> Fallible<Option<KeyRecord>> {
         match self.get(key)? {

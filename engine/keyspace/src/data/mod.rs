@@ -24,6 +24,7 @@ mod overlay;
 mod record;
 mod region;
 mod reshard;
+mod row_cache;
 mod timer;
 
 use core::cell::Cell;
@@ -47,6 +48,7 @@ use self::overlay::{ChangeOverlay, OverlaySavepoint};
 pub use self::record::{KeyRecord, ValueType};
 pub(crate) use self::region::{DataKey, StoreRegion, prefix_end};
 pub use self::reshard::{ReshardPlan, Resharder};
+use self::row_cache::RowCache;
 use self::timer::{StepTimer, timeout_error};
 use crate::commands::ScriptClock;
 use crate::limits::WRITE_BYTES_MAX;
@@ -59,6 +61,7 @@ pub type Fallible<T> = Result<T, Resp>;
 #[derive(Debug)]
 pub(crate) struct LeaderData {
     pub(crate) overlay: ChangeOverlay,
+    cache: RowCache,
     header: ShardHeader,
     header_changed: bool,
     /// The databases that the current command has changed, each with its previous state.
@@ -76,9 +79,10 @@ pub(crate) struct LeaderData {
 }
 
 impl LeaderData {
-    pub(crate) fn new(header: ShardHeader, seed: u64) -> Self {
+    pub(crate) fn new(header: ShardHeader, seed: u64, cache_bytes: usize) -> Self {
         Self {
             overlay: ChangeOverlay::default(),
+            cache: RowCache::new(cache_bytes),
             header,
             header_changed: false,
             header_undo: Vec::new(),
@@ -87,6 +91,13 @@ impl LeaderData {
             tracks_keys: false,
             touched: Vec::new(),
             replaced: Vec::new(),
+        }
+    }
+
+    /// Drops the oldest batch, after it was applied to the store.
+    pub(crate) fn on_batch_applied(&mut self) {
+        for (key, value) in self.overlay.take_oldest().writes {
+            self.cache.update(&key, value.as_deref());
         }
     }
 
@@ -403,6 +414,9 @@ impl<'a> Keyspace<'a> {
             self.operations += size_cost(changed.as_deref());
             return Ok(changed.clone());
         }
+        if let Some(value) = self.data.cache.get(key) {
+            return Ok(Some(Bytes::copy_from_slice(value)));
+        }
         if let Some((last, value)) = &self.last_read
             && last == key
         {
@@ -414,6 +428,9 @@ impl<'a> Keyspace<'a> {
             .get(key)
             .map_err(|error| self.on_read_error(error))?;
         self.operations += size_cost(value.as_deref());
+        if let Some(value) = &value {
+            self.data.cache.insert(key, value);
+        }
         self.last_read = Some((DataKey::from_slice(key), value.clone()));
         Ok(value)
     }

@@ -79,9 +79,8 @@ impl ChangeOverlay {
         self.sealed.push_back(core::mem::take(&mut self.open));
     }
 
-    /// Drops the oldest batch, after it was applied to the store.
-    pub(crate) fn drop_oldest(&mut self) {
-        self.sealed.pop_front();
+    pub(super) fn take_oldest(&mut self) -> ChangeBatch {
+        self.sealed.pop_front().unwrap_or_default()
     }
 
     fn newest_first(&self) -> impl Iterator<Item = &ChangeBatch> {

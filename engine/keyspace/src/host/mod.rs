@@ -68,7 +68,7 @@ pub struct HostOptions {
     /// Whether a log entry counts as stored only after an fsync. Otherwise the driver should fsync once per second.
     pub fsyncs_entries: bool,
     /// How much of the log to keep for slow followers, as a percentage of the limits. Tests lower it to force snapshots.
-    /// The pieces of snapshots and the parts of large batches get smaller by the same factor.
+    /// The pieces of snapshots, the parts of large batches and the row cache get smaller by the same factor.
     pub kept_log_percent: usize,
     /// A random number that differs each time the node starts.
     pub seed: u64,

@@ -11,7 +11,7 @@ use std::collections::{BTreeSet, VecDeque};
 use bytes::Bytes;
 use kvorum::base::mutant::Mutant;
 use kvorum::base::time::Mono;
-use kvorum::replication::{GroupOptions, Raft, Replicator as _};
+use kvorum::replication::{Raft, Replicator as _};
 use kvorum::{NodeId, Result};
 
 use super::blocked::{BlockedCommand, BlockedTable};
@@ -20,14 +20,14 @@ use super::watches::WatchTable;
 use super::work::{
     ClientWork, QueuedCommand, ShardMark, WatchedKey, WorkDone, WorkResult, WorkStep,
 };
-use super::{WorkOrigin, WorkResults};
+use super::{ReplicaSettings, WorkOrigin, WorkResults};
 use crate::commands::KeyspaceCall;
 use crate::data::{
     CommandContext, Fallible, Keyspace, LeaderData, ShardHeader, StoreRegion, ValueType,
 };
 use crate::limits::{
     BATCH_BYTES_MAX, BATCHES_IN_FLIGHT_MAX, HELD_REPLY_BYTES_MAX, REPLY_BYTES_MAX,
-    WORK_REPLY_BYTES_MAX,
+    ROW_CACHE_BYTES_MAX, WORK_REPLY_BYTES_MAX,
 };
 use crate::resp::{Protocol, Resp};
 
@@ -36,6 +36,8 @@ use crate::resp::{Protocol, Resp};
 const SWEEP_KEYS: usize = 256;
 /// The maximum number of extra keys in one sweep, so that a sweep never delays the clients for long.
 const SWEEP_KEYS_MAX: usize = 1 << 14;
+/// The number of pipelined commands whose first keys are prefetched together.
+const PREFETCHED_STEPS: usize = 32;
 /// The capacity to reserve for each step's reply, in bytes.
 const REPLY_BYTES_RESERVED: usize = 128;
 
@@ -102,16 +104,22 @@ impl ShardLeader {
         term: u64,
         now: Mono,
         region: StoreRegion<'_>,
-        options: GroupOptions,
+        settings: ReplicaSettings,
     ) -> Result<Self> {
+        let cache_bytes =
+            ROW_CACHE_BYTES_MAX / settings.shards / 100 * settings.kept_log_percent.clamp(1, 100);
         Ok(Self {
             term,
             since: now,
-            data: LeaderData::new(ShardHeader::load(region)?, options.seed ^ term),
+            data: LeaderData::new(
+                ShardHeader::load(region)?,
+                settings.raft.seed ^ term,
+                cache_bytes,
+            ),
             step: 0,
             watches: WatchTable::default(),
             blocked: BlockedTable::default(),
-            replies: match options.mutant {
+            replies: match settings.raft.mutant {
                 Some(Mutant::IgnoreToken) => ReplyTable::default(),
                 _ => ReplyTable::load(region)?,
             },
@@ -215,6 +223,13 @@ impl ShardLeader {
             self.step += 1;
             let mut keyspace = Keyspace::new(&mut self.data, view.region, view.context);
             (keyspace.db, keyspace.protocol) = (db, work.protocol);
+            if work.steps.len() > 1 && steps % PREFETCHED_STEPS == 0 {
+                let next = work.steps[steps..].iter().take(PREFETCHED_STEPS);
+                keyspace.prefetch(next.filter_map(|step| match step {
+                    WorkStep::Command(call) => call.words().get(1),
+                    _ => None,
+                }));
+            }
             let reply_start = replies.len();
             match step {
                 WorkStep::Command(call) => {
@@ -556,7 +571,7 @@ impl ShardLeader {
             .pop_front_if(|index| *index <= applied)
             .is_some()
         {
-            self.data.overlay.drop_oldest();
+            self.data.on_batch_applied();
             self.applied_batches += 1;
         }
         let (batch, round) = (self.applied_batches, self.confirmed_round);

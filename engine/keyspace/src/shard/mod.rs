@@ -697,7 +697,7 @@ impl ShardReplica {
                     status.hard.term,
                     now,
                     self.disk.region(),
-                    self.settings.raft,
+                    self.settings,
                 )?);
             }
         }
