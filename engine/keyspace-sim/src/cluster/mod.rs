@@ -62,6 +62,8 @@ pub struct Sim {
     pub delay_ms: u64,
     /// Whether each turn of a node takes a millisecond. Otherwise turns take no time.
     pub has_slow_turns: bool,
+    /// Whether the nodes that start from now on fsync each log entry.
+    pub fsyncs_entries: bool,
     pub password: Option<Bytes>,
     shards: usize,
     store_options: fn() -> Options,
@@ -115,6 +117,7 @@ impl Sim {
             loss: 0.0,
             delay_ms: 1,
             has_slow_turns: false,
+            fsyncs_entries: true,
             password: None,
             shards,
             store_options,
@@ -163,7 +166,7 @@ impl Sim {
             heartbeat: Duration::from_millis(50),
             election: Duration::from_millis(750),
             timeout: Duration::from_secs(3),
-            fsyncs_entries: true,
+            fsyncs_entries: self.fsyncs_entries,
             kept_log_percent: if self.members.len() > 1 { 1 } else { 100 },
             seed: self.rng.next_u64(),
         };

@@ -203,6 +203,14 @@ impl ShardDisk {
         }
     }
 
+    pub(super) fn has_spare_data(&self) -> Result<bool> {
+        Ok(self
+            .store
+            .prefix(&self.spare_region().prefix)?
+            .next()?
+            .is_some())
+    }
+
     /// Deletes whatever an interrupted snapshot transfer has left.
     pub(super) fn clear_spare_region(&self) -> Result<()> {
         let (prefix, mut batch) = (self.spare_region().prefix, WriteBatch::new());
@@ -238,12 +246,39 @@ impl ShardDisk {
 
     /// Applies committed entries atomically, and returns the messages that they publish.
     pub(super) fn apply(&mut self, entries: &[LogEntry]) -> Result<Vec<[Bytes; 2]>> {
-        let (mut state, mut published) = (self.state.clone(), Vec::new());
+        self.batch.clear();
+        self.write_changes(self.state.clone(), entries, Durability::Memory)
+    }
+
+    /// Applies the entry after the last one without storing it, and leaves the stored log empty.
+    pub(super) fn apply_unlogged(&mut self, entry: &LogEntry) -> Result<Vec<[Bytes; 2]>> {
+        self.batch.clear();
+        if self.last > self.state.base.index {
+            self.batch.delete_range(
+                self.log_key(self.state.base.index),
+                self.log_key(self.last + 1),
+            );
+        }
+        let state = StoredReplica {
+            base: entry.position,
+            ..self.state.clone()
+        };
+        let published = self.write_changes(state, core::slice::from_ref(entry), Durability::Os)?;
+        self.last = entry.position.index;
+        Ok(published)
+    }
+
+    fn write_changes(
+        &mut self,
+        mut state: StoredReplica,
+        entries: &[LogEntry],
+        durability: Durability,
+    ) -> Result<Vec<[Bytes; 2]>> {
+        let mut published = Vec::new();
         let region = StoreRegion {
             store: &self.store,
             prefix: self.region().prefix,
         };
-        self.batch.clear();
         for entry in entries {
             match &entry.payload {
                 Payload::Noop => {}
@@ -255,7 +290,7 @@ impl ShardDisk {
             state.applied = entry.position.index;
         }
         state.put(self.shard, &mut self.batch);
-        self.store.write(&self.batch, Durability::Memory)?;
+        self.store.write(&self.batch, durability)?;
         self.state = state;
         Ok(published)
     }

@@ -22,7 +22,7 @@ use kvorum::base::time::Mono;
 use kvorum::replication::raft::{CATCH_UP_BYTES_MAX, CATCH_UP_ENTRIES_MAX};
 use kvorum::replication::{
     GroupConfig, GroupMessage, GroupOptions, GroupRole, GroupStatus, LogEntry, LogPosition,
-    PeerProgress, Raft, RaftMessage, ReadOutcome, Ready, ReplicaId, Replicator as _,
+    Payload, PeerProgress, Raft, RaftMessage, ReadOutcome, Ready, ReplicaId, Replicator as _,
 };
 use kvorum::ring::SLOTS;
 use kvorum::storage::{Durability, Store};
@@ -138,6 +138,10 @@ impl ShardReplica {
         now: Mono,
     ) -> Result<Self> {
         let (disk, durable) = ShardDisk::open(store, shard as u8)?;
+        if disk.has_spare_data().unwrap_or(false) {
+            // This only frees space, so a full or damaged disk needn't keep the node from starting.
+            drop(disk.clear_spare_region());
+        }
         let applied = durable
             .entries
             .iter()
@@ -614,6 +618,25 @@ impl ShardReplica {
             || write.hard != self.disk.state.hard
             || write.snapshot.is_some()
             || !self.unsynced.is_empty();
+        // The only member commits an entry by storing it. Writing just the effects does the same with half the bytes.
+        if let [
+            entry @ LogEntry {
+                payload: Payload::Command(_),
+                ..
+            },
+        ] = &write.entries[..]
+            && !needs_fsync
+            && self.leader.is_some()
+            && self.is_alone()
+            && [self.applied() + 1, self.last_index()] == [entry.position.index; 2]
+            && batch_part(entry).is_none()
+        {
+            out.published.extend(self.disk.apply_unlogged(entry)?);
+            self.kept_bytes += entry.command_bytes();
+            self.raft.persisted(now, write.id);
+            self.ready.write = None;
+            return Ok(true);
+        }
         // If an fsync follows, leave the write in the store's buffer. The fsync flushes that buffer, which saves this
         // thread a `write` system call.
         self.disk.append(
@@ -641,6 +664,10 @@ impl ShardReplica {
 
     /// Applies the committed entries, and returns whether there were any.
     fn apply_committed(&mut self, now: Mono, out: &mut ShardOutput) -> Result<bool> {
+        // `store_write` may already have applied an entry.
+        self.ready
+            .committed
+            .retain(|entry| entry.position.index > self.disk.state.applied);
         if self.ready.write.is_some() || self.ready.committed.is_empty() {
             return Ok(false);
         }

@@ -1,5 +1,7 @@
 //! A follower catches up from a streamed snapshot while clients change the data. The first leader is n1.
 
+use kvorum_keyspace::resp::Resp;
+
 use crate::cluster::Sim;
 
 const KEYS: u64 = 2500;
@@ -64,6 +66,15 @@ fn a_transfer_starts_over_when_the_receiver_crashes() {
     refill(|sim| {
         sim.crash(3);
         sim.start(3);
+        assert!(
+            sim.process(3)
+                .store
+                .prefix(b"\x001")
+                .unwrap()
+                .next()
+                .unwrap()
+                .is_none()
+        );
     });
 }
 
@@ -73,4 +84,35 @@ fn a_leader_that_needs_the_receiver_for_its_majority_can_still_refill_it() {
         sim.kill(1);
         sim.run_ms(3000);
     });
+}
+
+#[test]
+fn a_single_node_that_stores_no_log_restarts_and_refills_a_new_member() {
+    let mut sim = Sim::single();
+    sim.fsyncs_entries = false;
+    for round in 0..3 {
+        // The process ends without a power failure.
+        sim.machine(1).process = None;
+        sim.start(1);
+        for count in 1..=20 {
+            assert_eq!(sim.ask(&["INCR", "n"]), Resp::Integer(20 * round + count));
+        }
+        assert!(
+            sim.process(1)
+                .store
+                .prefix(b"\0l")
+                .unwrap()
+                .next()
+                .unwrap()
+                .is_none()
+        );
+    }
+    sim.members.insert(2);
+    sim.start(2);
+    while !sim.is_settled() {
+        assert!(matches!(sim.ask(&["INCR", "n"]), Resp::Integer(..10_000)));
+        sim.step();
+    }
+    sim.run_ms(200);
+    assert!(contents(&sim, 1) == contents(&sim, 2));
 }

@@ -104,3 +104,25 @@ fn a_command_that_exceeds_a_limit_changes_nothing() {
         "-ERR; -ERR; -ERR; 0; 10000; -ERR"
     );
 }
+
+#[test]
+fn reads_follow_writes_of_any_size_while_the_row_cache_fills_and_empties() {
+    let mut sim = Sim::three_nodes(1);
+    sim.delay_ms = 0;
+    let mut model = vec![Resp::Nil; 20];
+    for step in 0..4000 {
+        let at = sim.rng.below(20) as usize;
+        let (key, value) = (
+            format!("k{at}"),
+            format!("{step:04}").repeat(sim.rng.below(280) as usize),
+        );
+        assert_eq!(sim.ask(&["GET", &key]), model[at], "step {step}");
+        model[at] = if sim.rng.chance(0.3) {
+            sim.ask(&["DEL", &key]);
+            Resp::Nil
+        } else {
+            sim.ask(&["SET", &key, &value]);
+            Resp::Bulk(value.into())
+        };
+    }
+}
