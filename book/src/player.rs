@@ -45,13 +45,13 @@ const SCRIPTS: [&str; 20] = [
     "player/bench.js",
 ];
 
-pub(crate) fn engine_script() -> String {
-    module_script("engine", ENGINE)
+pub(crate) fn engine_wasm_script() -> String {
+    wrap_wasm_in_script("engine", ENGINE)
 }
 
 /// Wraps a WebAssembly module in a JavaScript file, because a page opened from disk can load scripts but can't read
 /// other local files.
-pub(crate) fn module_script(name: &str, gzipped: &[u8]) -> String {
+pub(crate) fn wrap_wasm_in_script(name: &str, gzipped: &[u8]) -> String {
     format!(
         "kvorum.files.{name} = \"{}\";\n",
         BASE64_STANDARD.encode(gzipped)
@@ -88,7 +88,7 @@ pub fn player_page(title: &str, script: &str) -> Result<String, BookError> {
         script = escape(&script),
         styles = STYLES.map(theme_file).concat(),
         page = theme_file("page.js"),
-        engine = engine_script(),
+        engine = engine_wasm_script(),
         scripts = SCRIPTS.map(theme_file).concat(),
     ))
 }

@@ -27,12 +27,12 @@ use crate::exit::{Exit, Stop};
 pub fn store(args: &StoreArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     match &args.action {
         StoreAction::Stats(folder) => stats::print_stats(&folder.path, terminal),
-        StoreAction::Verify(folder) => maintenance::verify(&folder.path, terminal),
+        StoreAction::Verify(folder) => maintenance::verify_store(&folder.path, terminal),
         StoreAction::Dump {
             folder,
             prefix,
             limit,
-        } => dump::dump(&folder.path, prefix, *limit, terminal),
+        } => dump::dump_store(&folder.path, prefix, *limit, terminal),
         StoreAction::Put { folder, key, value } => fill::put(&folder.path, key, value, terminal),
         StoreAction::Get { folder, key } => dump::get(&folder.path, key, terminal),
         StoreAction::Load {
@@ -40,8 +40,8 @@ pub fn store(args: &StoreArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
             file,
             options,
         } => fill::load(&folder.path, file, *options, terminal),
-        StoreAction::Compact(folder) => maintenance::compact(&folder.path, terminal),
-        StoreAction::Repair(folder) => maintenance::repair(&folder.path, terminal),
+        StoreAction::Compact(folder) => maintenance::compact_store(&folder.path, terminal),
+        StoreAction::Repair(folder) => maintenance::repair_store(&folder.path, terminal),
     }
 }
 
@@ -109,12 +109,12 @@ fn existing_store_error(path: &Path, why: Error) -> Stop {
 fn repair_hint(path: &Path) -> String {
     format!(
         "To recover the intact data: {}",
-        command_line("repair", path)
+        store_command_line("repair", path)
     )
 }
 
 /// Returns the shell command that runs `kvorum store <action>` on `path`.
-fn command_line(action: &str, path: &Path) -> String {
+fn store_command_line(action: &str, path: &Path) -> String {
     let path = path.display().to_string();
     format!("{} store {action} {}", name(), quoted(&path))
 }

@@ -2,7 +2,7 @@
 
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd};
 
-use crate::place::{find_section, slug};
+use crate::place::{find_section, heading_to_slug};
 
 /// The maximum length of an excerpt in characters, which is about twelve terminal lines. The first block is always
 /// included in full.
@@ -71,7 +71,7 @@ fn section_blocks(markdown: &str, heading: Option<&str>) -> Vec<String> {
                 if is_there && !reader.blocks.is_empty() {
                     break;
                 }
-                is_there |= heading.is_some_and(|heading| heading == slug(&title));
+                is_there |= heading.is_some_and(|heading| heading == heading_to_slug(&title));
             }
             Event::Text(text) | Event::Code(text) if title.is_some() => {
                 title.get_or_insert_default().push_str(&text);

@@ -32,11 +32,11 @@ pub(crate) fn find_section(anchor: &str) -> Option<(&'static str, Option<&str>)>
 /// Returns the URL slug of each heading in a Markdown text.
 fn heading_slugs(text: &str) -> impl Iterator<Item = String> {
     let headings = text.lines().filter(|line| line.starts_with('#'));
-    headings.map(|line| slug(line.trim_start_matches('#')))
+    headings.map(|line| heading_to_slug(line.trim_start_matches('#')))
 }
 
 /// Converts a heading to the URL slug that the book uses for it.
-pub(crate) fn slug(title: &str) -> String {
+pub(crate) fn heading_to_slug(title: &str) -> String {
     let is_kept = |c: &char| c.is_alphanumeric() || matches!(c, ' ' | '-' | '_');
     let title = title.trim().to_lowercase();
     let kept: String = title.chars().filter(is_kept).collect();

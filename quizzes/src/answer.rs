@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::bank::{Body, PrintReading, Scale};
 use crate::drawn::DrawnQuestion;
-use crate::template::number_text;
+use crate::template::format_number;
 use crate::typed;
 
 /// A learner's answer. Positions are 1-based and refer to the order of [`DrawnQuestion::options`].
@@ -102,12 +102,12 @@ impl DrawnQuestion<'_> {
         }
         let key = match &self.question().body {
             Body::Numeric { answer, .. } => Some(self.evaluate_validated(answer)),
-            _ => self.printed_number().ok().flatten(),
+            _ => self.number_from_script_output().ok().flatten(),
         };
         if key.is_none_or(|key| key <= 1.0 || (value - key).abs() <= scale.tolerance) {
             return Ok(value);
         }
-        let share = number_text(value * 100.0);
+        let share = format_number(value * 100.0);
         Err(format!(
             "the answer is a percentage, so did you mean {share}? Type {}, such as {share}, or {line}% if you \
              really mean less than 1%",

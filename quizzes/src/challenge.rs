@@ -21,7 +21,7 @@ pub struct Challenge {
 impl Challenge {
     /// Returns the difficulty and guessing probability of a question.
     #[must_use]
-    pub fn for_question(question: &Question) -> Self {
+    pub fn estimate_for_question(question: &Question) -> Self {
         let guess = match &question.body {
             Body::Single(choices) => 1.0 / choices.len() as f64,
             // A guess can be any non-empty subset of the options.
@@ -56,10 +56,10 @@ pub fn typical_answer_ms(question: &Question) -> i64 {
 }
 
 impl Challenge {
-    /// The old name of [`Self::for_question`].
-    #[deprecated(since = "0.2.0", note = "renamed to `for_question`")]
+    /// The old name of [`Self::estimate_for_question`].
+    #[deprecated(since = "0.2.0", note = "renamed to `estimate_for_question`")]
     #[must_use]
     pub fn of(question: &Question) -> Self {
-        Self::for_question(question)
+        Self::estimate_for_question(question)
     }
 }

@@ -10,7 +10,7 @@ use crate::answer::AnswerInput;
 use crate::bank::{Body, Misconception, ParamValue, PrintReading, Question, WrongAnswer};
 use crate::formula::{self, FormulaError};
 use crate::lesson::hint_reference;
-use crate::template::{fill_placeholders, number_text};
+use crate::template::{fill_placeholders, format_number};
 
 /// The variant of a question that one seed generates.
 #[derive(Clone, Debug)]
@@ -113,7 +113,7 @@ impl<'a> DrawnQuestion<'a> {
     }
 
     /// Returns the index in the bank of the option shown at the 1-based `position`.
-    pub(crate) fn bank_index(&self, position: usize) -> Option<usize> {
+    pub(crate) fn option_index_in_bank(&self, position: usize) -> Option<usize> {
         self.order.get(position.checked_sub(1)?).copied()
     }
 
@@ -153,7 +153,7 @@ impl<'a> DrawnQuestion<'a> {
     /// # Errors
     /// Returns [`FormulaError`] if the formula is invalid or uses an unknown name.
     pub fn evaluate(&self, formula: &str) -> Result<f64, FormulaError> {
-        formula::evaluate(formula, &self.numbers)
+        formula::evaluate_formula(formula, &self.numbers)
     }
 
     /// Returns the text of `formula` with this variant's values substituted for the names.
@@ -202,7 +202,7 @@ pub(crate) fn bind_parameters<'v>(
     for (name, value) in drawn {
         match value {
             ParamValue::Number(number) => {
-                words.insert(name.to_owned(), number_text(*number));
+                words.insert(name.to_owned(), format_number(*number));
                 numbers.insert(name.to_owned(), *number);
             }
             ParamValue::Word(word) => {
@@ -212,8 +212,8 @@ pub(crate) fn bind_parameters<'v>(
     }
     let parameters = numbers.clone();
     for (name, formula) in derived {
-        let value = formula::evaluate(formula, &parameters)?;
-        words.insert(name.clone(), number_text(value));
+        let value = formula::evaluate_formula(formula, &parameters)?;
+        words.insert(name.clone(), format_number(value));
         numbers.insert(name.clone(), value);
     }
     Ok((words, numbers))

@@ -10,13 +10,14 @@ use crate::{Attempt, AttemptKind};
 const READ: &str = "/read";
 
 /// Returns whether `attempt` only marks a lesson as read, and so isn't an answer to anything.
-pub(crate) fn is_read_mark(attempt: &Attempt) -> bool {
+pub(crate) fn marks_lesson_as_read(attempt: &Attempt) -> bool {
     attempt.kind == AttemptKind::Poll && attempt.item.ends_with(READ)
 }
 
 /// Returns whether `attempt` shows that the learner reached the end of its lesson.
 pub(crate) fn finishes_lesson(attempt: &Attempt) -> bool {
-    is_read_mark(attempt) || attempt.kind == AttemptKind::Poll && attempt.item.ends_with("/closing")
+    marks_lesson_as_read(attempt)
+        || attempt.kind == AttemptKind::Poll && attempt.item.ends_with("/closing")
 }
 
 /// Returns the attempt that marks a lesson as read.

@@ -26,7 +26,7 @@ pub struct FormulaError {
 ///
 /// # Errors
 /// Returns [`FormulaError`] for a syntax error, an unknown name, or a result that isn't finite.
-pub fn evaluate(formula: &str, names: &BTreeMap<String, f64>) -> Result<f64, FormulaError> {
+pub fn evaluate_formula(formula: &str, names: &BTreeMap<String, f64>) -> Result<f64, FormulaError> {
     let mut reader = FormulaReader {
         formula,
         rest: formula,
@@ -226,7 +226,7 @@ mod tests {
 
     fn value(formula: &str) -> Result<f64, FormulaError> {
         let names = BTreeMap::from([("nodes".to_owned(), 4.0), ("k_2".to_owned(), 3.0)]);
-        evaluate(formula, &names)
+        evaluate_formula(formula, &names)
     }
 
     #[test]

@@ -69,7 +69,7 @@ pub fn answer(
         answer: verdict.answer.clone(),
         right: verdict.right,
         misconceptions: misconception_ids(&verdict),
-        challenge: Some(Challenge::for_question(question)),
+        challenge: Some(Challenge::estimate_for_question(question)),
         ..circumstances.new_attempt(AttemptKind::Quiz, question.id.to_string(), question.lesson)
     })?;
     Ok(RecordedVerdict { attempt, verdict })
@@ -80,7 +80,7 @@ pub fn answer(
 ///
 /// # Errors
 /// Returns [`QuizError::Record`] if the answer can't be saved.
-pub fn concede(
+pub fn save_dont_know_answer(
     record: &dyn AnswerStore,
     asked: &DrawnQuestion<'_>,
     circumstances: &Circumstances,
@@ -90,7 +90,7 @@ pub fn concede(
         revision: question.revision.clone(),
         seed: asked.seed(),
         answer: "(I don't know)".to_owned(),
-        challenge: Some(Challenge::for_question(question)),
+        challenge: Some(Challenge::estimate_for_question(question)),
         ..circumstances.new_attempt(AttemptKind::Quiz, question.id.to_string(), question.lesson)
     })
 }
@@ -142,3 +142,7 @@ fn misconception_ids(verdict: &AnswerVerdict) -> Vec<String> {
         .map(|misconception| misconception.id.clone())
         .collect()
 }
+
+/// The old name of [`save_dont_know_answer`].
+#[deprecated(since = "0.2.0", note = "renamed to `save_dont_know_answer`")]
+pub use save_dont_know_answer as concede;

@@ -34,7 +34,7 @@ pub fn lesson_title(number: u8) -> Option<&'static str> {
 }
 
 /// Returns the lesson that `anchor` is in. A question of any `lesson` can link to a deep dive of the staff-level chapter.
-fn anchor_lesson(lesson: u8, anchor: &str) -> u8 {
+fn lesson_for_anchor(lesson: u8, anchor: &str) -> u8 {
     let number = anchor.get(..2).and_then(|number| number.parse().ok());
     number
         .filter(|number| *number == STAFF_CHAPTER)
@@ -43,7 +43,7 @@ fn anchor_lesson(lesson: u8, anchor: &str) -> u8 {
 
 /// Formats an anchor as a reading reference, such as `lesson 2, Consistent Hashing: "A ring"`.
 pub(crate) fn reading_reference(lesson: u8, anchor: &str) -> String {
-    let lesson = anchor_lesson(lesson, anchor);
+    let lesson = lesson_for_anchor(lesson, anchor);
     let title = lesson_title(lesson).unwrap_or_default();
     match anchor_heading(anchor) {
         Some(heading) => format!("lesson {lesson}, {title}: \"{heading}\""),
@@ -54,7 +54,7 @@ pub(crate) fn reading_reference(lesson: u8, anchor: &str) -> String {
 /// Returns the last sentence of a hint, which points to the lesson. It names the heading, because the learner may
 /// already be on the lesson's page.
 pub(crate) fn hint_reference(lesson: u8, anchor: &str) -> String {
-    let lesson = anchor_lesson(lesson, anchor);
+    let lesson = lesson_for_anchor(lesson, anchor);
     match anchor_heading(anchor) {
         Some(heading) => format!("Lesson {lesson} covers this under \"{heading}\"."),
         None => format!("Lesson {lesson} covers this."),

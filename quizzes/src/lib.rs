@@ -139,8 +139,13 @@ pub use finished::{finished_lessons, mark_lesson_read};
 pub use finished::{lessons_finished_in, read_mark};
 pub use formula::FormulaError;
 pub use grade::phrase;
-pub use grade::{AnswerVerdict, GradeError, Note, Partial, TOLERANCE, agrees, number_in};
-pub use keep::{Circumstances, RecordedVerdict, answer, concede, mark, regrade_as_correct};
+pub use grade::{
+    AnswerVerdict, GradeError, Note, Partial, TOLERANCE, agrees, number_in, prediction_matches,
+};
+pub use keep::{
+    Circumstances, RecordedVerdict, answer, concede, mark, regrade_as_correct,
+    save_dont_know_answer,
+};
 #[cfg(feature = "record")]
 pub use kvorum::live::SystemClock;
 #[cfg(feature = "record")]

@@ -29,7 +29,7 @@ pub(crate) fn fill_placeholders(
 }
 
 /// Formats a number for display. Integers are shown exactly, and other numbers with four significant digits.
-pub(crate) fn number_text(number: f64) -> String {
+pub(crate) fn format_number(number: f64) -> String {
     const SIGNIFICANT: i32 = 4;
     if number == number.trunc() && number.abs() < 1e15 {
         return format!("{number}");
@@ -44,9 +44,9 @@ pub(crate) fn number_text(number: f64) -> String {
     }
 }
 
-/// Like [`number_text`], but with commas as thousands separators.
+/// Like [`format_number`], but with commas as thousands separators.
 pub(crate) fn format_with_commas(number: f64) -> String {
-    let text = number_text(number);
+    let text = format_number(number);
     let (whole, fraction) = text.split_at(text.find('.').unwrap_or(text.len()));
     let mut grouped = String::new();
     for (at, digit) in whole.char_indices() {
@@ -92,7 +92,7 @@ mod tests {
             (-2.5, "-2.5"),
             (1e20, "100000000000000000000"),
         ] {
-            assert_eq!(number_text(number), text);
+            assert_eq!(format_number(number), text);
         }
         for (number, text) in [
             (999.0, "999"),

@@ -7,7 +7,7 @@ use crate::attempt::{Attempt, AttemptKind, StoredAttempt};
 use crate::bank::revision::hash_text;
 use crate::bank::{Poll, PollSide, Vote};
 use crate::error::QuizError;
-use crate::grade::agrees;
+use crate::grade::prediction_matches;
 use crate::keep::Circumstances;
 
 /// Identifies the opening or the closing question of a lesson's poll.
@@ -144,7 +144,7 @@ impl LabLine<'_> {
         misconception: Option<&str>,
         circumstances: &Circumstances,
     ) -> Result<Predicted, QuizError> {
-        let right = agrees(self.printed, prediction);
+        let right = prediction_matches(self.printed, prediction);
         let shown = misconception.filter(|_| !right).map(str::to_owned);
         let attempt = record.keep(&Attempt {
             revision: hash_text(self.printed),

@@ -11,7 +11,7 @@ use pyo3::exceptions::{PyOverflowError, PyTypeError};
 use pyo3::prelude::*;
 use pyo3::types::{PyBool, PyBytes, PyDelta, PyString};
 
-use crate::errors::{invalid_argument, wrong_type};
+use crate::errors::{invalid_argument, wrong_type_error};
 
 /// The maximum number of characters of a rejected argument to show in an error message.
 const SHOWN_CHARS_MAX: usize = 40;
@@ -27,7 +27,7 @@ pub fn extract_bytes<'a>(name: &str, given: &'a Bound<'_, PyAny>) -> PyResult<&'
                 "{name} is a str that cannot be encoded as UTF-8 (a lone surrogate); pass bytes instead"
             ))
         }),
-        Err(_) => Err(wrong_type(name, "bytes or str", given)),
+        Err(_) => Err(wrong_type_error(name, "bytes or str", given)),
     }
 }
 
@@ -44,7 +44,7 @@ pub fn extract_unsigned<T: TryFrom<u64>>(name: &str, given: &Bound<'_, PyAny>) -
         Ok(number) => T::try_from(number).map_err(|_| refused()),
         Err(error) if error.is_instance_of::<PyOverflowError>(given.py()) => Err(refused()),
         Err(error) if error.is_instance_of::<PyTypeError>(given.py()) => {
-            Err(wrong_type(name, "a whole number", given))
+            Err(wrong_type_error(name, "a whole number", given))
         }
         Err(error) => Err(error),
     }
@@ -70,7 +70,7 @@ pub fn extract_i64(name: &str, given: &Bound<'_, PyAny>) -> PyResult<i64> {
             ));
         }
         match error.is_instance_of::<PyTypeError>(given.py()) {
-            true => wrong_type(name, "a whole number", given),
+            true => wrong_type_error(name, "a whole number", given),
             false => error,
         }
     })
@@ -91,7 +91,7 @@ fn extract_duration_up_to(most: u64, name: &str, given: &Bound<'_, PyAny>) -> Py
         true => given.call_method0("total_seconds")?.extract()?,
         false => float(name, given).map_err(|error| {
             match error.is_instance_of::<PyTypeError>(given.py()) {
-                true => wrong_type(name, "a number of seconds or a timedelta", given),
+                true => wrong_type_error(name, "a number of seconds or a timedelta", given),
                 false => error,
             }
         })?,
@@ -120,7 +120,7 @@ pub fn extract_choice<T: Copy>(
     words: &[(&str, T)],
 ) -> PyResult<T> {
     let Ok(text) = given.cast::<PyString>() else {
-        return Err(wrong_type(name, "a str", given));
+        return Err(wrong_type_error(name, "a str", given));
     };
     let text = text.to_string_lossy();
     let known = words.iter().find(|(word, _)| *word == text);
@@ -139,7 +139,7 @@ pub fn extract_bool(name: &str, given: &Bound<'_, PyAny>) -> PyResult<bool> {
     given
         .cast::<PyBool>()
         .map(|truth| truth.is_true())
-        .map_err(|_| wrong_type(name, "True or False", given))
+        .map_err(|_| wrong_type_error(name, "True or False", given))
 }
 
 /// Extracts a float. An integer that is too large for a float becomes infinity.
@@ -147,7 +147,7 @@ pub fn float(name: &str, given: &Bound<'_, PyAny>) -> PyResult<f64> {
     match given.extract::<f64>() {
         Err(error) if error.is_instance_of::<PyOverflowError>(given.py()) => Ok(f64::INFINITY),
         Err(error) if error.is_instance_of::<PyTypeError>(given.py()) => {
-            Err(wrong_type(name, "a number", given))
+            Err(wrong_type_error(name, "a number", given))
         }
         number => number,
     }
@@ -168,7 +168,7 @@ fn truncated_str(given: &Bound<'_, PyAny>) -> String {
 /// Parses a `str` into an engine type, such as a node or zone name.
 pub fn parse_name<T: FromStr<Err: Display>>(name: &str, given: &Bound<'_, PyAny>) -> PyResult<T> {
     let Ok(text) = given.cast::<PyString>() else {
-        return Err(wrong_type(name, "a str", given));
+        return Err(wrong_type_error(name, "a str", given));
     };
     text.to_string_lossy()
         .parse()
@@ -179,11 +179,11 @@ pub fn parse_name<T: FromStr<Err: Display>>(name: &str, given: &Bound<'_, PyAny>
 pub fn extract_nodes(name: &str, given: &Bound<'_, PyAny>) -> PyResult<Vec<NodeId>> {
     let wanted = "a list of nodes, like ['n1', 'n2']";
     if given.is_instance_of::<PyString>() || given.is_instance_of::<PyBytes>() {
-        return Err(wrong_type(name, wanted, given));
+        return Err(wrong_type_error(name, wanted, given));
     }
     given
         .try_iter()
-        .map_err(|_| wrong_type(name, wanted, given))?
+        .map_err(|_| wrong_type_error(name, wanted, given))?
         .map(|node| parse_name(name, &node?))
         .collect()
 }
@@ -192,11 +192,11 @@ pub fn extract_nodes(name: &str, given: &Bound<'_, PyAny>) -> PyResult<Vec<NodeI
 pub fn extract_keys(name: &str, given: &Bound<'_, PyAny>) -> PyResult<Vec<Vec<u8>>> {
     let wanted = "a list of keys, like ['cart', 'seat']";
     if given.is_instance_of::<PyString>() || given.is_instance_of::<PyBytes>() {
-        return Err(wrong_type(name, wanted, given));
+        return Err(wrong_type_error(name, wanted, given));
     }
     given
         .try_iter()
-        .map_err(|_| wrong_type(name, wanted, given))?
+        .map_err(|_| wrong_type_error(name, wanted, given))?
         // An iterable without a length may be endless. One key beyond the limit makes the engine reject the batch.
         .take(given.len().unwrap_or(BATCH_KEYS_MAX + 1))
         .map(|key| extract_bytes("key", &key?).map(<[u8]>::to_vec))

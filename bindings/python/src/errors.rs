@@ -88,7 +88,7 @@ pub fn invalid_argument(detail: impl Into<String>) -> PyErr {
 }
 
 /// Returns a `TypeError` that says that the argument `name` must be `wanted`.
-pub fn wrong_type(name: &str, wanted: &str, given: &Bound<'_, PyAny>) -> PyErr {
+pub fn wrong_type_error(name: &str, wanted: &str, given: &Bound<'_, PyAny>) -> PyErr {
     let given = given.get_type().name().map_or_else(
         |_| "something else".to_owned(),
         |name| name.to_string_lossy().into_owned(),

@@ -11,7 +11,7 @@ use crate::convert::{
     extract_bool, extract_bytes, extract_duration, extract_level, extract_nodes, extract_ttl,
     extract_unsigned, parse_name,
 };
-use crate::errors::{invalid_argument, wrong_type};
+use crate::errors::{invalid_argument, wrong_type_error};
 use crate::read::Context;
 
 /// The `**kwargs` dict of a Python call, or `None` if there were no keyword arguments.
@@ -26,14 +26,14 @@ pub struct WriteKeywords {
 
 impl WriteKeywords {
     /// Returns the engine's options, with `wait` converted to a write level.
-    pub fn resolve(mut self, cluster: &Cluster) -> kvorum::Result<PutOptions> {
+    pub fn to_engine_options(mut self, cluster: &Cluster) -> kvorum::Result<PutOptions> {
         if let Some(replicas) = self.wait {
             self.options.write = Some(cluster.wait_level(replicas)?);
         }
         Ok(self.options)
     }
 
-    fn set(&mut self, method: &str, name: &str, value: &Bound<'_, PyAny>) -> PyResult<()> {
+    fn set_keyword(&mut self, method: &str, name: &str, value: &Bound<'_, PyAny>) -> PyResult<()> {
         match name {
             "wait" => self.wait = Some(extract_unsigned(name, value)?),
             _ => put_option(&mut self.options, method, name, value)?,
@@ -50,14 +50,16 @@ impl WriteKeywords {
 /// Parses the keyword arguments of `put()` and `delete()`. `delete()` does not accept `ttl`.
 pub fn parse_write_options(method: &str, keywords: Keywords<'_, '_>) -> PyResult<WriteKeywords> {
     let mut options = WriteKeywords::default();
-    for_each_keyword(keywords, |name, value| options.set(method, name, value))?;
+    for_each_keyword(keywords, |name, value| {
+        options.set_keyword(method, name, value)
+    })?;
     Ok(options)
 }
 
 /// Parses the keyword arguments of a CRDT update, which are the write options except `context`, `ttl` and `wait`.
 pub fn parse_update_options(method: &str, keywords: Keywords<'_, '_>) -> PyResult<PutOptions> {
     for_each_keyword(keywords, |name, _| match name {
-        "context" | "wait" => Err(unexpected_keyword(method, name)),
+        "context" | "wait" => Err(unexpected_keyword_error(method, name)),
         _ => Ok(()),
     })?;
     Ok(parse_write_options(method, keywords)?.options)
@@ -68,8 +70,8 @@ pub fn sum(method: &str, keywords: Keywords<'_, '_>) -> PyResult<(Vec<Condition>
     let (mut conditions, mut options) = (Vec::new(), WriteKeywords::default());
     for_each_keyword(keywords, |name, value| match name {
         _ if name.starts_with("if_") => parse_condition(&mut conditions, method, name, value),
-        "context" => Err(unexpected_keyword(method, name)),
-        _ => options.set(method, name, value),
+        "context" => Err(unexpected_keyword_error(method, name)),
+        _ => options.set_keyword(method, name, value),
     })?;
     Ok((conditions, options))
 }
@@ -81,7 +83,7 @@ pub fn parse_cas_options(
     keywords: Keywords<'_, '_>,
 ) -> PyResult<(Vec<Condition>, WriteKeywords)> {
     for_each_keyword(keywords, |name, _| match name {
-        "write" | "to" | "session" => Err(unexpected_keyword(method, name)),
+        "write" | "to" | "session" => Err(unexpected_keyword_error(method, name)),
         _ => Ok(()),
     })?;
     sum(method, keywords)
@@ -91,7 +93,7 @@ pub fn parse_cas_options(
 pub fn parse_lease_options(method: &str, keywords: Keywords<'_, '_>) -> PyResult<PutOptions> {
     for_each_keyword(keywords, |name, _| match name {
         "via" | "timeout" | "table" => Ok(()),
-        _ => Err(unexpected_keyword(method, name)),
+        _ => Err(unexpected_keyword_error(method, name)),
     })?;
     Ok(parse_write_options(method, keywords)?.options)
 }
@@ -114,7 +116,7 @@ fn put_option(
         "token" => options.token = Some(extract_unsigned(name, value)?),
         "to" => options.to = extract_nodes(name, value)?,
         "session" => options.session = Some(extract_string(name, value)?),
-        _ => return Err(unexpected_keyword(method, name)),
+        _ => return Err(unexpected_keyword_error(method, name)),
     }
     Ok(())
 }
@@ -132,7 +134,7 @@ pub fn parse_condition(
         "if_absent" | "if_exists" => return Ok(()),
         "if_version" => Condition::Version(extract_unsigned(name, value)?),
         "if_value" => Condition::Value(Bytes::copy_from_slice(extract_bytes(name, value)?)),
-        _ => return Err(unexpected_keyword(method, name)),
+        _ => return Err(unexpected_keyword_error(method, name)),
     };
     conditions.push(condition);
     Ok(())
@@ -149,7 +151,7 @@ pub fn read(method: &str, keywords: Keywords<'_, '_>) -> PyResult<GetOptions> {
             "table" => options.table = Some(extract_string(name, value)?),
             "to" if method != "scan" => options.to = extract_nodes(name, value)?,
             "session" if method != "scan" => options.session = Some(extract_string(name, value)?),
-            _ => return Err(unexpected_keyword(method, name)),
+            _ => return Err(unexpected_keyword_error(method, name)),
         }
         Ok(())
     })?;
@@ -170,7 +172,7 @@ pub fn for_each_keyword(
 }
 
 /// Returns the `TypeError` for a keyword argument that `method` does not accept.
-pub fn unexpected_keyword(method: &str, name: &str) -> PyErr {
+pub fn unexpected_keyword_error(method: &str, name: &str) -> PyErr {
     PyTypeError::new_err(format!(
         "Cluster.{method}() got an unexpected keyword argument '{name}'"
     ))
@@ -179,13 +181,13 @@ pub fn unexpected_keyword(method: &str, name: &str) -> PyErr {
 fn extract_context(name: &str, value: &Bound<'_, PyAny>) -> PyResult<kvorum::blocking::Context> {
     match value.cast::<Context>() {
         Ok(context) => Ok(context.get().context.clone()),
-        Err(_) => Err(wrong_type(name, "a Context", value)),
+        Err(_) => Err(wrong_type_error(name, "a Context", value)),
     }
 }
 
 fn extract_string(name: &str, value: &Bound<'_, PyAny>) -> PyResult<String> {
     match value.cast::<PyString>() {
         Ok(text) => Ok(text.to_string_lossy().into_owned()),
-        Err(_) => Err(wrong_type(name, "a str", value)),
+        Err(_) => Err(wrong_type_error(name, "a str", value)),
     }
 }

@@ -159,7 +159,7 @@ impl PythonPart {
         })
     }
 
-    fn run<T>(&self, work: impl FnOnce(Python<'_>) -> PyResult<T>) -> Result<T, Raised> {
+    fn run_with_gil<T>(&self, work: impl FnOnce(Python<'_>) -> PyResult<T>) -> Result<T, Raised> {
         Python::attach(|py| {
             DECIDING.set(true);
             let done = work(py);
@@ -186,7 +186,7 @@ impl PartObject for PythonPart {
     }
 
     fn call(&self, method: &'static str, arguments: &[PartValue]) -> Result<PartValue, Raised> {
-        self.run(|py| {
+        self.run_with_gil(|py| {
             let arguments = to_python_tuple(py, arguments)?;
             let answer = self.object.bind(py).call_method1(method, arguments)?;
             from_python(&answer)
@@ -194,7 +194,7 @@ impl PartObject for PythonPart {
     }
 
     fn make(&self, arguments: &[PartValue]) -> Result<Arc<dyn PartObject>, Raised> {
-        let object = self.run(|py| {
+        let object = self.run_with_gil(|py| {
             let maker = self.maker.as_ref().unwrap_or(&self.object).bind(py);
             Ok(maker.call1(to_python_tuple(py, arguments)?)?.unbind())
         })?;
@@ -232,7 +232,7 @@ fn to_python<'py>(py: Python<'py>, value: &PartValue) -> PyResult<Bound<'py, PyA
         PartValue::Record(name, fields) => parts_module(py)?
             .getattr(*name)?
             .call1(to_python_tuple(py, fields)?)?,
-        PartValue::Vector(vector) => vector_object(py, vector.clone())?,
+        PartValue::Vector(vector) => to_python_vector(py, vector.clone())?,
         PartValue::Owners(owners) => {
             let owners = owners.clone();
             let owners = move |arguments: &Bound<'_, PyTuple>, _: Option<&Bound<'_, PyDict>>| {
@@ -245,7 +245,7 @@ fn to_python<'py>(py: Python<'py>, value: &PartValue) -> PyResult<Bound<'py, PyA
     })
 }
 
-fn vector_object(py: Python<'_>, vector: VersionVector) -> PyResult<Bound<'_, PyAny>> {
+fn to_python_vector(py: Python<'_>, vector: VersionVector) -> PyResult<Bound<'_, PyAny>> {
     Ok(Bound::new(py, Vector { vector })?.into_any())
 }
 

@@ -11,7 +11,7 @@ use pyo3::types::{PyBytes, PyDict, PyInt, PyMapping, PyString};
 
 use crate::caught::{run_interruptible, run_without_gil};
 use crate::convert::{self, extract_bytes, extract_unsigned, parse_name};
-use crate::errors::{Failure, invalid_argument, wrong_type};
+use crate::errors::{Failure, invalid_argument, wrong_type_error};
 use crate::trace::WIDTH_COLUMNS;
 
 /// The default number of replicas to highlight in a ring diagram.
@@ -50,15 +50,15 @@ impl PyRing {
 }
 
 /// Parses the `nodes` argument, which is either a list of names or a count N that stands for `n1` to `nN`.
-fn node_list(names: &mut NodeNames, given: &Bound<'_, PyAny>) -> PyResult<Vec<NodeId>> {
+fn extract_node_list(names: &mut NodeNames, given: &Bound<'_, PyAny>) -> PyResult<Vec<NodeId>> {
     if !given.is_instance_of::<PyInt>() {
         let wanted = "a number of nodes, or a list of names, like ['n1', 'n2']";
         if given.is_instance_of::<PyString>() || given.is_instance_of::<PyBytes>() {
-            return Err(wrong_type("nodes", wanted, given));
+            return Err(wrong_type_error("nodes", wanted, given));
         }
         let given = given
             .try_iter()
-            .map_err(|_| wrong_type("nodes", wanted, given))?;
+            .map_err(|_| wrong_type_error("nodes", wanted, given))?;
         return given
             .map(|node| intern_node_name(names, "nodes", &node?))
             .collect();
@@ -79,14 +79,14 @@ fn intern_node_name(
     given: &Bound<'_, PyAny>,
 ) -> PyResult<NodeId> {
     let Ok(name) = given.cast::<PyString>() else {
-        return Err(wrong_type(what, "a str", given));
+        return Err(wrong_type_error(what, "a str", given));
     };
     Ok(names.id(&name.to_string_lossy()).map_err(Failure::Engine)?)
 }
 
 /// Converts a Python mapping keyed by node name, applying `convert` to each value. Rejects names that are not in
 /// `nodes`.
-fn by_node<'py, T>(
+fn extract_node_map<'py, T>(
     name: &str,
     mapping: &Bound<'py, PyMapping>,
     (nodes, names): (&[NodeId], &mut NodeNames),
@@ -111,9 +111,13 @@ fn extract_weights(
     nodes: (&[NodeId], &mut NodeNames),
 ) -> PyResult<BTreeMap<NodeId, u32>> {
     let Ok(mapping) = given.cast::<PyMapping>() else {
-        return Err(wrong_type("weights", "a mapping like {'n1': 2}", given));
+        return Err(wrong_type_error(
+            "weights",
+            "a mapping like {'n1': 2}",
+            given,
+        ));
     };
-    by_node("weights", mapping, nodes, extract_unsigned)
+    extract_node_map("weights", mapping, nodes, extract_unsigned)
 }
 
 fn extract_zones(
@@ -129,13 +133,13 @@ fn extract_zones(
         return Ok(nodes.0.iter().copied().zip(zones).collect());
     }
     let Ok(mapping) = given.cast::<PyMapping>() else {
-        return Err(wrong_type(
+        return Err(wrong_type_error(
             "zones",
             "a number or a mapping like {'n1': 'z1'}",
             given,
         ));
     };
-    by_node("zones", mapping, nodes, parse_name)
+    extract_node_map("zones", mapping, nodes, parse_name)
 }
 
 /// Parses the optional key to highlight in a ring diagram, and the number of its replicas to show.
@@ -164,7 +168,7 @@ impl PyRing {
         zones: Option<&Bound<'_, PyAny>>,
     ) -> PyResult<Self> {
         let mut names = NodeNames::default();
-        let nodes = node_list(&mut names, nodes)?;
+        let nodes = extract_node_list(&mut names, nodes)?;
         let tokens = tokens.map_or(Ok(TOKENS), |tokens| extract_unsigned("tokens", tokens))?;
         let seed = seed.map_or(Ok(0), convert::extract_seed)?;
         let weights = weights
@@ -303,7 +307,7 @@ impl PyRing {
         let shown = parse_highlighted_key(key, n)?;
         let width = width.map_or(Ok(WIDTH_COLUMNS), |width| extract_unsigned("width", width))?;
         let text = run_without_gil(py, || Ok(draw::ring_text(&*self.ring, shown, width)))?;
-        Ok(self.names.told(text, str::to_owned))
+        Ok(self.names.substitute_names(text, str::to_owned))
     }
 
     /// Draws the ring as a standalone SVG document. With ``key``, also shows the clockwise walk to the key's ``n``
@@ -317,7 +321,7 @@ impl PyRing {
     ) -> PyResult<String> {
         let shown = parse_highlighted_key(key, n)?;
         let svg = run_without_gil(py, || Ok(draw::ring_svg(&*self.ring, shown)))?;
-        Ok(self.names.told(svg, draw::escape))
+        Ok(self.names.substitute_names(svg, draw::escape))
     }
 
     fn _repr_svg_(&self, py: Python<'_>) -> PyResult<String> {

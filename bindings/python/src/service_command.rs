@@ -18,7 +18,7 @@ use crate::convert::{
     extract_bool, extract_bytes, extract_choice, extract_duration, extract_i64, extract_keys,
     extract_nodes, extract_unsigned,
 };
-use crate::errors::{invalid_argument, wrong_type};
+use crate::errors::{invalid_argument, wrong_type_error};
 use crate::options::{for_each_keyword, parse_condition};
 
 /// Returns the named class of `kvorum.data_services`.
@@ -32,11 +32,11 @@ type Extractor<T> = fn(&str, &Bound<'_, PyAny>) -> PyResult<T>;
 struct NamedArguments<'a, 'py>(&'a Bound<'py, PyAny>);
 
 impl NamedArguments<'_, '_> {
-    fn required<T>(&self, name: &str, extract: Extractor<T>) -> PyResult<T> {
+    fn extract_required<T>(&self, name: &str, extract: Extractor<T>) -> PyResult<T> {
         extract(name, &self.0.get_item(name)?)
     }
 
-    fn optional<T>(&self, name: &str, extract: Extractor<T>) -> PyResult<Option<T>> {
+    fn extract_optional<T>(&self, name: &str, extract: Extractor<T>) -> PyResult<Option<T>> {
         let given = self.0.get_item(name)?;
         (!given.is_none())
             .then(|| extract(name, &given))
@@ -44,27 +44,32 @@ impl NamedArguments<'_, '_> {
     }
 
     /// Replaces the engine's default in `setting`, unless the argument is `None`.
-    fn set<T>(&self, setting: &mut T, name: &str, extract: Extractor<T>) -> PyResult<()> {
-        if let Some(value) = self.optional(name, extract)? {
+    fn override_if_given<T>(
+        &self,
+        setting: &mut T,
+        name: &str,
+        extract: Extractor<T>,
+    ) -> PyResult<()> {
+        if let Some(value) = self.extract_optional(name, extract)? {
             *setting = value;
         }
         Ok(())
     }
 
-    fn bytes(&self, name: &str) -> PyResult<Bytes> {
-        self.required(name, copy_bytes)
+    fn extract_bytes(&self, name: &str) -> PyResult<Bytes> {
+        self.extract_required(name, copy_bytes)
     }
 
     fn name(&self) -> PyResult<String> {
-        self.required("name", |name, given| {
+        self.extract_required("name", |name, given| {
             given
                 .extract()
-                .map_err(|_| wrong_type(name, "a str of valid Unicode", given))
+                .map_err(|_| wrong_type_error(name, "a str of valid Unicode", given))
         })
     }
 
-    fn timeout(&self) -> PyResult<Option<Duration>> {
-        self.optional("timeout", extract_duration)
+    fn extract_timeout(&self) -> PyResult<Option<Duration>> {
+        self.extract_optional("timeout", extract_duration)
     }
 }
 
@@ -77,30 +82,30 @@ pub fn parse_command(verb: &str, arguments: &Bound<'_, PyAny>) -> PyResult<Servi
     let given = NamedArguments(arguments);
     Ok(match verb {
         "transact" => ServiceCommand::Transact {
-            items: given.required("items", extract_items)?,
-            token: given.optional("token", extract_unsigned)?,
-            timeout: given.timeout()?,
+            items: given.extract_required("items", extract_items)?,
+            token: given.extract_optional("token", extract_unsigned)?,
+            timeout: given.extract_timeout()?,
         },
         "transact get" => {
-            let keys = given.required("keys", extract_keys)?;
+            let keys = given.extract_required("keys", extract_keys)?;
             ServiceCommand::TransactRead(
                 keys.into_iter().map(Bytes::from).collect(),
-                given.timeout()?,
+                given.extract_timeout()?,
             )
         }
-        "query" => ServiceCommand::Query(given.name()?, given.bytes("value")?),
+        "query" => ServiceCommand::Query(given.name()?, given.extract_bytes("value")?),
         "blob put" => ServiceCommand::PutBlob {
-            key: given.bytes("key")?,
-            value: given.bytes("value")?,
-            crash_after: given.optional("crash", extract_unsigned)?,
+            key: given.extract_bytes("key")?,
+            value: given.extract_bytes("value")?,
+            crash_after: given.extract_optional("crash", extract_unsigned)?,
         },
-        "blob get" => ServiceCommand::GetBlob(given.bytes("key")?),
-        "blob delete" => ServiceCommand::DeleteBlob(given.bytes("key")?),
+        "blob get" => ServiceCommand::GetBlob(given.extract_bytes("key")?),
+        "blob delete" => ServiceCommand::DeleteBlob(given.extract_bytes("key")?),
         "blob collect" => ServiceCommand::CollectChunks,
         "migration verify" => ServiceCommand::VerifyMigration,
-        "migration cutover" => ServiceCommand::CutOver(given.timeout()?),
+        "migration cutover" => ServiceCommand::CutOver(given.extract_timeout()?),
         "coordinator kill after" => {
-            ServiceCommand::KillCoordinatorAfter(given.required("after", |name, it| {
+            ServiceCommand::KillCoordinatorAfter(given.extract_required("after", |name, it| {
                 extract_choice(name, it, CrashPoint::NAMED)
             })?)
         }
@@ -116,45 +121,47 @@ fn parse_settings(verb: &str, given: &NamedArguments<'_, '_>) -> PyResult<Servic
     Ok(match verb {
         "coordinator" => {
             let mut settings = CoordinatorSettings::default();
-            given.set(&mut settings.recovery, "recovery", extract_bool)?;
-            given.set(&mut settings.takeover, "takeover", extract_duration)?;
+            given.override_if_given(&mut settings.recovery, "recovery", extract_bool)?;
+            given.override_if_given(&mut settings.takeover, "takeover", extract_duration)?;
             ServiceCommand::ConfigureCoordinator(settings)
         }
-        "stream" => ServiceCommand::ConfigureStream(given.required("retention", extract_duration)?),
+        "stream" => {
+            ServiceCommand::ConfigureStream(given.extract_required("retention", extract_duration)?)
+        }
         "consumer create" => {
             let mut settings = ConsumerSettings::default();
-            given.set(&mut settings.poll, "poll", extract_duration)?;
-            given.set(&mut settings.checkpoint, "checkpoint", extract_duration)?;
-            given.set(&mut settings.invalidate, "invalidate", extract_bool)?;
+            given.override_if_given(&mut settings.poll, "poll", extract_duration)?;
+            given.override_if_given(&mut settings.checkpoint, "checkpoint", extract_duration)?;
+            given.override_if_given(&mut settings.invalidate, "invalidate", extract_bool)?;
             ServiceCommand::CreateConsumer(given.name()?, settings)
         }
         "index create" => {
             let mut settings = IndexSettings::default();
-            given.set(&mut settings.is_local, "scope", |name, it| {
+            given.override_if_given(&mut settings.is_local, "scope", |name, it| {
                 extract_choice(name, it, &[("global", false), ("local", true)])
             })?;
-            given.set(&mut settings.field, "field", copy_bytes)?;
-            given.set(&mut settings.poll, "poll", extract_duration)?;
-            given.set(&mut settings.rate, "rate", extract_unsigned)?;
+            given.override_if_given(&mut settings.field, "field", copy_bytes)?;
+            given.override_if_given(&mut settings.poll, "poll", extract_duration)?;
+            given.override_if_given(&mut settings.rate, "rate", extract_unsigned)?;
             ServiceCommand::CreateIndex(given.name()?, settings)
         }
         "blobs" => {
             let mut settings = BlobSettings::default();
-            given.set(&mut settings.chunk_bytes, "chunk", extract_unsigned)?;
-            given.set(&mut settings.manifest_first, "manifest", |name, it| {
+            given.override_if_given(&mut settings.chunk_bytes, "chunk", extract_unsigned)?;
+            given.override_if_given(&mut settings.manifest_first, "manifest", |name, it| {
                 extract_choice(name, it, &[("last", false), ("first", true)])
             })?;
-            given.set(&mut settings.grace, "grace", extract_duration)?;
+            given.override_if_given(&mut settings.grace, "grace", extract_duration)?;
             ServiceCommand::ConfigureBlobs(settings)
         }
         "migration start" => {
             let mut settings = MigrationSettings::default();
-            given.set(&mut settings.nodes, "nodes", extract_unsigned)?;
-            given.set(&mut settings.partitions, "partitions", extract_unsigned)?;
-            given.set(&mut settings.method, "method", |name, it| {
+            given.override_if_given(&mut settings.nodes, "nodes", extract_unsigned)?;
+            given.override_if_given(&mut settings.partitions, "partitions", extract_unsigned)?;
+            given.override_if_given(&mut settings.method, "method", |name, it| {
                 extract_choice(name, it, MigrationMethod::NAMED)
             })?;
-            given.set(&mut settings.rate, "rate", extract_unsigned)?;
+            given.override_if_given(&mut settings.rate, "rate", extract_unsigned)?;
             ServiceCommand::StartMigration(settings)
         }
         _ => return Err(invalid_argument(format!("there is no command '{verb}'"))),
@@ -167,7 +174,7 @@ fn parse_process(process: &str, given: &NamedArguments<'_, '_>) -> PyResult<Serv
         "consumer" => ServiceProcess::Consumer(given.name()?),
         "index" => ServiceProcess::Index(given.name()?),
         "migration" => ServiceProcess::Migration,
-        "target" => ServiceProcess::TargetNodes(given.required("node", extract_nodes)?),
+        "target" => ServiceProcess::TargetNodes(given.extract_required("node", extract_nodes)?),
         _ => return Err(invalid_argument(format!("there is no process '{process}'"))),
     })
 }
@@ -175,7 +182,7 @@ fn parse_process(process: &str, given: &NamedArguments<'_, '_>) -> PyResult<Serv
 fn extract_items(name: &str, given: &Bound<'_, PyAny>) -> PyResult<Vec<TransactionItem>> {
     given
         .try_iter()
-        .map_err(|_| wrong_type(name, "a list of TransactionItem", given))?
+        .map_err(|_| wrong_type_error(name, "a list of TransactionItem", given))?
         // An iterable without a length may be endless. One item beyond the limit makes the engine reject it.
         .take(given.len().unwrap_or(TRANSACTION_KEYS_MAX + 1))
         .map(|item| extract_item(&item?))
@@ -184,17 +191,17 @@ fn extract_items(name: &str, given: &Bound<'_, PyAny>) -> PyResult<Vec<Transacti
 
 fn extract_item(given: &Bound<'_, PyAny>) -> PyResult<TransactionItem> {
     if !given.is_instance(&service_class(given.py(), "TransactionItem")?)? {
-        return Err(wrong_type("each item", "a TransactionItem", given));
+        return Err(wrong_type_error("each item", "a TransactionItem", given));
     }
     let (verb, arguments) = (given.getattr("_verb")?, given.getattr("_arguments")?);
     let arguments = NamedArguments(&arguments);
-    let mut item = TransactionItem::new(arguments.bytes("key")?, None);
+    let mut item = TransactionItem::new(arguments.extract_bytes("key")?, None);
     item.edit = match verb.extract::<String>()?.as_str() {
-        "put" => Some(Edit::Put(arguments.bytes("value")?)),
+        "put" => Some(Edit::Put(arguments.extract_bytes("value")?)),
         "delete" => Some(Edit::Delete),
         "incr" => {
-            item.minimum = arguments.optional("minimum", extract_i64)?;
-            Some(Edit::Add(arguments.required("by", extract_i64)?))
+            item.minimum = arguments.extract_optional("minimum", extract_i64)?;
+            Some(Edit::Add(arguments.extract_required("by", extract_i64)?))
         }
         "check" => None,
         other => return Err(invalid_argument(format!("there is no item '{other}'"))),

@@ -12,7 +12,7 @@ use crate::convert::{
     extract_bool, extract_choice, extract_duration, extract_level, extract_seed, extract_ttl,
     extract_unsigned, float, parse_name,
 };
-use crate::errors::wrong_type;
+use crate::errors::wrong_type_error;
 use crate::parts::{GivenParts, custom_part_name};
 
 const HEDGES: [(&str, Hedge); 2] = [("off", Hedge::Off), ("p99", Hedge::Percentile99)];
@@ -33,8 +33,8 @@ pub fn build_config(
         match custom_part_name(&name, &value) {
             Some(part) => parts.push((part, value.unbind())),
             // Passing `None` for a component selects the built-in implementation.
-            None if value.is_none() && is_part_alone(&name) => {}
-            None => set(&mut config, &name, &value)?,
+            None if value.is_none() && is_part_but_not_setting(&name) => {}
+            None => apply_setting(&mut config, &name, &value)?,
         }
     }
     if parts.iter().any(|(part, _)| *part == "conflict") {
@@ -44,11 +44,11 @@ pub fn build_config(
 }
 
 /// Returns whether `name` is a pluggable component that is not also an ordinary setting.
-fn is_part_alone(name: &str) -> bool {
+fn is_part_but_not_setting(name: &str) -> bool {
     PARTS.iter().any(|part| part.name == name) && !SETTINGS.iter().any(|it| it.name == name)
 }
 
-fn set(config: &mut ClusterConfig, name: &str, given: &Bound<'_, PyAny>) -> PyResult<()> {
+fn apply_setting(config: &mut ClusterConfig, name: &str, given: &Bound<'_, PyAny>) -> PyResult<()> {
     // Scripts have a single `delay` range, which Python splits into `delay_min` and `delay_max`.
     match name {
         "delay_min" => config.delay_min = extract_duration(name, given)?,
@@ -183,7 +183,7 @@ fn set_choice(
             return Ok(());
         }
         if !given.is_instance_of::<PyString>() {
-            return Err(wrong_type(name, "True, False or a str", given));
+            return Err(wrong_type_error(name, "True, False or a str", given));
         }
         words.retain(|word| *word != "on");
     }

@@ -20,7 +20,7 @@ pub struct PyTrace {
     pub trace: Arc<trace::Trace>,
 }
 
-fn spacetime_options(
+fn extract_spacetime_options(
     upkeep: bool,
     start: Option<&Bound<'_, PyAny>>,
     end: Option<&Bound<'_, PyAny>>,
@@ -84,7 +84,7 @@ impl PyTrace {
         max_messages: Option<&Bound<'_, PyAny>>,
         last: Option<&Bound<'_, PyAny>>,
     ) -> PyResult<String> {
-        let options = spacetime_options(
+        let options = extract_spacetime_options(
             upkeep,
             start,
             end,
@@ -114,7 +114,7 @@ impl PyTrace {
         max_messages: Option<&Bound<'_, PyAny>>,
         last: Option<&Bound<'_, PyAny>>,
     ) -> PyResult<String> {
-        let options = spacetime_options(
+        let options = extract_spacetime_options(
             upkeep,
             start,
             end,

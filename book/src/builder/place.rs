@@ -71,7 +71,7 @@ pub(super) fn previously_written_files(out_dir: &Path) -> Result<Written, BookEr
     if contains_site_page(&released, out_dir).map_err(failed)? {
         return Ok(released);
     }
-    if read_page(out_dir, INDEX).is_some_and(|page| is_made(&page)) {
+    if read_page(out_dir, INDEX).is_some_and(|page| is_mdbook_page(&page)) {
         // This is an mdBook site without a manifest. `plan_steps` checks whether it is the same book once the new pages
         // have been rendered.
         return Ok(Written::new());
@@ -93,7 +93,7 @@ fn page_head(page: &[u8]) -> Cow<'_, str> {
 }
 
 /// Returns whether mdBook generated the page.
-fn is_made(page: &[u8]) -> bool {
+fn is_mdbook_page(page: &[u8]) -> bool {
     page_head(page).contains("generated using mdBook")
 }
 
@@ -109,7 +109,7 @@ fn is_same_book(files: &Files, out_dir: &Path) -> bool {
     };
     let (new, old) = (files.get(INDEX), read_page(out_dir, INDEX));
     new.zip(old).is_some_and(|(new, old)| {
-        is_made(&old) && title(new).is_some() && title(new) == title(&old)
+        is_mdbook_page(&old) && title(new).is_some() && title(new) == title(&old)
     })
 }
 
@@ -187,8 +187,9 @@ pub(super) fn plan_steps<'f>(
             .is_some_and(|hashes| hashes.contains(&hash))
     };
     let is_earlier = before.is_empty() && is_same_book(files, out_dir);
-    let is_made =
-        |path: &str| is_earlier && read_page(out_dir, path).is_some_and(|page| is_made(&page));
+    let is_made = |path: &str| {
+        is_earlier && read_page(out_dir, path).is_some_and(|page| is_mdbook_page(&page))
+    };
     let (mut writes, mut removes, mut foreign) = (Vec::new(), Vec::new(), Vec::new());
     let mut after = Written::new();
     for (path, bytes) in files {

@@ -11,7 +11,7 @@ use serde_json::json;
 
 use super::{Files, bundle};
 use crate::BookError;
-use crate::player::{ENGINE, engine_script, module_script};
+use crate::player::{ENGINE, engine_wasm_script, wrap_wasm_in_script};
 use crate::preprocess::STATIC_MARKER;
 use crate::source::theme_file;
 
@@ -38,8 +38,11 @@ pub(super) fn add_static_site_files(
         "bank.js".into(),
         format!("kvorum.files.bank = {bank};\n").into(),
     );
-    files.insert("engine.js".into(), engine_script().into());
-    files.insert("study.js".into(), module_script("study", STUDY).into());
+    files.insert("engine.js".into(), engine_wasm_script().into());
+    files.insert(
+        "study.js".into(),
+        wrap_wasm_in_script("study", STUDY).into(),
+    );
     // The name doesn't end in `.gz`, because some hosts would then tell the browser to decompress the file.
     let engine = format!("engine-{:08x}.bin", hash64(ENGINE) >> 32);
     files.insert(engine.clone(), ENGINE.into());
@@ -61,7 +64,7 @@ pub(super) fn add_static_site_files(
         let data = format!(
             "<script type=\"application/json\" id=\"kvorum-plain\" data-build=\"{version}\" \
              data-engine=\"{engine}\">{}</script>",
-            page_questions(&html, &bank, asked)
+            page_grading_data(&html, &bank, asked)
         );
         *page = html
             .replacen(STATIC_MARKER, &data, 1)
@@ -81,7 +84,7 @@ pub(super) fn add_static_site_files(
 }
 
 /// Returns what the engine needs to grade the questions, polls and predictions in `html`, as JSON for a script element.
-fn page_questions(html: &str, bank: &BankExcerpt, asked: &[AskedLine]) -> String {
+fn page_grading_data(html: &str, bank: &BankExcerpt, asked: &[AskedLine]) -> String {
     let values = |attribute| {
         let rests = html.split(attribute).skip(1);
         rests.filter_map(|rest: &str| rest.split('"').next())

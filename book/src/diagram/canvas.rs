@@ -101,7 +101,7 @@ impl<'a> DiagramCanvas<'a> {
             Some(sign) => (&polar[..sign], parse_number(&polar[sign..])?),
             None => (polar, 0.0),
         };
-        let direction = Xy::at_angle(parse_number(angle)?);
+        let direction = Xy::unit_at_angle(parse_number(angle)?);
         Ok(center + direction * (outline.distance_to_edge(Xy(0.0, 0.0), direction) + beyond))
     }
 
@@ -110,7 +110,7 @@ impl<'a> DiagramCanvas<'a> {
         shape.ok_or_else(|| format!("no earlier line defines a shape named '{name}'"))
     }
 
-    fn extend_to(&mut self, y: f64) {
+    fn extend_bottom_to(&mut self, y: f64) {
         self.bottom = self.bottom.max(y);
     }
 
@@ -140,7 +140,7 @@ impl<'a> DiagramCanvas<'a> {
             let first = line.take_choice("style", &["bold", "normal", "small", "code"])?;
             self.draw_text_lines(center, &line.labels, "middle", [first, "small"]);
         }
-        self.extend_to(center.1 + half.1);
+        self.extend_bottom_to(center.1 + half.1);
         let outline = ShapeOutline::Rectangle { half };
         self.shapes.insert(name, (center, outline));
         Ok(())
@@ -228,7 +228,9 @@ impl<'a> DiagramCanvas<'a> {
             ],
             false => points,
         };
-        lowest.iter().for_each(|point| self.extend_to(point.1));
+        lowest
+            .iter()
+            .for_each(|point| self.extend_bottom_to(point.1));
         self.draw_connector_label(line, between(from, to), (to - from).unit_vector())
     }
 
@@ -270,7 +272,7 @@ impl<'a> DiagramCanvas<'a> {
         let radius = radius + line.take_number_option("offset", 0.0)?;
         let has_head = line.take_choice("heads", &["none", "one"])? == "one";
         let sweep = (to - from).rem_euclid(360.0);
-        let [start, end] = [from, to].map(|angle| center + Xy::at_angle(angle) * radius);
+        let [start, end] = [from, to].map(|angle| center + Xy::unit_at_angle(angle) * radius);
         let _ = write!(
             self.svg,
             "<path{} d=\"M{start}A{radius},{radius} 0 {} 1 {end}\"/>",
@@ -278,10 +280,10 @@ impl<'a> DiagramCanvas<'a> {
             u8::from(sweep > 180.0),
         );
         if has_head {
-            self.draw_arrowhead(end, Xy::at_angle(to + 88.0));
+            self.draw_arrowhead(end, Xy::unit_at_angle(to + 88.0));
         }
         let passes_bottom = (180.0 - from).rem_euclid(360.0) <= sweep;
-        self.extend_to(match passes_bottom {
+        self.extend_bottom_to(match passes_bottom {
             true => center.1 + radius,
             false => start.1.max(end.1),
         });
@@ -301,14 +303,14 @@ impl<'a> DiagramCanvas<'a> {
                 round_to_tenth(y + 4.3), // from the middle of the line to its baseline
                 escape(text),
             );
-            self.extend_to(y + LINE_HEIGHT / 2.0);
+            self.extend_bottom_to(y + LINE_HEIGHT / 2.0);
         }
     }
 
     fn draw_disc(&mut self, center: Xy, radius: f64) {
         let (x, y) = (round_to_tenth(center.0), round_to_tenth(center.1));
         let _ = write!(self.svg, "<circle cx=\"{x}\" cy=\"{y}\" r=\"{radius}\"/>");
-        self.extend_to(center.1 + radius);
+        self.extend_bottom_to(center.1 + radius);
     }
 
     fn draw_badge(&mut self, at: Xy, text: &str) {
@@ -323,7 +325,7 @@ impl<'a> DiagramCanvas<'a> {
         let (base, side) = (tip - back, back.left_normal() * 0.5);
         let (one, other) = (base + side, base - side);
         let _ = write!(self.svg, "<polygon points=\"{tip} {one} {other}\"/>");
-        self.extend_to(tip.1 + HEAD_LENGTH / 2.0);
+        self.extend_bottom_to(tip.1 + HEAD_LENGTH / 2.0);
     }
 
     fn draw_cross(&mut self, at: Xy) {
@@ -332,7 +334,7 @@ impl<'a> DiagramCanvas<'a> {
             self.svg,
             "<path class=\"cross\" d=\"M{corner}l12,12m0,-12l-12,12\"/>"
         );
-        self.extend_to(at.1 + 6.0);
+        self.extend_bottom_to(at.1 + 6.0);
     }
 }
 

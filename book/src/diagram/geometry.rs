@@ -9,7 +9,7 @@ pub(super) struct Xy(pub(super) f64, pub(super) f64);
 
 impl Xy {
     /// The unit vector at an angle in degrees, measured clockwise from the top.
-    pub(super) fn at_angle(degrees: f64) -> Self {
+    pub(super) fn unit_at_angle(degrees: f64) -> Self {
         let (sin, cos) = degrees.to_radians().sin_cos();
         Self(sin, -cos)
     }

@@ -16,7 +16,7 @@ pub(super) fn add_states(scene: &mut Value, run: &TracedRun) {
     let mut states = run.raft_states.iter().peekable();
     let mut add_until = |events: usize, frames: &mut Vec<Value>| {
         while let Some((_, at, state)) = states.next_if(|(before, ..)| *before <= events) {
-            frames.push(state_frame(at.0, state, run.trace.nodes().len()));
+            frames.push(raft_state_json(at.0, state, run.trace.nodes().len()));
         }
     };
     let (mut frames, mut events) = (Vec::new(), 0);
@@ -34,7 +34,7 @@ pub(super) fn add_states(scene: &mut Value, run: &TracedRun) {
     scene["leaders"] = json!({ "mode": "raft", "election": 0, "partitions": [GROUP], "homes": [], "is_exercise": true });
 }
 
-fn state_frame(at_ns: u64, state: &RaftNodeState, voters: usize) -> Value {
+fn raft_state_json(at_ns: u64, state: &RaftNodeState, voters: usize) -> Value {
     let entries = state.entries.iter();
     let entries =
         entries.map(|(index, term, text)| json!({ "index": index, "term": term, "text": text }));

@@ -134,7 +134,7 @@ impl<'a> Fence<'a> {
     }
 
     /// Parses the fence's info string. Unquoted commas also separate arguments, as in `rust,ignore`.
-    pub(crate) fn arguments(&self) -> Result<Arguments, String> {
+    pub(crate) fn parse_arguments(&self) -> Result<Arguments, String> {
         let parts = self
             .info
             .split('"')

@@ -13,7 +13,7 @@ use super::lesson_files::{LESSON_BYTES_MAX, lesson_text, read_lesson};
 use super::measured::render_measurement;
 use super::place::Place;
 use super::tabs::Tab;
-use super::{exercises, figures, poll, quiz, reading_time, source, tabs, toy};
+use super::{exercises, figures, interactive_figure, poll, quiz, reading_time, source, tabs};
 use crate::{BookError, LoadLab, WhiteboardDiagram};
 
 /// Directives that mdBook handles itself.
@@ -109,12 +109,16 @@ impl Expansion {
     }
 
     /// Returns `text` with all Kvorum directives and fences expanded. `file` is used in error messages.
-    pub(crate) fn expand(&mut self, file: &str, text: &str) -> Result<String, BookError> {
-        self.expand_from(file, &text.lines().collect::<Vec<_>>(), 0)
+    pub(crate) fn expand_directives(
+        &mut self,
+        file: &str,
+        text: &str,
+    ) -> Result<String, BookError> {
+        self.expand_lines_from(file, &text.lines().collect::<Vec<_>>(), 0)
     }
 
     /// Expands `lines` from the index `at` to their end.
-    fn expand_from(
+    fn expand_lines_from(
         &mut self,
         file: &str,
         lines: &[&str],
@@ -156,7 +160,7 @@ impl Expansion {
         let is_end = |at: &usize| directive_on(lines[*at]).is_some_and(|line| line.name == "end");
         let end = (place.line..lines.len()).find(is_end);
         let end = end.ok_or_else(|| place.error("this {{#result}} has no {{#end}}"))?;
-        let text = self.expand_from(place.file, &lines[..end], place.line)?;
+        let text = self.expand_lines_from(place.file, &lines[..end], place.line)?;
         match lab::add_explanation(out, &text) {
             true => Ok(end),
             false => Err(place.error("a {{#result}} must come right after its lab")),
@@ -176,7 +180,7 @@ impl Expansion {
                     return Err(place.error(format!("{path} includes itself")));
                 }
                 self.depth += 1;
-                let expanded = self.expand(&format!("lessons/{path}"), &text);
+                let expanded = self.expand_directives(&format!("lessons/{path}"), &text);
                 self.depth -= 1;
                 let expanded = expanded?;
                 Ok(match path.rsplit('/').next() {
@@ -222,8 +226,8 @@ impl Expansion {
                 let script = arguments.ring_script();
                 lab::render_ring(place, &script, title.as_deref())
             }
-            "toy" => toy::render_interactive_figure(place, &arguments.words),
-            "curve" => toy::render_curve(place, &arguments),
+            "toy" => interactive_figure::render_interactive_figure(place, &arguments.words),
+            "curve" => interactive_figure::render_curve(place, &arguments),
             "poll" => poll::render_bank_poll(place, &arguments.words),
             "exercises" => exercises::render_lesson_exercises(place, &arguments.words),
             "misconceptions" => quiz::render_misconceptions(place, &arguments.words),
@@ -278,7 +282,7 @@ impl Expansion {
             return Err(place.error("this code fence is not closed"));
         };
         let body = lines[start + 1..end].join("\n");
-        let arguments = fence.arguments().unwrap_or_default();
+        let arguments = fence.parse_arguments().unwrap_or_default();
         let language = arguments.words.first().map_or("", String::as_str);
         if let Some(tab) = Tab::from_fence(&arguments, &body) {
             return self.expand_tab_group(lines, end + 1, tab, out);
@@ -323,7 +327,7 @@ impl Expansion {
             let found = next.and_then(|at| {
                 let fence = Fence::open(lines[at])?;
                 let end = (at + 1..lines.len()).find(|line| fence.is_closed_by(lines[*line]))?;
-                let arguments = fence.arguments().ok()?;
+                let arguments = fence.parse_arguments().ok()?;
                 let tab = Tab::from_fence(&arguments, &lines[at + 1..end].join("\n"))?;
                 Some((tab, end + 1))
             });
@@ -367,7 +371,7 @@ impl Expansion {
         };
         let ran = lab.run(&mut self.runs)?;
         self.tally.labs += 1;
-        self.tally.asked.extend(ran.asked_line());
+        self.tally.asked.extend(ran.line_to_predict());
         self.tally.expectations += ran.count_expectations();
         Ok(ran.to_html())
     }

@@ -1,6 +1,6 @@
 //! Renders statistics about the quiz: the contents of the question bank, and the effect of adaptive scheduling.
 
-use kvorum_quiz::lint::figures;
+use kvorum_quiz::lint::bank_statistics;
 use kvorum_quiz::simulate::SimulationReport;
 use kvorum_stage::html::escape;
 use kvorum_stage::steps::figure;
@@ -19,7 +19,7 @@ pub(crate) fn render_bank_statistics(place: Place<'_>) -> Result<String, BookErr
         "<div class=\"table-wrapper\"><table>\n\
          <thead><tr><th>Metric</th><th>Value</th><th>Limit</th></tr></thead>\n<tbody>\n",
     );
-    let whole = figures(bank);
+    let whole = bank_statistics(bank);
     for figure in whole
         .iter()
         .filter(|figure| !figure.name.starts_with("lesson "))

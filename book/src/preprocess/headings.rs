@@ -17,7 +17,7 @@ pub(super) struct PageHeading {
 }
 
 /// Returns the headings of `markdown`. Lines in code blocks and HTML blocks are never headings.
-pub(super) fn headings(markdown: &str) -> Vec<PageHeading> {
+pub(super) fn parse_headings(markdown: &str) -> Vec<PageHeading> {
     let mut found = Vec::new();
     let mut used = BTreeSet::new();
     let mut title = None;

@@ -10,7 +10,7 @@ use kvorum::script::{self, RunOptions, ScriptError, Step};
 use kvorum_stage::AskedLine;
 use kvorum_stage::guesses::LabGuesses;
 use kvorum_stage::html::{escape, prose};
-use kvorum_stage::steps::{figure, highlighted, short_result, steps_html};
+use kvorum_stage::steps::{figure, highlighted, one_line_result, steps_html};
 
 use super::place::Place;
 use crate::BookError;
@@ -174,7 +174,7 @@ pub(crate) fn find_labeled_step<'s>(steps: &'s [Step], label: &str) -> Option<&'
 
 impl LabRan<'_> {
     /// Returns the script line that the reader is asked to predict, with its actual output.
-    pub(crate) fn asked_line(&self) -> Option<AskedLine> {
+    pub(crate) fn line_to_predict(&self) -> Option<AskedLine> {
         let ask = self.lab.ask?;
         Some(AskedLine {
             lab: self.lab.path.to_owned(),
@@ -193,7 +193,7 @@ impl LabRan<'_> {
 
     /// Returns the HTML data attributes that the page's JavaScript needs to ask for a prediction.
     fn prediction_attributes(&self) -> String {
-        let Some(line) = self.asked_line() else {
+        let Some(line) = self.line_to_predict() else {
             return String::new();
         };
         let offered = self
@@ -230,10 +230,10 @@ impl LabRan<'_> {
         };
         let asked_step = lab.ask.and_then(|ask| find_labeled_step(&self.steps, ask));
         let result = asked_step.map_or(String::new(), |step| {
-            let result = escape(&short_result(step));
+            let result = escape(&one_line_result(step));
             format!("<p class=\"lab-result\">The result is <samp>{result}</samp>.</p>")
         });
-        let opening = opening::opening_scene(lab.script, &self.steps, lab.ask);
+        let opening = opening::opening_animation(lab.script, &self.steps, lab.ask);
         let opening = opening.map_or(String::new(), |opening| {
             // JSON is full of double quotes, so single quotes keep the attribute short.
             let json = escape(&opening.to_string()).replace("&quot;", "\"");
@@ -306,7 +306,7 @@ fn without_expectations(script: &str, steps: &[Step]) -> String {
         if step.source.starts_with(EXPECT) {
             *line = None;
         } else if let (Some(expected), Some(text)) = (&step.expected, line.as_deref()) {
-            *line = Some(without_result(text, expected));
+            *line = Some(strip_expectation(text, expected));
         }
     }
     let shown: Vec<String> = shown.into_iter().flatten().collect();
@@ -314,7 +314,7 @@ fn without_expectations(script: &str, steps: &[Step]) -> String {
 }
 
 /// Removes `-> expected` from a line, keeping any trailing comment.
-fn without_result(line: &str, expected: &str) -> String {
+fn strip_expectation(line: &str, expected: &str) -> String {
     let states = |at: usize| line[at + 2..].trim_start().starts_with(expected);
     let Some((cut, _)) = line.rmatch_indices("->").find(|(at, _)| states(*at)) else {
         return line.to_owned();

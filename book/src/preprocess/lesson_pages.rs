@@ -6,7 +6,7 @@ use std::path::Path;
 use kvorum_stage::html::escape;
 use mdbook_preprocessor::book::{Book, BookItem, Chapter};
 
-use super::headings::{PageHeading, headings};
+use super::headings::{PageHeading, parse_headings};
 use super::moved_links::HeadingAddresses;
 
 const ESSENTIALS: &str = "Essentials";
@@ -82,7 +82,7 @@ impl SectionPage {
     }
 
     /// Returns the level of a deep dive, such as "senior interviews".
-    fn level(&self) -> &str {
+    fn audience_level(&self) -> &str {
         let rest = self.text.split_once(LEVEL_LABEL).unwrap_or_default().1;
         rest.split_once('<').unwrap_or_default().0
     }
@@ -103,7 +103,7 @@ impl<'a> LessonText<'a> {
             stem,
             number: stem.split_once('-')?.0.parse().ok()?,
             text,
-            headings: headings(text),
+            headings: parse_headings(text),
         };
         let is_lesson = lesson
             .find_heading(ESSENTIALS)
@@ -153,7 +153,10 @@ impl<'a> LessonText<'a> {
                 pages.push(page);
             } else if title == DEEP_DIVES {
                 let dives = self.deep_dive_pages(section);
-                let items: String = dives.iter().map(|it| it.list_item(it.level())).collect();
+                let items: String = dives
+                    .iter()
+                    .map(|it| it.list_item(it.audience_level()))
+                    .collect();
                 let introduction = self.text_between(section, section + 1);
                 last_step.push_str(&format!(
                     "{introduction}<ul class=\"link-list\">\n{items}</ul>\n\n"
@@ -251,7 +254,7 @@ impl<'a> LessonText<'a> {
                     .unwrap_or(text)
             })
             .collect();
-        let anchors = all.zip(headings(&text)).map(|(at, moved)| {
+        let anchors = all.zip(parse_headings(&text)).map(|(at, moved)| {
             let address = match at == section {
                 true => format!("{stem}.html"),
                 false => format!("{stem}.html#{}", moved.anchor),

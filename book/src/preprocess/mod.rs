@@ -33,6 +33,7 @@ mod exercises;
 mod expand;
 mod figures;
 mod headings;
+mod interactive_figure;
 mod lab;
 mod lesson_files;
 mod lesson_pages;
@@ -44,7 +45,6 @@ mod quiz;
 mod reading_time;
 mod source;
 mod tabs;
-mod toy;
 
 pub use directive::{Arguments, Directive, directive_on};
 pub(crate) use expand::Tally;
@@ -131,7 +131,7 @@ impl Preprocessor for KvorumPreprocessor {
 fn expand_chapter(chapter: &mut Chapter, expansion: &mut Expansion) -> Result<(), BookError> {
     if let Some(source) = chapter.source_path.as_deref() {
         let file = source.to_string_lossy().replace('\\', "/");
-        chapter.content = expansion.expand(&file, &chapter.content)?;
+        chapter.content = expansion.expand_directives(&file, &chapter.content)?;
     }
     Ok(())
 }

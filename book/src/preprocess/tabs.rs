@@ -34,7 +34,7 @@ fn title(language: &str) -> &str {
 }
 
 /// Returns a code fence that is longer than any run of backticks in `body`.
-fn fence_for(body: &str) -> String {
+fn enclosing_code_fence(body: &str) -> String {
     let mut longest = 0;
     let mut run = 0;
     for character in body.chars() {
@@ -48,7 +48,7 @@ fn fence_for(body: &str) -> String {
 pub(crate) fn render(group: &[Tab]) -> String {
     let mut out = String::from("<div class=\"tabs\">\n");
     for tab in group {
-        let fence = fence_for(&tab.body);
+        let fence = enclosing_code_fence(&tab.body);
         out.push_str(&format!(
             "<div class=\"tab\" data-language=\"{0}\">\n<p class=\"tab-name\">{1}</p>\n\n{fence}{0}\n{2}\n{fence}\n\n</div>\n",
             kvorum_stage::html::escape(&tab.language),

@@ -7,7 +7,7 @@ use super::*;
 fn expand(text: &str) -> Result<String, String> {
     let lessons = Path::new(env!("CARGO_MANIFEST_DIR")).join("../lessons");
     Expansion::new(lessons)
-        .expand("page.md", text)
+        .expand_directives("page.md", text)
         .map_err(|wrong| wrong.to_string())
 }
 
@@ -192,7 +192,7 @@ fn the_title_of_a_fenced_lab_keeps_its_commas() {
 
 #[test]
 fn every_prediction_lab_has_one_correct_option_and_distinct_wrong_options() {
-    use kvorum_quiz::agrees;
+    use kvorum_quiz::prediction_matches;
 
     let (_, asked) = crate::builder::build_site(&crate::BookSource::Embedded).unwrap();
     let guesses =
@@ -207,19 +207,19 @@ fn every_prediction_lab_has_one_correct_option_and_distinct_wrong_options() {
     } in &asked
     {
         assert!(
-            agrees(printed, &guesses[lab].right) && !wrong.is_empty(),
+            prediction_matches(printed, &guesses[lab].right) && !wrong.is_empty(),
             "{lab}"
         );
         for (place, guess) in wrong.iter().enumerate() {
             let found = wrong
                 .iter()
-                .position(|it| agrees(&it.answer, &guess.answer));
+                .position(|it| prediction_matches(&it.answer, &guess.answer));
             let is_known = guess
                 .misconception
                 .iter()
                 .all(|id| bank.misconception(id).is_some());
             assert!(
-                !agrees(printed, &guess.answer) && found == Some(place) && is_known,
+                !prediction_matches(printed, &guess.answer) && found == Some(place) && is_known,
                 "{lab}: {guess:?}"
             );
         }
@@ -234,6 +234,6 @@ fn the_length_and_position_of_a_prediction_do_not_reveal_the_answer() {
         let offered = lab.sorted_choices().into_iter();
         Vec::from_iter(offered.map(|text| (text.to_owned(), text == lab.right)))
     }));
-    let figures = kvorum_quiz::lint::guessing_figures("predictions", &questions);
+    let figures = kvorum_quiz::lint::measure_guessing_advantage("predictions", &questions);
     assert!(figures.iter().all(|figure| figure.holds), "{figures:#?}");
 }

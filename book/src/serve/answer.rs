@@ -57,7 +57,7 @@ fn database_error(wrong: QuizError) -> Refusal {
     Declined::from(wrong).into()
 }
 
-pub(crate) fn routes<S: Clone + Send + Sync + 'static>(answers: &Arc<Answers>) -> Router<S> {
+pub(crate) fn answer_routes<S: Clone + Send + Sync + 'static>(answers: &Arc<Answers>) -> Router<S> {
     let routes = Examiner::CALLS
         .into_iter()
         .fold(Router::new(), |routes, call| {

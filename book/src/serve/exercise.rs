@@ -38,7 +38,7 @@ use kvorum_stage::Declined;
 use kvorum_study::exercise::{PageTask, passed_tasks};
 use serde_json::{Value, json};
 
-use self::check::Bench;
+use self::check::SolutionRunner;
 use super::answer::Answers;
 use super::live::{Refusal, http_error, json_response, run_blocking, string_field};
 
@@ -50,24 +50,24 @@ pub(crate) struct Exercises {
     answers: Arc<Answers>,
     /// Serializes read-modify-write access to the exercise folder.
     folder: Mutex<()>,
-    bench: Bench,
+    runner: SolutionRunner,
 }
 
 /// The task and language that a request names.
 #[derive(Clone, Copy, Debug)]
-struct Wanted {
+struct RequestedTask {
     task: PageTask,
     /// The language, or `None` for the one that the learner last used.
     language: Option<Language>,
 }
 
-impl Wanted {
+impl RequestedTask {
     fn from_request(sent: &Value) -> Result<Self, Refusal> {
         let (task, language) = PageTask::from_request(sent)?;
         Ok(Self { task, language })
     }
 
-    fn language(&self, workshop: &Workshop) -> Language {
+    fn language_or_default(&self, workshop: &Workshop) -> Language {
         let usual = || match self.task {
             PageTask::Exercise(exercise) => workshop.language(exercise),
             _ => workshop.settings.language,
@@ -77,7 +77,7 @@ impl Wanted {
 
     /// Returns the path of the learner's file.
     fn file_path(&self, workshop: &Workshop) -> PathBuf {
-        let language = self.language(workshop);
+        let language = self.language_or_default(workshop);
         match self.task {
             PageTask::Exercise(exercise) => workshop.file(exercise, language),
             PageTask::Hunt(hunt) => workshop.root().join(hunt.file()),
@@ -87,7 +87,7 @@ impl Wanted {
 
     /// Saves the settings and returns the path of the learner's file, creating it from the starter if it is missing.
     fn ensure_started(&self, workshop: &mut Workshop) -> Result<PathBuf, ExerciseError> {
-        let language = self.language(workshop);
+        let language = self.language_or_default(workshop);
         match self.task {
             PageTask::Exercise(exercise) => {
                 workshop.start(exercise, language).map(|(file, _)| file)
@@ -111,12 +111,12 @@ impl Exercises {
             from,
             answers,
             folder: Mutex::new(()),
-            bench: Bench::default(),
+            runner: SolutionRunner::default(),
         }
     }
 
     /// Returns the folder that the command uses for this kind of task.
-    fn open_workspace(&self, wanted: &Wanted) -> Result<Workshop, Refusal> {
+    fn open_workspace(&self, wanted: &RequestedTask) -> Result<Workshop, Refusal> {
         let folder = match wanted.task {
             PageTask::Hunt(_) => HUNTS,
             _ => WORKSHOP,
@@ -128,7 +128,7 @@ impl Exercises {
     /// Runs `handler` while holding the lock on the task's folder.
     fn with_folder_lock<T>(
         &self,
-        wanted: &Wanted,
+        wanted: &RequestedTask,
         handler: impl FnOnce(&mut Workshop) -> Result<T, Refusal>,
     ) -> Result<T, Refusal> {
         let _held = self.folder.lock().unwrap_or_else(PoisonError::into_inner);
@@ -136,9 +136,9 @@ impl Exercises {
     }
 
     fn open(&self, sent: &Value) -> Result<Value, Refusal> {
-        let wanted = Wanted::from_request(sent)?;
+        let wanted = RequestedTask::from_request(sent)?;
         let (mut told, file) = self.with_folder_lock(&wanted, |workshop| {
-            let (language, now_ms) = (wanted.language(workshop), SystemClock.now_ms());
+            let (language, now_ms) = (wanted.language_or_default(workshop), SystemClock.now_ms());
             let told = wanted.task.open(language, &mut workshop.settings, now_ms);
             Ok((
                 told,
@@ -159,7 +159,7 @@ impl Exercises {
     }
 
     fn load_task(&self, sent: &Value) -> Result<Value, Refusal> {
-        let wanted = Wanted::from_request(sent)?;
+        let wanted = RequestedTask::from_request(sent)?;
         let file = wanted.file_path(&self.open_workspace(&wanted)?);
         let there = Draft::read(&file).map_err(unavailable_error)?;
         let version = there.as_ref().map(|draft| draft.version.as_str());
@@ -170,7 +170,7 @@ impl Exercises {
     }
 
     fn save(&self, sent: &Value) -> Result<Value, Refusal> {
-        let wanted = Wanted::from_request(sent)?;
+        let wanted = RequestedTask::from_request(sent)?;
         let Some(typed) = string_field(sent, "text") else {
             return Err(http_error(
                 StatusCode::BAD_REQUEST,
@@ -217,9 +217,9 @@ impl Exercises {
         sent: &Value,
         aid: impl FnOnce(PageTask, Language, &mut Settings) -> Result<Value, Declined>,
     ) -> Result<Value, Refusal> {
-        let wanted = Wanted::from_request(sent)?;
+        let wanted = RequestedTask::from_request(sent)?;
         self.with_folder_lock(&wanted, |workshop| {
-            let language = wanted.language(workshop);
+            let language = wanted.language_or_default(workshop);
             let told = aid(wanted.task, language, &mut workshop.settings)?;
             workshop.keep().map_err(unavailable_error)?;
             Ok(told)
@@ -227,7 +227,7 @@ impl Exercises {
     }
 
     fn incident_diagram(&self, sent: &Value) -> Result<Value, Refusal> {
-        Ok(Wanted::from_request(sent)?.task.incident()?)
+        Ok(RequestedTask::from_request(sent)?.task.incident()?)
     }
 }
 
@@ -266,7 +266,9 @@ fn post_route<S: Clone + Send + Sync + 'static>(
 }
 
 /// Returns the routes of the exercise API.
-pub(crate) fn routes<S: Clone + Send + Sync + 'static>(exercises: &Arc<Exercises>) -> Router<S> {
+pub(crate) fn exercise_routes<S: Clone + Send + Sync + 'static>(
+    exercises: &Arc<Exercises>,
+) -> Router<S> {
     Router::new()
         .route("/api/exercise/open", post_route(exercises, Exercises::open))
         .route(

@@ -99,7 +99,9 @@ impl Interviews {
 }
 
 /// Returns the routes of the interview API.
-pub(crate) fn routes<S: Clone + Send + Sync + 'static>(interviews: &Arc<Interviews>) -> Router<S> {
+pub(crate) fn interview_routes<S: Clone + Send + Sync + 'static>(
+    interviews: &Arc<Interviews>,
+) -> Router<S> {
     let routes = CALLS.into_iter().fold(Router::new(), |routes, name| {
         let answer = move |State(interviews): State<Arc<Interviews>>,
                            headers: HeaderMap,

@@ -110,7 +110,7 @@ pub(crate) async fn run_blocking<S: Send + Sync + 'static, T: Send + 'static>(
     })
 }
 
-pub(crate) fn routes<S: Clone + Send + Sync + 'static>() -> Router<S> {
+pub(crate) fn simulator_routes<S: Clone + Send + Sync + 'static>() -> Router<S> {
     let routes = PERFORMED.into_iter().fold(Router::new(), |routes, call| {
         let answer = move |runs, headers, bytes| run_call(call, runs, headers, bytes);
         routes.route(&format!("/api/{call}"), post(answer))

@@ -148,8 +148,8 @@ impl Server {
         let served = runtime.block_on(async move {
             let listener = tokio::net::TcpListener::from_std(self.listener)?;
             let (stopping, mut stopped) = tokio::sync::watch::channel(());
-            let interviews = interview::routes(&Arc::new(self.interviews));
-            let router = router(
+            let interviews = interview::interview_routes(&Arc::new(self.interviews));
+            let router = build_router(
                 self.site,
                 self.exercises,
                 interviews,
@@ -178,7 +178,7 @@ impl Server {
     }
 }
 
-fn router(
+fn build_router(
     site: Site,
     exercises: Exercises,
     interviews: Router<Arc<Site>>,
@@ -186,12 +186,12 @@ fn router(
     access: Access,
     port: u16,
 ) -> Router {
-    let exercises = exercise::routes(&Arc::new(exercises));
-    live::routes()
-        .merge(answer::routes(answers))
-        .merge(study::routes(answers))
+    let exercises = exercise::exercise_routes(&Arc::new(exercises));
+    live::simulator_routes()
+        .merge(answer::answer_routes(answers))
+        .merge(study::study_routes(answers))
         .merge(interviews)
-        .merge(model::routes())
+        .merge(model::model_routes())
         .merge(exercises)
         .route_layer(middleware::from_fn_with_state(
             Arc::new(access),

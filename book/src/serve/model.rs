@@ -85,7 +85,7 @@ fn stream_model_reply(client: ModelClient, body: String) -> Response {
 }
 
 /// Returns the routes of the model API.
-pub(crate) fn routes<S: Clone + Send + Sync + 'static>() -> Router<S> {
+pub(crate) fn model_routes<S: Clone + Send + Sync + 'static>() -> Router<S> {
     let route = |handler: fn(&Value) -> Result<Response, String>| {
         post(move |headers: HeaderMap, bytes: Bytes| async move {
             let call = move |(): &(), sent: &Value| {

@@ -36,7 +36,7 @@ fn handle_study_call(answers: &Answers, call: &str, sent: &Value) -> Result<Valu
     })?)
 }
 
-pub(crate) fn routes<S: Clone + Send + Sync + 'static>(answers: &Arc<Answers>) -> Router<S> {
+pub(crate) fn study_routes<S: Clone + Send + Sync + 'static>(answers: &Arc<Answers>) -> Router<S> {
     let routes = StudyCoach::CALLS
         .into_iter()
         .fold(Router::new(), |routes, call| {

@@ -95,7 +95,7 @@ impl StudyCoach {
             "summary" => overview::summary_json(context),
             "progress" => overview::progress_json(context),
             "plan" => overview::set_plan(context, sent),
-            "read" => overview::mark_read(context, sent),
+            "read" => overview::mark_as_read(context, sent),
             "finished" => overview::finished_lessons_json(context),
             "next" => review::next_question(context, &read(sent)?),
             "hint" => review::reveal_hint(context, &read(sent)?),

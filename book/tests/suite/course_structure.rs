@@ -351,7 +351,7 @@ fn nothing_is_misspelled() {
     assert!(texts.len() >= 20, "{}", texts.len());
     let mut found = Vec::new();
     for (name, text) in texts {
-        for mistake in kvorum_quiz::lint::misspelt_words(&prose(&text)) {
+        for mistake in kvorum_quiz::lint::find_misspellings(&prose(&text)) {
             found.push(format!("{name}{mistake}"));
         }
     }

@@ -165,7 +165,7 @@ pub(crate) fn compare_modes(asked: &CompareAsked, stop: &Stop) -> Result<Value, 
     );
     Ok(json!({
         "html": html,
-        "runs": runs.iter().map(ComparedRun::figures_json).collect::<Value>(),
+        "runs": runs.iter().map(ComparedRun::metrics_json).collect::<Value>(),
         "controls": controls_json(asked),
     }))
 }
@@ -232,13 +232,13 @@ impl ComparedRun {
         worst.unwrap_or_default().max(self.outcome.unavailable)
     }
 
-    fn figures_json(&self) -> Value {
+    fn metrics_json(&self) -> Value {
         let outcome = &self.outcome;
         json!({
             "name": self.name,
             "script": self.script,
-            "latency_ms": outcome.write_latency.map(|(p50, p99)| [millis(p50), millis(p99)]),
-            "unavailable_ms": [millis(outcome.unavailable), millis(self.longest_unavailability())],
+            "latency_ms": outcome.write_latency.map(|(p50, p99)| [to_millis(p50), to_millis(p99)]),
+            "unavailable_ms": [to_millis(outcome.unavailable), to_millis(self.longest_unavailability())],
             "failed": outcome.failed,
             "stale": outcome.stale_reads.len(),
             "lost": outcome.lost_writes.len(),
@@ -358,7 +358,7 @@ fn render_legend() -> String {
     )
 }
 
-fn millis(span: Duration) -> f64 {
+fn to_millis(span: Duration) -> f64 {
     span.as_secs_f64() * 1e3
 }
 
@@ -384,8 +384,8 @@ fn render_table(runs: &[ComparedRun]) -> String {
             let latency = run.outcome.write_latency;
             latency.map_or_else(Default::default, |(p50, p99)| {
                 [
-                    format!("{:.1} ms", millis(p50)),
-                    format!("p99 {:.0} ms", millis(p99)),
+                    format!("{:.1} ms", to_millis(p50)),
+                    format!("p99 {:.0} ms", to_millis(p99)),
                 ]
             })
         }),

@@ -3,7 +3,7 @@
 
 use kvorum_quiz::{
     AnswerStore, Bank, Circumstances, DrawnQuestion, LabLine, PollRound, QuizError, STAFF_CHAPTER,
-    TOLERANCE, agrees,
+    TOLERANCE, prediction_matches,
 };
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -52,7 +52,7 @@ impl AskedLine {
     fn find_wrong_guess(&self, prediction: &str) -> Option<&WrongGuess> {
         self.wrong
             .iter()
-            .find(|wrong| agrees(&wrong.answer, prediction))
+            .find(|wrong| prediction_matches(&wrong.answer, prediction))
     }
 }
 

@@ -57,14 +57,14 @@ pub(crate) fn describe(
                 _ => placement.without(node),
             };
             let changed = changed.ok()?;
-            described["before"]["shares"] = key_shares(placement, key_count);
+            described["before"]["shares"] = key_shares_json(placement, key_count);
             described["after"] = layout_json(&*changed);
-            described["after"]["shares"] = key_shares(&*changed, key_count);
+            described["after"]["shares"] = key_shares_json(&*changed, key_count);
             described["measure"] = change.into();
             described["node"] = node.0.into();
         }
         ["show", "balance"] => {
-            described["after"] = json!({ "shares": key_shares(placement, key_count?) });
+            described["after"] = json!({ "shares": key_shares_json(placement, key_count?) });
             described["measure"] = "balance".into();
         }
         ["load", _] if has_setting("hot=") && !has_setting("prefix=") => {
@@ -108,7 +108,7 @@ fn layout_json(placement: &dyn Placement) -> Value {
     })
 }
 
-fn key_shares(placement: &dyn Placement, key_count: u64) -> Value {
+fn key_shares_json(placement: &dyn Placement, key_count: u64) -> Value {
     shares_json(&balance(placement, sample_keys(key_count)).per_node)
 }
 

@@ -28,20 +28,20 @@ const RIVALS: [PlacementKind; 4] = [
 
 #[derive(Deserialize)]
 pub(crate) struct RingAsked {
-    before: ToyRing,
-    after: ToyRing,
+    before: DemoRing,
+    after: DemoRing,
     copies: usize,
 }
 
 #[derive(Deserialize, Serialize)]
-struct ToyRing {
+struct DemoRing {
     /// The number of virtual nodes per unit of weight.
     each: u32,
-    members: Vec<ToyMember>,
+    members: Vec<DemoMember>,
 }
 
 #[derive(Deserialize, Serialize)]
-struct ToyMember {
+struct DemoMember {
     node: u32,
     zone: u32,
     weight: u32,
@@ -49,7 +49,7 @@ struct ToyMember {
     tokens: Vec<f64>,
 }
 
-impl ToyRing {
+impl DemoRing {
     /// Adds or removes tokens until each member has the number that its weight requires, then builds the ring.
     fn adjust_tokens_to_weights(&mut self) -> Result<Ring, Declined> {
         check_range("nodes", self.members.len(), 1, NODES_MAX)?;

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::Declined;
 use crate::placement::{self, count_operations};
 use crate::scene::scene_json;
-use crate::steps::{focused_step_index, short_result, steps_html};
+use crate::steps::{focused_step_index, one_line_result, steps_html};
 
 /// The maximum size of a script run from a page, in bytes. A typical lab has a few hundred bytes.
 pub const PAGE_SCRIPT_BYTES_MAX: usize = 1 << 16;
@@ -58,7 +58,7 @@ pub(crate) fn run_script(sent: &Value, stop: &Stop) -> Result<Value, Declined> {
     if let Some(at) = focus.and_then(|label| focused_step_index(&report.steps, label)) {
         let step = &report.steps[at];
         ran["focus"] =
-            json!({ "line": step.line, "result": short_result(step), "placement": placement });
+            json!({ "line": step.line, "result": one_line_result(step), "placement": placement });
     }
     if let Some(rewritten) = &rewritten {
         ran["script"] = rewritten.text().into();

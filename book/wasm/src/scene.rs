@@ -58,7 +58,7 @@ pub(crate) fn scene_json(cluster: &Cluster) -> Option<Value> {
     scene["stores"] = Value::Array(stores);
     scene["are_stores_cut"] = recording.are_stores_full().into();
     let regions = config.leaders.regions;
-    if regions.are_several() {
+    if regions.is_multi_region() {
         let names = nodes.iter().map(|it| regions.region_of(*it).to_string());
         scene["regions"] = names.collect();
     }

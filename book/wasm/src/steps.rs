@@ -40,7 +40,7 @@ pub fn focused_step_index(steps: &[Step], label: &str) -> Option<usize> {
 
 /// Returns a step's output in one line: the outcome of a history's last request, or else the first line.
 #[must_use]
-pub fn short_result(step: &Step) -> String {
+pub fn one_line_result(step: &Step) -> String {
     let line = match step.printed.rsplit_once(" -> ") {
         Some((_, outcome)) if step.source.starts_with("show history") => outcome,
         _ => step.printed.lines().next().unwrap_or_default(),

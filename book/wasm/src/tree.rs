@@ -59,7 +59,7 @@ enum TreeAction {
     Kill,
 }
 
-struct ToyTree {
+struct DemoLsmTree {
     disk: MemoryDisk,
     clock: Arc<ManualClock>,
     store: Store,
@@ -76,7 +76,7 @@ pub(crate) fn handle_tree_call(asked: &TreeAsked) -> core::result::Result<Value,
             "You have reached the limit of {ACTIONS_MAX} steps. Clear the store to start again."
         )));
     }
-    let mut tree = ToyTree::new(asked)?;
+    let mut tree = DemoLsmTree::new(asked)?;
     let mut told = "The store is empty.".to_owned();
     let mut newest_before = 0;
     for action in &asked.deeds {
@@ -125,7 +125,7 @@ impl TreePolicy {
     }
 }
 
-impl ToyTree {
+impl DemoLsmTree {
     fn new(asked: &TreeAsked) -> Result<Self> {
         let (disk, clock) = (MemoryDisk::new(), Arc::new(ManualClock::default()));
         let options = Options {

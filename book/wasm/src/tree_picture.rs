@@ -10,7 +10,7 @@ pub(crate) fn key_name(key: u16) -> String {
     format!("k{key:03}")
 }
 
-fn key_number(name: &[u8]) -> u16 {
+fn parse_key_number(name: &[u8]) -> u16 {
     let digits = name
         .get(1..4)
         .and_then(|digits| str::from_utf8(digits).ok());
@@ -84,7 +84,10 @@ fn render_memtable(stats: &StoreStats, full_bytes: u64) -> String {
 }
 
 fn render_sstable(table: &TableMeta, newest_before: u64) -> String {
-    let (first, last) = (key_number(&table.smallest), key_number(&table.end));
+    let (first, last) = (
+        parse_key_number(&table.smallest),
+        parse_key_number(&table.end),
+    );
     let TableMeta {
         entries, deletes, ..
     } = *table;

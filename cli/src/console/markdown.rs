@@ -57,12 +57,16 @@ impl Words {
 
     /// Returns the display width of all the words on a single line.
     fn width(&self) -> usize {
-        let words: usize = self.words.iter().map(|word| width(word)).sum();
+        let words: usize = self.words.iter().map(|word| display_width(word)).sum();
         words + self.words.len().saturating_sub(1)
     }
 
     fn longest_word_width(&self) -> usize {
-        self.words.iter().map(|word| width(word)).max().unwrap_or(0)
+        self.words
+            .iter()
+            .map(|word| display_width(word))
+            .max()
+            .unwrap_or(0)
     }
 
     /// Wraps the words into unindented lines of at most `columns` columns. A word longer than a line is split.
@@ -73,11 +77,11 @@ impl Words {
         let mut taken = 0;
         for word in &self.words {
             let mut word = word.as_slice();
-            if taken > 0 && taken + 1 + width(word) > columns {
+            if taken > 0 && taken + 1 + display_width(word) > columns {
                 lines.push(Vec::new());
                 taken = 0;
             }
-            while taken == 0 && width(word) > columns {
+            while taken == 0 && display_width(word) > columns {
                 let (head, rest) = word.split_at(columns.min(word.len() - 1));
                 lines
                     .last_mut()
@@ -95,13 +99,13 @@ impl Words {
                 taken += 1;
             }
             line.extend(word);
-            taken += width(word);
+            taken += display_width(word);
         }
         lines
     }
 }
 
-fn width(glyphs: &[Glyph]) -> usize {
+fn display_width(glyphs: &[Glyph]) -> usize {
     glyphs.iter().map(|(c, _)| c.width().unwrap_or(0)).sum()
 }
 
@@ -148,7 +152,7 @@ impl MarkdownPage {
             Event::End(tag) => self.end_tag(tag),
             Event::Text(text) => match &mut self.code {
                 Some(code) => code.push_str(&text),
-                None => self.words.push(&text, self.style()),
+                None => self.words.push(&text, self.current_style()),
             },
             Event::Code(code) => self.words.push(&code, COMMAND),
             Event::SoftBreak | Event::HardBreak => self.words.is_open = false,
@@ -161,15 +165,15 @@ impl MarkdownPage {
         }
     }
 
-    fn style(&self) -> Style {
+    fn current_style(&self) -> Style {
         self.styles.last().copied().unwrap_or_default()
     }
 
     fn start(&mut self, tag: Tag<'_>) {
         match tag {
             Tag::Heading { .. } => self.styles.push(TITLE),
-            Tag::Strong => self.styles.push(self.style().bold()),
-            Tag::Emphasis => self.styles.push(self.style().italic()),
+            Tag::Strong => self.styles.push(self.current_style().bold()),
+            Tag::Emphasis => self.styles.push(self.current_style().italic()),
             Tag::List(first) => {
                 self.flush();
                 self.numbers.push(first);
@@ -211,7 +215,11 @@ impl MarkdownPage {
                 let text = std::mem::take(&mut self.words);
                 self.styles.pop();
                 let lines = text.wrap(self.columns);
-                let longest = lines.iter().map(|line| width(line)).max().unwrap_or(0);
+                let longest = lines
+                    .iter()
+                    .map(|line| display_width(line))
+                    .max()
+                    .unwrap_or(0);
                 for line in &lines {
                     self.push_line(&to_ansi_string(line));
                 }
@@ -337,7 +345,7 @@ impl MarkdownTable {
             let mut text = String::new();
             for (column, cell) in cells.iter().enumerate() {
                 let glyphs = cell.get(at).map_or(&[][..], Vec::as_slice);
-                let fill = widths[column].saturating_sub(width(glyphs));
+                let fill = widths[column].saturating_sub(display_width(glyphs));
                 let before = match self.alignments.get(column) {
                     Some(Alignment::Right) => fill,
                     Some(Alignment::Center) => fill / 2,

@@ -8,7 +8,7 @@ use kvorum::live::{read_text, text};
 use kvorum_lessons::estimate::Catalog;
 use kvorum_lessons::interview::design::board::RunnableDesign;
 use kvorum_lessons::interview::requirements::{self, Requirements};
-use kvorum_lessons::interview::trial::{ClaimFinding, ClaimStatus, search_claim_at};
+use kvorum_lessons::interview::trial::{ClaimFinding, ClaimStatus, test_claim_at_index};
 use kvorum_load_model::{LoadMetrics, LoadResult, MonthlyCost, format_latency};
 use serde_json::json;
 
@@ -27,7 +27,7 @@ const CHART_COLUMNS_MAX: usize = 40;
 const STATUS_COLUMNS: usize = 12;
 const BARS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 
-pub(crate) fn run(args: &DesignArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
+pub(crate) fn run_design_command(args: &DesignArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let catalog = match &args.catalog {
         Some(path) => Catalog::parse(&read_file_or_stdin(path)?)
             .map_err(|message| invalid_file_error(path, &[message]))?,
@@ -43,7 +43,7 @@ pub(crate) fn run(args: &DesignArgs, terminal: &mut Terminal) -> Result<Exit, St
         None => None,
     };
     let load = runnable
-        .run_load()
+        .run_load_model()
         .map_err(|error| invalid_file_error(&args.file, &[error.message]))?;
     if let Some(path) = &args.svg {
         let mut inputs = args
@@ -70,7 +70,7 @@ pub(crate) fn run(args: &DesignArgs, terminal: &mut Terminal) -> Result<Exit, St
     let spinner = terminal.spinner("Checking the claims".to_owned());
     let claims: Vec<ClaimFinding> = runnable.design().map_or_else(Vec::new, |design| {
         (0..)
-            .map_while(|index| search_claim_at(design, index))
+            .map_while(|index| test_claim_at_index(design, index))
             .collect()
     });
     let checked: Vec<ClaimFinding> = requirements
@@ -110,7 +110,7 @@ fn find_requirements(runnable: &RunnableDesign<'_>, twists: usize) -> Result<Req
     let design = runnable
         .design()
         .ok_or("--requirements needs a scenario; add a line such as scenario = \"kv\"")?;
-    match requirements::twists(design.scenario).count() {
+    match requirements::scenario_twists(design.scenario).count() {
         count if twists > count => Err(format!(
             "its scenario has {count} twists; use --requirements={count} or less"
         )),
@@ -161,7 +161,7 @@ fn print_charts(load: &LoadResult, terminal: &mut Terminal) -> Result<(), Stop> 
         let Some(highest) = values.iter().flatten().copied().reduce(f64::max) else {
             return Ok(());
         };
-        let bars = sparkline(&values, highest.max(full), width);
+        let bars = render_sparkline(&values, highest.max(full), width);
         writeln!(
             terminal,
             "  {name:NAME_COLUMNS$}{bars}{:>MAXIMUM_COLUMNS$}",
@@ -206,7 +206,7 @@ fn print_charts(load: &LoadResult, terminal: &mut Terminal) -> Result<(), Stop> 
 }
 
 /// Draws `values` as `width` bars. Each bar shows the highest value in its period.
-fn sparkline(values: &[Option<f64>], full: f64, width: usize) -> String {
+fn render_sparkline(values: &[Option<f64>], full: f64, width: usize) -> String {
     let bar = |column: usize| {
         let period =
             &values[column * values.len() / width..((column + 1) * values.len()).div_ceil(width)];

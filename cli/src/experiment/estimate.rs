@@ -5,7 +5,7 @@ use std::path::Path;
 
 use kvorum::live::read_text;
 use kvorum_lessons::estimate::{
-    Catalog, Hardware, HardwareRole, Inputs, estimate_on, format_quantity,
+    Catalog, Hardware, HardwareRole, Inputs, estimate_on_hardware, format_quantity,
 };
 use kvorum_quiz::typed;
 use serde_json::json;
@@ -46,7 +46,7 @@ pub(crate) fn estimate_with_hardware(
     };
     check_role(args, hardware)?;
     let inputs = inputs_from_args(args, hardware)?;
-    let sheet = estimate_on(&inputs, hardware).map_err(Stop::Usage)?;
+    let sheet = estimate_on_hardware(&inputs, hardware).map_err(Stop::Usage)?;
     for (text, bytes_per_second) in [
         (&args.disk_rate, inputs.disk_rate),
         (&args.network_rate, inputs.network_rate),

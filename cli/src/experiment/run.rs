@@ -37,7 +37,7 @@ pub fn run(args: &RunArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
         Ok(report) => report,
         Err(error) => {
             if args.json {
-                show_json(terminal, &error_json(&file, args, &error))?;
+                print_json(terminal, &error_json(&file, args, &error))?;
             }
             return Err(Stop::Usage(error.to_string()));
         }
@@ -47,11 +47,11 @@ pub fn run(args: &RunArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     }
     let player = crate::experiment::play::write_player_if_requested(args, &text, &report.steps)?;
     if args.json {
-        show_json(terminal, &as_json(&file, args, &report))?;
+        print_json(terminal, &as_json(&file, args, &report))?;
     } else {
         show_steps(args, &file, &report, terminal)?;
         let ignored = overridden.as_ref().map_or(&[][..], ModeOverride::ignored);
-        show_summary(args, &file, &report, ignored, terminal)?;
+        print_summary(args, &file, &report, ignored, terminal)?;
         if let Some(player) = player {
             writeln!(terminal, "player  {player}")?;
         } else if !report.passed() && terminal.is_watched() {
@@ -104,7 +104,7 @@ fn show_steps(
     Ok(())
 }
 
-fn show_summary(
+fn print_summary(
     args: &RunArgs,
     file: &str,
     report: &Report,
@@ -186,7 +186,7 @@ fn error_json(file: &str, args: &RunArgs, error: &ScriptError) -> Value {
     })
 }
 
-fn show_json(terminal: &mut Terminal, value: &Value) -> Result<(), Stop> {
+fn print_json(terminal: &mut Terminal, value: &Value) -> Result<(), Stop> {
     writeln!(terminal, "{value}")?;
     Ok(())
 }

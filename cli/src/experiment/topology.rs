@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use kvorum::blocking::{ClusterConfig, sample_keys};
-use kvorum::ring::topology::placed;
+use kvorum::ring::topology::derive_placement;
 use kvorum::ring::{
     Member, Placement, RangeMove, Ring, Topology, TopologyChange, movement, plan as ranges_of,
 };
@@ -87,7 +87,7 @@ impl Outlook {
         let moving = Topology::founding(before.members()).with_change(&change, copies)?;
         let pending = moving.coming.map(|pending| pending.members);
         let pending = pending.unwrap_or(moving.members);
-        let after = match placed(&*before, &pending)? {
+        let after = match derive_placement(&*before, &pending)? {
             Some(after) => Arc::from(after),
             None => Arc::clone(&before),
         };
@@ -227,7 +227,7 @@ fn max_load_ratio(members: &[Member], held: &BTreeMap<NodeId, f64>) -> f64 {
 struct Sends(BTreeMap<(NodeId, Option<NodeId>), (f64, usize)>);
 
 impl Sends {
-    fn add(&mut self, from: NodeId, to: NodeId, dead: Option<NodeId>, share: f64) {
+    fn add_transfer(&mut self, from: NodeId, to: NodeId, dead: Option<NodeId>, share: f64) {
         let from = Some(from).filter(|_| dead != Some(from));
         let sent = self.0.entry((to, from)).or_default();
         sent.0 += share;
@@ -257,7 +257,7 @@ fn transfers_by_ranges(
     let mut sends = Sends::default();
     for sent in &moves {
         let share = sent.start.positions_to(sent.end) as f64 / RING / copies;
-        sends.add(sent.from, sent.to, dead, share);
+        sends.add_transfer(sent.from, sent.to, dead, share);
     }
     (sends.into_list(), Some(moves))
 }
@@ -271,7 +271,7 @@ fn transfers_by_keys(
     let counted = movement(before, after, copies, sample_keys(KEYS));
     let mut sends = Sends::default();
     for ((from, to), keys) in counted.between {
-        sends.add(from, to, dead, keys as f64 / counted.replicas as f64);
+        sends.add_transfer(from, to, dead, keys as f64 / counted.replicas as f64);
     }
     sends.into_list()
 }

@@ -12,7 +12,7 @@ use crate::console::interrupt::Interrupt;
 use crate::console::terminal::{Terminal, clipped};
 use crate::exit::{Exit, Stop};
 
-pub(super) fn dump(
+pub(super) fn dump_store(
     path: &Path,
     prefix: &str,
     limit: u64,

@@ -11,8 +11,8 @@ use serde_json::json;
 
 use super::stats::{levels_json, print_level_table};
 use super::{
-    command_line, existing_store_error, open, open_read_only, open_writable, repair_hint,
-    storage_error,
+    existing_store_error, open, open_read_only, open_writable, repair_hint, storage_error,
+    store_command_line,
 };
 use crate::console::interrupt::Interrupt;
 use crate::console::numbers::{bytes, count_with_noun};
@@ -22,7 +22,7 @@ use crate::exit::{Exit, Stop};
 /// The number of bytes to merge in one compaction step. Ctrl-C is checked between steps.
 const STEP_BYTES: u64 = 8 << 20;
 
-pub(super) fn verify(path: &Path, terminal: &mut Terminal) -> Result<Exit, Stop> {
+pub(super) fn verify_store(path: &Path, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let disk = open_read_only(path)?;
     let interrupt = Interrupt::listen();
     let bar = terminal.bar("{bytes}/{total_bytes}");
@@ -87,7 +87,7 @@ fn report_damage(path: &Path, damage: &[String], terminal: &mut Terminal) -> Res
     Ok(Exit::Failed)
 }
 
-pub(super) fn compact(path: &Path, terminal: &mut Terminal) -> Result<Exit, Stop> {
+pub(super) fn compact_store(path: &Path, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let store = open(path, open_writable(path)?)?;
     let before = store.stats();
     let failed = |why: Error| storage_error(path, &why);
@@ -125,7 +125,7 @@ pub(super) fn compact(path: &Path, terminal: &mut Terminal) -> Result<Exit, Stop
     Ok(Exit::Done)
 }
 
-pub(super) fn repair(path: &Path, terminal: &mut Terminal) -> Result<Exit, Stop> {
+pub(super) fn repair_store(path: &Path, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let disk = open_writable(path)?;
     if let Err(why @ Error::InvalidArgument { .. }) = inspect(&disk) {
         return Err(storage_error(path, &why));
@@ -178,7 +178,7 @@ pub(super) fn repair(path: &Path, terminal: &mut Terminal) -> Result<Exit, Stop>
     writeln!(
         terminal,
         "To verify the store: {COMMAND}{}{COMMAND:#}",
-        printable(&command_line("verify", path))
+        printable(&store_command_line("verify", path))
     )?;
     Ok(Exit::Done)
 }

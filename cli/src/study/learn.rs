@@ -125,7 +125,7 @@ fn print_and_open_link(
     // accounts even with the token, and Windows hides command lines from them.
     let needs_redirect = !args.no_open && !cfg!(any(target_os = "linux", windows));
     let redirect = needs_redirect
-        .then(|| redirect_file(address).ok())
+        .then(|| write_redirect_file(address).ok())
         .flatten();
     let target = match &redirect {
         Some(file) => file.path().to_str(),
@@ -142,7 +142,7 @@ fn print_and_open_link(
 }
 
 /// Writes a page that redirects to `address`, in a file that only this account can read.
-fn redirect_file(address: &str) -> io::Result<NamedTempFile> {
+fn write_redirect_file(address: &str) -> io::Result<NamedTempFile> {
     let mut file = tempfile::Builder::new()
         .prefix("kvorum-")
         .suffix(".html")
@@ -180,7 +180,7 @@ mod tests {
 
     #[test]
     fn the_redirect_file_has_the_link_and_is_private() {
-        let file = super::redirect_file("http://127.0.0.1:4004/?token=abc").unwrap();
+        let file = super::write_redirect_file("http://127.0.0.1:4004/?token=abc").unwrap();
         let page = std::fs::read_to_string(file.path()).unwrap();
         assert!(page.contains("0;url=http://127.0.0.1:4004/?token=abc\""));
         let mode = file.as_file().metadata().unwrap().permissions().mode();

@@ -124,7 +124,7 @@ pub(crate) enum Wanted {
 ///
 /// # Errors
 /// Returns [`Stop::Interrupted`] on Ctrl-C.
-pub(crate) fn ask_for(
+pub(crate) fn prompt_for_reply(
     prompt: &str,
     wanted: Wanted,
     terminal: &mut Terminal,

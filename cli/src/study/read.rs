@@ -33,7 +33,7 @@ pub fn read(args: &ReadArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     };
     let mut pager = Pager::open(terminal)?;
     for (number, part) in split_into_parts(text).iter().enumerate() {
-        let shown = reader.show(part);
+        let shown = reader.render_part(part);
         let gap = if number > 0 && !shown.is_empty() {
             "\n"
         } else {

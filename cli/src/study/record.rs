@@ -133,14 +133,14 @@ pub fn database_error(error: RecordError) -> Stop {
 #[must_use]
 pub fn quiz_error(error: QuizError) -> Stop {
     match error {
-        QuizError::Terminal(error) if is_gone(&error) => Stop::ReaderGone,
+        QuizError::Terminal(error) if is_output_closed(&error) => Stop::ReaderGone,
         QuizError::NoQuestions { .. } | QuizError::NoPoll { .. } => Stop::Usage(error.to_string()),
         _ => Stop::Environment(error.to_string()),
     }
 }
 
 /// Returns whether the error means that the output pipe or the terminal was closed.
-fn is_gone(error: &io::Error) -> bool {
+fn is_output_closed(error: &io::Error) -> bool {
     /// The error code `EIO`, which has the same value on every Unix.
     const CLOSED_TERMINAL: i32 = 5;
     error.kind() == io::ErrorKind::BrokenPipe

@@ -19,7 +19,7 @@ use crate::exit::{Exit, Stop};
 use crate::study::plan::{
     MINUTES_USUAL, ask_about_next_interview, daily_plan, describe_completion, offer_placement,
 };
-use crate::study::quiz::{Wanted, ask_for};
+use crate::study::quiz::{Wanted, prompt_for_reply};
 use crate::study::record;
 
 /// A one-sentence description of Kvorum.
@@ -58,7 +58,7 @@ pub fn welcome(db: Option<&Path>, terminal: &mut Terminal) -> Result<Exit, Stop>
         terminal.print_prose(INTERVIEW)?;
         writeln!(terminal)?;
         if terminal.is_typed_into()
-            && let Some(exit) = ask_for_the_day(db, terminal)?
+            && let Some(exit) = ask_for_interview_date(db, terminal)?
         {
             return Ok(exit);
         }
@@ -121,12 +121,15 @@ fn load_daily_plan(db: Option<&Path>, terminal: &mut Terminal) -> Result<DailyPl
 }
 
 /// Asks for the interview date and saves it. Returns an exit code if the learner quits instead.
-fn ask_for_the_day(db: Option<&Path>, terminal: &mut Terminal) -> Result<Option<Exit>, Stop> {
+fn ask_for_interview_date(
+    db: Option<&Path>,
+    terminal: &mut Terminal,
+) -> Result<Option<Exit>, Stop> {
     let question = "When is your interview? Type a date such as 'Jan 19' or 'in 3 weeks', or press Enter if \
                     you don't know yet.";
     terminal.print_prose(question)?;
     loop {
-        let Some(text) = ask_for("> ", Wanted::Line, terminal)? else {
+        let Some(text) = prompt_for_reply("> ", Wanted::Line, terminal)? else {
             return Ok(Some(Exit::Done));
         };
         match text.trim() {
@@ -175,7 +178,7 @@ fn follow_plan(
         terminal.print_prose(&text)?;
         terminal.suggest_command("    ", &block.command)?;
         let prompt = "Press Enter to start, s to skip, q to quit. ";
-        let Some(key) = ask_for(prompt, Wanted::Key, terminal)? else {
+        let Some(key) = prompt_for_reply(prompt, Wanted::Key, terminal)? else {
             return Ok(Exit::Done);
         };
         match key.trim() {

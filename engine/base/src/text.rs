@@ -19,7 +19,7 @@ pub fn plain(text: &str) -> Cow<'_, str> {
 
 /// Formats a value in script syntax: bare if possible, and otherwise quoted and escaped.
 #[doc(hidden)]
-pub fn script_word(bytes: &[u8]) -> String {
+pub fn format_script_word(bytes: &[u8]) -> String {
     let plain = |c: char| c.is_alphanumeric() || "-_./:+@".contains(c);
     if let Ok(text) = core::str::from_utf8(bytes)
         && !text.is_empty()
@@ -54,7 +54,7 @@ pub fn script_word(bytes: &[u8]) -> String {
 
 /// Formats `bytes` as a single line of text, truncated to `chars_max` characters plus an ellipsis.
 #[doc(hidden)]
-pub fn one_line(bytes: &[u8], chars_max: usize) -> String {
+pub fn format_on_one_line(bytes: &[u8], chars_max: usize) -> String {
     // Decode only a prefix (at most 4 bytes per character), so that a long value is as cheap as a short one.
     let head = &bytes[..bytes.len().min(4 * chars_max + 4)];
     let text = String::from_utf8_lossy(head);

@@ -138,7 +138,11 @@ impl SnapshotSender {
     }
 
     /// Returns the chunk to send now, which is a new chunk or one that has been unanswered for `retry`.
-    pub(crate) fn poll(&mut self, now: Mono, retry: Duration) -> Option<SnapshotChunk> {
+    pub(crate) fn next_chunk_to_send(
+        &mut self,
+        now: Mono,
+        retry: Duration,
+    ) -> Option<SnapshotChunk> {
         if self.sent_at.is_some_and(|at| now.since(at) < retry) {
             return None;
         }

@@ -1,7 +1,7 @@
 //! Compares the expected result after `->` with a line's output. The expectation is normalized first, because users
 //! quote values differently than the output does.
 
-use crate::syntax::{Scanner, SourcePlace, written};
+use crate::syntax::{Scanner, SourcePlace, format_script_word};
 
 /// Returns whether `expected` matches `printed`, ignoring missing or unnecessary quotes around values.
 pub(crate) fn matches_output(expected: &str, printed: &str) -> bool {
@@ -24,7 +24,7 @@ fn as_printed(expected: &str, between: &str) -> String {
             let value = scanner
                 .read_quoted_word()
                 .map_or(Vec::new(), |word| word.bytes);
-            text.push_str(&written(&value));
+            text.push_str(&format_script_word(&value));
             continue;
         }
         scanner.advance();
@@ -45,6 +45,6 @@ fn as_printed(expected: &str, between: &str) -> String {
 fn unquote_like_output(text: &str) -> String {
     match text.trim() {
         text if text.is_empty() || text.starts_with('(') => text.to_owned(),
-        text => written(text.as_bytes()),
+        text => format_script_word(text.as_bytes()),
     }
 }

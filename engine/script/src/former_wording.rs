@@ -71,7 +71,7 @@ const PHRASES: &[(&str, &str)] = &[
 ];
 
 /// Returns whether `expected` is the former wording of what a line with this `verb` has `printed`.
-pub(crate) fn matches(verb: &str, expected: &str, printed: &str) -> bool {
+pub(crate) fn matches_former_wording(verb: &str, expected: &str, printed: &str) -> bool {
     let former = || {
         PHRASES
             .iter()

@@ -45,7 +45,7 @@ pub fn override_mode(text: &str, mode: ReplicationMode) -> ModeOverride {
         starts_with_cluster.get_or_insert(parsed.verb.bytes == b"cluster");
         lines.push(match parsed.verb.bytes.as_slice() {
             b"cluster" => rewrite_cluster_line(text, &parsed, mode, &mut ignored),
-            b"table" if mode.has_leaders() => without_conflict(text, &parsed, &mut ignored),
+            b"table" if mode.has_leaders() => strip_conflict_policy(text, &parsed, &mut ignored),
             _ => text.to_owned(),
         });
     }
@@ -127,7 +127,7 @@ fn rewrite_cluster_line(
 }
 
 /// Returns a `table` line without its conflict policy, which a leader makes unnecessary.
-fn without_conflict(text: &str, parsed: &ScriptLine, ignored: &mut Vec<String>) -> String {
+fn strip_conflict_policy(text: &str, parsed: &ScriptLine, ignored: &mut Vec<String>) -> String {
     let mut chars: Vec<char> = text.chars().collect();
     let settings = parsed.settings.iter().rev();
     for setting in settings.filter(|setting| setting.name == "conflict") {

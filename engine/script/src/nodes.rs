@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use crate::blocking::Cluster;
 use crate::nearest::nearest;
-use crate::syntax::{Scanner, SourcePlace, written};
+use crate::syntax::{Scanner, SourcePlace, format_script_word};
 use crate::variables::check_capacity;
 use crate::{Error, NodeId, Result};
 
@@ -44,7 +44,7 @@ impl KeyRole {
     }
 
     /// Returns the replicas of `key` that have this role. This waits for an election if the key has no leader.
-    pub(crate) fn find(self, cluster: &mut Cluster, key: &[u8]) -> Result<Vec<NodeId>> {
+    pub(crate) fn find_replicas(self, cluster: &mut Cluster, key: &[u8]) -> Result<Vec<NodeId>> {
         if self == Self::Owner && !cluster.mode().has_leaders() {
             return Ok(cluster.owners(key).into_iter().take(1).collect());
         }
@@ -69,7 +69,7 @@ pub(crate) fn require_leader(cluster: &Cluster, key: &[u8]) -> Result<()> {
     if cluster.mode().has_leaders() {
         return Ok(());
     }
-    let key = written(key);
+    let key = format_script_word(key);
     Err(Error::invalid(format!(
         "{key} has no leader or followers, because the cluster is leaderless: use owner({key}) for its first replica, \
          or create the cluster with mode=raft or mode=primary"
@@ -163,7 +163,7 @@ impl NodeExpression {
             Self::Label(label, None) => Err(Error::invalid(format!(
                 "'{label}' names no node, because the line with that label failed"
             ))),
-            Self::Role(role, key) => role.find(cluster, key),
+            Self::Role(role, key) => role.find_replicas(cluster, key),
             Self::Other(expressions) => {
                 let mut excluded = Vec::new();
                 for expression in expressions {

@@ -4,7 +4,7 @@ use crate::NodeId;
 use crate::blocking::Conflict;
 use crate::crdt::Kind;
 use crate::script::Picture;
-use crate::syntax::written;
+use crate::syntax::format_script_word;
 
 /// The output of a script line, and whether the line succeeded.
 pub(crate) struct Printed {
@@ -44,11 +44,11 @@ impl Printed {
         write: impl Fn(&dyn Fn(&[u8]) -> String) -> String,
     ) -> Self {
         if conflict != Conflict::Crdt(Kind::Map) {
-            return Self::from_text(write(&|value| written(value)));
+            return Self::from_text(write(&|value| format_script_word(value)));
         }
         Self {
-            also: Some(write(&|value| written(value))),
-            ..Self::from_text(write(&|value| written(&format_map_entry(value))))
+            also: Some(write(&|value| format_script_word(value))),
+            ..Self::from_text(write(&|value| format_script_word(&format_map_entry(value))))
         }
     }
 }

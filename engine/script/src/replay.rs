@@ -11,7 +11,7 @@ use crate::blocking::{
 };
 use crate::crdt::Change;
 use crate::node::{Condition, Edit, Level, RequestKind};
-use crate::syntax::written;
+use crate::syntax::format_script_word;
 
 /// Returns a script that replays every command that a cluster with `config` received since it started to [keep a
 /// journal](crate::blocking::Cluster::keep_journal).
@@ -139,10 +139,10 @@ impl ReplayNames {
         kind: &RequestKind,
         options: &PutOptions,
     ) -> String {
-        let key = written(start);
+        let key = format_script_word(start);
         let mut line = match kind {
             RequestKind::Get => format!("get {key}"),
-            RequestKind::Put { value, .. } => format!("put {key} {}", written(value)),
+            RequestKind::Put { value, .. } => format!("put {key} {}", format_script_word(value)),
             RequestKind::Delete { .. } => format!("delete {key}"),
             RequestKind::Update(change) => format_update(&key, change),
             RequestKind::Remove { part, .. } => format_update(&key, part),
@@ -150,14 +150,14 @@ impl ReplayNames {
                 let to = to.as_ref().map_or(&[][..], |to| &to[1..]);
                 // A dot in the first key could be mistaken for the range's separator.
                 let range = match start.contains(&b'.') {
-                    true => format!("{} from={key}", written(&[b"..", to].concat())),
-                    false => written(&[start, b"..", to].concat()),
+                    true => format!("{} from={key}", format_script_word(&[b"..", to].concat())),
+                    false => format_script_word(&[start, b"..", to].concat()),
                 };
                 format!("scan {range} limit={limit} pages=1")
             }
             RequestKind::Cas { conditions, edit } => {
                 let edit = match edit {
-                    Edit::Put(value) => format!("put {key} {}", written(value)),
+                    Edit::Put(value) => format!("put {key} {}", format_script_word(value)),
                     Edit::Delete => format!("delete {key}"),
                     Edit::Add(by) => format!("incr {key} {by}"),
                 };
@@ -199,7 +199,7 @@ impl ReplayNames {
         }
         for (name, text) in [("table", &options.table), ("session", &options.session)] {
             if let Some(text) = text {
-                add(name, written(text.as_bytes()));
+                add(name, format_script_word(text.as_bytes()));
             }
         }
         if let Some(token) = options.token {
@@ -231,13 +231,16 @@ fn format_level(level: Level) -> String {
 fn format_update(key: &str, change: &Change) -> String {
     match change {
         Change::Add(by) => format!("incr {key} {by}"),
-        Change::Insert(element) => format!("add {key} {}", written(element)),
-        Change::Remove(element) => format!("remove {key} {}", written(element)),
+        Change::Insert(element) => format!("add {key} {}", format_script_word(element)),
+        Change::Remove(element) => format!("remove {key} {}", format_script_word(element)),
         Change::Set { field, value } => {
-            format!("set {key} {}", written(&[field, &b":"[..], value].concat()))
+            format!(
+                "set {key} {}",
+                format_script_word(&[field, &b":"[..], value].concat())
+            )
         }
-        Change::Unset { field } => format!("unset {key} {}", written(field)),
-        Change::Assign(value) => format!("set {key} {}", written(value)),
+        Change::Unset { field } => format!("unset {key} {}", format_script_word(field)),
+        Change::Assign(value) => format!("set {key} {}", format_script_word(value)),
     }
 }
 
@@ -257,6 +260,6 @@ fn format_conditions(conditions: &[Condition]) -> String {
     }
     match texts.is_empty() {
         true => "any".to_owned(),
-        false => written(&texts.join(&b',')),
+        false => format_script_word(&texts.join(&b',')),
     }
 }

@@ -148,7 +148,7 @@ impl Report {
         let mut failed = failed.map(|step| (step.source.as_str(), step.verdict()));
         let mut next = failed.next();
         // Add each failure to the caption of its script line, so that it is easy to find in the diagram.
-        let annotated = self.cluster.trace().retold(|note| {
+        let annotated = self.cluster.trace().with_rewritten_notes(|note| {
             let (source, verdict) = next.take()?;
             if source != note {
                 next = Some((source, verdict));

@@ -4,7 +4,7 @@ use crate::blocking::{Cluster, Conflict, PutOptions, Ticket};
 use crate::command::{Action, If, RequestLine};
 use crate::crdt::Change;
 use crate::node::{Condition, Edit};
-use crate::syntax::written;
+use crate::syntax::format_script_word;
 use crate::variables::Variables;
 use crate::{Error, Result};
 
@@ -65,7 +65,9 @@ pub(crate) fn send(
     };
     let options = || {
         let context = request.context.as_ref();
-        let context = context.map(|name| variables.context(name)).transpose()?;
+        let context = context
+            .map(|name| variables.causal_context(name))
+            .transpose()?;
         Ok::<_, Error>(PutOptions {
             context,
             ..request.options.clone()
@@ -78,7 +80,7 @@ pub(crate) fn send(
             send_compare_and_set(cluster, variables, key, edit, &request)?
         }
         (Action::Get(key), _) => {
-            let options = request.options.for_read();
+            let options = request.options.to_read_options();
             let ticket = match request.is_cached {
                 true => cluster.cache().start_get(key, &options)?,
                 false => cluster.start_get(key, &options)?,
@@ -124,19 +126,19 @@ fn send_compare_and_set(
         return Err(Error::invalid(format!(
             "this table holds registers, so a write to {} needs a condition: add if=absent, if=exists, if=version:3 \
              or if=value:milk, or use if=any to write unconditionally",
-            written(key)
+            format_script_word(key)
         )));
     }
     let mut conditions = Vec::new();
     for condition in request.conditions.iter().flatten() {
         conditions.push(match condition {
             If::Holds(condition) => condition.clone(),
-            If::VersionOf(name) => Condition::Version(variables.version(name)?),
+            If::VersionOf(name) => Condition::Version(variables.register_version(name)?),
         });
     }
     let mut options = request.options.clone();
     if let Some(name) = &request.context {
-        options.context = Some(variables.register(name)?.1.clone());
+        options.context = Some(variables.register_version_and_context(name)?.1.clone());
     }
     let ticket = cluster.start_cas(key, &conditions, edit, &options)?;
     Ok((ticket, shows))

@@ -16,7 +16,7 @@ use crate::nodes::{LineNodes, NAMING_VERBS, NodeLabels, expected_nodes};
 use crate::printed::{Printed, join_or_nothing};
 use crate::script::{NOTICE_PREFIX, RunOptions, ScriptError, Step};
 use crate::send::{OutputKind, SentRequest, conflict_policy, send};
-use crate::syntax::{ScriptLine, SourcePlace, parse_line, written};
+use crate::syntax::{ScriptLine, SourcePlace, format_script_word, parse_line};
 use crate::variables::{Variables, check_capacity};
 use crate::{Code, Error, Result};
 
@@ -162,12 +162,14 @@ impl Session {
                 Instruction::Load(_) => 1,
                 _ => RECORDING_KEYS_MAX,
             };
-            cluster.world_mut().begin_take(line_number, keys_max);
+            cluster
+                .world_mut()
+                .begin_recording_segment(line_number, keys_max);
         }
         let expects = matches!(parsed, Instruction::Expect(_));
         let resolved = match nodes.are_all_literal() {
             true => Ok(parsed),
-            false => self.resolve(place, &line, nodes),
+            false => self.resolve_node_expressions(place, &line, nodes),
         };
         let must_succeed =
             expects || resolved.is_err() || NAMING_VERBS.contains(&line.verb.text().as_str());
@@ -185,12 +187,12 @@ impl Session {
         if let Some(cluster) = &mut self.cluster {
             cluster.journal_mut().end_line();
             if is_segment {
-                cluster.world_mut().end_take();
+                cluster.world_mut().end_recording_segment();
             }
         }
         let printed = result.unwrap_or_else(|error| Printed {
             // An `expect` check that couldn't run counts as failed, and so does a line whose node wasn't found.
-            held: !must_succeed && is_an_answer(error.code()),
+            held: !must_succeed && is_expected_under_faults(error.code()),
             detail: Some(error.to_string()),
             ..Printed::from_text(error_text(&error))
         });
@@ -198,7 +200,11 @@ impl Session {
             let also = printed.also.as_ref();
             matches_output(expected, &printed.text)
                 || also.is_some_and(|also| matches_output(expected, also))
-                || crate::former_wording::matches(&line.verb.text(), expected, &printed.text)
+                || crate::former_wording::matches_former_wording(
+                    &line.verb.text(),
+                    expected,
+                    &printed.text,
+                )
                 || self.matches_node_list(expected, &printed)
         });
         Ok(Some(Step {
@@ -227,7 +233,7 @@ impl Session {
     }
 
     /// Looks up the line's node expressions in the cluster, and parses the line again with the nodes that they mean.
-    fn resolve(
+    fn resolve_node_expressions(
         &mut self,
         place: SourcePlace<'_>,
         line: &ScriptLine,
@@ -258,7 +264,7 @@ impl Session {
                 Err(place.error(line.end, message))
             }
             Instruction::Request(request) => {
-                let mut variables = request.variables();
+                let mut variables = request.variables_read();
                 match variables.find(|(name, _)| !self.variables.contains(name)) {
                     Some((name, column)) => {
                         let message =
@@ -302,19 +308,19 @@ impl Session {
             Instruction::Request(request) => self.run_request(*request),
             Instruction::TopologyChange(line) => {
                 let sent = self.start_topology_change(line)?;
-                self.wait(sent)
+                self.wait_for_request(sent)
             }
             Instruction::Lease(line) => {
                 let sent = self.start_lease(*line)?;
-                self.wait_lease(sent)
+                self.wait_for_lease(sent)
             }
             Instruction::Service(command) => {
                 let reply = self.ensure_cluster()?.services().run(*command)?;
                 Ok(Printed::from_text(format_reply(&reply)))
             }
             Instruction::Wait(name) => match self.started.remove(&name).ok_or(Error::Closed)? {
-                StartedRequest::Request(sent) => self.wait(sent),
-                StartedRequest::Lease(sent) => self.wait_lease(sent),
+                StartedRequest::Request(sent) => self.wait_for_request(sent),
+                StartedRequest::Lease(sent) => self.wait_for_lease(sent),
                 StartedRequest::Service(ticket) => {
                     let reply = self.ensure_cluster()?.services().wait(ticket)?;
                     Ok(Printed::from_text(format_reply(&reply)))
@@ -337,7 +343,7 @@ impl Session {
     fn run_request(&mut self, request: RequestLine) -> Result<Printed> {
         let cluster = self.ensure_cluster()?;
         let conflict = conflict_policy(cluster, &request)?;
-        let read = request.options.for_read();
+        let read = request.options.to_read_options();
         match &request.action {
             Action::Scan {
                 from,
@@ -377,7 +383,7 @@ impl Session {
             }
             _ => {
                 let sent = self.send(request)?;
-                self.wait(sent)
+                self.wait_for_request(sent)
             }
         }
     }
@@ -395,7 +401,10 @@ impl Session {
                 ..request.clone()
             })?);
         }
-        let ended: Vec<_> = sent.into_iter().map(|sent| self.wait(sent)).collect();
+        let ended: Vec<_> = sent
+            .into_iter()
+            .map(|sent| self.wait_for_request(sent))
+            .collect();
         let texts = ended
             .iter()
             .map(|ended| ended.as_ref().map(|printed| printed.text.clone()));
@@ -446,7 +455,7 @@ impl Session {
         self.leases.start(cluster, line)
     }
 
-    fn wait_lease(&mut self, asked: SentLease) -> Result<Printed> {
+    fn wait_for_lease(&mut self, asked: SentLease) -> Result<Printed> {
         let cluster = self.cluster.as_mut().ok_or(Error::Closed)?;
         self.leases.wait(cluster, asked)
     }
@@ -457,7 +466,7 @@ impl Session {
         send(cluster, &self.variables, request)
     }
 
-    fn wait(&mut self, started: SentRequest) -> Result<Printed> {
+    fn wait_for_request(&mut self, started: SentRequest) -> Result<Printed> {
         let result = self.ensure_cluster()?.wait(started.ticket);
         if let Some(name) = started.bind {
             let response = result.as_ref().ok();
@@ -480,7 +489,7 @@ impl Session {
 }
 
 /// Returns whether `code` is a normal response under faults, as opposed to a mistake in the script.
-fn is_an_answer(code: Code) -> bool {
+fn is_expected_under_faults(code: Code) -> bool {
     matches!(
         code,
         Code::Unavailable | Code::Ambiguous | Code::Conflict | Code::Overloaded
@@ -520,7 +529,7 @@ fn scan(
 fn format_rows(rows: &Rows, write: &dyn Fn(&[u8]) -> String) -> String {
     let row = |(key, values): &(Bytes, Vec<Bytes>)| {
         let values: Vec<String> = values.iter().map(|value| write(value)).collect();
-        format!("{}={}", written(key), values.join("|"))
+        format!("{}={}", format_script_word(key), values.join("|"))
     };
     join_or_nothing(rows.iter().map(row), ", ")
 }

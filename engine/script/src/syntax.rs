@@ -395,4 +395,4 @@ fn read_expectation(scanner: &mut Scanner<'_>) -> Result<String, ScriptError> {
     Ok(text)
 }
 
-pub(crate) use crate::base::text::script_word as written;
+pub(crate) use crate::base::text::format_script_word;

@@ -353,7 +353,7 @@ fn each_verb_accepts_its_listed_clauses_after_its_required_arguments() {
             assert!(report.is_ok(), "{line}: {report:?}");
         }
     }
-    let needs = |name| verbs::find(name).unwrap().needed();
+    let needs = |name| verbs::find_verb(name).unwrap().needed();
     assert_eq!(["put", "get", "cluster", "plan"].map(needs), [2, 1, 0, 2]);
 }
 

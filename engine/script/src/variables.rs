@@ -51,7 +51,7 @@ impl Variables {
     }
 
     /// Returns the causal context stored in a variable, for use in `context=`.
-    pub(crate) fn context(&self, (name, _): &Variable) -> Result<Context> {
+    pub(crate) fn causal_context(&self, (name, _): &Variable) -> Result<Context> {
         match self.0.get(name) {
             Some(KnownVersion::Version(..)) => Err(Error::invalid(format!(
                 "${name} is a register's version, but this table has no registers: bind it with a get of this key"
@@ -62,12 +62,15 @@ impl Variables {
     }
 
     /// Returns the register version stored in a variable, for use in `version:$c`.
-    pub(crate) fn version(&self, variable: &Variable) -> Result<u64> {
-        Ok(self.register(variable)?.0)
+    pub(crate) fn register_version(&self, variable: &Variable) -> Result<u64> {
+        Ok(self.register_version_and_context(variable)?.0)
     }
 
     /// Returns the version and the context that a variable holds for a register.
-    pub(crate) fn register(&self, (name, _): &Variable) -> Result<(u64, &Context)> {
+    pub(crate) fn register_version_and_context(
+        &self,
+        (name, _): &Variable,
+    ) -> Result<(u64, &Context)> {
         match self.0.get(name) {
             Some(KnownVersion::Version(version, context)) => Ok((*version, context)),
             _ => Err(Error::invalid(format!(

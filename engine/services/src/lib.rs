@@ -103,7 +103,7 @@ pub enum ServiceOutput {
     Note(String),
 }
 
-fn reply(client: RequestId, result: Result<Answer>) -> ServiceOutput {
+fn reply_output(client: RequestId, result: Result<Answer>) -> ServiceOutput {
     ServiceOutput::Reply(client, Box::new(result))
 }
 

@@ -9,7 +9,7 @@ use crate::replication::{GroupMessage, LogEntry, RaftMessage};
 use crate::trace::GroupCaption;
 
 /// Returns the partition that `message` is about, and its contents if it is a message between two replicas.
-pub(crate) fn partition_of(message: &Message) -> Option<(PartitionId, Option<&GroupMessage>)> {
+pub(crate) fn message_partition(message: &Message) -> Option<(PartitionId, Option<&GroupMessage>)> {
     match message {
         Message::Partition(message) => message.group(),
         _ => None,
@@ -17,13 +17,15 @@ pub(crate) fn partition_of(message: &Message) -> Option<(PartitionId, Option<&Gr
 }
 
 /// Returns the caption of a message about one partition. `text` is the message's line in a trace.
-pub(crate) fn caption(message: &Message, text: &str) -> Option<GroupCaption> {
-    let (partition, contents) = partition_of(message)?;
+pub(crate) fn message_caption(message: &Message, text: &str) -> Option<GroupCaption> {
+    let (partition, contents) = message_partition(message)?;
     let label = message.label();
     let (label, phrase, ballot) = match contents {
-        Some(GroupMessage::Raft(message)) => {
-            (label, describe_raft_message(message), ballot_of(message))
-        }
+        Some(GroupMessage::Raft(message)) => (
+            label,
+            describe_raft_message(message),
+            election_term(message),
+        ),
         Some(GroupMessage::Primary(message)) => (label, describe_primary_message(message), None),
         None => describe_node_message(label, text),
     };
@@ -65,7 +67,7 @@ fn describe_index_write(key: &[u8], conditions: &[Condition]) -> Option<String> 
     Some(format!("{call} at revision {revision}"))
 }
 
-fn ballot_of(message: &RaftMessage) -> Option<u64> {
+fn election_term(message: &RaftMessage) -> Option<u64> {
     match *message {
         RaftMessage::RequestVote { term, .. }
         | RaftMessage::Vote {

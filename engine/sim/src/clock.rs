@@ -107,11 +107,11 @@ pub(crate) struct MonotonicClock {
 
 impl MonotonicClock {
     /// Returns the clock's reading at virtual time `now`.
-    pub(crate) fn reading(&self, now: Mono) -> Mono {
+    pub(crate) fn reading_at(&self, now: Mono) -> Mono {
         let ran_ns = now.0.saturating_sub(self.changed_at.0);
         let counted_ns = match self.drift_ppm {
             0 => ran_ns,
-            _ => saturate_u64(u128::from(ran_ns) * self.rate() / MILLION as u128),
+            _ => saturate_u64(u128::from(ran_ns) * self.rate_ppm() / MILLION as u128),
         };
         Mono(self.reading_then.0.saturating_add(counted_ns))
     }
@@ -121,20 +121,20 @@ impl MonotonicClock {
         let counted_ns = reading.0.saturating_sub(self.reading_then.0);
         let ran_ns = match self.drift_ppm {
             0 => counted_ns,
-            _ => saturate_u64((u128::from(counted_ns) * MILLION as u128).div_ceil(self.rate())),
+            _ => saturate_u64((u128::from(counted_ns) * MILLION as u128).div_ceil(self.rate_ppm())),
         };
         Mono(self.changed_at.0.saturating_add(ran_ns))
     }
 
     /// Returns the nanoseconds that the clock counts per million nanoseconds of virtual time.
-    fn rate(&self) -> u128 {
+    fn rate_ppm(&self) -> u128 {
         (MILLION + i128::from(self.drift_ppm)) as u128
     }
 
     pub(crate) fn set_drift(&mut self, now: Mono, ppm: i32) {
         *self = Self {
             changed_at: now,
-            reading_then: self.reading(now),
+            reading_then: self.reading_at(now),
             drift_ppm: ppm.clamp(-MONOTONIC_DRIFT_PPM_MAX, MONOTONIC_DRIFT_PPM_MAX),
         };
     }

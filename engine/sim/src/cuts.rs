@@ -51,7 +51,7 @@ impl World {
     /// # Errors
     /// Returns [`Error::InvalidArgument`] if the node doesn't exist.
     pub fn isolate(&mut self, node: NodeId) -> Result<()> {
-        self.peek_host(node)?;
+        self.find_host(node)?;
         self.network.reach.isolate(node);
         self.trace.push(self.now, EventKind::Isolate { node });
         Ok(())
@@ -102,7 +102,7 @@ impl World {
             )));
         };
         self.trace.push(self.now, EventKind::Release { from, to });
-        self.release_held(held);
+        self.release_held_messages(held);
         Ok(())
     }
 
@@ -113,7 +113,7 @@ impl World {
         crate::routing::end_region_isolation(self);
         let held = self.network.holds.release_all();
         self.trace.push(self.now, EventKind::Heal);
-        self.release_held(held);
+        self.release_held_messages(held);
     }
 
     /// Replaces the network-wide delay and fault settings. Per-link overrides stay in effect.
@@ -122,7 +122,7 @@ impl World {
     /// Returns [`Error::InvalidArgument`], and changes nothing, if [`NetworkConfig::check`] fails.
     pub fn network(&mut self, config: NetworkConfig) -> Result<()> {
         config.check()?;
-        self.network.set(config);
+        self.network.set_config(config);
         Ok(())
     }
 
@@ -163,7 +163,7 @@ impl World {
     ) -> Result<BTreeSet<NodeId>> {
         let mut named = BTreeSet::new();
         for &node in nodes {
-            self.peek_host(node)?;
+            self.find_host(node)?;
             if !named.insert(node) {
                 return Err(Error::invalid(format!("{node} appears twice in {what}")));
             }

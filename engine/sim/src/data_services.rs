@@ -17,7 +17,7 @@ use crate::check::services::ServiceHistory;
 use crate::groups::GroupDetail;
 use crate::node::service_call::{AppliedEvent, KEY_CALLS, SERVICE_DATA};
 use crate::node::{Answer, PartitionId, Request, full_key};
-use crate::services::{self, ReplyTo, ServiceEvent, schedule};
+use crate::services::{self, ReplyTo, ServiceEvent, schedule_service_event};
 use crate::world::World;
 use crate::{Code, Error, NodeId, Result};
 
@@ -41,7 +41,7 @@ pub(crate) struct Observer {
 impl Observer {
     pub(crate) fn new(world: &World) -> Self {
         let mut baseline = BTreeMap::new();
-        for group in world.groups(GroupDetail::Logs) {
+        for group in world.partition_groups(GroupDetail::Logs) {
             baseline.insert(group.range.id, world.commit_index(group.range.id));
         }
         Self {
@@ -79,13 +79,13 @@ impl DataHost {
     }
 }
 
-pub(crate) fn host(world: &mut World) -> &mut DataHost {
+pub(crate) fn data_host_mut(world: &mut World) -> &mut DataHost {
     let host = world.services.data.as_deref_mut();
     host.expect("the data services must outlive their requests and timers")
 }
 
 /// Returns the second cluster if the clients have moved to it.
-pub(crate) fn new_cluster(world: &World) -> Option<&World> {
+pub(crate) fn target_cluster_after_cutover(world: &World) -> Option<&World> {
     let host = world.services.data.as_ref()?;
     host.target
         .as_ref()
@@ -113,20 +113,22 @@ pub(crate) fn record_applied_events(world: &mut World, node: NodeId) {
     }
 }
 
-pub(crate) fn handle(world: &mut World, event: DataEvent) {
-    let (now, host) = (world.now, host(world));
+pub(crate) fn handle_data_event(world: &mut World, event: DataEvent) {
+    let (now, host) = (world.now, data_host_mut(world));
     let effects = match event {
-        DataEvent::Timer(tag) => host.services.deliver(now, tag, Ok(Answer::default())),
-        DataEvent::Deadline(id) => host.services.time_out(id),
+        DataEvent::Timer(tag) => host
+            .services
+            .deliver_result(now, tag, Ok(Answer::default())),
+        DataEvent::Deadline(id) => host.services.time_out_command(id),
         DataEvent::StepTarget if host.target_step.take_if(|at| *at == now).is_some() => {
-            return step_target(world);
+            return step_target_cluster(world);
         }
         DataEvent::StepTarget => return,
     };
-    execute(world, effects);
+    execute_effects(world, effects);
 }
 
-fn blames_node(result: &Result<Answer>) -> bool {
+fn is_node_failure(result: &Result<Answer>) -> bool {
     result
         .as_ref()
         .is_err_and(|error| error.code() != Code::Conflict)
@@ -134,33 +136,35 @@ fn blames_node(result: &Result<Answer>) -> bool {
 
 /// Delivers a result to the services. `node` is the node of the first cluster that got the request, if any did.
 pub(crate) fn on_reply(world: &mut World, tag: u64, node: Option<NodeId>, result: Result<Answer>) {
-    let (now, host) = (world.now, host(world));
-    if let Some(node) = node.filter(|_| blames_node(&result)) {
+    let (now, host) = (world.now, data_host_mut(world));
+    if let Some(node) = node.filter(|_| is_node_failure(&result)) {
         host.failed_nodes[0] = node;
     }
-    let effects = host.services.deliver(now, tag, result);
-    execute(world, effects);
+    let effects = host.services.deliver_result(now, tag, result);
+    execute_effects(world, effects);
 }
 
-pub(crate) fn execute(world: &mut World, effects: Vec<ServiceEffect>) {
+pub(crate) fn execute_effects(world: &mut World, effects: Vec<ServiceEffect>) {
     for effect in effects {
         match effect {
             ServiceEffect::Send(tag, role, request) => send(world, tag, role, *request),
             ServiceEffect::SetTimer(tag, delay) => {
-                schedule(world, delay, ServiceEvent::Data(DataEvent::Timer(tag)))
+                schedule_service_event(world, delay, ServiceEvent::Data(DataEvent::Timer(tag)))
             }
             ServiceEffect::SetDeadline(id, delay) => {
-                schedule(world, delay, ServiceEvent::Data(DataEvent::Deadline(id)))
+                schedule_service_event(world, delay, ServiceEvent::Data(DataEvent::Deadline(id)))
             }
             ServiceEffect::Reply(id, result) => {
                 world.services.waiting_users -= 1;
                 let now = world.now;
-                host(world).replies.push((id, now, result));
+                data_host_mut(world).replies.push((id, now, result));
             }
             ServiceEffect::Note(text) => world.note(&text),
-            ServiceEffect::Subscribed(name) => host(world).history.record_subscription(name),
+            ServiceEffect::Subscribed(name) => {
+                data_host_mut(world).history.record_subscription(name)
+            }
             ServiceEffect::Delivered(name, change) => {
-                host(world).history.record_delivery(&name, *change)
+                data_host_mut(world).history.record_delivery(&name, *change)
             }
             ServiceEffect::Written(key) => {
                 update_caches(world, &|cache, out| {
@@ -195,7 +199,7 @@ fn choose_node(world: &World, failed: NodeId) -> Result<NodeId> {
     let regions = &world.services.router().regions;
     let (settings, region) = (
         regions.settings(),
-        regions.serving(world.services.client_region),
+        regions.serving_region(world.services.client_region),
     );
     let members = world
         .topology_view()
@@ -212,11 +216,12 @@ fn choose_node(world: &World, failed: NodeId) -> Result<NodeId> {
 }
 
 fn has_moved(world: &World, request: &Request) -> bool {
-    matches!(request.key[..], [0 | KEY_CALLS | SERVICE_DATA, ..]) && new_cluster(world).is_some()
+    matches!(request.key[..], [0 | KEY_CALLS | SERVICE_DATA, ..])
+        && target_cluster_after_cutover(world).is_some()
 }
 
-fn reply_soon(world: &mut World, caller: ReplyTo, result: Result<Answer>) {
-    schedule(
+fn schedule_reply(world: &mut World, caller: ReplyTo, result: Result<Answer>) {
+    schedule_service_event(
         world,
         Duration::ZERO,
         ServiceEvent::Reply(caller, Box::new(result)),
@@ -227,7 +232,7 @@ fn send(world: &mut World, tag: u64, role: ClusterRole, request: Request) {
     if role == ClusterRole::Target || has_moved(world, &request) {
         return send_to_target(world, request, ReplyTo::Data(tag, None));
     }
-    let failed = host(world).failed_nodes[0];
+    let failed = data_host_mut(world).failed_nodes[0];
     match choose_node(world, failed) {
         Ok(node) => services::submit(
             world,
@@ -236,12 +241,12 @@ fn send(world: &mut World, tag: u64, role: ClusterRole, request: Request) {
             ReplyTo::Data(tag, Some(node)),
             Duration::ZERO,
         ),
-        Err(error) => reply_soon(world, ReplyTo::Data(tag, None), Err(error)),
+        Err(error) => schedule_reply(world, ReplyTo::Data(tag, None), Err(error)),
     }
 }
 
 /// Applies a migration to a client's request. Returns true if the second cluster takes the request instead of the first.
-pub(crate) fn redirect(
+pub(crate) fn redirect_for_migration(
     world: &mut World,
     via: Option<NodeId>,
     request: &Request,
@@ -259,31 +264,40 @@ pub(crate) fn redirect(
     }
     if world.services.is_migrating() && request.kind.writes() && request.key.first() == Some(&0) {
         let now = world.now;
-        let effects = host(world).services.mirror(now, request);
-        execute(world, effects);
+        let effects = data_host_mut(world)
+            .services
+            .mirror_write_to_target(now, request);
+        execute_effects(world, effects);
     }
     false
 }
 
 fn send_to_target(world: &mut World, request: Request, caller: ReplyTo) {
-    let (submit, failed) = (world.services.submitter(), host(world).failed_nodes[1]);
-    let sent = sync_target(world).and_then(|target| {
+    let (submit, failed) = (
+        world.services.submit_function(),
+        data_host_mut(world).failed_nodes[1],
+    );
+    let sent = advance_target_cluster(world).and_then(|target| {
         let node = choose_node(target, failed)?;
         Ok((submit(target, node, request)?, node))
     });
     match sent {
-        Ok((id, node)) => drop(host(world).target_callers.insert(id, (caller, node))),
-        Err(error) => reply_soon(world, caller, Err(error)),
+        Ok((id, node)) => drop(
+            data_host_mut(world)
+                .target_callers
+                .insert(id, (caller, node)),
+        ),
+        Err(error) => schedule_reply(world, caller, Err(error)),
     }
-    step_target(world);
+    step_target_cluster(world);
 }
 
 /// Advances the second cluster to the present, and returns it. It needs to keep pace only while it has open requests.
-pub(crate) fn sync_target(world: &mut World) -> Result<&mut World> {
-    let (now, is_serving) = (world.now, new_cluster(world).is_some());
+pub(crate) fn advance_target_cluster(world: &mut World) -> Result<&mut World> {
+    let (now, is_serving) = (world.now, target_cluster_after_cutover(world).is_some());
     let DataHost {
         target, history, ..
-    } = host(world);
+    } = data_host_mut(world);
     let target = target
         .as_mut()
         .ok_or_else(|| Error::invalid("there is no second cluster; begin with: migration start"))?;
@@ -301,24 +315,26 @@ pub(crate) fn sync_target(world: &mut World) -> Result<&mut World> {
 }
 
 /// Passes on the second cluster's results, and schedules its next event.
-pub(crate) fn step_target(world: &mut World) {
+pub(crate) fn step_target_cluster(world: &mut World) {
     // This fails only without a second cluster, or if the whole simulation has been stopped.
-    let Ok(target) = sync_target(world) else {
+    let Ok(target) = advance_target_cluster(world) else {
         return;
     };
-    let next = target.next_at().filter(|_| target.has_open_requests());
+    let next = target
+        .next_event_time()
+        .filter(|_| target.has_open_requests());
     for (id, ended) in target.take_ended() {
-        if let Some((caller, node)) = host(world).target_callers.remove(&id) {
-            if blames_node(&ended.result) {
-                host(world).failed_nodes[1] = node;
+        if let Some((caller, node)) = data_host_mut(world).target_callers.remove(&id) {
+            if is_node_failure(&ended.result) {
+                data_host_mut(world).failed_nodes[1] = node;
             }
-            reply_soon(world, caller, ended.result);
+            schedule_reply(world, caller, ended.result);
         }
     }
-    if core::mem::replace(&mut host(world).target_step, next) != next
+    if core::mem::replace(&mut data_host_mut(world).target_step, next) != next
         && let Some(at) = next
     {
-        schedule(
+        schedule_service_event(
             world,
             at.since(world.now),
             ServiceEvent::Data(DataEvent::StepTarget),

@@ -23,7 +23,7 @@ impl World {
             | SimEvent::Disk { node, .. }
             | SimEvent::Refused { node, .. }
             | SimEvent::Request { node, .. } => Some(*node),
-            SimEvent::Resume { node } => return self.resume(*node),
+            SimEvent::Resume { node } => return self.resume_paused_node(*node),
             SimEvent::CheckStore { node } => return refill::check_store(self, *node),
         };
         if let Some(node) = node
@@ -52,7 +52,7 @@ impl World {
                 request,
                 body,
             } => self.handle_input(node, Input::Client(request, body)),
-            SimEvent::Service(event) => crate::services::handle(self, *event),
+            SimEvent::Service(event) => crate::services::handle_service_event(self, *event),
             SimEvent::Resume { .. } | SimEvent::CheckStore { .. } => {
                 unreachable!("these events must be handled before this dispatch")
             }
@@ -93,7 +93,7 @@ impl World {
         };
         if self.event_queue.len() >= WORLD_QUEUE_MAX {
             // An overloaded network drops messages, as a real one does.
-            self.unsettled += foreground_count(&arrival.body);
+            self.unsettled += foreground_message_count(&arrival.body);
             return self.lose_message(&arrival, FaultKind::QueueFull);
         }
         if let Some(copy_ns) = flight.copy_ns {
@@ -107,7 +107,7 @@ impl World {
     /// # Errors
     /// Returns [`Error::InvalidArgument`] if the message is not in flight.
     pub fn drop_message(&mut self, message: MessageId) -> Result<()> {
-        for (_, due) in self.intercept(message)? {
+        for (_, due) in self.take_in_flight_message(message)? {
             if let SimEvent::Arrive(arrival) = due {
                 self.lose_message(&arrival, FaultKind::Loss);
             }
@@ -120,14 +120,14 @@ impl World {
     /// # Errors
     /// Returns the same errors as [`World::drop_message`].
     pub fn delay_message(&mut self, message: MessageId, by: Duration) -> Result<()> {
-        for (at, due) in self.intercept(message)? {
+        for (at, due) in self.take_in_flight_message(message)? {
             self.counts.increment(FaultKind::Hold);
             self.event_queue.push(at.after(by), due);
         }
         Ok(())
     }
 
-    fn intercept(&mut self, message: MessageId) -> Result<Vec<(Mono, SimEvent)>> {
+    fn take_in_flight_message(&mut self, message: MessageId) -> Result<Vec<(Mono, SimEvent)>> {
         let is_it = |due: &SimEvent| matches!(due, SimEvent::Arrive(it) if it.message == message);
         let taken = self.event_queue.remove_matching(is_it);
         if taken.is_empty() {
@@ -151,7 +151,7 @@ impl World {
     }
 
     fn schedule_arrival(&mut self, takes_ns: u64, arrival: Arrival) {
-        self.unsettled += foreground_count(&arrival.body);
+        self.unsettled += foreground_message_count(&arrival.body);
         let at = Mono(self.now.0.saturating_add(takes_ns));
         self.event_queue.push(at, SimEvent::Arrive(arrival));
     }
@@ -167,7 +167,7 @@ impl World {
             return self.lose_message(&arrival, kind);
         }
         if self.network.holds.is_held(from, to) {
-            return self.hold_back(arrival);
+            return self.queue_on_held_link(arrival);
         }
         if !self.is_up(to) {
             return self.lose_message(&arrival, FaultKind::Down);
@@ -175,14 +175,14 @@ impl World {
         if self.is_paused(to) {
             return self.defer_while_paused(to, SimEvent::Arrive(arrival));
         }
-        self.deliver(arrival);
+        self.deliver_message(arrival);
     }
 
-    fn deliver(&mut self, arrival: Arrival) {
+    fn deliver_message(&mut self, arrival: Arrival) {
         let Arrival {
             message, from, to, ..
         } = arrival;
-        self.unsettled -= foreground_count(&arrival.body);
+        self.unsettled -= foreground_message_count(&arrival.body);
         let order = &mut self.network.order;
         if order.record_arrival((from, to), message, self.now, arrival.held_up_ns) {
             self.counts.increment(FaultKind::Reorder);
@@ -196,7 +196,7 @@ impl World {
     }
 
     pub(crate) fn lose_message(&mut self, arrival: &Arrival, kind: FaultKind) {
-        self.unsettled -= foreground_count(&arrival.body);
+        self.unsettled -= foreground_message_count(&arrival.body);
         self.counts.increment(kind);
         let why = kind.into();
         let Arrival {
@@ -214,11 +214,11 @@ impl World {
     }
 
     /// Queues a message on a held link. A held message doesn't count as in flight, because its release time is unknown.
-    fn hold_back(&mut self, arrival: Arrival) {
-        if !self.network.holds.has_room() {
+    fn queue_on_held_link(&mut self, arrival: Arrival) {
+        if !self.network.holds.has_capacity() {
             return self.lose_message(&arrival, FaultKind::QueueFull);
         }
-        self.unsettled -= foreground_count(&arrival.body);
+        self.unsettled -= foreground_message_count(&arrival.body);
         self.counts.increment(FaultKind::Hold);
         self.network.holds.enqueue(HeldMessage {
             message: arrival.message,
@@ -231,7 +231,7 @@ impl World {
     }
 
     /// Schedules previously held messages for immediate delivery, in order.
-    pub(crate) fn release_held(&mut self, held: Vec<HeldMessage>) {
+    pub(crate) fn release_held_messages(&mut self, held: Vec<HeldMessage>) {
         for message in held {
             let arrival = Arrival {
                 message: message.message,
@@ -274,7 +274,7 @@ impl World {
     }
 
     /// If the node's pause is over, delivers its queued events in arrival order.
-    fn resume(&mut self, node: NodeId) {
+    fn resume_paused_node(&mut self, node: NodeId) {
         let now = self.now;
         let Some(host) = self.hosts.get_mut(node) else {
             return;
@@ -286,7 +286,7 @@ impl World {
         for due in core::mem::take(&mut host.waiting) {
             match due {
                 // Network faults were already checked when the message arrived.
-                SimEvent::Arrive(arrival) => self.deliver(arrival),
+                SimEvent::Arrive(arrival) => self.deliver_message(arrival),
                 other => self.process_event(other),
             }
         }
@@ -294,6 +294,6 @@ impl World {
 }
 
 /// Returns 1 if [`World::settle`] waits for this message, or 0 for a background maintenance message.
-fn foreground_count(body: &Message) -> usize {
+fn foreground_message_count(body: &Message) -> usize {
     usize::from(!body.is_maintenance())
 }

@@ -63,7 +63,7 @@ impl World {
     /// Returns [`Error::InvalidArgument`], and changes nothing, if the node doesn't exist or the added latency exceeds
     /// [`RUN_SECONDS_MAX`]. Also returns any I/O error from flipping a bit on a caller-provided disk.
     pub fn disk(&mut self, node: NodeId, fault: DiskFault) -> Result<()> {
-        self.peek_host(node)?;
+        self.find_host(node)?;
         if let DiskFault::Slow(by) = fault
             && by > Duration::from_secs(RUN_SECONDS_MAX)
         {
@@ -77,7 +77,7 @@ impl World {
             )));
         }
         let mut rng = self.faults_rng.fork();
-        if self.host(node)?.disk.inject_fault(fault, &mut rng)? {
+        if self.host_mut(node)?.disk.inject_fault(fault, &mut rng)? {
             self.counts.increment(FaultKind::DiskFlip);
             self.raft.record_bit_flip(node);
         }
@@ -87,7 +87,7 @@ impl World {
         if fault == DiskFault::Restore {
             // Increment the incarnation so that even a backup from the latest incarnation is detected as stale. Nothing
             // in a backup shows what the node acknowledged after it was taken.
-            self.host(node)?.next_incarnation()?;
+            self.host_mut(node)?.next_incarnation()?;
         }
         self.trace.push(self.now, EventKind::Disk { node, fault });
         if fault == DiskFault::Restore {
@@ -130,7 +130,7 @@ impl World {
         };
         let completes_batch = |event: &SimEvent| matches!(event, SimEvent::Disk { node, incarnation } if (*node, *incarnation) == current);
         for (at, event) in self.event_queue.remove_matching(completes_batch) {
-            let remaining = process.work.speed_up(delay, at.since(self.now));
+            let remaining = process.work.reduce_delay(delay, at.since(self.now));
             self.event_queue.push(self.now.after(remaining), event);
         }
     }

@@ -46,7 +46,7 @@ impl World {
         let placement = Arc::clone(&founding.owners);
         let keys = Keyspace::new(placement, Arc::clone(&settings.tables), settings.mutant);
         let forgets = settings.mutant == Some(Mutant::ReuseDot);
-        let host = self.host(id)?;
+        let host = self.host_mut(id)?;
         let open = |host: &Host| -> Result<(Replica, Recovered, TopologyView)> {
             let store = Arc::new(host.open()?);
             let locate = |error| match error {
@@ -98,16 +98,16 @@ impl World {
     }
 
     /// Boots a new incarnation of a node from its recovered state.
-    pub(crate) fn boot(&mut self, id: NodeId, opened: OpenedReplica) -> Result<()> {
+    pub(crate) fn boot_node(&mut self, id: NodeId, opened: OpenedReplica) -> Result<()> {
         let settings = self.config.settings.clone();
         let now = self.now;
-        let host = self.host(id)?;
+        let host = self.host_mut(id)?;
         let (incarnation, now) = (host.incarnation, host.now(now));
         let parts = Parts {
             clock: self.create_stamp_clock(id, opened.recovered.stamp),
             detector: self.create_detector(id, incarnation, &opened.view),
             reads: self.read_resolver(id),
-            hints: self.hint_store(id),
+            hints: self.create_hint_store(id),
             whole: self.create_custom_node(id, incarnation, &opened.view),
         };
         let mut out = Outbox::default();
@@ -120,7 +120,7 @@ impl World {
             shape: opened.view,
         };
         let node = Node::boot(boot, now, &mut out);
-        let host = self.host(id)?;
+        let host = self.host_mut(id)?;
         host.process = Some(Box::new(HostProcess {
             node,
             replica: opened.replica,
@@ -141,10 +141,10 @@ impl World {
     /// Shows the current state of a node's replicas to the monitor of the cluster's mode.
     fn observe_replicas(&mut self, id: NodeId) {
         match self.leader_settings().mode {
-            ReplicationMode::Raft => self.raft.observe(&self.hosts, id, self.now),
+            ReplicationMode::Raft => self.raft.check_node_changes(&self.hosts, id, self.now),
             ReplicationMode::Primary => {
                 if let Some(process) = self.hosts.get(id).and_then(|host| host.process.as_ref()) {
-                    self.lineage.observe(&process.node);
+                    self.lineage.record_primary_epochs(&process.node);
                 }
             }
             _ => {}
@@ -165,7 +165,7 @@ impl World {
         own.unwrap_or_else(|| Box::new(Hlc::starting_after(seen)))
     }
 
-    fn hint_store(&self, id: NodeId) -> Box<dyn HintStore> {
+    fn create_hint_store(&self, id: NodeId) -> Box<dyn HintStore> {
         let window = self.config.settings.hint_window;
         let parts = self.config.parts.as_ref();
         let own = parts.and_then(|parts| parts.hint_store(id, window));
@@ -266,7 +266,7 @@ impl World {
     /// # Errors
     /// Returns [`Error::InvalidArgument`] if the node doesn't exist, or [`Error::Unavailable`] if it is down.
     pub fn command(&mut self, node: NodeId, command: AdminCommand) -> Result<()> {
-        if self.peek_host(node)?.process.is_none() {
+        if self.find_host(node)?.process.is_none() {
             return Err(Error::Unavailable {
                 detail: format!("{node} is down; restart it first"),
             });
@@ -288,7 +288,7 @@ impl World {
         let mut out = core::mem::take(&mut self.out);
         process.node.handle(now, input, &mut out);
         self.skew
-            .observe(mono, wall_offset_ms(process.node.now().wall, mono));
+            .record_offset(mono, wall_offset_ms(process.node.now().wall, mono));
         let entered = process.node.epoch() != host.epoch;
         let skew_ms = now
             .wall
@@ -297,7 +297,7 @@ impl World {
             .cast_signed();
         if skew_ms.abs_diff(process.ignored_skew_ms) > HLC_AHEAD_MS_MAX {
             process.ignored_skew_ms = skew_ms;
-            self.announce(&describe_correction(id, skew_ms));
+            self.add_notice(&describe_correction(id, skew_ms));
         }
         self.execute_outputs(id, &mut out);
         if entered {
@@ -313,7 +313,7 @@ impl World {
     /// Starts a new segment ("take") of the recording. The keys of its requests are tracked until the recording has
     /// `keys_max` keys.
     #[doc(hidden)]
-    pub fn begin_take(&mut self, number: usize, keys_max: usize) {
+    pub fn begin_recording_segment(&mut self, number: usize, keys_max: usize) {
         recorder::start(self);
         self.trace
             .start_recording()
@@ -321,7 +321,7 @@ impl World {
     }
 
     #[doc(hidden)]
-    pub fn end_take(&mut self) {
+    pub fn end_recording_segment(&mut self) {
         recorder::snapshot_stores(self);
         self.trace.start_recording().end_segment(self.now);
         recorder::snapshot_all_nodes(self);
@@ -382,7 +382,7 @@ impl World {
         let Some(host) = self.hosts.get_mut(id) else {
             return;
         };
-        if !host.queue(op, store_op, changes) {
+        if !host.queue_storage_op(op, store_op, changes) {
             let detail = format!("the disk of {id} has more to do than it can remember");
             let refused = SimEvent::Refused {
                 node: id,

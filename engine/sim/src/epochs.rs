@@ -54,7 +54,7 @@ impl Epochs {
             Some(_) => {}
             None => {
                 self.documents.insert(epoch, Arc::clone(&view.topology));
-                self.count_move(&view.topology);
+                self.count_topology_change(&view.topology);
             }
         }
         if epoch > self.newest.epoch() {
@@ -62,7 +62,7 @@ impl Epochs {
         }
     }
 
-    fn count_move(&mut self, topology: &Topology) {
+    fn count_topology_change(&mut self, topology: &Topology) {
         let before = self.documents.get(&(topology.epoch - 1));
         let Some(pending) = before.and_then(|before| before.coming.as_ref()) else {
             return;
@@ -123,8 +123,8 @@ impl World {
     /// Returns [`Error::InvalidArgument`] if the node already exists or there are too many nodes. Also returns any
     /// error from opening its disk.
     pub fn add_machine(&mut self, node: NodeId) -> Result<()> {
-        if self.leader_settings().regions.are_several() {
-            return Err(crate::ring::RegionalPlacement::fixed_membership());
+        if self.leader_settings().regions.is_multi_region() {
+            return Err(crate::ring::RegionalPlacement::fixed_membership_error());
         }
         if self.hosts.get(node).is_some() {
             return Err(Error::invalid(format!("{node} already exists")));
@@ -143,6 +143,6 @@ impl World {
             .add(Host::new(node, Rng::from_seed(seed), disk, options));
         self.trace.add_node(node);
         let opened = self.open(node)?;
-        self.boot(node, opened)
+        self.boot_node(node, opened)
     }
 }

@@ -146,7 +146,7 @@ impl<T> EventQueue<T> {
         );
         self.called_off += 1;
         if self.called_off >= REBUILD_AT_MIN && self.called_off > self.len() {
-            self.rebuild();
+            self.drop_canceled_entries();
         }
     }
 
@@ -162,7 +162,7 @@ impl<T> EventQueue<T> {
         taken.into_iter().map(|(at, _, due)| (at, due)).collect()
     }
 
-    fn rebuild(&mut self) {
+    fn drop_canceled_entries(&mut self) {
         let Self {
             entries,
             dues,

@@ -29,13 +29,13 @@ impl World {
     pub fn kill(&mut self, node: NodeId) -> Result<()> {
         self.stop_process(node)?;
         self.counts.increment(FaultKind::Kill);
-        self.fail_requests_of(node, &node.to_string());
+        self.fail_node_requests(node, &node.to_string());
         Ok(())
     }
 
-    /// Stops a node as a crash would. The caller must fail its requests with [`Self::fail_requests_of`].
+    /// Stops a node as a crash would. The caller must fail its requests with [`Self::fail_node_requests`].
     pub(crate) fn stop_process(&mut self, node: NodeId) -> Result<()> {
-        let host = self.host(node)?;
+        let host = self.host_mut(node)?;
         let Some(process) = &host.process else {
             return Err(Error::invalid(format!("{node} is already down")));
         };
@@ -43,7 +43,7 @@ impl World {
         let counted = process.node.stats();
         let timers: Vec<EventSlot> = process
             .timers
-            .slots()
+            .queued_slots()
             .chain(process.health.next_check)
             .collect();
         let waiting = core::mem::take(&mut host.waiting);
@@ -68,7 +68,7 @@ impl World {
     }
 
     /// Fails all in-flight client requests of a node that crashed. Each error starts with `subject`.
-    pub(crate) fn fail_requests_of(&mut self, node: NodeId, subject: &str) {
+    pub(crate) fn fail_node_requests(&mut self, node: NodeId, subject: &str) {
         let open: Vec<(RequestId, bool)> = self
             .outstanding
             .iter()
@@ -96,13 +96,13 @@ impl World {
     /// Returns [`Error::InvalidArgument`] if the node doesn't exist or is already up. Returns [`Error::Corruption`],
     /// [`Error::Io`] or [`Error::DiskFull`] if its disk can't be read or written, in which case the node stays down.
     pub fn restart(&mut self, node: NodeId) -> Result<()> {
-        if self.host(node)?.process.is_some() {
+        if self.host_mut(node)?.process.is_some() {
             return Err(Error::invalid(format!("{node} is already up")));
         }
         let opened = match self.open(node) {
             Ok(opened) => opened,
             Err(error) => {
-                if let Some(kind) = self.host(node)?.disk.fault_causing(&error) {
+                if let Some(kind) = self.host_mut(node)?.disk.fault_causing_error(&error) {
                     self.counts.increment(kind);
                 }
                 let (Error::Corruption { detail }, true) =
@@ -110,14 +110,14 @@ impl World {
                 else {
                     return Err(error);
                 };
-                refill::restart_damaged(self, node, detail)?;
+                refill::restart_damaged_node(self, node, detail)?;
                 self.counts.increment(FaultKind::Restart);
                 return Ok(());
             }
         };
         self.counts.increment(FaultKind::Restart);
         self.trace.push(self.now, EventKind::Restart { node });
-        self.boot(node, opened)
+        self.boot_node(node, opened)
     }
 
     /// Freezes a node for `span`, like a long garbage collection pause or a suspended process.
@@ -131,7 +131,7 @@ impl World {
     /// [`RUN_SECONDS_MAX`].
     pub fn pause(&mut self, node: NodeId, span: Duration) -> Result<()> {
         let until = self.now.after(span);
-        let host = self.host(node)?;
+        let host = self.host_mut(node)?;
         if host.process.is_none() {
             return Err(Error::invalid(format!("{node} is down")));
         }
@@ -154,10 +154,10 @@ impl World {
     /// Returns [`Error::InvalidArgument`] if the node doesn't exist. Also returns any error from deleting the files of
     /// a caller-provided disk, in which case some files may already be gone.
     pub fn wipe(&mut self, node: NodeId) -> Result<()> {
-        if self.host(node)?.process.is_some() {
+        if self.host_mut(node)?.process.is_some() {
             self.kill(node)?;
         }
-        self.host(node)?.disk.wipe()?;
+        self.host_mut(node)?.disk.wipe()?;
         self.counts.increment(FaultKind::Wipe);
         self.trace.push(self.now, EventKind::Wipe { node });
         recorder::snapshot_store(self, node, StoreCause::Wipe);
@@ -172,7 +172,7 @@ impl World {
     /// [`DRIFT_PPM_MAX`].
     pub fn clock(&mut self, node: NodeId, fault: ClockFault) -> Result<()> {
         let now = self.now;
-        let host = self.host(node)?;
+        let host = self.host_mut(node)?;
         if let ClockFault::Drift { ppm } = fault
             && !(-DRIFT_PPM_MAX..=DRIFT_PPM_MAX).contains(&ppm)
         {
@@ -191,16 +191,16 @@ impl World {
         self.trace.push(now, EventKind::Clock { node, fault });
         match fault {
             _ if !self.leader_settings().mode.has_leaders() => Ok(()),
-            ClockFault::Drift { ppm } => self.drift_monotonic(node, ppm),
-            ClockFault::Fine => self.drift_monotonic(node, 0),
+            ClockFault::Drift { ppm } => self.set_monotonic_drift(node, ppm),
+            ClockFault::Fine => self.set_monotonic_drift(node, 0),
             ClockFault::Ahead(_) | ClockFault::Behind(_) => Ok(()),
         }
     }
 
     /// Changes the rate of a node's monotonic clock, and moves its timers to the times at which they now expire.
-    fn drift_monotonic(&mut self, node: NodeId, ppm: i32) -> Result<()> {
+    fn set_monotonic_drift(&mut self, node: NodeId, ppm: i32) -> Result<()> {
         let now = self.now;
-        let host = self.host(node)?;
+        let host = self.host_mut(node)?;
         host.mono.set_drift(now, ppm);
         let process = host.process.as_ref();
         let deadlines = process.map(|process| process.timers.deadlines());
@@ -218,7 +218,7 @@ impl World {
     #[must_use]
     pub fn monotonic(&self, node: NodeId) -> Mono {
         let host = self.hosts.get(node);
-        host.map_or(self.now, |host| host.mono.reading(self.now))
+        host.map_or(self.now, |host| host.mono.reading_at(self.now))
     }
 
     /// Returns the current reading of a node's wall clock.
@@ -226,6 +226,6 @@ impl World {
     /// # Errors
     /// Returns [`Error::InvalidArgument`] if the node doesn't exist.
     pub fn wall(&self, node: NodeId) -> Result<Wall> {
-        Ok(self.peek_host(node)?.clock.wall(self.now))
+        Ok(self.find_host(node)?.clock.wall(self.now))
     }
 }

@@ -145,7 +145,7 @@ impl GroupFacts {
     }
 }
 
-/// Returns the index of the group that covers `point`, in a list from [`World::groups`].
+/// Returns the index of the group that covers `point`, in a list from [`World::partition_groups`].
 pub(crate) fn group_containing(groups: &[GroupFacts], point: PartitionId) -> usize {
     let following = groups.partition_point(|group| group.range.id <= point);
     following.saturating_sub(1)
@@ -174,7 +174,7 @@ impl SettleDetector {
 
     /// Returns the time until which the world must run before the next call, or `None` if it has settled.
     pub(crate) fn next_deadline(&mut self, world: &World) -> Result<Option<Mono>> {
-        let groups = world.groups(GroupDetail::Running);
+        let groups = world.partition_groups(GroupDetail::Running);
         for replica in groups.iter().flat_map(|group| &group.replicas) {
             let furthest = self.applied.entry((replica.range.id, replica.id.node));
             let (furthest, reached) = (
@@ -207,7 +207,7 @@ impl SettleDetector {
         }
         match world.now > self.until {
             true => Err(not_settled_error()),
-            false => Ok(Some(world.next_poll())),
+            false => Ok(Some(world.next_poll_time())),
         }
     }
 }
@@ -239,18 +239,18 @@ impl World {
     }
 
     /// Returns when to look at the groups again. The wait is a whole number of milliseconds, so a script can repeat it.
-    pub(crate) fn next_poll(&self) -> Mono {
+    pub(crate) fn next_poll_time(&self) -> Mono {
         let ms = self.leader_settings().heartbeat.as_millis() as u64 / POLLS_PER_HEARTBEAT;
         self.now.after(Duration::from_millis(ms.max(1)))
     }
 
     /// Returns every partition, in hash order.
-    pub(crate) fn groups(&self, detail: GroupDetail) -> Vec<GroupFacts> {
+    pub(crate) fn partition_groups(&self, detail: GroupDetail) -> Vec<GroupFacts> {
         self.collect_groups(detail, |_| true)
     }
 
     /// Returns the partition that holds a table-prefixed key.
-    pub(crate) fn group_of(&self, key: &[u8], detail: GroupDetail) -> GroupFacts {
+    pub(crate) fn group_for_key(&self, key: &[u8], detail: GroupDetail) -> GroupFacts {
         let point = PartitionId::of_key(key, self.leader_settings().partitions);
         let mut groups = self.collect_groups(detail, |id| id.root == point.root && id <= point);
         groups.pop().unwrap_or_default()
@@ -344,7 +344,7 @@ impl World {
         node: NodeId,
         read: impl FnOnce(&Store) -> Result<T>,
     ) -> Result<T> {
-        let host = self.peek_host(node)?;
+        let host = self.find_host(node)?;
         match &host.process {
             Some(process) => read(process.replica.store()),
             None => crate::refill::check_wal_tail(self, node)

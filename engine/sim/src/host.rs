@@ -72,7 +72,7 @@ impl DiskWork {
     }
 
     /// Lowers the delay for the part of the current batch that would have taken `remaining`, and returns its new duration.
-    pub(crate) fn speed_up(&mut self, delay: Duration, remaining: Duration) -> Duration {
+    pub(crate) fn reduce_delay(&mut self, delay: Duration, remaining: Duration) -> Duration {
         let before = u128::from(nanos(self.latency()).max(1));
         self.delay = delay;
         let scaled = u128::from(nanos(remaining)) * u128::from(nanos(self.latency())) / before;
@@ -147,23 +147,23 @@ impl Host {
 
     pub(crate) fn now(&self, mono: Mono) -> Now {
         Now {
-            mono: self.mono.reading(mono),
+            mono: self.mono.reading_at(mono),
             wall: self.clock.wall(mono),
         }
     }
 
     /// Opens the store on this machine's disk.
     pub(crate) fn open(&self) -> Result<Store> {
-        self.open_on(self.disk.vfs())
+        self.open_store_on_disk(self.disk.vfs())
     }
 
     /// Opens the store on a copy of the disk, to show what a restart would find. Recovery truncates torn WAL tails, so
     /// using a copy keeps the real disk unchanged.
     pub(crate) fn open_store_copy(&self) -> Result<Store> {
-        self.open_on(Arc::new(self.disk.copy()?))
+        self.open_store_on_disk(Arc::new(self.disk.copy_to_memory()?))
     }
 
-    fn open_on(&self, disk: Arc<dyn Vfs>) -> Result<Store> {
+    fn open_store_on_disk(&self, disk: Arc<dyn Vfs>) -> Result<Store> {
         Store::open(disk, self.options.clone()).map_err(|why| match why {
             Error::Corruption { detail } => {
                 Error::corruption(format!("the disk of {}: {detail}", self.id))
@@ -199,7 +199,12 @@ impl Host {
     }
 
     /// Queues a storage operation for the next batch. Returns false if the queue is full.
-    pub(crate) fn queue(&mut self, op: OpId, store_op: StoreOp, changes: DiskEffect) -> bool {
+    pub(crate) fn queue_storage_op(
+        &mut self,
+        op: OpId,
+        store_op: StoreOp,
+        changes: DiskEffect,
+    ) -> bool {
         let Some(process) = self.process.as_mut() else {
             return true;
         };
@@ -237,7 +242,7 @@ impl Host {
                 tracker.append(self.id, record, replica.store().visible());
             }
             if let StoreResult::Failed(error) | StoreResult::Undurable(error) = &result
-                && let Some(kind) = self.disk.fault_causing(error)
+                && let Some(kind) = self.disk.fault_causing_error(error)
             {
                 counts.increment(kind);
             }
@@ -268,7 +273,7 @@ impl Host {
             counts.increment(FaultKind::DiskLie);
         }
         process.replica.sync().inspect_err(|error| {
-            if let Some(kind) = self.disk.fault_causing(error) {
+            if let Some(kind) = self.disk.fault_causing_error(error) {
                 counts.increment(kind);
             }
         })?;
@@ -295,7 +300,7 @@ impl Host {
                 Ok(Step::Worked { .. }) => {}
                 Ok(Step::Idle | Step::Busy) => break,
                 Err(error) => {
-                    if let Some(kind) = self.disk.fault_causing(&error) {
+                    if let Some(kind) = self.disk.fault_causing_error(&error) {
                         counts.increment(kind);
                     }
                     let is_first_failure = !core::mem::replace(&mut self.maintenance_failing, true);

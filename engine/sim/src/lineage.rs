@@ -27,7 +27,7 @@ pub(crate) struct Lineage {
 
 impl Lineage {
     /// Records the epochs in which `node` is a primary.
-    pub(crate) fn observe(&mut self, node: &Node) {
+    pub(crate) fn record_primary_epochs(&mut self, node: &Node) {
         for replica in node.partition_replicas() {
             let (status, log) = (replica.replicator.status(), replica.replicator.log());
             let here = replica.id.node;
@@ -63,7 +63,7 @@ impl Lineage {
     }
 
     /// Returns whether the log on `node`, which ends at `last`, is known not to descend from `entry`.
-    pub(crate) fn discards(
+    pub(crate) fn log_discards(
         &self,
         (partition, node): (PartitionId, NodeId),
         last: LogPosition,

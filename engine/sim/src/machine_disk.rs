@@ -88,7 +88,7 @@ impl MachineDisk {
     }
 
     /// Returns an in-memory copy of every file that a restart would find.
-    pub(crate) fn copy(&self) -> Result<MemoryDisk> {
+    pub(crate) fn copy_to_memory(&self) -> Result<MemoryDisk> {
         let (disk, copy) = (self.fault_free_vfs(), MemoryDisk::new());
         for name in disk.list()? {
             let mut file = copy.open(&name)?;
@@ -118,7 +118,7 @@ impl MachineDisk {
     }
 
     /// Replaces the disk's contents with the most recent backup.
-    fn restore(&mut self) -> Result<()> {
+    fn restore_backup(&mut self) -> Result<()> {
         let Some(backup) = self.backup.take() else {
             return Err(Error::invalid(
                 "this disk has no backup: create one first with backup",
@@ -198,10 +198,12 @@ impl MachineDisk {
             DiskFault::Full => self.faults.full = true,
             DiskFault::Room => self.faults.full = false,
             DiskFault::Lie => self.faults.lies = true,
-            DiskFault::FailSync => self.faults.fails_sync = Some(self.faulty.strikes()),
+            DiskFault::FailSync => {
+                self.faults.fails_sync = Some(self.faulty.injected_fault_count())
+            }
             DiskFault::Flip => return self.flip_random_bit(rng),
-            DiskFault::Backup => self.backup = Some(self.copy()?),
-            DiskFault::Restore => self.restore()?,
+            DiskFault::Backup => self.backup = Some(self.copy_to_memory()?),
+            DiskFault::Restore => self.restore_backup()?,
             DiskFault::Fine => self.faults = Faults::default(),
         }
         self.rebuild_fault_plan();
@@ -264,12 +266,12 @@ impl MachineDisk {
 
     /// Returns the disk fault that caused a store error, if any. A failed fsync is a one-time fault, so this also
     /// clears it.
-    pub(crate) fn fault_causing(&mut self, error: &Error) -> Option<FaultKind> {
+    pub(crate) fn fault_causing_error(&mut self, error: &Error) -> Option<FaultKind> {
         match error {
             Error::DiskFull { .. } if self.faults.full => Some(FaultKind::DiskFull),
             Error::Corruption { .. } => Some(FaultKind::Unreadable),
             Error::Io { .. } => {
-                let struck = self.faulty.strikes() > self.faults.fails_sync?;
+                let struck = self.faulty.injected_fault_count() > self.faults.fails_sync?;
                 struck.then(|| {
                     self.faults.fails_sync = None;
                     self.rebuild_fault_plan();

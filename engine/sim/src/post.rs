@@ -99,7 +99,7 @@ impl<M: Clone> Post<M> {
     /// Returns an error, and changes nothing, if [`NetworkConfig::check`] fails.
     pub fn network(&mut self, config: NetworkConfig) -> Result<()> {
         config.check()?;
-        self.network.set(config);
+        self.network.set_config(config);
         Ok(())
     }
 

@@ -129,7 +129,7 @@ impl RaftMonitor {
     }
 
     /// Checks what has changed on `node` since the last call.
-    pub(crate) fn observe(&mut self, hosts: &Hosts, node: NodeId, now: Mono) {
+    pub(crate) fn check_node_changes(&mut self, hosts: &Hosts, node: NodeId, now: Mono) {
         let host = hosts.get(node).filter(|_| self.violation.is_none());
         let Some(process) = host.and_then(|host| host.process.as_ref()) else {
             return;
@@ -152,8 +152,10 @@ impl RaftMonitor {
             };
             let summary = &mut summaries[count];
             count += 1;
-            if let Err(broken) = self.check(hosts, now, &replica, summary, is_new, disk_idle) {
-                return self.report(partition, now, broken);
+            if let Err(broken) =
+                self.check_replica(hosts, now, &replica, summary, is_new, disk_idle)
+            {
+                return self.record_violation(partition, now, broken);
             }
             voting |= summary.vote_pending;
         }
@@ -165,7 +167,7 @@ impl RaftMonitor {
         };
     }
 
-    fn check(
+    fn check_replica(
         &mut self,
         hosts: &Hosts,
         now: Mono,
@@ -178,7 +180,7 @@ impl RaftMonitor {
         if is_new || status != summary.status || log.last() != summary.last {
             let group = self.groups.entry(summary.partition).or_default();
             let before = (!is_new).then_some(&*summary);
-            let led = before.is_some_and(|it| it.is_leader_in(status.hard.term));
+            let led = before.is_some_and(|it| it.is_leader_in_term(status.hard.term));
             let elected = status.role == GroupRole::Leader && !led;
             if elected {
                 group.check_election(replica.id, status.hard.term, log)?;
@@ -192,7 +194,7 @@ impl RaftMonitor {
                 ..ReplicaSummary::from_replica(replica)
             };
             if elected {
-                self.depose_others(hosts, now, summary)?;
+                self.mark_earlier_leaders_deposed(hosts, now, summary)?;
             }
         }
         if summary.vote_pending && disk_idle {
@@ -207,7 +209,12 @@ impl RaftMonitor {
     }
 
     /// Marks the leaders of earlier terms, and checks that their leases have run out.
-    fn depose_others(&mut self, hosts: &Hosts, now: Mono, leader: &ReplicaSummary) -> Checked {
+    fn mark_earlier_leaders_deposed(
+        &mut self,
+        hosts: &Hosts,
+        now: Mono,
+        leader: &ReplicaSummary,
+    ) -> Checked {
         for other in self.replicas.values_mut().flatten() {
             if other.partition == leader.partition
                 && other.status.role == GroupRole::Leader
@@ -220,7 +227,12 @@ impl RaftMonitor {
         Ok(())
     }
 
-    fn report(&mut self, partition: PartitionId, now: Mono, broken: (&'static str, String)) {
+    fn record_violation(
+        &mut self,
+        partition: PartitionId,
+        now: Mono,
+        broken: (&'static str, String),
+    ) {
         let (rule, what) = broken;
         let mut words = format!("{partition} violated {rule} at {}: {what}", clock(now));
         let nodes = || self.groups[&partition].furthest.keys();
@@ -253,7 +265,7 @@ impl ReplicaSummary {
         }
     }
 
-    fn is_leader_in(&self, term: u64) -> bool {
+    fn is_leader_in_term(&self, term: u64) -> bool {
         self.status.role == GroupRole::Leader && self.status.hard.term == term
     }
 }
@@ -308,7 +320,9 @@ impl GroupRecord {
             true => it.last.index,
             false => 0,
         });
-        if let Some(before) = leader.filter(|it| it.is_leader_in(term) && known != it.last.index) {
+        if let Some(before) =
+            leader.filter(|it| it.is_leader_in_term(term) && known != it.last.index)
+        {
             let index = before.last.index;
             let words =
                 format!("{node} removed entry {index} from its log while it led term {term}");
@@ -355,7 +369,7 @@ impl GroupRecord {
     fn check_entry(&mut self, node: NodeId, log: &ReplicatedLog, entry: &LogEntry) -> Checked {
         let LogPosition { term, index } = entry.position;
         let previous_term = log.term_at(index - 1).unwrap_or(0);
-        let digest = digest(&entry.payload);
+        let digest = payload_digest(&entry.payload);
         let first = self.entries.entry((index, term)).or_insert(FirstCopy {
             node,
             previous_term,
@@ -460,7 +474,7 @@ impl GroupRecord {
             let host = hosts.get(deposed.id.node)?;
             let node = &host.process.as_ref()?.node;
             let replica = node.partition_replica(deposed.partition)?;
-            Some(replica.replicator.holds_lease(host.mono.reading(now)))
+            Some(replica.replicator.holds_lease(host.mono.reading_at(now)))
         };
         if holds() != Some(true) {
             return Ok(());
@@ -494,7 +508,7 @@ fn check_overlap(leader: NodeId, old: &[ReplicaId], new: &[ReplicaId]) -> Checke
     Err((OVERLAP, words))
 }
 
-fn digest(payload: &Payload) -> u64 {
+fn payload_digest(payload: &Payload) -> u64 {
     match payload {
         Payload::Noop => 0,
         Payload::Command(command) => hash64(command),

@@ -6,7 +6,7 @@ use core::time::Duration;
 use crate::NodeId;
 use crate::base::id::RequestId;
 use crate::base::time::{Mono, Wall};
-use crate::captions::{caption, describe_record_write, partition_of};
+use crate::captions::{describe_record_write, message_caption, message_partition};
 use crate::causal::Cell;
 use crate::membership::Liveness;
 use crate::node::contents::{CarriedState, shown};
@@ -66,7 +66,7 @@ pub(crate) fn record_request(world: &mut World, id: RequestId, request: &Request
     let tracks_new_key = if request.key.first() < Some(&KEY_CALLS) {
         recording.record_request(id, &request.key, of_key)
     } else if describe_call(&request.key, None).is_some_and(|it| it.starts_with("poll ")) {
-        return recording.omit_poll(id);
+        return recording.omit_stream_poll(id);
     } else {
         recording.record_service_call(id, &request.key, describe_record_write(request))
     };
@@ -84,7 +84,7 @@ pub(crate) fn record_message(
     message: &Message,
 ) {
     // Count routine messages separately, so that heartbeat acks don't use up the recording quota for write acks.
-    let is_routine = is_routine(world, message);
+    let is_routine = is_routine_traffic(world, message);
     let kind = if is_routine {
         "routine"
     } else {
@@ -93,33 +93,33 @@ pub(crate) fn record_message(
     let has_leaders = world.leader_settings().mode.has_leaders();
     let admits = |recording: &mut Recording| match has_leaders {
         true => {
-            let partition = partition_of(message).map(|(partition, _)| partition);
+            let partition = message_partition(message).map(|(partition, _)| partition);
             let is_heartbeat = matches!(message, Message::Partition(it) if it.is_heartbeat());
-            is_heartbeat && recording.admits_heartbeat(from, to)
+            is_heartbeat && recording.should_record_heartbeat(from, to)
                 || recording.admits_leader_message(from, kind, partition, is_routine)
         }
-        false => recording.admits_message(kind),
+        false => recording.should_record_message(kind),
     };
     if !world.trace.recording_mut().is_some_and(admits) {
         return;
     }
     let cargo = NodeObserver::for_node(world, from).map(|lens| lens.message_payload(message));
     if let (Some(cargo), Some(recording)) = (cargo, world.trace.recording_mut()) {
-        let caption = caption(message, &cargo.text);
+        let caption = message_caption(message, &cargo.text);
         recording.record_message(id, cargo, caption);
     }
 }
 
 /// In the leader-based modes, the topology protocol counts as routine too, because the partitions' own messages show
 /// how replicas move.
-fn is_routine(world: &World, message: &Message) -> bool {
-    message.is_routine()
+fn is_routine_traffic(world: &World, message: &Message) -> bool {
+    message.is_routine_traffic()
         || world.leader_settings().mode.has_leaders() && !matches!(message, Message::Partition(_))
-        || serves_poll(world, message)
+        || is_stream_poll_message(world, message)
 }
 
 /// Returns whether a message is part of a read while the only open requests are polls of the change stream.
-fn serves_poll(world: &World, message: &Message) -> bool {
+fn is_stream_poll_message(world: &World, message: &Message) -> bool {
     let polls = world.trace.recording().and_then(Recording::open_polls);
     polls.is_some_and(|polls| world.outstanding.keys().all(|id| polls.contains(id)))
         && matches!(
@@ -139,8 +139,8 @@ pub(crate) fn snapshot_node(world: &mut World, node: NodeId) {
     if world.leader_settings().mode.has_leaders() {
         snapshot_replicas(world, node);
     }
-    let lens =
-        NodeObserver::for_node(world, node).filter(|lens| lens.recording.has_room_for_sights());
+    let lens = NodeObserver::for_node(world, node)
+        .filter(|lens| lens.recording.can_record_node_snapshot());
     let (sight, now) = (lens.and_then(|lens| lens.snapshot()), world.now);
     if let (Some(sight), Some(recording)) = (sight, world.trace.recording_mut()) {
         recording.record_node(now, node, sight);
@@ -316,7 +316,7 @@ impl<'w> NodeObserver<'w> {
     }
 
     fn message_payload(&self, message: &Message) -> Cargo {
-        let contents = message.contents();
+        let contents = message.trace_contents();
         let versions = contents.carried.map(|carried| match carried {
             CarriedState::Cell(key, cell) => self.cell_versions(key, cell),
             CarriedState::Reply(request, cell) => self.cell_versions(
@@ -328,7 +328,7 @@ impl<'w> NodeObserver<'w> {
         Cargo {
             text: contents.text,
             versions: versions.unwrap_or_default(),
-            is_routine: is_routine(self.world, message),
+            is_routine: is_routine_traffic(self.world, message),
             repairs: contents.repairs,
         }
     }

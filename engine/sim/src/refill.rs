@@ -43,7 +43,7 @@ pub(crate) fn check_wal_tail(world: &World, node: NodeId) -> Result<()> {
     if !is_monitored(world, node) {
         return Ok(());
     }
-    let disk = world.peek_host(node)?.disk.vfs();
+    let disk = world.find_host(node)?.disk.vfs();
     match inspect(&disk).map(|store| store.log.check_tail(&*disk)) {
         Ok(Err(Error::Corruption { detail })) => {
             Err(Error::corruption(format!("the disk of {node}: {detail}")))
@@ -82,7 +82,7 @@ pub(crate) fn on_store_error(world: &mut World, node: NodeId, finder: &str, erro
         let damage = strip_repair_advice(damage).to_owned();
         let notice = format!("{finder} finds damage on the disk of {node}: {damage}");
         process.health.damage = Some(damage);
-        world.announce(&notice);
+        world.add_notice(&notice);
         schedule_check(world, node, Duration::ZERO);
     }
 }
@@ -115,59 +115,59 @@ pub(crate) fn check_store(world: &mut World, node: NodeId) {
         return;
     };
     let was_waiting = core::mem::replace(&mut health.awaits_peers, true);
-    if let Some(obstacle) = find_obstacle(world, node) {
+    if let Some(obstacle) = find_refill_blocker(world, node) {
         if !was_waiting {
-            world.announce(&format!("{node} keeps its damaged store while {obstacle}"));
+            world.add_notice(&format!("{node} keeps its damaged store while {obstacle}"));
         }
         let loss = describe_lost_majority(world);
         if let Some(process) = world.process_mut(node) {
             let known = core::mem::replace(&mut process.health.lost_majority, loss.clone());
             if let (None, Some(loss)) = (known, loss) {
-                world.announce(&loss);
+                world.add_notice(&loss);
             }
         }
         return schedule_check(world, node, RETRY_INTERVAL);
     }
     let replaced = world.stop_process(node).and_then(|()| {
-        world.fail_requests_of(
+        world.fail_node_requests(
             node,
             &format!("{node} found damage on its disk ({damage}) and"),
         );
         replace_store(world, node)
     });
     if let Err(error) = replaced {
-        world.announce(&format!("{node} stays down: {error}"));
+        world.add_notice(&format!("{node} stays down: {error}"));
     }
 }
 
 /// Restarts a node whose store is too damaged to open. `damage` names the node and the file.
-pub(crate) fn restart_damaged(world: &mut World, node: NodeId, damage: &str) -> Result<()> {
+pub(crate) fn restart_damaged_node(world: &mut World, node: NodeId, damage: &str) -> Result<()> {
     let damage = strip_repair_advice(damage);
-    if let Some(obstacle) = find_obstacle(world, node) {
+    if let Some(obstacle) = find_refill_blocker(world, node) {
         let advice = describe_lost_majority(world)
             .unwrap_or_else(|| format!("If that is temporary, restart {node} again later"));
         return Err(Error::corruption(format!(
             "{damage}. Nothing was changed, because {node} can't be refilled while {obstacle}. {advice}"
         )));
     }
-    world.announce(&format!("recovery finds damage on {damage}"));
+    world.add_notice(&format!("recovery finds damage on {damage}"));
     replace_store(world, node)
 }
 
 fn replace_store(world: &mut World, node: NodeId) -> Result<()> {
-    world.host(node)?.disk.set_store_aside()?;
-    world.announce(&format!(
+    world.host_mut(node)?.disk.set_store_aside()?;
+    world.add_notice(&format!(
         "{node} sets its store aside and refills from its peers; it won't lead or vote until it has caught up"
     ));
     world.trace.push(world.now, EventKind::Wipe { node });
     recorder::snapshot_store(world, node, StoreCause::Wipe);
     let opened = world.open(node)?;
     world.trace.push(world.now, EventKind::Restart { node });
-    world.boot(node, opened)
+    world.boot_node(node, opened)
 }
 
 /// Returns why a node can't be refilled now. It uses only what the nodes that it can reach could report.
-fn find_obstacle(world: &World, node: NodeId) -> Option<String> {
+fn find_refill_blocker(world: &World, node: NodeId) -> Option<String> {
     if world.hosts.get(node)?.disk.rejects_writes() {
         return Some("its disk rejects writes".to_owned());
     }
@@ -182,7 +182,7 @@ fn find_obstacle(world: &World, node: NodeId) -> Option<String> {
     let responds = |peer: NodeId| {
         peer != node && world.is_up(peer) && !world.is_paused(peer) && world.is_linked(node, peer)
     };
-    let mut groups = world.groups(GroupDetail::Running);
+    let mut groups = world.partition_groups(GroupDetail::Running);
     for group in &mut groups {
         group
             .replicas
@@ -192,7 +192,7 @@ fn find_obstacle(world: &World, node: NodeId) -> Option<String> {
         // A partition that was split off is missing from the list if none of its replicas is running.
         let following = groups.get(index + 1).map(|next| next.range.id);
         let missing = group.range.next().filter(|next| Some(*next) != following);
-        let needed = (!survives_without(world, group, node)).then_some(group.range.id);
+        let needed = (!group_survives_without_node(world, group, node)).then_some(group.range.id);
         if let Some(partition) = needed.or(missing) {
             return Some(format!("{partition} has too few other healthy replicas"));
         }
@@ -207,7 +207,7 @@ fn find_obstacle(world: &World, node: NodeId) -> Option<String> {
 
 /// Returns whether a group keeps a majority of its voters, and an intact copy of its committed entries, without `node`.
 /// A running replica with a damaged store still remembers its votes, so two such nodes can be refilled in turn.
-fn survives_without(world: &World, group: &GroupFacts, node: NodeId) -> bool {
+fn group_survives_without_node(world: &World, group: &GroupFacts, node: NodeId) -> bool {
     let members = || {
         let is_member = |replica: &&ReplicaFacts| group.members().any(|id| id == replica.id);
         group.replicas.iter().filter(is_member)
@@ -230,7 +230,7 @@ fn survives_without(world: &World, group: &GroupFacts, node: NodeId) -> bool {
 
 /// Explains the outage if half or more of some partition's voters are neither running nor readable from a disk.
 fn describe_lost_majority(world: &World) -> Option<String> {
-    let groups = world.groups(GroupDetail::Logs);
+    let groups = world.partition_groups(GroupDetail::Logs);
     let has_lost_majority = |group: &&GroupFacts| {
         // A voter that hasn't applied a split yet is still part of an earlier partition with the same root.
         let id = group.range.id;

@@ -10,7 +10,7 @@ use crate::counts::FaultKind;
 use crate::event_queue::SimEvent;
 use crate::groups::{GroupDetail, GroupFacts};
 use crate::node::{AdminCommand, Input, PartitionCommand, RegionId};
-use crate::services::{ServiceEvent, schedule, with_router};
+use crate::services::{ServiceEvent, schedule_service_event, with_router};
 use crate::world::World;
 
 /// The active region, and the highest epoch that any primary had when it became active.
@@ -46,7 +46,7 @@ impl ClusterView for WorldView<'_> {
             (group.range.id, nodes)
         };
         let groups = match world.leader_settings().mode.has_leaders() {
-            true => world.groups(GroupDetail::Running),
+            true => world.partition_groups(GroupDetail::Running),
             false => Vec::new(),
         };
         let running = self.members().into_iter();
@@ -65,7 +65,7 @@ pub(crate) fn install_balancer(world: &mut World, balancer: LoadBalancer) {
     world.services.router_mut().balancer = Some(balancer);
     world.services.balancer_number += 1;
     let check = ServiceEvent::CheckNodes(world.services.balancer_number);
-    schedule(world, interval, check);
+    schedule_service_event(world, interval, check);
 }
 
 pub(crate) fn check_nodes(world: &mut World, number: u64) {
@@ -81,24 +81,26 @@ pub(crate) fn check_nodes(world: &mut World, number: u64) {
     });
     if let Some((notes, interval)) = checked {
         notes.iter().for_each(|note| world.note(note));
-        schedule(world, interval, ServiceEvent::CheckNodes(number));
+        schedule_service_event(world, interval, ServiceEvent::CheckNodes(number));
     }
 }
 
 pub(crate) fn schedule_region_check(world: &mut World) {
-    if let Some(interval) = world.services.router().regions.interval() {
-        schedule(world, interval, ServiceEvent::CheckRegions);
+    if let Some(interval) = world.services.router().regions.check_interval() {
+        schedule_service_event(world, interval, ServiceEvent::CheckRegions);
     }
 }
 
 pub(crate) fn check_regions(world: &mut World) {
     let (now, before) = (world.now, world.services.router().regions.active());
-    for note in with_router(world, |router, view| router.regions.check(now, view)) {
-        world.announce(&note);
+    for note in with_router(world, |router, view| {
+        router.regions.check_regions(now, view)
+    }) {
+        world.add_notice(&note);
     }
     let active = world.services.router().regions.active();
     if let Some(region) = active.filter(|_| active != before) {
-        world.announce(&format!("{region} is promoted from standby to active"));
+        world.add_notice(&format!("{region} is promoted from standby to active"));
         activate_region(world, region);
     }
     schedule_region_check(world);
@@ -106,7 +108,7 @@ pub(crate) fn check_regions(world: &mut World) {
 
 /// Allows primaries only in `region`. A primary that is cut off keeps its role until it hears of its successor.
 pub(crate) fn activate_region(world: &mut World, region: RegionId) {
-    let groups = world.groups(GroupDetail::Logs);
+    let groups = world.partition_groups(GroupDetail::Logs);
     let replicas = groups.iter().flat_map(|group| &group.replicas);
     let epoch = replicas.map(|replica| replica.hard.term).max();
     // An election that is already in progress can still win the next epoch.
@@ -126,7 +128,7 @@ pub(crate) fn send_activation(world: &mut World, node: NodeId) {
 
 /// Drops the messages that are on their way out of a region. They stand for the replication backlog, which a real system
 /// keeps on the sender.
-pub(crate) fn drop_backlog(world: &mut World, region: RegionId) {
+pub(crate) fn drop_outbound_messages(world: &mut World, region: RegionId) {
     let regions = world.leader_settings().regions;
     let is_leaving = |event: &SimEvent| {
         matches!(event, SimEvent::Arrive(it)

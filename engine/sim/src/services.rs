@@ -100,7 +100,7 @@ impl ServiceHost {
     }
 
     /// Returns whether a request has to pass through a service instead of going straight to its node.
-    pub(crate) fn intercepts(&self, is_write: bool) -> bool {
+    pub(crate) fn intercepts_request(&self, is_write: bool) -> bool {
         self.client.is_some()
             || self.router().is_in_use()
             || is_write && !self.caches.is_empty()
@@ -123,7 +123,7 @@ impl ServiceHost {
         matches!(self.callers.get(&id), Some((ReplyTo::Data(..), _)))
     }
 
-    pub(crate) fn submitter(&self) -> Submit {
+    pub(crate) fn submit_function(&self) -> Submit {
         self.submit.expect("a user's request must come first")
     }
 
@@ -156,19 +156,19 @@ pub(crate) fn submit_to_services(
     world.running()?;
     let call = Box::new(make_call(RequestId(world.request_next)));
     world.check_time_limit(world.now.after(call.request.timeout))?;
-    let id = next_id(world);
+    let id = next_request_id(world);
     world.services.submit = Some(submit);
     world.services.waiting_users += 1;
     world.services.last_nodes.insert(id, node);
     match world.services.client {
         Some(_) => run_stage(world, ServiceStage::Client, ServiceInput::Client(id, call)),
-        None => send_past_client(world, call, ReplyTo::User(id)),
+        None => send_to_cache_or_node(world, call, ReplyTo::User(id)),
     }
     Ok(id)
 }
 
 /// Passes on the result of a node's request, or returns the result if no service waits for it.
-pub(crate) fn claim_result(
+pub(crate) fn route_result_to_service(
     world: &mut World,
     id: RequestId,
     result: Result<Answer>,
@@ -180,27 +180,27 @@ pub(crate) fn claim_result(
     None
 }
 
-pub(crate) fn handle(world: &mut World, event: ServiceEvent) {
+pub(crate) fn handle_service_event(world: &mut World, event: ServiceEvent) {
     match event {
         ServiceEvent::Timer(stage, tag) => run_stage(world, stage, ServiceInput::Timer(tag)),
         ServiceEvent::Arrive(node, request, caller, delay) => {
             submit(world, node, *request, caller, delay)
         }
-        ServiceEvent::Reply(caller, result) => reply(world, caller, *result),
+        ServiceEvent::Reply(caller, result) => reply_to_caller(world, caller, *result),
         ServiceEvent::CheckNodes(number) => routing::check_nodes(world, number),
         ServiceEvent::CheckRegions => routing::check_regions(world),
-        ServiceEvent::Data(event) => data_services::handle(world, event),
+        ServiceEvent::Data(event) => data_services::handle_data_event(world, event),
     }
 }
 
-pub(crate) fn schedule(world: &mut World, delay: Duration, event: ServiceEvent) {
+pub(crate) fn schedule_service_event(world: &mut World, delay: Duration, event: ServiceEvent) {
     let at = world.now.after(delay);
     world
         .event_queue
         .push(at, SimEvent::Service(Box::new(event)));
 }
 
-fn next_id(world: &mut World) -> RequestId {
+fn next_request_id(world: &mut World) -> RequestId {
     world.request_next += 1;
     RequestId(world.request_next - 1)
 }
@@ -217,21 +217,21 @@ fn run_stage(world: &mut World, stage: ServiceStage, input: ServiceInput) {
     for output in outputs {
         match (output, stage) {
             (ServiceOutput::Send(tag, call), ServiceStage::Client) => {
-                send_past_client(world, call, ReplyTo::Service(stage, tag));
+                send_to_cache_or_node(world, call, ReplyTo::Service(stage, tag));
             }
             (ServiceOutput::Send(tag, call), ServiceStage::Cache(_)) => {
                 send_to_node(world, *call, ReplyTo::Service(stage, tag));
             }
             (ServiceOutput::Reply(id, result), ServiceStage::Client) => {
-                reply(world, ReplyTo::User(id), *result);
+                reply_to_caller(world, ReplyTo::User(id), *result);
             }
             (ServiceOutput::Reply(id, result), ServiceStage::Cache(_)) => {
                 let caller = world.services.callers.remove(&id);
                 let (caller, _) = caller.expect("a cache must answer each request once");
-                reply(world, caller, *result);
+                reply_to_caller(world, caller, *result);
             }
             (ServiceOutput::SetTimer(tag, delay), _) => {
-                schedule(world, delay, ServiceEvent::Timer(stage, tag));
+                schedule_service_event(world, delay, ServiceEvent::Timer(stage, tag));
             }
             (ServiceOutput::Note(text), _) => world.note(&text),
             (other, _) => {
@@ -242,15 +242,15 @@ fn run_stage(world: &mut World, stage: ServiceStage, input: ServiceInput) {
 }
 
 /// Sends an attempt to the cache of the region that serves it, or to a node if it doesn't concern a cache.
-fn send_past_client(world: &mut World, call: Box<ServiceCall>, caller: ReplyTo) {
+fn send_to_cache_or_node(world: &mut World, call: Box<ServiceCall>, caller: ReplyTo) {
     if world.services.caches.is_empty() || !(call.is_cached || call.request.kind.writes()) {
         return send_to_node(world, *call, caller);
     }
     let region = match call.via {
         Some(_) if call.attempt == 0 => call.region,
-        _ => world.services.router().regions.serving(call.region),
+        _ => world.services.router().regions.serving_region(call.region),
     };
-    let id = next_id(world);
+    let id = next_request_id(world);
     world.services.callers.insert(id, (caller, Duration::ZERO));
     run_stage(
         world,
@@ -260,11 +260,11 @@ fn send_past_client(world: &mut World, call: Box<ServiceCall>, caller: ReplyTo) 
 }
 
 fn send_to_node(world: &mut World, call: ServiceCall, caller: ReplyTo) {
-    if data_services::redirect(world, call.via, &call.request, caller) {
+    if data_services::redirect_for_migration(world, call.via, &call.request, caller) {
         return;
     }
     let now = world.now;
-    let node = match with_router(world, |router, view| router.route(now, &call, view)) {
+    let node = match with_router(world, |router, view| router.choose_node(now, &call, view)) {
         Ok(node) => node,
         Err(error) => return reply_after_attempt(world, caller, Duration::ZERO, Err(error)),
     };
@@ -276,7 +276,7 @@ fn send_to_node(world: &mut World, call: ServiceCall, caller: ReplyTo) {
         return submit(world, node, call.request, caller, Duration::ZERO);
     }
     let arrival = ServiceEvent::Arrive(node, Box::new(call.request), caller, regions.delay);
-    schedule(world, regions.delay, arrival);
+    schedule_service_event(world, regions.delay, arrival);
 }
 
 pub(crate) fn submit(
@@ -286,7 +286,7 @@ pub(crate) fn submit(
     caller: ReplyTo,
     delay: Duration,
 ) {
-    let submit = world.services.submitter();
+    let submit = world.services.submit_function();
     // A node can reply during the call, so the caller must be registered first.
     let id = RequestId(world.request_next);
     world.services.callers.insert(id, (caller, delay));
@@ -307,12 +307,12 @@ fn reply_after_attempt(
     if let Some(metadata) = &mut world.services.router_mut().metadata
         && matches!(code, Some(Code::Unavailable | Code::Ambiguous))
     {
-        metadata.suspect_map();
+        metadata.mark_map_stale();
     }
-    schedule(world, delay, ServiceEvent::Reply(caller, Box::new(result)));
+    schedule_service_event(world, delay, ServiceEvent::Reply(caller, Box::new(result)));
 }
 
-fn reply(world: &mut World, caller: ReplyTo, result: Result<Answer>) {
+fn reply_to_caller(world: &mut World, caller: ReplyTo, result: Result<Answer>) {
     match caller {
         ReplyTo::User(id) => {
             world.services.waiting_users -= 1;

@@ -34,6 +34,8 @@ pub(crate) use crate::lineage::BranchPoint;
 pub use crate::network::{Delay, LinkConfig, NetworkConfig};
 pub use crate::own_parts::{DetectorStart, OwnParts, WholeStart};
 pub use crate::post::{Post, Posted};
-pub(crate) use crate::routing::{WorldView, activate_region, drop_backlog, install_balancer};
+pub(crate) use crate::routing::{
+    WorldView, activate_region, drop_outbound_messages, install_balancer,
+};
 pub(crate) use crate::services::{submit_to_services, with_router};
 pub use crate::world::{DetectorKind, EndedRequest, MEMTABLE_BYTES_USUAL, World, WorldConfig};

@@ -19,7 +19,7 @@ impl Timers {
             self.0.push_back((timer, Some(slot), at));
             return None;
         }
-        match self.find(timer) {
+        match self.index_of(timer) {
             Ok(place) => core::mem::replace(&mut self.0[place], (timer, Some(slot), at)).1,
             Err(place) => {
                 self.0.insert(place, (timer, Some(slot), at));
@@ -31,20 +31,20 @@ impl Timers {
     /// Removes a timer that fired or was canceled. Returns `None` if the timer was not armed. Otherwise returns its
     /// slot, which is itself `None` if the timer already left the event queue.
     pub(crate) fn disarm(&mut self, timer: TimerId) -> Option<Option<EventSlot>> {
-        let place = self.find(timer).ok()?;
+        let place = self.index_of(timer).ok()?;
         self.0.remove(place).map(|(_, slot, _)| slot)
     }
 
     /// Records that a timer expired while its node was paused. The timer stays armed but no longer has a slot in the
     /// event queue.
     pub(crate) fn mark_deferred(&mut self, timer: TimerId) {
-        if let Ok(place) = self.find(timer) {
+        if let Ok(place) = self.index_of(timer) {
             self.0[place].1 = None;
         }
     }
 
     /// Returns the slots of all timers that are still in the event queue.
-    pub(crate) fn slots(&self) -> impl Iterator<Item = EventSlot> + '_ {
+    pub(crate) fn queued_slots(&self) -> impl Iterator<Item = EventSlot> + '_ {
         self.0.iter().filter_map(|(_, slot, _)| *slot)
     }
 
@@ -54,7 +54,7 @@ impl Timers {
         queued.map(|(timer, _, at)| (*timer, *at)).collect()
     }
 
-    fn find(&self, timer: TimerId) -> Result<usize, usize> {
+    fn index_of(&self, timer: TimerId) -> Result<usize, usize> {
         self.0.binary_search_by_key(&timer, |(id, ..)| *id)
     }
 }

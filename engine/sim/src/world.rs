@@ -202,7 +202,7 @@ impl World {
         };
         for node in nodes {
             let opened = world.open(node)?;
-            world.boot(node, opened)?;
+            world.boot_node(node, opened)?;
         }
         crate::routing::schedule_region_check(&mut world);
         Ok(world)
@@ -277,13 +277,13 @@ impl World {
     }
 
     /// Like [`note`](Self::note), for text that only describes the run and so must not change its hash.
-    pub(crate) fn annotate(&mut self, text: &str) {
+    pub(crate) fn add_unhashed_note(&mut self, text: &str) {
         self.trace.push_unhashed(self.now, one_line_note(text));
     }
 
     /// Reports that the cluster has defended itself against a fault, which the results of requests wouldn't show.
-    pub(crate) fn announce(&mut self, text: &str) {
-        self.annotate(text);
+    pub(crate) fn add_notice(&mut self, text: &str) {
+        self.add_unhashed_note(text);
         if self.notices.len() < NOTICES_MAX {
             self.notices
                 .push(format!("At {}, {text}.", clock(self.now)));
@@ -353,7 +353,7 @@ impl World {
     }
 
     pub(crate) fn check_accepts_requests(&self, node: NodeId) -> Result<()> {
-        let host = self.peek_host(node)?;
+        let host = self.find_host(node)?;
         if host.process.is_none() {
             return Err(Error::Unavailable {
                 detail: format!("{node} is down; ask another node"),
@@ -389,7 +389,7 @@ impl World {
     }
 
     /// Returns the time of the next scheduled event, if any.
-    pub(crate) fn next_at(&mut self) -> Option<Mono> {
+    pub(crate) fn next_event_time(&mut self) -> Option<Mono> {
         self.event_queue.next_time()
     }
 
@@ -489,7 +489,7 @@ impl World {
     /// [`Error::Corruption`] if its disk can't be read.
     pub fn cells(&self, node: NodeId) -> Result<Vec<(bytes::Bytes, Cell)>> {
         self.require_leaderless("reading version vectors")?;
-        let host = self.peek_host(node)?;
+        let host = self.find_host(node)?;
         Ok(match &host.process {
             Some(process) => process.replica.cells()?,
             None => scan_cells(&host.open_store_copy()?)?,
@@ -502,7 +502,7 @@ impl World {
     /// Returns the same errors as [`World::cells`].
     pub fn cell(&self, node: NodeId, key: &[u8]) -> Result<Cell> {
         self.require_leaderless("reading version vectors")?;
-        let host = self.peek_host(node)?;
+        let host = self.find_host(node)?;
         match &host.process {
             Some(process) => process.replica.cell(key),
             None => read_cell(&host.open_store_copy()?, key),
@@ -515,7 +515,7 @@ impl World {
     /// Returns the same errors as [`World::cells`].
     pub fn acceptors(&self, node: NodeId) -> Result<Vec<(bytes::Bytes, Acceptor)>> {
         self.require_leaderless("reading Paxos state")?;
-        let host = self.peek_host(node)?;
+        let host = self.find_host(node)?;
         match &host.process {
             Some(process) => scan_acceptors(process.replica.store()),
             None => scan_acceptors(&host.open_store_copy()?),
@@ -528,7 +528,7 @@ impl World {
     /// Returns the same errors as [`World::cells`].
     pub fn acceptor(&self, node: NodeId, key: &[u8]) -> Result<Acceptor> {
         self.require_leaderless("reading Paxos state")?;
-        let host = self.peek_host(node)?;
+        let host = self.find_host(node)?;
         match &host.process {
             Some(process) => read_acceptor(
                 process.replica.store(),
@@ -575,7 +575,7 @@ impl World {
     pub fn tree_roots(&self, node: NodeId) -> Result<Vec<(Vec<NodeId>, u64)>> {
         self.require_leaderless("reading Merkle trees")?;
         let process = self
-            .peek_host(node)?
+            .find_host(node)?
             .process
             .as_ref()
             .ok_or_else(|| Error::Unavailable {
@@ -588,14 +588,14 @@ impl World {
             .collect())
     }
 
-    pub(crate) fn peek_host(&self, node: NodeId) -> Result<&Host> {
+    pub(crate) fn find_host(&self, node: NodeId) -> Result<&Host> {
         self.hosts
             .get(node)
             .ok_or_else(|| unknown_node_error(node, &self.hosts))
     }
 
-    pub(crate) fn host(&mut self, node: NodeId) -> Result<&mut Host> {
-        self.peek_host(node)?;
+    pub(crate) fn host_mut(&mut self, node: NodeId) -> Result<&mut Host> {
+        self.find_host(node)?;
         self.hosts.get_mut(node).ok_or(Error::Closed)
     }
 
@@ -617,7 +617,7 @@ impl World {
                 text,
             };
             self.trace.push(self.now, what);
-            if let Some(result) = services::claim_result(self, id, result) {
+            if let Some(result) = services::route_result_to_service(self, id, result) {
                 let at = self.now;
                 self.ended.push((id, EndedRequest { at, result }));
             }

@@ -35,28 +35,28 @@ pub fn log(input: &[u8]) {
     };
     let flushed_sequence = if *mode < 128 { 0 } else { 1 << 32 };
     match mode % 3 {
-        0 => log_file(rest, flushed_sequence),
+        0 => check_wal_segment_recovery(rest, flushed_sequence),
         1 => check_batch_round_trip(rest),
-        _ => log_file(&build_segment(rest), flushed_sequence),
+        _ => check_wal_segment_recovery(&build_segment(rest), flushed_sequence),
     }
 }
 
 /// Stores `bytes`, which may be corrupt, as WAL segment 1, and checks that recovery handles it consistently.
-fn log_file(bytes: &[u8], flushed_sequence: Sequence) {
+fn check_wal_segment_recovery(bytes: &[u8], flushed_sequence: Sequence) {
     let disk = MemoryDisk::new();
     put_file(&disk, &log_file_name(1), bytes);
     let before = disk
         .open(&log_file_name(1))
         .and_then(|file| file.read_all());
-    let (refusing, refused) = replay(&disk, flushed_sequence, OnDamage::Refuse);
+    let (refusing, refused) = replay_wal(&disk, flushed_sequence, OnDamage::Refuse);
     let after = disk
         .open(&log_file_name(1))
         .and_then(|file| file.read_all());
     assert_eq!(before, after, "WAL replay must not modify the segment");
     if let Err(error) = &refused {
-        check_refusal(error);
+        assert_expected_error_kind(error);
     }
-    let (batches, recovered) = replay(&disk, flushed_sequence, OnDamage::DropRest);
+    let (batches, recovered) = replay_wal(&disk, flushed_sequence, OnDamage::DropRest);
     let Ok(recovered) = recovered else { return };
     assert!(
         batches.starts_with(&refusing),
@@ -68,7 +68,7 @@ fn log_file(bytes: &[u8], flushed_sequence: Sequence) {
     resume(&disk, &recovered, 2).expect("in-memory I/O must not fail");
     disk.remove(&log_file_name(1))
         .expect("the old WAL segment must exist");
-    let (resumed_batches, resumed) = replay(&disk, flushed_sequence, OnDamage::Refuse);
+    let (resumed_batches, resumed) = replay_wal(&disk, flushed_sequence, OnDamage::Refuse);
     let resumed = resumed.expect("the rewritten WAL must replay without errors");
     assert!(
         batches.ends_with(&resumed_batches),
@@ -79,7 +79,7 @@ fn log_file(bytes: &[u8], flushed_sequence: Sequence) {
     check_rewrite(&batches);
 }
 
-fn replay(
+fn replay_wal(
     disk: &MemoryDisk,
     flushed_sequence: Sequence,
     on_damage: OnDamage,
@@ -117,7 +117,7 @@ fn check_rewrite(batches: &Replayed) {
         appended.expect("in-memory I/O must not fail");
     }
     writer.close().expect("in-memory I/O must not fail");
-    let (again, recovered) = replay(&disk, *first_sequence - 1, OnDamage::Refuse);
+    let (again, recovered) = replay_wal(&disk, *first_sequence - 1, OnDamage::Refuse);
     assert!(recovered.is_ok_and(|recovered| recovered.closed));
     assert_eq!(&again, batches);
 }
@@ -183,7 +183,7 @@ pub fn manifest(input: &[u8]) {
         put_file(&disk, &manifest_file_name(1), rest);
         let inspected = Manifest::inspect(&disk);
         match (inspected, Manifest::open(Arc::new(disk.clone()))) {
-            (Err(error), Err(_)) => check_refusal(&error),
+            (Err(error), Err(_)) => assert_expected_error_kind(&error),
             (Ok(state), Ok((_, opened))) => {
                 assert_eq!(state, opened);
                 check_state(&disk);
@@ -238,7 +238,7 @@ pub fn table(input: &[u8]) {
         put_file(&disk, &name, rest);
         match open_table(&disk, &name) {
             Ok(reader) => read_table(&reader),
-            Err(error) => check_refusal(&error),
+            Err(error) => assert_expected_error_kind(&error),
         }
         return;
     }
@@ -321,7 +321,7 @@ fn read_table(reader: &Arc<TableReader>) {
     let _ = cursor.seek_before(b"m");
 }
 
-fn check_refusal(error: &Error) {
+fn assert_expected_error_kind(error: &Error) {
     assert!(
         matches!(
             error,

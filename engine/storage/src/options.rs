@@ -84,7 +84,7 @@ pub enum Compaction {
 }
 
 impl Compaction {
-    pub(crate) fn picker(&self) -> Result<Arc<dyn Picker>> {
+    pub(crate) fn build_picker(&self) -> Result<Arc<dyn Picker>> {
         Ok(match self {
             Self::Leveled(options) => Arc::new(Leveled::new(options.clone())?),
             Self::SizeTiered(options) => Arc::new(SizeTiered::new(options.clone())?),
@@ -228,7 +228,7 @@ impl Options {
     }
 
     /// Returns an error if any option is outside its valid range.
-    pub(crate) fn check(&self) -> Result<()> {
+    pub(crate) fn validate(&self) -> Result<()> {
         check_range("memtable_bytes", self.memtable_bytes, 1, MEMTABLE_BYTES_MAX)?;
         check_range("memtables_sealed_max", self.memtables_sealed_max, 1, 64)?;
         check_range("cache_bytes", self.cache_bytes, 0, CACHE_BYTES_MAX)?;

@@ -46,9 +46,9 @@ const WRITES: &[(&str, Call)] = &[
 
 #[rustfmt::skip]
 const READS: &[(&str, Call)] = &[
-    ("get", |c, o| c.get(b"k", &o.for_read()).map(drop)),
-    ("get_many", |c, o| c.get_many(&[b"k"], &o.for_read())?.remove(0).map(drop)),
-    ("scan", |c, o| c.scan(b"", None, 9, None, &o.for_read()).map(drop)),
+    ("get", |c, o| c.get(b"k", &o.to_read_options()).map(drop)),
+    ("get_many", |c, o| c.get_many(&[b"k"], &o.to_read_options())?.remove(0).map(drop)),
+    ("scan", |c, o| c.scan(b"", None, 9, None, &o.to_read_options()).map(drop)),
 ];
 
 /// A script line, or the name of a Rust method with a call to it.

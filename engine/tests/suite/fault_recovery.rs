@@ -131,7 +131,13 @@ fn a_dead_node_whose_join_was_canceled_is_forgotten_or_removable() {
                 assert_prints(session, "leave n4 -> error invalid-argument", "dead node");
                 execute(session, "leave n4 dead=yes -> ok\nexpect moved within=30s");
             }
-            assert!(!session.cluster().unwrap().topology().hears(NodeId(4)));
+            assert!(
+                !session
+                    .cluster()
+                    .unwrap()
+                    .topology()
+                    .accepts_messages_from(NodeId(4))
+            );
             execute(
                 session,
                 "expect converged within=60s\nrestart n4\nrun 2s\njoin n4 -> ok\nexpect moved within=60s\nget k via n4 -> v",
@@ -159,7 +165,13 @@ fn a_node_that_dies_right_after_it_left_is_removable() {
             session,
             "leave n4 dead=yes -> ok\nexpect moved within=30s\nget k -> v",
         );
-        assert!(!session.cluster().unwrap().topology().hears(NodeId(4)));
+        assert!(
+            !session
+                .cluster()
+                .unwrap()
+                .topology()
+                .accepts_messages_from(NodeId(4))
+        );
     }
 }
 

@@ -76,7 +76,7 @@ fn read(cluster: &mut Cluster, key: &[u8], options: &GetOptions) -> String {
 }
 
 fn get(cluster: &mut Cluster, key: &[u8]) -> String {
-    read(cluster, key, &patient().for_read())
+    read(cluster, key, &patient().to_read_options())
 }
 
 fn key(number: usize) -> Vec<u8> {
@@ -159,7 +159,10 @@ fn every_kind_of_request_works() {
         });
         let options = PutOptions::default();
         put(&mut cluster, CART, "milk");
-        let version = cluster.get(CART, &options.for_read()).unwrap().version;
+        let version = cluster
+            .get(CART, &options.to_read_options())
+            .unwrap()
+            .version;
         let (current, eggs) = ([Condition::Version(version)], Edit::Put("eggs".into()));
         let swapped = cluster.cas(CART, &current, eggs.clone(), &options);
         assert_eq!(swapped.unwrap().version, version + 1);
@@ -180,7 +183,7 @@ fn every_kind_of_request_works() {
             ..options.clone()
         };
         cluster.put(b"hits", b"ann", &users).unwrap();
-        assert_eq!(read(&mut cluster, b"hits", &users.for_read()), "ann");
+        assert_eq!(read(&mut cluster, b"hits", &users.to_read_options()), "ann");
 
         let lease = cluster
             .acquire_lease("lock", "ann", ms(1_000), &options)
@@ -195,11 +198,17 @@ fn every_kind_of_request_works() {
         cluster.release_lease(&next, &options).unwrap();
 
         fill(&mut cluster, 12);
-        let page = cluster.scan(b"key-03", Some(b"key-09"), 4, None, &options.for_read());
+        let page = cluster.scan(
+            b"key-03",
+            Some(b"key-09"),
+            4,
+            None,
+            &options.to_read_options(),
+        );
         let keys: Vec<_> = page.unwrap().rows.into_iter().map(|(key, _)| key).collect();
         assert_eq!(keys, (3..7).map(key).collect::<Vec<_>>());
         let many = cluster
-            .get_many(&[b"hits", &key(4)], &options.for_read())
+            .get_many(&[b"hits", &key(4)], &options.to_read_options())
             .unwrap();
         let values: Vec<_> = many.into_iter().map(|read| read.unwrap().values).collect();
         assert_eq!(values, [["5"], ["4"]]);
@@ -404,7 +413,7 @@ fn an_ambiguous_write_may_take_effect_after_a_read_has_missed_it() {
     cluster.hold(gateway, leader).unwrap();
     let late = cluster.put(CART, b"milk", &via(gateway));
     assert_eq!(late.unwrap_err().code(), Code::Ambiguous);
-    assert_eq!(read(&mut cluster, CART, &via(leader).for_read()), "");
+    assert_eq!(read(&mut cluster, CART, &via(leader).to_read_options()), "");
     cluster.release(gateway, leader).unwrap();
     cluster.settle().unwrap();
     assert_eq!(get(&mut cluster, CART), "milk");
@@ -605,7 +614,7 @@ fn a_failover_loses_unreplicated_writes_and_the_checkers_list_them() {
         session: options.session,
         ..patient()
     };
-    assert_eq!(read(&mut cluster, CART, &options.for_read()), "milk");
+    assert_eq!(read(&mut cluster, CART, &options.to_read_options()), "milk");
     // These writes reuse the lost versions and go past them.
     for value in ["eggs", "tea", "rice"] {
         put(&mut cluster, CART, value);
@@ -710,7 +719,10 @@ fn a_slow_clock_breaks_a_lease_but_not_read_index() {
             ..patient()
         };
         cluster.put(CART, b"eggs", &options).unwrap();
-        assert_eq!(cluster.get(CART, &via(old).for_read()).is_ok(), breaks);
+        assert_eq!(
+            cluster.get(CART, &via(old).to_read_options()).is_ok(),
+            breaks
+        );
         assert_eq!(cluster.check_linearizable().is_err(), breaks);
         assert_eq!(cluster.raft_safety().is_err(), breaks);
         if let Err(violation) = cluster.raft_safety() {
@@ -730,7 +742,9 @@ fn drift_moves_the_timers_that_are_already_armed_only_in_the_leader_modes() {
         let mut cluster = start(mode);
         let node = bystander(&cluster);
         cluster.isolate(node).unwrap();
-        let ticket = cluster.start_get(CART, &via(node).for_read()).unwrap();
+        let ticket = cluster
+            .start_get(CART, &via(node).to_read_options())
+            .unwrap();
         cluster
             .clock(node, ClockFault::Drift { ppm: -500_000 })
             .unwrap();
@@ -925,7 +939,7 @@ fn calls_for_another_mode_are_rejected() {
             cluster.tree_roots(n1).err(),
             cluster.balance(10).err(),
             cluster
-                .weigh(&TopologyChange::Leave(n1), PlacementKind::Ring, 10)
+                .estimate_movement(&TopologyChange::Leave(n1), PlacementKind::Ring, 10)
                 .err(),
             cluster.world().cells(n1).err(),
             cluster.add_table("carts", Conflict::Lww, None, None).err(),

@@ -103,7 +103,7 @@ impl Inputs {
     /// Returns the factor by which the reads on each surviving node grow when one zone is down. It is 1 for a single
     /// zone, because no node survives that outage.
     #[must_use]
-    pub fn read_headroom(&self) -> f64 {
+    pub fn read_growth_after_zone_loss(&self) -> f64 {
         match self.zones > 1.0 {
             true => self.zones / (self.zones - 1.0),
             false => 1.0,
@@ -148,7 +148,7 @@ pub fn estimate(inputs: &Inputs) -> Result<Worksheet, String> {
 ///
 /// # Errors
 /// Returns the same errors as [`estimate`].
-pub fn estimate_on(inputs: &Inputs, hardware: &Hardware) -> Result<Worksheet, String> {
+pub fn estimate_on_hardware(inputs: &Inputs, hardware: &Hardware) -> Result<Worksheet, String> {
     fill_worksheet(inputs, Some(hardware))
 }
 
@@ -187,7 +187,7 @@ fn fill_worksheet(inputs: &Inputs, hardware: Option<&Hardware>) -> Result<Worksh
         logical * i.copies * i.space_amplification,
         "B",
     );
-    let nodes_needed = sheet.size_resources(i, hardware, [writes, reads], raw);
+    let nodes_needed = sheet.nodes_needed_per_resource(i, hardware, [writes, reads], raw);
     let most = nodes_needed
         .iter()
         .fold(i.copies, |most, step| most.max(step.value));
@@ -228,7 +228,7 @@ struct Sheet {
 
 impl Sheet {
     /// Records the load on each resource, and returns the node count that each one needs, in tie-breaking order.
-    fn size_resources(
+    fn nodes_needed_per_resource(
         &mut self,
         i: &Inputs,
         hardware: Option<&Hardware>,
@@ -263,7 +263,12 @@ impl Sheet {
             true => "zones / (zones - 1), because a failed zone's reads move to the others",
             false => "none, because a single zone can't survive a zone outage",
         };
-        let headroom = self.record_step("read headroom", formula, i.read_headroom(), "x");
+        let headroom = self.record_step(
+            "read headroom",
+            formula,
+            i.read_growth_after_zone_loss(),
+            "x",
+        );
         let requests = self.record_step(
             "replica requests",
             "writes * N + reads * R * headroom",
@@ -424,7 +429,7 @@ pub use format_quantity as shown;
 
 #[cfg(test)]
 mod tests {
-    use super::{Catalog, Inputs, estimate, estimate_on, format_quantity};
+    use super::{Catalog, Inputs, estimate, estimate_on_hardware, format_quantity};
 
     fn worksheet_value(inputs: &Inputs, name: &str) -> f64 {
         let sheet = estimate(inputs).unwrap();
@@ -530,7 +535,7 @@ mod tests {
             (counters, "cache", (12.0, "nodes by requests")),
         ] {
             let hardware = Catalog::built_in().find_hardware(name).unwrap();
-            let sheet = estimate_on(&inputs.with_hardware(hardware), hardware).unwrap();
+            let sheet = estimate_on_hardware(&inputs.with_hardware(hardware), hardware).unwrap();
             assert_eq!((sheet.nodes, sheet.decisive), expected, "{name}");
         }
     }

@@ -177,7 +177,7 @@ impl Session {
     pub fn say(&mut self, now_ms: i64, text: &str) -> Result<(), InterviewRefusal> {
         let text = self.validate_message(text, false)?;
         let response = self.prepare_response(&text);
-        if response.waits || self.would_cut_off(now_ms, &text, &response) {
+        if response.waits || self.would_end_phase_on_question(now_ms, &text, &response) {
             self.record_event(now_ms, Event::Inquired { text });
         } else {
             self.record_event(now_ms, Event::Said { text });
@@ -450,7 +450,9 @@ impl Session {
         covered: Option<Vec<String>>,
     ) -> Result<(), InterviewRefusal> {
         let points = review::key_points(self, self.self_assessable_dimension(dimension)?);
-        if covered.iter().flatten().next().is_some() && !review::can_tick(self, dimension) {
+        if covered.iter().flatten().next().is_some()
+            && !review::has_evidence_for_checklist(self, dimension)
+        {
             return Err(InterviewRefusal::invalid(
                 "you gave no answer in this phase, so no key point can be ticked",
             ));
@@ -488,7 +490,8 @@ impl Session {
         dimension: &str,
         score: u8,
     ) -> Result<(), InterviewRefusal> {
-        let (least, most) = score::allowed_range(self, self.self_assessable_dimension(dimension)?);
+        let (least, most) =
+            score::allowed_self_score_range(self, self.self_assessable_dimension(dimension)?);
         if !(least..=most).contains(&score) {
             return Err(InterviewRefusal::invalid(format!(
                 "the score must be from {least} to {most}"

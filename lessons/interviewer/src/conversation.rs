@@ -57,7 +57,12 @@ impl Session {
     }
 
     /// Returns whether `text` ends in a question, and would end the phase if it were recorded as an answer.
-    pub(crate) fn would_cut_off(&mut self, now_ms: i64, text: &str, response: &Clarified) -> bool {
+    pub(crate) fn would_end_phase_on_question(
+        &mut self,
+        now_ms: i64,
+        text: &str,
+        response: &Clarified,
+    ) -> bool {
         if !text.ends_with(['?', '？']) || self.asks_to_move_on(response) {
             return false;
         }

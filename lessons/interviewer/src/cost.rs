@@ -15,7 +15,7 @@ use kvorum::sim::trace::TraceKeep;
 use kvorum_estimator::format_quantity;
 
 use super::design::Design;
-use super::trial::{Client, ComparedRow, Rehearsal};
+use super::trial::{Client, ComparedRow, DesignFixture};
 
 /// A design's node count, storage size and operation latencies.
 #[derive(Clone, Debug, PartialEq)]
@@ -44,9 +44,9 @@ impl Cost {
         };
         let operations = &design.scenario.operations;
         let took = operations.iter().filter_map(|operation| {
-            let mut scene =
-                Rehearsal::open(design, "", &operation.name, TraceKeep::Nothing).ok()?;
-            let (took, _) = scene
+            let mut fixture =
+                DesignFixture::open(design, "", &operation.name, TraceKeep::Nothing).ok()?;
+            let (took, _) = fixture
                 .measure_latency(operation, Client::Near, None)
                 .ok()??;
             Some((operation.name.clone(), took))
@@ -61,7 +61,7 @@ impl Cost {
     }
 
     /// Returns table rows that compare this cost with that of an earlier design.
-    pub(super) fn compare(&self, before: &Self) -> Vec<ComparedRow> {
+    pub(super) fn comparison_rows(&self, before: &Self) -> Vec<ComparedRow> {
         let row = |what: &str, before: String, after: String| ComparedRow {
             what: what.to_owned(),
             before,

@@ -12,7 +12,7 @@ use kvorum::sim::trace::{Trace, TraceKeep};
 
 use super::design::{Design, DesignArchitecture};
 use super::scenario::{ClientOperation, OperationKind};
-use super::trial::{Client, Rehearsal};
+use super::trial::{Client, DesignFixture};
 
 /// The width of the text drawing, in columns.
 const COLUMNS: usize = 78;
@@ -180,9 +180,9 @@ fn first_read_operation(design: &Design) -> Option<&ClientOperation> {
 #[must_use]
 pub fn text(design: &Design) -> String {
     let draw = |trace: &Trace, options: &SpacetimeOptions| spacetime_text(trace, options, COLUMNS);
-    let (scene, walks) =
+    let (fixture, walks) =
         simulate_write_and_read(design, draw).expect("a parsed design must run in the simulator");
-    let mut text = zones_text(design, &scene);
+    let mut text = render_zones_text(design, &fixture);
     for walk in &walks {
         let _ = write!(text, "\n{}\n{}", walk.title, walk.picture);
     }
@@ -194,8 +194,12 @@ pub fn text(design: &Design) -> String {
 }
 
 /// Says where the key is stored. In a leader-based design, the first replica is the leader.
-fn placement_heading(design: &Design, scene: &Rehearsal<'_>) -> String {
-    let mut owners: Vec<String> = scene.replicas().iter().map(ToString::to_string).collect();
+fn placement_heading(design: &Design, fixture: &DesignFixture<'_>) -> String {
+    let mut owners: Vec<String> = fixture
+        .key_replicas()
+        .iter()
+        .map(ToString::to_string)
+        .collect();
     if let (Some(title), Some(first)) = (leader_title(design), owners.first_mut()) {
         let _ = write!(first, " ({title})");
     }
@@ -204,8 +208,8 @@ fn placement_heading(design: &Design, scene: &Rehearsal<'_>) -> String {
 }
 
 /// Says how many of the design's nodes the simulator runs, unless it runs them all.
-fn scale_note(design: &Design, scene: &Rehearsal<'_>) -> Option<String> {
-    let (shown, nodes) = (scene.cluster().nodes().len(), design.number("nodes"));
+fn simulated_node_count_note(design: &Design, fixture: &DesignFixture<'_>) -> Option<String> {
+    let (shown, nodes) = (fixture.cluster().nodes().len(), design.number("nodes"));
     (shown < nodes as usize).then(|| {
         format!(
             "The diagram shows {shown} of your {nodes} nodes, which is enough to follow one key."
@@ -214,8 +218,8 @@ fn scale_note(design: &Design, scene: &Rehearsal<'_>) -> Option<String> {
 }
 
 /// Returns the nodes of each zone.
-fn nodes_by_zone(design: &Design, scene: &Rehearsal<'_>) -> Vec<Vec<NodeId>> {
-    let members = scene.cluster().placement().members();
+fn nodes_by_zone(design: &Design, fixture: &DesignFixture<'_>) -> Vec<Vec<NodeId>> {
+    let members = fixture.cluster().placement().members();
     let nodes_of = |zone| {
         let inside = members.iter().filter(|member| member.zone.0 == zone);
         inside.map(|member| member.node).collect()
@@ -224,12 +228,12 @@ fn nodes_by_zone(design: &Design, scene: &Rehearsal<'_>) -> Vec<Vec<NodeId>> {
 }
 
 /// Lists the nodes in each zone as text, with the key's replicas in brackets.
-fn zones_text(design: &Design, scene: &Rehearsal<'_>) -> String {
-    let mut text = format!("{}\n\n", placement_heading(design, scene));
-    for (zone, nodes) in (1..).zip(nodes_by_zone(design, scene)) {
+fn render_zones_text(design: &Design, fixture: &DesignFixture<'_>) -> String {
+    let mut text = format!("{}\n\n", placement_heading(design, fixture));
+    for (zone, nodes) in (1..).zip(nodes_by_zone(design, fixture)) {
         let mut line = format!("  zone {zone}  ");
         for node in nodes {
-            let name = match scene.replicas().contains(&node) {
+            let name = match fixture.key_replicas().contains(&node) {
                 true => format!("[{node}]"),
                 false => format!(" {node}"),
             };
@@ -237,7 +241,7 @@ fn zones_text(design: &Design, scene: &Rehearsal<'_>) -> String {
         }
         let _ = writeln!(text, "{}", line.trim_end());
     }
-    if let Some(note) = scale_note(design, scene) {
+    if let Some(note) = simulated_node_count_note(design, fixture) {
         let _ = writeln!(text, "\n  {note}");
     }
     text
@@ -255,16 +259,19 @@ fn card_svg(class: &str, text: &str, body: &str, height: f64) -> String {
 }
 
 /// Draws the nodes in each zone, with the role of each of the key's replicas.
-fn zones_svg(design: &Design, scene: &Rehearsal<'_>) -> String {
+fn render_zones_svg(design: &Design, fixture: &DesignFixture<'_>) -> String {
     let (mut body, mut y) = (String::new(), ZONE_ROW);
-    for (zone, nodes) in (1..).zip(nodes_by_zone(design, scene)) {
+    for (zone, nodes) in (1..).zip(nodes_by_zone(design, fixture)) {
         let (baseline, pitch) = (y + 21.0, (600.0 / nodes.len() as f64).min(120.0));
         let _ = writeln!(
             body,
             r#"<text class="kv-soft" x="20" y="{baseline}">zone {zone}</text>"#
         );
         for (column, node) in nodes.iter().enumerate() {
-            let place = scene.replicas().iter().position(|owner| owner == node);
+            let place = fixture
+                .key_replicas()
+                .iter()
+                .position(|owner| owner == node);
             let (outline, style, role) = match (place, leader_title(design)) {
                 (None, _) => ("kv-hair", "kv-soft", ""),
                 (Some(0), Some(title)) => ("kv-msg", "kv-bold kv-tint-msg", title),
@@ -281,7 +288,12 @@ fn zones_svg(design: &Design, scene: &Rehearsal<'_>) -> String {
         y += ZONE_ROW;
     }
     let height = y + 8.0;
-    let card = card_svg("kv-head", &placement_heading(design, scene), &body, height);
+    let card = card_svg(
+        "kv-head",
+        &placement_heading(design, fixture),
+        &body,
+        height,
+    );
     format!("<svg width=\"{ZONES_WIDTH}\" height=\"{height}\">\n{card}</svg>\n")
 }
 
@@ -291,18 +303,18 @@ fn zones_svg(design: &Design, scene: &Rehearsal<'_>) -> String {
 /// Panics if the design can't be simulated, which doesn't happen for a design that parsed successfully.
 #[must_use]
 pub fn svg(design: &Design) -> String {
-    let (scene, walks) = simulate_write_and_read(design, spacetime_svg)
+    let (fixture, walks) = simulate_write_and_read(design, spacetime_svg)
         .expect("a parsed design must run in the simulator");
     let key = design.scenario.data.key.as_bytes();
     let copies = design.number("replication") as usize;
     let placement = match design.architecture().has_leaders() || design.is_ranged() {
-        true => zones_svg(design, &scene),
-        false => ring_svg(scene.cluster().placement(), Some((key, copies))),
+        true => render_zones_svg(design, &fixture),
+        false => ring_svg(fixture.cluster().placement(), Some((key, copies))),
     };
     let requests = walks.into_iter().map(|walk| walk.picture);
     let pictures = [placement].into_iter().chain(requests);
     let (mut body, mut width, mut height) = (String::new(), ZONES_WIDTH, 0.0);
-    if let Some(note) = scale_note(design, &scene) {
+    if let Some(note) = simulated_node_count_note(design, &fixture) {
         body = card_svg("kv-soft", &note, "", ZONE_ROW);
         height = ZONE_ROW + GAP;
     }
@@ -341,16 +353,16 @@ struct Walk {
 fn simulate_write_and_read(
     design: &Design,
     draw: fn(&Trace, &SpacetimeOptions) -> String,
-) -> Result<(Rehearsal<'_>, Vec<Walk>), ScriptError> {
-    let mut scene = Rehearsal::open(design, "", "A write and a read", TraceKeep::All)?;
+) -> Result<(DesignFixture<'_>, Vec<Walk>), ScriptError> {
+    let mut fixture = DesignFixture::open(design, "", "A write and a read", TraceKeep::All)?;
     let mut walks = Vec::new();
     for operation in [first_write_operation(design), first_read_operation(design)]
         .into_iter()
         .flatten()
     {
-        let from = scene.cluster().now();
-        scene.measure_latency(operation, Client::Near, None)?;
-        let to = scene.cluster().now();
+        let from = fixture.cluster().now();
+        fixture.measure_latency(operation, Client::Near, None)?;
+        let to = fixture.cluster().now();
         let took = Pretty(to.since(from));
         let options = SpacetimeOptions {
             from: Some(from),
@@ -359,9 +371,9 @@ fn simulate_write_and_read(
         };
         walks.push(Walk {
             title: format!("{}: {}, took {took}", operation.name, operation.about),
-            picture: draw(scene.cluster().trace(), &options),
+            picture: draw(fixture.cluster().trace(), &options),
         });
-        scene.wait_for_delivery()?;
+        fixture.wait_for_delivery()?;
     }
-    Ok((scene, walks))
+    Ok((fixture, walks))
 }

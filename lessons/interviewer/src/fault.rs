@@ -67,7 +67,7 @@ pub(crate) fn parse_duration(text: &str) -> Option<Duration> {
 /// ```
 ///
 /// If there is a second `...`, the lines between the two run after the first client's request and before the second
-/// client's. `trial/cast.rs` fills in the placeholders for each run.
+/// client's. `trial/roles.rs` fills in the placeholders for each run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct InterviewFault {
     /// The fault's file name, without the extension.
@@ -122,7 +122,7 @@ impl InterviewFault {
     }
 
     /// Returns whether any line of the fault's script contains `text`.
-    pub(crate) fn mentions(&self, text: &str) -> bool {
+    pub(crate) fn script_contains(&self, text: &str) -> bool {
         self.script_lines().any(|line| line.contains(text))
     }
 

@@ -150,11 +150,11 @@ pub(crate) fn candidate_follow_ups(
         ask.phase == phase
             && ask.from <= level
             && ask.when.unanswered == is_unanswered
-            && ask.when.holds(situation)
+            && ask.when.is_met(situation)
     };
     let mut asks: Vec<_> = embedded_follow_ups(scenario).filter(applies).collect();
     asks.sort_by_key(|ask| {
-        let is_about_run = ask.when.run.is_some() || ask.when.is_about_a_fall();
+        let is_about_run = ask.when.run.is_some() || ask.when.is_about_failed_claim();
         (ask.when.finding.is_none(), !is_about_run)
     });
     asks
@@ -203,11 +203,11 @@ impl AcceptedValues {
 }
 
 impl FollowUpCondition {
-    fn is_about_a_fall(&self) -> bool {
+    fn is_about_failed_claim(&self) -> bool {
         self.fell.is_some() || self.under.is_some()
     }
 
-    fn holds(&self, situation: &DesignSituation<'_>) -> bool {
+    fn is_met(&self, situation: &DesignSituation<'_>) -> bool {
         let design = situation.design;
         let has_setting = |(name, values): (&String, &AcceptedValues)| {
             design.is_some_and(|design| values.any(|value| design.setting(name) == value))
@@ -238,7 +238,7 @@ impl FollowUpCondition {
             && self
                 .run
                 .is_none_or(|wanted| situation.runs > 0 && wanted == latest)
-            && (!self.is_about_a_fall() || situation.fell.iter().any(is_this_fall))
+            && (!self.is_about_failed_claim() || situation.fell.iter().any(is_this_fall))
     }
 }
 

@@ -53,7 +53,7 @@ pub struct GivenHint {
 
 /// Returns the hints that the candidate received, in order.
 #[must_use]
-pub fn hints(session: &Session) -> Vec<GivenHint> {
+pub fn hints_received(session: &Session) -> Vec<GivenHint> {
     let (mut title, mut question) = ("", "");
     let mut hints = Vec::new();
     for event in session.transcript.events() {
@@ -105,7 +105,7 @@ pub(crate) fn next_hint(session: &Session, phase: Phase, question: &str) -> Stri
 }
 
 fn drawing_hints(session: &Session) -> Vec<String> {
-    let twists = requirements::twists(session.scenario).take(session.twist_count());
+    let twists = requirements::scenario_twists(session.scenario).take(session.twist_count());
     if let Some((_, twist)) = twists.last() {
         return vec![
             twist
@@ -137,7 +137,7 @@ fn hints_for_question(session: &Session, phase: Phase, question: &str) -> Vec<St
     }
     let model = model_answer::for_phase(session.scenario, phase);
     let strong = probe::strong_answer(session, question);
-    let opens_phase = probe::main_line(session.talk, phase)
+    let opens_phase = probe::main_questions(session.talk, phase)
         .next()
         .is_some_and(|ask| ask.say == question);
     let asked = facts::word_stems(question);

@@ -157,7 +157,7 @@ impl<'t> RecordedRun<'t> {
     pub fn held(&self, scenario: &Scenario, claim: &str) -> bool {
         self.claims
             .iter()
-            .any(|one| one.held && implies(scenario, &one.claim, claim))
+            .any(|one| one.held && claim_implies(scenario, &one.claim, claim))
     }
 }
 
@@ -214,7 +214,7 @@ pub fn required_claims(scenario: &Scenario) -> Vec<String> {
 }
 
 /// Returns whether the claim `made` is `required`, or a stronger form of it.
-fn implies(scenario: &Scenario, made: &str, required: &str) -> bool {
+fn claim_implies(scenario: &Scenario, made: &str, required: &str) -> bool {
     match (Claim::read(scenario, made), Claim::read(scenario, required)) {
         (Ok(made), Ok(required)) => made.implies(&required),
         _ => made == required,
@@ -227,14 +227,14 @@ fn is_required_claim(scenario: &Scenario, claims: &[Claimed], claim: &Claimed) -
     required_claims(scenario).iter().any(|required| {
         match claims.iter().any(|one| one.claim == *required) {
             true => claim.claim == *required,
-            false => implies(scenario, &claim.claim, required),
+            false => claim_implies(scenario, &claim.claim, required),
         }
     })
 }
 
 /// Returns the claims that the design of a run makes, worded as in its outcomes.
 #[must_use]
-pub fn own_claims(run: &RecordedRun<'_>) -> Vec<String> {
+pub fn design_claim_sentences(run: &RecordedRun<'_>) -> Vec<String> {
     match run.design.and_then(|text| Design::read(text).ok()) {
         Some(design) => design.claim_sentences(),
         None => run.claims.iter().map(|it| it.claim.clone()).collect(),
@@ -244,7 +244,7 @@ pub fn own_claims(run: &RecordedRun<'_>) -> Vec<String> {
 /// Returns the outcomes of a run that stand for requirements, and not only for the candidate's own claims.
 #[must_use]
 pub fn requirement_outcomes<'t>(session: &Session, run: &RecordedRun<'t>) -> Vec<&'t Claimed> {
-    let mut optional = own_claims(run);
+    let mut optional = design_claim_sentences(run);
     if session.checks_requirements() {
         // A twist can turn one of the candidate's own claims into a requirement.
         let is_this_run = |event: &Event| matches!(event, Event::Tried { claims, .. } if core::ptr::eq(claims.as_slice(), run.claims));
@@ -277,7 +277,7 @@ pub fn unclaimed(scenario: &Scenario, claims: &[Claimed]) -> Vec<String> {
     required.retain(|required| {
         !claims
             .iter()
-            .any(|one| implies(scenario, &one.claim, required))
+            .any(|one| claim_implies(scenario, &one.claim, required))
     });
     required
 }

@@ -9,8 +9,8 @@ use crate::design::{Design, DesignArchitecture};
 use crate::fault::{self, InterviewFault};
 use crate::scenario::{ClientOperation, OperationKind};
 use crate::trial::{
-    Client, ClientSpot, ExampleRun, FaultTiming, Rehearsal, RunNeeds, RunOutput, RunResult,
-    Staging, run_check, victim_count,
+    Client, ClientSpot, DesignFixture, ExampleRun, FaultTiming, RunNeeds, RunOutput, RunResult,
+    RunSpec, run_check, victim_count,
 };
 
 /// A question about a design, with the answer that the simulator found.
@@ -74,9 +74,9 @@ fn zone_outage_prediction(design: &Design, write: &ClientOperation) -> Option<De
         write.name
     );
     let fault = fault::built_in_fault("zone");
-    let stagings = plan_runs_per_victim(victim_count(design, fault), ClientSpot::Peer);
-    let survey = PredictionSurvey::from_runs(design, fault, stagings, &question, &|scene| {
-        scene.check_availability(write, &|_, client| client == Client::Near)
+    let run_specs = plan_runs_per_victim(victim_count(design, fault), ClientSpot::Peer);
+    let survey = PredictionSurvey::from_runs(design, fault, run_specs, &question, &|fixture| {
+        fixture.check_availability(write, &|_, client| client == Client::Near)
     });
     let choices = [
         "Yes, whichever zone it is",
@@ -102,10 +102,10 @@ fn isolation_prediction(design: &Design, write: &ClientOperation) -> Option<Desi
         "A long network partition cuts off {what}. Do {} requests succeed for a client that can reach only that side?",
         write.name
     );
-    let stagings = plan_runs_per_victim(design.number("replication") as usize, ClientSpot::Victim);
+    let run_specs = plan_runs_per_victim(design.number("replication") as usize, ClientSpot::Victim);
     let fault = fault::built_in_fault("cut");
-    let survey = PredictionSurvey::from_runs(design, fault, stagings, &question, &|scene| {
-        scene.check_availability(write, &|_, client| client == Client::Near)
+    let survey = PredictionSurvey::from_runs(design, fault, run_specs, &question, &|fixture| {
+        fixture.check_availability(write, &|_, client| client == Client::Near)
     });
     let choices = [
         "Yes, whichever replica is cut off",
@@ -138,12 +138,12 @@ fn data_loss_prediction(design: &Design, write: &ClientOperation) -> Option<Desi
         FaultTiming::AfterAnswer,
         FaultTiming::InFlight,
     ];
-    let mut stagings = Staging::plan_runs(design, fault, &timings);
-    for staging in &mut stagings {
-        (staging.victim, staging.spots[0]) = (0, ClientSpot::Victim);
+    let mut run_specs = RunSpec::plan_runs(design, fault, &timings);
+    for run_spec in &mut run_specs {
+        (run_spec.victim, run_spec.spots[0]) = (0, ClientSpot::Victim);
     }
-    let survey = PredictionSurvey::from_runs(design, fault, stagings, &question, &|scene| {
-        scene.check_write_survives(write)
+    let survey = PredictionSurvey::from_runs(design, fault, run_specs, &question, &|fixture| {
+        fixture.check_write_survives(write)
     });
     let choices = ["Yes, it can be lost", "No, another node always has it"];
     let answer = usize::from(survey.failed.is_none());
@@ -169,9 +169,9 @@ fn stale_read_prediction(design: &Design, write: &ClientOperation) -> Option<Des
     }
     let mut survey = PredictionSurvey::default();
     for fault in faults.into_iter().map(fault::built_in_fault) {
-        let stagings = Staging::plan_runs(design, fault, FaultTiming::ALL);
-        survey.add_runs(design, fault, stagings, &question, &|scene| {
-            scene.check_read_sees_write(read, write, Duration::ZERO)
+        let run_specs = RunSpec::plan_runs(design, fault, FaultTiming::ALL);
+        survey.add_runs(design, fault, run_specs, &question, &|fixture| {
+            fixture.check_read_sees_write(read, write, Duration::ZERO)
         });
     }
     let choices = [
@@ -212,16 +212,16 @@ fn race_prediction(design: &Design, write: &ClientOperation) -> Option<DesignPre
         write.name
     );
     let fault = fault::built_in_fault("quiet");
-    let stagings = Staging::plan_runs(design, fault, FaultTiming::ALL);
+    let run_specs = RunSpec::plan_runs(design, fault, FaultTiming::ALL);
     let survey =
         PredictionSurvey::from_runs(
             design,
             fault,
-            stagings,
+            run_specs,
             &question,
-            &|scene| match write.kind {
-                OperationKind::Take => scene.check_race_has_one_winner(write),
-                _ => scene.check_all_writes_survive(write),
+            &|fixture| match write.kind {
+                OperationKind::Take => fixture.check_race_has_one_winner(write),
+                _ => fixture.check_all_writes_survive(write),
             },
         );
     let rule = match design.architecture() {
@@ -237,12 +237,12 @@ fn race_prediction(design: &Design, write: &ClientOperation) -> Option<DesignPre
 }
 
 /// Plans two runs for each node that the fault can hit. In each run, the cluster has time to fail over first.
-fn plan_runs_per_victim(victims: usize, spot: ClientSpot) -> Vec<Staging> {
-    let mut stagings = Staging::with_distinct_seeds(2 * victims as u64);
-    for (index, staging) in stagings.iter_mut().enumerate() {
-        (staging.victim, staging.spots[0]) = (index % victims, spot);
+fn plan_runs_per_victim(victims: usize, spot: ClientSpot) -> Vec<RunSpec> {
+    let mut run_specs = RunSpec::with_distinct_seeds(2 * victims as u64);
+    for (index, run_spec) in run_specs.iter_mut().enumerate() {
+        (run_spec.victim, run_spec.spots[0]) = (index % victims, spot);
     }
-    stagings
+    run_specs
 }
 
 /// States what a write has to wait for in this design.
@@ -288,12 +288,12 @@ impl PredictionSurvey {
     fn from_runs(
         design: &Design,
         fault: &InterviewFault,
-        stagings: Vec<Staging>,
+        run_specs: Vec<RunSpec>,
         question: &str,
-        check: &dyn Fn(&mut Rehearsal<'_>) -> Result<RunOutput, ScriptError>,
+        check: &dyn Fn(&mut DesignFixture<'_>) -> Result<RunOutput, ScriptError>,
     ) -> Self {
         let mut survey = Self::default();
-        survey.add_runs(design, fault, stagings, question, check);
+        survey.add_runs(design, fault, run_specs, question, check);
         survey
     }
 
@@ -301,14 +301,14 @@ impl PredictionSurvey {
         &mut self,
         design: &Design,
         fault: &InterviewFault,
-        stagings: Vec<Staging>,
+        run_specs: Vec<RunSpec>,
         question: &str,
-        check: &dyn Fn(&mut Rehearsal<'_>) -> Result<RunOutput, ScriptError>,
+        check: &dyn Fn(&mut DesignFixture<'_>) -> Result<RunOutput, ScriptError>,
     ) {
-        for staging in stagings {
+        for run_spec in run_specs {
             self.runs += 1;
             let needs = RunNeeds::default();
-            let (slot, run) = match run_check(design, fault, staging, needs, question, check) {
+            let (slot, run) = match run_check(design, fault, run_spec, needs, question, check) {
                 RunResult::Failed(run) => (&mut self.failed, run),
                 RunResult::Passed {
                     run,

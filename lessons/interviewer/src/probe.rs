@@ -31,7 +31,7 @@ const EXPLAIN_STRONG: &str = "I'd accept that the claim is wrong and trace how t
 /// asks about findings on the board.
 #[must_use]
 pub fn question(session: &Session, phase: Phase) -> Option<&'static str> {
-    let mut follow_ups = follow_ups(session, phase).into_iter();
+    let mut follow_ups = ranked_follow_ups(session, phase).into_iter();
     let fixed = follow_ups.find(|one| one.question_text(session).as_ref() == Some(&one.say));
     fixed
         .map(|one| one.say.as_str())
@@ -40,7 +40,7 @@ pub fn question(session: &Session, phase: Phase) -> Option<&'static str> {
 
 /// Returns the next follow-up in `phase`, if one applies.
 pub(crate) fn next_follow_up(session: &Session, phase: Phase) -> Option<String> {
-    let mut follow_ups = follow_ups(session, phase).into_iter();
+    let mut follow_ups = ranked_follow_ups(session, phase).into_iter();
     follow_ups.find_map(|one| one.question_text(session))
 }
 
@@ -53,7 +53,7 @@ pub(crate) fn main_question(session: &Session, phase: Phase) -> Option<&'static 
 }
 
 /// Returns the follow-ups that may come next, best first.
-fn follow_ups(session: &Session, phase: Phase) -> Vec<&'static FollowUpQuestion> {
+fn ranked_follow_ups(session: &Session, phase: Phase) -> Vec<&'static FollowUpQuestion> {
     if !may_follow_up(session, phase) {
         return Vec::new();
     }
@@ -104,8 +104,9 @@ pub(crate) fn may_follow_up(session: &Session, phase: Phase) -> bool {
     let asked = session.transcript.current_phase_entries().iter().rev();
     let mut asked = asked
         .filter_map(|entry| question_text(&entry.event))
-        .filter(|say| strong_explanation(say).is_none());
-    let since_main = asked.position(|say| main_line(session.talk, phase).any(|ask| ask.say == say));
+        .filter(|say| sample_failure_explanation(say).is_none());
+    let since_main =
+        asked.position(|say| main_questions(session.talk, phase).any(|ask| ask.say == say));
     since_main.is_some_and(|follow_ups| follow_ups < FOLLOW_UPS_MAX)
 }
 
@@ -117,7 +118,7 @@ pub fn next<'a>(
     phase: Phase,
     level: Level,
 ) -> Option<&'a Ask> {
-    main_line(talk, phase).find(|ask| ask.from <= level && !was_asked(transcript, &ask.say))
+    main_questions(talk, phase).find(|ask| ask.from <= level && !was_asked(transcript, &ask.say))
 }
 
 fn question_text(event: &Event) -> Option<&str> {
@@ -138,7 +139,7 @@ fn was_asked(transcript: &Transcript, say: &str) -> bool {
 
 /// Returns the main questions of a phase. Shared questions come before the scenario's own, except in the requirements
 /// phase, which opens with the scenario's prompt.
-pub fn main_line(talk: &Talk, phase: Phase) -> impl Iterator<Item = &Ask> {
+pub fn main_questions(talk: &Talk, phase: Phase) -> impl Iterator<Item = &Ask> {
     let (first, then) = match phase {
         Phase::Requirements => (talk, shared()),
         _ => (shared(), talk),
@@ -164,13 +165,13 @@ pub fn strong_answer(session: &Session, say: &str) -> Option<&'static str> {
         || follow_up::embedded_follow_ups(session.scenario).find(|one| one.is_worded_as(say));
     main.or_else(|| follow_up().map(|one| one.strong.as_str()))
         .or_else(|| session.strong_answer_to_twist(say))
-        .or_else(|| strong_explanation(say))
+        .or_else(|| sample_failure_explanation(say))
 }
 
 /// Returns the question that asks the candidate to explain what failed in the latest run.
 pub(crate) fn explanation_question(session: &Session) -> &'static str {
     let has_failed_claim = measure::runs(session).last().is_some_and(|run| {
-        let claimed = measure::own_claims(run);
+        let claimed = measure::design_claim_sentences(run);
         run.claims
             .iter()
             .any(|it| it.is_refuted() && claimed.contains(&it.claim))
@@ -183,7 +184,7 @@ pub(crate) fn explanation_question(session: &Session) -> &'static str {
 }
 
 /// Returns a strong answer if `say` asks the candidate to explain a failure.
-fn strong_explanation(say: &str) -> Option<&'static str> {
+fn sample_failure_explanation(say: &str) -> Option<&'static str> {
     match say {
         EXPLAIN | EXPLAIN_EARLIER => Some(EXPLAIN_STRONG),
         EXPLAIN_REQUIREMENT => Some(EXPLAIN_REQUIREMENT_STRONG),
@@ -220,3 +221,7 @@ pub fn replies(scenario: &Scenario, text: &str) -> Replies {
         waits: response.waits,
     }
 }
+
+/// The old name of [`main_questions`].
+#[deprecated(since = "0.2.0", note = "renamed to `main_questions`")]
+pub use main_questions as main_line;

@@ -3,7 +3,7 @@
 mod escape;
 mod markdown;
 
-pub use super::hint::{GivenHint, hints};
+pub use super::hint::{GivenHint, hints_received};
 pub use markdown::markdown;
 
 use kvorum_quiz::anchor_heading;

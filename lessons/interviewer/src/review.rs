@@ -66,7 +66,7 @@ pub(crate) fn key_points(session: &Session, dimension: &Dimension) -> Vec<&'stat
 
 /// Returns whether the candidate said, estimated or drew anything that could cover a dimension's key points.
 #[must_use]
-pub fn can_tick(session: &Session, dimension: &str) -> bool {
+pub fn has_evidence_for_checklist(session: &Session, dimension: &str) -> bool {
     let mut current = None;
     let is_evidence = |event: &Event| {
         let is_answer = match event {
@@ -124,7 +124,7 @@ pub fn for_dimension(session: &Session, id: &str) -> Option<PhaseReview> {
         });
     let score = score::for_dimension(session, dimension);
     let (counts, note) = match score.source {
-        _ if !can_tick(session, id) => (
+        _ if !has_evidence_for_checklist(session, id) => (
             false,
             "You gave no answer in this phase, so there's nothing to tick.",
         ),

@@ -156,9 +156,9 @@ pub fn score_card(session: &Session) -> ScoreCard {
     let own_limit = match session.uses_checklists() {
         // The top score for communication requires a volunteered limitation, and isn't the candidate's own opinion.
         true => marks.contains(&("communication", *MARKS.end())),
-        false => session.own_limit() == Some(true),
+        false => session.volunteered_limitation() == Some(true),
     };
-    let verdict = verdict(session, &marks, own_limit).filter(|_| !has_checklist);
+    let verdict = overall_verdict(session, &marks, own_limit).filter(|_| !has_checklist);
     let sum: f64 = marks.iter().map(|(_, mark)| f64::from(*mark)).sum();
     ScoreCard {
         verdict,
@@ -169,7 +169,7 @@ pub fn score_card(session: &Session) -> ScoreCard {
 }
 
 /// Returns the verdict for the given scores, or `None` unless every dimension of the rubric has one.
-pub(crate) fn verdict(
+pub(crate) fn overall_verdict(
     session: &Session,
     marks: &[(&str, u8)],
     own_limit: bool,
@@ -182,7 +182,7 @@ pub(crate) fn verdict(
     let verdict = rubric.verdict(marks, own_limit);
     // A finished interview from an earlier release keeps the verdict that it was given.
     let is_capped = !session.is_legacy()
-        && !failures::is_sound(session)
+        && !failures::design_meets_requirements(session)
         && rubric.verdict_rank(verdict) < rubric.verdict_rank(VERDICT_IF_UNSOUND);
     Some(if is_capped {
         VERDICT_IF_UNSOUND
@@ -192,15 +192,19 @@ pub(crate) fn verdict(
 }
 
 /// Returns whether the verdict depends on whether the candidate volunteered a limitation.
-pub(crate) fn hinges_on_own_limit(session: &Session) -> bool {
+pub(crate) fn verdict_depends_on_stated_limitation(session: &Session) -> bool {
     let marks = session.marks();
-    !session.uses_checklists() && verdict(session, &marks, true) != verdict(session, &marks, false)
+    !session.uses_checklists()
+        && overall_verdict(session, &marks, true) != overall_verdict(session, &marks, false)
 }
 
 /// Returns the lowest and highest score that the candidate may give themselves. Silence gets the lowest.
-pub(crate) fn allowed_range(session: &Session, dimension: &'static Dimension) -> (u8, u8) {
+pub(crate) fn allowed_self_score_range(
+    session: &Session,
+    dimension: &'static Dimension,
+) -> (u8, u8) {
     let (least, most) = for_dimension(session, dimension).range();
-    match review::can_tick(session, &dimension.id) {
+    match review::has_evidence_for_checklist(session, &dimension.id) {
         true => (least, most),
         false => (least, least),
     }
@@ -256,7 +260,7 @@ fn verdict_note(session: &Session, scores: &[DimensionScore]) -> String {
     if scores.iter().any(|one| one.score == Some(*MARKS.start())) {
         note += " A score of 1 in any dimension rules out \"hire\".";
     }
-    if !failures::is_sound(session) {
+    if !failures::design_meets_requirements(session) {
         note += &format!(
             " It can't be better than \"{VERDICT_IF_UNSOUND}\", because the simulator didn't confirm every requirement."
         );

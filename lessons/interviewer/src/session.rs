@@ -378,7 +378,9 @@ impl Session {
         }
         match next {
             Some(next) => Step::Begin(next),
-            None if self.own_limit().is_none() && score::hinges_on_own_limit(self) => {
+            None if self.volunteered_limitation().is_none()
+                && score::verdict_depends_on_stated_limitation(self) =>
+            {
                 Step::OwnLimit
             }
             None => Step::Over,
@@ -409,7 +411,7 @@ impl Session {
     /// Returns whether the candidate says that they volunteered a real limitation of the design, or `None` if they
     /// haven't said.
     #[must_use]
-    pub fn own_limit(&self) -> Option<bool> {
+    pub fn volunteered_limitation(&self) -> Option<bool> {
         let points = &super::model_answer::for_phase(self.scenario, Phase::WrapUp).points;
         let point = points.iter().find(|point| point.own_limit);
         self.transcript
@@ -449,5 +451,14 @@ impl Session {
     #[must_use]
     pub fn settled(&self) -> Option<&'static str> {
         self.revealed_key_requirement()
+    }
+}
+
+impl Session {
+    /// The old name of [`Self::volunteered_limitation`].
+    #[deprecated(since = "0.2.0", note = "renamed to `volunteered_limitation`")]
+    #[must_use]
+    pub fn own_limit(&self) -> Option<bool> {
+        self.volunteered_limitation()
     }
 }

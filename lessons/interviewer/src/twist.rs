@@ -81,7 +81,7 @@ impl Session {
             Level::Staff if self.checks_requirements() => 2,
             _ => 0,
         };
-        let mut twists = requirements::twists(self.scenario).take(planned);
+        let mut twists = requirements::scenario_twists(self.scenario).take(planned);
         let (words, _) = twists.nth(self.twist_count())?;
         Some(format!("{PREFIX}{words}"))
     }
@@ -89,7 +89,8 @@ impl Session {
     /// Returns a strong answer to `question` if it announces a twist.
     pub(crate) fn strong_answer_to_twist(&self, question: &str) -> Option<&'static str> {
         let asked = question.strip_prefix(PREFIX)?;
-        let (_, twist) = requirements::twists(self.scenario).find(|(words, _)| words == asked)?;
+        let (_, twist) =
+            requirements::scenario_twists(self.scenario).find(|(words, _)| words == asked)?;
         Some(twist.strong_answer())
     }
 

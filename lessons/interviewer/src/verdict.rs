@@ -87,7 +87,7 @@ pub fn propose(session: &Session) -> Vec<Proposal> {
 }
 
 /// Always returns `None`, because answers are no longer searched for a limitation.
-#[deprecated(note = "use `Session::own_limit`")]
+#[deprecated(note = "use `Session::volunteered_limitation`")]
 #[must_use]
 pub fn own_limit(_session: &Session) -> Option<String> {
     None
@@ -97,7 +97,7 @@ pub fn own_limit(_session: &Session) -> Option<String> {
 #[deprecated(note = "use `score::score_card`")]
 #[must_use]
 pub fn verdict(session: &Session, marks: &[(&str, u8)], own_limit: bool) -> Option<&'static str> {
-    score::verdict(session, marks, own_limit)
+    score::overall_verdict(session, marks, own_limit)
 }
 
 /// Recommends study material for the lowest-scoring dimensions. The scores in `marks` override the proposed ones.

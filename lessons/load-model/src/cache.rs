@@ -74,7 +74,7 @@ pub(crate) struct CacheContents {
 }
 
 /// Returns the rate at which keys reach `deadline`, if something else restarts or ends their wait at `rate`.
-fn rate_of_reaching(deadline: f64, rate: f64) -> f64 {
+fn rate_reaching_deadline(deadline: f64, rate: f64) -> f64 {
     if rate > 0.0 {
         rate / libm::expm1(rate * deadline)
     } else {
@@ -96,7 +96,7 @@ fn split_writes(p: &Parameters, writes: f64) -> (f64, f64) {
 
 impl CacheContents {
     /// Returns a cache that has been serving these request rates for a long time.
-    pub(crate) fn warm(
+    pub(crate) fn steady_state(
         p: &Parameters,
         buckets: &[KeyBucket],
         capacity: f64,
@@ -108,8 +108,8 @@ impl CacheContents {
             let settle = |bucket: &KeyBucket| {
                 let (updates, invalidations) = split_writes(p, writes * bucket.popularity);
                 let fills = reads * bucket.popularity + updates;
-                let eviction = rate_of_reaching(idle_limit, fills + invalidations);
-                let expiry = rate_of_reaching(p.ttl, eviction + invalidations + updates);
+                let eviction = rate_reaching_deadline(idle_limit, fills + invalidations);
+                let expiry = rate_reaching_deadline(p.ttl, eviction + invalidations + updates);
                 let present = fills / (fills + invalidations + eviction + expiry);
                 CachedBucket {
                     bucket: *bucket,

@@ -90,7 +90,7 @@ impl TimeChart {
                 r#"<text x="{:.0}" y="{baseline}">{name}</text><path fill="none" stroke="{color}" stroke-width="2" stroke-dasharray="{dashes}" d="M{legend:.0} {}h14{}"/>"#,
                 legend + 17.0,
                 baseline - 4.0,
-                trace_line(&heights)
+                line_path(&heights)
             );
         }
         svg
@@ -98,7 +98,7 @@ impl TimeChart {
 }
 
 /// Returns the path through some heights, with gaps for missing ones and without the points inside a flat stretch.
-fn trace_line(heights: &[Option<f64>]) -> String {
+fn line_path(heights: &[Option<f64>]) -> String {
     let mut path = String::new();
     for (index, height) in heights.iter().enumerate() {
         let previous = index.checked_sub(1).and_then(|index| heights[index]);

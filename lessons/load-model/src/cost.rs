@@ -44,7 +44,7 @@ pub(crate) struct SteadyUsage {
 }
 
 impl SteadyUsage {
-    pub(crate) fn add(&mut self, requests: f64, network: NetworkUse, reads_store: bool) {
+    pub(crate) fn add_requests(&mut self, requests: f64, network: NetworkUse, reads_store: bool) {
         self.key_requests += requests;
         self.store_reads += requests * f64::from(reads_store);
         self.network.messages += requests * network.messages;
@@ -53,11 +53,11 @@ impl SteadyUsage {
     }
 
     /// Returns the average for one client request, which may read several keys.
-    pub(crate) fn per_request(&self, p: &Parameters) -> Self {
+    pub(crate) fn average_per_request(&self, p: &Parameters) -> Self {
         let key_requests = p.reads * p.fan_out + 1.0 - p.reads;
         let scale = key_requests / self.key_requests;
         let mut average = Self::default();
-        average.add(scale, self.network, false);
+        average.add_requests(scale, self.network, false);
         Self {
             key_requests,
             store_reads: self.store_reads * scale,
@@ -75,7 +75,11 @@ pub(crate) fn monthly_cost(
     [read, write]: [RequestProtocol; 2],
     services: &ServiceLoad,
 ) -> MonthlyCost {
-    let (usage, regions, writes) = (usage.per_request(p), p.regions as f64, 1.0 - p.reads);
+    let (usage, regions, writes) = (
+        usage.average_per_request(p),
+        p.regions as f64,
+        1.0 - p.reads,
+    );
     let requests = p.rate / p.peak * Catalog::HOURS_PER_MONTH * 3600.0;
     let gigabytes = |bytes_per_request: f64| requests * bytes_per_request / 1e9;
     let exchange_bytes = p.value_bytes + 2.0 * HEADER_BYTES;

@@ -320,7 +320,7 @@ impl SystemDesign {
 
     /// Describes the work that the design's data services add, and what the model leaves out. Returns `None` without any.
     #[must_use]
-    pub fn service_note(&self) -> Option<String> {
+    pub fn describe_service_load(&self) -> Option<String> {
         let notes = ServiceLoad::new(self, &self.parameters()).notes;
         (!notes.is_empty()).then(|| notes.join(" "))
     }

@@ -24,7 +24,7 @@ impl WeightedHistogram {
     }
 
     /// Returns the middle and the weight of each bin that isn't empty.
-    fn entries(&self) -> impl Iterator<Item = (f64, f64)> {
+    fn nonempty_bins(&self) -> impl Iterator<Item = (f64, f64)> {
         let bins = (FIRST_BIN..)
             .zip(&self.bins)
             .filter(|(_, weight)| **weight > 0.0);
@@ -36,14 +36,14 @@ impl WeightedHistogram {
         })
     }
 
-    fn total(&self) -> f64 {
+    fn total_weight(&self) -> f64 {
         self.bins.iter().sum()
     }
 
     /// Adds requests that each wait for `fan_out` of the requests in `parts`.
-    pub(crate) fn add_slowest_of(&mut self, parts: &Self, fan_out: f64) {
-        let (total, mut seen, mut previous) = (parts.total(), 0.0, 0.0);
-        for (seconds, weight) in parts.entries() {
+    pub(crate) fn add_fan_out_latencies(&mut self, parts: &Self, fan_out: f64) {
+        let (total, mut seen, mut previous) = (parts.total_weight(), 0.0, 0.0);
+        for (seconds, weight) in parts.nonempty_bins() {
             seen += weight;
             let all_faster = libm::pow(seen / total, fan_out);
             self.add(seconds, (all_faster - previous) * total / fan_out);
@@ -52,8 +52,8 @@ impl WeightedHistogram {
     }
 
     pub(crate) fn percentile(&self, fraction: f64) -> Option<f64> {
-        let mut remaining = self.total() * fraction;
-        self.entries().find_map(|(seconds, weight)| {
+        let mut remaining = self.total_weight() * fraction;
+        self.nonempty_bins().find_map(|(seconds, weight)| {
             remaining -= weight;
             (remaining <= 0.0).then_some(seconds)
         })
@@ -61,9 +61,9 @@ impl WeightedHistogram {
 
     pub(crate) fn mean(&self) -> Option<f64> {
         let sum: f64 = self
-            .entries()
+            .nonempty_bins()
             .map(|(seconds, weight)| seconds * weight)
             .sum();
-        (sum > 0.0).then(|| sum / self.total())
+        (sum > 0.0).then(|| sum / self.total_weight())
     }
 }

@@ -130,7 +130,7 @@ impl MachinePool {
     }
 
     /// Returns the fraction of requests that the machines accept.
-    pub(crate) fn accepted(&self) -> f64 {
+    pub(crate) fn accepted_fraction(&self) -> f64 {
         if self.is_up() {
             1.0 - self.rejected
         } else {
@@ -138,7 +138,7 @@ impl MachinePool {
         }
     }
 
-    fn is_part_of(&self, target: EventTarget) -> bool {
+    fn matches_target(&self, target: EventTarget) -> bool {
         match target {
             EventTarget::Region(region) => self.location.region == region,
             _ if self.location.region > 0 => false,
@@ -155,7 +155,7 @@ impl MachinePool {
         (self.slowdown, self.has_crashed) = (1.0, false);
         for event in events {
             match event.action {
-                _ if !self.is_part_of(event.target) => {}
+                _ if !self.matches_target(event.target) => {}
                 EventAction::Slow(factor) => self.slowdown = self.slowdown.max(factor),
                 action => {
                     self.down_for = Some(was_down_for.map_or(0.0, |time| time + step));
@@ -166,7 +166,7 @@ impl MachinePool {
     }
 
     /// Adds requests to the current step.
-    pub(crate) fn offer(&mut self, access: Access, requests: f64) {
+    pub(crate) fn add_requests(&mut self, access: Access, requests: f64) {
         self.arrivals[access as usize] += requests;
     }
 

@@ -38,7 +38,7 @@ impl RequestProtocol {
         let (first, contacted, needed, working) = match (p.architecture, p.read_level.as_str()) {
             (Replication::Leaderless, "serial") => (FirstReplica::None, all, majority, all),
             (Replication::Leaderless, level) => {
-                let count = count_replicas(level, all).map_err(|advice| invalid(&advice))?;
+                let count = replicas_for_level(level, all).map_err(|advice| invalid(&advice))?;
                 (FirstReplica::None, count, count, count)
             }
             (_, "replica" | "one" | "1") => (FirstReplica::None, 1, 1, 1),
@@ -64,7 +64,7 @@ impl RequestProtocol {
     pub(crate) fn for_writes(p: &Parameters) -> Result<Self, DesignError> {
         let (all, majority) = (p.replication, p.replication / 2 + 1);
         let invalid = |advice: &str| DesignError::new("levels.put", advice);
-        let count = |level| count_replicas(level, all).map_err(|advice| invalid(&advice));
+        let count = |level| replicas_for_level(level, all).map_err(|advice| invalid(&advice));
         let (first, needed, rounds) = match (p.architecture, p.write_level.as_str()) {
             (Replication::Leaderless, "serial") => (FirstReplica::None, majority, 2),
             (Replication::Leaderless, level) => (FirstReplica::Any, count(level)?, 1),
@@ -90,7 +90,7 @@ impl RequestProtocol {
     }
 }
 
-fn count_replicas(level: &str, replication: usize) -> Result<usize, String> {
+fn replicas_for_level(level: &str, replication: usize) -> Result<usize, String> {
     let count = match level {
         "default" | "quorum" => replication / 2 + 1,
         "all" => replication,

@@ -45,7 +45,7 @@ struct PoolAverages {
 }
 
 impl PoolAverages {
-    fn busiest(&self) -> f64 {
+    fn max_utilization(&self) -> f64 {
         self.utilization.into_iter().fold(0.0, f64::max)
     }
 }
@@ -140,7 +140,7 @@ impl LoadRecorder {
         service_bytes: f64,
     ) -> LoadResult {
         let timeline: Vec<LoadMetrics> = (0..WINDOWS)
-            .map(|index| self.metrics(p, index, index + 1))
+            .map(|index| self.metrics_between(p, index, index + 1))
             .collect();
         let mut boxes = Vec::new();
         for region in 0..p.regions {
@@ -152,7 +152,7 @@ impl LoadRecorder {
                 let zones = [None].into_iter().chain((0..p.zones).map(Some));
                 boxes.extend(
                     zones
-                        .map(|zone| self.box_load(fleet, tier, region, zone))
+                        .map(|zone| self.tier_load(fleet, tier, region, zone))
                         .filter(|load| load.machines > 0),
                 );
             }
@@ -175,11 +175,11 @@ impl LoadRecorder {
             start_seconds: event.start,
             end_seconds: event.end.min(p.duration),
         };
-        let (space, mean_fill) = measure_space(p, fleet, service_bytes);
+        let (space, mean_fill) = measure_disk_fullness(p, fleet, service_bytes);
         let busiest = self.find_bottleneck(p, fleet, &timeline);
         LoadResult {
-            overall: self.metrics(p, 0, WINDOWS),
-            settled: self.metrics(p, WINDOWS - SETTLED_WINDOWS, WINDOWS),
+            overall: self.metrics_between(p, 0, WINDOWS),
+            settled: self.metrics_between(p, WINDOWS - SETTLED_WINDOWS, WINDOWS),
             bottleneck: if space.utilization > busiest.utilization.min(1.0) {
                 space
             } else {
@@ -197,7 +197,7 @@ impl LoadRecorder {
     }
 
     /// Combines some windows. A read of several keys succeeds if all of them do, and takes as long as the slowest.
-    fn metrics(&self, p: &Parameters, start: usize, end: usize) -> LoadMetrics {
+    fn metrics_between(&self, p: &Parameters, start: usize, end: usize) -> LoadMetrics {
         let (mut total, mut key_reads) = (AccessCounts::default(), 0.0);
         let mut by_access: [AccessCounts; 2] = Default::default();
         for window in &self.windows[start..end] {
@@ -208,7 +208,7 @@ impl LoadRecorder {
                 .zip([p.fan_out, 1.0])
                 .zip(&mut by_access)
             {
-                sums.latency.add_slowest_of(&counts.latency, keys);
+                sums.latency.add_fan_out_latencies(&counts.latency, keys);
                 let success = libm::pow(
                     counts.succeeded / counts.finished.max(f64::MIN_POSITIVE),
                     keys,
@@ -220,7 +220,7 @@ impl LoadRecorder {
                 total.retries += counts.retries / keys;
                 total.finished += counts.finished / keys;
                 total.succeeded += counts.finished / keys * success;
-                total.latency.add_slowest_of(&counts.latency, keys);
+                total.latency.add_fan_out_latencies(&counts.latency, keys);
             }
         }
         let seconds = (end - start) as f64 * self.window_seconds;
@@ -243,7 +243,7 @@ impl LoadRecorder {
         }
     }
 
-    fn box_load(
+    fn tier_load(
         &self,
         fleet: &Fleet<'_>,
         tier: MachineTier,
@@ -270,8 +270,10 @@ impl LoadRecorder {
             region: region + 1,
             zone: zone.map(|zone| zone + 1),
             machines: machines as usize,
-            utilization: series(&|most, pool, _| most.max(pool.busiest())),
-            mean_utilization: series(&|sum, pool, fraction| sum + fraction * pool.busiest()),
+            utilization: series(&|most, pool, _| most.max(pool.max_utilization())),
+            mean_utilization: series(&|sum, pool, fraction| {
+                sum + fraction * pool.max_utilization()
+            }),
             queue: series(&|most, pool, _| most.max(pool.queue)),
         }
     }
@@ -296,7 +298,7 @@ impl LoadRecorder {
         let (pool, resource) = (&fleet.pools[pool], RESOURCES[resource]);
         let machine = pool.tier.machine_name();
         let mean = self
-            .box_load(fleet, pool.tier, pool.location.region, None)
+            .tier_load(fleet, pool.tier, pool.location.region, None)
             .mean_utilization[time];
         let is_hot_spot = utilization > HOT_SPOT_FACTOR * mean;
         let mut place = match is_hot_spot {
@@ -340,7 +342,11 @@ impl LoadRecorder {
 }
 
 /// Returns how full the fullest store node is, and the fraction that the nodes fill on average.
-fn measure_space(p: &Parameters, fleet: &Fleet<'_>, service_bytes: f64) -> (Bottleneck, f64) {
+fn measure_disk_fullness(
+    p: &Parameters,
+    fleet: &Fleet<'_>,
+    service_bytes: f64,
+) -> (Bottleneck, f64) {
     let hardware = fleet.hardware[MachineTier::Store as usize];
     let available = if hardware.role == HardwareRole::Store {
         hardware.disk_bytes

@@ -70,7 +70,12 @@ impl LiveReplicas {
     }
 
     /// Calls `add` with each pool and its part of `requests` requests, each handled by `working` replicas on average.
-    pub(crate) fn offer(&self, working: f64, requests: f64, mut add: impl FnMut(usize, f64)) {
+    pub(crate) fn distribute_requests(
+        &self,
+        working: f64,
+        requests: f64,
+        mut add: impl FnMut(usize, f64),
+    ) {
         let (preferred, others) = self.pools[..self.count].split_at(self.preferred);
         for (candidates, working) in [
             (preferred, working),
@@ -119,7 +124,7 @@ pub(crate) struct SampledAttempt<'a> {
 
 impl SampledAttempt<'_> {
     /// Samples a message and its reply, which carry `bytes` of data between them.
-    pub(crate) fn round_trip(&mut self, from: Location, to: Location, bytes: f64) -> f64 {
+    pub(crate) fn sample_round_trip(&mut self, from: Location, to: Location, bytes: f64) -> f64 {
         let bytes = bytes + 2.0 * HEADER_BYTES;
         let mut milliseconds = if from == to {
             self.round_trips.same_zone_ms
@@ -137,13 +142,13 @@ impl SampledAttempt<'_> {
         milliseconds / 1e3
     }
 
-    fn call_replica(&mut self, from: Location, pool: usize, bytes: f64) -> f64 {
+    fn sample_replica_call(&mut self, from: Location, pool: usize, bytes: f64) -> f64 {
         self.network.messages += 2.0;
-        self.round_trip(from, self.pools[pool].location, bytes)
+        self.sample_round_trip(from, self.pools[pool].location, bytes)
     }
 
     /// Samples the time on a replica. Replicas shed load by a common `priority`, so they reject the same requests.
-    fn execute(&mut self, pool: usize, priority: f64) -> f64 {
+    fn sample_replica_latency(&mut self, pool: usize, priority: f64) -> f64 {
         if priority < self.pools[pool].rejected {
             return NO_ANSWER;
         }
@@ -157,7 +162,7 @@ impl SampledAttempt<'_> {
     }
 
     /// Samples the time from `origin` to the replicas and back.
-    pub(crate) fn call_store(
+    pub(crate) fn sample_store_call(
         &mut self,
         origin: RequestOrigin,
         replicas: &[usize],
@@ -216,7 +221,7 @@ impl SampledAttempt<'_> {
         };
         for _ in 0..protocol.rounds {
             latency += match protocol.first {
-                FirstReplica::None => self.call_quorum(
+                FirstReplica::None => self.sample_quorum_call(
                     origin.location,
                     live,
                     own.is_some(),
@@ -224,7 +229,13 @@ impl SampledAttempt<'_> {
                     priority,
                     last_writer,
                 ),
-                _ => self.call_through_first(origin, live, own.is_some(), protocol, priority),
+                _ => self.sample_call_via_first_replica(
+                    origin,
+                    live,
+                    own.is_some(),
+                    protocol,
+                    priority,
+                ),
             };
         }
         if protocol.rounds > 1 {
@@ -273,7 +284,7 @@ impl SampledAttempt<'_> {
     }
 
     /// Contacts the replicas in parallel. A read gets the value from the first, and a digest from the others.
-    fn call_quorum(
+    fn sample_quorum_call(
         &mut self,
         from: Location,
         live: &[usize],
@@ -293,15 +304,15 @@ impl SampledAttempt<'_> {
             let network = if position == 0 && is_first_local {
                 0.0
             } else {
-                self.call_replica(from, pool, bytes)
+                self.sample_replica_call(from, pool, bytes)
             };
-            answers[position] = network + self.execute(pool, priority);
+            answers[position] = network + self.sample_replica_latency(pool, priority);
         }
         let by_position = answers;
-        let mut latency = wait_for(protocol.needed, &mut answers[..live.len()]);
+        let mut latency = quorum_arrival_time(protocol.needed, &mut answers[..live.len()]);
         let writer_answer = match last_writer {
             Some(LastWriter::Replica(position)) => by_position[position],
-            Some(LastWriter::Other(pool)) => latency + self.call_replica(from, pool, 0.0),
+            Some(LastWriter::Other(pool)) => latency + self.sample_replica_call(from, pool, 0.0),
             None => 0.0,
         };
         // If the last writer is slow, a prepare round and an accept round replace its answer.
@@ -310,17 +321,17 @@ impl SampledAttempt<'_> {
         match live.get(protocol.contacted) {
             Some(&spare) if latency > self.p.hedge => {
                 self.was_hedged = true;
-                let network = self.call_replica(from, spare, self.p.value_bytes);
+                let network = self.sample_replica_call(from, spare, self.p.value_bytes);
                 answers[protocol.contacted] =
-                    self.p.hedge + network + self.execute(spare, priority);
-                wait_for(protocol.needed, &mut answers[..live.len()])
+                    self.p.hedge + network + self.sample_replica_latency(spare, priority);
+                quorum_arrival_time(protocol.needed, &mut answers[..live.len()])
             }
             _ => latency,
         }
     }
 
     /// Forwards the request to the first replica, which contacts the others.
-    fn call_through_first(
+    fn sample_call_via_first_replica(
         &mut self,
         origin: RequestOrigin,
         live: &[usize],
@@ -331,23 +342,26 @@ impl SampledAttempt<'_> {
         let (first, value_bytes) = (live[0], self.p.value_bytes);
         let mut latency = 0.0;
         if !is_first_local {
-            latency += self.call_replica(origin.location, first, value_bytes);
+            latency += self.sample_replica_call(origin.location, first, value_bytes);
             // Before a leaderless node forwards a write, it asks whether the replica will take it.
             if protocol.first == FirstReplica::Any && origin.store_pool.is_some() {
-                latency += self.call_replica(origin.location, first, 0.0);
+                latency += self.sample_replica_call(origin.location, first, 0.0);
             }
         }
         let from = self.pools[first].location;
         let mut answers = [0.0; REPLICAS_MAX];
         for (position, &pool) in live.iter().enumerate().take(protocol.contacted).skip(1) {
             answers[position] = match position < protocol.working {
-                true => self.call_replica(from, pool, value_bytes) + self.execute(pool, priority),
-                false => self.call_replica(from, pool, 0.0),
+                true => {
+                    self.sample_replica_call(from, pool, value_bytes)
+                        + self.sample_replica_latency(pool, priority)
+                }
+                false => self.sample_replica_call(from, pool, 0.0),
             };
         }
         let (own, others) = (
-            self.execute(first, priority),
-            wait_for(protocol.needed, &mut answers[..live.len()]),
+            self.sample_replica_latency(first, priority),
+            quorum_arrival_time(protocol.needed, &mut answers[..live.len()]),
         );
         // A Raft leader writes its log while it replicates. In the other cases, one step follows the other.
         let overlaps = self.p.architecture == Replication::Raft && self.access == Access::Write;
@@ -361,7 +375,7 @@ impl SampledAttempt<'_> {
 }
 
 /// Returns the time at which `needed` of the answers have arrived.
-fn wait_for(needed: usize, answers: &mut [f64]) -> f64 {
+fn quorum_arrival_time(needed: usize, answers: &mut [f64]) -> f64 {
     answers.sort_unstable_by(f64::total_cmp);
     answers[needed - 1]
 }

@@ -48,7 +48,7 @@ pub(crate) struct ServiceWork {
 
 impl ServiceWork {
     /// Returns how long one operation occupies each resource of a store node, in seconds.
-    pub(crate) fn demand(&self, hardware: &Hardware) -> [f64; 3] {
+    pub(crate) fn resource_demand(&self, hardware: &Hardware) -> [f64; 3] {
         let demand = ServiceTimes::new(hardware, MachineTier::Store, self.bytes, 0.0).demand
             [self.access as usize];
         match self.source {
@@ -99,7 +99,7 @@ impl ServiceLoad {
         load
     }
 
-    fn add(&mut self, source: WorkSource, access: Access, rate: f64, bytes: f64) {
+    fn add_work(&mut self, source: WorkSource, access: Access, rate: f64, bytes: f64) {
         self.work.push(ServiceWork {
             source,
             access,
@@ -112,8 +112,8 @@ impl ServiceLoad {
         // The workload's own write stands for the commit.
         let prepares = writes * p.transaction_fraction;
         let records = prepares / p.transaction_keys * RECORD_WRITES_PER_TRANSACTION;
-        self.add(WorkSource::Worker, Access::Write, prepares, p.value_bytes);
-        self.add(WorkSource::Worker, Access::Write, records, RECORD_BYTES);
+        self.add_work(WorkSource::Worker, Access::Write, prepares, p.value_bytes);
+        self.add_work(WorkSource::Worker, Access::Write, records, RECORD_BYTES);
         self.standby_workers = f64::from(p.recovery);
         self.notes.push(format!(
             "A transaction of {} keys takes {} replicated writes.",
@@ -124,8 +124,8 @@ impl ServiceLoad {
 
     fn add_stream(&mut self, p: &Parameters, writes: f64, readers: f64) {
         let (change_bytes, polls) = (2.0 * p.value_bytes, p.partitions as f64 * POLLS_PER_SECOND);
-        self.add(WorkSource::LogEntry, Access::Write, writes, change_bytes);
-        self.add(
+        self.add_work(WorkSource::LogEntry, Access::Write, writes, change_bytes);
+        self.add_work(
             WorkSource::Worker,
             Access::Read,
             readers * polls,
@@ -152,13 +152,13 @@ impl ServiceLoad {
                 "The global index adds two replicated writes to each write.",
             ),
         };
-        self.add(
+        self.add_work(
             source,
             Access::Write,
             writes * INDEX_WRITES_PER_WRITE,
             RECORD_BYTES,
         );
-        self.add(
+        self.add_work(
             WorkSource::Client,
             Access::Read,
             p.rate * p.reads * p.queries * fan_out,
@@ -171,17 +171,17 @@ impl ServiceLoad {
     fn add_blobs(&mut self, p: &Parameters) {
         let chunks = (p.blob_bytes / CHUNK_BYTES).ceil();
         for (access, rate) in [(Access::Write, p.uploads), (Access::Read, p.downloads)] {
-            self.add(
+            self.add_work(
                 WorkSource::Client,
                 access,
                 rate * chunks,
                 p.blob_bytes / chunks,
             );
-            self.add(WorkSource::Client, access, rate, RECORD_BYTES);
+            self.add_work(WorkSource::Client, access, rate, RECORD_BYTES);
         }
         if !p.manifest_first {
             // The chunks of the replaced value have to be deleted.
-            self.add(
+            self.add_work(
                 WorkSource::Worker,
                 Access::Write,
                 p.uploads * chunks,
@@ -195,7 +195,7 @@ impl ServiceLoad {
     }
 
     fn add_migration(&mut self, p: &Parameters) {
-        self.add(
+        self.add_work(
             WorkSource::Worker,
             Access::Read,
             p.backfill_rate,

@@ -98,18 +98,18 @@ pub(crate) struct LoadSimulation<'a> {
 }
 
 /// Returns the usual number of single-key reads and writes per second.
-fn key_rates(p: &Parameters) -> [f64; 2] {
+fn key_read_and_write_rates(p: &Parameters) -> [f64; 2] {
     [p.rate * p.reads * p.fan_out, p.rate * (1.0 - p.reads)]
 }
 
-fn normalize(shares: &mut PoolShares) {
+fn normalize_shares(shares: &mut PoolShares) {
     let total: f64 = shares.iter().map(|(_, share)| share).sum();
     shares
         .iter_mut()
         .for_each(|(_, share)| *share /= total.max(f64::MIN_POSITIVE));
 }
 
-fn pick(shares: &PoolShares, rng: &mut Rng) -> Option<usize> {
+fn pick_weighted(shares: &PoolShares, rng: &mut Rng) -> Option<usize> {
     let mut draw = rng.unit();
     let chosen = shares.iter().find(|(_, share)| {
         draw -= share;
@@ -118,7 +118,7 @@ fn pick(shares: &PoolShares, rng: &mut Rng) -> Option<usize> {
     chosen.or(shares.last()).map(|(pool, _)| *pool)
 }
 
-fn smooth(average: &mut f64, sum: f64, weight: f64) {
+fn update_moving_average(average: &mut f64, sum: f64, weight: f64) {
     if weight > 0.0 {
         *average += SMOOTHING * (sum / weight - *average);
     }
@@ -148,9 +148,9 @@ impl<'a> LoadSimulation<'a> {
         let capacity = p
             .cache_capacity
             .min(memory * CACHE_MEMORY_FRACTION / p.value_bytes);
-        let [reads, writes] = key_rates(&p);
+        let [reads, writes] = key_read_and_write_rates(&p);
         let active_regions = if has_standby { 1 } else { p.regions };
-        let warm_cache = CacheContents::warm(
+        let warm_cache = CacheContents::steady_state(
             &p,
             &buckets,
             capacity,
@@ -168,7 +168,7 @@ impl<'a> LoadSimulation<'a> {
                     .into_iter()
                     .map(|pool| (pool, weight(pool)))
                     .collect();
-                normalize(&mut shares);
+                normalize_shares(&mut shares);
                 shares
             };
             let cache_pools = [false, true].map(|only_hot| shares(MachineTier::Cache, only_hot));
@@ -248,15 +248,15 @@ impl<'a> LoadSimulation<'a> {
                     EventAction::Spike(factor) => largest.max(factor),
                     _ => largest,
                 });
-            let rates = key_rates(&self.p).map(|rate| rate * spike);
+            let rates = key_read_and_write_rates(&self.p).map(|rate| rate * spike);
             self.apply_faults(&events);
             self.route_clients();
             self.advance_caches(rates);
 
             let mut samples = self.generate_arrivals(now, rates);
-            samples.extend(self.take_retries(index));
+            samples.extend(self.take_due_retries(index));
             for sample in &samples {
-                self.offer_work(sample);
+                self.add_work_to_machines(sample);
             }
             self.offer_service_work(spike);
             self.fleet
@@ -284,7 +284,7 @@ impl<'a> LoadSimulation<'a> {
             cost,
             self.services.stored_bytes,
         );
-        result.messages_per_request = self.usage.per_request(&self.p).network.messages;
+        result.messages_per_request = self.usage.average_per_request(&self.p).network.messages;
         // The samples can miss the few requests that still go to one dead server in a large cluster.
         let mut entries = self
             .regions
@@ -360,12 +360,12 @@ impl<'a> LoadSimulation<'a> {
                 *share = pools[*pool].machines
                     * f64::from(pools[*pool].down_for.is_none_or(|time| time < detection));
             }
-            normalize(&mut region.entries);
+            normalize_shares(&mut region.entries);
             let admitted = region
                 .entries
                 .iter()
                 .map(|&(pool, share)| match pools[pool].tier {
-                    MachineTier::Coordinator => share * pools[pool].accepted(),
+                    MachineTier::Coordinator => share * pools[pool].accepted_fraction(),
                     _ => share * f64::from(pools[pool].is_up()),
                 });
             region.admitted = f64::from(region.is_reachable)
@@ -389,7 +389,7 @@ impl<'a> LoadSimulation<'a> {
             for (position, cache) in region.caches.iter_mut().enumerate() {
                 let pool = &self.fleet.pools[region.cache_pools[0][position].0];
                 let rates = [reads * users as f64 / self.p.regions as f64, writes]
-                    .map(|rate| rate * pool.accepted());
+                    .map(|rate| rate * pool.accepted_fraction());
                 if pool.has_crashed {
                     cache.clear();
                 }
@@ -398,7 +398,7 @@ impl<'a> LoadSimulation<'a> {
                     .iter()
                     .enumerate()
                 {
-                    let share = region.cache_pools[class][position].1 * pool.accepted()
+                    let share = region.cache_pools[class][position].1 * pool.accepted_fraction()
                         / self.popularity[class];
                     hits[class] += share * lookups.hits;
                     coalesced[class] += share * lookups.coalesced;
@@ -454,7 +454,7 @@ impl<'a> LoadSimulation<'a> {
     }
 
     /// Returns the retries that are due. A read misses the cache again, unless the cache has warmed up in between.
-    fn take_retries(&mut self, step_index: usize) -> Vec<RequestSample> {
+    fn take_due_retries(&mut self, step_index: usize) -> Vec<RequestSample> {
         let mut samples = core::mem::take(&mut self.retries[step_index]);
         for sample in samples
             .iter_mut()
@@ -475,7 +475,7 @@ impl<'a> LoadSimulation<'a> {
     }
 
     /// Adds a sample's work to every machine that its requests visit.
-    fn offer_work(&mut self, sample: &RequestSample) {
+    fn add_work_to_machines(&mut self, sample: &RequestSample) {
         let RequestSample {
             access,
             is_hot,
@@ -493,7 +493,7 @@ impl<'a> LoadSimulation<'a> {
             region
                 .entries
                 .iter()
-                .for_each(|&(pool, share)| pools[pool].offer(access, weight * share));
+                .for_each(|&(pool, share)| pools[pool].add_requests(access, weight * share));
         }
         if visits_cache {
             let copies = if is_hot && access == Access::Write {
@@ -504,7 +504,7 @@ impl<'a> LoadSimulation<'a> {
             let lookups = copies * if p.coordinators > 0 { requests } else { weight };
             region.cache_pools[usize::from(is_hot)]
                 .iter()
-                .for_each(|&(pool, share)| pools[pool].offer(access, lookups * share));
+                .for_each(|&(pool, share)| pools[pool].add_requests(access, lookups * share));
         }
         let Some(group) = sample.group else { return };
         let protocol = self.protocols[access as usize];
@@ -527,8 +527,8 @@ impl<'a> LoadSimulation<'a> {
                 protocol.first,
                 cluster,
             );
-            live.offer(working, requests * protocol.rounds as f64, |pool, count| {
-                pools[pool].offer(access, count)
+            live.distribute_requests(working, requests * protocol.rounds as f64, |pool, count| {
+                pools[pool].add_requests(access, count)
             });
         }
     }
@@ -537,7 +537,7 @@ impl<'a> LoadSimulation<'a> {
     fn offer_service_work(&mut self, spike: f64) {
         let (p, pools) = (&self.p, &mut self.fleet.pools);
         for work in &self.services.work {
-            let demand = work.demand(self.fleet.hardware[MachineTier::Store as usize]);
+            let demand = work.resource_demand(self.fleet.hardware[MachineTier::Store as usize]);
             let is_write = work.access == Access::Write;
             let working = if is_write { p.replication as f64 } else { 1.0 };
             for (index, region) in self.regions.iter().enumerate() {
@@ -549,7 +549,7 @@ impl<'a> LoadSimulation<'a> {
                     let live =
                         LiveReplicas::new(pools, &group.replicas, FirstReplica::Leader, cluster);
                     let operations = rate * spike * self.step * group.fraction;
-                    live.offer(working, operations, |pool, count| {
+                    live.distribute_requests(working, operations, |pool, count| {
                         pools[pool].offer_service_work(demand, count)
                     });
                 }
@@ -568,7 +568,7 @@ impl<'a> LoadSimulation<'a> {
         let served_by = self.regions[client_region].served_by;
         let region = &self.regions[served_by];
         // Without separate coordinators, the client talks to the cache itself, so a hit involves no store node.
-        let entry = pick(&region.entries, &mut self.rng)
+        let entry = pick_weighted(&region.entries, &mut self.rng)
             .filter(|_| p.coordinators > 0 || sample.group.is_some());
         if !region.is_reachable || entry.is_some_and(|entry| !pools[entry].is_up()) {
             return (Ok(NO_ANSWER), NetworkUse::default(), false);
@@ -589,7 +589,7 @@ impl<'a> LoadSimulation<'a> {
         };
         let mut latency = 0.0;
         if entry.is_some() || client_region != served_by {
-            latency += attempt.round_trip(
+            latency += attempt.sample_round_trip(
                 Location {
                     region: client_region,
                     ..location
@@ -599,7 +599,7 @@ impl<'a> LoadSimulation<'a> {
             );
         }
         if entry.is_some() && self.has_balancer {
-            latency += attempt.round_trip(location, location, p.value_bytes);
+            latency += attempt.sample_round_trip(location, location, p.value_bytes);
         }
         if let Some(coordinator) = entry.filter(|_| p.coordinators > 0) {
             if attempt.rng.unit() < pools[coordinator].rejected {
@@ -608,14 +608,15 @@ impl<'a> LoadSimulation<'a> {
             latency += pools[coordinator].sample_latency(access, attempt.rng);
         }
         if visits_cache
-            && let Some(cache) = pick(&region.cache_pools[usize::from(sample.is_hot)], attempt.rng)
+            && let Some(cache) =
+                pick_weighted(&region.cache_pools[usize::from(sample.is_hot)], attempt.rng)
         {
             let bytes = if access == Access::Read || p.write_through {
                 p.value_bytes
             } else {
                 0.0
             };
-            latency += attempt.round_trip(location, pools[cache].location, bytes);
+            latency += attempt.sample_round_trip(location, pools[cache].location, bytes);
             latency += pools[cache].sample_latency(access, attempt.rng);
         }
         let origin = RequestOrigin {
@@ -625,7 +626,7 @@ impl<'a> LoadSimulation<'a> {
             uses_map: self.uses_map,
         };
         let in_store = sample.group.map_or(Ok(0.0), |group| {
-            attempt.call_store(
+            attempt.sample_store_call(
                 origin,
                 &self.fleet.groups[served_by][group].replicas,
                 self.protocols[access as usize],
@@ -682,19 +683,19 @@ impl<'a> LoadSimulation<'a> {
             if sample.retries > 0 {
                 self.recorder.record_retries(now, access, weight);
             } else if now < 0.0 {
-                self.usage.add(weight, network, reads_store);
+                self.usage.add_requests(weight, network, reads_store);
             }
         }
-        smooth(&mut self.hedged, hedged, store_reads);
+        update_moving_average(&mut self.hedged, hedged, store_reads);
         for (index, region) in self.regions.iter_mut().enumerate() {
-            smooth(
+            update_moving_average(
                 &mut region.acknowledged_writes_per_second,
                 writes[index],
                 self.step,
             );
             for (average, (total, sums)) in region.fills.iter_mut().zip(fills[index]) {
-                smooth(&mut average.success, sums.success, total);
-                smooth(&mut average.latency, sums.latency, total);
+                update_moving_average(&mut average.success, sums.success, total);
+                update_moving_average(&mut average.latency, sums.latency, total);
             }
         }
         failures

@@ -251,7 +251,7 @@ struct NodeGrid {
 type KeyPlacements = Vec<(f64, Vec<usize>)>;
 
 impl NodeGrid {
-    fn rows(&self, zone: usize) -> usize {
+    fn node_count_in_zone(&self, zone: usize) -> usize {
         (self.nodes - zone).div_ceil(self.zones)
     }
 
@@ -263,10 +263,12 @@ impl NodeGrid {
     ) -> Vec<usize> {
         let visits = (0..).map(|visit| ((first_zone + visit) % self.zones, visit / self.zones));
         let visits = visits
-            .filter(|(zone, earlier)| *earlier < self.rows(*zone))
+            .filter(|(zone, earlier)| *earlier < self.node_count_in_zone(*zone))
             .take(self.replication);
         visits
-            .map(|(zone, earlier)| row(zone, earlier) % self.rows(zone) * self.zones + zone)
+            .map(|(zone, earlier)| {
+                row(zone, earlier) % self.node_count_in_zone(zone) * self.zones + zone
+            })
             .collect()
     }
 
@@ -292,13 +294,14 @@ impl NodeGrid {
         let layouts = SHUFFLED_REPLICAS_MAX.div_ceil(self.nodes * self.replication);
         let (mut placements, mut rng) = (Vec::new(), Rng::from_seed(0));
         let mut orders: Vec<Vec<usize>> = (0..self.zones)
-            .map(|zone| (0..self.rows(zone)).collect())
+            .map(|zone| (0..self.node_count_in_zone(zone)).collect())
             .collect();
         for _ in 0..layouts {
             for order in &mut orders {
                 (1..order.len()).for_each(|row| order.swap(row, rng.index(row + 1)));
             }
-            let layout = self.spread_evenly(&|zone, row| orders[zone][row % self.rows(zone)]);
+            let layout =
+                self.spread_evenly(&|zone, row| orders[zone][row % self.node_count_in_zone(zone)]);
             placements.extend(
                 layout
                     .into_iter()
@@ -311,7 +314,10 @@ impl NodeGrid {
     /// Divides the keys evenly among the nodes of each zone. `permute` reorders a zone's rows.
     fn spread_evenly(&self, permute: &dyn Fn(usize, usize) -> usize) -> KeyPlacements {
         // Zones have one of two sizes, so every node's range is a whole number of these slices.
-        let (most, fewest) = (self.rows(0), self.rows(self.zones - 1));
+        let (most, fewest) = (
+            self.node_count_in_zone(0),
+            self.node_count_in_zone(self.zones - 1),
+        );
         let slices = most * fewest;
         let per_zone = self.replication.div_ceil(self.zones);
         let (mut placements, mut start) = (Vec::new(), 0_usize);
@@ -323,10 +329,11 @@ impl NodeGrid {
                 let nodes = self.choose_replicas(first_zone, |zone, earlier| {
                     permute(
                         zone,
-                        start / (slices / self.rows(zone)) + earlier * (fewest / per_zone).max(1),
+                        start / (slices / self.node_count_in_zone(zone))
+                            + earlier * (fewest / per_zone).max(1),
                     )
                 });
-                let leads = self.rows(first_zone) as f64 / self.nodes as f64;
+                let leads = self.node_count_in_zone(first_zone) as f64 / self.nodes as f64;
                 placements.push((leads * (end - start) as f64 / slices as f64, nodes));
             }
             start = end;

@@ -54,7 +54,7 @@ pub fn environment_key() -> Result<Option<ApiKey>, String> {
     ApiKey::new(&text.unwrap_or_default())
 }
 
-fn trusted_roots() -> Result<RootCerts, String> {
+fn trusted_root_certificates() -> Result<RootCerts, String> {
     let Some(pem) = read_file_from_variable(CA_FILE_VARIABLE, CA_FILE_BYTES_MAX)? else {
         return Ok(RootCerts::WebPki);
     };
@@ -99,7 +99,7 @@ impl ModelClient {
         )]
         let provider = rustls::crypto::ring::default_provider();
         let tls = TlsConfig::builder()
-            .root_certs(trusted_roots()?)
+            .root_certs(trusted_root_certificates()?)
             .unversioned_rustls_crypto_provider(Arc::new(provider));
         let config = Agent::config_builder()
             .tls_config(tls.build())
@@ -161,8 +161,8 @@ impl ModelClient {
         let mut attempt = self.lock_accepted_attempt().for_next_request();
         (attempt.tokens_max, attempt.wants_stream) = (self.tokens_max, wants_stream);
         loop {
-            let body = attempt.body(request, self.endpoint.model());
-            match attempt.after(self.post_streaming(&body, &mut on_preview)) {
+            let body = attempt.request_body(request, self.endpoint.model());
+            match attempt.decide_retry(self.post_streaming(&body, &mut on_preview)) {
                 ChatProgress::Retry(seconds) => thread::sleep(Duration::from_secs(seconds)),
                 ChatProgress::Done(reply) => {
                     return reply.inspect(|_| *self.lock_accepted_attempt() = attempt);
@@ -184,7 +184,7 @@ impl ModelClient {
         self.post_streaming(body, |_| ControlFlow::Continue(()))
     }
 
-    /// Sends one request, and calls `on_preview` with [`ChatResponse::preview`] after each read. If that breaks, the
+    /// Sends one request, and calls `on_preview` with [`ChatResponse::question_preview`] after each read. If that breaks, the
     /// connection is closed, so that the server can stop generating.
     #[must_use]
     pub fn post_streaming(
@@ -226,13 +226,13 @@ impl ModelClient {
             .into_parts();
         let (mut reader, mut buffer) = (body.into_reader(), [0; READ_BYTES]);
         let mut response = ChatResponse::default();
-        while response.wants_more() {
+        while response.needs_more_input() {
             let count = match reader.read(&mut buffer) {
                 Err(error) if error.kind() == ErrorKind::Interrupted => continue,
                 count => count?,
             };
             response.push(&buffer[..count]);
-            if count == 0 || on_preview(response.preview(self.key.as_ref())).is_break() {
+            if count == 0 || on_preview(response.question_preview(self.key.as_ref())).is_break() {
                 break;
             }
         }

@@ -4,7 +4,7 @@
 use kvorum_lessons::interview::design::Design;
 use kvorum_lessons::interview::facts;
 use kvorum_lessons::interview::requirements::{
-    LOAD_FAULT_PREFIX, Requirements, reference_design, twists,
+    LOAD_FAULT_PREFIX, Requirements, reference_design, scenario_twists,
 };
 use kvorum_lessons::interview::scenario::{self, Scenario};
 use kvorum_lessons::interview::trial::{self, ClaimFinding, ClaimStatus};
@@ -211,7 +211,7 @@ fn reference_designs_meet_every_requirement_before_and_after_each_twist() {
         // `interview_services` covers the third twist, which needs Raft.
         let is_raft = read(&reference_design(scenario, 2)).setting("architecture") == "raft";
         assert_eq!(
-            twists(scenario).count(),
+            scenario_twists(scenario).count(),
             2 + usize::from(is_raft),
             "{}",
             scenario.id

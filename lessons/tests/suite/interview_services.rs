@@ -3,11 +3,11 @@
 use kvorum_lessons::interview::design::{Design, board};
 use kvorum_lessons::interview::measure;
 use kvorum_lessons::interview::phase::{Length, Level, Phase};
-use kvorum_lessons::interview::requirements::{reference_design, twists};
+use kvorum_lessons::interview::requirements::{reference_design, scenario_twists};
 use kvorum_lessons::interview::session::{Session, Step};
 use kvorum_lessons::interview::transcript::{Claimed, Entry, Event};
 use kvorum_lessons::interview::trial::ClaimStatus::{Fell, Held, Untested};
-use kvorum_lessons::interview::trial::{ClaimFinding, search_claim_at};
+use kvorum_lessons::interview::trial::{ClaimFinding, test_claim_at_index};
 use serde_json::json;
 
 use crate::interview_requirements::{
@@ -37,7 +37,7 @@ fn design_text(claim: &str, settings: &str) -> String {
 }
 
 fn search(claim: &str, settings: &str) -> ClaimFinding {
-    search_claim_at(&Design::read(&design_text(claim, settings)).unwrap(), 0).unwrap()
+    test_claim_at_index(&Design::read(&design_text(claim, settings)).unwrap(), 0).unwrap()
 }
 
 /// `FULL=1` also repeats the searches for the store's own requirements.
@@ -185,7 +185,7 @@ fn resume_after_two_twists(rules: u8, now_ms: i64) -> Session {
     ];
     let mut session =
         Session::from_entries(events.map(|event| Entry { at_ms: 0, event }).into()).unwrap();
-    for (words, _) in twists(session.scenario).take(2) {
+    for (words, _) in scenario_twists(session.scenario).take(2) {
         session.record_event(
             0,
             Event::Asked {

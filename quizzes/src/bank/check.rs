@@ -77,7 +77,7 @@ fn validate_question(
         return Err(place.error("exam", "an exam question cannot appear on a lesson page"));
     }
     let body = body::from_table(&mut table, misconceptions, &place)?;
-    can_be_drawn(&table.params, &place)?;
+    has_valid_parameters(&table.params, &place)?;
     let question = Question {
         id: table.id,
         revision,
@@ -100,7 +100,7 @@ fn validate_question(
 }
 
 /// Checks that every parameter has at least one value, and that there are at most `COMBINATIONS_MAX` combinations.
-fn can_be_drawn(
+fn has_valid_parameters(
     params: &BTreeMap<String, Vec<ParamValue>>,
     place: &EntryPlace,
 ) -> Result<(), BankError> {
@@ -128,12 +128,12 @@ pub(super) fn check_every_variant(
             .map_err(|error| place.error("derive", error.to_string()))?;
         let mut words_after = words.clone();
         words_after.insert("answer".to_owned(), String::new());
-        for (field, text, text_use) in question.texts() {
+        for (field, text, text_use) in question.all_texts() {
             let drawn = match text_use {
                 TextUse::Asked | TextUse::Run => fill_placeholders(text, &words).map(drop),
                 TextUse::Told => fill_placeholders(text, &words_after).map(drop),
                 TextUse::Formula => {
-                    let value = formula::evaluate(text, &numbers);
+                    let value = formula::evaluate_formula(text, &numbers);
                     value.map(drop).map_err(|error| error.to_string())
                 }
             };

@@ -103,7 +103,7 @@ impl Question {
     }
 
     /// Returns every text and formula of the question, for validation and linting.
-    pub(crate) fn texts(&self) -> Vec<QuestionText<'_>> {
+    pub(crate) fn all_texts(&self) -> Vec<QuestionText<'_>> {
         use TextUse::{Asked, Formula, Run, Told};
         let mut texts: Vec<QuestionText<'_>> = vec![("stem", &self.stem, Asked)];
         texts.extend(self.hint.iter().map(|hint| ("hint", hint.as_str(), Asked)));

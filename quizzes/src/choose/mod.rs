@@ -129,7 +129,7 @@ impl<'a> Chooser<'a> {
             .filter(|question| question.is_exam == (purpose == QuestionPool::Exam))
             .collect();
         let interview_ms = record.plan()?.map(|plan| plan.interview_ms);
-        let interview_ms = horizon(interview_ms, now_ms);
+        let interview_ms = recall_target_ms(interview_ms, now_ms);
         Ok(Self::for_learner(
             candidates,
             record.learner()?,
@@ -411,7 +411,7 @@ impl<'a> Chooser<'a> {
 /// Returns the timestamp for which to optimize recall. This is the interview, or three weeks from now if the interview
 /// is unset or past. Only the interview's date is known, so it counts as upcoming for that whole day.
 #[must_use]
-pub fn horizon(interview_ms: Option<i64>, now_ms: i64) -> i64 {
+pub fn recall_target_ms(interview_ms: Option<i64>, now_ms: i64) -> i64 {
     match interview_ms {
         Some(interview_ms) if is_upcoming(interview_ms, now_ms) => interview_ms.max(now_ms),
         _ => now_ms.saturating_add(USUAL_DAYS * DAY_MS),
@@ -451,3 +451,7 @@ pub use placement_question as placing;
 /// The old name of [`recall_gain`].
 #[deprecated(since = "0.2.0", note = "renamed to `recall_gain`")]
 pub use recall_gain as gain;
+
+/// The old name of [`recall_target_ms`].
+#[deprecated(since = "0.2.0", note = "renamed to `recall_target_ms`")]
+pub use recall_target_ms as horizon;

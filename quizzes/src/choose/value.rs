@@ -17,7 +17,7 @@ const AIM_NEW: (f64, f64) = (0.15, 0.1);
 /// `interview_ms`.
 #[must_use]
 pub fn recall_gain(learner: &Learner, question: &Question, now_ms: i64, interview_ms: i64) -> f64 {
-    let challenge = Challenge::for_question(question);
+    let challenge = Challenge::estimate_for_question(question);
     let known = learner.probability_known(question, now_ms);
     let right = challenge.probability_correct(known);
     let before = learner.state(question).map(|state| state.memory);

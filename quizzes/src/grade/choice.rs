@@ -13,7 +13,7 @@ pub(super) fn grade_single_choice(
     chosen: usize,
 ) -> Grading {
     let picked = &choices[asked
-        .bank_index(chosen)
+        .option_index_in_bank(chosen)
         .expect("the chosen option must exist")];
     let right = choices
         .iter()
@@ -40,7 +40,7 @@ pub(super) fn grade_multiple_select(
         .iter()
         .map(|&position| {
             asked
-                .bank_index(position)
+                .option_index_in_bank(position)
                 .expect("the chosen option must exist")
         })
         .collect();
@@ -49,7 +49,7 @@ pub(super) fn grade_multiple_select(
     let mut hit = 0;
     for position in 1..=choices.len() {
         let index = asked
-            .bank_index(position)
+            .option_index_in_bank(position)
             .expect("every displayed position must map to an option");
         let choice = &choices[index];
         let is_picked = picked.contains(&index);

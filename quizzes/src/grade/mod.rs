@@ -4,11 +4,11 @@
 //! uses its output.
 
 mod choice;
+mod free_text;
 mod number;
 mod ordering;
 pub mod phrase;
 mod predict;
-mod said;
 mod short;
 mod verdict;
 
@@ -17,9 +17,9 @@ use std::sync::Arc;
 use kvorum::script::ScriptError;
 
 pub(crate) use choice::SEPARATOR as SEVERAL;
+pub use free_text::{TOLERANCE, agrees, prediction_matches};
 pub(crate) use ordering::SEPARATOR as THEN;
 pub use predict::number_in;
-pub use said::{TOLERANCE, agrees};
 pub use verdict::{AnswerVerdict, Note, Partial};
 
 use crate::answer::AnswerInput;
@@ -187,7 +187,7 @@ impl DrawnQuestion<'_> {
 
     /// Runs a numeric prediction's script and returns the number in its output. Returns `None` for other question
     /// types.
-    pub(crate) fn printed_number(&self) -> Result<Option<f64>, GradeError> {
+    pub(crate) fn number_from_script_output(&self) -> Result<Option<f64>, GradeError> {
         match &self.question().body {
             Body::Predict {
                 reads: PrintReading::Number { scale, .. },

@@ -4,7 +4,7 @@
 use super::{Grading, Note};
 use crate::bank::{Scale, WrongAnswer};
 use crate::drawn::DrawnQuestion;
-use crate::template::number_text;
+use crate::template::format_number;
 
 /// The relative slack for floating-point rounding, so that a tolerance of 0.1 accepts 0.3 when the answer is 0.2.
 const ROUNDING: f64 = 1e-9;
@@ -40,7 +40,7 @@ impl Scale {
     }
 
     /// Returns whether `given` is within the tolerance of `target`.
-    pub(crate) fn accepts(&self, target: f64, given: f64) -> bool {
+    pub(crate) fn is_within_tolerance(&self, target: f64, given: f64) -> bool {
         (given - target).abs() <= self.tolerance + ROUNDING * target.abs().max(1.0)
     }
 
@@ -59,7 +59,7 @@ pub(super) fn grade_number(
     wrong: &[WrongAnswer],
     given: f64,
 ) -> Grading {
-    let near = |target: f64| scale.accepts(target, given);
+    let near = |target: f64| scale.is_within_tolerance(target, given);
     let is_known = |wrong: &WrongAnswer| {
         let value = asked.evaluate_validated(&wrong.answer);
         near(value) || scale.is_rounded(value, given)
@@ -88,7 +88,10 @@ pub(super) fn grade_number(
     });
     let mut accepted = told.clone();
     if scale.tolerance > 0.0 {
-        accepted.push_str(&format!(", give or take {}", number_text(scale.tolerance)));
+        accepted.push_str(&format!(
+            ", give or take {}",
+            format_number(scale.tolerance)
+        ));
     }
     if scale.is_estimate {
         accepted.push_str(&format!(
@@ -123,7 +126,7 @@ pub(super) fn worked_solution(
 }
 
 fn format_with_unit(number: f64, scale: &Scale) -> String {
-    let number = number_text(number);
+    let number = format_number(number);
     match scale.unit.as_str() {
         "" => number,
         "%" => format!("{number}%"),

@@ -19,7 +19,7 @@ pub(super) fn grade_ordering(
         .iter()
         .map(|&position| {
             asked
-                .bank_index(position)
+                .option_index_in_bank(position)
                 .expect("the chosen item must exist")
         })
         .collect();

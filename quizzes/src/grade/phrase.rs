@@ -13,17 +13,17 @@ const AFFIRMATIONS: [&str; 5] = ["no doubt", "no question", "not only", "not jus
 /// How many words before a phrase are searched for a negation. This allows for "does not, for one key, help".
 const DENIAL_WORDS_MAX: usize = 6;
 
-/// Returns whether a sentence normalized by [`normalize`] contains `phrase`. The phrase's last word matches as a
+/// Returns whether a sentence normalized by [`normalize_phrase`] contains `phrase`. The phrase's last word matches as a
 /// prefix.
 #[must_use]
 pub fn contains_phrase(sentence: &str, phrase: &str) -> bool {
-    sentence.contains(normalize(phrase).trim_end())
+    sentence.contains(normalize_phrase(phrase).trim_end())
 }
 
-/// Returns whether a negation word comes shortly before `phrase` in a sentence normalized by [`normalize`].
+/// Returns whether a negation word comes shortly before `phrase` in a sentence normalized by [`normalize_phrase`].
 #[must_use]
 pub fn negates_phrase(sentence: &str, phrase: &str) -> bool {
-    let phrase = normalize(phrase);
+    let phrase = normalize_phrase(phrase);
     sentence.match_indices(phrase.trim_end()).any(|(at, _)| {
         let before = sentence[..at]
             .split(' ')
@@ -38,7 +38,7 @@ pub fn negates_phrase(sentence: &str, phrase: &str) -> bool {
 /// Normalizes text to lowercase words with a single space on both sides of each, so that a substring search matches
 /// only at the start of a word.
 #[must_use]
-pub fn normalize(text: &str) -> String {
+pub fn normalize_phrase(text: &str) -> String {
     let lower = text.to_lowercase();
     let mut normal = String::from(" ");
     for word in lower
@@ -62,17 +62,17 @@ pub use contains_phrase as has;
 #[deprecated(since = "0.2.0", note = "renamed to `negates_phrase`")]
 pub use negates_phrase as denies;
 
-/// The old name of [`normalize`].
-#[deprecated(since = "0.2.0", note = "renamed to `normalize`")]
-pub use normalize as normal;
+/// The old name of [`normalize_phrase`].
+#[deprecated(since = "0.2.0", note = "renamed to `normalize_phrase`")]
+pub use normalize_phrase as normal;
 
 #[cfg(test)]
 mod tests {
-    use super::{contains_phrase, negates_phrase, normalize};
+    use super::{contains_phrase, negates_phrase, normalize_phrase};
 
     #[test]
     fn a_keyword_matches_where_a_word_begins() {
-        let made = |text: &str, keyword: &str| contains_phrase(&normalize(text), keyword);
+        let made = |text: &str, keyword: &str| contains_phrase(&normalize_phrase(text), keyword);
         assert!(made("It RESURFACES.", "resurfac"));
         assert!(made("one hot-key", "hot key"));
         assert!(!made("a shot key", "hot key"));
@@ -81,7 +81,7 @@ mod tests {
 
     #[test]
     fn a_negation_counts_only_shortly_before_the_keyword() {
-        let denied = |text: &str| negates_phrase(&normalize(text), "help");
+        let denied = |text: &str| negates_phrase(&normalize_phrase(text), "help");
         for text in [
             "They don't help",
             "No, that is no help",

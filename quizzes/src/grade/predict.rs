@@ -2,7 +2,7 @@
 
 use kvorum::script::{RunOptions, run};
 
-use super::{GradeError, Grading, Note, agrees};
+use super::{GradeError, Grading, Note, prediction_matches};
 use crate::bank::{Body, Scale, WrongAnswer};
 use crate::drawn::DrawnQuestion;
 
@@ -54,10 +54,10 @@ pub(super) fn grade_prediction(
     wrong: &[WrongAnswer],
     text: &str,
 ) -> Grading {
-    let right = agrees(printed, text);
+    let right = prediction_matches(printed, text);
     let known = wrong
         .iter()
-        .find(|wrong| !right && agrees(&asked.fill_placeholders(&wrong.answer), text));
+        .find(|wrong| !right && prediction_matches(&asked.fill_placeholders(&wrong.answer), text));
     let note = known.map(|wrong| Note {
         about: text.trim().to_owned(),
         right: false,

@@ -31,14 +31,14 @@ const LOGITS_MAX: f64 = 6.0;
 
 impl Challenge {
     /// Converts the difficulty level to logits.
-    fn logits(&self) -> f64 {
+    fn difficulty_logits(&self) -> f64 {
         (f64::from(self.difficulty) - 3.0) * LOGITS_PER_DIFFICULTY
     }
 
     /// Returns the probability that a learner with this `ability` knows the answer without guessing.
     #[must_use]
     pub fn probability_known(&self, ability: f64) -> f64 {
-        1.0 / (1.0 + (self.logits() - ability).exp())
+        1.0 / (1.0 + (self.difficulty_logits() - ability).exp())
     }
 
     /// Returns the probability of a correct answer, including guesses, given the probability `known` that the learner

@@ -22,7 +22,7 @@ pub(super) struct MemoryState {
 }
 
 /// Converts a grade to its FSRS rating. Kvorum has no grade for rating 4, which means "easy".
-fn rating(grade: Grade) -> f32 {
+fn fsrs_rating(grade: Grade) -> f32 {
     match grade {
         Grade::Again => 1.0,
         Grade::Hard => 2.0,
@@ -40,7 +40,7 @@ pub(super) fn recall_probability(stability_days: f32, days: f32) -> f32 {
 pub(super) fn initial_state(grade: Grade) -> MemoryState {
     MemoryState {
         stability_days: FIRST_STABILITY_DAYS[grade as usize],
-        difficulty: first_difficulty(rating(grade)).clamp(DIFFICULTY.0, DIFFICULTY.1),
+        difficulty: initial_difficulty(fsrs_rating(grade)).clamp(DIFFICULTY.0, DIFFICULTY.1),
     }
 }
 
@@ -65,7 +65,7 @@ pub(super) fn next_state(state: MemoryState, days: u32, grade: Grade) -> MemoryS
 
 fn same_day_stability(before: MemoryState, grade: Grade) -> f32 {
     let growth =
-        (0.5425 * (rating(grade) - 3.0 + 0.0912)).exp() * before.stability_days.powf(-0.0658);
+        (0.5425 * (fsrs_rating(grade) - 3.0 + 0.0912)).exp() * before.stability_days.powf(-0.0658);
     let least = if grade == Grade::Again { 0.0 } else { 1.0 };
     before.stability_days * growth.max(least)
 }
@@ -89,16 +89,16 @@ fn stability_after_recall(before: MemoryState, days: u32, grade: Grade) -> f32 {
     before.stability_days * (growth + 1.0)
 }
 
-fn first_difficulty(rating: f32) -> f32 {
+fn initial_difficulty(rating: f32) -> f32 {
     6.4133 - (0.8334 * (rating - 1.0)).exp() + 1.0
 }
 
 /// Returns the item's new difficulty. The change depends on the grade and shrinks near the maximum, and the result
 /// reverts slightly toward the difficulty of an easy item.
 fn next_difficulty(difficulty: f32, grade: Grade) -> f32 {
-    let change = -3.0194 * (rating(grade) - 3.0);
+    let change = -3.0194 * (fsrs_rating(grade) - 3.0);
     let moved = difficulty + (10.0 - difficulty) * change / 9.0;
-    let reverted = 0.001 * (first_difficulty(4.0) - moved) + moved;
+    let reverted = 0.001 * (initial_difficulty(4.0) - moved) + moved;
     reverted.clamp(DIFFICULTY.0, DIFFICULTY.1)
 }
 

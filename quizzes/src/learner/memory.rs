@@ -111,9 +111,11 @@ impl Memory {
                 stability_days,
                 difficulty,
             } = match before {
-                Some(before) => {
-                    fsrs::next_state(before.state(), whole_days(at_ms - before.last_ms), grade)
-                }
+                Some(before) => fsrs::next_state(
+                    before.state(),
+                    round_to_whole_days(at_ms - before.last_ms),
+                    grade,
+                ),
                 None => fsrs::initial_state(grade),
             };
             Self {
@@ -142,7 +144,7 @@ pub const RETENTION: f32 = 0.9;
 
 /// Rounds a duration to the nearest whole day, as FSRS requires. An evening answer and one the next morning are usually
 /// a day apart.
-fn whole_days(span_ms: i64) -> u32 {
+fn round_to_whole_days(span_ms: i64) -> u32 {
     u32::try_from(span_ms.saturating_add(DAY_MS / 2) / DAY_MS).unwrap_or(u32::MAX)
 }
 

@@ -77,7 +77,7 @@ pub struct Learner {
 }
 
 /// Returns the number of the UUID in `item`, if `item` is written as a question's id is: in lowercase, with hyphens.
-fn question_key(item: &str) -> Option<u128> {
+fn parse_question_uuid(item: &str) -> Option<u128> {
     let id = Uuid::try_parse(item).ok()?;
     (id.hyphenated().encode_lower(&mut Uuid::encode_buffer()) == item).then(|| id.as_u128())
 }
@@ -95,7 +95,7 @@ impl Learner {
             ..Self::default()
         };
         for (item, state) in items {
-            match question_key(&item) {
+            match parse_question_uuid(&item) {
                 Some(key) => learner.questions.insert(key, state),
                 None => learner.items.insert(item, state),
             };
@@ -108,7 +108,7 @@ impl Learner {
         let before = self.state(question).copied();
         if before.is_none() {
             let lesson = self.lesson(question.lesson);
-            let challenge = Challenge::for_question(question);
+            let challenge = Challenge::estimate_for_question(question);
             let (course, lesson) =
                 ability::ratings_after_answer(self.course, lesson, challenge, right);
             self.course = course;
@@ -121,7 +121,7 @@ impl Learner {
     /// Returns the state of the item with this id, or `None` if it was never answered.
     #[must_use]
     pub fn item(&self, item: &str) -> Option<&ItemState> {
-        match question_key(item) {
+        match parse_question_uuid(item) {
             Some(key) => self.questions.get(&key),
             None => self.items.get(item),
         }
@@ -160,16 +160,15 @@ impl Learner {
     pub fn probability_known(&self, question: &Question, at_ms: i64) -> f64 {
         match self.state(question) {
             Some(state) => state.memory.recall(at_ms),
-            None => {
-                Challenge::for_question(question).probability_known(self.ability(question.lesson))
-            }
+            None => Challenge::estimate_for_question(question)
+                .probability_known(self.ability(question.lesson)),
         }
     }
 
     /// Returns the probability of a correct answer at `at_ms`, including lucky guesses.
     #[must_use]
     pub fn probability_correct(&self, question: &Question, at_ms: i64) -> f64 {
-        Challenge::for_question(question)
+        Challenge::estimate_for_question(question)
             .probability_correct(self.probability_known(question, at_ms))
     }
 

@@ -69,7 +69,10 @@ impl Cue {
 /// Returns how far the best rule beats chance by characters, by words and by position, for questions with one correct
 /// option and a fixed order. Each question lists its options as displayed, with `true` for the correct one.
 #[must_use]
-pub fn guessing_figures(group: &str, questions: &[Vec<(String, bool)>]) -> Vec<BankFigure> {
+pub fn measure_guessing_advantage(
+    group: &str,
+    questions: &[Vec<(String, bool)>],
+) -> Vec<BankFigure> {
     [Cue::Characters, Cue::Words, Cue::Position]
         .map(|cue| best_pick_rule(group, cue, questions))
         .into()
@@ -102,7 +105,7 @@ pub(super) fn check_guessability(bank: &Bank, report: &mut LintReport) {
         Cue::Position,
         &draw(SHUFFLES, |_| true),
     ));
-    figures.extend(guessing_figures("polls", &polls));
+    figures.extend(measure_guessing_advantage("polls", &polls));
     for figure in figures {
         report.add_figure("guessing", figure);
     }
@@ -115,7 +118,12 @@ fn displayed_options(question: &Question, seed: u64) -> Option<DisplayedOptions>
     let drawn = DrawnQuestion::new(question, seed);
     (1..)
         .zip(drawn.options())
-        .map(|(position, text)| Some((text, options[drawn.bank_index(position)?].is_right())))
+        .map(|(position, text)| {
+            Some((
+                text,
+                options[drawn.option_index_in_bank(position)?].is_right(),
+            ))
+        })
         .collect()
 }
 
@@ -233,7 +241,7 @@ fn factorial(n: usize) -> f64 {
 
 #[cfg(test)]
 mod tests {
-    use super::{Cue, DisplayedOptions, best_selection_rule, guessing_figures};
+    use super::{Cue, DisplayedOptions, best_selection_rule, measure_guessing_advantage};
 
     /// Parses options that are separated by `|`. The correct ones are in capitals.
     fn parse(questions: &[&str]) -> Vec<DisplayedOptions> {
@@ -255,7 +263,7 @@ mod tests {
             (&["X|xx", "x|x|x|XX"], [62.5, 0.0, 62.5]),
         ];
         for (questions, leads) in cases {
-            for (figure, lead) in guessing_figures("test", &parse(questions))
+            for (figure, lead) in measure_guessing_advantage("test", &parse(questions))
                 .iter()
                 .zip(leads)
             {

@@ -19,11 +19,11 @@ mod written;
 
 use crate::bank::Bank;
 
-pub use guessing::guessing_figures;
+pub use guessing::measure_guessing_advantage;
 pub use prompts::lint_prompts;
 pub use report::{BankFigure, Finding, LintReport};
 #[cfg(feature = "spelling")]
-pub use spelling::misspelt_words;
+pub use spelling::find_misspellings;
 
 /// Checks a bank against every rule. `places` returns whether an anchor of the form `NN-name` or `NN-name#heading`
 /// exists.
@@ -62,7 +62,7 @@ pub fn lint_watched(
 
 /// Returns only the bank's statistics and their limits, without running any prediction scripts.
 #[must_use]
-pub fn figures(bank: &Bank) -> Vec<BankFigure> {
+pub fn bank_statistics(bank: &Bank) -> Vec<BankFigure> {
     let mut report = LintReport::for_bank(bank);
     coverage::check_coverage(bank, &mut report);
     choices::check_lengths(bank, &mut report);
@@ -90,6 +90,10 @@ fn missing_anchor_message(anchor: &str, places: &dyn Fn(&str) -> bool) -> Option
     let expected = "expected a lesson folder, optionally with a #heading from that lesson";
     (!places(anchor)).then(|| format!("unknown anchor '{anchor}': {expected}"))
 }
+/// The old name of [`bank_statistics`].
+#[deprecated(since = "0.2.0", note = "renamed to `bank_statistics`")]
+pub use bank_statistics as figures;
+
 #[cfg(test)]
 mod tests {
     use super::lint;

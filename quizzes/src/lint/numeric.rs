@@ -51,7 +51,7 @@ fn find_ambiguous_variant(
         let mut known: Vec<(&str, f64)> = vec![(answer, asked.evaluate_validated(answer))];
         for wrong in wrong {
             let value = asked.evaluate_validated(&wrong.answer);
-            let near = known.iter().find(|(_, known)| scale.accepts(*known, value));
+            let near = known.iter().find(|(_, known)| scale.is_within_tolerance(*known, value));
             if let Some((formula, other)) = near {
                 return Some(format!(
                     "at {}: the wrong answer {} = {value} is within the tolerance of {formula} = {other}",

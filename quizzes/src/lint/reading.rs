@@ -87,7 +87,7 @@ fn count_sentences(text: &str) -> usize {
 }
 
 /// Returns whether `word` is a lone punctuation mark, which means that there is a stray space before it.
-fn is_lost_mark(word: &str) -> bool {
+fn is_stray_punctuation(word: &str) -> bool {
     matches!(word, "." | "," | ";" | ":" | "?" | "!")
 }
 
@@ -114,7 +114,7 @@ fn check_characters(text: &str) -> impl Iterator<Item = String> {
     if text.contains(" -- ") {
         found.push("'--' as a dash".to_owned());
     }
-    if text.split_whitespace().skip(1).any(is_lost_mark) {
+    if text.split_whitespace().skip(1).any(is_stray_punctuation) {
         found.push("a space before punctuation".to_owned());
     }
     found.into_iter()

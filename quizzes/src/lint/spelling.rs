@@ -37,7 +37,7 @@ pub(super) fn check_spelling(all: impl Iterator<Item = AuthoredTexts>, report: &
 /// # Panics
 /// Panics if the embedded `spelling.toml` is invalid, which a test rules out.
 #[must_use]
-pub fn misspelt_words(text: &str) -> Vec<String> {
+pub fn find_misspellings(text: &str) -> Vec<String> {
     spelling_mistakes(&FieldText {
         field: "",
         text: text.to_owned(),

@@ -33,7 +33,7 @@ pub(super) fn all_texts(bank: &Bank) -> impl Iterator<Item = AuthoredTexts> {
 fn question_texts(question: &Question) -> AuthoredTexts {
     let asked = DrawnQuestion::new(question, 0);
     let prose = question
-        .texts()
+        .all_texts()
         .into_iter()
         .filter(|(_, _, text_use)| matches!(text_use, TextUse::Asked | TextUse::Told));
     AuthoredTexts {

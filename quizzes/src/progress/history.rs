@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use crate::finished::is_read_mark;
+use crate::finished::marks_lesson_as_read;
 use crate::plan::ShortReading;
 use crate::plan::saved::{SavedPlans, is_saved_plan};
 use crate::plan_options::is_plan_option;
@@ -40,7 +40,7 @@ impl Trend {
                 right: 0,
             });
             let is_reading =
-                is_read_mark(&attempt) || ShortReading::from_attempt(&attempt).is_some();
+                marks_lesson_as_read(&attempt) || ShortReading::from_attempt(&attempt).is_some();
             if attempt.kind != AttemptKind::Exercise && !is_reading {
                 count.answers += 1;
                 count.right += u32::from(attempt.right);

@@ -134,7 +134,7 @@ impl Grounds {
         1.0 / (1.0 + f64::from(self.answers) / ANSWERS_TELLING)
     }
 
-    fn logits(&self) -> f64 {
+    fn readiness_logits(&self) -> f64 {
         let early = PER_EARLY_ABILITY * self.prior_weight() * self.course;
         let inflated = PER_DEPTH * self.depth * (1.0 - self.course.tanh());
         AT_FIRST + PER_ABILITY * (self.course + self.offset) + early + inflated
@@ -172,13 +172,13 @@ impl Readiness {
             .questions()
             .iter()
             .filter(held_back)
-            .map(Challenge::for_question)
+            .map(Challenge::estimate_for_question)
             .collect();
         if exam.is_empty() {
             exam = bank
                 .questions()
                 .iter()
-                .map(Challenge::for_question)
+                .map(Challenge::estimate_for_question)
                 .collect();
         }
         let count = (exam.len() * grounds.len()) as f64;
@@ -187,7 +187,7 @@ impl Readiness {
         }
         let mean = |off: f64| {
             let right = grounds.iter().flat_map(|lesson| {
-                let logits = lesson.logits() + off * lesson.standard_deviation();
+                let logits = lesson.readiness_logits() + off * lesson.standard_deviation();
                 let unpracticed = lesson.unpracticed_fraction();
                 exam.iter().map(move |challenge| {
                     challenge.probability_correct(

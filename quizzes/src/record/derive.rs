@@ -105,7 +105,7 @@ pub(super) fn mark_up_to_date(connection: &Connection) -> rusqlite::Result<()> {
 
 /// Returns whether an attempt with the same kind, item, timestamp and seed exists. Nobody answers an item twice in one
 /// millisecond, so a match means that `attempt` is a regrade.
-pub(super) fn is_there(connection: &Connection, attempt: &Attempt) -> rusqlite::Result<bool> {
+pub(super) fn attempt_exists(connection: &Connection, attempt: &Attempt) -> rusqlite::Result<bool> {
     connection
         .prepare_cached(
             "SELECT EXISTS (SELECT 1 FROM attempt
@@ -146,7 +146,7 @@ pub(super) fn apply_attempt(connection: &Connection, attempt: &Attempt) -> rusql
     if is_reset(connection, attempt)? {
         return Ok(());
     }
-    count_day(connection, attempt)?;
+    add_attempt_to_daily_totals(connection, attempt)?;
     open_misconceptions(connection, attempt)?;
     let before = read_model(connection, attempt)?;
     let after = before.after_answer(attempt);
@@ -161,17 +161,20 @@ pub(super) fn apply_attempt(connection: &Connection, attempt: &Attempt) -> rusql
         save_rating(connection, attempt.lesson, after.lesson)?;
     }
     match attempt.forecast {
-        Some(forecast) => count_forecast(connection, forecast, attempt.right),
+        Some(forecast) => add_forecast_to_calibration(connection, forecast, attempt.right),
         None => Ok(()),
     }
 }
 
 fn is_reset(connection: &Connection, attempt: &Attempt) -> rusqlite::Result<bool> {
-    Ok(last_reset(connection, attempt.lesson)?.is_some_and(|at_ms| at_ms >= attempt.at_ms))
+    Ok(last_reset_time(connection, attempt.lesson)?.is_some_and(|at_ms| at_ms >= attempt.at_ms))
 }
 
 /// Returns the timestamp of the lesson's latest reset that is still in effect.
-pub(super) fn last_reset(connection: &Connection, lesson: u8) -> rusqlite::Result<Option<i64>> {
+pub(super) fn last_reset_time(
+    connection: &Connection,
+    lesson: u8,
+) -> rusqlite::Result<Option<i64>> {
     connection
         .prepare_cached(&format!(
             "SELECT max(at_ms) FROM reset_mark WHERE lesson = ?1 AND {IN_FORCE}"
@@ -258,7 +261,11 @@ fn save_rating(connection: &Connection, lesson: u8, rating: Rating) -> rusqlite:
         .map(drop)
 }
 
-fn count_forecast(connection: &Connection, forecast: f64, right: bool) -> rusqlite::Result<()> {
+fn add_forecast_to_calibration(
+    connection: &Connection,
+    forecast: f64,
+    right: bool,
+) -> rusqlite::Result<()> {
     let tenth = rules::calibration_bucket(forecast);
     connection
         .prepare_cached(
@@ -269,7 +276,7 @@ fn count_forecast(connection: &Connection, forecast: f64, right: bool) -> rusqli
         .map(drop)
 }
 
-fn count_day(connection: &Connection, attempt: &Attempt) -> rusqlite::Result<()> {
+fn add_attempt_to_daily_totals(connection: &Connection, attempt: &Attempt) -> rusqlite::Result<()> {
     connection
         .prepare_cached(
             "INSERT INTO derived_day VALUES (?1, ?2, ?3, 1, ?4)

@@ -106,12 +106,12 @@ impl Home {
     }
 
     /// Returns whether the path no longer refers to the file that this process opened.
-    pub(super) fn is_left(&self) -> bool {
+    pub(super) fn is_file_moved_or_replaced(&self) -> bool {
         file_identity(&self.path) != self.file.get()
     }
 
     /// Returns whether the opened file has been moved or deleted, and no new file exists at the path.
-    pub(super) fn is_vacant(&self) -> bool {
+    pub(super) fn is_file_missing(&self) -> bool {
         self.file.get().is_some() && file_identity(&self.path).is_none()
     }
 

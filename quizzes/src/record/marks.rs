@@ -106,7 +106,7 @@ pub(super) fn undo_resets(
 }
 
 fn reset_lesson(connection: &Connection, reset: Reset) -> rusqlite::Result<u64> {
-    let since = derive::last_reset(connection, reset.lesson)?.unwrap_or(-1);
+    let since = derive::last_reset_time(connection, reset.lesson)?.unwrap_or(-1);
     let (counted, latest): (u64, Option<i64>) = connection.query_row(
         "SELECT count(*), max(at_ms) FROM attempt WHERE lesson = ?1 AND at_ms > ?2 AND at_ms <= ?3",
         params![

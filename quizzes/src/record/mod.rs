@@ -140,7 +140,7 @@ impl Record {
         action: impl FnOnce(&Connection) -> Result<T, RecordError>,
     ) -> Result<T, RecordError> {
         let _held = self.home.lock(LockPurpose::Use)?;
-        if self.home.is_left() {
+        if self.home.is_file_moved_or_replaced() {
             self.reconnect()?;
         }
         let connection = self.connection.borrow();
@@ -165,7 +165,7 @@ impl Record {
             return look(&self.connection.borrow());
         }
         let mut _held = self.home.lock(LockPurpose::Use)?;
-        if self.home.is_vacant() {
+        if self.home.is_file_missing() {
             drop(_held);
             _held = self.home.lock(LockPurpose::ReadMoved)?;
         }
@@ -204,14 +204,14 @@ impl Record {
 
 fn save_attempt(transaction: &Connection, attempt: &Attempt) -> rusqlite::Result<i64> {
     let current = derive::is_current(transaction)?;
-    let reset = derive::last_reset(transaction, attempt.lesson)?;
+    let reset = derive::last_reset_time(transaction, attempt.lesson)?;
     let mut attempt = Attempt {
         at_ms: reset.map_or(attempt.at_ms, |reset| {
             attempt.at_ms.max(reset.saturating_add(1))
         }),
         ..attempt.clone()
     };
-    let is_marked_again = derive::is_there(transaction, &attempt)?;
+    let is_marked_again = derive::attempt_exists(transaction, &attempt)?;
     if !is_marked_again {
         attempt.forecast = derive::predict_correctness(transaction, &attempt)?;
     }

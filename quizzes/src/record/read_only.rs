@@ -76,7 +76,7 @@ pub(super) fn copy_to_temporary_folder(path: &Path) -> io::Result<TempDir> {
         .tempdir()?;
     let copy = folder.path().join(COPY);
     for suffix in COMPANIONS.into_iter().chain([""]) {
-        match writable_copy(
+        match make_writable_copy(
             &path_with_suffix(path, suffix),
             &path_with_suffix(&copy, suffix),
         ) {
@@ -87,7 +87,7 @@ pub(super) fn copy_to_temporary_folder(path: &Path) -> io::Result<TempDir> {
     Ok(folder)
 }
 
-fn writable_copy(from: &Path, to: &Path) -> io::Result<()> {
+fn make_writable_copy(from: &Path, to: &Path) -> io::Result<()> {
     let mut source = fs::OpenOptions::new().read(true).open(from)?;
     let mut target = fs::OpenOptions::new()
         .write(true)

@@ -34,11 +34,14 @@ impl Record {
     /// Returns [`RecordError::Transfer`] with the number of the first invalid line, or another error if the write
     /// fails. In both cases, nothing is imported.
     pub fn import(&self, lines: &mut dyn BufRead) -> Result<Imported, RecordError> {
-        self.merge_all(&self.parse(lines)?)
+        self.merge_lines_atomically(&self.parse(lines)?)
     }
 
     /// Merges numbered lines into the database, or none of them if one violates a constraint.
-    pub(super) fn merge_all(&self, lines: &[(u64, RecordLine)]) -> Result<Imported, RecordError> {
+    pub(super) fn merge_lines_atomically(
+        &self,
+        lines: &[(u64, RecordLine)],
+    ) -> Result<Imported, RecordError> {
         self.merge_lines(lines, |number, broken| {
             Err(self.transfer_error(format!("line {number}: {broken}")))
         })

@@ -31,7 +31,12 @@ pub(super) fn run_exam(mut session: QuizSession<'_>, bank: &Bank) -> Result<Summ
         print_welcome(&mut session, chosen)?;
     }
     let mut all = Vec::new();
-    let mut ending = to_ending(ask_all(&mut session, &mut chooser, chosen, &mut all))?;
+    let mut ending = to_ending(ask_all_questions(
+        &mut session,
+        &mut chooser,
+        chosen,
+        &mut all,
+    ))?;
     let mut score = ScoreSheet::default();
     for answered in &mut all {
         // Short answers are self-assessed only now, when the model answers can no longer give anything away.
@@ -70,7 +75,7 @@ fn print_welcome(session: &mut QuizSession<'_>, chosen: usize) -> Result<(), Qui
     session.write(text)
 }
 
-fn ask_all<'b>(
+fn ask_all_questions<'b>(
     session: &mut QuizSession<'_>,
     chooser: &mut Chooser<'b>,
     chosen: usize,

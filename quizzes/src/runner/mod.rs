@@ -85,7 +85,7 @@ impl Default for SessionOptions<'_> {
 
 impl SessionOptions<'_> {
     /// Returns an empty output buffer with this session's display options, for a screen that is `columns` wide.
-    fn screen_text(&self, columns: usize) -> ScreenText {
+    fn new_screen_text(&self, columns: usize) -> ScreenText {
         match self.plain {
             true => ScreenText::plain(columns),
             false => ScreenText::new(columns, self.colour),

@@ -31,7 +31,7 @@ pub(super) fn run_placement_test(
         session.write(text)?;
     }
     let mut placement = PlacementRound::default();
-    let ending = to_ending(placement.ask_all(&mut session, bank, &learner))?;
+    let ending = to_ending(placement.ask_all_questions(&mut session, bank, &learner))?;
     let learner = session.record.learner()?;
     let lessons = bank.lessons();
     let known = lessons
@@ -76,7 +76,7 @@ struct PlacementRound {
 }
 
 impl PlacementRound {
-    fn ask_all(
+    fn ask_all_questions(
         &mut self,
         session: &mut QuizSession<'_>,
         bank: &Bank,

@@ -38,7 +38,7 @@ pub(super) fn run_practice(
     if practice.chosen > 0 {
         practice.print_welcome(&mut session)?;
     }
-    let ending = to_ending(practice.ask_all(&mut session))?;
+    let ending = to_ending(practice.ask_all_questions(&mut session))?;
     let next = NextStep::follow_plan();
     let Practice { chosen, score, .. } = practice;
     let summary = score.summary(chosen, ending, next);
@@ -88,7 +88,7 @@ impl Practice<'_> {
         session.write(text)
     }
 
-    fn ask_all(&mut self, session: &mut QuizSession<'_>) -> Result<(), Interruption> {
+    fn ask_all_questions(&mut self, session: &mut QuizSession<'_>) -> Result<(), Interruption> {
         let count = session.options.count;
         let mut number = 0;
         while number < count {
@@ -118,7 +118,7 @@ impl Practice<'_> {
                 page::render_verdict(&mut verdict, &answered)?;
                 read = session.print_paged(verdict);
             }
-            session.remember_run(&answered.asked);
+            session.remember_prediction_script(&answered.asked);
             // Look ahead on a copy of the chooser to see whether this is the last question, because a missed one may be
             // repeated.
             let mut ahead = self.chooser.clone();

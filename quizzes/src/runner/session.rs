@@ -112,7 +112,7 @@ impl<'s> QuizSession<'s> {
     /// Returns an empty output buffer for the terminal's current width, which changes if the window is resized.
     pub(super) fn new_screen_text(&self) -> ScreenText {
         let columns = self.terminal.columns().unwrap_or(self.options.width);
-        self.options.screen_text(columns)
+        self.options.new_screen_text(columns)
     }
 
     pub(super) fn write(&mut self, text: ScreenText) -> Result<(), QuizError> {
@@ -185,7 +185,7 @@ impl<'s> QuizSession<'s> {
     }
 
     /// Remembers the script of a prediction question, so that pressing `s` shows its run.
-    pub(super) fn remember_run(&mut self, asked: &DrawnQuestion<'_>) {
+    pub(super) fn remember_prediction_script(&mut self, asked: &DrawnQuestion<'_>) {
         self.predicted = asked.script();
     }
 
@@ -212,7 +212,7 @@ impl<'s> QuizSession<'s> {
                     self.write(text)?;
                     hints += 1;
                 }
-                ("s" | "S", _) if self.predicted.is_some() => self.show_run()?,
+                ("s" | "S", _) if self.predicted.is_some() => self.print_run_diagram()?,
                 (line, _) => match (request.parse)(line) {
                     Ok(input) => return Ok(Some((input, hints))),
                     Err(what) => {
@@ -261,13 +261,13 @@ impl<'s> QuizSession<'s> {
         let is_short = matches!(answered.asked.question().body, Body::Short { .. });
         loop {
             let can_correct = !answered.verdict.right && !is_short;
-            self.ask_to_go_on(is_last, can_correct)?;
+            self.prompt_to_continue(is_last, can_correct)?;
             let Some(line) = self.read_input(true)? else {
                 continue;
             };
             match line.trim() {
                 "" => return Ok(()),
-                "s" | "S" if self.predicted.is_some() => self.show_run()?,
+                "s" | "S" if self.predicted.is_some() => self.print_run_diagram()?,
                 "i" | "I" if can_correct => {
                     regrade_as_correct(self.record, answered.attempt)?;
                     answered.verdict.right = true;
@@ -281,7 +281,7 @@ impl<'s> QuizSession<'s> {
     }
 
     /// Prints the keys that are available after an answer.
-    fn ask_to_go_on(&mut self, is_last: bool, can_correct: bool) -> Result<(), QuizError> {
+    fn prompt_to_continue(&mut self, is_last: bool, can_correct: bool) -> Result<(), QuizError> {
         let with_enter = match self.terminal.has_keys() {
             true => "",
             false => " and Enter",
@@ -394,7 +394,7 @@ impl<'s> QuizSession<'s> {
         }
     }
 
-    fn show_run(&mut self) -> Result<(), QuizError> {
+    fn print_run_diagram(&mut self) -> Result<(), QuizError> {
         let mut text = self.new_screen_text();
         diagram::draw_diagram(&mut text, self.predicted.as_deref().unwrap_or_default());
         self.write(text)

@@ -80,7 +80,7 @@ pub fn speaking_sheet(
     options: &SessionOptions<'_>,
     now_ms: i64,
 ) -> Result<String, QuizError> {
-    let mut text = options.screen_text(options.width);
+    let mut text = options.new_screen_text(options.width);
     let picks = choose(prompts, record, options.lesson, options.count, now_ms)?;
     for (number, pick) in (1..).zip(&picks) {
         render_question(&mut text, pick.prompt, number, picks.len(), None);

@@ -171,7 +171,7 @@ impl PlanFollower<'_> {
         self.store.append(&Attempt {
             right,
             exam: question.is_exam,
-            challenge: Some(Challenge::for_question(question)),
+            challenge: Some(Challenge::estimate_for_question(question)),
             ..Attempt::new(AttemptKind::Quiz, item, question.lesson, self.now_ms)
         })?;
         Ok(right)

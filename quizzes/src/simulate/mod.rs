@@ -9,7 +9,7 @@
 
 mod examined;
 mod followed;
-mod mind;
+mod learner_model;
 mod report;
 mod schedule;
 
@@ -18,7 +18,7 @@ use kvorum::base::rng::Rng;
 
 pub use examined::{Examined, simulate_exams};
 pub use followed::{FollowedPlan, simulate_plan};
-pub use mind::{Law, Mind};
+pub use learner_model::{Law, Mind};
 pub use report::{ScheduleOutcome, SimulationReport};
 pub use schedule::{Schedule, ScheduleKind};
 

@@ -85,7 +85,7 @@ impl DerivedStats {
         }
     }
 
-    pub(super) fn items(&self, kind: AttemptKind) -> BTreeMap<String, ItemState> {
+    pub(super) fn item_states(&self, kind: AttemptKind) -> BTreeMap<String, ItemState> {
         let items = self
             .kinds
             .get(kind.name())
@@ -98,7 +98,7 @@ impl DerivedStats {
 
     pub(super) fn learner(&self) -> Learner {
         Learner::from_parts(
-            self.items(AttemptKind::Quiz),
+            self.item_states(AttemptKind::Quiz),
             self.course,
             self.lessons.clone(),
         )

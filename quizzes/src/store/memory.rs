@@ -213,7 +213,7 @@ impl StudyStore for MemoryStudyStore {
     }
 
     fn items(&self, kind: AttemptKind) -> Result<BTreeMap<String, ItemState>, RecordError> {
-        Ok(self.0.borrow().stats.items(kind))
+        Ok(self.0.borrow().stats.item_states(kind))
     }
 
     fn lesson_counts(&self, kind: AttemptKind) -> Result<Vec<LessonCount>, RecordError> {

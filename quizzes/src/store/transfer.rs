@@ -41,9 +41,9 @@ pub(crate) enum RecordLine {
 impl RecordLine {
     /// Parses the line with this 1-based `number`. The error message starts with the line's number.
     pub(crate) fn parse(number: u64, line: &str) -> Result<Self, String> {
-        let read: Self =
-            serde_json::from_str(line).map_err(|error| explain_line(number, line, &error))?;
-        match read.latest_ms() > AT_MS_MAX {
+        let read: Self = serde_json::from_str(line)
+            .map_err(|error| explain_parse_error(number, line, &error))?;
+        match read.latest_timestamp_ms() > AT_MS_MAX {
             true => Err(format!(
                 "line {number}: the timestamp is after the year 9999"
             )),
@@ -63,7 +63,7 @@ impl RecordLine {
     }
 
     /// Returns the latest timestamp in this line, in milliseconds since the Unix epoch.
-    fn latest_ms(&self) -> i64 {
+    fn latest_timestamp_ms(&self) -> i64 {
         match self {
             Self::Attempt(attempt) => attempt.at_ms,
             Self::Plan(plan) => plan.at_ms.max(plan.interview_ms),
@@ -73,7 +73,7 @@ impl RecordLine {
 }
 
 /// Explains why a line can't be parsed. If the whole file has another format, this names that format.
-fn explain_line(number: u64, line: &str, error: &serde_json::Error) -> String {
+fn explain_parse_error(number: u64, line: &str, error: &serde_json::Error) -> String {
     let line = line.trim();
     let first = serde_json::Deserializer::from_str(line)
         .into_iter::<RecordLine>()

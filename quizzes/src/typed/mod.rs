@@ -20,6 +20,6 @@ pub use zone::{at_utc_offset, today};
 
 pub(crate) use number::{parse_numeral, parse_small_number};
 pub(crate) use qualifier::is_qualifier;
-pub(crate) use quantity::{has_unit, same_unit};
+pub(crate) use quantity::{has_unit, units_match};
 #[cfg(feature = "study")]
 pub(crate) use zone::{day_number, day_number_at_offset, utc_offset_seconds};

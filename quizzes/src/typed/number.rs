@@ -125,5 +125,5 @@ pub(super) fn evaluate_arithmetic(
             _ => return None,
         });
     }
-    formula::evaluate(&formula, &BTreeMap::new()).ok()
+    formula::evaluate_formula(&formula, &BTreeMap::new()).ok()
 }

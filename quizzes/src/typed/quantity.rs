@@ -111,7 +111,7 @@ pub fn share(text: &str) -> Result<f64, String> {
     let told = text.trim();
     let value = parse_scaled(text, |rest| match rest {
         "" => Some(1.0),
-        _ => same_unit(rest, "%").then_some(0.01),
+        _ => units_match(rest, "%").then_some(0.01),
     });
     match value {
         Some(value) if (0.0..=1.0).contains(&value) => Ok(value),
@@ -255,7 +255,7 @@ pub fn seconds(text: &str) -> Result<f64, String> {
 /// # Errors
 /// Returns a message if the text isn't a number or has an incompatible unit.
 pub fn in_unit(text: &str, unit: &str) -> Result<f64, String> {
-    let plain = strip_hedge_words(without_remark(strip_hedge_words(text)));
+    let plain = strip_hedge_words(strip_trailing_remark(strip_hedge_words(text)));
     if unit == "%"
         && let Some((above, below)) = plain.split_once('/')
         && let (Some((above, "")), Some((below, ""))) =
@@ -294,7 +294,7 @@ pub fn in_unit(text: &str, unit: &str) -> Result<f64, String> {
 
 /// Strips a remark such as "of the keys" from the end of a quantity. A remark that could change the value is kept, so
 /// that the text is rejected.
-fn without_remark(text: &str) -> &str {
+fn strip_trailing_remark(text: &str) -> &str {
     let lower = text.to_ascii_lowercase();
     let start = lower.match_indices(' ').map(|(at, _)| at).find(|at| {
         let words: Vec<&str> = lower[*at..].split_whitespace().collect();
@@ -303,7 +303,9 @@ fn without_remark(text: &str) -> &str {
                 && !is_qualifier(word)
                 && seconds_per_unit(word).is_none()
         };
-        words.first().is_some_and(|first| is_among(REMARKS, first))
+        words
+            .first()
+            .is_some_and(|first| is_in_word_list(REMARKS, first))
             && words.iter().all(is_harmless)
             && words != ["per", "cent"]
     });
@@ -313,13 +315,13 @@ fn without_remark(text: &str) -> &str {
 /// Returns whether `text` is more than a bare number, for example because it has a unit or is a fraction.
 pub(crate) fn has_unit(text: &str) -> bool {
     !matches!(
-        parse_numeral(without_remark(strip_hedge_words(text))),
+        parse_numeral(strip_trailing_remark(strip_hedge_words(text))),
         Some((_, ""))
     )
 }
 
 /// Returns whether two unit names are equivalent, such as `percent` and `%`, or `writes per second` and `writes/s`.
-pub(crate) fn same_unit(one: &str, other: &str) -> bool {
+pub(crate) fn units_match(one: &str, other: &str) -> bool {
     normalize_unit(one) == normalize_unit(other)
 }
 
@@ -376,7 +378,7 @@ fn conversion_factor(rest: &str, wanted: &str) -> Option<f64> {
     let (factor, thing) = parse_multiplier(&told_plain).unwrap_or((1.0, &told_plain));
     let is_known = |word: &str| {
         let singular = word.strip_suffix('s').unwrap_or(word);
-        word == wanted_plain || is_among(COUNTED, word) || is_among(COUNTED, singular)
+        word == wanted_plain || is_in_word_list(COUNTED, word) || is_in_word_list(COUNTED, singular)
     };
     let names_it = thing.is_empty() || wanted.is_empty() || thing.split_whitespace().any(is_known);
     (names_it && thing.split_whitespace().all(is_noun)).then_some(factor)
@@ -398,11 +400,13 @@ fn parse_multiplier(text: &str) -> Option<(f64, &str)> {
         .unwrap_or(text.len());
     let (word, rest) = text.split_at(end);
     let word = word.to_ascii_lowercase();
-    let power = THOUSANDS.iter().position(|names| is_among(names, &word))?;
+    let power = THOUSANDS
+        .iter()
+        .position(|names| is_in_word_list(names, &word))?;
     Some((f64::powi(1000.0, power as i32 + 1), rest.trim_start()))
 }
 
-fn is_among(names: &str, name: &str) -> bool {
+fn is_in_word_list(names: &str, name: &str) -> bool {
     names.split(' ').any(|known| known == name)
 }
 
@@ -440,7 +444,7 @@ fn seconds_per_unit(name: &str) -> Option<f64> {
     let one = |name: &str| {
         let mut times = TIMES.iter();
         times
-            .find(|(names, _)| is_among(names, name))
+            .find(|(names, _)| is_in_word_list(names, name))
             .map(|(_, size)| *size)
     };
     one(&name).or_else(|| one(name.strip_suffix('s').filter(|one| one.len() > 1)?))

@@ -78,7 +78,7 @@ impl OpenCluster {
     }
 
     /// Shuts the cluster down and keeps the record of its run. Does nothing if it is already shut down.
-    fn end(&mut self) -> Result<(), Failure> {
+    fn shut_down(&mut self) -> Result<(), Failure> {
         let State::Running(session) = &mut self.state else {
             return Ok(());
         };
@@ -143,7 +143,7 @@ pub(crate) fn handle_cluster_op(
             Ok(Response::new())
         }
         _ => {
-            let open = CLUSTERS.find(request.read_handle()?)?;
+            let open = CLUSTERS.find_by_handle(request.read_handle()?)?;
             let mut open = match open.lock() {
                 Ok(open) => open,
                 // An earlier panic poisoned the lock. Shutting such a cluster down still succeeds, but keeps no record
@@ -154,7 +154,7 @@ pub(crate) fn handle_cluster_op(
             let answer = query_closed_cluster(op, &open, request)
                 .unwrap_or_else(|| dispatch_to_open_cluster(op, &mut open, request));
             *notices = open.take_notices();
-            if answer.is_err() && open.interrupts.take() {
+            if answer.is_err() && open.interrupts.take_interrupted() {
                 return Err(Failure::interrupted());
             }
             answer
@@ -176,7 +176,7 @@ fn query_closed_cluster(
         Op::ToScript => Some(Ok(
             Response::new().put_str(&replay(&ended.config, &ended.journal))
         )),
-        op if op.is_of_trace() => Some(query_trace(op, &ended.trace, request)),
+        op if op.is_trace_op() => Some(query_trace(op, &ended.trace, request)),
         _ => None,
     }
 }
@@ -188,7 +188,7 @@ fn dispatch_to_open_cluster(
 ) -> Result<Response, Failure> {
     match op {
         Op::ClusterEnd => {
-            open.end()?;
+            open.shut_down()?;
             return Ok(Response::new());
         }
         Op::Script => {
@@ -255,13 +255,13 @@ fn dispatch_cluster_op(
         | Op::CheckTopology
         | Op::CheckRaftSafety
         | Op::Skipped
-        | Op::Stats => inspect(op, cluster, request),
+        | Op::Stats => inspect_cluster(op, cluster, request),
         Op::ClusterScan => scan(cluster, request),
-        op if op.is_of_leaders() => leaders::handle_leader_op(op, cluster, request),
-        op if op.is_of_data_services() => handle_data_service_op(op, cluster, sent, request),
-        op if op.is_of_services() => services::handle_service_op(op, cluster, sent, request),
-        Op::ClusterRing | Op::PlacementSvg => placement(op, cluster, request),
-        op if op.is_of_trace() => query_trace(op, cluster.trace(), request),
+        op if op.is_leader_op() => leaders::handle_leader_op(op, cluster, request),
+        op if op.is_data_service_op() => handle_data_service_op(op, cluster, sent, request),
+        op if op.is_service_op() => services::handle_service_op(op, cluster, sent, request),
+        Op::ClusterRing | Op::PlacementSvg => query_placement(op, cluster, request),
+        op if op.is_trace_op() => query_trace(op, cluster.trace(), request),
         _ => control_simulation(op, cluster, request),
     }
 }
@@ -362,7 +362,11 @@ fn control_simulation(
 }
 
 /// Answers a read-only query about the cluster or runs one of its consistency checks.
-fn inspect(op: Op, cluster: &Cluster, request: &mut Request<'_>) -> Result<Response, Failure> {
+fn inspect_cluster(
+    op: Op,
+    cluster: &Cluster,
+    request: &mut Request<'_>,
+) -> Result<Response, Failure> {
     let response = Response::new();
     Ok(match op {
         Op::ClusterConfig => write_config(response, cluster.config()),
@@ -438,7 +442,11 @@ fn query_trace(op: Op, trace: &Trace, request: &mut Request<'_>) -> Result<Respo
 }
 
 /// Returns the cluster's key placement, either as an SVG diagram or as a handle to a copy of its hash ring.
-fn placement(op: Op, cluster: &Cluster, request: &mut Request<'_>) -> Result<Response, Failure> {
+fn query_placement(
+    op: Op,
+    cluster: &Cluster,
+    request: &mut Request<'_>,
+) -> Result<Response, Failure> {
     let response = Response::new();
     if op == Op::PlacementSvg {
         let marked = request.read_option(Request::read_key)?;
@@ -593,14 +601,14 @@ fn write_config(response: Response, config: &ClusterConfig) -> Response {
         .put_duration(config.delay_max)
         .put_float(config.loss)
         .put_number(config.seed)
-        .put_list(extra_settings(config), |response, (name, text)| {
+        .put_list(non_default_settings(config), |response, (name, text)| {
             response.put_str(name).put_str(&text)
         })
 }
 
 /// Returns the name and value of each non-default setting that the fields of `dev.kvorum.ClusterConfig` cannot
 /// represent.
-fn extra_settings(config: &ClusterConfig) -> Vec<(&'static str, String)> {
+fn non_default_settings(config: &ClusterConfig) -> Vec<(&'static str, String)> {
     const FIELDS: [&str; 14] = [
         "nodes",
         "zones",

@@ -25,7 +25,7 @@ use crate::response::Response;
 ///
 /// The request has five fields: the path of the executable, which must be the only file in its directory; the command
 /// name that the user typed; the path of `java`; the path of the JAR, or an empty string; and the arguments.
-pub(crate) fn run(request: &mut Request<'_>) -> Result<Response, Failure> {
+pub(crate) fn exec_kvorum(request: &mut Request<'_>) -> Result<Response, Failure> {
     let program = request.read_str("program", TEXT_BYTES_MAX)?;
     let started_by = request.read_str("command", TEXT_BYTES_MAX)?;
     let java = request.read_str("java", TEXT_BYTES_MAX)?;

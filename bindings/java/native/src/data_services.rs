@@ -8,7 +8,7 @@ use kvorum::base::limits::{BLOB_BYTES_MAX, VALUE_BYTES_MAX};
 use kvorum::blocking::{
     BlobSettings, Cluster, ConsumerSettings, CoordinatorSettings, CrashPoint, FailedCheck,
     IndexSettings, KeyChange, MigrationMethod, MigrationSettings, ServiceCheck, ServiceCommand,
-    ServiceProcess, ServiceReply, ServiceStatus, TransactionItem, skipped_note,
+    ServiceProcess, ServiceReply, ServiceStatus, TransactionItem, format_skipped_note,
 };
 use kvorum::node::Edit;
 
@@ -19,7 +19,7 @@ use crate::request::{Request, TEXT_BYTES_MAX};
 use crate::response::Response;
 use crate::sent::{SentRequests, read_ticket, register_ticket};
 
-/// Performs an operation for which [`Op::is_of_data_services`] holds. A command only starts, and Java gets its result
+/// Performs an operation for which [`Op::is_data_service_op`] holds. A command only starts, and Java gets its result
 /// from [`Op::ServiceWait`].
 pub(crate) fn handle_data_service_op(
     op: Op,
@@ -34,7 +34,7 @@ pub(crate) fn handle_data_service_op(
             let (_, check) = request.read_enum(ServiceCheck::NAMED)?;
             let (verdict, skipped) = services.check(check, request.read_duration("within")?)?;
             verdict.map_err(|it| Failure::from_failed_check(&FailedCheck::of(cluster, &it)))?;
-            response.put_option(skipped_note(&skipped).as_deref(), Response::put_str)
+            response.put_option(format_skipped_note(&skipped).as_deref(), Response::put_str)
         }
         Op::TransactionsState => {
             let coordinator = services.status()?.coordinator;
@@ -127,7 +127,7 @@ fn read_settings(op: Op, request: &mut Request<'_>) -> Result<ServiceCommand, Fa
             settings.rate = request.read_number("rate")?;
             ServiceCommand::StartMigration(settings)
         }
-        other => return Err(unknown("command", other.name())),
+        other => return Err(unknown_name_error("command", other.name())),
     })
 }
 
@@ -138,7 +138,7 @@ fn read_process(request: &mut Request<'_>) -> Result<ServiceProcess, Failure> {
         "index" => ServiceProcess::Index(request.read_name("name")?),
         "migration" => ServiceProcess::Migration,
         "target" => ServiceProcess::TargetNodes(request.read_list(Request::read_node)?),
-        other => return Err(unknown("process", other)),
+        other => return Err(unknown_name_error("process", other)),
     })
 }
 
@@ -149,7 +149,7 @@ fn read_item(request: &mut Request<'_>) -> Result<TransactionItem, Failure> {
         "delete" => Some(Edit::Delete),
         "incr" => Some(Edit::Add(request.read_number("by")?)),
         "check" => None,
-        other => return Err(unknown("item", other)),
+        other => return Err(unknown_name_error("item", other)),
     };
     item.conditions = read_conditions(request)?;
     item.minimum = request.read_option(|request| request.read_number("minimum"))?;
@@ -170,7 +170,7 @@ fn read_timeout(request: &mut Request<'_>) -> Result<Option<Duration>, Failure> 
     request.read_option(|request| request.read_duration("timeout"))
 }
 
-fn unknown(kind: &str, name: &str) -> Failure {
+fn unknown_name_error(kind: &str, name: &str) -> Failure {
     Failure::internal(format!("there is no {kind} '{name}'"))
 }
 

@@ -8,7 +8,7 @@ use crate::op::Op;
 use crate::request::Request;
 use crate::response::Response;
 
-/// Performs an operation for which [`Op::is_of_leaders`] holds.
+/// Performs an operation for which [`Op::is_leader_op`] holds.
 pub(crate) fn handle_leader_op(
     op: Op,
     cluster: &mut Cluster,

@@ -74,9 +74,9 @@ fn dispatch_op(op: i32, request: &[u8], notices: &mut Vec<String>) -> Result<Res
     let mut request = Request::new(request);
     let response = match op {
         Op::Describe => describe::describe(),
-        Op::ScenarioRun => scenario::run(&mut request)?,
+        Op::ScenarioRun => scenario::run_scenario(&mut request)?,
         #[cfg(target_os = "linux")]
-        Op::Command => command::run(&mut request)?,
+        Op::Command => command::exec_kvorum(&mut request)?,
         #[cfg(not(target_os = "linux"))]
         Op::Command => {
             return Err(Failure::internal(
@@ -87,8 +87,8 @@ fn dispatch_op(op: i32, request: &[u8], notices: &mut Vec<String>) -> Result<Res
         Op::PieceMake | Op::PieceCall | Op::PieceClose => {
             pieces::handle_piece_op(op, &mut request)?
         }
-        op if op.is_of_store() => store::handle_store_op(op, &mut request)?,
-        op if op.is_ring() => ring::handle_ring_op(op, &mut request)?,
+        op if op.is_store_op() => store::handle_store_op(op, &mut request)?,
+        op if op.is_ring_op() => ring::handle_ring_op(op, &mut request)?,
         op => cluster::handle_cluster_op(op, &mut request, notices)?,
     };
     request.finish()?;

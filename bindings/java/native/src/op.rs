@@ -188,7 +188,7 @@ impl Op {
     }
 
     /// Returns whether this operation reads a cluster's trace.
-    pub(crate) fn is_of_trace(self) -> bool {
+    pub(crate) fn is_trace_op(self) -> bool {
         matches!(
             self,
             Self::TraceHash
@@ -201,27 +201,27 @@ impl Op {
     }
 
     /// Returns whether this operation inspects or controls the partitions of a leader-based cluster.
-    pub(crate) fn is_of_leaders(self) -> bool {
+    pub(crate) fn is_leader_op(self) -> bool {
         (Self::Mode as usize..=Self::LostWrites as usize).contains(&(self as usize))
     }
 
     /// Returns whether this operation acts on a service in front of a cluster, or on its regions.
-    pub(crate) fn is_of_services(self) -> bool {
+    pub(crate) fn is_service_op(self) -> bool {
         (Self::CacheCreate as usize..=Self::RegionReport as usize).contains(&(self as usize))
     }
 
     /// Returns whether this operation acts on the data services of a Raft cluster, such as transactions.
-    pub(crate) fn is_of_data_services(self) -> bool {
+    pub(crate) fn is_data_service_op(self) -> bool {
         (Self::Transact as usize..=Self::ServiceWait as usize).contains(&(self as usize))
     }
 
     /// Returns whether this operation acts on an embedded store, a snapshot or a scan.
-    pub(crate) fn is_of_store(self) -> bool {
+    pub(crate) fn is_store_op(self) -> bool {
         (Self::StoreOpen as usize..=Self::ScanClose as usize).contains(&(self as usize))
     }
 
     /// Returns whether this operation acts on a hash ring.
-    pub(crate) fn is_ring(self) -> bool {
+    pub(crate) fn is_ring_op(self) -> bool {
         matches!(
             self,
             Self::RingOf

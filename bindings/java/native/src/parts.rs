@@ -25,7 +25,7 @@ const LOOK_EVERY: Duration = Duration::from_millis(20);
 /// The callbacks that custom Java node implementations use to look up a key's replicas.
 static OWNERS: Registry<OwnersOf> = Registry::new();
 
-pub(crate) fn open_owners(owners: OwnersOf) -> u64 {
+pub(crate) fn register_owners_handle(owners: OwnersOf) -> u64 {
     OWNERS.open(owners)
 }
 
@@ -36,7 +36,7 @@ pub(crate) fn handle_owners_op(op: Op, request: &mut Request<'_>) -> Result<Resp
         OWNERS.close(number);
         return Ok(Response::new());
     }
-    let nodes = (OWNERS.find(number)?.0)(request.read_key()?);
+    let nodes = (OWNERS.find_by_handle(number)?.0)(request.read_key()?);
     Ok(Response::new().put_list(nodes, |response, node| response.put_str(&node.to_string())))
 }
 
@@ -71,7 +71,7 @@ impl Interrupts {
     }
 
     /// Returns whether an interrupt was detected since the last call, and clears the flag.
-    pub(crate) fn take(&self) -> bool {
+    pub(crate) fn take_interrupted(&self) -> bool {
         self.0.swap(false, Ordering::Relaxed)
     }
 }
@@ -135,7 +135,7 @@ impl JavaPart {
         let answer = self.upcall(method, arguments).map_err(refused)?;
         let mut answer = Request::new(&answer);
         let raised = answer.read_bool().map_err(|failure| Raised(failure.text))?;
-        match (raised, value::read(&mut answer)) {
+        match (raised, value::read_part_value(&mut answer)) {
             (false, Ok(value)) => Ok(value),
             (true, Ok(PartValue::Text(words))) => Err(Raised(words)),
             (_, Ok(value)) => Err(Raised(value.to_string())),

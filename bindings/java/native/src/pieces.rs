@@ -40,7 +40,7 @@ pub(crate) fn handle_piece_op(op: Op, request: &mut Request<'_>) -> Result<Respo
     match op {
         Op::PieceMake => {
             let name = request.read_str("piece", TEXT_BYTES_MAX)?;
-            let piece = create_piece(name, &request.read_list(value::read)?)?;
+            let piece = create_piece(name, &request.read_list(value::read_part_value)?)?;
             Ok(Response::new().put_number(PIECES.open(Mutex::new(piece))))
         }
         Op::PieceClose => {
@@ -50,21 +50,21 @@ pub(crate) fn handle_piece_op(op: Op, request: &mut Request<'_>) -> Result<Respo
         _ => {
             let number = request.read_handle()?;
             let method = request.read_str("method", TEXT_BYTES_MAX)?;
-            let arguments = request.read_list(value::read)?;
+            let arguments = request.read_list(value::read_part_value)?;
             // Handle 0 selects the version vector operations. Vectors are passed by value, so there is no object to
             // look up.
             if number == 0 {
-                return Ok(value::write(
+                return Ok(value::write_part_value(
                     Response::new(),
                     &call_version_vector_method(method, &arguments)?,
                 ));
             }
-            let piece = PIECES.find(number)?;
+            let piece = PIECES.find_by_handle(number)?;
             // Copy the other object before locking this one. Holding both locks could deadlock with a thread that
             // merges or compares the same two objects in the opposite order.
             let other = match (method, arguments.as_slice()) {
                 ("merge" | "differing", [PartValue::Int(other)]) => {
-                    let other = PIECES.find(other.cast_unsigned())?;
+                    let other = PIECES.find_by_handle(other.cast_unsigned())?;
                     let other = other.lock().map_err(|_| Failure::poisoned())?;
                     Some(clone_piece(&other)?)
                 }
@@ -72,7 +72,7 @@ pub(crate) fn handle_piece_op(op: Op, request: &mut Request<'_>) -> Result<Respo
             };
             let mut piece = piece.lock().map_err(|_| Failure::poisoned())?;
             let answer = call_method(&mut piece, method, &arguments, other.as_ref())?;
-            Ok(value::write(Response::new(), &answer))
+            Ok(value::write_part_value(Response::new(), &answer))
         }
     }
 }

@@ -45,7 +45,7 @@ impl<T> Registry<T> {
     ///
     /// # Errors
     /// Returns a `closed` error if the handle was never issued or has been closed.
-    pub(crate) fn find(&self, number: u64) -> Result<Arc<T>, Failure> {
+    pub(crate) fn find_by_handle(&self, number: u64) -> Result<Arc<T>, Failure> {
         let open = self.open.read().unwrap_or_else(PoisonError::into_inner);
         let found = open.by_number.get(&number).cloned();
         found.ok_or_else(|| Error::Closed.into())
@@ -70,23 +70,23 @@ mod tests {
     fn a_handle_resolves_until_it_is_closed_and_is_never_reused() {
         let registry = Registry::new();
         let first = registry.open("a");
-        assert_eq!(*registry.find(first).expect("open"), "a");
+        assert_eq!(*registry.find_by_handle(first).expect("open"), "a");
         registry.close(first);
         registry.close(first);
         assert_eq!(
-            registry.find(first).expect_err("closed"),
+            registry.find_by_handle(first).expect_err("closed"),
             Failure::from(Error::Closed)
         );
         assert_ne!(registry.open("b"), first);
-        assert!(registry.find(0).is_err());
-        assert!(registry.find(u64::MAX).is_err());
+        assert!(registry.find_by_handle(0).is_err());
+        assert!(registry.find_by_handle(u64::MAX).is_err());
     }
 
     #[test]
     fn a_closed_object_stays_alive_while_it_is_still_referenced() {
         let registry = Registry::new();
         let number = registry.open(vec![7]);
-        let used = registry.find(number).expect("open");
+        let used = registry.find_by_handle(number).expect("open");
         registry.close(number);
         assert_eq!(*used, [7]);
         assert_eq!(Arc::strong_count(&used), 1);

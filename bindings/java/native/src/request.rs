@@ -34,7 +34,7 @@ impl<'a> Request<'a> {
         Self { rest: bytes }
     }
 
-    fn take<const N: usize>(&mut self) -> Result<[u8; N], Failure> {
+    fn take_array<const N: usize>(&mut self) -> Result<[u8; N], Failure> {
         let (head, rest) = self
             .rest
             .split_first_chunk::<N>()
@@ -45,16 +45,16 @@ impl<'a> Request<'a> {
 
     /// Reads the 64-bit handle of an open object.
     pub(crate) fn read_handle(&mut self) -> Result<u64, Failure> {
-        self.take().map(u64::from_be_bytes)
+        self.take_array().map(u64::from_be_bytes)
     }
 
     pub(crate) fn read_bool(&mut self) -> Result<bool, Failure> {
-        self.take().map(|[byte]| byte != 0)
+        self.take_array().map(|[byte]| byte != 0)
     }
 
     /// Reads a one-byte index and returns that element of `choices`.
     pub(crate) fn read_enum<T: Copy>(&mut self, choices: &[T]) -> Result<T, Failure> {
-        let [place] = self.take()?;
+        let [place] = self.take_array()?;
         choices
             .get(usize::from(place))
             .copied()
@@ -63,18 +63,18 @@ impl<'a> Request<'a> {
 
     /// Reads a Java `int` or `long` and converts it to `T`. Java has no unsigned types, so the range is checked here.
     pub(crate) fn read_number<T: TryFrom<i64>>(&mut self, what: &str) -> Result<T, Failure> {
-        let number = self.take().map(i64::from_be_bytes)?;
+        let number = self.take_array().map(i64::from_be_bytes)?;
         T::try_from(number)
             .map_err(|_| Failure::invalid(format!("{what} is {number}: it must not be negative")))
     }
 
     pub(crate) fn read_float(&mut self) -> Result<f64, Failure> {
-        self.take().map(f64::from_be_bytes)
+        self.take_array().map(f64::from_be_bytes)
     }
 
     pub(crate) fn read_duration(&mut self, what: &str) -> Result<Duration, Failure> {
-        let seconds = self.take().map(i64::from_be_bytes)?;
-        let nanos = self.take().map(u32::from_be_bytes)?;
+        let seconds = self.take_array().map(i64::from_be_bytes)?;
+        let nanos = self.take_array().map(u32::from_be_bytes)?;
         let seconds = u64::try_from(seconds).map_err(|_| {
             Failure::invalid(format!("{what} is negative: use a duration of 0 or more"))
         })?;
@@ -177,7 +177,7 @@ impl<'a> Request<'a> {
     }
 
     fn read_length(&mut self) -> Result<usize, Failure> {
-        let length = self.take().map(i32::from_be_bytes)?;
+        let length = self.take_array().map(i32::from_be_bytes)?;
         usize::try_from(length).map_err(|_| Failure::internal("a length is negative"))
     }
 }

@@ -44,7 +44,7 @@ pub(crate) fn handle_ring_op(op: Op, request: &mut Request<'_>) -> Result<Respon
         }
         Op::RingOpen => {
             let mut names = NodeNames::default();
-            let members = request.read_list(|request| read_named(&mut names, request))?;
+            let members = request.read_list(|request| read_named_member(&mut names, request))?;
             let tokens = request.read_number("tokens")?;
             let seed = request.read_handle()?;
             Ok(register_ring(Ring::new(members, tokens, seed)?, names))
@@ -54,7 +54,7 @@ pub(crate) fn handle_ring_op(op: Op, request: &mut Request<'_>) -> Result<Respon
             Ok(Response::new())
         }
         _ => {
-            let ring = RINGS.find(request.read_handle()?)?;
+            let ring = RINGS.find_by_handle(request.read_handle()?)?;
             dispatch_ring_op(op, &ring, request)
         }
     }
@@ -69,7 +69,7 @@ fn dispatch_ring_op(
     let (ring, mut names) = (&named.ring, named.names.clone());
     Ok(match op {
         Op::RingAdd => {
-            let member = read_named(&mut names, request)?;
+            let member = read_named_member(&mut names, request)?;
             register_ring(ring.with(member)?, names)
         }
         Op::RingRemove => {
@@ -92,7 +92,7 @@ fn dispatch_ring_op(
             response.put_str(&names.name(node)).put_float(share)
         }),
         Op::RingMoved => {
-            let other = RINGS.find(request.read_handle()?)?;
+            let other = RINGS.find_by_handle(request.read_handle()?)?;
             let keys: u64 = request.read_number("the number of keys")?;
             if !(1..=SAMPLE_KEYS_MAX).contains(&keys) {
                 return Err(Failure::invalid(format!(
@@ -112,7 +112,7 @@ fn dispatch_ring_op(
                 let copies: u32 = request.read_number("the number of nodes")?;
                 Ok((key, copies.min(NODES_MAX) as usize))
             })?;
-            response.put_str(&names.told(draw::ring_svg(ring, marked), draw::escape))
+            response.put_str(&names.substitute_names(draw::ring_svg(ring, marked), draw::escape))
         }
         other => {
             let name = other.name();
@@ -148,7 +148,7 @@ pub(crate) fn read_member(request: &mut Request<'_>) -> Result<Member, Failure> 
 }
 
 /// Reads a ring member whose node may have any name, and records that name in `names`.
-fn read_named(names: &mut NodeNames, request: &mut Request<'_>) -> Result<Member, Failure> {
+fn read_named_member(names: &mut NodeNames, request: &mut Request<'_>) -> Result<Member, Failure> {
     Ok(Member {
         node: names.id(request.read_str("node name", TEXT_BYTES_MAX)?)?,
         zone: request.read_zone()?,

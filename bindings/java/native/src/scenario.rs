@@ -11,7 +11,7 @@ use crate::response::Response;
 ///
 /// The response starts with a flag that says whether the script was valid. If so, the pass/fail result, the steps, the
 /// trace hash and the diagram follow. Otherwise the error and its location follow.
-pub(crate) fn run(request: &mut Request<'_>) -> Result<Response, Failure> {
+pub(crate) fn run_scenario(request: &mut Request<'_>) -> Result<Response, Failure> {
     let name = request.read_str("script name", TEXT_BYTES_MAX)?;
     let text = request.read_str("script", SCRIPT_BYTES_MAX)?;
     // Any 64-bit pattern is a valid seed, so read the `long` without a sign check.

@@ -10,7 +10,7 @@ use jni::{EnvUnowned, jni_mangle};
 
 use crate::failure::Failure;
 use crate::response::encode;
-use crate::store::{on_scan, on_store};
+use crate::store::{with_scan, with_store};
 
 /// The return code for a key that has no value, or for a scan that has no more entries.
 const NONE: jint = -1;
@@ -103,7 +103,7 @@ fn run_store_op(
     let value = rest.get(..value).ok_or_else(beyond)?;
     match op {
         GET => {
-            let Some(found) = on_store(number, |store| store.get(key))? else {
+            let Some(found) = with_store(number, |store| store.get(key))? else {
                 return Ok(NONE);
             };
             let Some(room) = scratch.get_mut(..found.len()) else {
@@ -112,8 +112,8 @@ fn run_store_op(
             room.copy_from_slice(&found);
             Ok(to_jint(found.len()))
         }
-        PUT => on_store(number, |store| store.put(key, value)).map(|_| 0),
-        _ => on_store(number, |store| store.delete(key)).map(|_| 0),
+        PUT => with_store(number, |store| store.put(key, value)).map(|_| 0),
+        _ => with_store(number, |store| store.delete(key)).map(|_| 0),
     }
 }
 
@@ -121,7 +121,7 @@ fn run_store_op(
 /// length, the key and the value.
 fn copy_scan_entries(number: u64, scratch: &mut [u8], pairs: usize) -> Result<jint, Failure> {
     let (mut end, mut count) = (0, 0);
-    let more = on_scan(number, |scan| {
+    let more = with_scan(number, |scan| {
         scan.for_each(|key, value| {
             let next = end + 8 + key.len() + value.len();
             if count == pairs || next > scratch.len() {

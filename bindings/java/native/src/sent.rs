@@ -116,7 +116,7 @@ fn to_get_options(options: &PutOptions) -> Result<GetOptions, Failure> {
             "the context, ttl and token options apply only to writes; remove them from this get",
         ));
     }
-    Ok(options.for_read())
+    Ok(options.to_read_options())
 }
 
 /// Reads a request's index and returns its ticket. The ticket stays, so that an interrupted wait can be repeated.

@@ -17,7 +17,7 @@ use crate::sent::{self, SentRequests};
 /// The write policies, in the order of the constants of `dev.kvorum.CacheSettings.Policy`.
 const POLICIES: [CacheWritePolicy; 2] = [CacheWritePolicy::Aside, CacheWritePolicy::Through];
 
-/// Performs an operation for which [`Op::is_of_services`] holds.
+/// Performs an operation for which [`Op::is_service_op`] holds.
 pub(crate) fn handle_service_op(
     op: Op,
     cluster: &mut Cluster,
@@ -43,14 +43,18 @@ pub(crate) fn handle_service_op(
         }
         Op::RegionReport => write_report(cluster.regions().report()?),
         _ => {
-            control(op, cluster, request)?;
+            control_service(op, cluster, request)?;
             Response::new()
         }
     })
 }
 
 /// Performs an operation that has no result.
-fn control(op: Op, cluster: &mut Cluster, request: &mut Request<'_>) -> Result<(), Failure> {
+fn control_service(
+    op: Op,
+    cluster: &mut Cluster,
+    request: &mut Request<'_>,
+) -> Result<(), Failure> {
     match op {
         Op::CacheCreate => cluster.cache().create(&read_cache(request)?)?,
         Op::CacheKill => cluster.cache().kill()?,
@@ -147,7 +151,7 @@ fn write_balancer(cluster: &mut Cluster) -> Result<Response, Failure> {
     Ok(response.put_list(nodes, |response, node| {
         response
             .put_str(&node.to_string())
-            .put_number(balancer.requests_to(node))
+            .put_number(balancer.request_count_for_node(node))
     }))
 }
 

@@ -46,13 +46,13 @@ thread_local! {
 
 /// Runs `work` on the open store with handle `number`. `work` must not call this function again, because the
 /// thread-local cache stays borrowed.
-pub(crate) fn on_store<T>(
+pub(crate) fn with_store<T>(
     number: u64,
     work: impl FnOnce(&LiveStore) -> kvorum::Result<T>,
 ) -> Result<T, Failure> {
     LAST.with_borrow_mut(|last| {
         if last.0 != number {
-            *last = (number, STORES.find(number)?);
+            *last = (number, STORES.find_by_handle(number)?);
         }
         let store = last.1.read().unwrap_or_else(PoisonError::into_inner);
         Ok(work(store.as_ref().ok_or(Error::Closed)?)?)
@@ -60,11 +60,11 @@ pub(crate) fn on_store<T>(
 }
 
 /// Locks the open scan with handle `number` and runs `work` on it.
-pub(crate) fn on_scan<T>(
+pub(crate) fn with_scan<T>(
     number: u64,
     work: impl FnOnce(&mut OpenScan) -> kvorum::Result<T>,
 ) -> Result<T, Failure> {
-    let scan = SCANS.find(number)?;
+    let scan = SCANS.find_by_handle(number)?;
     let mut scan = scan.lock().unwrap_or_else(PoisonError::into_inner);
     Ok(work(&mut scan)?)
 }
@@ -113,7 +113,7 @@ pub(crate) fn handle_store_op(op: Op, request: &mut Request<'_>) -> Result<Respo
     let number = request.read_handle()?;
     Ok(match op {
         Op::StoreClose => {
-            if let Ok(store) = STORES.find(number) {
+            if let Ok(store) = STORES.find_by_handle(number) {
                 let store = store.write().unwrap_or_else(PoisonError::into_inner).take();
                 STORES.close(number);
                 store.map_or(Ok(()), LiveStore::close)?;
@@ -125,10 +125,10 @@ pub(crate) fn handle_store_op(op: Op, request: &mut Request<'_>) -> Result<Respo
             let key = request.read_bytes("key", FIELD_BYTES_MAX)?;
             let value = match snapshot {
                 Some(snapshot) => {
-                    let snapshot = SNAPSHOTS.find(snapshot)?;
-                    on_store(number, |store| store.get_at(&snapshot, key))?
+                    let snapshot = SNAPSHOTS.find_by_handle(snapshot)?;
+                    with_store(number, |store| store.get_at(&snapshot, key))?
                 }
-                None => on_store(number, |store| store.get(key))?,
+                None => with_store(number, |store| store.get(key))?,
             };
             Response::new().put_option(value, |response, value| response.put_bytes(&value))
         }
@@ -137,28 +137,28 @@ pub(crate) fn handle_store_op(op: Op, request: &mut Request<'_>) -> Result<Respo
             let conditions = request.read_list(read_condition)?;
             let mut batch = WriteBatch::new();
             request.read_list(|request| read_change(request, &mut batch))?;
-            on_store(number, |store| {
+            with_store(number, |store| {
                 let durability = durability.unwrap_or(store.options().durability);
                 store.write_if(&conditions, &batch, durability)
             })?;
             Response::new()
         }
         Op::StoreSync => {
-            on_store(number, |store| store.sync())?;
+            with_store(number, |store| store.sync())?;
             Response::new()
         }
         Op::StoreStats => {
             let stats: Vec<(&str, u64)> =
-                on_store(number, |store| Ok(store.stats().named().collect()))?;
+                with_store(number, |store| Ok(store.stats().named().collect()))?;
             Response::new().put_list(stats, |response, (name, count)| {
                 response.put_str(name).put_number(count)
             })
         }
         Op::StoreLevels => {
-            Response::new().put_str(&on_store(number, |store| Ok(store.levels_text()))?)
+            Response::new().put_str(&with_store(number, |store| Ok(store.levels_text()))?)
         }
         Op::SnapshotOpen => {
-            let snapshot = on_store(number, |store| store.snapshot())?;
+            let snapshot = with_store(number, |store| store.snapshot())?;
             Response::new().put_number(SNAPSHOTS.open(snapshot))
         }
         Op::SnapshotClose => {
@@ -168,7 +168,7 @@ pub(crate) fn handle_store_op(op: Op, request: &mut Request<'_>) -> Result<Respo
         Op::ScanOpen => Response::new().put_number(open_scan(number, request)?),
         Op::ScanNext => {
             let mut pair = None;
-            on_scan(number, |scan| {
+            with_scan(number, |scan| {
                 scan.for_each(|key, value| {
                     let is_first = pair.is_none();
                     if is_first {
@@ -216,9 +216,9 @@ fn open_scan(number: u64, request: &mut Request<'_>) -> Result<u64, Failure> {
     let end = request.read_option(|request| request.read_bytes("end", FIELD_BYTES_MAX))?;
     let reverse = request.read_bool()?;
     let snapshot = snapshot
-        .map(|snapshot| SNAPSHOTS.find(snapshot))
+        .map(|snapshot| SNAPSHOTS.find_by_handle(snapshot))
         .transpose()?;
-    let range = on_store(number, |store| {
+    let range = with_store(number, |store| {
         let now = match &snapshot {
             None => Some(store.snapshot()?),
             Some(_) => None,

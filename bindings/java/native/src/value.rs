@@ -6,14 +6,14 @@ use kvorum::causal::{Actor, Dot, VersionVector};
 use kvorum::parts::PartValue;
 
 use crate::failure::Failure;
-use crate::parts::open_owners;
+use crate::parts::register_owners_handle;
 use crate::request::{FIELD_BYTES_SENT_MAX, Request, TEXT_BYTES_MAX};
 use crate::response::Response;
 
 /// The maximum nesting depth of lists.
 const DEPTH_MAX: u32 = 8;
 
-pub(crate) fn write(response: Response, value: &PartValue) -> Response {
+pub(crate) fn write_part_value(response: Response, value: &PartValue) -> Response {
     match value {
         PartValue::Nothing => response.put_enum(0),
         PartValue::Bool(truth) => response.put_enum(1).put_bool(*truth),
@@ -22,24 +22,29 @@ pub(crate) fn write(response: Response, value: &PartValue) -> Response {
         PartValue::Float(number) => response.put_enum(3).put_float(*number),
         PartValue::Text(text) | PartValue::Other(text) => response.put_enum(4).put_str(text),
         PartValue::Bytes(bytes) => response.put_enum(5).put_bytes(bytes),
-        PartValue::List(items) => response.put_enum(6).put_list(items, write),
+        PartValue::List(items) => response.put_enum(6).put_list(items, write_part_value),
         PartValue::Vector(vector) => write_vector(response.put_enum(7), vector),
-        PartValue::Owners(owners) => response.put_enum(8).put_number(open_owners(owners.clone())),
-        PartValue::Record(name, fields) => {
-            response.put_enum(9).put_str(name).put_list(fields, write)
-        }
+        PartValue::Owners(owners) => response
+            .put_enum(8)
+            .put_number(register_owners_handle(owners.clone())),
+        PartValue::Record(name, fields) => response
+            .put_enum(9)
+            .put_str(name)
+            .put_list(fields, write_part_value),
     }
 }
 
 pub(crate) fn write_all(values: &[PartValue]) -> Vec<u8> {
-    Response::new().put_list(values, write).into_fields()
+    Response::new()
+        .put_list(values, write_part_value)
+        .into_fields()
 }
 
-pub(crate) fn read(request: &mut Request<'_>) -> Result<PartValue, Failure> {
-    read_within(request, DEPTH_MAX)
+pub(crate) fn read_part_value(request: &mut Request<'_>) -> Result<PartValue, Failure> {
+    read_with_depth_limit(request, DEPTH_MAX)
 }
 
-fn read_within(request: &mut Request<'_>, depth: u32) -> Result<PartValue, Failure> {
+fn read_with_depth_limit(request: &mut Request<'_>, depth: u32) -> Result<PartValue, Failure> {
     let depth = depth.checked_sub(1).ok_or_else(|| {
         Failure::invalid(format!(
             "lists are nested more than {DEPTH_MAX} levels deep"
@@ -56,7 +61,7 @@ fn read_within(request: &mut Request<'_>, depth: u32) -> Result<PartValue, Failu
             let bytes = request.read_bytes("bytes", FIELD_BYTES_SENT_MAX)?;
             PartValue::Bytes(Bytes::copy_from_slice(bytes))
         }
-        6 => PartValue::List(request.read_list(|request| read_within(request, depth))?),
+        6 => PartValue::List(request.read_list(|request| read_with_depth_limit(request, depth))?),
         7 => PartValue::Vector(read_vector(request)?),
         _ => PartValue::Other(request.read_str("text", TEXT_BYTES_MAX)?.to_owned()),
     })

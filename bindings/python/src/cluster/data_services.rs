@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use kvorum::blocking::{FailedCheck, ServiceCheck, ServiceStatus, skipped_note};
+use kvorum::blocking::{FailedCheck, ServiceCheck, ServiceStatus, format_skipped_note};
 use pyo3::IntoPyObjectExt;
 use pyo3::prelude::*;
 
@@ -36,7 +36,7 @@ impl Cluster {
                 .services()
                 .check(check, within.unwrap_or_default())?;
             verdict.map_err(|it| Failure::Check(Box::new(FailedCheck::of(cluster, &it))))?;
-            Ok(skipped_note(&skipped))
+            Ok(format_skipped_note(&skipped))
         })?;
         log::warn(py, note.map(|note| format!("{name}: ok, but {note}")))
     }

@@ -73,7 +73,7 @@ impl Cluster {
     /// Raises CheckFailed if any step of the run violated one of Raft's safety properties, such as election safety or
     /// leader completeness. In the other modes, it passes and logs a warning that it was skipped.
     fn check_raft_safety(&self, py: Python<'_>) -> PyResult<()> {
-        self.check(py, "raft-safe", blocking::Cluster::raft_safety)
+        self.run_check(py, "raft-safe", blocking::Cluster::raft_safety)
     }
 
     /// Lists the acknowledged writes that the cluster has lost, oldest first. In primary mode, these are the writes

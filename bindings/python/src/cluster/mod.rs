@@ -169,7 +169,7 @@ impl Cluster {
     }
 
     /// Runs the check with this name, and logs what it skipped.
-    fn check(
+    fn run_check(
         &self,
         py: Python<'_>,
         name: &str,
@@ -198,7 +198,7 @@ impl Cluster {
         }));
     }
 
-    fn is_of_parent(&self) -> bool {
+    fn was_created_before_fork(&self) -> bool {
         self.generation != Generation::current()
     }
 }
@@ -210,7 +210,7 @@ impl Drop for Cluster {
             .get_mut()
             .unwrap_or_else(PoisonError::into_inner)
             .take();
-        if self.is_of_parent() {
+        if self.was_created_before_fork() {
             // This is a forked child. A thread that no longer exists may have been modifying the cluster, so leak the
             // cluster instead of dropping it.
             core::mem::forget(cluster);
@@ -337,13 +337,13 @@ impl Cluster {
     /// Raises CheckFailed unless all replicas of every key hold the same versions, no hints are pending, and every node
     /// that lost its disk has recovered its data.
     fn check_converged(&self, py: Python<'_>) -> PyResult<()> {
-        self.check(py, "converged", blocking::Cluster::check_converged)
+        self.run_check(py, "converged", blocking::Cluster::check_converged)
     }
 
     /// Raises CheckFailed unless every write acknowledged at a quorum is still stored, or was overwritten by a write
     /// that had seen it.
     fn check_no_lost_writes(&self, py: Python<'_>) -> PyResult<()> {
-        self.check(
+        self.run_check(
             py,
             "no-lost-writes",
             blocking::Cluster::check_no_lost_writes,
@@ -352,18 +352,18 @@ impl Cluster {
 
     /// Raises CheckFailed unless the history of every key that holds plain values is linearizable.
     fn check_linearizable(&self, py: Python<'_>) -> PyResult<()> {
-        self.check(py, "linearizable", blocking::Cluster::check_linearizable)
+        self.run_check(py, "linearizable", blocking::Cluster::check_linearizable)
     }
 
     /// Raises CheckFailed if an overwritten value reappeared, or if a strict quorum read missed a write that was
     /// acknowledged before the read began.
     fn check_causal(&self, py: Python<'_>) -> PyResult<()> {
-        self.check(py, "causal", blocking::Cluster::check_causal)
+        self.run_check(py, "causal", blocking::Cluster::check_causal)
     }
 
     /// Raises CheckFailed if a deleted value reappeared.
     fn check_no_resurrection(&self, py: Python<'_>) -> PyResult<()> {
-        self.check(
+        self.run_check(
             py,
             "no-resurrection",
             blocking::Cluster::check_no_resurrection,
@@ -379,7 +379,7 @@ impl Cluster {
 
     /// Raises CheckFailed if two nodes ever had different topologies for the same epoch.
     fn check_topology(&self, py: Python<'_>) -> PyResult<()> {
-        self.check(py, "topology", blocking::Cluster::check_topology)
+        self.run_check(py, "topology", blocking::Cluster::check_topology)
     }
 
     /// The names of the nodes, starting with "n1".
@@ -477,12 +477,12 @@ impl Cluster {
     /// Whether the cluster is closed.
     #[getter]
     fn closed(&self, py: Python<'_>) -> bool {
-        self.is_of_parent() || py.detach(|| self.lock().is_none())
+        self.was_created_before_fork() || py.detach(|| self.lock().is_none())
     }
 
     /// Shuts the cluster down. Later operations on it raise Closed. Closing it again has no effect.
     fn close(&self, py: Python<'_>) {
-        if !self.is_of_parent() {
+        if !self.was_created_before_fork() {
             // Stop any call that is running on another thread, so that it releases the lock.
             self.stop.stop();
             py.detach(|| {

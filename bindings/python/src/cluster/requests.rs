@@ -213,7 +213,7 @@ impl Cluster {
                 );
                 (
                     cluster.with_cluster(py, |cluster| {
-                        Ok(cluster.start_put(key, value, &options.resolve(cluster)?)?)
+                        Ok(cluster.start_put(key, value, &options.to_engine_options(cluster)?)?)
                     })?,
                     ResultKind::Context,
                 )
@@ -223,7 +223,7 @@ impl Cluster {
                 let options = options::parse_write_options("delete", options)?;
                 (
                     cluster.with_cluster(py, |cluster| {
-                        Ok(cluster.start_delete(key, &options.resolve(cluster)?)?)
+                        Ok(cluster.start_delete(key, &options.to_engine_options(cluster)?)?)
                     })?,
                     ResultKind::Context,
                 )
@@ -241,7 +241,12 @@ impl Cluster {
                 };
                 let (conditions, options) = options::parse_cas_options(verb, options)?;
                 let sent = cluster.with_cluster(py, |cluster| {
-                    Ok(cluster.start_cas(key, &conditions, edit, &options.resolve(cluster)?)?)
+                    Ok(cluster.start_cas(
+                        key,
+                        &conditions,
+                        edit,
+                        &options.to_engine_options(cluster)?,
+                    )?)
                 })?;
                 (sent, ResultKind::Change)
             }
@@ -251,15 +256,14 @@ impl Cluster {
                     false => extract_i64("by", &unpack_arguments::<1>(verb, words)?[0])?,
                 };
                 let (conditions, options) = options::sum("incr", options)?;
-                let sent =
-                    cluster.with_cluster(py, |cluster| {
-                        Ok(cluster.start_increment(
-                            key,
-                            by,
-                            &conditions,
-                            &options.resolve(cluster)?,
-                        )?)
-                    })?;
+                let sent = cluster.with_cluster(py, |cluster| {
+                    Ok(cluster.start_increment(
+                        key,
+                        by,
+                        &conditions,
+                        &options.to_engine_options(cluster)?,
+                    )?)
+                })?;
                 (sent, ResultKind::Change)
             }
             "add" => (

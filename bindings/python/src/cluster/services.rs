@@ -18,7 +18,7 @@ use crate::convert::{
     extract_bool, extract_bytes, extract_choice, extract_duration, extract_ttl, extract_unsigned,
     float, node_names, parse_name,
 };
-use crate::options::{self, Keywords, for_each_keyword, unexpected_keyword};
+use crate::options::{self, Keywords, for_each_keyword, unexpected_keyword_error};
 use crate::read::Read;
 
 const POLICIES: [(&str, CacheWritePolicy); 2] = [
@@ -31,7 +31,10 @@ pub(super) fn to_seconds(time: Mono) -> f64 {
 }
 
 /// Returns a handle of the named class in `kvorum.services`.
-fn service_handle<'py>(cluster: &Bound<'py, Cluster>, class: &str) -> PyResult<Bound<'py, PyAny>> {
+fn python_service_handle<'py>(
+    cluster: &Bound<'py, Cluster>,
+    class: &str,
+) -> PyResult<Bound<'py, PyAny>> {
     let module = cluster.py().import("kvorum.services")?;
     module.getattr(class)?.call1((cluster,))
 }
@@ -41,31 +44,31 @@ impl Cluster {
     /// The cache in front of the cluster. Add one with ``cache.create()``, and read through it with ``cache.get()``.
     #[getter]
     fn cache<'py>(slf: &Bound<'py, Self>) -> PyResult<Bound<'py, PyAny>> {
-        service_handle(slf, "CacheHandle")
+        python_service_handle(slf, "CacheHandle")
     }
 
     /// The load balancer in front of the cluster. Add one with ``balancer.create()``.
     #[getter]
     fn balancer<'py>(slf: &Bound<'py, Self>) -> PyResult<Bound<'py, PyAny>> {
-        service_handle(slf, "BalancerHandle")
+        python_service_handle(slf, "BalancerHandle")
     }
 
     /// The metadata service, which gives clients the partition map. Add one with ``metadata.create()``.
     #[getter]
     fn metadata<'py>(slf: &Bound<'py, Self>) -> PyResult<Bound<'py, PyAny>> {
-        service_handle(slf, "MetadataHandle")
+        python_service_handle(slf, "MetadataHandle")
     }
 
     /// The clients' timeouts, retries and hedged reads. Set them with ``clients.configure()``.
     #[getter]
     fn clients<'py>(slf: &Bound<'py, Self>) -> PyResult<Bound<'py, PyAny>> {
-        service_handle(slf, "ClientsHandle")
+        python_service_handle(slf, "ClientsHandle")
     }
 
     /// The regions of a cluster that was created with ``regions=2`` or more.
     #[getter]
     fn regions<'py>(slf: &Bound<'py, Self>) -> PyResult<Bound<'py, PyAny>> {
-        service_handle(slf, "RegionsHandle")
+        python_service_handle(slf, "RegionsHandle")
     }
 
     fn _create_cache(&self, py: Python<'_>, keywords: Keywords<'_, '_>) -> PyResult<()> {
@@ -79,7 +82,7 @@ impl Cluster {
                 "leases" => settings.leases = extract_bool(name, value)?,
                 "coalesce" => settings.coalesce = extract_bool(name, value)?,
                 "filldelay" => settings.fill_delay = extract_duration(name, value)?,
-                _ => return Err(unexpected_keyword("cache.create", name)),
+                _ => return Err(unexpected_keyword_error("cache.create", name)),
             }
             Ok(())
         })?;
@@ -117,7 +120,7 @@ impl Cluster {
                 "budget" => settings.budget = Some(float(name, value)?),
                 "hedge" => settings.hedge = Some(extract_duration(name, value)?),
                 "idempotent" => settings.idempotent = extract_bool(name, value)?,
-                _ => return Err(unexpected_keyword("clients.configure", name)),
+                _ => return Err(unexpected_keyword_error("clients.configure", name)),
             }
             Ok(())
         })?;
@@ -208,7 +211,8 @@ impl Cluster {
             let balancer = handle.state()?;
             let nodes = members.iter().map(|member| member.node);
             let dropped = nodes.clone().filter(|node| !balancer.is_healthy(*node));
-            let requests = nodes.map(|node| (node.to_string(), balancer.requests_to(node)));
+            let requests =
+                nodes.map(|node| (node.to_string(), balancer.request_count_for_node(node)));
             Ok((
                 balancer.is_up(),
                 node_names(&dropped.collect::<Vec<_>>()),

@@ -44,7 +44,7 @@ pub struct PyStore {
 impl PyStore {
     /// Runs `work` on the store without releasing the GIL. Use this for short operations that rarely wait for the disk,
     /// where releasing the GIL would cost more than the operation.
-    fn read<T>(&self, work: impl FnOnce(&storage::Store) -> Result<T>) -> PyResult<T> {
+    fn with_store<T>(&self, work: impl FnOnce(&storage::Store) -> Result<T>) -> PyResult<T> {
         let store = self.store.read().unwrap_or_else(PoisonError::into_inner);
         let store = store
             .as_ref()
@@ -53,7 +53,7 @@ impl PyStore {
         Ok(work(store).map_err(Failure::Engine)?)
     }
 
-    fn write<T: Send>(
+    fn with_store_without_gil<T: Send>(
         &self,
         py: Python<'_>,
         work: impl FnOnce(&storage::Store) -> Result<T> + Send,
@@ -64,16 +64,16 @@ impl PyStore {
         })
     }
 
-    fn durability(&self, given: Option<&Bound<'_, PyAny>>) -> PyResult<Durability> {
+    fn extract_durability(&self, given: Option<&Bound<'_, PyAny>>) -> PyResult<Durability> {
         match given {
             Some(given) => extract_choice("durability", given, &DURABILITIES),
-            None => self.read(|store| Ok(store.options().durability)),
+            None => self.with_store(|store| Ok(store.options().durability)),
         }
     }
 }
 
 /// Converts an optional TTL to an expiry time in milliseconds on the system clock.
-fn deadline(ttl: Option<&Bound<'_, PyAny>>) -> PyResult<Option<u64>> {
+fn ttl_to_deadline_ms(ttl: Option<&Bound<'_, PyAny>>) -> PyResult<Option<u64>> {
     let Some(ttl) = ttl else {
         return Ok(None);
     };
@@ -122,7 +122,7 @@ impl PyStore {
         py: Python<'py>,
         key: &Bound<'py, PyAny>,
     ) -> PyResult<Option<Bound<'py, PyBytes>>> {
-        let value = self.read(|store| store.get(key_bytes(key)?))?;
+        let value = self.with_store(|store| store.get(extract_key_bytes(key)?))?;
         Ok(value.map(|value| PyBytes::new(py, &value)))
     }
 
@@ -137,13 +137,16 @@ impl PyStore {
         durability: Option<&Bound<'_, PyAny>>,
     ) -> PyResult<()> {
         let (key, value) = (extract_bytes("key", key)?, extract_bytes("value", value)?);
-        let (until, durability) = (deadline(ttl)?, self.durability(durability)?);
+        let (until, durability) = (
+            ttl_to_deadline_ms(ttl)?,
+            self.extract_durability(durability)?,
+        );
         let mut batch = WriteBatch::with_capacity(key.len() + value.len() + 24);
         put(&mut batch, key, value, until);
         if durability == Durability::Memory {
-            return self.read(|store| store.write(&batch, durability).map(drop));
+            return self.with_store(|store| store.write(&batch, durability).map(drop));
         }
-        self.write(py, |store| store.write(&batch, durability).map(drop))
+        self.with_store_without_gil(py, |store| store.write(&batch, durability).map(drop))
     }
 
     /// Deletes a key. It is not an error if the key does not exist.
@@ -154,8 +157,11 @@ impl PyStore {
         key: &Bound<'_, PyAny>,
         durability: Option<&Bound<'_, PyAny>>,
     ) -> PyResult<()> {
-        let (key, durability) = (extract_bytes("key", key)?, self.durability(durability)?);
-        self.write(py, |store| store.delete_with(key, durability).map(drop))
+        let (key, durability) = (
+            extract_bytes("key", key)?,
+            self.extract_durability(durability)?,
+        );
+        self.with_store_without_gil(py, |store| store.delete_with(key, durability).map(drop))
     }
 
     /// Writes several keys atomically. ``changes`` maps each key to its new value, or to None to delete the key.
@@ -172,7 +178,10 @@ impl PyStore {
         ttl: Option<&Bound<'_, PyAny>>,
         durability: Option<&Bound<'_, PyAny>>,
     ) -> PyResult<()> {
-        let (until, durability) = (deadline(ttl)?, self.durability(durability)?);
+        let (until, durability) = (
+            ttl_to_deadline_ms(ttl)?,
+            self.extract_durability(durability)?,
+        );
         let mut batch = WriteBatch::new();
         for (key, value) in &changes {
             match value {
@@ -188,7 +197,7 @@ impl PyStore {
                 None => Condition::Absent(key.0),
             });
         let conditions: Vec<Condition> = conditions.collect();
-        self.write(py, |store| {
+        self.with_store_without_gil(py, |store| {
             store.write_if(&conditions, &batch, durability).map(drop)
         })
     }
@@ -205,13 +214,13 @@ impl PyStore {
         reverse: Option<&Bound<'_, PyAny>>,
     ) -> PyResult<PyScan> {
         let bounds = ScanBounds::new(start, end, prefix, reverse)?;
-        self.read(|store| bounds.open(store, None))
+        self.with_store(|store| bounds.open(store, None))
     }
 
     /// Returns a point-in-time snapshot of the store, which does not see later writes. The space used by the snapshot's
     /// data is not reclaimed until the snapshot is closed.
     fn snapshot(slf: &Bound<'_, Self>) -> PyResult<StoreSnapshot> {
-        let snapshot = slf.get().read(storage::Store::snapshot)?;
+        let snapshot = slf.get().with_store(storage::Store::snapshot)?;
         Ok(StoreSnapshot {
             store: slf.clone().unbind(),
             snapshot: Mutex::new(Some(Arc::new(snapshot))),
@@ -220,18 +229,18 @@ impl PyStore {
 
     /// Fsyncs all writes so far, so that they survive a power failure.
     fn sync(&self, py: Python<'_>) -> PyResult<()> {
-        self.write(py, storage::Store::sync)
+        self.with_store_without_gil(py, storage::Store::sync)
     }
 
     /// Returns the store's current sizes and its counters since it was opened: runs, table_bytes, flushes, cache_hits,
     /// ...
     fn stats(&self) -> PyResult<BTreeMap<&'static str, u64>> {
-        self.read(|store| Ok(store.stats().named().collect()))
+        self.with_store(|store| Ok(store.stats().named().collect()))
     }
 
     /// Returns a text summary of the LSM tree: the sorted runs, SSTables and bytes in each level.
     fn levels(&self) -> PyResult<String> {
-        self.read(|store| Ok(store.levels_text()))
+        self.with_store(|store| Ok(store.levels_text()))
     }
 
     /// Whether the store is closed.
@@ -254,7 +263,7 @@ impl PyStore {
     }
 
     fn __enter__(slf: Bound<'_, Self>) -> PyResult<Bound<'_, Self>> {
-        slf.get().read(|_| Ok(()))?;
+        slf.get().with_store(|_| Ok(()))?;
         Ok(slf)
     }
 
@@ -297,7 +306,7 @@ impl PyStore {
 
 /// Extracts a key's bytes, reporting a bad argument as an engine error. This is for use inside store closures, which
 /// cannot return Python errors.
-fn key_bytes<'a>(key: &'a Bound<'_, PyAny>) -> Result<&'a [u8]> {
+fn extract_key_bytes<'a>(key: &'a Bound<'_, PyAny>) -> Result<&'a [u8]> {
     extract_bytes("key", key).map_err(|error| Error::invalid(error.value(key.py()).to_string()))
 }
 
@@ -422,7 +431,7 @@ impl StoreSnapshot {
         let value = self
             .store
             .get()
-            .read(|store| store.get_at(&snapshot, key))?;
+            .with_store(|store| store.get_at(&snapshot, key))?;
         Ok(value.map(|value| PyBytes::new(py, &value)))
     }
 
@@ -438,7 +447,7 @@ impl StoreSnapshot {
         let bounds = ScanBounds::new(start, end, prefix, reverse)?;
         let snapshot = self.snapshot()?;
         let store = self.store.get();
-        store.read(|store| bounds.open(store, Some(&snapshot)))
+        store.with_store(|store| bounds.open(store, Some(&snapshot)))
     }
 
     /// Releases the snapshot, so that the store can reclaim the old versions that it kept alive.

@@ -29,14 +29,14 @@ const OTHER_REQUESTS: [&str; 8] = [
     "get", "mget", "delete", "cas", "start", "lease", "load", "traffic",
 ];
 
-fn verb(step: &Step) -> &str {
+fn step_verb(step: &Step) -> &str {
     step.source.split(' ').next().unwrap_or_default()
 }
 
 /// Returns how many of one cluster's steps are its setup. `steps` ends before the line that the lab asks about.
-fn setup_length(steps: &[Step]) -> usize {
+fn count_setup_steps(steps: &[Step]) -> usize {
     let (mut has_fault, mut has_write) = (false, false);
-    let is_setup = |step: &&Step| match verb(step) {
+    let is_setup = |step: &&Step| match step_verb(step) {
         "run" => !has_fault,
         fault if FAULTS.contains(&fault) => {
             has_fault = true;
@@ -51,15 +51,18 @@ fn setup_length(steps: &[Step]) -> usize {
 }
 
 /// Returns the opening of a lab, or `None` if its script has nothing to draw.
-pub(super) fn opening_scene(script: &str, steps: &[Step], ask: Option<&str>) -> Option<Value> {
+pub(super) fn opening_animation(script: &str, steps: &[Step], ask: Option<&str>) -> Option<Value> {
     let focus = focused_step_index(steps, ask.unwrap_or_default())?;
-    let first = steps[..=focus].iter().rposition(|it| verb(it) == "cluster");
+    let first = steps[..=focus]
+        .iter()
+        .rposition(|it| step_verb(it) == "cluster");
     let first = first.unwrap_or(0);
     let own = &steps[first..=focus];
-    let action = &own[setup_length(&own[..own.len() - 1])];
+    let action = &own[count_setup_steps(&own[..own.len() - 1])];
 
     // The nodes are drawn in the order of the first key's replicas, so the run has to reach the first request.
-    let is_request = |it: &&Step| WRITES.contains(&verb(it)) || OTHER_REQUESTS.contains(&verb(it));
+    let is_request =
+        |it: &&Step| WRITES.contains(&step_verb(it)) || OTHER_REQUESTS.contains(&step_verb(it));
     let request_line = own.iter().find(is_request).map_or(0, |it| it.line);
     let source = &steps[focus].source;
     let may_show_placement = source.starts_with("plan ")
@@ -83,7 +86,7 @@ pub(super) fn opening_scene(script: &str, steps: &[Step], ask: Option<&str>) -> 
         && scene["leaders"].is_null()
         && steps[first..]
             .iter()
-            .any(|it| matches!(verb(it), "kill" | "disk"));
+            .any(|it| matches!(step_verb(it), "kill" | "disk"));
     keep_state_before(&mut scene, action.line, is_storage)?;
     let subject = if is_storage { "storage" } else { "cluster" };
     Some(json!({ "subject": subject, "line": action.line, "scene": scene }))
@@ -136,7 +139,7 @@ mod tests {
 
     fn opening(script: &str) -> Value {
         let steps = run("lab.kv", script, &RunOptions::default()).unwrap().steps;
-        super::opening_scene(script, &steps, Some("asked")).unwrap()
+        super::opening_animation(script, &steps, Some("asked")).unwrap()
     }
 
     #[test]

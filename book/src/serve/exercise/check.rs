@@ -20,7 +20,7 @@ use kvorum_study::exercise::{PageCheck, PageTask};
 use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
-use super::{Exercises, Wanted, read_draft, unavailable_error};
+use super::{Exercises, RequestedTask, read_draft, unavailable_error};
 use crate::serve::live::{Refusal, StopOnDrop, http_error, json_response, parse_json_body};
 
 /// How long a request waits for the previous one to finish, which may have just been canceled.
@@ -31,7 +31,7 @@ const CHECK_WAIT: Duration = Duration::from_secs(180);
 
 /// Runs the learner's programs, one at a time.
 #[derive(Debug)]
-pub(super) struct Bench {
+pub(super) struct SolutionRunner {
     room: Arc<Semaphore>,
     /// The harness process for the most recently used language.
     harness: Mutex<Option<Arc<Mutex<Harness>>>>,
@@ -39,7 +39,7 @@ pub(super) struct Bench {
     doing: Mutex<(usize, String)>,
 }
 
-impl Default for Bench {
+impl Default for SolutionRunner {
     fn default() -> Self {
         Self {
             room: Arc::new(Semaphore::new(1)),
@@ -53,7 +53,7 @@ fn lock_ignoring_poison<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-impl Bench {
+impl SolutionRunner {
     /// Runs `handler` with the harness process for `language`. Setting `stop` cancels it.
     fn with_harness<T>(
         &self,
@@ -107,21 +107,28 @@ impl Bench {
 impl Exercises {
     /// Reports the progress of the running check.
     pub(super) fn report_progress(&self, _: &Value) -> Result<Value, Refusal> {
-        let (hold, test) = &*lock_ignoring_poison(&self.bench.doing);
+        let (hold, test) = &*lock_ignoring_poison(&self.runner.doing);
         Ok(json!({ "hold": hold, "test": test }))
     }
 
     /// Runs the playground's file.
-    pub(super) fn run_playground(&self, wanted: &Wanted, stop: Stop) -> Result<Value, Refusal> {
+    pub(super) fn run_playground(
+        &self,
+        wanted: &RequestedTask,
+        stop: Stop,
+    ) -> Result<Value, Refusal> {
         if !matches!(wanted.task, PageTask::Playground) {
             let wanted = "only the playground can be run; use Check for an exercise";
             return Err(http_error(StatusCode::NOT_FOUND, wanted));
         }
         let workshop = self.open_workspace(wanted)?;
-        let (language, file) = (wanted.language(&workshop), wanted.file_path(&workshop));
+        let (language, file) = (
+            wanted.language_or_default(&workshop),
+            wanted.file_path(&workshop),
+        );
         let library = workshop.library();
         let ran = self
-            .bench
+            .runner
             .with_harness(language, &workshop.kept(), stop, |harness| {
                 lock_ignoring_poison(harness).run(&file, library.as_deref())
             });
@@ -135,14 +142,21 @@ impl Exercises {
     }
 
     /// Checks the learner's file as it is saved on disk, and records the result.
-    pub(super) fn check_solution(&self, wanted: &Wanted, stop: Stop) -> Result<Value, Refusal> {
+    pub(super) fn check_solution(
+        &self,
+        wanted: &RequestedTask,
+        stop: Stop,
+    ) -> Result<Value, Refusal> {
         let exercise = match wanted.task {
             PageTask::Exercise(exercise) => exercise,
             PageTask::Hunt(hunt) => return self.check_hunt(wanted, hunt, &stop),
             PageTask::Playground => return Err(PageTask::not_graded().into()),
         };
         let (sheet, cache) = self.with_folder_lock(wanted, |workshop| {
-            let (language, file) = (wanted.language(workshop), wanted.file_path(workshop));
+            let (language, file) = (
+                wanted.language_or_default(workshop),
+                wanted.file_path(workshop),
+            );
             workshop.settings.language = language;
             workshop.settings.exercise = Some(exercise.card.id.clone());
             workshop.keep().map_err(unavailable_error)?;
@@ -156,7 +170,7 @@ impl Exercises {
             Ok((sheet, workshop.kept()))
         })?;
         let checked = self
-            .bench
+            .runner
             .check_solution(&sheet, &cache, stop)
             .map_err(unavailable_error)?;
         self.with_folder_lock(wanted, |workshop| {
@@ -181,8 +195,13 @@ impl Exercises {
         })
     }
 
-    fn check_hunt(&self, wanted: &Wanted, hunt: &Hunt, stop: &Stop) -> Result<Value, Refusal> {
-        *lock_ignoring_poison(&self.bench.doing) = (0, String::new());
+    fn check_hunt(
+        &self,
+        wanted: &RequestedTask,
+        hunt: &Hunt,
+        stop: &Stop,
+    ) -> Result<Value, Refusal> {
+        *lock_ignoring_poison(&self.runner.doing) = (0, String::new());
         let script = read_draft(&wanted.file_path(&self.open_workspace(wanted)?))?.text;
         let check = PageCheck::for_hunt(hunt, &script, stop, SystemClock.now_ms());
         if stop.is_stopped() {
@@ -214,7 +233,7 @@ pub(super) fn post_route<S: Clone + Send + Sync + 'static>(
     routing::post(answer).with_state(Arc::clone(exercises))
 }
 
-type Handler = fn(&Exercises, &Wanted, Stop) -> Result<Value, Refusal>;
+type Handler = fn(&Exercises, &RequestedTask, Stop) -> Result<Value, Refusal>;
 
 async fn run_exclusively(
     exercises: Arc<Exercises>,
@@ -222,8 +241,8 @@ async fn run_exclusively(
     bytes: Bytes,
     handler: Handler,
 ) -> Result<Response, Refusal> {
-    let wanted = Wanted::from_request(&parse_json_body(&headers, &bytes)?)?;
-    let turn = Arc::clone(&exercises.bench.room).acquire_owned();
+    let wanted = RequestedTask::from_request(&parse_json_body(&headers, &bytes)?)?;
+    let turn = Arc::clone(&exercises.runner.room).acquire_owned();
     let Ok(Ok(room)) = tokio::time::timeout(TURN_WAIT, turn).await else {
         return Err(http_error(
             StatusCode::TOO_MANY_REQUESTS,

@@ -84,7 +84,7 @@ fn draft_text(sent: &Value) -> Result<&str, Declined> {
     }
 }
 
-fn harness_for(exercise: &Exercise) -> Result<Arc<Mutex<Harness>>, Declined> {
+fn exercise_harness(exercise: &Exercise) -> Result<Arc<Mutex<Harness>>, Declined> {
     match exercise.needs_threads() {
         true => Err(Declined::impossible(
             "This exercise uses real threads, so it needs kvorum learn.",
@@ -106,7 +106,7 @@ fn check_solution(
         }
         PageTask::Playground => return Err(PageTask::not_graded()),
     };
-    let harness = harness_for(exercise)?;
+    let harness = exercise_harness(exercise)?;
     let checked = check_text(exercise, &harness, text, seed, &mut notify_test_started);
     let checked = checked.map_err(Declined::impossible)?;
     let is_starter = text == exercise.starter(Language::Python);
@@ -141,7 +141,7 @@ fn lint_exercise(task: PageTask, sent: &Value) -> Result<Value, Declined> {
         let chosen = sent["mutant"].as_u64();
         chosen.is_none_or(|chosen| chosen % count == index as u64)
     };
-    let report = lint_embedded(exercise, &harness_for(exercise)?, &is_chosen);
+    let report = lint_embedded(exercise, &exercise_harness(exercise)?, &is_chosen);
     let report = report.map_err(Declined::impossible)?;
     let caught: usize = report.caught.values().sum();
     Ok(json!({ "findings": report.findings, "mutants": report.mutants, "caught": caught }))

@@ -40,7 +40,7 @@ pub(super) fn practice_href(lesson: u8) -> String {
 }
 
 /// Returns `block` with the `href` of the page that starts it.
-pub(super) fn linked_block(context: &StudyContext<'_>, block: &StudyBlock) -> Value {
+pub(super) fn block_json_with_href(context: &StudyContext<'_>, block: &StudyBlock) -> Value {
     let count = block.count;
     let filter = block
         .lesson

@@ -12,7 +12,7 @@ use kvorum_quiz::{plans_coding_round, plans_staff_level, set_coding_round, set_s
 use kvorum_stage::{Declined, read};
 use serde_json::{Value, json};
 
-use super::links::{lesson_link, linked_block, practice_href, with_section_link};
+use super::links::{block_json_with_href, lesson_link, practice_href, with_section_link};
 use super::{StudyContext, store_error, validate_lesson};
 
 /// The interview time that is saved when there is no date. Plans are append-only, and a date in the past is ignored.
@@ -96,10 +96,10 @@ fn compute_plan_and_progress(
         "staff_level": plans_staff_level(store).map_err(store_error)?,
         "interview": interview,
         "past_interview": daily.past_interview_ms.map(day_text),
-        "blocks": Vec::from_iter(tasks.iter().map(|block| linked_block(context, block))),
+        "blocks": Vec::from_iter(tasks.iter().map(|block| block_json_with_href(context, block))),
         "ahead": plan.ahead,
         "is_day_done": tasks.iter().all(|task| task.is_done),
-        "next": linked_block(context, &plan.next_block()),
+        "next": block_json_with_href(context, &plan.next_block()),
         "finished": finished,
         "lessons": Vec::from_iter(lessons),
     });
@@ -202,7 +202,7 @@ pub(super) fn set_plan(context: &StudyContext<'_>, sent: &Value) -> Result<Value
     summary_json(context)
 }
 
-pub(super) fn mark_read(context: &StudyContext<'_>, sent: &Value) -> Result<Value, Declined> {
+pub(super) fn mark_as_read(context: &StudyContext<'_>, sent: &Value) -> Result<Value, Declined> {
     let (store, now_ms) = (context.store, context.now_ms);
     let task: Option<String> = read(&sent["task"])?;
     let marked = match (task.as_deref(), validate_lesson(sent["lesson"].as_u64())?) {

@@ -191,7 +191,7 @@ pub(super) fn grade_answer(
         exam: question.is_exam,
     };
     let Some(line) = &request.answer else {
-        let attempt = kvorum_quiz::concede(context.store, &asked, &circumstances)?;
+        let attempt = kvorum_quiz::save_dont_know_answer(context.store, &asked, &circumstances)?;
         return Ok(json!({ "attempt": attempt, "right": false }));
     };
     let input = asked.parse(line).map_err(Declined::impossible)?;

@@ -140,15 +140,15 @@ impl<'t> Keyboard<'t> {
 
     /// Waits up to `timeout` for the next event, and handles Ctrl-Z.
     fn next_event_within(&mut self, timeout: Duration) -> io::Result<Option<KeyboardEvent>> {
-        let event = self.poll(timeout)?;
+        let event = self.poll_key_event(timeout)?;
         #[cfg(unix)]
         if event == Some(KeyboardEvent::Key(Key::Suspend)) {
-            self.suspend()?;
+            self.suspend_process()?;
         }
         Ok(event)
     }
 
-    fn poll(&mut self, timeout: Duration) -> io::Result<Option<KeyboardEvent>> {
+    fn poll_key_event(&mut self, timeout: Duration) -> io::Result<Option<KeyboardEvent>> {
         if let Some(event) = self.pending.take() {
             return Ok(Some(event));
         }
@@ -178,7 +178,7 @@ impl<'t> Keyboard<'t> {
 
     /// Stops the process and hands the terminal to the shell. After `fg`, the prompt is shown again.
     #[cfg(unix)]
-    fn suspend(&mut self) -> io::Result<()> {
+    fn suspend_process(&mut self) -> io::Result<()> {
         use nix::sys::signal::{Signal, raise};
 
         self.outside_raw_mode(&mut || Ok(raise(Signal::SIGTSTP)?))?;
@@ -271,7 +271,7 @@ impl kvorum_quiz::Terminal for Keyboard<'_> {
     }
 
     fn forget_typed(&mut self) -> io::Result<()> {
-        while let Some(event) = self.poll(Duration::ZERO)? {
+        while let Some(event) = self.poll_key_event(Duration::ZERO)? {
             // A request to exit is never discarded.
             if matches!(
                 event,
@@ -282,7 +282,7 @@ impl kvorum_quiz::Terminal for Keyboard<'_> {
             }
         }
         if std::mem::take(&mut self.was_key) {
-            let event = self.poll(ENTER_WAIT)?;
+            let event = self.poll_key_event(ENTER_WAIT)?;
             self.pending = event.filter(|event| *event != KeyboardEvent::Key(Key::Enter));
         }
         Ok(())

@@ -30,7 +30,7 @@ impl Completer for ScenarioCompleter {
         pos: usize,
         _context: &Context<'_>,
     ) -> rustyline::Result<(usize, Vec<String>)> {
-        Ok(self.candidates(&line[..pos]))
+        Ok(self.completion_candidates(&line[..pos]))
     }
 }
 
@@ -44,7 +44,7 @@ impl Helper for ScenarioCompleter {}
 impl ScenarioCompleter {
     /// Returns the byte offset where the last word of `typed` starts, and the possible completions of that word.
     #[must_use]
-    pub fn candidates(&self, typed: &str) -> (usize, Vec<String>) {
+    pub fn completion_candidates(&self, typed: &str) -> (usize, Vec<String>) {
         let start = typed.rfind(char::is_whitespace).map_or(0, |at| {
             at + typed[at..].chars().next().map_or(0, char::len_utf8)
         });
@@ -117,7 +117,10 @@ impl ScenarioCompleter {
         }
         if let Some(words) = service_completions(verb, before) {
             let is_given = |word: &str| {
-                word.ends_with('=') && current_item(before).iter().any(|it| it.starts_with(word))
+                word.ends_with('=')
+                    && current_transaction_item(before)
+                        .iter()
+                        .any(|it| it.starts_with(word))
             };
             return words
                 .iter()
@@ -170,7 +173,7 @@ fn service_completions(verb: &Verb, before: &[&str]) -> Option<&'static [&'stati
         "blob",
         "migration",
     ];
-    Some(match (verb.name, current_item(before)) {
+    Some(match (verb.name, current_transaction_item(before)) {
         (name, _) if !WITH_SUBCOMMANDS.contains(&name) => return None,
         ("coordinator", []) => &["kill", "restart", "recovery=", "takeover="],
         (_, []) => verb.words,
@@ -190,7 +193,7 @@ fn service_completions(verb: &Verb, before: &[&str]) -> Option<&'static [&'stati
 }
 
 /// Returns the words after the last comma, which separates the items of a transaction.
-fn current_item<'a, 'b>(words: &'a [&'b str]) -> &'a [&'b str] {
+fn current_transaction_item<'a, 'b>(words: &'a [&'b str]) -> &'a [&'b str] {
     words
         .rsplit(|word| word.ends_with(','))
         .next()
@@ -275,7 +278,7 @@ mod tests {
             nodes,
             has_leaders: true,
         }
-        .candidates(typed)
+        .completion_candidates(typed)
         .1
     }
 
@@ -305,7 +308,7 @@ mod tests {
 
     #[test]
     fn settings_and_clauses_are_suggested_after_required_arguments() {
-        let (start, found) = ScenarioCompleter::default().candidates("get cart rea");
+        let (start, found) = ScenarioCompleter::default().completion_candidates("get cart rea");
         assert_eq!(start, 9);
         assert_eq!(found, ["read="]);
         assert!(candidates("put cart ").is_empty());
@@ -388,9 +391,9 @@ mod tests {
             nodes: vec!["n1".to_owned(), "old".to_owned()],
             has_leaders: false,
         };
-        assert!(leaderless.candidates("kill l").1.is_empty());
+        assert!(leaderless.completion_candidates("kill l").1.is_empty());
         assert_eq!(
-            leaderless.candidates("kill o").1,
+            leaderless.completion_candidates("kill o").1,
             ["old ", "owner(", "other("]
         );
     }
@@ -422,6 +425,9 @@ mod tests {
     #[test]
     fn multibyte_whitespace_does_not_split_a_character() {
         let typed = "get\u{3000}ca";
-        assert_eq!(ScenarioCompleter::default().candidates(typed).0, 6);
+        assert_eq!(
+            ScenarioCompleter::default().completion_candidates(typed).0,
+            6
+        );
     }
 }

@@ -42,7 +42,7 @@ pub fn help_topic(word: &str) -> &str {
 
 /// Returns whether `arguments` start with a node name. That makes `split` an alias of `partition`, and not the verb that
 /// splits a key's partition.
-fn lists_nodes(arguments: &str) -> bool {
+fn starts_with_node_name(arguments: &str) -> bool {
     let first = arguments.trim_start().split([' ', '\t', '|']).next();
     first.is_some_and(|word| word.parse::<NodeId>().is_ok())
 }
@@ -67,7 +67,7 @@ pub fn expand_aliases(line: &str) -> Option<String> {
             _ if is_verb_next && !word.is_empty() && !word.ends_with(':') => {
                 is_verb_next = word == "start";
                 out.push_str(match word {
-                    "split" if lists_nodes(&line[at + token.len()..]) => "partition",
+                    "split" if starts_with_node_name(&line[at + token.len()..]) => "partition",
                     _ => resolve_alias(word),
                 });
                 out.push_str(&token[word.len()..]);

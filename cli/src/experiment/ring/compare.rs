@@ -72,7 +72,8 @@ fn measure_strategy(strategy: Strategy, args: &RingArgs) -> Result<Row, Stop> {
     };
     Ok(Row {
         strategy,
-        figures: placed.figures(joiner, args.copies(), || sample_keys(KEYS))?,
+        figures: placed
+            .measure_balance_and_movement(joiner, args.copies(), || sample_keys(KEYS))?,
         lookup_ns: measure_lookup_ns(&placed, args.copies()),
     })
 }

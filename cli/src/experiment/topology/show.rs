@@ -219,7 +219,7 @@ fn print_ranges(outlook: &Outlook, terminal: &mut Terminal) -> Result<(), Stop> 
     writeln!(terminal)?;
     terminal.title("token ranges (start exclusive, end inclusive)")?;
     for sent in outlook.ranges.iter().flatten() {
-        let from = sender(outlook, sent).map_or("others".to_owned(), |from| from.to_string());
+        let from = live_sender(outlook, sent).map_or("others".to_owned(), |from| from.to_string());
         writeln!(
             terminal,
             "{from:>8} -> {:<8}{}..{}",
@@ -231,7 +231,7 @@ fn print_ranges(outlook: &Outlook, terminal: &mut Terminal) -> Result<(), Stop> 
     Ok(())
 }
 
-fn sender(outlook: &Outlook, sent: &RangeMove) -> Option<NodeId> {
+fn live_sender(outlook: &Outlook, sent: &RangeMove) -> Option<NodeId> {
     Some(sent.from).filter(|from| outlook.dead != Some(*from))
 }
 
@@ -274,7 +274,7 @@ pub(super) fn print_json(
         json!({
             "after": sent.start.to_string(),
             "up_to": sent.end.to_string(),
-            "from": name(sender(outlook, sent)),
+            "from": name(live_sender(outlook, sent)),
             "to": sent.to.to_string(),
         })
     };

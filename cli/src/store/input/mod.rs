@@ -140,11 +140,11 @@ impl PairParser {
         }
         if std::mem::take(&mut self.is_first_row) {
             if self.options.header {
-                self.is_value_first = header_order(key, value) == Some(true);
+                self.is_value_first = detect_header_order(key, value) == Some(true);
                 return Ok(None);
             }
             // `store dump` prints no header, so this row may be real data.
-            if !self.options.no_header && header_order(key, value).is_some() {
+            if !self.options.no_header && detect_header_order(key, value).is_some() {
                 self.warn(HEADER_LOADED);
             }
         }
@@ -179,7 +179,7 @@ impl PairParser {
         }
         let [key, value] = <[String; 2]>::try_from(fields)
             .map_err(|fields| wrong_column_count_message(fields.len()))?;
-        let header = header_order(&key, &value);
+        let header = detect_header_order(&key, &value);
         let is_guess = !self.options.header && !self.options.no_header;
         let is_first_row = std::mem::take(&mut self.is_first_row);
         if is_first_row && (self.options.header || (is_guess && header.is_some())) {
@@ -227,7 +227,7 @@ fn detect_format(line: &str, extension: &str) -> LoadFormat {
 }
 
 /// If the fields are the column names `key` and `value`, returns whether `value` comes first.
-fn header_order(first: &str, second: &str) -> Option<bool> {
+fn detect_header_order(first: &str, second: &str) -> Option<bool> {
     let are = |one: &str, other: &str| {
         first.trim().eq_ignore_ascii_case(one) && second.trim().eq_ignore_ascii_case(other)
     };

@@ -45,7 +45,7 @@ pub(super) fn check_script(
     if is_found {
         if cause::ask_root_cause(hunt, terminal)? {
             writeln!(terminal)?;
-            list::show_next(&workshop, db, terminal)?;
+            list::print_next(&workshop, db, terminal)?;
         }
     } else {
         let number = hunt.number;

@@ -83,7 +83,7 @@ pub(super) fn list_hunts(
 }
 
 /// Prints the recommended next hunt and how to start it.
-pub(super) fn show_next(
+pub(super) fn print_next(
     workshop: &Workshop,
     db: Option<&Path>,
     terminal: &mut Terminal,

@@ -87,7 +87,7 @@ pub(super) fn measure_agreement(
         }
     }
     writeln!(terminal)?;
-    for (name, value) in agreement.figures() {
+    for (name, value) in agreement.summary_rows() {
         writeln!(terminal, "{name:24}{value}")?;
     }
     Ok(Exit::Done)

@@ -5,12 +5,12 @@ use kvorum_lessons::interview::model::ModelTask;
 use kvorum_lessons::interview::review::{self, PhaseReview};
 use kvorum_quiz::Ending;
 
+use super::dialog::{CandidateInput, InterviewDialog, terminal_error};
 use super::model::consult_model;
-use super::room::{Entered, Room, terminal_error};
 use crate::console::terminal::{ASIDE, TITLE};
 use crate::exit::Stop;
 
-impl Room<'_> {
+impl InterviewDialog<'_> {
     /// Lets the candidate assess one rubric dimension or skip it.
     pub(super) fn assess_dimension(&mut self, dimension: &str) -> Result<Option<Ending>, Stop> {
         let task = ModelTask::scoring(&self.session, dimension);
@@ -31,7 +31,7 @@ impl Room<'_> {
         // Discard type-ahead, so that it isn't read as the numbers of the covered key points.
         self.terminal.forget_typed().map_err(terminal_error)?;
         let how = "Type the numbers of the points that you covered, such as 1 3, or 0 for none. Press Enter to skip.";
-        let can_tick = review::can_tick(&self.session, dimension);
+        let can_tick = review::has_evidence_for_checklist(&self.session, dimension);
         let how = if can_tick {
             how
         } else {
@@ -43,15 +43,16 @@ impl Room<'_> {
         self.print_styled(ASIDE, &format!("{} {how}", review.note))?;
         let covered = loop {
             match self.read_input("Points covered")? {
-                Entered::Stopped(ending) => return Ok(Some(ending)),
-                Entered::Quit => return self.end_interview(),
+                CandidateInput::Stopped(ending) => return Ok(Some(ending)),
+                CandidateInput::Quit => return self.end_interview(),
                 // Piped input that ends in the last phase still gets its report.
-                Entered::Exhausted if is_last => break None,
-                Entered::Exhausted => return Ok(Some(Ending::Stopped)),
-                Entered::Next => break None,
-                Entered::Text(_) if !can_tick => break Some(Vec::new()),
-                Entered::Text(line) if line.is_empty() => break None,
-                Entered::Text(line) => match parse_point_numbers(&line, review.points.len()) {
+                CandidateInput::Exhausted if is_last => break None,
+                CandidateInput::Exhausted => return Ok(Some(Ending::Stopped)),
+                CandidateInput::Next => break None,
+                CandidateInput::Text(_) if !can_tick => break Some(Vec::new()),
+                CandidateInput::Text(line) if line.is_empty() => break None,
+                CandidateInput::Text(line) => match parse_point_numbers(&line, review.points.len())
+                {
                     Some(ticked) => {
                         break Some(
                             ticked
@@ -112,7 +113,7 @@ impl Room<'_> {
         }
         self.write("\n")?;
         self.print_styled(TITLE, "Key points")?;
-        let can_tick = review::can_tick(&self.session, review.dimension);
+        let can_tick = review::has_evidence_for_checklist(&self.session, review.dimension);
         for (number, point) in (1..).zip(&review.points) {
             let lead = match can_tick {
                 true => format!("  {number}  "),
@@ -127,9 +128,9 @@ impl Room<'_> {
     pub(super) fn ask_about_limitation(&mut self) -> Result<Option<Ending>, Stop> {
         self.print_interviewer_line("Did you name a real limitation of your design before you were asked for one? Type y or n.")?;
         let named = match self.read_input("Your answer")? {
-            Entered::Stopped(ending) => return Ok(Some(ending)),
-            Entered::Text(line) => ["y", "yes"].contains(&line.to_lowercase().as_str()),
-            Entered::Next | Entered::Quit | Entered::Exhausted => false,
+            CandidateInput::Stopped(ending) => return Ok(Some(ending)),
+            CandidateInput::Text(line) => ["y", "yes"].contains(&line.to_lowercase().as_str()),
+            CandidateInput::Next | CandidateInput::Quit | CandidateInput::Exhausted => false,
         };
         self.apply_action(|session, now_ms| session.name_own_limit(now_ms, named))
             .map(|()| None)

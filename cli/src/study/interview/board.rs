@@ -15,7 +15,7 @@ use kvorum_lessons::interview::transcript::{Change, Claimed};
 use kvorum_quiz::read_typed_file;
 use kvorum_quiz::{Ending, Line};
 
-use super::room::{Room, now_ms, terminal_error};
+use super::dialog::{InterviewDialog, now_ms, terminal_error};
 use crate::console::name::quoted;
 use crate::console::terminal::{ASIDE, BAD, COMMAND, GOOD, TITLE};
 use crate::exit::Stop;
@@ -67,7 +67,7 @@ fn describe_mismatch(script: &str, failing_line: usize) -> Option<String> {
     })
 }
 
-impl Room<'_> {
+impl InterviewDialog<'_> {
     fn design_file(&self) -> PathBuf {
         self.journal.path(DESIGN)
     }
@@ -226,13 +226,13 @@ impl Room<'_> {
         let session = self.session.clone();
         let runs = measure::runs(&session);
         runs.last()
-            .map_or(Ok(()), |run| self.show_run(run))
+            .map_or(Ok(()), |run| self.print_run(run))
             .map(|()| None)
     }
 
-    fn show_run(&mut self, run: &RecordedRun<'_>) -> Result<(), Stop> {
+    fn print_run(&mut self, run: &RecordedRun<'_>) -> Result<(), Stop> {
         // A requirement that held gets one line unless the design claims it, so that the failures stand out.
-        let claimed = measure::own_claims(run);
+        let claimed = measure::design_claim_sentences(run);
         let is_brief = |it: &&Claimed| it.held && !claimed.contains(&it.claim);
         let (brief, explained): (Vec<_>, Vec<_>) = run.claims.iter().partition(is_brief);
         if !brief.is_empty() {
@@ -254,7 +254,7 @@ impl Room<'_> {
             if claim.is_refuted() && run.is_load_run(claim) {
                 self.show_load_run(claim, fell)?;
             } else if claim.is_refuted() {
-                self.show_script(
+                self.print_and_save_counterexample(
                     claim,
                     run.search(claim).and_then(|search| search.step),
                     fell,
@@ -291,7 +291,7 @@ impl Room<'_> {
             self.write("\n")?;
             self.print_styled(ASIDE, &format!("Costs: {}.", costs.join(", ")))?;
         }
-        self.show_changes(run.changes)
+        self.print_changes(run.changes)
     }
 
     /// Saves the design and the load with which a requirement failed, and prints the command that charts them.
@@ -304,7 +304,7 @@ impl Room<'_> {
     }
 
     /// Prints and saves the script in which a claim failed. `step` is the number of the failing line.
-    fn show_script(
+    fn print_and_save_counterexample(
         &mut self,
         claim: &Claimed,
         step: Option<usize>,
@@ -358,7 +358,7 @@ impl Room<'_> {
         Ok(())
     }
 
-    fn show_changes(&mut self, changes: &[Change]) -> Result<(), Stop> {
+    fn print_changes(&mut self, changes: &[Change]) -> Result<(), Stop> {
         if changes.is_empty() {
             return Ok(());
         }

@@ -7,11 +7,11 @@ use kvorum_lessons::interview::cost::estimate_questions;
 use kvorum_lessons::interview::estimates::{self, CheckedEstimate};
 use kvorum_quiz::Ending;
 
-use super::room::{Entered, Room};
+use super::dialog::{CandidateInput, InterviewDialog};
 use crate::console::terminal::{ASIDE, TITLE};
 use crate::exit::Stop;
 
-impl Room<'_> {
+impl InterviewDialog<'_> {
     /// Asks for the numbers of the capacity estimate, one line each.
     pub(super) fn ask_for_estimate(&mut self) -> Result<Option<Ending>, Stop> {
         for given in estimates::given_load_lines(self.session.scenario) {
@@ -28,11 +28,11 @@ impl Room<'_> {
             self.print_styled(ASIDE, &question.hint)?;
             loop {
                 match self.read_input("Your estimate")? {
-                    Entered::Stopped(ending) => return Ok(Some(ending)),
-                    Entered::Exhausted => return Ok(Some(Ending::Stopped)),
-                    Entered::Quit => return self.end_interview(),
-                    Entered::Next => break 'questions,
-                    Entered::Text(line) => match estimates::read(&question, &line) {
+                    CandidateInput::Stopped(ending) => return Ok(Some(ending)),
+                    CandidateInput::Exhausted => return Ok(Some(Ending::Stopped)),
+                    CandidateInput::Quit => return self.end_interview(),
+                    CandidateInput::Next => break 'questions,
+                    CandidateInput::Text(line) => match estimates::read(&question, &line) {
                         Ok(_) => {
                             typed.insert(question.id.clone(), line);
                             break;
@@ -49,7 +49,7 @@ impl Room<'_> {
             .map(|()| None)
     }
 
-    pub(super) fn show_estimates(&mut self, estimates: &[CheckedEstimate]) -> Result<(), Stop> {
+    pub(super) fn print_estimates(&mut self, estimates: &[CheckedEstimate]) -> Result<(), Stop> {
         self.write("\n")?;
         self.print_styled(TITLE, "Your estimates")?;
         for one in estimates {
@@ -82,12 +82,12 @@ impl Room<'_> {
             let options = prediction.options.len();
             loop {
                 match self.read_input("Your prediction")? {
-                    Entered::Stopped(ending) => return Ok(Some(ending)),
-                    Entered::Quit => return self.end_interview(),
+                    CandidateInput::Stopped(ending) => return Ok(Some(ending)),
+                    CandidateInput::Quit => return self.end_interview(),
                     // Piped input that ends here still gets the results of the run.
-                    Entered::Next | Entered::Exhausted => break 'questions,
-                    Entered::Text(line) if line.is_empty() => break,
-                    Entered::Text(line) => match line.parse::<usize>() {
+                    CandidateInput::Next | CandidateInput::Exhausted => break 'questions,
+                    CandidateInput::Text(line) if line.is_empty() => break,
+                    CandidateInput::Text(line) => match line.parse::<usize>() {
                         Ok(number) if (1..=options).contains(&number) => {
                             given.insert(prediction.id.clone(), number - 1);
                             break;

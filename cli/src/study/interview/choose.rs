@@ -8,7 +8,7 @@ use kvorum_quiz::interview::scored_interviews;
 use kvorum_quiz::{Line, Record, Terminal};
 
 use super::LEVEL_USUAL;
-use super::room::terminal_error;
+use super::dialog::terminal_error;
 use crate::args::InterviewArgs;
 use crate::console::name::list_commands;
 use crate::console::terminal::wrapped;

@@ -1,7 +1,7 @@
 //! `kvorum interview`: runs a mock interview in the terminal.
 //!
 //! ```text
-//!   Session::step --> Room (question, design, test run, review) --> an action    --> Journal (on disk)
+//!   Session::step --> dialog (question, design, test run, review) --> an action  --> Journal (on disk)
 //!         ^                                                              |
 //!         '--------------------------------------------------------------'
 //! ```
@@ -11,13 +11,13 @@ mod assess;
 mod board;
 mod checked;
 mod choose;
+mod dialog;
 mod draft;
 mod editor;
 mod model;
 mod partner;
 mod report;
 mod review;
-mod room;
 
 use std::io::Write as _;
 use std::path::Path;
@@ -36,7 +36,7 @@ use crate::files::{unwritable, write_file};
 use crate::study::quiz::{exit_code_for, run_interactive};
 use crate::study::record;
 use board::{DESIGN_BYTES_MAX, read_design};
-use room::{Room, now_ms};
+use dialog::{InterviewDialog, now_ms};
 
 /// The default seniority level.
 const LEVEL_USUAL: Level = Level::Senior;
@@ -117,7 +117,7 @@ pub fn interview(
         if let Some((_, text)) = &design {
             write_file(&journal.path(DESIGN), text)?;
         }
-        let mut room = Room {
+        let mut dialog = InterviewDialog {
             terminal,
             session,
             journal,
@@ -127,8 +127,8 @@ pub fn interview(
             is_plain: args.plain,
             columns,
         };
-        room.print_welcome(is_new)?;
-        room.run_interview()
+        dialog.print_welcome(is_new)?;
+        dialog.run_interview()
     })?;
     Ok(exit_code_for(ending))
 }
@@ -206,7 +206,7 @@ fn load_design_file(
     }
 }
 
-impl Room<'_> {
+impl InterviewDialog<'_> {
     /// Prints the interview's title, followed by instructions for a new interview or a notice for a resumed one.
     fn print_welcome(&mut self, is_new: bool) -> Result<(), Stop> {
         let length = self.session.length.describe();
@@ -219,7 +219,7 @@ impl Room<'_> {
         if !is_new {
             let text = "Resuming the interview and its timer where you left off. To start over, run: kvorum interview --new";
             self.print_styled(ASIDE, text)?;
-            self.show_phase()?;
+            self.print_phase()?;
             if let Some(say) = self.session.pending().map(str::to_owned) {
                 self.print_interviewer_line(&say)?;
             }
@@ -249,7 +249,7 @@ impl Room<'_> {
     fn run_interview(&mut self) -> Result<Ending, Stop> {
         let was_over = self.session.has_ended();
         let stopped = if was_over {
-            self.assess_skipped()?
+            self.offer_skipped_assessments()?
         } else {
             self.run_steps()?
         };
@@ -296,7 +296,7 @@ impl Room<'_> {
     }
 
     /// Offers the self-assessments that a finished interview still lacks.
-    fn assess_skipped(&mut self) -> Result<Option<Ending>, Stop> {
+    fn offer_skipped_assessments(&mut self) -> Result<Option<Ending>, Stop> {
         let report = kvorum_lessons::interview::report::build(&self.session);
         let skipped = report
             .reviews

@@ -11,7 +11,7 @@ use kvorum_lessons::interview::model::{FAILURES_MAX, ModelTask};
 use kvorum_model_client::{MODEL_VARIABLE, ModelClient, URL_VARIABLE, environment_key, variable};
 use kvorum_quiz::{Line, Terminal};
 
-use super::room::{Room, terminal_error};
+use super::dialog::{InterviewDialog, terminal_error};
 use crate::args::InterviewArgs;
 use crate::console::terminal::{ASIDE, BAD, printable, wrapped};
 use crate::exit::Stop;
@@ -102,35 +102,38 @@ impl AgreedModel {
 
 /// Has the language model carry out `task`. Does nothing if there is no model or no task. The candidate's text must
 /// already be saved.
-pub(super) fn consult_model(room: &mut Room<'_>, task: Option<ModelTask>) -> Result<(), Stop> {
-    let Some((mut model, task)) = task.and_then(|task| Some((room.model.take()?, task))) else {
+pub(super) fn consult_model(
+    dialog: &mut InterviewDialog<'_>,
+    task: Option<ModelTask>,
+) -> Result<(), Stop> {
+    let Some((mut model, task)) = task.and_then(|task| Some((dialog.model.take()?, task))) else {
         return Ok(());
     };
     let name = model.client.endpoint().model();
-    let reply = match task.request(&room.session) {
-        Ok(request) => wait_for_reply(room, &model.client, request, &task)?,
+    let reply = match task.request(&dialog.session) {
+        Ok(request) => wait_for_reply(dialog, &model.client, request, &task)?,
         Err(failure) => Err(failure),
     };
-    let from = room.session.transcript.entries.len();
-    let applied = task.apply(&mut room.session, super::room::now_ms(), name, reply);
-    room.save(from)?;
+    let from = dialog.session.transcript.entries.len();
+    let applied = task.apply(&mut dialog.session, super::dialog::now_ms(), name, reply);
+    dialog.save(from)?;
     model.failures = applied.as_ref().map_or(model.failures + 1, |()| 0);
     if let Err(failure) = applied {
-        room.write("\n")?;
-        room.print_styled(BAD, &task.fallback(&failure))?;
+        dialog.write("\n")?;
+        dialog.print_styled(BAD, &task.fallback(&failure))?;
     }
     match model.failures < FAILURES_MAX {
-        true => room.model = Some(model),
-        false => room.print_styled(
+        true => dialog.model = Some(model),
+        false => dialog.print_styled(
             ASIDE,
             &format!("After {FAILURES_MAX} failures in a row, the model is off until you start or resume an interview."),
         )?,
     }
-    room.show_entries_since(from)
+    dialog.show_entries_since(from)
 }
 
 /// Returns a line of under `columns` characters with the newest words of an unfinished question.
-fn typing_line(preview: &str, columns: usize) -> String {
+fn format_reply_preview(preview: &str, columns: usize) -> String {
     let lead = "Interviewer (typing): ";
     let excess = (lead.len() + preview.chars().count() + 1).saturating_sub(columns);
     lead.chars().chain(preview.chars().skip(excess)).collect()
@@ -139,18 +142,18 @@ fn typing_line(preview: &str, columns: usize) -> String {
 /// Sends the request on another thread, so that the candidate can stop waiting. A streamed question appears in the
 /// footer, which is erased afterward, so only an accepted question stays on screen.
 fn wait_for_reply(
-    room: &mut Room<'_>,
+    dialog: &mut InterviewDialog<'_>,
     client: &ModelClient,
     request: ChatRequest,
     task: &ModelTask,
 ) -> Result<Result<String, ModelFailure>, Stop> {
-    if !room.terminal.has_keys() {
+    if !dialog.terminal.has_keys() {
         return Ok(client.complete(&request));
     }
     let (sender, receiver) = mpsc::channel();
     let progress = task.progress(client.endpoint().model());
     let progress = format!("{} Press Enter to skip.", printable(&progress));
-    let (client, wants_stream) = (client.clone(), task.is_streamable() && !room.is_plain);
+    let (client, wants_stream) = (client.clone(), task.is_streamable() && !dialog.is_plain);
     let preview = Arc::new(Mutex::new(String::new()));
     let watched = Arc::downgrade(&preview);
     let on_preview = move |text| match watched.upgrade() {
@@ -165,9 +168,9 @@ fn wait_for_reply(
         drop(sender.send(client.complete_streaming(&request, wants_stream, on_preview)))
     });
     thread.map_err(|error| Stop::Environment(format!("cannot start a thread: {error}")))?;
-    match room.is_plain {
-        true => room.print_wrapped(&progress)?,
-        false => room
+    match dialog.is_plain {
+        true => dialog.print_wrapped(&progress)?,
+        false => dialog
             .terminal
             .write_footer(&progress)
             .map_err(terminal_error)?,
@@ -191,12 +194,15 @@ fn wait_for_reply(
         if wants_stream && latest != shown {
             let line = match latest.as_str() {
                 "" => progress.clone(),
-                text => typing_line(&printable(text), room.columns),
+                text => format_reply_preview(&printable(text), dialog.columns),
             };
-            room.terminal.write_footer(&line).map_err(terminal_error)?;
+            dialog
+                .terminal
+                .write_footer(&line)
+                .map_err(terminal_error)?;
             shown = latest;
         }
-        match room
+        match dialog
             .terminal
             .read_key_within(POLL)
             .map_err(terminal_error)?
@@ -207,6 +213,6 @@ fn wait_for_reply(
             _ => {}
         }
     };
-    room.terminal.write_footer("").map_err(terminal_error)?;
+    dialog.terminal.write_footer("").map_err(terminal_error)?;
     reply
 }

@@ -4,7 +4,7 @@
 use std::io::Write as _;
 
 use kvorum_lessons::interview::phase::{Length, Level, Phase};
-use kvorum_lessons::interview::probe::main_line;
+use kvorum_lessons::interview::probe::main_questions;
 use kvorum_lessons::interview::rubric::rubric;
 use kvorum_lessons::interview::scenario::Scenario;
 use kvorum_lessons::interview::{facts, follow_up, model_answer, talk};
@@ -43,7 +43,7 @@ pub(super) fn print_interviewer_guide(
             &format!("This phase should cover {}.", phase.board()),
             terminal,
         )?;
-        for ask in main_line(talk, phase).filter(|ask| ask.from <= level) {
+        for ask in main_questions(talk, phase).filter(|ask| ask.from <= level) {
             print_question(&ask.say, &ask.strong, terminal)?;
         }
         let follow_ups =

@@ -8,7 +8,7 @@ use kvorum_lessons::interview::report::{self, InterviewReport};
 use kvorum_lessons::interview::score::ScoreSource;
 use kvorum_quiz::interview::scored_interviews;
 
-use super::room::{Room, format_clock};
+use super::dialog::{InterviewDialog, format_clock};
 use crate::console::terminal::{ASIDE, BAD, COMMAND, TITLE};
 use crate::exit::Stop;
 use crate::study::record::database_error;
@@ -24,7 +24,7 @@ fn score_bar(mark: u8) -> String {
     "#".repeat(mark) + &".".repeat(4 - mark)
 }
 
-impl Room<'_> {
+impl InterviewDialog<'_> {
     /// Prints the report.
     pub(super) fn print_report(&mut self) -> Result<(), Stop> {
         let report = report::build(&self.session);
@@ -43,7 +43,7 @@ impl Room<'_> {
         self.print_styled(TITLE, &(outcome + &average.unwrap_or_default()))?;
         self.print_styled(ASIDE, &report.card.verdict_note)?;
         self.write("\n")?;
-        self.show_scores(&report)?;
+        self.print_scores(&report)?;
         let over = report.over_time.iter();
         let over: Vec<String> = over
             .map(|one| format!("{} by {}", one.phase, format_clock(one.over_ms as i64)))
@@ -51,10 +51,10 @@ impl Room<'_> {
         if !over.is_empty() {
             self.print_with_hanging_indent("  ", BAD, &format!("Over time: {}.", over.join(", ")))?;
         }
-        self.show_reasons(&report)?;
-        self.show_checklist(&report)?;
-        self.show_hints()?;
-        self.show_advice(&report)?;
+        self.print_score_reasons(&report)?;
+        self.print_checklist(&report)?;
+        self.print_hints()?;
+        self.print_advice(&report)?;
         self.write("\n")?;
         if !report.legacy && report.reviews.iter().any(|review| review.score.is_none()) {
             self.print_styled(TITLE, "Assess what you skipped")?;
@@ -77,7 +77,7 @@ impl Room<'_> {
         )
     }
 
-    fn show_scores(&mut self, report: &InterviewReport) -> Result<(), Stop> {
+    fn print_scores(&mut self, report: &InterviewReport) -> Result<(), Stop> {
         let earlier = scored_interviews(self.record)
             .map_err(database_error)?
             .into_iter();
@@ -108,7 +108,7 @@ impl Room<'_> {
     }
 
     /// Explains the scores that the candidate didn't give themselves.
-    fn show_reasons(&mut self, report: &InterviewReport) -> Result<(), Stop> {
+    fn print_score_reasons(&mut self, report: &InterviewReport) -> Result<(), Stop> {
         let scores = report.card.scores.iter();
         for one in scores
             .filter(|one| matches!(one.source, Some(ScoreSource::Checked | ScoreSource::Model)))
@@ -131,7 +131,7 @@ impl Room<'_> {
         Ok(())
     }
 
-    fn show_checklist(&mut self, report: &InterviewReport) -> Result<(), Stop> {
+    fn print_checklist(&mut self, report: &InterviewReport) -> Result<(), Stop> {
         for one in &report.card.scores {
             if !one.is_checklist(&self.session) {
                 continue;
@@ -152,8 +152,8 @@ impl Room<'_> {
         Ok(())
     }
 
-    fn show_hints(&mut self) -> Result<(), Stop> {
-        let hints = report::hints(&self.session);
+    fn print_hints(&mut self) -> Result<(), Stop> {
+        let hints = report::hints_received(&self.session);
         if !hints.is_empty() {
             self.write("\n")?;
             self.print_styled(TITLE, "Hints that you used")?;
@@ -168,7 +168,7 @@ impl Room<'_> {
         Ok(())
     }
 
-    fn show_advice(&mut self, report: &InterviewReport) -> Result<(), Stop> {
+    fn print_advice(&mut self, report: &InterviewReport) -> Result<(), Stop> {
         // The checklists already show their own missed points.
         let mut missed = report.missed.clone();
         missed.retain(|point| {

@@ -146,7 +146,7 @@ pub(super) fn print_past_interviews(
             .map(|one| one.scores.iter().find(|(id, ..)| *id == dimension.id));
         let cell = |score: Option<&(String, u8, Option<ScoreSource>)>| {
             score.map_or("   . ".to_owned(), |(_, score, source)| {
-                format!("{score:>4}{}", source_letter(*source))
+                format!("{score:>4}{}", score_source_letter(*source))
             })
         };
         let row: String = scores.clone().map(cell).collect();
@@ -180,7 +180,7 @@ pub(super) fn print_past_interviews(
     Ok(Exit::Done)
 }
 
-fn source_letter(source: Option<ScoreSource>) -> char {
+fn score_source_letter(source: Option<ScoreSource>) -> char {
     match source {
         Some(ScoreSource::Checked) => 'c',
         Some(ScoreSource::SelfAssessed) => 's',

@@ -113,7 +113,7 @@ pub struct Reader<'a> {
 
 impl Reader<'_> {
     /// Renders one part as terminal text.
-    pub fn show(&self, part: &Part) -> String {
+    pub fn render_part(&self, part: &Part) -> String {
         match part {
             Part::Prose(text) => render(text, self.columns),
             Part::Directive(line) => {

@@ -77,7 +77,7 @@ impl Resolve for KeepStanding {
 
 impl Cell {
     /// Adds a version, letting the custom causality policy `own` decide which versions remain.
-    pub(super) fn update_by(
+    pub(super) fn update_with_causality(
         &mut self,
         own: &dyn Causality,
         (dot, version): (Dot, Version),
@@ -123,7 +123,7 @@ impl Cell {
         self.live.add(more, &KeepSiblings);
         self.live.retain(|dot, _| standing.live.contains(&dot));
         self.seen.join(&standing.seen);
-        let tokens = self.tokens.all().iter().map(|known| known.dot);
+        let tokens = self.tokens.records().iter().map(|known| known.dot);
         for dot in self.live.dots().chain(tokens) {
             self.seen.see(dot);
         }

@@ -4,7 +4,7 @@
 use bytes::Bytes;
 
 use super::context::Context;
-use super::digest::digest;
+use super::digest::cell_digest;
 use super::dot::{Actor, Dot};
 use super::hlc::Stamp;
 use super::live::{Live, Version};
@@ -79,14 +79,14 @@ impl Cell {
         token: Option<Token>,
         resolve: &dyn Resolve,
     ) -> Result<Wrote> {
-        if let Some(dot) = token.and_then(|token| self.tokens.dot(token)) {
+        if let Some(dot) = token.and_then(|token| self.tokens.first_dot_for_token(token)) {
             return Ok(Wrote {
                 dot,
                 repeated: true,
             });
         }
         let dot = self.next_dot(actor, context)?;
-        self.check_room(dot, context, &version, resolve)?;
+        self.check_sibling_and_actor_limits(dot, context, &version, resolve)?;
         if version.value.is_none() {
             // Deletes have no TTL. A tombstone with a deadline would be mistaken for an expired value.
             version.deadline = None;
@@ -96,7 +96,7 @@ impl Cell {
             self.tokens.insert(TokenUse { stamp, token, dot });
         }
         if let Some(own) = resolve.causality() {
-            self.update_by(own, (dot, version), context);
+            self.update_with_causality(own, (dot, version), context);
         } else {
             record_dot(&mut self.seen, dot, context, resolve);
             add_version(&mut self.live, dot, version, context, resolve);
@@ -129,7 +129,7 @@ impl Cell {
 
     /// Rejects a write that would exceed the sibling limit or the actor limit. Most cells are far below both limits and
     /// skip the expensive check.
-    fn check_room(
+    fn check_sibling_and_actor_limits(
         &self,
         dot: Dot,
         context: &VersionVector,
@@ -193,7 +193,7 @@ impl Cell {
             let unseen = other.live.iter().filter(|(dot, _)| !seen.covers(*dot));
             let unseen = unseen.map(|(dot, version)| (dot, version.clone()));
             self.live.add(unseen, resolve);
-            news |= self.seen.merge_changed(&other.seen);
+            news |= self.seen.merge_and_report_change(&other.seen);
         }
         if news || self.live.len() < before {
             Merged::News
@@ -211,7 +211,7 @@ impl Cell {
     /// Returns the timestamp of the most recent write that had an idempotency key, if the cell remembers one.
     #[must_use]
     pub fn latest_token(&self) -> Option<Stamp> {
-        self.tokens.all().last().map(|known| known.stamp)
+        self.tokens.records().last().map(|known| known.stamp)
     }
 
     /// Returns the cell with each expiry time replaced by the result of `deadline`. Only an injected bug uses this.
@@ -251,18 +251,24 @@ impl Cell {
     /// under last-write-wins, which keeps a single version, and a client that retries with a different context cannot
     /// make a key disappear.
     pub fn shown(&self) -> impl Iterator<Item = (Dot, &Version)> {
-        let all =
-            self.tokens.all().is_empty() || self.live.dots().all(|dot| self.is_second_copy(dot));
+        let all = self.tokens.records().is_empty()
+            || self
+                .live
+                .dots()
+                .all(|dot| self.is_duplicate_of_retried_write(dot));
         self.live
             .iter()
-            .filter(move |(dot, _)| all || !self.is_second_copy(*dot))
+            .filter(move |(dot, _)| all || !self.is_duplicate_of_retried_write(*dot))
     }
 
-    fn is_second_copy(&self, dot: Dot) -> bool {
-        let Some(token) = self.tokens.token_of(dot) else {
+    fn is_duplicate_of_retried_write(&self, dot: Dot) -> bool {
+        let Some(token) = self.tokens.token_for_dot(dot) else {
             return false;
         };
-        let mut others = self.tokens.dots(token).filter(|other| *other != dot);
+        let mut others = self
+            .tokens
+            .dots_for_token(token)
+            .filter(|other| *other != dot);
         others.any(|other| other < dot || !self.live.contains(other))
     }
 
@@ -292,7 +298,7 @@ impl Cell {
         let mut versions = self.live.iter().zip(other.live.iter());
         (&self.seen, &self.tokens) == (&other.seen, &other.tokens)
             && self.live.len() == other.live.len()
-            && versions.all(|(mine, theirs)| mine.0 == theirs.0 && mine.1.same_write(theirs.1))
+            && versions.all(|(mine, theirs)| mine.0 == theirs.0 && mine.1.is_same_write(theirs.1))
     }
 
     /// Returns the causal context to give to a client that reads this cell.
@@ -347,7 +353,7 @@ impl Cell {
     /// detected by the storage engine's checksums instead.
     #[must_use]
     pub fn digest(&self) -> u64 {
-        digest(self)
+        cell_digest(self)
     }
 }
 

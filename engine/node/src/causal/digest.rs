@@ -47,13 +47,13 @@ impl WordHash {
 
 /// Returns the digest of `cell`. The list lengths are hashed before the lists, so different cells never produce the
 /// same hash input.
-pub(super) fn digest(cell: &Cell) -> u64 {
+pub(super) fn cell_digest(cell: &Cell) -> u64 {
     let mut words = WordHash {
         hash: 0,
         block: [0; BLOCK_BYTES],
         filled: 0,
     };
-    let (seen, live, tokens) = (cell.seen(), cell.live(), cell.tokens.all());
+    let (seen, live, tokens) = (cell.seen(), cell.live(), cell.tokens.records());
     let counters = seen.counters().count() as u64;
     words.put(counters << 32 | (seen.len() as u64 - counters));
     words.put((live.len() as u64) << 32 | tokens.len() as u64);

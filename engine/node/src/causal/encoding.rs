@@ -58,7 +58,7 @@ impl Cell {
     #[must_use]
     pub fn encoded_len(&self) -> usize {
         let live = self.live.iter();
-        let live = live.map(|(dot, version)| dot.encoded_len() + version_len(version));
+        let live = live.map(|(dot, version)| dot.encoded_len() + encoded_version_len(version));
         self.seen.encoded_len()
             + varint_len(self.live.len() as u64)
             + live.sum::<usize>()
@@ -98,7 +98,7 @@ fn encode_version(version: &Version, out: &mut Vec<u8>) {
     }
 }
 
-fn version_len(version: &Version) -> usize {
+fn encoded_version_len(version: &Version) -> usize {
     let value = version.value.as_ref();
     version.stamp.encoded_len()
         + 1

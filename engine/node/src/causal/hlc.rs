@@ -111,7 +111,7 @@ impl StampClock for Hlc {
     }
 
     fn observe(&mut self, seen: Stamp, wall: Wall) -> Result<()> {
-        refuse_far_ahead(seen, wall)?;
+        reject_stamp_too_far_ahead(seen, wall)?;
         if (seen.wall_ms, seen.logical) > (self.wall_ms, self.logical) {
             (self.wall_ms, self.logical) = (seen.wall_ms, seen.logical);
         }
@@ -120,7 +120,7 @@ impl StampClock for Hlc {
 }
 
 #[doc(hidden)]
-pub fn refuse_far_ahead(seen: Stamp, wall: Wall) -> Result<()> {
+pub fn reject_stamp_too_far_ahead(seen: Stamp, wall: Wall) -> Result<()> {
     let ahead_ms = seen.wall_ms.saturating_sub(wall.0);
     if ahead_ms <= HLC_AHEAD_MS_MAX {
         return Ok(());

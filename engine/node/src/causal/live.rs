@@ -93,7 +93,7 @@ impl Version {
     }
 
     /// Returns `true` if both versions describe the same write, even if one has discarded its expired value.
-    pub(super) fn same_write(&self, other: &Self) -> bool {
+    pub(super) fn is_same_write(&self, other: &Self) -> bool {
         (self.stamp, self.deadline, self.is_delete())
             == (other.stamp, other.deadline, other.is_delete())
     }

@@ -33,7 +33,7 @@ pub use cell::{Cell, Merged, Wrote};
 pub use context::Context;
 pub use dot::{Actor, Dot};
 #[doc(hidden)]
-pub use hlc::refuse_far_ahead;
+pub use hlc::reject_stamp_too_far_ahead;
 pub use hlc::{HLC_AHEAD_MS_MAX, Hlc, RawWall, Stamp, StampClock};
 pub use live::{Live, Version};
 pub use resolve::{KeepLatest, KeepSiblings, Resolve};

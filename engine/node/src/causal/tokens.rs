@@ -34,24 +34,27 @@ pub(super) struct TokenLog(Option<Arc<Vec<TokenUse>>>);
 
 impl TokenLog {
     /// Returns all records, oldest first.
-    pub(super) fn all(&self) -> &[TokenUse] {
+    pub(super) fn records(&self) -> &[TokenUse] {
         self.0.as_deref().map_or(&[], Vec::as_slice)
     }
 
     /// Returns the lowest dot (write ID) recorded for the idempotency key `token`.
-    pub(super) fn dot(&self, token: Token) -> Option<Dot> {
-        self.dots(token).min()
+    pub(super) fn first_dot_for_token(&self, token: Token) -> Option<Dot> {
+        self.dots_for_token(token).min()
     }
 
     /// Returns every dot (write ID) recorded for the idempotency key `token`.
-    pub(super) fn dots(&self, token: Token) -> impl Iterator<Item = Dot> + '_ {
-        let known = self.all().iter().filter(move |known| known.token == token);
+    pub(super) fn dots_for_token(&self, token: Token) -> impl Iterator<Item = Dot> + '_ {
+        let known = self
+            .records()
+            .iter()
+            .filter(move |known| known.token == token);
         known.map(|known| known.dot)
     }
 
     /// Returns the idempotency key recorded for the write `dot`, if any.
-    pub(super) fn token_of(&self, dot: Dot) -> Option<Token> {
-        let known = self.all().iter().find(|known| known.dot == dot)?;
+    pub(super) fn token_for_dot(&self, dot: Dot) -> Option<Token> {
+        let known = self.records().iter().find(|known| known.dot == dot)?;
         Some(known.token)
     }
 
@@ -86,8 +89,8 @@ impl TokenLog {
     }
 
     pub(super) fn encode(&self, out: &mut Vec<u8>) {
-        put_varint(out, self.all().len() as u64);
-        for known in self.all() {
+        put_varint(out, self.records().len() as u64);
+        for known in self.records() {
             known.stamp.encode(out);
             out.extend_from_slice(&known.token.0.to_le_bytes());
             known.dot.encode(out);
@@ -97,10 +100,10 @@ impl TokenLog {
     /// Returns the number of bytes that `encode` appends.
     pub(super) fn encoded_len(&self) -> usize {
         let each = self
-            .all()
+            .records()
             .iter()
             .map(|known| known.stamp.encoded_len() + size_of::<u64>() + known.dot.encoded_len());
-        varint_len(self.all().len() as u64) + each.sum::<usize>()
+        varint_len(self.records().len() as u64) + each.sum::<usize>()
     }
 
     /// Decodes the log, checking that the cell's version vector `seen` covers the dot of every record.

@@ -121,11 +121,11 @@ impl VersionVector {
 
     /// Merges `other` into this vector, which becomes the least upper bound of the two.
     pub fn join(&mut self, other: &Self) {
-        self.merge_changed(other);
+        self.merge_and_report_change(other);
     }
 
     /// Merges `other` into this vector, and returns `true` if that added any write.
-    pub(super) fn merge_changed(&mut self, other: &Self) -> bool {
+    pub(super) fn merge_and_report_change(&mut self, other: &Self) -> bool {
         let (counters, dots) = (self.counters.len(), self.beyond.len());
         let mut changed = false;
         for &(actor, counter) in &other.counters {

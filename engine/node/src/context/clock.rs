@@ -80,7 +80,7 @@ impl NodeClock {
         Self {
             stamps,
             raw_stamps: RawWall::default(),
-            origin: origin(now),
+            origin: clock_origin(now),
             raw: now.wall,
             asked: None,
             replies: Vec::new(),
@@ -91,7 +91,7 @@ impl NodeClock {
     }
 
     /// Returns whether writes must wait until peers have reported the time or that wait has timed out.
-    pub(crate) fn is_unsure(&self) -> bool {
+    pub(crate) fn awaits_peer_times(&self) -> bool {
         self.unsure
     }
 
@@ -109,20 +109,24 @@ impl NodeClock {
 
     /// Returns a clock origin on which at least `majority` clocks agree, counting the local clock and the peers that
     /// replied. Prefers the local origin, `local`.
-    fn majority_origin(&self, local: i64, majority: usize) -> Option<i64> {
+    fn majority_clock_origin(&self, local: i64, majority: usize) -> Option<i64> {
         let replies = self.replies.iter().map(|(_, shown, _)| *shown);
         let all = core::iter::once(local).chain(replies);
-        all.clone()
-            .find(|one| all.clone().filter(|other| is_near(*one, *other)).count() >= majority)
+        all.clone().find(|one| {
+            all.clone()
+                .filter(|other| is_within_skew_limit(*one, *other))
+                .count()
+                >= majority
+        })
     }
 }
 
-fn origin(now: Now) -> i64 {
+fn clock_origin(now: Now) -> i64 {
     let wall = i64::try_from(now.wall.0).unwrap_or(i64::MAX);
     wall.saturating_sub_unsigned(now.mono.0 / MS)
 }
 
-fn is_near(one: i64, other: i64) -> bool {
+fn is_within_skew_limit(one: i64, other: i64) -> bool {
     one.abs_diff(other) <= HLC_AHEAD_MS_MAX
 }
 
@@ -131,8 +135,8 @@ impl NodeContext {
     pub(crate) fn set_now(&mut self, shown: Now) {
         self.clock.raw = shown.wall;
         self.now = shown;
-        let local = origin(shown);
-        if is_near(local, self.clock.origin) {
+        let local = clock_origin(shown);
+        if is_within_skew_limit(local, self.clock.origin) {
             return;
         }
         if self.other_members().next().is_none() {
@@ -157,7 +161,7 @@ impl NodeContext {
     }
 
     /// Ends the wait after a restart, so that the node timestamps writes again.
-    pub(crate) fn trust_clock(&mut self) {
+    pub(crate) fn mark_clock_trusted(&mut self) {
         self.clock.unsure = false;
         self.set_now(Now {
             wall: self.clock.raw,
@@ -179,7 +183,7 @@ impl NodeContext {
         self.set_timer(now.after(TIME_QUERY_INTERVAL), ClockTimer::Asked);
     }
 
-    pub(crate) fn on_time(&mut self, from: NodeId, message: TimeMessage) {
+    pub(crate) fn on_time_message(&mut self, from: NodeId, message: TimeMessage) {
         let raw = self.clock.raw;
         match message {
             TimeMessage::Ask(asked, theirs) => {
@@ -199,11 +203,12 @@ impl NodeContext {
                     return;
                 }
                 let mono = asked.after(self.now.mono.since(asked) / 2);
-                let [shown, corrected] = [shown, corrected].map(|wall| origin(Now { mono, wall }));
+                let [shown, corrected] =
+                    [shown, corrected].map(|wall| clock_origin(Now { mono, wall }));
                 self.clock.replies.retain(|(node, ..)| *node != from);
                 self.clock.replies.push((from, shown, corrected));
                 let mono = self.now.mono;
-                self.set_clock(origin(Now { mono, wall: raw }));
+                self.set_clock(clock_origin(Now { mono, wall: raw }));
             }
         }
     }
@@ -213,14 +218,15 @@ impl NodeContext {
     fn set_clock(&mut self, local: i64) {
         let members = 1 + self.other_members().count();
         let clock = &mut self.clock;
-        let agreed = clock.majority_origin(local, members / 2 + 1);
+        let agreed = clock.majority_clock_origin(local, members / 2 + 1);
         if let Some(origin) = agreed {
             clock.origin = origin;
             clock.agreed_until = Some(self.now.mono.after(AGREEMENT_TTL));
         }
         let here = clock.origin;
         let replies = clock.replies.iter();
-        let behind = replies.filter(|(.., other)| *other < here && !is_near(*other, here));
+        let behind =
+            replies.filter(|(.., other)| *other < here && !is_within_skew_limit(*other, here));
         clock.behind = behind.map(|(node, ..)| *node).collect();
         if agreed.is_some() || clock.replies.len() + 1 == members {
             self.raise_event(ProtocolEvent::TimeKnown);
@@ -229,7 +235,8 @@ impl NodeContext {
 
     /// Returns a new timestamp for a write to `key`, using the clock that the key's table is configured with.
     pub(crate) fn new_timestamp(&mut self, key: &[u8]) -> Stamp {
-        let stamped_by = injected_bugs::timestamp_source(self, self.tables.of(key).stamped_by);
+        let stamped_by =
+            injected_bugs::timestamp_source_with_bug(self, self.tables.of(key).stamped_by);
         let clock = &mut self.clock;
         match stamped_by {
             StampedBy::Hybrid => clock.stamps.stamp(self.now.wall, self.id),
@@ -285,7 +292,11 @@ impl NodeContext {
 
 /// Returns the expiry time of a value written now, using `ttl` or else the table's default TTL. The time is computed
 /// once and replicated with the value, so that it doesn't depend on any replica's clock.
-pub(crate) fn expiry(cx: &NodeContext, key: &[u8], ttl: Option<Duration>) -> Result<Option<Wall>> {
+pub(crate) fn expiry_for_write(
+    cx: &NodeContext,
+    key: &[u8],
+    ttl: Option<Duration>,
+) -> Result<Option<Wall>> {
     let Some(ttl) = ttl.or(cx.tables.of(key).ttl) else {
         return Ok(None);
     };
@@ -295,7 +306,11 @@ pub(crate) fn expiry(cx: &NodeContext, key: &[u8], ttl: Option<Duration>) -> Res
             "ttl must be between 1 ms and {TTL_MS_MAX} ms"
         )));
     }
-    let deadline = cx.now.wall.0.checked_add(injected_bugs::ttl_ms(cx, ms));
+    let deadline = cx
+        .now
+        .wall
+        .0
+        .checked_add(injected_bugs::ttl_ms_with_bug(cx, ms));
     deadline.map(|ms| Some(Wall(ms))).ok_or_else(|| {
         Error::invalid("ttl: the expiry time is out of range; this node's clock is wrong")
     })

@@ -3,7 +3,7 @@
 
 use super::continuations::{Continuation, WriteStep};
 use super::quorums::{Participants, Quorums};
-use super::{Issued, NodeContext};
+use super::{IssuedStorageOp, NodeContext};
 use crate::base::id::Nodes;
 use crate::base::mutant::Mutant;
 use crate::base::time::Wall;
@@ -26,7 +26,7 @@ pub(crate) fn alter_owner_sets(cx: &NodeContext, owners: &mut Nodes, pending: &m
 }
 
 /// Halves a TTL if the `ExpireEarly` bug is enabled, and doubles it if the `ExpireLate` bug is.
-pub(crate) fn ttl_ms(cx: &NodeContext, ms: u64) -> u64 {
+pub(crate) fn ttl_ms_with_bug(cx: &NodeContext, ms: u64) -> u64 {
     match cx.settings.mutant {
         Some(Mutant::ExpireEarly) => ms.div_ceil(2),
         Some(Mutant::ExpireLate) => ms.saturating_mul(2),
@@ -44,7 +44,7 @@ pub(crate) fn quorums_to_write(cx: &NodeContext, quorums: &mut Quorums) {
 /// Makes the read that precedes a removal wait for only one replica, if the `HastyRemove` bug is enabled.
 pub(crate) fn quorums_to_pre_read(cx: &NodeContext, request: &Request, quorums: &mut Quorums) {
     if cx.settings.has(Mutant::HastyRemove)
-        && let Ok(one) = cx.quorums(
+        && let Ok(one) = cx.quorums_for_key(
             &request.key,
             (Level::Count(1), cx.zone_of(cx.id)),
             Participants::Both,
@@ -56,12 +56,12 @@ pub(crate) fn quorums_to_pre_read(cx: &NodeContext, request: &Request, quorums: 
 
 /// Returns whether this node serves reads from local data. With the `EagerRebuild` bug, it does so even while
 /// rebuilding.
-pub(crate) fn serves_reads(cx: &NodeContext, answers: bool) -> bool {
+pub(crate) fn serves_reads_with_bug(cx: &NodeContext, answers: bool) -> bool {
     answers || cx.settings.has(Mutant::EagerRebuild)
 }
 
 /// Returns the clock that timestamps a write. With the `RawClock` bug, this is always the raw wall clock.
-pub(crate) fn timestamp_source(cx: &NodeContext, clock: StampedBy) -> StampedBy {
+pub(crate) fn timestamp_source_with_bug(cx: &NodeContext, clock: StampedBy) -> StampedBy {
     match cx.settings.has(Mutant::RawClock) {
         true => StampedBy::Wall,
         false => clock,
@@ -69,7 +69,7 @@ pub(crate) fn timestamp_source(cx: &NodeContext, clock: StampedBy) -> StampedBy 
 }
 
 /// Returns the incarnation to put in Paxos ballots. With the `ReuseBallot` bug, this is always 0.
-pub(crate) fn ballot_incarnation(cx: &NodeContext, incarnation: u32) -> u32 {
+pub(crate) fn ballot_incarnation_with_bug(cx: &NodeContext, incarnation: u32) -> u32 {
     match cx.settings.has(Mutant::ReuseBallot) {
         true => 0,
         false => incarnation,
@@ -82,7 +82,7 @@ pub(crate) fn alter_storage_op(
     cx: &mut NodeContext,
     bug: Mutant,
     op: &mut StoreOp,
-    issued: &mut Issued,
+    issued: &mut IssuedStorageOp,
 ) {
     match (bug, &mut *op, &issued.step) {
         (Mutant::EarlyAck, _, &Continuation::Write(WriteStep::For(peer, id))) => {

@@ -21,12 +21,12 @@ impl NodeContext {
     /// too far in the future.
     pub(crate) fn accepts_cell(&mut self, key: &[u8], cell: &Cell) -> bool {
         if !is_cell(key) || !self.accepts_key(key) {
-            self.trace("refused a key that is not owned here");
+            self.add_trace_note("refused a key that is not owned here");
             return false;
         }
         if let Err(error) = self.observe_stamp(key, cell.stamp()) {
             self.stats.far_ahead += 1;
-            self.trace(format!("refused a version: {error}"));
+            self.add_trace_note(format!("refused a version: {error}"));
             // Either clock could be wrong. A time query prompts both nodes to check theirs.
             self.query_peer_clocks();
             return false;

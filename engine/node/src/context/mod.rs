@@ -29,7 +29,7 @@ use crate::{Error, NodeId, Result, Zone};
 use operations::PendingOperations;
 use peers::Peers;
 
-pub(crate) use clock::{NodeClock, expiry};
+pub(crate) use clock::{NodeClock, expiry_for_write};
 pub(crate) use continuations::{
     AfterPage, Continuation, HintStep, NextExchangeStep, PaxosStep, PurgeStage, PurgeStep,
     ReadStep, RegisterStep, RepairStep, ScanStep, StreamStep, TopologyStep, UnwrittenHint,
@@ -54,7 +54,7 @@ pub(crate) enum Client {
 
 /// A storage operation that has been issued but has not completed.
 #[derive(Debug)]
-pub(crate) struct Issued {
+pub(crate) struct IssuedStorageOp {
     /// The step to run when the operation completes.
     pub(crate) step: Continuation,
     /// If set, the result is discarded unless the node is still in this topology epoch.
@@ -90,7 +90,7 @@ pub(crate) struct NodeContext {
     pub(crate) cleanup_pending: bool,
     /// The members that were readmitted in this topology epoch after losing their data.
     pub(crate) readmitted: Vec<NodeId>,
-    operations: PendingOperations<Issued>,
+    operations: PendingOperations<IssuedStorageOp>,
     timers: Slab<NodeTimer>,
     events: Vec<ProtocolEvent>,
     out: Outbox,
@@ -153,7 +153,12 @@ impl NodeContext {
     }
 
     /// Sends a request's result to its client, directly or through the peer that forwarded the request.
-    pub(crate) fn answer(&mut self, client: Client, id: RequestId, result: Result<Answer>) {
+    pub(crate) fn reply_to_client(
+        &mut self,
+        client: Client,
+        id: RequestId,
+        result: Result<Answer>,
+    ) {
         match client {
             Client::Here => self.out.push(Output::Reply(id, result)),
             Client::Through(node) => {
@@ -163,12 +168,12 @@ impl NodeContext {
     }
 
     /// Adds a line to the trace.
-    pub(crate) fn trace(&mut self, text: impl Into<String>) {
+    pub(crate) fn add_trace_note(&mut self, text: impl Into<String>) {
         self.out.push(Output::Event(text.into()));
     }
 
     pub(crate) fn trace_disk_error(&mut self, error: &Error) {
-        self.trace(format!("disk: {error}"));
+        self.add_trace_note(format!("disk: {error}"));
     }
 
     /// Queues an event for another protocol. The node dispatches it after the current protocol returns.
@@ -185,17 +190,17 @@ impl NodeContext {
 
     /// Issues a storage operation. The node runs `step` when the operation completes.
     pub(crate) fn submit_storage_op(&mut self, op: StoreOp, step: impl Into<Continuation>) {
-        self.issue_op(op, step.into(), None);
+        self.issue_storage_op(op, step.into(), None);
     }
 
     /// Issues a storage operation whose result is valid only in the current topology epoch. If the epoch changes before
     /// the operation completes, `step` never runs.
     pub(crate) fn store_in_epoch(&mut self, op: StoreOp, step: impl Into<Continuation>) {
-        self.issue_op(op, step.into(), Some(self.epoch()));
+        self.issue_storage_op(op, step.into(), Some(self.epoch()));
     }
 
-    fn issue_op(&mut self, mut op: StoreOp, step: Continuation, counts_in: Option<u64>) {
-        let mut issued = Issued { step, counts_in };
+    fn issue_storage_op(&mut self, mut op: StoreOp, step: Continuation, counts_in: Option<u64>) {
+        let mut issued = IssuedStorageOp { step, counts_in };
         if let Some(bug) = self.settings.mutant {
             injected_bugs::alter_storage_op(self, bug, &mut op, &mut issued);
         }
@@ -205,8 +210,8 @@ impl NodeContext {
 
     /// Marks a storage operation as complete and returns the step to run next. Returns `None` if the operation is
     /// unknown or its topology epoch has ended.
-    pub(crate) fn complete_op(&mut self, op: OpId) -> Option<Continuation> {
-        let Issued { step, counts_in } = self.operations.complete(op)?;
+    pub(crate) fn complete_storage_op(&mut self, op: OpId) -> Option<Continuation> {
+        let IssuedStorageOp { step, counts_in } = self.operations.complete(op)?;
         let counts = counts_in.is_none_or(|epoch| epoch == self.epoch());
         counts.then_some(step)
     }
@@ -258,7 +263,7 @@ pub(crate) fn member_zones(view: &TopologyView, tables: &Tables) -> Vec<Zone> {
         if place >= zones.len() {
             zones.resize(place + 1, Zone(0));
         }
-        zones[place] = match regions.are_several() {
+        zones[place] = match regions.is_multi_region() {
             true => Zone(regions.region_of(member.node).0),
             false => member.zone,
         };

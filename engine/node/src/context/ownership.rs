@@ -14,7 +14,7 @@ impl NodeContext {
     }
 
     /// Returns the N replicas of a table-prefixed key, primary replica first.
-    pub(crate) fn owners(&self, key: &[u8]) -> Nodes {
+    pub(crate) fn replicas_for_key(&self, key: &[u8]) -> Nodes {
         let copies = self.view.copies(key, self.tables.of(key).replication);
         self.preference_list(key, copies)
     }
@@ -27,21 +27,21 @@ impl NodeContext {
         nodes
     }
 
-    pub(crate) fn owns(&self, key: &[u8]) -> bool {
-        self.owners(key).contains(&self.id)
+    pub(crate) fn is_replica_for_key(&self, key: &[u8]) -> bool {
+        self.replicas_for_key(key).contains(&self.id)
     }
 
     /// Returns the replicas that a table-prefixed key will have once the current topology change completes. The list is
     /// empty if no change is in progress.
-    pub(crate) fn pending_owners(&self, key: &[u8]) -> Nodes {
+    pub(crate) fn pending_replicas_for_key(&self, key: &[u8]) -> Nodes {
         self.view
             .pending_owners_of(key, self.tables.of(key).replication)
     }
 
     /// Returns the current replicas of a table-prefixed key, followed by its pending replicas.
     pub(crate) fn current_and_pending_owners(&self, key: &[u8]) -> Nodes {
-        let mut all = self.owners(key);
-        for node in self.pending_owners(key) {
+        let mut all = self.replicas_for_key(key);
+        for node in self.pending_replicas_for_key(key) {
             if !all.contains(&node) {
                 all.push(node);
             }
@@ -51,13 +51,14 @@ impl NodeContext {
 
     /// Returns whether this node is a current or pending replica of a table-prefixed key.
     pub(crate) fn holds_key(&self, key: &[u8]) -> bool {
-        self.owns(key) || self.pending_owners(key).contains(&self.id)
+        self.is_replica_for_key(key) || self.pending_replicas_for_key(key).contains(&self.id)
     }
 
     /// Returns whether this node accepts data for a table-prefixed key. A pending replica accepts data only after it
     /// has cleaned up the keys that it no longer replicates.
     pub(crate) fn accepts_key(&self, key: &[u8]) -> bool {
-        self.owns(key) || !self.cleanup_pending && self.pending_owners(key).contains(&self.id)
+        self.is_replica_for_key(key)
+            || !self.cleanup_pending && self.pending_replicas_for_key(key).contains(&self.id)
     }
 
     pub(crate) fn zone_of(&self, node: NodeId) -> Zone {
@@ -100,16 +101,16 @@ impl NodeContext {
 
     /// Returns whether this node is neither a member nor draining. Its hints are then obsolete: they date from before
     /// its removal, and the cluster didn't wait for them. A joining node stores no hints until it is a member.
-    pub(crate) fn is_outsider(&self) -> bool {
+    pub(crate) fn is_outside_cluster(&self) -> bool {
         let topology = &self.view.topology;
         !topology.has(self.id) && !topology.draining.contains(&self.id)
     }
 
     /// Returns the replicas that a request may contact: its pinned replicas if it has any, and otherwise all replicas
     /// of its key. Fails if a pinned node is not a replica.
-    pub(crate) fn eligible_owners(&self, request: &Request) -> Result<Nodes> {
-        let mut owners = self.owners(&request.key);
-        if self.tables.leaders().regions.are_several() {
+    pub(crate) fn eligible_replicas(&self, request: &Request) -> Result<Nodes> {
+        let mut owners = self.replicas_for_key(&request.key);
+        if self.tables.leaders().regions.is_multi_region() {
             // The replicas are tried in order, and those in other regions are slow to reach.
             owners.sort_by_key(|node| self.zone_of(*node) != self.zone_of(self.id));
         }
@@ -137,11 +138,14 @@ impl NodeContext {
     }
 
     /// Returns the Paxos acceptors of the register with this key.
-    pub(crate) fn acceptors(&self, key: &[u8]) -> Acceptors {
+    pub(crate) fn paxos_acceptors(&self, key: &[u8]) -> Acceptors {
         if is_log_key(key) {
             return self.topology_acceptors(key);
         }
-        let (mut owners, mut pending) = (self.owners(key), self.pending_owners(key));
+        let (mut owners, mut pending) = (
+            self.replicas_for_key(key),
+            self.pending_replicas_for_key(key),
+        );
         if pending.iter().all(|node| owners.contains(node)) && pending.len() == owners.len() {
             pending.clear();
         }
@@ -155,7 +159,7 @@ impl NodeContext {
 
     /// Returns the incarnation number to put in this node's Paxos ballots.
     pub(crate) fn ballot_incarnation(&self) -> u32 {
-        injected_bugs::ballot_incarnation(self, self.actor.incarnation)
+        injected_bugs::ballot_incarnation_with_bug(self, self.actor.incarnation)
     }
 
     /// Returns the Paxos acceptors that decide the next topology epoch, which are the members of the current epoch.
@@ -178,19 +182,19 @@ impl NodeContext {
     /// Returns whether this node may serve reads from its local data, which it must not do while rebuilding after a
     /// disk loss.
     pub(crate) fn serves_reads(&self) -> bool {
-        injected_bugs::serves_reads(self, !self.rebuilding)
+        injected_bugs::serves_reads_with_bug(self, !self.rebuilding)
     }
 
     /// Returns whether this node may vote as a Paxos acceptor for a register. It must not vote while it is missing
     /// promises that it made before a disk loss. As a pending replica, it must also have cleaned up the keys that it no
     /// longer replicates.
-    pub(crate) fn can_vote_on(&self, key: &[u8]) -> bool {
+    pub(crate) fn can_vote_on_register(&self, key: &[u8]) -> bool {
         let (of_log, intact) = (
             is_log_key(key),
             !self.rebuilding && !self.awaiting_readmission,
         );
         let is_register = of_log || matches!(self.tables.of(key).policy, Policy::Cas);
         let takes = || of_log || self.accepts_key(key);
-        is_register && intact && self.acceptors(key).contains(self.id) && takes()
+        is_register && intact && self.paxos_acceptors(key).contains(self.id) && takes()
     }
 }

@@ -36,7 +36,7 @@ struct Latency {
 }
 
 /// Returns the histogram bucket for a latency, based on the three most significant bits of its value in microseconds.
-fn bucket_index(took: Duration) -> usize {
+fn latency_bucket_index(took: Duration) -> usize {
     let us = (nanos(took) / 1_000).clamp(4, u64::from(u32::MAX));
     let top = us.ilog2();
     let quarter = (us >> (top - 2)) & 3;
@@ -50,8 +50,8 @@ fn bucket_upper_bound(bucket: usize) -> Duration {
 }
 
 impl Latency {
-    fn add(&mut self, took: Duration) {
-        let bucket = &mut self.buckets[bucket_index(took)];
+    fn record_sample(&mut self, took: Duration) {
+        let bucket = &mut self.buckets[latency_bucket_index(took)];
         *bucket = bucket.saturating_add(1);
         self.count += 1;
         if self.count >= SAMPLES_MAX {
@@ -118,7 +118,7 @@ impl Peers {
     }
 
     pub(crate) fn record_latency(&mut self, took: Duration) {
-        self.latency.add(took);
+        self.latency.record_sample(took);
     }
 
     /// Returns the 99th percentile of recent reply latencies.
@@ -155,7 +155,10 @@ mod tests {
     fn every_latency_is_at_most_the_upper_bound_of_its_bucket() {
         for us in [0, 1, 4, 5, 7, 8, 100, 12_345, 1 << 20, u64::from(u32::MAX)] {
             let took = Duration::from_micros(us);
-            assert!(bucket_upper_bound(bucket_index(took)) >= took, "{us}");
+            assert!(
+                bucket_upper_bound(latency_bucket_index(took)) >= took,
+                "{us}"
+            );
         }
     }
 }

@@ -62,7 +62,7 @@ impl Quorums {
 
     /// Returns whether contacting `node`, in addition to the nodes in `asked`, would help reach a quorum of the current
     /// or pending replicas.
-    pub(crate) fn would_help(
+    pub(crate) fn would_help_reach_quorum(
         &self,
         node: NodeId,
         asked: &[NodeId],
@@ -84,11 +84,11 @@ impl Quorums {
     }
 
     /// Returns quorums that are met only when both `self` and `other` are met. Both must be over the same replicas.
-    pub(crate) fn and(self, other: &Self) -> Self {
+    pub(crate) fn combined_with(self, other: &Self) -> Self {
         let pending = self.pending_need.as_ref().zip(other.pending_need.as_ref());
         Self {
-            need: self.need.and(&other.need),
-            pending_need: pending.map(|(one, other)| one.and(other)),
+            need: self.need.combined_with(&other.need),
+            pending_need: pending.map(|(one, other)| one.combined_with(other)),
             ..self
         }
     }
@@ -112,7 +112,8 @@ impl NodeContext {
     /// Returns the quorums that a write needs when a replica coordinates it.
     pub(crate) fn quorums_to_write(&self, write: &StampedWrite) -> Result<Quorums> {
         let terms = (write.level, write.zone);
-        let mut quorums = self.quorums(&write.key, terms, Participants::Pinned(&write.pinned))?;
+        let mut quorums =
+            self.quorums_for_key(&write.key, terms, Participants::Pinned(&write.pinned))?;
         injected_bugs::quorums_to_write(self, &mut quorums);
         Ok(quorums)
     }
@@ -123,7 +124,7 @@ impl NodeContext {
     pub(crate) fn quorums_to_read(&self, request: &Request) -> Result<Quorums> {
         let terms = (request.level, self.zone_of(self.id));
         let mut quorums =
-            self.quorums(&request.key, terms, Participants::Pinned(&request.pinned))?;
+            self.quorums_for_key(&request.key, terms, Participants::Pinned(&request.pinned))?;
         if self.needs_pre_read(request) {
             quorums = self.with_pre_read(request, quorums);
             injected_bugs::quorums_to_pre_read(self, request, &mut quorums);
@@ -132,7 +133,7 @@ impl NodeContext {
     }
 
     /// Returns the quorums for a request on `key` at consistency level `level`, received in zone `local`.
-    pub(crate) fn quorums(
+    pub(crate) fn quorums_for_key(
         &self,
         key: &[u8],
         (level, local): (Level, Zone),
@@ -140,9 +141,10 @@ impl NodeContext {
     ) -> Result<Quorums> {
         let (mut owners, mut pending) = match whom {
             Participants::Pinned(pinned) if !pinned.is_empty() => (pinned.clone(), Nodes::new()),
-            Participants::Both | Participants::Pinned(_) => {
-                (self.owners(key), self.pending_owners(key))
-            }
+            Participants::Both | Participants::Pinned(_) => (
+                self.replicas_for_key(key),
+                self.pending_replicas_for_key(key),
+            ),
         };
         injected_bugs::alter_owner_sets(self, &mut owners, &mut pending);
         let need = self.required_responses(local, level, &owners)?;

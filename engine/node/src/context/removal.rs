@@ -51,16 +51,16 @@ impl NodeContext {
     /// default read quorum. The request's own level alone might not overlap the replicas of an acknowledged write.
     pub(crate) fn with_pre_read(&self, request: &Request, quorums: Quorums) -> Quorums {
         let local = self.zone_of(self.id);
-        let needed = |level| self.quorums(&request.key, (level, local), Participants::Both);
+        let needed = |level| self.quorums_for_key(&request.key, (level, local), Participants::Both);
         let Some((read, write)) = self.tables.levels().filter(|_| request.pinned.is_empty()) else {
             return quorums;
         };
-        let owners = self.owners(&request.key).len();
+        let owners = self.replicas_for_key(&request.key).len();
         match (needed(read), needed(write)) {
             (Ok(reads), Ok(writes))
                 if reads.required_count() + writes.required_count() > owners =>
             {
-                quorums.and(&reads)
+                quorums.combined_with(&reads)
             }
             _ => quorums,
         }
@@ -70,7 +70,7 @@ impl NodeContext {
     /// other requests, or if sloppy quorums are disabled.
     pub(crate) fn pre_read_sloppy_deadline(&self, request: &Request) -> Option<Mono> {
         let part = matches!(request.kind, RequestKind::Update(_)) && request.pinned.is_empty();
-        let sloppy = part && self.needs_pre_read(request) && self.settings.stands_in();
+        let sloppy = part && self.needs_pre_read(request) && self.settings.uses_fallback_nodes();
         sloppy.then(|| self.now.mono.after(FORWARD_TIMEOUT))
     }
 
@@ -100,7 +100,9 @@ impl NodeContext {
             let only = versions.next().filter(|_| cell.live().len() == 1);
             context.counted = match only.and_then(|version| version.value_at(self.now.wall)) {
                 Some(state) => state.clone(),
-                None => crdt::held(kind, cell, self.now.wall)?.encode().into(),
+                None => crdt::merged_state(kind, cell, self.now.wall)?
+                    .encode()
+                    .into(),
             };
         }
         Ok(context)

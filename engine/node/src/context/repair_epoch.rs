@@ -56,7 +56,7 @@ impl RepairEpoch {
 
     /// Records that a cell is being copied into a message or a hint. If a purge round is watching the key and the cell
     /// is not its tombstone, this node won't confirm that key's purge.
-    pub(crate) fn kept_for_later(&mut self, key: &Bytes, cell: &Cell) {
+    pub(crate) fn record_cell_copy(&mut self, key: &Bytes, cell: &Cell) {
         if let Some((digest, other)) = self.watched.get_mut(key) {
             *other |= cell.digest() != *digest;
         }
@@ -64,7 +64,7 @@ impl RepairEpoch {
 
     /// Records that a cell is being sent to a peer, and returns the repair epoch to put in the message.
     pub(crate) fn record_outgoing_cell(&mut self, key: &Bytes, cell: &Cell) -> u64 {
-        self.kept_for_later(key, cell);
+        self.record_cell_copy(key, cell);
         self.number
     }
 }
@@ -110,7 +110,12 @@ impl NodeContext {
 
     /// Handles a peer's `Stale` rejection. Returns `true` if this node has already reached the peer's repair epoch.
     /// Otherwise persists that epoch, after which the node enters it and resends `write`.
-    pub(crate) fn on_stale(&mut self, from: NodeId, epoch: u64, write: Option<RequestId>) -> bool {
+    pub(crate) fn on_stale_rejection(
+        &mut self,
+        from: NodeId,
+        epoch: u64,
+        write: Option<RequestId>,
+    ) -> bool {
         let here = epoch <= self.repair_epoch.number;
         if !here && epoch <= REPAIR_EPOCH_MAX {
             let resend = write.map(|id| (from, id));

@@ -53,10 +53,10 @@ impl<W> Default for DotStore<W> {
 
 impl SeenWrites {
     pub(super) fn covers(&self, dot: Dot) -> bool {
-        self.counter_for(dot.actor) >= dot.counter
+        self.counter_for_actor(dot.actor) >= dot.counter
     }
 
-    fn counter_for(&self, actor: Actor) -> u64 {
+    fn counter_for_actor(&self, actor: Actor) -> u64 {
         self.0.get(&actor).copied().unwrap_or(0)
     }
 
@@ -88,9 +88,9 @@ impl SeenWrites {
     }
 
     /// Removes the actors whose latest write `other` already covers.
-    pub(super) fn subtract(&mut self, other: &Self) {
+    pub(super) fn remove_covered_actors(&mut self, other: &Self) {
         self.0
-            .retain(|actor, counter| *counter > other.counter_for(*actor));
+            .retain(|actor, counter| *counter > other.counter_for_actor(*actor));
     }
 
     pub(super) fn max_encoded_len(&self) -> usize {
@@ -154,7 +154,7 @@ impl<W: Dotted> DotStore<W> {
     }
 
     /// Returns `true` if `seen` covers every live write, which must hold for any valid stored state.
-    pub(super) fn is_sound(&self) -> bool {
+    pub(super) fn has_seen_all_live_writes(&self) -> bool {
         let mut writes = self.writes.values().flatten();
         writes.all(|write| self.seen.covers(write.dot()))
     }

@@ -28,8 +28,8 @@ impl GCounter {
         self.0.add(delta, origin)
     }
 
-    pub(super) fn is_clear(&self) -> bool {
-        self.0.is_clear()
+    pub(super) fn is_fully_deleted(&self) -> bool {
+        self.0.is_fully_deleted()
     }
 
     pub(super) fn clear(&mut self) {

@@ -74,7 +74,7 @@ impl Kind {
     }
 
     /// Returns the type tag, which is the first byte of an encoded state.
-    pub(super) fn tag(self) -> u8 {
+    pub(super) fn type_tag(self) -> u8 {
         match self {
             Self::GCounter => 1,
             Self::PnCounter => 2,

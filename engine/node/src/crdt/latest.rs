@@ -80,13 +80,13 @@ impl StampedValue {
 
 impl Latest {
     /// Iterates over each key and its winning write, sorted by key.
-    pub(super) fn winners(&self) -> impl ExactSizeIterator<Item = (&Bytes, &StampedValue)> {
+    pub(super) fn winning_writes(&self) -> impl ExactSizeIterator<Item = (&Bytes, &StampedValue)> {
         let writes = self.0.writes.iter();
-        writes.map(|(key, writes)| (key, winner(writes)))
+        writes.map(|(key, writes)| (key, winning_write(writes)))
     }
 
     pub(super) fn get(&self, key: &[u8]) -> Option<&StampedValue> {
-        self.0.writes.get(key).map(|writes| winner(writes))
+        self.0.writes.get(key).map(|writes| winning_write(writes))
     }
 
     /// Applies a write to `key`, which takes effect unless an existing write has a later timestamp. Also discards the
@@ -103,7 +103,7 @@ impl Latest {
 
     /// Removes the writes to `key` for which `gone` returns `true`, regardless of their timestamps, and then applies
     /// the new write.
-    pub(super) fn write_over(
+    pub(super) fn replace_writes(
         &mut self,
         key: &Bytes,
         written: StampedValue,
@@ -132,22 +132,22 @@ impl Latest {
     /// Returns the version vector implied by the winning writes alone.
     fn winner_context(&self) -> SeenWrites {
         let mut seen = SeenWrites::default();
-        self.winners()
+        self.winning_writes()
             .for_each(|(_, winner)| seen.observe(winner.dot));
         seen
     }
 
     /// Returns `true` if the state cannot be rebuilt from the winning writes alone, because it has losing writes or has
     /// seen additional dots.
-    pub(super) fn has_rest(&self) -> bool {
+    pub(super) fn has_state_beyond_winners(&self) -> bool {
         let beaten = self.0.writes.values().any(|writes| writes.len() > 1);
         beaten || self.0.seen != self.winner_context()
     }
 
     /// Encodes the version vector and the losing writes. Writes nothing if the state can be rebuilt from the winning
     /// writes alone.
-    pub(super) fn encode_rest(&self, out: &mut Vec<u8>) {
-        if !self.has_rest() {
+    pub(super) fn encode_state_beyond_winners(&self, out: &mut Vec<u8>) {
+        if !self.has_state_beyond_winners() {
             return;
         }
         self.0.seen.encode(out);
@@ -164,9 +164,13 @@ impl Latest {
         }
     }
 
-    /// Decodes the optional section written by `encode_rest` and adds it to `self`, which must hold only the winning
+    /// Decodes the optional section written by `encode_state_beyond_winners` and adds it to `self`, which must hold only the winning
     /// writes.
-    pub(super) fn with_rest(mut self, input: &mut Reader<'_>, whole: &Bytes) -> Result<Self> {
+    pub(super) fn decode_state_beyond_winners(
+        mut self,
+        input: &mut Reader<'_>,
+        whole: &Bytes,
+    ) -> Result<Self> {
         if input.rest().is_empty() {
             self.0.seen = self.winner_context();
             return Ok(self);
@@ -185,7 +189,7 @@ impl Latest {
             writes.sort_unstable();
             writes.dedup();
         }
-        if beaten.peek().is_some() || !self.0.is_sound() {
+        if beaten.peek().is_some() || !self.0.has_seen_all_live_writes() {
             return Err(Error::corruption(
                 "a CRDT value belongs to an unknown field, or its write is missing from the version vector",
             ));
@@ -194,7 +198,7 @@ impl Latest {
     }
 }
 
-fn winner(writes: &[StampedValue]) -> &StampedValue {
+fn winning_write(writes: &[StampedValue]) -> &StampedValue {
     let last = writes.last();
     last.expect("a key has at least one write")
 }

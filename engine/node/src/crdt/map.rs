@@ -24,7 +24,7 @@ pub struct Map {
 impl Map {
     /// Iterates over the `(field, value)` pairs, sorted by field and skipping removed fields.
     pub fn fields(&self) -> impl Iterator<Item = (&Bytes, &Bytes)> {
-        let fields = self.fields.winners();
+        let fields = self.fields.winning_writes();
         fields.filter_map(|(field, written)| Some((field, written.value.as_ref()?)))
     }
 
@@ -45,7 +45,7 @@ impl Map {
     }
 
     pub(super) fn set(&mut self, field: &Bytes, value: &Bytes, origin: &Origin) -> Result<()> {
-        self.check_room(field)?;
+        self.check_field_limit(field)?;
         let written = StampedValue::new(Some(value.clone()), origin);
         self.fields.write(field, written);
         Ok(())
@@ -53,21 +53,21 @@ impl Map {
 
     /// Removes a field by writing a tombstone. The tombstone replaces the writes that `context` covers (all local
     /// writes if there is no context), and it wins over any write with an earlier timestamp.
-    pub(super) fn unset(
+    pub(super) fn remove_field(
         &mut self,
         field: &Bytes,
         context: Option<&VersionVector>,
         origin: &Origin,
     ) -> Result<()> {
-        self.check_room(field)?;
+        self.check_field_limit(field)?;
         let gone = |dot| context.is_none_or(|context| context.covers(dot));
         let written = StampedValue::new(None, origin);
-        self.fields.write_over(field, written, gone);
+        self.fields.replace_writes(field, written, gone);
         Ok(())
     }
 
-    fn check_room(&self, field: &Bytes) -> Result<()> {
-        let fields = self.fields.winners().len();
+    fn check_field_limit(&self, field: &Bytes) -> Result<()> {
+        let fields = self.fields.winning_writes().len();
         if self.has_entry(field) || fields < CRDT_ENTRIES_MAX {
             return Ok(());
         }
@@ -83,13 +83,13 @@ impl Map {
     }
 
     pub(super) fn encode(&self, out: &mut Vec<u8>) {
-        let winners = self.fields.winners();
+        let winners = self.fields.winning_writes();
         put_varint(out, winners.len() as u64);
         for (field, written) in winners {
             put_slice(out, field);
             written.encode(out);
         }
-        self.fields.encode_rest(out);
+        self.fields.encode_state_beyond_winners(out);
     }
 
     /// Decodes a map. `whole` must be the buffer that `input` reads from, because the fields and values are zero-copy
@@ -101,7 +101,7 @@ impl Map {
             let written = StampedValue::decode(input, whole)?;
             winners.writes.insert(field, vec![written]);
         }
-        let fields = Latest(winners).with_rest(input, whole)?;
+        let fields = Latest(winners).decode_state_beyond_winners(input, whole)?;
         Ok(Self { fields })
     }
 }

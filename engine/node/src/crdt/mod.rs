@@ -21,7 +21,7 @@
 //! The caller must never reuse a dot (write ID). An actor must apply its changes to a key one at a time, each to the
 //! merge of everything its replica stores for that key. If one of the actor's own writes is missing from its latest
 //! state, it was therefore removed on purpose. A replica meets this requirement by reading and writing its cell in one
-//! atomic step (see [`held`]).
+//! atomic step (see [`merged_state`]).
 //!
 //! A removal affects only the writes it has observed, so concurrent writes survive. Deleting the key removes everything
 //! that was observed in it ([`State::clear_seen`]). The delete leaves a state that reads as empty and merges like any
@@ -83,4 +83,4 @@ pub use or_set::OrSet;
 pub use pn_counter::PnCounter;
 pub use register::Register;
 pub use replica::StateReplica;
-pub use state::{State, held, join};
+pub use state::{State, held, join, merged_state};

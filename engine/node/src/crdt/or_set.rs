@@ -83,7 +83,7 @@ impl OrSet {
         let gone = |key: &Bytes, dot: &Dot| awaited.get(key).is_some_and(|seen| seen.covers(*dot));
         self.inserts.remove_where(gone);
         awaited.retain(|_, seen| {
-            seen.subtract(&self.inserts.seen);
+            seen.remove_covered_actors(&self.inserts.seen);
             !seen.is_empty()
         });
     }
@@ -161,7 +161,7 @@ impl OrSet {
             }
             set.inserts.writes.insert(element, dots);
         }
-        if !set.inserts.is_sound() {
+        if !set.inserts.has_seen_all_live_writes() {
             return Err(Error::corruption(
                 "an OR-set element has a dot (write ID) that is missing from the set's version vector",
             ));

@@ -50,7 +50,7 @@ impl PnCounter {
     #[must_use]
     pub fn sum(&self) -> i128 {
         let settled: i128 = self.shares.values().map(Share::folded_total).sum();
-        let counting = self.effective_dots();
+        let counting = self.effective_dot_per_token();
         let entries = self.entries().filter(|(dot, entry)| {
             // Skip entries marked as duplicates even if the original entry is gone, because it has been folded into the
             // sums.
@@ -73,7 +73,7 @@ impl PnCounter {
     /// Returns, for each idempotency key, the dot of the entry that counts, which is normally the lowest. If any entry
     /// with that key was deleted, the lowest deleted dot is chosen instead, so that its duplicates are treated as
     /// deleted too.
-    fn effective_dots(&self) -> BTreeMap<Token, Dot> {
+    fn effective_dot_per_token(&self) -> BTreeMap<Token, Dot> {
         let mut counting = BTreeMap::new();
         for (dot, entry) in self.entries() {
             // Entries are visited in ascending dot order, so the first one for each key is the lowest.
@@ -91,7 +91,7 @@ impl PnCounter {
     }
 
     /// Returns `true` if every increment has been deleted.
-    pub(super) fn is_clear(&self) -> bool {
+    pub(super) fn is_fully_deleted(&self) -> bool {
         self.shares.values().all(Share::is_deleted)
     }
 
@@ -105,7 +105,9 @@ impl PnCounter {
         let Dot { actor, counter } = origin.dot;
         if self.entries().count() >= COUNTER_RECENT_MAX {
             // The entry limit has been reached, so first free space by folding the deleted entries.
-            self.shares.values_mut().for_each(Share::fold_deleted);
+            self.shares
+                .values_mut()
+                .for_each(Share::fold_deleted_entries);
         }
         let share = self.shares.get(&actor);
         if share.map_or(0, Share::latest_counter) >= counter {
@@ -125,7 +127,7 @@ impl PnCounter {
         }
         self.mark_duplicates();
         for (&of, share) in &mut self.shares {
-            share.fold(fold_before_ms(of, origin));
+            share.fold_entries_before(fold_before_ms(of, origin));
         }
         let entry = origin.token.map(|token| TokenIncrement {
             token,
@@ -164,9 +166,9 @@ impl PnCounter {
     /// Marks duplicate increments, so that they are still recognized after the original entry has been folded into the
     /// sums.
     fn mark_duplicates(&mut self) {
-        let counting = self.effective_dots();
+        let counting = self.effective_dot_per_token();
         for (&actor, share) in &mut self.shares {
-            let (deleted, recent) = share.recent_mut();
+            let (deleted, recent) = share.recent_entries_mut();
             // Skip deleted entries. The delete recorded their total, so their duplicate flags must not change.
             for (&counter, entry) in recent.range_mut((Bound::Excluded(deleted), Bound::Unbounded))
             {

@@ -37,10 +37,10 @@ impl Register {
     pub(super) fn encode(&self, out: &mut Vec<u8>) {
         match self.value.get(&KEY) {
             Some(written) => written.encode(out),
-            None if self.value.has_rest() => deleted_placeholder().encode(out),
+            None if self.value.has_state_beyond_winners() => deleted_placeholder().encode(out),
             None => {}
         }
-        self.value.encode_rest(out);
+        self.value.encode_state_beyond_winners(out);
     }
 
     /// Decodes a register. `whole` must be the buffer that `input` reads from, because the value is a zero-copy slice
@@ -57,7 +57,7 @@ impl Register {
                 ));
             }
         }
-        let value = Latest(winner).with_rest(input, whole)?;
+        let value = Latest(winner).decode_state_beyond_winners(input, whole)?;
         Ok(Self { value })
     }
 }

@@ -81,7 +81,7 @@ impl PlusMinus {
 
     /// Returns the field-wise minimum. Two sums up to the same dot differ only if one side knew of more duplicates, so
     /// the smaller sum is the more accurate one.
-    fn field_min(self, other: Self) -> Self {
+    fn fieldwise_min(self, other: Self) -> Self {
         Self {
             plus: self.plus.min(other.plus),
             minus: self.minus.min(other.minus),
@@ -95,7 +95,7 @@ impl PlusMinus {
         }
     }
 
-    fn net(self) -> i128 {
+    fn net_total(self) -> i128 {
         i128::from(self.plus) - i128::from(self.minus)
     }
 
@@ -118,8 +118,8 @@ impl Deleted {
         if other.upto > self.upto {
             *self = *other;
         } else if other.upto == self.upto {
-            self.direct = self.direct.field_min(other.direct);
-            self.tokened = self.tokened.field_min(other.tokened);
+            self.direct = self.direct.fieldwise_min(other.direct);
+            self.tokened = self.tokened.fieldwise_min(other.tokened);
         }
     }
 
@@ -166,7 +166,7 @@ impl Share {
     }
 
     /// Returns the counter of the last deleted dot, and mutable access to the unfolded entries.
-    pub(super) fn recent_mut(&mut self) -> (u64, &mut BTreeMap<u64, TokenIncrement>) {
+    pub(super) fn recent_entries_mut(&mut self) -> (u64, &mut BTreeMap<u64, TokenIncrement>) {
         (self.deleted.upto, &mut self.recent)
     }
 
@@ -178,7 +178,7 @@ impl Share {
             tokened,
         } = self.deleted;
         let left = |sums: PlusMinus, at, deleted| match at > upto {
-            true => sums.subtract(deleted).net(),
+            true => sums.subtract(deleted).net_total(),
             false => 0,
         };
         left(self.direct, self.at, direct) + left(self.folded, self.upto, tokened)
@@ -254,7 +254,7 @@ impl Share {
         }
     }
 
-    /// Returns the number of entries that [`Share::fold`] would fold into the sum.
+    /// Returns the number of entries that [`Share::fold_entries_before`] would fold into the sum.
     pub(super) fn foldable_count(&self, before_ms: u64) -> usize {
         let old = |entry: &&TokenIncrement| entry.stamp.wall_ms < before_ms;
         self.recent.values().take_while(old).count()
@@ -262,17 +262,17 @@ impl Share {
 
     /// Folds the entries older than `before_ms` into the sum. It goes in dot order and stops at the first entry that is
     /// not old enough.
-    pub(super) fn fold(&mut self, before_ms: u64) {
-        self.fold_while(|_, entry| entry.stamp.wall_ms < before_ms);
+    pub(super) fn fold_entries_before(&mut self, before_ms: u64) {
+        self.fold_entries_while(|_, entry| entry.stamp.wall_ms < before_ms);
     }
 
     /// Folds the deleted entries into the sum, regardless of their age.
-    pub(super) fn fold_deleted(&mut self) {
+    pub(super) fn fold_deleted_entries(&mut self) {
         let upto = self.deleted.upto;
-        self.fold_while(|counter, _| counter <= upto);
+        self.fold_entries_while(|counter, _| counter <= upto);
     }
 
-    fn fold_while(&mut self, goes: impl Fn(u64, &TokenIncrement) -> bool) {
+    fn fold_entries_while(&mut self, goes: impl Fn(u64, &TokenIncrement) -> bool) {
         while let Some(first) = self.recent.first_entry() {
             if !goes(*first.key(), first.get()) {
                 break;
@@ -289,7 +289,7 @@ impl Share {
         if other.upto > self.upto {
             (self.upto, self.folded) = (other.upto, other.folded);
         } else if other.upto == self.upto {
-            self.folded = self.folded.field_min(other.folded);
+            self.folded = self.folded.fieldwise_min(other.folded);
         }
         if other.at > self.at {
             (self.at, self.direct) = (other.at, other.direct);

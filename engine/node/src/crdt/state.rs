@@ -76,7 +76,7 @@ impl State {
     /// [`COUNTER_RECENT_MAX`]: crate::base::limits::COUNTER_RECENT_MAX
     /// [`ACTORS_MAX`]: crate::base::limits::ACTORS_MAX
     pub fn apply(&mut self, change: &Change, origin: &Origin) -> Result<()> {
-        let limit = self.bytes_limit(change);
+        let limit = self.size_limit_after_change(change);
         let bytes_at_most = self.max_encoded_len() + change.bytes() + CHANGE_BYTES_MAX;
         if bytes_at_most <= limit {
             return self.apply_change(change, origin);
@@ -106,7 +106,7 @@ impl State {
 
     /// Returns the maximum encoded size of the state after `change`, in bytes. Registers and removals get the higher
     /// limit. A merge can push a state past the normal limit, and clients must still be able to shrink it.
-    fn bytes_limit(&self, change: &Change) -> usize {
+    fn size_limit_after_change(&self, change: &Change) -> usize {
         let to_the_brim = match (self, change) {
             (Self::Register(_), _) | (Self::OrSet(_), Change::Remove(_)) => true,
             (Self::Map(map), Change::Unset { field }) => map.has_entry(field),
@@ -129,7 +129,7 @@ impl State {
                 Ok(())
             }
             (Self::Map(map), Change::Set { field, value }) => map.set(field, value, origin),
-            (Self::Map(map), Change::Unset { field }) => map.unset(field, None, origin),
+            (Self::Map(map), Change::Unset { field }) => map.remove_field(field, None, origin),
             (Self::Register(register), Change::Assign(value)) => {
                 register.assign(value, origin);
                 Ok(())
@@ -161,7 +161,9 @@ impl State {
                 set.remove_seen(element, seen);
                 Ok(())
             }
-            (Self::Map(map), Change::Unset { field }) => map.unset(field, Some(seen), origin),
+            (Self::Map(map), Change::Unset { field }) => {
+                map.remove_field(field, Some(seen), origin)
+            }
             _ => next.apply_change(change, origin),
         })
     }
@@ -207,8 +209,8 @@ impl State {
     #[must_use]
     pub fn is_clear(&self) -> bool {
         match self {
-            Self::GCounter(counter) => counter.is_clear(),
-            Self::PnCounter(counter) => counter.is_clear(),
+            Self::GCounter(counter) => counter.is_fully_deleted(),
+            Self::PnCounter(counter) => counter.is_fully_deleted(),
             Self::OrSet(set) => set.elements().len() == 0,
             Self::Map(map) => map.fields().next().is_none(),
             Self::Register(register) => register.value().is_none(),
@@ -276,7 +278,7 @@ impl State {
     /// Encodes the state for storage as a version's value. Equal states produce identical bytes.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
-        let mut out = vec![self.kind().tag()];
+        let mut out = vec![self.kind().type_tag()];
         match self {
             Self::GCounter(counter) => counter.encode(&mut out),
             Self::PnCounter(counter) => counter.encode(&mut out),
@@ -300,10 +302,10 @@ impl State {
         let whole = Bytes::copy_from_slice(bytes);
         let mut input = Reader::new(&whole);
         let tag = input.byte()?;
-        if tag != kind.tag() {
+        if tag != kind.type_tag() {
             return Err(Error::corruption(format!(
                 "a state with tag {tag} where kind {kind} has {}",
-                kind.tag()
+                kind.type_tag()
             )));
         }
         let state = match kind {
@@ -331,7 +333,7 @@ impl State {
 ///
 /// # Errors
 /// Returns the same errors as [`join`].
-pub fn held(kind: Kind, cell: &Cell, now: Wall) -> Result<State> {
+pub fn merged_state(kind: Kind, cell: &Cell, now: Wall) -> Result<State> {
     let versions = || cell.live().versions();
     let standing = versions().filter_map(|version| {
         let deleted = version.deleted_state();
@@ -360,3 +362,7 @@ pub fn join(kind: Kind, states: impl Iterator<Item = impl AsRef<[u8]>>) -> Resul
     }
     Ok(joined)
 }
+
+/// The old name of [`merged_state`].
+#[deprecated(since = "0.2.0", note = "renamed to `merged_state`")]
+pub use merged_state as held;

@@ -7,7 +7,7 @@ use crate::base::limits::{
 };
 use crate::base::time::Mono;
 use crate::causal::{Cell, Context as Seen};
-use crate::context::{Client, NodeContext, expiry};
+use crate::context::{Client, NodeContext, expiry_for_write};
 use crate::types::service_call::PARTITION_CALLS;
 use crate::types::{
     Condition, Edit, Learnt, Level, Policy, Promise, Removal, Request, RequestKind, StampedWrite,
@@ -24,11 +24,13 @@ pub(crate) struct WaitingWrite {
 }
 
 impl Node {
-    pub(super) fn admit(&mut self, id: RequestId, request: Request) -> Result<()> {
+    pub(super) fn admit_request(&mut self, id: RequestId, request: Request) -> Result<()> {
         self.check_capacity()?;
         self.cx.check_member()?;
         if let RequestKind::Reshape(reshape) = &request.kind {
-            return self.topology().start_reshape(id, reshape, request.timeout);
+            return self
+                .topology_protocol()
+                .start_topology_change(id, reshape, request.timeout);
         }
         if matches!(request.kind, RequestKind::Scan { .. }) {
             self.cx.stats.scans += 1;
@@ -47,19 +49,19 @@ impl Node {
             true => self.cx.stats.writes += 1,
             false => self.cx.stats.reads += 1,
         }
-        if writes && self.cx.clock.is_unsure() {
+        if writes && self.cx.clock.awaits_peer_times() {
             let since = self.cx.now.mono;
             self.waiting.push(WaitingWrite { id, request, since });
             return Ok(());
         }
-        self.execute(id, request)
+        self.execute_request(id, request)
     }
 
     /// Applies admission control. Returns `Overloaded` if too many requests are in flight or the rate limit is
     /// exceeded.
     fn check_capacity(&mut self) -> Result<()> {
         let id = self.cx.id;
-        let refused = if !self.has_room() {
+        let refused = if !self.has_request_capacity() {
             format!("{id} already holds {REQUESTS_PENDING_MAX} requests; try again later")
         } else if !self.admission.take(self.cx.now.mono, 1) {
             format!(
@@ -74,22 +76,22 @@ impl Node {
     }
 
     /// Marks the clock as trusted and resumes the writes that were waiting for it, with their remaining timeouts.
-    pub(super) fn trust_clock(&mut self) {
-        self.cx.trust_clock();
+    pub(super) fn mark_clock_trusted(&mut self) {
+        self.cx.mark_clock_trusted();
         for WaitingWrite { id, request, since } in core::mem::take(&mut self.waiting) {
             let waited = self.cx.now.mono.since(since);
             let request = Request {
                 timeout: request.timeout.saturating_sub(waited),
                 ..request
             };
-            if let Err(error) = self.execute(id, request) {
-                self.cx.answer(Client::Here, id, Err(error));
+            if let Err(error) = self.execute_request(id, request) {
+                self.cx.reply_to_client(Client::Here, id, Err(error));
             }
         }
     }
 
     /// Dispatches a request to the partitions of a leader-based mode, the Paxos proposer, the read coordinator or the write path.
-    fn execute(&mut self, id: RequestId, mut request: Request) -> Result<()> {
+    fn execute_request(&mut self, id: RequestId, mut request: Request) -> Result<()> {
         let cx = &mut self.cx;
         if let Some(partitions) = &mut self.protocols.partitions {
             check_write_sizes(&request.kind)?;
@@ -98,7 +100,7 @@ impl Node {
         if is_serial(cx, &request)? {
             return self.protocols.registers.start(cx, id, request);
         }
-        let owners = cx.eligible_owners(&request)?;
+        let owners = cx.eligible_replicas(&request)?;
         // Reject an unsatisfiable consistency level before sending anything.
         cx.required_responses(cx.zone_of(cx.id), request.level, &owners)?;
         if matches!(request.kind, RequestKind::Get) || cx.needs_pre_read(&request) {
@@ -127,7 +129,7 @@ impl Node {
                 unreachable!("reads, scans, CAS and topology changes must not reach the write path")
             }
         };
-        self.write(id, request, owners, write)
+        self.coordinate_write(id, request, owners, write)
     }
 
     /// Starts the write phase of a removal, using the merged cell that its preceding read returned.
@@ -137,7 +139,7 @@ impl Node {
         mut request: Request,
         (cell, promise): (Cell, Promise),
     ) -> Result<()> {
-        let owners = self.cx.eligible_owners(&request)?;
+        let owners = self.cx.eligible_replicas(&request)?;
         let mut context = self.cx.client_context(&request.key, &cell)?;
         // Also supersede the versions that the session has seen, even if they have since been purged from the replicas.
         context.seen.join(&request.floor.seen);
@@ -159,12 +161,12 @@ impl Node {
             learnt: Some(learnt),
         };
         let change = WriteChange::Remove(Box::new(removal));
-        self.write(id, request, owners, (change, context))
+        self.coordinate_write(id, request, owners, (change, context))
     }
 
     /// Assigns a write its timestamp and expiry time, then coordinates it locally or forwards it to a replica. `change`
     /// is the data to write, and `request` supplies the key and options.
-    fn write(
+    fn coordinate_write(
         &mut self,
         id: RequestId,
         request: Request,
@@ -179,7 +181,7 @@ impl Node {
             _ => true,
         };
         let deadline = match expires {
-            true => expiry(cx, &request.key, request.ttl)?,
+            true => expiry_for_write(cx, &request.key, request.ttl)?,
             false => None,
         };
         cx.observe_stamp(&request.key, context.stamp)?;
@@ -207,7 +209,7 @@ impl Node {
         }
         self.protocols
             .writes
-            .forward(cx, &mut self.protocols.hints, id, write, owners);
+            .forward_to_replica(cx, &mut self.protocols.hints, id, write, owners);
         Ok(())
     }
 }

@@ -35,23 +35,26 @@ use crate::types::{Ballot, Hints, Purge, Settings, Vote};
 
 /// Delivers a peer's message, unless `bug` drops it. The bug may also alter the message first.
 #[cold]
-pub(crate) fn deliver(node: &mut Node, bug: Mutant, from: NodeId, mut message: Message) {
+pub(crate) fn deliver_with_bug(node: &mut Node, bug: Mutant, from: NodeId, mut message: Message) {
     match (bug, &mut message) {
         (Mutant::DeafToDead, Message::Gossip(_)) if node.cx.is_dead(from) => return,
         // Create a new reservation even if the original was already used, so that a duplicated message is applied
         // twice.
         (Mutant::ForwardTwice, Message::Write(WriteMessage::Forward(id, number, _))) => {
-            node.protocols.writes.release(&node.cx, *number);
-            *number = node.protocols.writes.reserve(&node.cx, from, *id);
+            node.protocols.writes.take_reservation(&node.cx, *number);
+            *number = node
+                .protocols
+                .writes
+                .reserve_forward_slot(&node.cx, from, *id);
         }
         (Mutant::ReuseBallot, Message::Paxos(PaxosMessage::Refused(_, under, promised)))
-            if same_proposer(*under, *promised) =>
+            if has_same_proposer(*under, *promised) =>
         {
             return;
         }
         _ => {}
     }
-    node.deliver(from, message);
+    node.deliver_message(from, message);
 }
 
 /// Delivers the result of a storage operation, unless `bug` drops it or changes how it is handled.
@@ -71,7 +74,7 @@ pub(crate) fn on_stored(node: &mut Node, bug: Mutant, step: Continuation, result
                 PaxosStep::Promise(_, under) | PaxosStep::Accept(_, under),
             )),
             StoreResult::Voted(Vote::Refused(promised), _),
-        ) if *to == node.cx.id && same_proposer(*under, *promised) => {}
+        ) if *to == node.cx.id && has_same_proposer(*under, *promised) => {}
         _ => node.on_stored(step, result),
     }
 }
@@ -91,7 +94,7 @@ pub(crate) fn on_timer(node: &mut Node, bug: Mutant, timer: NodeTimer) {
 
 /// Returns whether both ballots come from the same node. With the `ReuseBallot` bug, a proposer can't tell its
 /// incarnations apart, so it treats such a ballot as its own and ignores the rejection.
-fn same_proposer(under: Ballot, promised: Ballot) -> bool {
+fn has_same_proposer(under: Ballot, promised: Ballot) -> bool {
     promised.node == under.node
 }
 

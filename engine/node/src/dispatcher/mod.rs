@@ -91,7 +91,7 @@ pub(crate) struct DataProtocols {
 }
 
 impl DataProtocols {
-    fn partition_calls(&self) -> usize {
+    fn partition_call_count(&self) -> usize {
         self.partitions
             .as_ref()
             .map_or(0, |partitions| partitions.len())
@@ -160,16 +160,16 @@ impl Node {
         if self.cx.tables.leaders().mode.has_leaders() {
             self.protocols.partitions = Some(Box::new(Partitioned::start(&mut self.cx)));
         } else {
-            self.protocols.repair.schedule(&mut self.cx);
-            self.protocols.hints.schedule(&mut self.cx);
-            self.protocols.purge.schedule(&mut self.cx);
+            self.protocols.repair.schedule_next_round(&mut self.cx);
+            self.protocols.hints.schedule_replay(&mut self.cx);
+            self.protocols.purge.schedule_next_pass(&mut self.cx);
         }
-        self.protocols.gossip.schedule(&mut self.cx);
+        self.protocols.gossip.schedule_next_tick(&mut self.cx);
         if self.cx.rebuilding {
             self.protocols.streams.start_rebuild(&mut self.cx);
         }
-        self.topology().request_rejoin();
-        self.topology().advance_change();
+        self.topology_protocol().request_rejoin();
+        self.topology_protocol().advance_change();
         if incarnation > 1 {
             self.cx.start_clock_check();
         }
@@ -183,16 +183,16 @@ impl Node {
             Input::Client(id, request) => {
                 if let Some(custom) = &mut self.custom {
                     custom.on_request(&mut self.cx, id, &request);
-                } else if let Err(error) = self.admit(id, request) {
-                    self.cx.answer(Client::Here, id, Err(error));
+                } else if let Err(error) = self.admit_request(id, request) {
+                    self.cx.reply_to_client(Client::Here, id, Err(error));
                 }
             }
             Input::Peer(from, epoch, message) => {
                 self.cx.peers.on_message(from);
-                self.receive(from, epoch, message);
+                self.receive_message(from, epoch, message);
             }
             Input::Stored(op, result) => {
-                if let Some(step) = self.cx.complete_op(op) {
+                if let Some(step) = self.cx.complete_storage_op(op) {
                     match self.cx.settings.mutant {
                         None => self.on_stored(step, result),
                         Some(bug) => injected_bugs::on_stored(self, bug, step, result),
@@ -215,7 +215,7 @@ impl Node {
 
     fn handle_command(&mut self, command: AdminCommand) {
         match command {
-            AdminCommand::Repair => self.protocols.repair.start_with_everybody(&mut self.cx),
+            AdminCommand::Repair => self.protocols.repair.start_with_all_peers(&mut self.cx),
             AdminCommand::Purge => self.protocols.purge.start(&mut self.cx),
             AdminCommand::Partition(command) => {
                 if let Some(partitions) = &mut self.protocols.partitions {
@@ -223,11 +223,11 @@ impl Node {
                 }
             }
             AdminCommand::Tables(tables) => self.cx.tables = tables,
-            AdminCommand::SkipToRound(round) => self.protocols.registers.skip_to(round),
+            AdminCommand::SkipToRound(round) => self.protocols.registers.skip_past_round(round),
         }
     }
 
-    fn topology(&mut self) -> TopologyProtocol<'_> {
+    fn topology_protocol(&mut self) -> TopologyProtocol<'_> {
         TopologyProtocol {
             cx: &mut self.cx,
             state: &mut self.topology,
@@ -236,31 +236,31 @@ impl Node {
     }
 
     /// Processes the buffered messages whose epoch this node has reached. Messages from later epochs stay buffered.
-    fn replay_buffered(&mut self) {
+    fn replay_buffered_messages(&mut self) {
         for (from, epoch, message) in core::mem::take(&mut self.topology.buffered) {
             if epoch > self.cx.epoch() {
                 self.topology.buffered.push_back((from, epoch, message));
             } else {
-                self.receive(from, epoch, message);
+                self.receive_message(from, epoch, message);
             }
         }
     }
 
     /// Handles a peer's message if it passes the topology epoch check, then dispatches any events that it raised.
-    fn receive(&mut self, from: NodeId, epoch: u64, message: Message) {
-        let Some(message) = self.topology().check_epoch(from, epoch, message) else {
+    fn receive_message(&mut self, from: NodeId, epoch: u64, message: Message) {
+        let Some(message) = self.topology_protocol().check_epoch(from, epoch, message) else {
             return;
         };
         match self.cx.settings.mutant {
-            None => self.deliver(from, message),
-            Some(bug) => injected_bugs::deliver(self, bug, from, message),
+            None => self.deliver_message(from, message),
+            Some(bug) => injected_bugs::deliver_with_bug(self, bug, from, message),
         }
         self.dispatch_events();
     }
 
     /// Dispatches a peer's message to the protocol that handles it.
-    fn deliver(&mut self, from: NodeId, message: Message) {
-        let has_room = self.has_room();
+    fn deliver_message(&mut self, from: NodeId, message: Message) {
+        let has_room = self.has_request_capacity();
         let (cx, hints) = (&mut self.cx, &mut self.protocols.hints);
         match message {
             Message::Write(message) => self
@@ -278,19 +278,19 @@ impl Node {
             Message::Repair(epoch, message) => self.on_repair(from, epoch, message),
             Message::Purge(message) => self.protocols.purge.receive(cx, from, message),
             Message::Stale(epoch, write) => {
-                if cx.on_stale(from, epoch, write)
+                if cx.on_stale_rejection(from, epoch, write)
                     && let Some(id) = write
                 {
                     self.protocols.writes.send_again(cx, id, from);
                 }
             }
-            Message::Topology(message) => self.topology().receive(from, message),
+            Message::Topology(message) => self.topology_protocol().receive(from, message),
             Message::Gossip(gossip) => {
-                self.protocols
-                    .gossip
-                    .receive(cx, from, gossip, |cx, node| hints.replay_to(cx, node))
+                self.protocols.gossip.receive(cx, from, gossip, |cx, node| {
+                    hints.replay_to_target(cx, node)
+                })
             }
-            Message::Time(message) => cx.on_time(from, message),
+            Message::Time(message) => cx.on_time_message(from, message),
             Message::Partition(message) => {
                 if let Some(partitions) = &mut self.protocols.partitions {
                     partitions.receive(cx, from, message);
@@ -357,8 +357,8 @@ impl Node {
                 self.protocols.purge.on_stored(cx, step, result, &work);
             }
             Continuation::Topology(step) => {
-                if self.topology().on_stored(step, result) {
-                    self.replay_buffered();
+                if self.topology_protocol().on_stored(step, result) {
+                    self.replay_buffered_messages();
                 }
             }
             Continuation::RepairEpoch(epoch, resend) => match result.done() {
@@ -406,17 +406,17 @@ impl Node {
             NodeTimer::Purge(PurgeTimer::Scan) => {
                 self.protocols.purge.start(cx);
                 self.protocols.registers.start_purge_pass(cx);
-                self.protocols.purge.schedule(cx);
+                self.protocols.purge.schedule_next_pass(cx);
             }
-            NodeTimer::Purge(PurgeTimer::Resume) => self.protocols.purge.resume(cx),
+            NodeTimer::Purge(PurgeTimer::Resume) => self.protocols.purge.resume_pass(cx),
             NodeTimer::Purge(PurgeTimer::Round(epoch)) => {
                 self.protocols.purge.on_round_deadline(cx, epoch)
             }
-            NodeTimer::Topology(timer) => self.topology().on_timer(timer),
+            NodeTimer::Topology(timer) => self.topology_protocol().on_timer(timer),
             NodeTimer::Gossip => self
                 .protocols
                 .gossip
-                .on_timer(cx, |cx, node| hints.replay_to(cx, node)),
+                .on_timer(cx, |cx, node| hints.replay_to_target(cx, node)),
             NodeTimer::Partition(timer) => {
                 if let Some(partitions) = &mut self.protocols.partitions {
                     partitions.on_timer(cx, timer);
@@ -428,7 +428,7 @@ impl Node {
                 }
             }
             NodeTimer::Time(ClockTimer::Asked) => cx.clock.end_time_query(),
-            NodeTimer::Time(ClockTimer::Unsure) => self.trust_clock(),
+            NodeTimer::Time(ClockTimer::Unsure) => self.mark_clock_trusted(),
         }
     }
 
@@ -439,33 +439,38 @@ impl Node {
                 ProtocolEvent::Learnt(id, learnt) => {
                     let (request, cell, promise) = *learnt;
                     if let Err(error) = self.remove_after_read(id, request, (cell, promise)) {
-                        self.cx.answer(Client::Here, id, Err(error));
+                        self.cx.reply_to_client(Client::Here, id, Err(error));
                     }
                 }
-                ProtocolEvent::Decided(id, result) => self.topology().on_decided(id, *result),
-                ProtocolEvent::Rebuilt => self.topology().advance_change(),
-                ProtocolEvent::Gained(since) => self.topology().on_gained(since),
-                ProtocolEvent::TimeKnown => self.trust_clock(),
-                ProtocolEvent::RegistersDiffer(keys) => {
-                    self.protocols.registers.catch_up(&mut self.cx, keys)
+                ProtocolEvent::Decided(id, result) => {
+                    self.topology_protocol().on_decided(id, *result)
                 }
+                ProtocolEvent::Rebuilt => self.topology_protocol().advance_change(),
+                ProtocolEvent::Gained(since) => {
+                    self.topology_protocol().on_gained_ranges_durable(since)
+                }
+                ProtocolEvent::TimeKnown => self.mark_clock_trusted(),
+                ProtocolEvent::RegistersDiffer(keys) => self
+                    .protocols
+                    .registers
+                    .queue_register_catch_up(&mut self.cx, keys),
             }
         }
     }
 
     /// Returns the number of requests in flight on this node.
-    fn in_flight(&self) -> usize {
+    fn in_flight_request_count(&self) -> usize {
         let plain =
             self.protocols.writes.len() + self.protocols.reads.len() + self.protocols.scans.len();
         plain
             + self.protocols.registers.len()
-            + self.protocols.partition_calls()
+            + self.protocols.partition_call_count()
             + self.waiting.len()
     }
 
     /// Returns whether this node has the capacity to coordinate another request.
-    fn has_room(&self) -> bool {
-        self.in_flight() < REQUESTS_PENDING_MAX
+    fn has_request_capacity(&self) -> bool {
+        self.in_flight_request_count() < REQUESTS_PENDING_MAX
     }
 
     /// Returns this node's topology epoch, which every outgoing message carries.
@@ -526,7 +531,7 @@ impl Node {
 
     /// Returns the number of hints that this node stores for each target.
     pub fn hint_counts(&self) -> impl Iterator<Item = (NodeId, u64)> + '_ {
-        self.protocols.hints.counts()
+        self.protocols.hints.counts_by_target()
     }
 
     /// Returns this node's replicas in a leader-based mode, in partition order.
@@ -557,7 +562,11 @@ impl Node {
     #[must_use]
     pub fn bounds(&self) -> [(&'static str, usize, usize); 3] {
         [
-            ("requests", self.in_flight(), 2 * REQUESTS_PENDING_MAX),
+            (
+                "requests",
+                self.in_flight_request_count(),
+                2 * REQUESTS_PENDING_MAX,
+            ),
             (
                 "operations",
                 self.cx.pending_op_count(),

@@ -13,7 +13,7 @@ use crate::protocols::topology::TopologyHost;
 use crate::replica::HintCount;
 
 impl TopologyHost for DataProtocols {
-    fn propose(
+    fn propose_document(
         &mut self,
         cx: &mut NodeContext,
         id: RequestId,
@@ -22,7 +22,7 @@ impl TopologyHost for DataProtocols {
         timeout: Duration,
     ) {
         self.registers
-            .start_decision(cx, id, key, document, timeout);
+            .propose_topology(cx, id, key, document, timeout);
     }
 
     fn cancel_proposal(&mut self, cx: &mut NodeContext, id: RequestId) {
@@ -30,7 +30,7 @@ impl TopologyHost for DataProtocols {
     }
 
     fn on_members_changed(&mut self, cx: &mut NodeContext) {
-        self.gossip.schedule(cx);
+        self.gossip.schedule_next_tick(cx);
         if let Some(partitions) = &mut self.partitions {
             partitions.on_members_changed(cx);
         }
@@ -45,9 +45,9 @@ impl TopologyHost for DataProtocols {
         self.registers.restart_proposals(cx);
         self.registers.restart_queries(cx);
         self.writes.recompute_quorums(cx, skipped_epoch);
-        self.reads.restart(cx);
+        self.reads.restart_pending_reads(cx);
         self.writes.retry_forwards(cx, &mut self.hints);
-        self.scans.restart(cx);
+        self.scans.restart_pending_scans(cx);
     }
 
     fn on_earlier_ack(&mut self, cx: &mut NodeContext, id: RequestId, from: NodeId) {
@@ -56,11 +56,11 @@ impl TopologyHost for DataProtocols {
 
     fn on_hints_counted(&mut self, cx: &mut NodeContext, hints: &BTreeMap<NodeId, HintCount>) {
         self.hints.set_counts(hints);
-        self.hints.schedule(cx);
+        self.hints.schedule_replay(cx);
     }
 
     fn has_writes(&self) -> bool {
-        self.writes.len() + self.partition_calls() > 0
+        self.writes.len() + self.partition_call_count() > 0
     }
 
     fn has_data_to_hand_off(&self, cx: &NodeContext) -> bool {
@@ -75,13 +75,13 @@ impl TopologyHost for DataProtocols {
             .is_none_or(|partitions| partitions.is_settled(cx))
     }
 
-    fn start_gaining(
+    fn start_receiving_ranges(
         &mut self,
         cx: &mut NodeContext,
         since: u64,
         left: BTreeMap<NodeId, Option<Bytes>>,
     ) {
-        self.streams.start_gaining(cx, since, left);
+        self.streams.start_receiving_ranges(cx, since, left);
     }
 
     fn is_receiving_ranges(&self, since: u64) -> bool {

@@ -80,7 +80,7 @@ impl Roster {
     }
 
     /// Returns the index of a random peer that satisfies `fits`, or `None` if no peer does.
-    pub(super) fn draw_one(
+    pub(super) fn random_peer_where(
         &mut self,
         rng: &mut Rng,
         fits: impl Fn(usize) -> bool,

@@ -4,7 +4,7 @@
 use bytes::Bytes;
 
 use crate::base::id::RequestId;
-use crate::base::text::one_line;
+use crate::base::text::format_on_one_line;
 use crate::causal::Cell;
 use crate::types::{RegisterState, client_key};
 
@@ -45,28 +45,28 @@ pub(crate) fn from_description<'m>(text: impl Into<String>) -> MessageContents<'
     }
 }
 
-pub(crate) fn missed_message<'m>(what: &str) -> MessageContents<'m> {
+pub(crate) fn describe_missed_data<'m>(what: &str) -> MessageContents<'m> {
     MessageContents {
         repairs: true,
         ..from_description(format!("you missed {what}"))
     }
 }
 
-pub(crate) fn missed_cell<'m>(key: &'m [u8], cell: &'m Cell) -> MessageContents<'m> {
-    missed_message(&format!("this update to {}", display_key(key)))
+pub(crate) fn describe_missed_cell<'m>(key: &'m [u8], cell: &'m Cell) -> MessageContents<'m> {
+    describe_missed_data(&format!("this update to {}", display_key(key)))
         .with_payload(CarriedState::Cell(key, cell))
 }
 
-pub(crate) fn missed_cells(cells: &[(Bytes, Cell)]) -> MessageContents<'_> {
+pub(crate) fn describe_missed_cells(cells: &[(Bytes, Cell)]) -> MessageContents<'_> {
     match cells {
-        [(key, cell)] => missed_cell(key, cell),
-        _ => missed_message(&format!("these {} keys", cells.len())),
+        [(key, cell)] => describe_missed_cell(key, cell),
+        _ => describe_missed_data(&format!("these {} keys", cells.len())),
     }
 }
 
 /// Formats bytes for a trace as a single line, truncated to `SHOWN_CHARS_MAX` characters.
 pub fn shown(bytes: &[u8]) -> String {
-    one_line(bytes, SHOWN_CHARS_MAX)
+    format_on_one_line(bytes, SHOWN_CHARS_MAX)
 }
 
 /// Formats a table-prefixed key for a trace, omitting the prefix.

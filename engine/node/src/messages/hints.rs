@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use super::contents::{MessageContents, from_description, missed_cells};
+use super::contents::{MessageContents, describe_missed_cells, from_description};
 use super::wire;
 use crate::causal::Cell;
 
@@ -18,9 +18,9 @@ pub enum HintMessage {
 }
 
 impl HintMessage {
-    pub(crate) fn contents(&self) -> MessageContents<'_> {
+    pub(crate) fn trace_contents(&self) -> MessageContents<'_> {
         match self {
-            Self::Replay(_, _, cells) => missed_cells(cells),
+            Self::Replay(_, _, cells) => describe_missed_cells(cells),
             Self::Replayed(..) => from_description("hints received"),
         }
     }
@@ -36,7 +36,7 @@ impl HintMessage {
 
     /// Returns whether the message is valid in any topology epoch. See
     /// [`Message::is_of_every_epoch`](crate::node::Message::is_of_every_epoch).
-    pub(crate) fn is_of_every_epoch(&self) -> bool {
+    pub(crate) fn is_valid_in_any_epoch(&self) -> bool {
         matches!(self, Self::Replayed(..))
     }
 }

@@ -95,14 +95,14 @@ from_parts! {
 
 impl Message {
     #[doc(hidden)]
-    pub fn contents(&self) -> MessageContents<'_> {
+    pub fn trace_contents(&self) -> MessageContents<'_> {
         match self {
-            Self::Write(message) => message.contents(),
-            Self::Read(message) => message.contents(),
-            Self::Hint(message) => message.contents(),
-            Self::Paxos(message) => message.contents(),
-            Self::Repair(_, message) => message.contents(),
-            Self::Partition(message) => message.contents(),
+            Self::Write(message) => message.trace_contents(),
+            Self::Read(message) => message.trace_contents(),
+            Self::Hint(message) => message.trace_contents(),
+            Self::Paxos(message) => message.trace_contents(),
+            Self::Repair(_, message) => message.trace_contents(),
+            Self::Partition(message) => message.trace_contents(),
             Self::Scan(_) => from_description("a range scan request or its result"),
             Self::Purge(_) => from_description("a step in agreeing that tombstones can be purged"),
             Self::Stale(..) => from_description("your message is from an earlier repair epoch"),
@@ -115,9 +115,9 @@ impl Message {
 
     /// Returns whether this is periodic background traffic that even a healthy cluster sends.
     #[doc(hidden)]
-    pub fn is_routine(&self) -> bool {
+    pub fn is_routine_traffic(&self) -> bool {
         match self {
-            Self::Repair(_, message) => message.is_routine(),
+            Self::Repair(_, message) => message.is_routine_traffic(),
             Self::Partition(message) => message.is_heartbeat(),
             other => matches!(other, Self::Gossip(_) | Self::Time(_)),
         }
@@ -149,8 +149,8 @@ impl Message {
     #[must_use]
     pub fn is_of_every_epoch(&self) -> bool {
         match self {
-            Self::Write(message) => message.is_of_every_epoch(),
-            Self::Hint(message) => message.is_of_every_epoch(),
+            Self::Write(message) => message.is_valid_in_any_epoch(),
+            Self::Hint(message) => message.is_valid_in_any_epoch(),
             Self::Gossip(_)
             | Self::Time(_)
             | Self::Topology(_)

@@ -148,7 +148,7 @@ impl PartitionMessage {
         }
     }
 
-    pub(crate) fn contents(&self) -> MessageContents<'_> {
+    pub(crate) fn trace_contents(&self) -> MessageContents<'_> {
         from_description(match &*self.0 {
             PartitionPacket::Group(envelope) => {
                 format!("{}: {}", envelope.partition, envelope.message.describe())

@@ -38,7 +38,7 @@ pub enum PaxosMessage {
 }
 
 impl PaxosMessage {
-    pub(crate) fn contents(&self) -> MessageContents<'_> {
+    pub(crate) fn trace_contents(&self) -> MessageContents<'_> {
         match self {
             Self::Prepare(_, key, ballot) => {
                 from_description(format!("prepare ballot {ballot} for {}", display_key(key)))

@@ -4,7 +4,9 @@ use core::time::Duration;
 
 use bytes::Bytes;
 
-use super::contents::{CarriedState, MessageContents, display_key, from_description, missed_cell};
+use super::contents::{
+    CarriedState, MessageContents, describe_missed_cell, display_key, from_description,
+};
 use super::wire;
 use crate::base::id::RequestId;
 use crate::causal::Cell;
@@ -52,7 +54,7 @@ pub enum ReadMessage {
 }
 
 impl ReadMessage {
-    pub(crate) fn contents(&self) -> MessageContents<'_> {
+    pub(crate) fn trace_contents(&self) -> MessageContents<'_> {
         match self {
             Self::Read(_, key, ..) => {
                 from_description(format!("send me your value of {}", display_key(key)))
@@ -67,7 +69,9 @@ impl ReadMessage {
                 from_description(format!("my digest is {hash:016x}"))
             }
             Self::Busy(_) => from_description("I cannot answer now"),
-            Self::Mend(_, _, key, cell) | Self::Repair(_, key, cell) => missed_cell(key, cell),
+            Self::Mend(_, _, key, cell) | Self::Repair(_, key, cell) => {
+                describe_missed_cell(key, cell)
+            }
             Self::Mended(_) => from_description("it is stored on my disk"),
         }
     }

@@ -2,7 +2,9 @@
 
 use bytes::Bytes;
 
-use super::contents::{MessageContents, from_description, missed_cells, missed_message};
+use super::contents::{
+    MessageContents, describe_missed_cells, describe_missed_data, from_description,
+};
 use super::wire;
 use crate::causal::Cell;
 use crate::replica::{KeyDigest, LeafSet, Leaves, OwnerGroup, Page, StreamWhy, TreeRow};
@@ -120,7 +122,7 @@ pub enum StreamNext {
 }
 
 impl RepairMessage {
-    pub(crate) fn contents(&self) -> MessageContents<'_> {
+    pub(crate) fn trace_contents(&self) -> MessageContents<'_> {
         match self {
             Self::Roots { .. } => from_description("the roots of our shared Merkle trees"),
             Self::Agreed { .. } => from_description("our roots are equal"),
@@ -134,15 +136,15 @@ impl RepairMessage {
             Self::Want(keys) => {
                 from_description(format!("send the keys that differ ({})", keys.len()))
             }
-            Self::Cells(cells) => missed_cells(cells),
+            Self::Cells(cells) => describe_missed_cells(cells),
             Self::StreamAsk { .. } => {
                 from_description("send the next page of the keys that I replicate")
             }
-            Self::StreamPage { .. } => missed_message("this page of keys"),
+            Self::StreamPage { .. } => describe_missed_data("this page of keys"),
         }
     }
 
-    pub(crate) fn is_routine(&self) -> bool {
+    pub(crate) fn is_routine_traffic(&self) -> bool {
         matches!(self, Self::Roots { .. } | Self::Agreed { .. })
     }
 

@@ -37,7 +37,7 @@ pub enum WriteMessage {
 }
 
 impl WriteMessage {
-    pub(crate) fn contents(&self) -> MessageContents<'_> {
+    pub(crate) fn trace_contents(&self) -> MessageContents<'_> {
         match self {
             Self::Put(_, _, key, cell) => from_description(format!("store {}", display_key(key)))
                 .with_payload(CarriedState::Cell(key, cell)),
@@ -87,7 +87,7 @@ impl WriteMessage {
 
     /// Returns whether the message is valid in any topology epoch. See
     /// [`Message::is_of_every_epoch`](crate::node::Message::is_of_every_epoch).
-    pub(crate) fn is_of_every_epoch(&self) -> bool {
+    pub(crate) fn is_valid_in_any_epoch(&self) -> bool {
         !matches!(
             self,
             Self::Put(..) | Self::Ack(_) | Self::Hold(..) | Self::Busy(_)

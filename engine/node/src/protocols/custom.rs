@@ -79,7 +79,7 @@ impl CustomNodeRunner {
 
     pub(crate) fn start(&mut self, cx: &mut NodeContext, saved: &[(Bytes, Bytes)]) {
         let actions = self.logic.on_start(cx.now, saved);
-        self.execute(cx, actions);
+        self.execute_actions(cx, actions);
         cx.set_timer(cx.now.mono.after(WHOLE_TIMER), CustomNodeTimer::Tick);
     }
 
@@ -89,18 +89,18 @@ impl CustomNodeRunner {
             RequestKind::Scan { .. } | RequestKind::Cas { .. } | RequestKind::Reshape(_)
         ) {
             let words = "a custom node supports only put, get, delete, add and remove";
-            return cx.answer(Client::Here, id, Err(Error::invalid(words)));
+            return cx.reply_to_client(Client::Here, id, Err(Error::invalid(words)));
         }
         let until = cx.now.mono.after(request.timeout);
         let deadline = cx.set_timer(until, CustomNodeTimer::Deadline(id));
         self.open.insert(id, (deadline, request.kind.writes()));
         let actions = self.logic.on_request(cx.now, id, request);
-        self.execute(cx, actions);
+        self.execute_actions(cx, actions);
     }
 
     pub(crate) fn on_message(&mut self, cx: &mut NodeContext, from: NodeId, message: &Bytes) {
         let actions = self.logic.on_message(cx.now, from, message);
-        self.execute(cx, actions);
+        self.execute_actions(cx, actions);
     }
 
     pub(crate) fn on_timer(&mut self, cx: &mut NodeContext, timer: CustomNodeTimer) {
@@ -108,7 +108,7 @@ impl CustomNodeRunner {
             CustomNodeTimer::Tick => {
                 cx.set_timer(cx.now.mono.after(WHOLE_TIMER), CustomNodeTimer::Tick);
                 let actions = self.logic.on_timer(cx.now);
-                self.execute(cx, actions);
+                self.execute_actions(cx, actions);
             }
             CustomNodeTimer::Deadline(id) => {
                 let Some((_, writes)) = self.open.remove(&id) else {
@@ -119,7 +119,7 @@ impl CustomNodeRunner {
                     true => Error::Ambiguous { detail },
                     false => Error::Unavailable { detail },
                 };
-                cx.answer(Client::Here, id, Err(late));
+                cx.reply_to_client(Client::Here, id, Err(late));
             }
         }
     }
@@ -131,21 +131,21 @@ impl CustomNodeRunner {
             cx.trace_disk_error(&error);
             self.actions.clear();
         }
-        self.process_pending(cx);
+        self.process_pending_actions(cx);
     }
 
-    fn execute(&mut self, cx: &mut NodeContext, actions: Vec<NodeAction>) {
+    fn execute_actions(&mut self, cx: &mut NodeContext, actions: Vec<NodeAction>) {
         if self.actions.len() + actions.len() > NODE_ACTIONS_MAX {
-            cx.trace(format!(
+            cx.add_trace_note(format!(
                 "has more than {NODE_ACTIONS_MAX} deeds to do: what it wants now is left undone"
             ));
             return;
         }
         self.actions.extend(actions);
-        self.process_pending(cx);
+        self.process_pending_actions(cx);
     }
 
-    fn process_pending(&mut self, cx: &mut NodeContext) {
+    fn process_pending_actions(&mut self, cx: &mut NodeContext) {
         while !self.is_saving
             && let Some(action) = self.actions.pop_front()
         {
@@ -153,7 +153,7 @@ impl CustomNodeRunner {
                 NodeAction::Send(to, message) if message.len() <= VALUE_BYTES_MAX => {
                     cx.send(to, Message::Own(message));
                 }
-                NodeAction::Send(to, message) => cx.trace(format!(
+                NodeAction::Send(to, message) => cx.add_trace_note(format!(
                     "a message of {} bytes to {to} is not sent: the limit is {VALUE_BYTES_MAX}",
                     message.len()
                 )),
@@ -168,7 +168,7 @@ impl CustomNodeRunner {
                             values,
                             ..Answer::default()
                         });
-                        cx.answer(Client::Here, id, answer);
+                        cx.reply_to_client(Client::Here, id, answer);
                     }
                 }
             }

@@ -15,7 +15,7 @@ pub(crate) struct Gossiper {
 }
 
 impl Gossiper {
-    pub(crate) fn schedule(&mut self, cx: &mut NodeContext) {
+    pub(crate) fn schedule_next_tick(&mut self, cx: &mut NodeContext) {
         let Some(due) = cx.detector.next_due() else {
             return;
         };
@@ -64,11 +64,11 @@ impl Gossiper {
         for change in cx.detector.take_changes() {
             cx.stats.liveness_changes += 1;
             let (node, liveness) = (change.node, change.liveness);
-            cx.trace(format!("sees {node} as {}", liveness.name()));
+            cx.add_trace_note(format!("sees {node} as {}", liveness.name()));
             if liveness == Liveness::Alive {
                 on_alive(cx, node);
             }
         }
-        self.schedule(cx);
+        self.schedule_next_tick(cx);
     }
 }

@@ -104,7 +104,7 @@ impl Replica {
         self.batch
             .put(IDENTITY, self.trees.local_node().0.to_be_bytes());
         self.batch.put(INCARNATION, incarnation.to_be_bytes());
-        self.commit()?;
+        self.commit_staged()?;
         self.sync()
     }
 }
@@ -127,7 +127,11 @@ impl Replica {
     /// # Errors
     /// Returns an error if the write or the fsync fails.
     pub fn format(&mut self) -> Result<Content> {
-        PartitionStorage::format(&self.store, &self.keys, self.trees.local_node())?;
+        PartitionStorage::create_initial_replicas(
+            &self.store,
+            &self.keys,
+            self.trees.local_node(),
+        )?;
         let (result, _) = self.execute(StoreOp::SetContent(Content::Whole));
         if let StoreResult::Failed(error) = result {
             return Err(error);
@@ -163,7 +167,7 @@ impl StoreSummary {
                 Some(&REGISTERS) => registers::add_to_trees(&mut trees, keys, &key[1..], value)?,
                 _ if is_cell(key) => {
                     let held = StoredCell::from_stored(value)?;
-                    trees.apply(keys, key, None, held.digest);
+                    trees.apply_digest_change(keys, key, None, held.digest);
                     found.stamp = found.stamp.max(held.cell.stamp());
                     found.cells += 1;
                 }
@@ -171,7 +175,7 @@ impl StoreSummary {
                 _ => {}
             }
         }
-        found.hints = hints.counts();
+        found.hints = hints.counts_by_target();
         Ok(Self {
             trees,
             hints,
@@ -187,9 +191,9 @@ pub(super) fn build_trees(store: &Store, keys: &Keyspace, here: NodeId) -> Resul
     if keys.is_partitioned() {
         return Ok(trees);
     }
-    let mut range = cells::range(store, Bound::Unbounded, Bound::Unbounded)?;
+    let mut range = cells::cells_in_range(store, Bound::Unbounded, Bound::Unbounded)?;
     while let Some((key, value)) = range.next()? {
-        trees.apply(keys, key, None, StoredCell::from_stored(value)?.digest);
+        trees.apply_digest_change(keys, key, None, StoredCell::from_stored(value)?.digest);
     }
     let mut range = store.range(
         Bound::Included(&[REGISTERS]),

@@ -58,7 +58,7 @@ pub(super) fn encode(cell: &Cell, out: &mut Vec<u8>) {
 ///
 /// If the cell holds idempotency keys, the time is no earlier than the end of their retry window. A retry that found
 /// the cell purged would be applied a second time and undo the delete.
-pub(super) fn dead_since(cell: &Cell, now: Wall) -> Option<Wall> {
+pub(super) fn all_versions_dead_since(cell: &Cell, now: Wall) -> Option<Wall> {
     let ended = |version: &Version| {
         let deadline = version.deadline.filter(|_| !version.is_delete());
         deadline.unwrap_or(Wall(version.stamp.wall_ms))
@@ -76,7 +76,7 @@ pub(super) fn cells_after(
     after: Option<&[u8]>,
     upto: Option<&[u8]>,
 ) -> Result<Range> {
-    range(
+    cells_in_range(
         store,
         after.map_or(Bound::Unbounded, Bound::Excluded),
         upto.map_or(Bound::Unbounded, Bound::Included),
@@ -85,7 +85,7 @@ pub(super) fn cells_after(
 
 /// Returns an iterator over the cells between the bounds. It excludes the replica's internal records, which sort after
 /// all cells.
-pub(super) fn range(store: &Store, from: Bound<&[u8]>, to: Bound<&[u8]>) -> Result<Range> {
+pub(super) fn cells_in_range(store: &Store, from: Bound<&[u8]>, to: Bound<&[u8]>) -> Result<Range> {
     const END: Bound<&[u8]> = Bound::Excluded(&[RECORDS]);
     let to = match to {
         Bound::Included(key) | Bound::Excluded(key) if key < [RECORDS].as_slice() => to,
@@ -99,7 +99,7 @@ pub(super) fn range(store: &Store, from: Bound<&[u8]>, to: Bound<&[u8]>) -> Resu
 /// # Errors
 /// Returns [`Error::Corruption`](crate::Error::Corruption) if a stored cell is malformed.
 pub fn scan_cells(store: &Store) -> Result<Vec<(Bytes, Cell)>> {
-    let mut range = range(store, Bound::Unbounded, Bound::Unbounded)?;
+    let mut range = cells_in_range(store, Bound::Unbounded, Bound::Unbounded)?;
     let mut cells = Vec::new();
     while let Some((key, stored)) = range.next()? {
         cells.push((Bytes::copy_from_slice(key), Cell::decode(stored)?));

@@ -5,7 +5,7 @@ use bytes::Bytes;
 
 use super::cells::StoredCell;
 use super::hints::HintCount;
-use super::metadata::{CONTENT, CUSTOM_NODE, REPAIR_EPOCH, content_byte};
+use super::metadata::{CONTENT, CUSTOM_NODE, REPAIR_EPOCH, encode_content_state};
 use super::op::{Content, Disk, Hinted, Writer};
 use super::removal::remove;
 use super::result::StoreResult;
@@ -59,10 +59,10 @@ impl Replica {
         let resolve = self.keys.resolve(&key);
         let wrote = cell.write(writer.actor, supersedes, version, writer.token, resolve)?;
         if !wrote.repeated {
-            self.stage(key, digest, &cell);
+            self.stage_cell(key, digest, &cell);
         }
         // Commit even if the batch is empty, so that a poisoned store fails the operation.
-        self.commit()?;
+        self.commit_staged()?;
         let disk = match wrote.repeated {
             true => Disk::Clean,
             false => Disk::Dirty,
@@ -72,21 +72,21 @@ impl Replica {
 
     /// Applies a CRDT update. Merges the key's stored states, applies `change` under the write's new dot, and stores
     /// the result as one version that supersedes them.
-    pub(super) fn update(
+    pub(super) fn update_crdt(
         &mut self,
         key: Bytes,
         change: &crdt::Change,
         writer: Writer,
     ) -> Result<(StoreResult, Disk)> {
         self.keys.check(&key)?;
-        let Policy::Crdt(kind) = *self.keys.policy(&key) else {
+        let Policy::Crdt(kind) = *self.keys.conflict_policy(&key) else {
             return Err(Error::invalid("this table holds plain values: put them"));
         };
         let held = StoredCell::read(&self.store, &key)?;
         let seen = held.cell.seen().clone();
         // Treat state that has expired by the write's timestamp as deleted, so that the CRDT starts empty.
         let now = Wall(writer.stamp.wall_ms);
-        let mut state = crdt::held(kind, &held.cell, now)?;
+        let mut state = crdt::merged_state(kind, &held.cell, now)?;
         let origin = crdt::Origin {
             dot: held.cell.next_dot(writer.actor, &seen)?,
             stamp: writer.stamp,
@@ -112,7 +112,7 @@ impl Replica {
         let StoredCell {
             mut cell, digest, ..
         } = StoredCell::read(&self.store, &key)?;
-        let kept = (self.keys.policy(&key), self.keys.resolve(&key));
+        let kept = (self.keys.conflict_policy(&key), self.keys.resolve(&key));
         let (wrote, learnt) = remove(&mut cell, kept, removal, context, writer)?;
         // Even a retried removal must be written if its read brought in new versions, because this replica's
         // acknowledgment covers them too.
@@ -121,9 +121,9 @@ impl Replica {
             false => Disk::Dirty,
         };
         if disk == Disk::Dirty {
-            self.stage(key, digest, &cell);
+            self.stage_cell(key, digest, &cell);
         }
-        self.commit()?;
+        self.commit_staged()?;
         Ok((StoreResult::Written(wrote, cell), disk))
     }
 
@@ -135,19 +135,19 @@ impl Replica {
         cells.sort_by(|(a, _), (b, _)| a.cmp(b));
         let merged = self.stage_merges(cells);
         if let Err(error) = merged {
-            self.unstage();
+            self.discard_staged();
             return Err(error);
         }
         self.commit_merges()
     }
 
-    pub(super) fn merge_one(&mut self, key: Bytes, other: &Cell) -> Result<(StoreResult, Disk)> {
+    pub(super) fn merge_cell(&mut self, key: Bytes, other: &Cell) -> Result<(StoreResult, Disk)> {
         self.keys.check(&key)?;
         let StoredCell {
             mut cell, digest, ..
         } = StoredCell::read(&self.store, &key)?;
         if cell.merge(other, self.keys.resolve(&key)) == Merged::News {
-            self.stage(key, digest, &cell);
+            self.stage_cell(key, digest, &cell);
         }
         self.commit_merges()
     }
@@ -156,7 +156,7 @@ impl Replica {
         let changed = self.staged.len();
         // Commit even if the batch is empty. A poisoned store must fail the operation, because data that it can read
         // but couldn't make durable must not be acknowledged.
-        self.commit()?;
+        self.commit_staged()?;
         let disk = if changed == 0 {
             Disk::Clean
         } else {
@@ -177,19 +177,22 @@ impl Replica {
                 changed |= cell.merge(&other, resolve) == Merged::News;
             }
             if changed {
-                self.stage(key, digest, &cell);
+                self.stage_cell(key, digest, &cell);
             }
         }
         Ok(())
     }
 
-    pub(super) fn purge(&mut self, mut keys: Vec<(Bytes, u64)>) -> Result<(StoreResult, Disk)> {
+    pub(super) fn purge_tombstones(
+        &mut self,
+        mut keys: Vec<(Bytes, u64)>,
+    ) -> Result<(StoreResult, Disk)> {
         keys.sort();
         keys.dedup();
         for (key, _) in &keys {
             self.keys.check(key)?;
         }
-        let same = self.are_unchanged(&keys, Wall(u64::MAX))?;
+        let same = self.tombstones_unchanged(&keys, Wall(u64::MAX))?;
         let going = keys.into_iter().zip(same).filter(|(_, same)| *same);
         for ((key, digest), _) in going {
             self.batch.delete(&key);
@@ -200,7 +203,7 @@ impl Replica {
             });
         }
         let count = self.staged.len();
-        self.commit()?;
+        self.commit_staged()?;
         let disk = if count == 0 { Disk::Clean } else { Disk::Dirty };
         Ok((StoreResult::Purged(count), disk))
     }
@@ -219,7 +222,7 @@ impl Replica {
         let bytes = (hints::hint_key(target, 0).len() + value.len()) as u64;
         let number = self.hints.next_sequence(target, bytes)?;
         self.batch.put(hints::hint_key(target, number), value);
-        self.commit()?;
+        self.commit_staged()?;
         self.hints.add(target, number, bytes);
         Ok((StoreResult::Hinted(Hinted { number, bytes }), Disk::Dirty))
     }
@@ -243,7 +246,7 @@ impl Replica {
         for key in &keys {
             self.batch.delete(key);
         }
-        self.commit()?;
+        self.commit_staged()?;
         self.hints.remove(target, dropped);
         let disk = if keys.is_empty() {
             Disk::Clean
@@ -255,14 +258,14 @@ impl Replica {
 
     pub(super) fn set_repair_epoch(&mut self, epoch: u64) -> Result<(StoreResult, Disk)> {
         self.batch.put(REPAIR_EPOCH, epoch.to_be_bytes());
-        self.commit()?;
+        self.commit_staged()?;
         self.metadata.repair_epoch = epoch;
         Ok((StoreResult::Done, Disk::Dirty))
     }
 
-    pub(super) fn set_content(&mut self, content: Content) -> Result<(StoreResult, Disk)> {
-        self.batch.put(CONTENT, [content_byte(content)]);
-        self.commit()?;
+    pub(super) fn save_content_state(&mut self, content: Content) -> Result<(StoreResult, Disk)> {
+        self.batch.put(CONTENT, [encode_content_state(content)]);
+        self.commit_staged()?;
         self.metadata.content = Some(content);
         Ok((StoreResult::Done, Disk::Dirty))
     }
@@ -273,11 +276,11 @@ impl Replica {
         value: &[u8],
     ) -> Result<(StoreResult, Disk)> {
         self.batch.put([CUSTOM_NODE, key].concat(), value);
-        self.commit()?;
+        self.commit_staged()?;
         Ok((StoreResult::Done, Disk::Dirty))
     }
 
-    pub(super) fn stage(&mut self, key: Bytes, old: Option<u64>, cell: &Cell) {
+    pub(super) fn stage_cell(&mut self, key: Bytes, old: Option<u64>, cell: &Cell) {
         cells::encode(cell, &mut self.scratch);
         self.batch.put(&key, &self.scratch);
         let new = Some(cell.digest());
@@ -295,7 +298,7 @@ impl Replica {
         }
     }
 
-    fn unstage(&mut self) {
+    fn discard_staged(&mut self) {
         self.staged.clear();
         if self.batch.record_bytes() > BATCH_BYTES_KEPT {
             (self.batch, self.scratch) = (WriteBatch::new(), Vec::new());
@@ -304,7 +307,7 @@ impl Replica {
     }
 
     /// Writes the staged batch atomically and updates the Merkle trees. Doesn't fsync the store.
-    pub(super) fn commit(&mut self) -> Result<()> {
+    pub(super) fn commit_staged(&mut self) -> Result<()> {
         // Hand the batch to the OS now, so that a full disk fails here, before any in-memory state changes.
         let written = self.store.write(&self.batch, Durability::Os);
         if written.is_ok() {
@@ -312,10 +315,10 @@ impl Replica {
                 self.after_commit_with_bug(bug);
             }
             for StagedChange { key, old, new } in &self.staged {
-                self.trees.apply(&self.keys, key, *old, *new);
+                self.trees.apply_digest_change(&self.keys, key, *old, *new);
             }
         }
-        self.unstage();
+        self.discard_staged();
         written.map(|_| ())
     }
 }

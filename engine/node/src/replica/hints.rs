@@ -47,7 +47,7 @@ struct Target {
 }
 
 impl HintIndex {
-    pub(super) fn counts(&self) -> BTreeMap<NodeId, HintCount> {
+    pub(super) fn counts_by_target(&self) -> BTreeMap<NodeId, HintCount> {
         let some = self.targets.iter();
         some.filter(|(_, target)| target.kept.count > 0)
             .map(|(node, target)| (*node, target.kept))

@@ -19,7 +19,7 @@ use crate::{Result, crdt};
 const TAIL_KEYS: usize = 4;
 
 /// Returns the conflict resolver to use: `right` normally, or last-write-wins if the `DropSibling` bug is enabled.
-pub(super) fn conflict_resolver(bug: Option<Mutant>, right: &dyn Resolve) -> &dyn Resolve {
+pub(super) fn conflict_resolver_with_bug(bug: Option<Mutant>, right: &dyn Resolve) -> &dyn Resolve {
     match bug {
         Some(Mutant::DropSibling) => &KeepLatest,
         _ => right,
@@ -47,7 +47,8 @@ impl Replica {
                 *by = by.saturating_mul(states as i64);
             }
             (Mutant::ForgetDeleted, StoreOp::Remove { key, removal, .. })
-                if removal.part.is_none() && matches!(self.keys.policy(key), Policy::Crdt(_)) =>
+                if removal.part.is_none()
+                    && matches!(self.keys.conflict_policy(key), Policy::Crdt(_)) =>
             {
                 let table = self.keys.tables.of(key).clone();
                 return self.run_as_plain_values(table, op);
@@ -65,13 +66,13 @@ impl Replica {
                     ..
                 }),
             ) => {
-                let (mut result, disk) = self.run(op)?;
-                self.omit_tail(&mut result);
+                let (mut result, disk) = self.run_store_op(op)?;
+                self.drop_stream_page_tail(&mut result);
                 return Ok((result, disk));
             }
             _ => {}
         }
-        self.run(op)
+        self.run_store_op(op)
     }
 
     /// Applies `bug` after the staged changes are written to the store and before they update the Merkle trees.
@@ -89,13 +90,16 @@ impl Replica {
     }
 
     /// Replaces the stored cells instead of merging with them, for the injected bug `backward-read-repair`.
-    pub(super) fn overwrite(&mut self, cells: Vec<(Bytes, Cell)>) -> Result<(StoreResult, Disk)> {
+    pub(super) fn overwrite_cells(
+        &mut self,
+        cells: Vec<(Bytes, Cell)>,
+    ) -> Result<(StoreResult, Disk)> {
         let changed = cells.len();
         for (key, cell) in cells {
             self.keys.check(&key)?;
             let digest = StoredCell::read(&self.store, &key)?.digest;
-            self.stage(key, digest, &cell);
-            self.commit()?;
+            self.stage_cell(key, digest, &cell);
+            self.commit_staged()?;
         }
         Ok((StoreResult::Merged { news: changed }, Disk::Dirty))
     }
@@ -105,12 +109,12 @@ impl Replica {
         let policy = Policy::Siblings;
         let plain = Arc::new(Tables::new(Table { policy, ..table }));
         let right = core::mem::replace(&mut self.keys.tables, plain);
-        let done = self.run(op);
+        let done = self.run_store_op(op);
         self.keys.tables = right;
         done
     }
 
-    fn omit_tail(&mut self, result: &mut StoreResult) {
+    fn drop_stream_page_tail(&mut self, result: &mut StoreResult) {
         if let StoreResult::Tree(TreeResult::Stream { page, bytes, .. }) = result {
             for (key, cell) in page
                 .cells

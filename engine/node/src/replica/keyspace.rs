@@ -66,25 +66,25 @@ impl Keyspace {
         &self.view
     }
 
-    fn replication(&self, key: &[u8]) -> usize {
+    fn replication_factor(&self, key: &[u8]) -> usize {
         self.tables.of(key).replication
     }
 
     /// Returns whether `node` is a current or pending replica of the key.
-    pub(super) fn holds(&self, node: NodeId, key: &[u8]) -> bool {
-        self.view.holds(node, key, self.replication(key))
+    pub(super) fn is_current_or_pending_replica(&self, node: NodeId, key: &[u8]) -> bool {
+        self.view.holds(node, key, self.replication_factor(key))
     }
 
     /// Returns whether `node` is a current replica of the key.
-    pub(super) fn owns(&self, node: NodeId, key: &[u8]) -> bool {
+    pub(super) fn is_current_replica(&self, node: NodeId, key: &[u8]) -> bool {
         self.view
-            .owners_of(key, self.replication(key))
+            .owners_of(key, self.replication_factor(key))
             .contains(&node)
     }
 
     /// Returns whether `node` is a pending replica of the key but not a current one.
-    pub(super) fn is_gaining(&self, node: NodeId, key: &[u8]) -> bool {
-        self.view.gains(node, key, self.replication(key))
+    pub(super) fn is_only_pending_replica(&self, node: NodeId, key: &[u8]) -> bool {
+        self.view.gains(node, key, self.replication_factor(key))
     }
 
     /// Replaces the table definitions.
@@ -93,7 +93,7 @@ impl Keyspace {
     }
 
     /// Returns the conflict policy of the key's table.
-    pub(super) fn policy(&self, key: &[u8]) -> &Policy {
+    pub(super) fn conflict_policy(&self, key: &[u8]) -> &Policy {
         &self.tables.of(key).policy
     }
 
@@ -113,13 +113,13 @@ impl Keyspace {
     /// Returns the resolver that decides which of the key's concurrent versions are kept.
     #[must_use]
     pub fn resolve(&self, key: &[u8]) -> &dyn Resolve {
-        injected_bugs::conflict_resolver(self.mutant, self.tables.resolve(key))
+        injected_bugs::conflict_resolver_with_bug(self.mutant, self.tables.resolve(key))
     }
 
     /// Returns the key's replication factor.
     #[must_use]
     pub fn copies(&self, key: &[u8]) -> usize {
-        self.view.copies(key, self.replication(key))
+        self.view.copies(key, self.replication_factor(key))
     }
 
     /// Returns the key's replicas, primary replica first.
@@ -132,7 +132,7 @@ impl Keyspace {
 
     /// Returns the ring and the key's segment, which is the index of the token that owns the key. All keys in a segment
     /// have the same replicas. Returns `None` if the placement is not a ring.
-    pub(super) fn segment(&self, key: &[u8]) -> Option<(&Ring, usize)> {
+    pub(super) fn ring_segment(&self, key: &[u8]) -> Option<(&Ring, usize)> {
         let ring = self.view.owners.as_ring()?;
         let (position, tokens) = (hash64(placement_key(key)), ring.tokens());
         let first = tokens.partition_point(|(token, _)| token.0 < position);

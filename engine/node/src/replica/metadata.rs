@@ -113,7 +113,7 @@ fn corruption_error(key: &[u8]) -> Error {
     ))
 }
 
-pub(super) fn content_byte(content: Content) -> u8 {
+pub(super) fn encode_content_state(content: Content) -> u8 {
     match content {
         Content::Whole => 0,
         Content::Rebuilding => 1,

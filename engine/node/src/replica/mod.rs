@@ -186,7 +186,7 @@ impl Replica {
     pub fn execute(&mut self, op: StoreOp) -> (StoreResult, Disk) {
         let poisoned = self.store.is_poisoned();
         let done = match self.keys.mutant {
-            None => self.run(op),
+            None => self.run_store_op(op),
             Some(bug) => self.run_with_bug(bug, op),
         };
         match done {
@@ -199,7 +199,7 @@ impl Replica {
         }
     }
 
-    fn run(&mut self, op: StoreOp) -> Result<(StoreResult, Disk)> {
+    fn run_store_op(&mut self, op: StoreOp) -> Result<(StoreResult, Disk)> {
         let found = match op {
             StoreOp::Write {
                 key,
@@ -211,7 +211,7 @@ impl Replica {
                 key,
                 change,
                 writer,
-            } => return self.update(key, &change, writer),
+            } => return self.update_crdt(key, &change, writer),
             StoreOp::Remove {
                 key,
                 removal,
@@ -219,8 +219,8 @@ impl Replica {
                 writer,
             } => return self.remove(key, &removal, &context, writer),
             StoreOp::Merge(cells) => return self.merge(cells),
-            StoreOp::MergeOne(key, cell) => return self.merge_one(key, &cell),
-            StoreOp::Overwrite(cells) => return self.overwrite(cells),
+            StoreOp::MergeOne(key, cell) => return self.merge_cell(key, &cell),
+            StoreOp::Overwrite(cells) => return self.overwrite_cells(cells),
             StoreOp::Hint {
                 target,
                 key,
@@ -228,13 +228,13 @@ impl Replica {
                 at,
             } => return self.store_hint(target, &key, &cell, at),
             StoreOp::DropHints { target, numbers } => return self.drop_hints(target, numbers),
-            StoreOp::Purge(keys) => return self.purge(keys),
+            StoreOp::Purge(keys) => return self.purge_tombstones(keys),
             StoreOp::SetRepairEpoch(epoch) => return self.set_repair_epoch(epoch),
-            StoreOp::SetContent(content) => return self.set_content(content),
+            StoreOp::SetContent(content) => return self.save_content_state(content),
             StoreOp::Adopt(view) => return self.adopt_topology(view),
             StoreOp::DropStrangers => return self.delete_unowned_keys(),
             StoreOp::Import(page, progress) => return self.import_page(page, progress),
-            StoreOp::SetMoved(since) => return self.set_moved(since),
+            StoreOp::SetMoved(since) => return self.save_ranges_moved(since),
             StoreOp::Register(op) => return self.run_register_op(op),
             StoreOp::Save(key, value) => return self.save_metadata(&key, &value),
             StoreOp::Partition(op) => {
@@ -259,7 +259,9 @@ impl Replica {
                 keys_max,
                 now,
             } => pages::scan_deleted(&self.store, after.as_deref(), keys_max, now)?,
-            StoreOp::Same { cells, now } => StoreResult::Same(self.are_unchanged(&cells, now)?),
+            StoreOp::Same { cells, now } => {
+                StoreResult::Same(self.tombstones_unchanged(&cells, now)?)
+            }
             StoreOp::Tree(op) => StoreResult::Tree(self.read_tree(op)?),
         };
         Ok((found, Disk::Clean))
@@ -290,7 +292,7 @@ impl Replica {
         })
     }
 
-    fn are_unchanged(&self, keys: &[(Bytes, u64)], now: Wall) -> Result<Vec<bool>> {
+    fn tombstones_unchanged(&self, keys: &[(Bytes, u64)], now: Wall) -> Result<Vec<bool>> {
         let here = |(key, digest): &(Bytes, u64)| {
             let held = StoredCell::read(&self.store, key)?;
             Ok(held.digest == Some(*digest) && held.cell.is_dead(now))
@@ -357,6 +359,6 @@ impl Replica {
     /// Returns the number and size of the stored hints for each target.
     #[must_use]
     pub fn hint_counts(&self) -> BTreeMap<NodeId, HintCount> {
-        self.hints.counts()
+        self.hints.counts_by_target()
     }
 }

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 
-use super::cells::{cells_after, dead_since, range};
+use super::cells::{all_versions_dead_since, cells_after, cells_in_range};
 use super::keyspace::{Keyspace, RECORDS, REGISTERS, register_key};
 use super::merkle::{LeafSet, Leaves, MerkleTrees, leaf_index};
 use super::op::{KeyDigest, TreeResult};
@@ -34,7 +34,7 @@ struct ScanCursor {
 }
 
 impl ScanCursor {
-    fn examine(&mut self, key: &[u8]) {
+    fn record_last_key(&mut self, key: &[u8]) {
         self.last.clear();
         self.last.extend_from_slice(key);
         self.examined += 1;
@@ -53,7 +53,7 @@ pub(super) fn read_page(
     keys_max: usize,
     bytes_max: usize,
 ) -> Result<StoreResult> {
-    let mut range = range(store, as_slice(from), as_slice(to))?;
+    let mut range = cells_in_range(store, as_slice(from), as_slice(to))?;
     let (mut cells, mut bytes, mut more) = (Vec::new(), 0, false);
     while let Some((key, stored)) = range.next()? {
         bytes += key.len() + stored.len();
@@ -80,9 +80,9 @@ pub(super) fn scan_deleted(
             next = cursor.resume_key();
             break;
         }
-        cursor.examine(key);
+        cursor.record_last_key(key);
         let cell = Cell::decode(stored)?;
-        if let Some(since) = dead_since(&cell, now) {
+        if let Some(since) = all_versions_dead_since(&cell, now) {
             cells.push((Bytes::copy_from_slice(key), cell.digest(), since));
         }
     }
@@ -115,7 +115,7 @@ pub(super) fn list_keys_in_leaves(
         });
     }
     let mut any = LeafSet::default();
-    sets.values().for_each(|set| any.join(set));
+    sets.values().for_each(|set| any.union_with(set));
     let mut keys = Vec::new();
     let (mut cursor, upto) = (
         ScanCursor::default(),
@@ -149,7 +149,7 @@ pub(super) fn list_keys_in_leaves(
                     upto: cursor.resume_key(),
                 });
             }
-            cursor.examine(key);
+            cursor.record_last_key(key);
             // Most keys are skipped here, based on their hash alone.
             let full = register.unwrap_or(key);
             let leaf = leaf_index(full);

@@ -74,7 +74,7 @@ pub(super) fn add_to_trees(
     stored: &[u8],
 ) -> Result<()> {
     if !is_log_key(key) {
-        trees.apply(keys, key, None, register_digest(&Acceptor::decode(stored)?));
+        trees.apply_digest_change(keys, key, None, register_digest(&Acceptor::decode(stored)?));
     }
     Ok(())
 }
@@ -115,7 +115,7 @@ impl Replica {
         let key = match (&op, op.key()) {
             (_, Some(key)) => key.clone(),
             (RegisterOp::Dead(after, looks_max, now), _) => {
-                let found = self.deleted_registers(after.as_deref(), *looks_max, *now)?;
+                let found = self.scan_deleted_registers(after.as_deref(), *looks_max, *now)?;
                 return Ok((found, Disk::Clean));
             }
             (
@@ -174,7 +174,7 @@ impl Replica {
         }
         if !asks {
             // Commit even if the batch is empty, so that a poisoned store fails the operation.
-            self.commit()?;
+            self.commit_staged()?;
         }
         let disk = if dirty { Disk::Dirty } else { Disk::Clean };
         Ok((StoreResult::Voted(verdict, Box::new(acceptor)), disk))
@@ -192,7 +192,7 @@ impl Replica {
         if same && !ballot.is_none() {
             return self.delete_register(key, acceptor);
         }
-        self.commit()?;
+        self.commit_staged()?;
         Ok((
             StoreResult::Voted(Vote::Taken, Box::new(acceptor)),
             Disk::Clean,
@@ -206,11 +206,14 @@ impl Replica {
         acceptor: Acceptor,
     ) -> Result<(StoreResult, Disk)> {
         let mut mark = self.metadata.low_water_mark;
-        mark.raise(LowWaterMark::under(acceptor.promised, &acceptor.state));
+        mark.raise(LowWaterMark::after_erasing(
+            acceptor.promised,
+            &acceptor.state,
+        ));
         self.batch.delete(acceptor_key(key));
         self.stage_digest(key, register_digest(&acceptor), None);
         self.put_low_water_mark(mark);
-        self.commit()?;
+        self.commit_staged()?;
         Ok((
             StoreResult::Voted(Vote::Taken, Box::new(acceptor)),
             Disk::Dirty,
@@ -246,7 +249,7 @@ impl Replica {
         let before = self.metadata.low_water_mark;
         self.put_low_water_mark(mark);
         // After a failure, the next page must raise the promises again.
-        self.commit()
+        self.commit_staged()
             .inspect_err(|_| self.metadata.low_water_mark = before)
     }
 
@@ -259,7 +262,7 @@ impl Replica {
         self.metadata.low_water_mark = mark;
     }
 
-    fn deleted_registers(
+    fn scan_deleted_registers(
         &self,
         after: Option<&[u8]>,
         looks_max: usize,
@@ -279,7 +282,7 @@ impl Replica {
             let full = Bytes::copy_from_slice(&key[1..]);
             let state = Acceptor::decode(stored)?.state;
             if !is_log_key(&full) && state.dead_since(now).is_some() {
-                dead.push((full.clone(), state.buried()));
+                dead.push((full.clone(), state.to_tombstone()));
             }
             last = Some(full);
         }
@@ -295,7 +298,7 @@ impl Replica {
         bytes_max: usize,
     ) -> Result<StoreResult> {
         // Commit an empty batch, so that a poisoned store fails the scan.
-        self.commit()?;
+        self.commit_staged()?;
         let (from, to) = (acceptor_key(from), acceptor_key(to));
         let mut range = self
             .store

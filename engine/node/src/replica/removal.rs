@@ -38,7 +38,7 @@ fn apply_removal(
     writer: Writer,
 ) -> Result<(Version, Seen)> {
     let now = Wall(writer.stamp.wall_ms);
-    let mut state = crdt::held(kind, cell, now)?;
+    let mut state = crdt::merged_state(kind, cell, now)?;
     let mut superseded = cell.context();
     let Some(part) = &removal.part else {
         // The delete removes everything that the client's context covers, so it also supersedes the versions that the

@@ -39,9 +39,9 @@ impl Replica {
         }
         let over = |(_, (of, _)): &(&NodeId, &(u64, Option<Bytes>))| Some(*of) != after;
         for (peer, _) in self.metadata.progress.iter().filter(over) {
-            self.batch.delete(progress_key(*peer));
+            self.batch.delete(stream_progress_key(*peer));
         }
-        self.commit()?;
+        self.commit_staged()?;
         self.metadata
             .progress
             .retain(|_, (of, _)| Some(*of) == after);
@@ -59,7 +59,7 @@ impl Replica {
             self.remove_unowned()?;
         }
         self.batch.delete(DROPPING);
-        self.commit()?;
+        self.commit_staged()?;
         self.trees = boot::build_trees(&self.store, &self.keys, self.trees.local_node())?;
         Ok((StoreResult::Dropped(self.hint_counts()), Disk::Dirty))
     }
@@ -83,7 +83,9 @@ impl Replica {
                     _ if is_cell(key) => Some(key),
                     _ => None,
                 };
-                if full.is_some_and(|full| !is_log_key(full) && !self.keys.owns(here, full)) {
+                if full.is_some_and(|full| {
+                    !is_log_key(full) && !self.keys.is_current_replica(here, full)
+                }) {
                     batch.delete(key);
                     if is_handing_off && is_cell(key) {
                         let owner = self.keys.owners(key).first().copied();
@@ -135,7 +137,7 @@ impl Replica {
             }
         }
         // The merge below counts the staged changes as cells.
-        self.commit()?;
+        self.commit_staged()?;
         if let Some(StreamProgress { since, peer, place }) = &progress {
             let mut value = Vec::new();
             put_varint(&mut value, *since);
@@ -146,7 +148,7 @@ impl Replica {
                     put_slice(&mut value, key);
                 }
             }
-            self.batch.put(progress_key(*peer), value);
+            self.batch.put(stream_progress_key(*peer), value);
         }
         let merged = self.merge(page.cells);
         if let (Ok(_), Some(StreamProgress { since, peer, place })) = (&merged, progress) {
@@ -156,9 +158,9 @@ impl Replica {
     }
 
     /// Records that this node has received all of its ranges for the topology change that began in epoch `since`.
-    pub(super) fn set_moved(&mut self, since: u64) -> Result<(StoreResult, Disk)> {
+    pub(super) fn save_ranges_moved(&mut self, since: u64) -> Result<(StoreResult, Disk)> {
         self.batch.put(MOVED, since.to_be_bytes());
-        self.commit()?;
+        self.commit_staged()?;
         self.metadata.moved = since;
         Ok((StoreResult::Done, Disk::Dirty))
     }
@@ -174,8 +176,14 @@ impl Replica {
     ) -> Result<TreeResult> {
         let here = self.trees.local_node();
         let wanted = |key: &[u8]| match why {
-            StreamWhy::Lost => self.keys.holds(here, key) && self.keys.holds(peer, key),
-            StreamWhy::Gained => self.keys.owns(here, key) && self.keys.is_gaining(peer, key),
+            StreamWhy::Lost => {
+                self.keys.is_current_or_pending_replica(here, key)
+                    && self.keys.is_current_or_pending_replica(peer, key)
+            }
+            StreamWhy::Gained => {
+                self.keys.is_current_replica(here, key)
+                    && self.keys.is_only_pending_replica(peer, key)
+            }
         };
         let mut page =
             StreamPageBuilder::new(looks_max.max(1), bytes_max, self.metadata.low_water_mark);
@@ -186,7 +194,7 @@ impl Replica {
         if in_cells {
             let mut range = cells_after(&self.store, after, None)?;
             while let Some((key, stored)) = range.next()? {
-                if !page.examine(key) {
+                if !page.try_count_key(key) {
                     return Ok(page.into_result());
                 }
                 if wanted(key) && !page.try_reserve(key, stored.len()) {
@@ -205,7 +213,7 @@ impl Replica {
         let mut range = self.store.range(from, Bound::Excluded(&[REGISTERS + 1]))?;
         while let Some((key, stored)) = range.next()? {
             let full = &key[1..];
-            if !page.examine(key) {
+            if !page.try_count_key(key) {
                 return Ok(page.into_result());
             }
             if !is_log_key(full) && wanted(full) {
@@ -247,7 +255,7 @@ impl StreamPageBuilder {
         }
     }
 
-    fn examine(&mut self, _key: &[u8]) -> bool {
+    fn try_count_key(&mut self, _key: &[u8]) -> bool {
         let more = self.keys_left > 0;
         self.keys_left = self.keys_left.saturating_sub(1);
         more
@@ -282,7 +290,7 @@ impl StreamPageBuilder {
     }
 }
 
-pub(super) fn progress_key(peer: NodeId) -> Vec<u8> {
+pub(super) fn stream_progress_key(peer: NodeId) -> Vec<u8> {
     [PROGRESS, &peer.0.to_be_bytes()].concat()
 }
 

@@ -112,7 +112,7 @@ impl BoundedLoads {
     #[must_use]
     pub fn candidate(&self, key: &[u8]) -> NodeId {
         let position = Token::of_key(key);
-        let has_room = |node: &NodeId| self.has_room(*node);
+        let has_room = |node: &NodeId| self.is_below_capacity(*node);
         // Try the ring's precomputed preference list first, because one of those nodes almost always has capacity.
         let first = self.ring.preference(key, 5).into_iter().find(has_room);
         first.unwrap_or_else(|| {
@@ -122,7 +122,7 @@ impl BoundedLoads {
         })
     }
 
-    fn has_room(&self, node: NodeId) -> bool {
+    fn is_below_capacity(&self, node: NodeId) -> bool {
         (self.nodes[&node].held.len() as u64) < self.capacity(node)
     }
 
@@ -147,7 +147,7 @@ impl BoundedLoads {
         let mut moved = BTreeMap::new();
         self.rebalance(&mut moved);
         moved.remove(key);
-        Ok(self.count_moved(&moved))
+        Ok(self.count_moved_keys(&moved))
     }
 
     /// Removes `key`, and returns the number of other keys that moved.
@@ -158,7 +158,7 @@ impl BoundedLoads {
         self.unassign_key(key, node);
         let mut moved = BTreeMap::new();
         self.rebalance(&mut moved);
-        self.count_moved(&moved)
+        self.count_moved_keys(&moved)
     }
 
     /// Adds a node, and returns the number of keys that moved. Every node's capacity shrinks, so some keys also move
@@ -184,7 +184,7 @@ impl BoundedLoads {
         }
         let mut moved = BTreeMap::new();
         self.rebalance(&mut moved);
-        Ok(self.count_moved(&moved))
+        Ok(self.count_moved_keys(&moved))
     }
 
     /// Removes a node, and returns the number of keys that moved. Every remaining node's capacity grows, so keys that
@@ -207,7 +207,7 @@ impl BoundedLoads {
             moved.insert(key, node);
         }
         self.rebalance(&mut moved);
-        Ok(self.count_moved(&moved))
+        Ok(self.count_moved_keys(&moved))
     }
 
     /// Restores the invariants by moving keys off overfull nodes and back to earlier nodes that now have capacity.
@@ -246,7 +246,7 @@ impl BoundedLoads {
     }
 
     /// Returns how many keys in `moved` ended up on a node other than their original one.
-    fn count_moved(&self, moved: &BTreeMap<Vec<u8>, NodeId>) -> u64 {
+    fn count_moved_keys(&self, moved: &BTreeMap<Vec<u8>, NodeId>) -> u64 {
         let elsewhere = moved
             .iter()
             .filter(|(key, node)| self.placed.get(*key) != Some(*node));
@@ -318,7 +318,10 @@ mod tests {
             let walk = loads.ring.walk(Token::of_key(key)).map(|(_, met)| met);
             let before: BTreeSet<NodeId> = walk.take_while(|met| met != node).collect();
             for met in &before {
-                assert!(!loads.has_room(*met), "{met} has room for a key on {node}");
+                assert!(
+                    !loads.is_below_capacity(*met),
+                    "{met} has room for a key on {node}"
+                );
             }
             for (other, keys) in &loads.nodes {
                 assert_eq!(keys.passed_on.contains(key), before.contains(other));

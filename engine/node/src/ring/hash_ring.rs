@@ -276,21 +276,21 @@ impl Ring {
     /// [`walk`](Self::walk). All positions in one range have the same replicas.
     #[must_use]
     pub fn segment(&self, position: Token) -> usize {
-        self.lookup.segment(&self.tokens, position)
+        self.lookup.segment_at_position(&self.tokens, position)
     }
 
     /// Returns the preference list for a ring position, like [`Placement::owners`] does for a key.
     #[must_use]
     pub fn owners_at(&self, position: Token, copies: usize) -> Vec<NodeId> {
-        self.nodes_at(position, copies).into_vec()
+        self.replicas_at_position(position, copies).into_vec()
     }
 
     /// Returns the first `copies` replicas for `position`. It uses the precomputed table, and walks the ring only if
     /// the table holds too few replicas.
-    pub(super) fn nodes_at(&self, position: Token, copies: usize) -> Nodes {
-        let listed = self
-            .lookup
-            .owners(&self.members, self.segment(position), copies);
+    pub(super) fn replicas_at_position(&self, position: Token, copies: usize) -> Nodes {
+        let listed =
+            self.lookup
+                .replicas_for_segment(&self.members, self.segment(position), copies);
         listed.unwrap_or_else(|| {
             let walk = self.walk(position).map(|(_, node)| node);
             self.members.select_across_zones(walk, copies)
@@ -374,7 +374,7 @@ impl Placement for Ring {
     }
 
     fn preference(&self, key: &[u8], copies: usize) -> Nodes {
-        self.nodes_at(Token::of_key(key), copies)
+        self.replicas_at_position(Token::of_key(key), copies)
     }
 
     fn with(&self, member: Member) -> Result<Box<dyn Placement>> {

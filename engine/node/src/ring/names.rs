@@ -61,10 +61,19 @@ impl NodeNames {
 
     /// Replaces the node IDs in a rendered diagram with their names, escaping each name with `escape`.
     #[must_use]
-    pub fn told(&self, picture: String, escape: fn(&str) -> String) -> String {
+    pub fn substitute_names(&self, picture: String, escape: fn(&str) -> String) -> String {
         let named = self.0.iter();
         named.fold(picture, |picture, (node, name)| {
             picture.replace(&node.to_string(), &escape(name))
         })
+    }
+}
+
+impl NodeNames {
+    /// The old name of [`Self::substitute_names`].
+    #[deprecated(since = "0.2.0", note = "renamed to `substitute_names`")]
+    #[must_use]
+    pub fn told(&self, picture: String, escape: fn(&str) -> String) -> String {
+        self.substitute_names(picture, escape)
     }
 }

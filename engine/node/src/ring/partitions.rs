@@ -82,7 +82,7 @@ impl Placement for Partitions {
     }
 
     fn preference(&self, key: &[u8], copies: usize) -> Nodes {
-        self.table.owners(self.partition(key), copies)
+        self.table.replicas_for_cell(self.partition(key), copies)
     }
 
     fn with(&self, member: Member) -> Result<Box<dyn Placement>> {

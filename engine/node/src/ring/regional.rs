@@ -30,7 +30,7 @@ impl RegionalPlacement {
 
     /// Returns the error for a membership change, which a cluster with several regions doesn't support.
     #[must_use]
-    pub fn fixed_membership() -> Error {
+    pub fn fixed_membership_error() -> Error {
         Error::invalid(
             "the members of a cluster with several regions can't change; restart a failed node instead, or use regions=1",
         )
@@ -57,11 +57,11 @@ impl Placement for RegionalPlacement {
     }
 
     fn with(&self, _: Member) -> Result<Box<dyn Placement>> {
-        Err(Self::fixed_membership())
+        Err(Self::fixed_membership_error())
     }
 
     fn without(&self, _: NodeId) -> Result<Box<dyn Placement>> {
-        Err(Self::fixed_membership())
+        Err(Self::fixed_membership_error())
     }
 
     fn table_bytes(&self) -> usize {

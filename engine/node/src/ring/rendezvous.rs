@@ -28,7 +28,7 @@ impl Rendezvous {
     }
 }
 
-fn best_score(key_hash: u64, member: &Member) -> u64 {
+fn rendezvous_score(key_hash: u64, member: &Member) -> u64 {
     let draw = |ticket: u32| {
         let mut bytes = [0; 8];
         bytes[..4].copy_from_slice(&member.node.0.to_le_bytes());
@@ -51,7 +51,7 @@ impl Placement for Rendezvous {
         let key_hash = hash64(key);
         let members = self.members.as_slice().iter();
         let mut draws: Vec<_> = members
-            .map(|member| (best_score(key_hash, member), member.node))
+            .map(|member| (rendezvous_score(key_hash, member), member.node))
             .collect();
         draws.sort_unstable_by(|left, right| right.cmp(left));
         let walk = draws.into_iter().map(|(_, node)| node);

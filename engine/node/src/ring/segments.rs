@@ -76,7 +76,7 @@ impl SegmentTable {
     }
 
     /// Returns the index of the first token at or after `position`, wrapping around to 0 after the last token.
-    pub(super) fn segment(&self, tokens: &[(Token, NodeId)], position: Token) -> usize {
+    pub(super) fn segment_at_position(&self, tokens: &[(Token, NodeId)], position: Token) -> usize {
         let bucket = (position.0 >> self.shift) as usize;
         let (low, high) = (
             self.buckets[bucket] as usize,
@@ -91,7 +91,7 @@ impl SegmentTable {
 
     /// Returns the first `copies` replicas of a segment (at most one per member), or `None` if the table does not store
     /// that many.
-    pub(super) fn owners(
+    pub(super) fn replicas_for_segment(
         &self,
         members: &MemberList,
         segment: usize,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::allocate::fair_copies;
+use super::allocate::fair_replica_fractions;
 use super::sweep::ZoneRule;
 use super::{Placement, Ring};
 use crate::NodeId;
@@ -32,7 +32,7 @@ impl Ring {
         for (index, (end, _)) in tokens.iter().enumerate() {
             // If two tokens have the same position, the second one owns an empty range, so skip it.
             if start != *end || index == 0 {
-                for node in self.nodes_at(*end, copies.max(1)) {
+                for node in self.replicas_at_position(*end, copies.max(1)) {
                     *held.entry(node).or_insert(0) += start.positions_to(*end);
                     all += start.positions_to(*end);
                 }
@@ -49,7 +49,7 @@ impl Ring {
     pub fn fair_shares(&self, copies: usize) -> BTreeMap<NodeId, f64> {
         let members = Placement::members(self);
         let copies = copies.clamp(1, members.len());
-        let fair = fair_copies(
+        let fair = fair_replica_fractions(
             &self.members,
             &ZoneRule::from_members(&self.members),
             copies,

@@ -108,7 +108,7 @@ impl Placement for Slots {
     }
 
     fn preference(&self, key: &[u8], copies: usize) -> Nodes {
-        self.table.owners(slot(key), copies)
+        self.table.replicas_for_cell(slot(key), copies)
     }
 
     fn with(&self, member: Member) -> Result<Box<dyn Placement>> {

@@ -101,18 +101,18 @@ pub(super) fn for_each_segment(
     let mut order: Vec<MemberIndex> = Vec::with_capacity(members);
     // Once around without a list, so that the last token's walk knows what follows it.
     for owner in owners.iter().rev() {
-        to_front(&mut order, *owner);
+        move_member_to_front(&mut order, *owner);
     }
     let mut list = Indices::new();
     for (token, owner) in owners.iter().enumerate().rev() {
-        to_front(&mut order, *owner);
+        move_member_to_front(&mut order, *owner);
         rule.select_replicas(order.iter().copied(), wanted, &mut list);
         segment(token, &list);
     }
 }
 
 /// Makes `member` the first that a walk meets.
-pub(super) fn to_front(order: &mut Vec<MemberIndex>, member: MemberIndex) {
+pub(super) fn move_member_to_front(order: &mut Vec<MemberIndex>, member: MemberIndex) {
     match order.iter().position(|other| *other == member) {
         Some(place) => order[..=place].rotate_right(1),
         None => order.insert(0, member),

@@ -4,7 +4,7 @@
 use smallvec::SmallVec;
 
 use super::Member;
-use super::allocate::fair_copies;
+use super::allocate::fair_replica_fractions;
 use super::members::MemberList;
 use super::sweep::ZoneRule;
 use crate::base::hash::hash64_with;
@@ -49,7 +49,7 @@ impl Quotas {
         let members = table.members.as_slice();
         let cells = table.cells.len() as f64;
         let copies = table.copies.min(members.len());
-        let fair = fair_copies(
+        let fair = fair_replica_fractions(
             &table.members,
             &ZoneRule::from_members(&table.members),
             copies,
@@ -76,7 +76,7 @@ impl Quotas {
     }
 
     /// Returns how many replicas a member holds beyond its quota. The result is negative if it is below its quota.
-    fn surplus(&self, place: usize) -> i64 {
+    fn surplus_replicas(&self, place: usize) -> i64 {
         i64::from(self.copies[place]) - i64::from(self.copies_due[place])
     }
 
@@ -112,14 +112,14 @@ impl CellTable {
             copies,
             cells: vec![Nodes::from_slice(&[list[0].node]); cells],
         };
-        table.check()?;
+        table.validate()?;
         for member in &list[1..] {
             table = table.with_member(*member)?;
         }
         Ok(table)
     }
 
-    fn check(&self) -> Result<()> {
+    fn validate(&self) -> Result<()> {
         if self.copies == 0 {
             return Err(Error::invalid(
                 "a partition table needs a replication factor of at least 1",
@@ -155,7 +155,7 @@ impl CellTable {
 
     /// Returns the first `copies` replicas of a cell. If the cell's own list is too short, it continues with the
     /// primaries of the following cells.
-    pub(super) fn owners(&self, cell: usize, copies: usize) -> Nodes {
+    pub(super) fn replicas_for_cell(&self, cell: usize, copies: usize) -> Nodes {
         let list = &self.cells[cell];
         if copies <= list.len() {
             return Nodes::from_slice(&list[..copies]);
@@ -173,7 +173,7 @@ impl CellTable {
             members: self.members.with_member(member)?,
             ..self.clone()
         };
-        table.check()?;
+        table.validate()?;
         let mut quotas = Quotas::from_table(&table);
         // Visit the cells in a pseudorandom order, so that each member's cells stay spread over the whole table for
         // later joins.
@@ -193,7 +193,7 @@ impl CellTable {
         }
         let mut quotas = Quotas::from_table(&table);
         table.transfer_primaries(member.node, &mut quotas, &order);
-        table.order_zones();
+        table.interleave_replicas_by_zone();
         Ok(table)
     }
 
@@ -211,7 +211,7 @@ impl CellTable {
         let members = self.members.as_slice().iter();
         let opens_zone = members.filter(|member| member.zone == zone).count() == 1;
         for cell in order {
-            if !opens_zone && quotas.surplus(own) >= 0 {
+            if !opens_zone && quotas.surplus_replicas(own) >= 0 {
                 return;
             }
             if self.cells[*cell].contains(&joiner) {
@@ -219,7 +219,7 @@ impl CellTable {
             }
             let must = opens_zone
                 && self.count_zones_with(*cell, None) < self.count_zones_with(*cell, Some(joiner));
-            if !must && quotas.surplus(own) >= 0 {
+            if !must && quotas.surplus_replicas(own) >= 0 {
                 continue;
             }
             let moves_first = quotas.surplus_primaries(self.index_of(self.cells[*cell][0])) > 0
@@ -229,9 +229,9 @@ impl CellTable {
             };
             let from = self.index_of(self.cells[*cell][rank]);
             let may = match take {
-                Take::Gently => quotas.surplus(from) > 0 && (rank > 0 || moves_first),
-                Take::Surplus => quotas.surplus(from) > 0,
-                Take::Anything => quotas.surplus(from) >= 0,
+                Take::Gently => quotas.surplus_replicas(from) > 0 && (rank > 0 || moves_first),
+                Take::Surplus => quotas.surplus_replicas(from) > 0,
+                Take::Anything => quotas.surplus_replicas(from) >= 0,
             };
             if !must && !may {
                 continue;
@@ -265,7 +265,10 @@ impl CellTable {
         };
         let key = |rank: &usize| {
             let kept_first = *rank == 0 && !moves_first;
-            (!kept_first, quotas.surplus(self.index_of(list[*rank])))
+            (
+                !kept_first,
+                quotas.surplus_replicas(self.index_of(list[*rank])),
+            )
         };
         (0..list.len()).filter(may_go).max_by_key(key)
     }
@@ -313,15 +316,15 @@ impl CellTable {
             }
         }
         for (cell, rank) in left {
-            table.refill(cell, rank, &mut quotas);
+            table.replace_lost_replica(cell, rank, &mut quotas);
         }
-        table.order_zones();
+        table.interleave_replicas_by_zone();
         Ok(table)
     }
 
     /// Replaces the replica that a cell lost at position `rank`, preferring a node in a new zone and then the node
     /// furthest below its quota. If the cell lost its primary, also chooses a new primary.
-    fn refill(&mut self, cell: usize, rank: usize, quotas: &mut Quotas) {
+    fn replace_lost_replica(&mut self, cell: usize, rank: usize, quotas: &mut Quotas) {
         let list = &self.cells[cell];
         if list.len() < self.copies.min(self.members.as_slice().len()) {
             let others = self.members.as_slice().iter().map(|member| member.node);
@@ -330,7 +333,7 @@ impl CellTable {
                 let zones = self.count_zones_with(cell, Some(*node));
                 (
                     core::cmp::Reverse(zones),
-                    quotas.surplus(self.index_of(*node)),
+                    quotas.surplus_replicas(self.index_of(*node)),
                     *node,
                 )
             });
@@ -368,7 +371,7 @@ impl CellTable {
     }
 
     /// Reorders each replica list so that no zone repeats until every zone in the list has appeared once.
-    fn order_zones(&mut self) {
+    fn interleave_replicas_by_zone(&mut self) {
         for cell in 0..self.cells.len() {
             let list = &self.cells[cell];
             let distinct = self.count_zones(list);

@@ -23,24 +23,24 @@ pub(crate) struct PartitionAssignment {
     rotates_regions: bool,
 }
 
-fn score(partition: PartitionId, node: NodeId) -> u64 {
+fn rendezvous_score(partition: PartitionId, node: NodeId) -> u64 {
     hash64_with(u64::from(node.0), &partition.to_bytes())
 }
 
 impl PartitionAssignment {
     pub(crate) fn new(members: Vec<Member>, replication: usize, settings: &LeaderSettings) -> Self {
         let (regions, partitions) = (settings.regions, settings.partitions);
-        if !regions.are_several() {
+        if !regions.is_multi_region() {
             return Self::in_one_region(members, replication, partitions);
         }
         let in_region = |region| {
             let mut local = members.clone();
             local.retain(|member| regions.region_of(member.node) == region);
-            let replicas = regions.replicas_in(region, replication);
+            let replicas = regions.replica_count_in_region(region, replication);
             (replicas > 0).then(|| Self::in_one_region(local, replicas, partitions))
         };
         Self {
-            regions: regions.all().filter_map(in_region).collect(),
+            regions: regions.all_regions().filter_map(in_region).collect(),
             rotates_regions: settings.mode == ReplicationMode::Raft,
             replication: replication.min(members.len()),
             members,
@@ -63,17 +63,19 @@ impl PartitionAssignment {
     }
 
     /// Returns whether this assignment was computed from these inputs.
-    pub(crate) fn is_for(&self, members: &[Member], replication: usize) -> bool {
+    pub(crate) fn was_computed_from(&self, members: &[Member], replication: usize) -> bool {
         self.members == members && self.replication == replication.min(members.len())
     }
 
     /// Returns the nodes that should host a partition, preferred leader first.
-    pub(crate) fn nodes(&self, partition: PartitionId) -> Nodes {
+    pub(crate) fn nodes_for_partition(&self, partition: PartitionId) -> Nodes {
         if !self.regions.is_empty() {
             let first = usize::from(partition.root) * usize::from(self.rotates_regions);
             let (before, after) = self.regions.split_at(first % self.regions.len());
             let regions = after.iter().chain(before);
-            return regions.flat_map(|it| it.nodes(partition)).collect();
+            return regions
+                .flat_map(|it| it.nodes_for_partition(partition))
+                .collect();
         }
         let Some(initial) = self.initial.get(usize::from(partition.root)) else {
             return Nodes::new();
@@ -85,7 +87,10 @@ impl PartitionAssignment {
         let mut ranked: Vec<usize> = (0..self.members.len()).collect();
         ranked.sort_by_key(|member| {
             let node = self.members[*member].node;
-            (initial.first() == Some(&node), score(partition, node))
+            (
+                initial.first() == Some(&node),
+                rendezvous_score(partition, node),
+            )
         });
         let mut chosen = Vec::new();
         while chosen.len() < self.replication {
@@ -113,7 +118,7 @@ impl PartitionAssignment {
         for partition in PartitionId::initial(partitions) {
             for (member, of) in self.members.iter().enumerate() {
                 pairs.push((
-                    score(partition, of.node),
+                    rendezvous_score(partition, of.node),
                     usize::from(partition.root),
                     member,
                 ));
@@ -216,12 +221,15 @@ mod tests {
                 offset: 0x8000,
             };
             for partition in PartitionId::initial(partitions).chain([child]) {
-                let on = assignment.nodes(partition);
+                let on = assignment.nodes_for_partition(partition);
                 let used: std::collections::BTreeSet<u32> =
                     on.iter().map(|node| node.0 % zones).collect();
                 assert_eq!((on.len(), used.len()), (3, zones as usize));
             }
-            assert_ne!(assignment.nodes(child)[0], assignment.initial[0][0]);
+            assert_ne!(
+                assignment.nodes_for_partition(child)[0],
+                assignment.initial[0][0]
+            );
         }
     }
 

@@ -12,7 +12,7 @@ use super::service_call::describe_call;
 use super::table::client_key;
 use crate::base::codec::{Reader, put_signed, put_slice, put_varint};
 use crate::base::limits::{KEY_BYTES_MAX, REGISTER_CONDITIONS_MAX, VALUE_BYTES_MAX};
-use crate::base::text::one_line;
+use crate::base::text::format_on_one_line;
 use crate::base::time::Wall;
 use crate::{Error, NodeId, Result};
 
@@ -130,8 +130,8 @@ impl KeyWrite {
             key,
             conditions,
             edit,
-            idempotency_key: take_optional(input)?,
-            ttl_ms: take_optional(input)?,
+            idempotency_key: read_optional_varint(input)?,
+            ttl_ms: read_optional_varint(input)?,
             renews: input.byte()? != 0,
         })
     }
@@ -141,14 +141,17 @@ impl KeyWrite {
         if let Some(call) = describe_call(&self.key, Some(&self.conditions)) {
             return call;
         }
-        let key = one_line(client_key(&self.key), DESCRIBED_CHARS_MAX);
+        let key = format_on_one_line(client_key(&self.key), DESCRIBED_CHARS_MAX);
         let verb = if self.conditions.is_empty() {
             "put"
         } else {
             "cas"
         };
         match &self.edit {
-            Edit::Put(value) => format!("{verb} {key} {}", one_line(value, DESCRIBED_CHARS_MAX)),
+            Edit::Put(value) => format!(
+                "{verb} {key} {}",
+                format_on_one_line(value, DESCRIBED_CHARS_MAX)
+            ),
             Edit::Delete => format!("delete {key}"),
             Edit::Add(by) => format!("incr {key} {by}"),
         }
@@ -265,7 +268,7 @@ pub(crate) fn put_optional(out: &mut Vec<u8>, number: Option<u64>) {
     }
 }
 
-pub(crate) fn take_optional(input: &mut Reader<'_>) -> Result<Option<u64>> {
+pub(crate) fn read_optional_varint(input: &mut Reader<'_>) -> Result<Option<u64>> {
     (input.byte()? != 0).then(|| input.varint()).transpose()
 }
 

@@ -63,7 +63,7 @@ impl Level {
 }
 
 /// Returns the size of the smallest majority of `count` nodes.
-fn majority(count: usize) -> usize {
+fn majority_size(count: usize) -> usize {
     count / 2 + 1
 }
 
@@ -103,19 +103,21 @@ impl Need {
         };
         match level {
             Level::Count(count) => need.total = count,
-            Level::Quorum | Level::Serial => need.total = majority(owners.len()),
+            Level::Quorum | Level::Serial => need.total = majority_size(owners.len()),
             Level::All => need.total = owners.len(),
             Level::Any => need.total = 1,
             Level::LocalOne => {
                 here()?;
                 need.zones.push((local, 1));
             }
-            Level::LocalQuorum | Level::LocalSerial => need.zones.push((local, majority(here()?))),
+            Level::LocalQuorum | Level::LocalSerial => {
+                need.zones.push((local, majority_size(here()?)))
+            }
             Level::EachQuorum => {
                 for &owner in owners {
                     let zone = zone_of(owner);
                     if need.zones.iter().all(|(known, _)| *known != zone) {
-                        need.zones.push((zone, majority(in_zone(zone))));
+                        need.zones.push((zone, majority_size(in_zone(zone))));
                     }
                 }
             }
@@ -131,7 +133,7 @@ impl Need {
     }
 
     /// Returns a requirement that is met only when both `self` and `other` are met.
-    pub(crate) fn and(&self, other: &Self) -> Self {
+    pub(crate) fn combined_with(&self, other: &Self) -> Self {
         let mut both = self.clone();
         both.total = both.total.max(other.total);
         for &(zone, count) in &other.zones {
@@ -227,10 +229,15 @@ mod tests {
     #[test]
     fn combined_need_requires_both() {
         let of = |level, local| Need::of(level, &owners(), zone_of, Zone(local)).unwrap();
-        let both = of(Level::LocalQuorum, 2).and(&of(Level::Quorum, 1));
+        let both = of(Level::LocalQuorum, 2).combined_with(&of(Level::Quorum, 1));
         let met = |came: &[u32]| both.met(came.iter().map(|id| NodeId(*id)), zone_of);
         assert!(met(&[1, 5, 6]) && !met(&[5, 6]) && !met(&[1, 2, 5]));
-        assert_eq!(of(Level::All, 1).and(&of(Level::Count(2), 1)).count(), 5);
+        assert_eq!(
+            of(Level::All, 1)
+                .combined_with(&of(Level::Count(2), 1))
+                .count(),
+            5
+        );
     }
 
     #[test]

@@ -18,7 +18,7 @@ mod write;
 
 pub(crate) use assignment::PartitionAssignment;
 pub use command::describe_entry;
-pub(crate) use command::{KeyWrite, LogCommand, WriteOrigin, put_optional, take_optional};
+pub(crate) use command::{KeyWrite, LogCommand, WriteOrigin, put_optional, read_optional_varint};
 #[allow(deprecated)]
 pub use deprecated::{Floor, Shape};
 pub use level::{Level, Need};

@@ -172,7 +172,7 @@ pub struct PartitionRange {
 
 impl PartitionRange {
     /// Returns the first offset after the range. That is 65,536 at the end of an initial partition.
-    fn end(self) -> u32 {
+    fn end_offset(self) -> u32 {
         u32::from(self.id.offset) + (1 << 16 >> self.depth.min(16))
     }
 
@@ -180,13 +180,13 @@ impl PartitionRange {
     #[must_use]
     pub fn covers(self, point: PartitionId) -> bool {
         point.root == self.id.root
-            && (u32::from(self.id.offset)..self.end()).contains(&u32::from(point.offset))
+            && (u32::from(self.id.offset)..self.end_offset()).contains(&u32::from(point.offset))
     }
 
     /// Returns the next partition within the same initial partition, if there is one.
     #[must_use]
     pub fn next(self) -> Option<PartitionId> {
-        let offset = u16::try_from(self.end()).ok()?;
+        let offset = u16::try_from(self.end_offset()).ok()?;
         Some(PartitionId { offset, ..self.id })
     }
 

@@ -62,12 +62,12 @@ impl RegionSettings {
 
     /// Returns whether there is more than one region.
     #[must_use]
-    pub fn are_several(self) -> bool {
+    pub fn is_multi_region(self) -> bool {
         self.count > 1
     }
 
     /// Returns the regions in order.
-    pub fn all(self) -> impl Iterator<Item = RegionId> + Clone {
+    pub fn all_regions(self) -> impl Iterator<Item = RegionId> + Clone {
         (1..=self.count).map(RegionId)
     }
 
@@ -79,7 +79,7 @@ impl RegionSettings {
 
     /// Returns how many of a partition's replicas are in `region`. The first regions get any remainder.
     #[must_use]
-    pub fn replicas_in(self, region: RegionId, replication: usize) -> usize {
+    pub fn replica_count_in_region(self, region: RegionId, replication: usize) -> usize {
         let earlier = region.0.saturating_sub(1) as usize;
         replication
             .saturating_sub(earlier)

@@ -10,7 +10,7 @@
 
 use bytes::Bytes;
 
-use super::command::{put_optional, take_optional};
+use super::command::{put_optional, read_optional_varint};
 use super::partition::PartitionId;
 use super::register::{Condition, Edit, RegisterState};
 use super::request::RequestKind;
@@ -18,7 +18,7 @@ use super::table::{TableId, client_key};
 use crate::base::codec::{Reader, put_slice, put_varint};
 use crate::base::hash::{hash64, hash64_with};
 use crate::base::limits::{RECORD_BYTES_MAX, TABLES_MAX};
-use crate::base::text::one_line;
+use crate::base::text::format_on_one_line;
 use crate::base::time::Wall;
 use crate::{Error, Result};
 
@@ -29,7 +29,7 @@ pub const PARTITION_CALLS: TableId = KEY_CALLS + 1;
 /// An ordinary table, in which services keep coordinator records, checkpoints, manifests and chunks.
 pub const SERVICE_DATA: TableId = KEY_CALLS + 2;
 
-/// The length of the key that [`point_key`] returns.
+/// The length of the key that [`key_for_partition_point`] returns.
 pub(crate) const POINT_KEY_BYTES: usize = 5;
 const DESCRIBED_CHARS_MAX: usize = 24;
 
@@ -136,7 +136,7 @@ pub enum AppliedEvent {
 
 /// Returns a number that orders the states of one key. Removing a version comes after writing it, and before the next.
 #[must_use]
-pub fn revision(version: u64, has_value: bool) -> u64 {
+pub fn key_revision(version: u64, has_value: bool) -> u64 {
     version.saturating_mul(2) | u64::from(!has_value)
 }
 
@@ -149,13 +149,13 @@ pub fn fenced_tables(fence: u64) -> &'static [TableId] {
 
 /// Returns the key that addresses the partition that covers `point`.
 #[must_use]
-pub fn point_key(point: PartitionId) -> Bytes {
+pub fn key_for_partition_point(point: PartitionId) -> Bytes {
     [&[PARTITION_CALLS][..], &point.to_bytes()].concat().into()
 }
 
 /// Returns what an index stores for a value: all of it if `field` is empty, or one field of `name:Ann,city:Oslo`.
 #[must_use]
-pub fn indexed_part<'a>(value: &'a [u8], field: &[u8]) -> Option<&'a [u8]> {
+pub fn extract_indexed_field<'a>(value: &'a [u8], field: &[u8]) -> Option<&'a [u8]> {
     if field.is_empty() {
         return Some(value);
     }
@@ -166,7 +166,7 @@ pub fn indexed_part<'a>(value: &'a [u8], field: &[u8]) -> Option<&'a [u8]> {
 /// Returns the name of the list that holds the keys with the value `term` in `index`. It is a 128-bit hash, because an
 /// entry's name must have room for a key of the maximum length.
 #[must_use]
-pub fn index_list(index: &[u8], term: &[u8]) -> Bytes {
+pub fn index_list_name(index: &[u8], term: &[u8]) -> Bytes {
     let seed = hash64(index);
     [seed, !seed]
         .map(|seed| hash64_with(seed, term).to_be_bytes())
@@ -178,14 +178,14 @@ pub fn index_list(index: &[u8], term: &[u8]) -> Bytes {
 ///
 /// # Errors
 /// Returns [`Error::Corruption`] if the input is malformed.
-pub fn take_bytes(input: &mut Reader<'_>) -> Result<Bytes> {
+pub fn read_length_prefixed_bytes(input: &mut Reader<'_>) -> Result<Bytes> {
     input.slice(RECORD_BYTES_MAX).map(Bytes::copy_from_slice)
 }
 
 /// Describes a service's call for a trace, or returns `None` for an ordinary request. A read has no `conditions`.
 #[must_use]
 pub fn describe_call(key: &[u8], conditions: Option<&[Condition]>) -> Option<String> {
-    let shown = |bytes: &[u8]| one_line(bytes, DESCRIBED_CHARS_MAX);
+    let shown = |bytes: &[u8]| format_on_one_line(bytes, DESCRIBED_CHARS_MAX);
     let name = match *key.first()? {
         KEY_CALLS => shown(client_key(key)),
         PARTITION_CALLS => PartitionId::of_key(key, 1).to_string(),
@@ -224,7 +224,7 @@ pub fn describe_call(key: &[u8], conditions: Option<&[Condition]>) -> Option<Str
     })
 }
 
-fn malformed_call() -> Error {
+fn malformed_call_error() -> Error {
     Error::invalid("this table is reserved for services, and the request is not one of their calls")
 }
 
@@ -277,10 +277,10 @@ impl ServiceWrite {
     /// Fails if the request isn't a service's call.
     pub fn from_conditions(conditions: &[Condition]) -> Result<(Self, &[Condition])> {
         let [Condition::Value(encoded), rest @ ..] = conditions else {
-            return Err(malformed_call());
+            return Err(malformed_call_error());
         };
         let input = &mut Reader::new(encoded);
-        let (tag, number, option) = (input.byte()?, input.varint()?, take_optional(input)?);
+        let (tag, number, option) = (input.byte()?, input.varint()?, read_optional_varint(input)?);
         let write = match tag {
             0 | 1 => Self::Prepare {
                 transaction: number,
@@ -295,17 +295,17 @@ impl ServiceWrite {
                 option.map(Wall),
             ),
             5 | 6 => Self::IndexEntry {
-                list: take_bytes(input)?,
-                key: take_bytes(input)?,
+                list: read_length_prefixed_bytes(input)?,
+                key: read_length_prefixed_bytes(input)?,
                 revision: number,
                 is_live: tag == 6,
             },
             7 => Self::EnableStream(number),
-            8 => Self::EnableLocalIndex(take_bytes(input)?),
+            8 => Self::EnableLocalIndex(read_length_prefixed_bytes(input)?),
             9 => Self::Fence(number),
             10 => Self::RaiseVersions(number),
             11 => Self::ImportRetry(number),
-            _ => return Err(malformed_call()),
+            _ => return Err(malformed_call_error()),
         };
         Ok((write, rest))
     }
@@ -324,7 +324,7 @@ impl ServiceQuery {
             Self::LocalIndex(list) => (5, list),
             Self::Retries => (6, &[]),
         };
-        let mut key = [&point_key(point)[..], &[tag]].concat();
+        let mut key = [&key_for_partition_point(point)[..], &[tag]].concat();
         put_slice(&mut key, list);
         key.extend_from_slice(from);
         key.into()
@@ -333,9 +333,9 @@ impl ServiceQuery {
     pub(crate) fn from_key(key: &[u8]) -> Result<(Self, &[u8])> {
         let input = &mut Reader::new(key);
         if input.take(POINT_KEY_BYTES)?[0] != PARTITION_CALLS {
-            return Err(malformed_call());
+            return Err(malformed_call_error());
         }
-        let query = match (input.byte()?, take_bytes(input)?) {
+        let query = match (input.byte()?, read_length_prefixed_bytes(input)?) {
             (0, _) => Self::Status,
             (1, _) => Self::Changes,
             (2, prefix) => Self::Rows(prefix),
@@ -343,7 +343,7 @@ impl ServiceQuery {
             (4, list) => Self::GlobalIndex(list),
             (5, list) => Self::LocalIndex(list),
             (6, _) => Self::Retries,
-            _ => return Err(malformed_call()),
+            _ => return Err(malformed_call_error()),
         };
         Ok((query, input.rest()))
     }
@@ -384,7 +384,7 @@ impl KeyChange {
     #[must_use]
     pub fn revision(&self) -> u64 {
         let state = self.new.as_ref().or(self.old.as_ref());
-        revision(state.map_or(0, |it| it.version), self.new.is_some())
+        key_revision(state.map_or(0, |it| it.version), self.new.is_some())
     }
 
     /// Returns the value before the change.
@@ -416,7 +416,7 @@ impl KeyChange {
         let input = &mut Reader::new(bytes);
         let if_present = |state: RegisterState| state.value.is_some().then_some(state);
         Ok(Self {
-            key: take_bytes(input)?,
+            key: read_length_prefixed_bytes(input)?,
             old: if_present(RegisterState::decode(input)?),
             new: if_present(RegisterState::decode(input)?),
         })

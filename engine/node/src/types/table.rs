@@ -82,7 +82,7 @@ impl Table {
             if states.all(|version| version.value_at(now).is_none()) {
                 return Ok(Vec::new());
             }
-            let state = crdt::held(*kind, cell, now)?;
+            let state = crdt::merged_state(*kind, cell, now)?;
             return Ok(match state.is_clear() {
                 true => Vec::new(),
                 false => state.values(),
@@ -139,7 +139,7 @@ impl Tables {
     /// Sets how all tables are replicated. In a leader-based mode, every table must have [`Policy::Cas`] and the default
     /// table's replication factor. `seed` randomizes the election timeouts.
     #[must_use]
-    pub fn led_by(self, leaders: LeaderSettings, seed: u64) -> Self {
+    pub fn with_leader_settings(self, leaders: LeaderSettings, seed: u64) -> Self {
         Self {
             leaders,
             seed,
@@ -160,7 +160,7 @@ impl Tables {
     /// Sets the default read and write consistency levels (R and W). The read that precedes a removal uses them to make
     /// sure that it sees acknowledged writes.
     #[must_use]
-    pub fn asked_at(self, read: Level, write: Level) -> Self {
+    pub fn with_default_levels(self, read: Level, write: Level) -> Self {
         Self {
             levels: Some((read, write)),
             ..self
@@ -170,7 +170,7 @@ impl Tables {
     /// Sets a custom causality check that distinguishes siblings from superseded versions. It applies to the tables
     /// that keep siblings.
     #[must_use]
-    pub fn told_by(self, causality: Arc<dyn Causality>) -> Self {
+    pub fn with_causality(self, causality: Arc<dyn Causality>) -> Self {
         Self {
             causality: Some(KeepStanding(causality)),
             ..self
@@ -179,7 +179,7 @@ impl Tables {
 
     /// Makes the default table combine concurrent values with `merge` on each read.
     #[must_use]
-    pub fn merged_by(mut self, merge: Arc<dyn MergeValues>) -> Self {
+    pub fn with_value_merger(mut self, merge: Arc<dyn MergeValues>) -> Self {
         self.all[0].policy = Policy::Merge(merge);
         self
     }
@@ -273,4 +273,34 @@ pub fn full_key(table: TableId, key: &[u8]) -> Bytes {
 #[must_use]
 pub fn client_key(full: &[u8]) -> &[u8] {
     full.get(1..).unwrap_or_default()
+}
+
+impl Tables {
+    /// The old name of [`Self::with_causality`].
+    #[deprecated(since = "0.2.0", note = "renamed to `with_causality`")]
+    #[must_use]
+    pub fn told_by(self, causality: Arc<dyn Causality>) -> Self {
+        self.with_causality(causality)
+    }
+
+    /// The old name of [`Self::with_value_merger`].
+    #[deprecated(since = "0.2.0", note = "renamed to `with_value_merger`")]
+    #[must_use]
+    pub fn merged_by(self, merge: Arc<dyn MergeValues>) -> Self {
+        self.with_value_merger(merge)
+    }
+
+    /// The old name of [`Self::with_leader_settings`].
+    #[deprecated(since = "0.2.0", note = "renamed to `with_leader_settings`")]
+    #[must_use]
+    pub fn led_by(self, leaders: LeaderSettings, seed: u64) -> Self {
+        self.with_leader_settings(leaders, seed)
+    }
+
+    /// The old name of [`Self::with_default_levels`].
+    #[deprecated(since = "0.2.0", note = "renamed to `with_default_levels`")]
+    #[must_use]
+    pub fn asked_at(self, read: Level, write: Level) -> Self {
+        self.with_default_levels(read, write)
+    }
 }

@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 use super::table::{TableId, client_key};
 use crate::base::id::Nodes;
-use crate::ring::topology::{Topology, placed};
+use crate::ring::topology::{Topology, derive_placement};
 use crate::ring::{Member, Placement};
 use crate::{NodeId, Result};
 
@@ -46,7 +46,7 @@ impl PlacementMemo {
         if let Some([_, then]) = made.iter().find(same) {
             return Ok(Arc::clone(then));
         }
-        let Some(then) = placed(&**from, members)? else {
+        let Some(then) = derive_placement(&**from, members)? else {
             return Ok(Arc::clone(from));
         };
         let then: Arc<dyn Placement> = Arc::from(then);
@@ -74,7 +74,7 @@ impl TopologyView {
     /// Computes the placements for another topology document of the same cluster.
     ///
     /// # Errors
-    /// Returns the errors of [`placed`] if the document's members don't form a valid placement.
+    /// Returns the errors of [`derive_placement`] if the document's members don't form a valid placement.
     pub fn of(&self, topology: Topology) -> Result<Self> {
         let owners = match self.matching_placement(&topology) {
             Some(owners) => Arc::clone(owners),

@@ -109,13 +109,13 @@ struct FailoverAttempt {
 }
 
 impl FailoverAttempt {
-    fn count(&self, test: impl Fn(&FailoverVote) -> bool) -> usize {
+    fn count_votes_where(&self, test: impl Fn(&FailoverVote) -> bool) -> usize {
         self.answers.values().filter(|vote| test(vote)).count()
     }
 
     /// Counts the replicas that rank ahead of this candidate. A later log position ranks first. A tie goes to the voter
     /// with the lowest node id.
-    fn rank(&self, config: &GroupConfig) -> u32 {
+    fn count_better_candidates(&self, config: &GroupConfig) -> u32 {
         let (me, mine) = (self.request.candidate, Some(self.request.position));
         let wins_tie = |node: NodeId| {
             config.voters.iter().any(|voter| voter.node == node)
@@ -163,7 +163,7 @@ impl FailoverElection {
         }
     }
 
-    pub fn majority(&self) -> usize {
+    pub fn majority_size(&self) -> usize {
         self.nodes.len() / 2 + 1
     }
 
@@ -176,7 +176,7 @@ impl FailoverElection {
     }
 
     /// Returns when the next poll starts, unless a poll or an election is in progress.
-    pub fn next_poll(&self) -> Option<Mono> {
+    pub fn next_poll_time(&self) -> Option<Mono> {
         self.attempt.is_none().then_some(self.poll_at)
     }
 
@@ -229,14 +229,15 @@ impl FailoverElection {
         let expired = now.since(attempt.started) >= self.options.election;
         let complete = attempt.answers.len() >= self.reachable;
         let polling = attempt.request.kind == FailoverKind::Poll;
-        let failed = polling && attempt.count(|vote| !vote.primary_alive) >= self.majority();
+        let failed = polling
+            && attempt.count_votes_where(|vote| !vote.primary_alive) >= self.majority_size();
         // The election is lost once all reachable nodes have answered, if the votes granted plus the votes still unused
         // in this epoch fall short of a majority.
-        let usable = attempt.count(|vote| vote.granted || vote.used_epoch < vote.epoch);
-        let lost = !polling && complete && usable < self.majority();
+        let usable = attempt.count_votes_where(|vote| vote.granted || vote.used_epoch < vote.epoch);
+        let lost = !polling && complete && usable < self.majority_size();
 
         if failed && (complete || expired) {
-            let rank = attempt.rank(config);
+            let rank = attempt.count_better_candidates(config);
             let learner = u32::from(!config.voters.contains(&self.id));
             let timeouts = rank * RANK_DELAY_TIMEOUTS + learner * LEARNER_DELAY_TIMEOUTS;
             let waited = now.since(*self.failed_since.get_or_insert(now));
@@ -267,7 +268,7 @@ impl FailoverElection {
 
     /// Records an answer, and returns the epoch if it completes a majority of votes.
     pub fn on_vote(&mut self, from: NodeId, vote: FailoverVote) -> Option<u64> {
-        let majority = self.majority();
+        let majority = self.majority_size();
         self.used_epoch = self.used_epoch.max(vote.used_epoch);
         let attempt = self.attempt.as_mut()?;
         let has_voted = attempt.answers.get(&from).is_some_and(|old| old.granted);
@@ -275,7 +276,7 @@ impl FailoverElection {
             return None;
         }
         attempt.answers.insert(from, vote);
-        let won = attempt.count(|vote| vote.granted) >= majority;
+        let won = attempt.count_votes_where(|vote| vote.granted) >= majority;
         Some(attempt.request.epoch).filter(|&epoch| won && epoch > 0)
     }
 }

@@ -146,7 +146,7 @@ impl Primary {
         };
         replica.election.reset(now, history.term);
         if history.vote == Some(id) {
-            replica.take_role(now);
+            replica.assume_primary_role(now);
             let new_cluster = history.term == 1 && last.term == 0;
             if !new_cluster {
                 replica.delay_serving(now);
@@ -163,7 +163,7 @@ impl Primary {
     // The log.
 
     /// Returns the pending disk write, creating it if necessary, and records the current history's name in it.
-    fn write(&mut self) -> &mut LogWrite {
+    fn pending_write_mut(&mut self) -> &mut LogWrite {
         let write = self.pending.write.get_or_insert_with(|| LogWrite {
             id: self.last_write + 1,
             hard: self.history,
@@ -179,12 +179,12 @@ impl Primary {
         if let Payload::Config(config) = &entry.payload {
             self.config.clone_from(config);
         }
-        self.write().entries.push(entry.clone());
+        self.pending_write_mut().entries.push(entry.clone());
         self.pending.committed.push(entry.clone());
         self.log.push(entry);
     }
 
-    fn append_own(&mut self, payload: Payload) -> LogPosition {
+    fn append_new_entry(&mut self, payload: Payload) -> LogPosition {
         let position = LogPosition {
             term: self.history.term,
             index: self.log.last().index + 1,
@@ -203,7 +203,7 @@ impl Primary {
             history: mem::replace(&mut self.history, history),
             index: shared,
         });
-        self.write();
+        self.pending_write_mut();
     }
 
     // Changes of role.
@@ -213,10 +213,10 @@ impl Primary {
             term: epoch,
             vote: Some(self.id),
         };
-        self.set_newest(now, history);
+        self.set_newest_primary(now, history);
         self.switch_history(history, self.log.last().index);
         if self.config.voters.contains(&self.id) {
-            self.append_own(Payload::Noop);
+            self.append_new_entry(Payload::Noop);
         } else {
             let mut config = self.config.clone();
             config.voters.retain(|other| other.node != self.id.node);
@@ -227,12 +227,12 @@ impl Primary {
                 .truncate(MEMBERS_MAX - 1 - config.voters.len());
             config.voters.push(self.id);
             config.voters.sort_unstable();
-            self.append_own(Payload::Config(Box::new(config)));
+            self.append_new_entry(Payload::Config(Box::new(config)));
         }
-        self.take_role(now);
+        self.assume_primary_role(now);
     }
 
-    fn take_role(&mut self, now: Mono) {
+    fn assume_primary_role(&mut self, now: Mono) {
         self.role = Some(PrimaryRole {
             since: now,
             streams: BTreeMap::new(),
@@ -255,14 +255,16 @@ impl Primary {
 
     /// Moves this primary to the next epoch without an election.
     fn bump_epoch(&mut self, now: Mono) {
-        let offered = self.handover().is_some_and(|handover| handover.offered);
+        let offered = self
+            .pending_handover()
+            .is_some_and(|handover| handover.offered);
         match offered {
             true => self.role = None,
             false => self.promote(now, self.history.term.saturating_add(1)),
         }
     }
 
-    fn set_newest(&mut self, now: Mono, newest: HardState) {
+    fn set_newest_primary(&mut self, now: Mono, newest: HardState) {
         self.newest = newest;
         self.role = None;
         self.early.clear();
@@ -275,7 +277,7 @@ impl Primary {
         self.newest.vote.filter(|&primary| primary != self.id)
     }
 
-    fn handover(&self) -> Option<PrimaryHandover> {
+    fn pending_handover(&self) -> Option<PrimaryHandover> {
         self.role.as_ref()?.handover
     }
 
@@ -391,7 +393,7 @@ impl Primary {
         current
     }
 
-    fn ack(&self) -> PrimaryMessage {
+    fn build_ack(&self) -> PrimaryMessage {
         let HistoryOffset { history, index } = self.durable;
         PrimaryMessage::Ack { history, index }
     }
@@ -400,7 +402,7 @@ impl Primary {
         let before = self.log.last().index;
         let is_new = entries.last().is_some_and(|e| e.position.index > before);
         if self.history != self.newest || !is_new {
-            return self.send(from, self.ack());
+            return self.send(from, self.build_ack());
         }
         // The primary is still writing, so any handover that it offered is out of date.
         self.election.reset(now, self.newest.term);
@@ -422,22 +424,22 @@ impl Primary {
     fn on_chunk(&mut self, from: ReplicaId, chunk: SnapshotChunk) {
         // Within one history, a replica never moves backward, so what it has acknowledged stays true.
         if self.history == self.newest && chunk.last.index <= self.log.last().index {
-            return self.send(from, self.ack());
+            return self.send(from, self.build_ack());
         }
         match self.receiver.receive(chunk) {
-            ChunkOutcome::Complete(snapshot) => self.install(snapshot),
+            ChunkOutcome::Complete(snapshot) => self.install_snapshot(snapshot),
             ChunkOutcome::Partial(receipt) => self.send(from, PrimaryMessage::SnapshotAck(receipt)),
         }
     }
 
     /// Replaces all of this replica's data. Any acknowledged write that only this replica had is now lost.
-    fn install(&mut self, snapshot: GroupSnapshot) {
+    fn install_snapshot(&mut self, snapshot: GroupSnapshot) {
         self.history = self.newest;
         self.ancestors.clear();
         self.log = ReplicatedLog::new(snapshot.last, Vec::new());
         self.config = snapshot.config.clone();
         self.pending.committed.clear();
-        let write = self.write();
+        let write = self.pending_write_mut();
         write.entries.clear();
         write.snapshot = Some(snapshot);
     }
@@ -473,7 +475,7 @@ impl Replicator for Primary {
         let last = self.log.last();
         match message {
             PrimaryMessage::Heartbeat { .. } => {
-                let ack = GroupMessage::Primary(self.ack());
+                let ack = GroupMessage::Primary(self.build_ack());
                 self.pending.heartbeats.push((from, ack));
             }
             PrimaryMessage::Continue {
@@ -511,7 +513,7 @@ impl Replicator for Primary {
             self.durable = offset;
         }
         if let Some(primary) = self.current_primary().filter(|_| self.durable != before) {
-            self.send(primary, self.ack());
+            self.send(primary, self.build_ack());
         }
     }
 
@@ -536,7 +538,7 @@ impl Replicator for Primary {
         if command.len() > ENTRY_BYTES_MAX {
             return Err(Rejected::Invalid);
         }
-        Ok(self.append_own(Payload::Command(command)))
+        Ok(self.append_new_entry(Payload::Command(command)))
     }
 
     fn read(&mut self, now: Mono, ticket: u64) -> Result<(), Rejected> {
@@ -550,7 +552,7 @@ impl Replicator for Primary {
         if !(config.is_well_formed() && config.voters.contains(&self.id)) {
             return Err(Rejected::Invalid);
         }
-        self.append_own(Payload::Config(Box::new(config)));
+        self.append_new_entry(Payload::Config(Box::new(config)));
         self.update_streams();
         Ok(())
     }
@@ -637,13 +639,13 @@ impl Replicator for Primary {
 
     fn election_deadline(&self) -> Option<Mono> {
         let can_take_over = self.role.is_none() && self.position_for_failover().is_some();
-        self.election.next_poll().filter(|_| can_take_over)
+        self.election.next_poll_time().filter(|_| can_take_over)
     }
 
     fn set_cluster(&mut self, now: Mono, nodes: &[NodeId], reachable: usize) {
         nodes.clone_into(&mut self.election.nodes);
         self.election.reachable = reachable;
-        let isolated = reachable < self.election.majority();
+        let isolated = reachable < self.election.majority_size();
         if self.isolated && !isolated && self.role.is_some() {
             self.delay_serving(now);
         }
@@ -666,7 +668,7 @@ impl Replicator for Primary {
                 // before stepping down, so that the winner also sees the collision and moves to the next epoch.
                 self.send(primary, PrimaryMessage::Heartbeat { epoch: term });
             }
-            self.set_newest(now, HardState { term, vote });
+            self.set_newest_primary(now, HardState { term, vote });
         } else if collision {
             self.bump_epoch(now);
         }

@@ -188,7 +188,10 @@ impl ReplicaStream {
                 }
             }
             StreamPhase::SendingSnapshot(sender) if sender.last().index <= durable => {
-                if let Some(chunk) = sender.poll(now, self.options.heartbeat).map(Box::new) {
+                if let Some(chunk) = sender
+                    .next_chunk_to_send(now, self.options.heartbeat)
+                    .map(Box::new)
+                {
                     self.sent = self.sent.max(chunk.last.index);
                     send(PrimaryMessage::Snapshot { epoch, chunk });
                 }

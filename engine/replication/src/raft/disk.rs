@@ -47,7 +47,7 @@ impl RaftDisk {
         self.durable.index
     }
 
-    pub(super) fn persisted(&mut self, id: u64) {
+    pub(super) fn mark_persisted(&mut self, id: u64) {
         while let Some(write) = self.in_flight.pop_front_if(|write| write.id <= id) {
             self.durable = write;
         }
@@ -61,7 +61,7 @@ impl RaftDisk {
     }
 
     /// Records that a snapshot has replaced the whole log.
-    pub(super) fn install(&mut self, snapshot: GroupSnapshot) {
+    pub(super) fn install_snapshot(&mut self, snapshot: GroupSnapshot) {
         self.truncate(0);
         self.snapshot = Some(Box::new(snapshot));
     }
@@ -90,7 +90,7 @@ impl Raft {
             id,
             hard: HardState {
                 term: self.hard.term,
-                vote: self.hard.vote.filter(|_| !self.bugs.forget_vote()),
+                vote: self.hard.vote.filter(|_| !self.bugs.forgets_vote()),
             },
             snapshot: disk.snapshot.take().map(|snapshot| *snapshot),
             entries: self.log.after(written.index).cloned().collect(),

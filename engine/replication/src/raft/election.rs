@@ -111,7 +111,7 @@ impl Raft {
     /// Returns whether to ignore a request for a vote because the leader appears healthy (§4.2.3).
     ///
     /// This is called leader stickiness. It stops removed replicas from disrupting the group, and leases depend on it.
-    pub(super) fn protects_leader(&self, now: Mono, pre_vote: bool) -> bool {
+    pub(super) fn should_ignore_vote_request(&self, now: Mono, pre_vote: bool) -> bool {
         let sticky = pre_vote || self.options.check_quorum || self.options.lease_reads;
         sticky && (now < self.sticky_until || matches!(self.role, RaftRole::Leader(_)))
     }
@@ -266,7 +266,7 @@ impl Raft {
     }
 
     /// Sends `TimeoutNow` once the successor has the whole log.
-    pub(super) fn continue_transfer(&mut self) {
+    pub(super) fn continue_leadership_transfer(&mut self) {
         if let RaftRole::Leader(leader) = &mut self.role
             && let Some(transfer) = leader.transfer.filter(|transfer| !transfer.sent)
             && leader.peer(transfer.to).map(|peer| peer.matched) == Some(self.log.last().index)
@@ -284,7 +284,7 @@ impl Raft {
     }
 
     /// Abandons a transfer that has taken too long, or else allows `TimeoutNow` to be sent again.
-    pub(super) fn tick_transfer(&mut self, now: Mono) {
+    pub(super) fn tick_leadership_transfer(&mut self, now: Mono) {
         if let RaftRole::Leader(leader) = &mut self.role {
             leader.transfer.take_if(|transfer| now >= transfer.deadline);
             if let Some(transfer) = &mut leader.transfer {

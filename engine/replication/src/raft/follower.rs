@@ -22,7 +22,7 @@ pub(super) struct RaftFollower {
 
 impl Raft {
     /// Accepts the sender as the leader of the current term, and postpones the next election.
-    pub(super) fn follow(&mut self, now: Mono, leader: ReplicaId) {
+    pub(super) fn follow_leader(&mut self, now: Mono, leader: ReplicaId) {
         if !matches!(&self.role, RaftRole::Follower(f) if f.leader == Some(leader)) {
             self.become_follower(now);
             self.role = RaftRole::Follower(RaftFollower {
@@ -80,7 +80,7 @@ impl Raft {
                 self.append_after(leader, previous, entries);
             }
         }
-        self.learn_commit(commit);
+        self.adopt_leader_commit(commit);
     }
 
     fn take_early_append(&mut self) -> Option<(LogPosition, Vec<LogEntry>)> {
@@ -94,7 +94,7 @@ impl Raft {
 
     fn append_after(&mut self, leader: ReplicaId, previous: LogPosition, entries: Vec<LogEntry>) {
         if !self.can_append_after(previous) {
-            return self.reject(leader, previous);
+            return self.reject_append(leader, previous);
         }
         let last = previous.index + entries.len() as u64;
         for entry in entries {
@@ -106,15 +106,15 @@ impl Raft {
                 return;
             }
             if entry.position.index <= self.log.last().index {
-                self.truncate(entry.position.index - 1);
+                self.truncate_log_after(entry.position.index - 1);
             }
             self.append(entry);
         }
-        self.accept(previous.index, last);
+        self.record_matched_entries(previous.index, last);
     }
 
     /// Removes the entries after `index`, and undoes any membership changes among them.
-    fn truncate(&mut self, index: u64) {
+    fn truncate_log_after(&mut self, index: u64) {
         self.log.truncate(index);
         self.configs.truncate(index);
         self.disk.truncate(index);
@@ -124,7 +124,7 @@ impl Raft {
     }
 
     /// Records that the entries after `previous`, up to `last`, match the leader's log and must be acknowledged.
-    fn accept(&mut self, previous: u64, last: u64) {
+    fn record_matched_entries(&mut self, previous: u64, last: u64) {
         if let RaftRole::Follower(follower) = &mut self.role {
             if follower.verified == 0 {
                 follower.acknowledged = previous;
@@ -134,7 +134,7 @@ impl Raft {
         }
     }
 
-    fn reject(&mut self, leader: ReplicaId, previous: LogPosition) {
+    fn reject_append(&mut self, leader: ReplicaId, previous: LogPosition) {
         let index = self.last_possible_match(previous);
         let term = self.log.term_at(index).unwrap_or(0);
         let rejection = RaftMessage::AppendRejected {
@@ -146,7 +146,7 @@ impl Raft {
     }
 
     /// Adopts the leader's commit index, but only for entries that are known to be the leader's.
-    fn learn_commit(&mut self, commit: u64) {
+    fn adopt_leader_commit(&mut self, commit: u64) {
         if let RaftRole::Follower(follower) = &self.role
             && !self.diverged
         {
@@ -155,7 +155,7 @@ impl Raft {
     }
 
     /// Returns the highest index that matches the leader's log and would survive a crash.
-    fn durable_match(&self, follower: &RaftFollower) -> u64 {
+    fn durable_match_index(&self, follower: &RaftFollower) -> u64 {
         match self.bugs.early_append_ack() {
             false => follower.verified.min(self.disk.durable_index()),
             true => follower.verified,
@@ -163,11 +163,11 @@ impl Raft {
     }
 
     /// Acknowledges the entries that have reached the disk since the last acknowledgment.
-    pub(super) fn acknowledge(&mut self) {
+    pub(super) fn acknowledge_durable_entries(&mut self) {
         let RaftRole::Follower(follower) = &self.role else {
             return;
         };
-        let matched = self.durable_match(follower);
+        let matched = self.durable_match_index(follower);
         if let RaftRole::Follower(follower) = &mut self.role
             && let Some(leader) = follower.leader
             && matched > follower.acknowledged
@@ -181,12 +181,12 @@ impl Raft {
     pub(super) fn on_heartbeat(&mut self, leader: ReplicaId, matched: LogPosition, commit: u64) {
         if matched.index > 0 && !self.can_append_after(matched) {
             // This replica has lost entries that it acknowledged. The leader must send them again.
-            self.reject(leader, matched);
+            self.reject_append(leader, matched);
         } else if let RaftRole::Follower(follower) = &mut self.role {
             follower.verified = follower.verified.max(matched.index);
             follower.acknowledged = follower.acknowledged.max(matched.index);
         }
-        self.learn_commit(commit);
+        self.adopt_leader_commit(commit);
     }
 
     /// Replies without waiting for log writes, so that a slow disk doesn't look like a failure.
@@ -203,7 +203,7 @@ impl Raft {
         let reply = RaftMessage::HeartbeatReply {
             term: self.hard.term,
             received: follower.verified,
-            matched: self.durable_match(follower),
+            matched: self.durable_match_index(follower),
             round,
             sent_at,
         };
@@ -234,11 +234,11 @@ impl Raft {
                     self.configs = ConfigHistory::new(snapshot.config.clone(), []);
                     self.commit = last.index;
                     self.applied = last.index;
-                    self.disk.install(snapshot);
+                    self.disk.install_snapshot(snapshot);
                 }
             }
         }
-        self.accept(last.index, last.index);
-        self.learn_commit(last.index);
+        self.record_matched_entries(last.index, last.index);
+        self.adopt_leader_commit(last.index);
     }
 }

@@ -13,7 +13,7 @@ impl RaftBugs {
     }
 
     /// The vote is left out of writes, so a restarted replica can vote twice in one term.
-    pub(super) fn forget_vote(self) -> bool {
+    pub(super) fn forgets_vote(self) -> bool {
         self.0 == Some(Mutant::ForgetVote)
     }
 
@@ -23,12 +23,12 @@ impl RaftBugs {
     }
 
     /// The lease assumes that clock drift works in the leader's favor.
-    pub(super) fn lease_drift(self) -> bool {
+    pub(super) fn misjudges_lease_drift(self) -> bool {
         self.0 == Some(Mutant::LeaseDrift)
     }
 
     /// The leader accepts any membership change at any time.
-    pub(super) fn unsafe_membership(self) -> bool {
+    pub(super) fn allows_unsafe_membership_change(self) -> bool {
         self.0 == Some(Mutant::UnsafeMembership)
     }
 

@@ -119,7 +119,7 @@ impl RaftPeer {
     }
 
     /// Forgets the appends in flight, and continues with the entry after `previous`.
-    fn restart(&mut self, flow: PeerFlow, previous: u64) {
+    fn restart_replication(&mut self, flow: PeerFlow, previous: u64) {
         self.flow = flow;
         self.next = previous + 1;
         self.in_flight.clear();
@@ -145,7 +145,7 @@ impl RaftPeer {
         }
         let index = self.next - 1;
         let Some(term) = log.term_at(index) else {
-            self.restart(PeerFlow::NeedsSnapshot, index);
+            self.restart_replication(PeerFlow::NeedsSnapshot, index);
             return None;
         };
         let (mut count, mut bytes) = (0, 0);
@@ -175,7 +175,7 @@ impl Raft {
         let peers = others.map(|id| RaftPeer::new(id, next, now)).collect();
         // The leader can't tell which of its entries are committed until it commits one of its own term (§6.4).
         if !self.bugs.commit_old_term() {
-            self.append_new(Payload::Noop);
+            self.append_new_entry(Payload::Noop);
         }
         self.role = RaftRole::Leader(RaftLeader {
             peers,
@@ -207,10 +207,10 @@ impl Raft {
             return Err(Rejected::Full);
         }
         leader.uncommitted_bytes += command.len();
-        Ok(self.append_new(Payload::Command(command)))
+        Ok(self.append_new_entry(Payload::Command(command)))
     }
 
-    pub(super) fn append_new(&mut self, payload: Payload) -> LogPosition {
+    pub(super) fn append_new_entry(&mut self, payload: Payload) -> LogPosition {
         let position = LogPosition {
             term: self.hard.term,
             index: self.log.last().index + 1,
@@ -245,7 +245,8 @@ impl Raft {
                 PeerFlow::NeedsSnapshot => snapshot_wanted |= active && !leader.snapshot_requested,
                 PeerFlow::Snapshot(_) if !active => peer.flow = PeerFlow::NeedsSnapshot,
                 PeerFlow::Snapshot(sender) => {
-                    if let Some(chunk) = sender.poll(now, self.options.heartbeat.saturating_mul(2))
+                    if let Some(chunk) =
+                        sender.next_chunk_to_send(now, self.options.heartbeat.saturating_mul(2))
                     {
                         let chunk = Box::new(chunk);
                         let install = RaftMessage::InstallSnapshot { term, chunk };
@@ -286,7 +287,11 @@ impl Raft {
     }
 
     /// Records that a member has replied and returns its state, if this replica is the leader.
-    pub(super) fn heard_from(&mut self, now: Mono, from: ReplicaId) -> Option<&mut RaftPeer> {
+    pub(super) fn record_reply_from(
+        &mut self,
+        now: Mono,
+        from: ReplicaId,
+    ) -> Option<&mut RaftPeer> {
         let RaftRole::Leader(leader) = &mut self.role else {
             return None;
         };
@@ -297,7 +302,7 @@ impl Raft {
 
     pub(super) fn on_appended(&mut self, now: Mono, from: ReplicaId, index: u64) {
         let (base, last) = (self.log.base().index, self.log.last().index);
-        let Some(peer) = self.heard_from(now, from) else {
+        let Some(peer) = self.record_reply_from(now, from) else {
             return;
         };
         if index == 0 || index > last || index < peer.matched {
@@ -354,7 +359,7 @@ impl Raft {
         hint: LogPosition,
     ) {
         let candidate = self.last_possible_match(hint);
-        let Some(peer) = self.heard_from(now, from) else {
+        let Some(peer) = self.record_reply_from(now, from) else {
             return;
         };
         let is_current = peer.in_flight.iter().any(|a| a.previous == previous);
@@ -362,7 +367,7 @@ impl Raft {
             // This may be a late copy of a rejection from before the follower caught up, so a probe must confirm it.
             if !is_current || peer.flow != PeerFlow::Probe {
                 if peer.flow == PeerFlow::Pipeline {
-                    peer.restart(PeerFlow::Probe, previous);
+                    peer.restart_replication(PeerFlow::Probe, previous);
                 }
                 return;
             }
@@ -372,9 +377,11 @@ impl Raft {
             return;
         }
         match previous.checked_sub(1) {
-            Some(before) => peer.restart(PeerFlow::Probe, candidate.min(before).max(peer.matched)),
+            Some(before) => {
+                peer.restart_replication(PeerFlow::Probe, candidate.min(before).max(peer.matched))
+            }
             // Only a new replica rejects the start of the log.
-            None => peer.restart(PeerFlow::NeedsSnapshot, 0),
+            None => peer.restart_replication(PeerFlow::NeedsSnapshot, 0),
         }
     }
 
@@ -389,7 +396,7 @@ impl Raft {
         heartbeat_sent_at: Mono,
     ) {
         let tick = self.options.heartbeat;
-        if let Some(peer) = self.heard_from(now, from)
+        if let Some(peer) = self.record_reply_from(now, from)
             && let received = received.max(peer.matched)
             && let Some(&missing) = peer.in_flight.iter().find(|a| a.last > received)
             && heartbeat_sent_at.since(missing.sent_at) >= tick
@@ -398,7 +405,7 @@ impl Raft {
                 0 => missing.previous,
                 known => known,
             };
-            peer.restart(PeerFlow::Probe, previous);
+            peer.restart_replication(PeerFlow::Probe, previous);
         }
     }
 
@@ -451,7 +458,7 @@ impl Raft {
         from: ReplicaId,
         receipt: SnapshotReceipt,
     ) {
-        if let Some(peer) = self.heard_from(now, from)
+        if let Some(peer) = self.record_reply_from(now, from)
             && let PeerFlow::Snapshot(sender) = &mut peer.flow
         {
             sender.acknowledge(receipt);

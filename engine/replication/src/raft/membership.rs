@@ -83,7 +83,7 @@ impl Raft {
         if !new.is_well_formed() || new.voters.is_empty() {
             return Err(Rejected::Invalid);
         }
-        if !self.bugs.unsafe_membership() {
+        if !self.bugs.allows_unsafe_membership_change() {
             // An earlier leader may have started a membership change that this leader never saw, and the two new
             // configurations could differ by two voters. Committing an entry of this term first ensures that the
             // earlier change can never commit.
@@ -108,7 +108,7 @@ impl Raft {
                 leader.peers.push(RaftPeer::new(id, next, now));
             }
         }
-        self.append_new(Payload::Config(Box::new(new)));
+        self.append_new_entry(Payload::Config(Box::new(new)));
         // With one voter fewer, the acknowledgments so far may already be a majority.
         self.advance_commit(now);
         Ok(())

@@ -138,7 +138,7 @@ impl Raft {
                 pre_vote,
                 transfer: false,
                 ..
-            } if self.protects_leader(now, pre_vote) => return false,
+            } if self.should_ignore_vote_request(now, pre_vote) => return false,
             // Pre-vote requests and grants carry the term of an election that hasn't started, so don't adopt that term.
             RaftMessage::RequestVote { pre_vote: true, .. }
             | RaftMessage::Vote {
@@ -233,7 +233,7 @@ impl Replicator for Raft {
             RaftRole::Leader(_) => {
                 self.check_quorum(now);
                 self.check_own_disk(now);
-                self.tick_transfer(now);
+                self.tick_leadership_transfer(now);
                 self.send_heartbeats(now, false);
             }
             _ => self.tick_election(now),
@@ -274,7 +274,7 @@ impl Replicator for Raft {
                 commit,
                 ..
             } => {
-                self.follow(now, from);
+                self.follow_leader(now, from);
                 self.on_append_entries(from, previous, entries, commit);
             }
             RaftMessage::Heartbeat {
@@ -285,12 +285,12 @@ impl Replicator for Raft {
                 for_read,
                 ..
             } => {
-                self.follow(now, from);
+                self.follow_leader(now, from);
                 self.on_heartbeat(from, matched, commit);
                 self.reply_to_heartbeat(from, round, sent_at, for_read);
             }
             RaftMessage::InstallSnapshot { chunk, .. } => {
-                self.follow(now, from);
+                self.follow_leader(now, from);
                 self.on_install_snapshot(from, *chunk);
             }
 
@@ -318,7 +318,7 @@ impl Replicator for Raft {
 
     fn persisted(&mut self, now: Mono, write: u64) {
         let was_waiting = !self.disk.is_durable(self.hard);
-        self.disk.persisted(write);
+        self.disk.mark_persisted(write);
         if was_waiting && self.disk.is_durable(self.hard) && self.hard.vote.is_some() {
             // This replica's vote or vote requests were held until the write finished. Restart the timer, so that the
             // wait for the disk doesn't count against the election timeout.
@@ -369,10 +369,10 @@ impl Replicator for Raft {
         match self.role {
             RaftRole::Leader(_) => {
                 ready.snapshot_wanted = self.replicate(now);
-                self.continue_transfer();
+                self.continue_leadership_transfer();
                 self.advance_reads(now);
             }
-            RaftRole::Follower(_) => self.acknowledge(),
+            RaftRole::Follower(_) => self.acknowledge_durable_entries(),
             RaftRole::Candidate(_) => {}
         }
         ready.reads.append(&mut self.finished_reads);

@@ -57,7 +57,7 @@ impl Raft {
     ) {
         if matches!(&self.role, RaftRole::Leader(leader) if round <= leader.round)
             && sent_at <= now
-            && let Some(peer) = self.heard_from(now, from)
+            && let Some(peer) = self.record_reply_from(now, from)
         {
             peer.confirmed = peer.confirmed.max(Some((round, sent_at)));
         }
@@ -109,7 +109,7 @@ impl Raft {
     /// timeout expires on the fastest allowed clock (§6.4.1).
     fn lease_duration(&self) -> Duration {
         let (slow, fast) = (100 - CLOCK_DRIFT_PERCENT_MAX, 100 + CLOCK_DRIFT_PERCENT_MAX);
-        let (leader_rate, follower_rate) = match self.bugs.lease_drift() {
+        let (leader_rate, follower_rate) = match self.bugs.misjudges_lease_drift() {
             false => (slow, fast),
             true => (fast, slow),
         };

@@ -46,11 +46,11 @@ impl ScheduledLine {
             ),
         })?;
         let interval = cluster.config().leaders.election / CHECKS_PER_ELECTION_TIMEOUT;
-        cluster.plan_at(cluster.now().after(interval), |cluster| self.fire(cluster))
+        cluster.schedule_action_at(cluster.now().after(interval), |cluster| self.fire(cluster))
     }
 }
 
-pub(super) fn parse_at(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
+pub(super) fn parse_at_command(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
     let at = Mono(0).after(words.parse_next("a time", duration)?);
     let line = ScriptLine {
         verb: words.next_word("the command to schedule")?.clone(),
@@ -69,7 +69,7 @@ pub(super) fn parse_at(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
     Ok(print_ok_after(move |cluster| {
         // Report a leader in leaderless mode on this line, and not on the later one during which the action fires.
         nodes.awaits_election(cluster)?;
-        cluster.plan_at(at, |cluster| scheduled.fire(cluster))
+        cluster.schedule_action_at(at, |cluster| scheduled.fire(cluster))
     }))
 }
 
@@ -91,7 +91,7 @@ fn parse_scheduled(
         Instruction::Request(request)
             if request.can_start()
                 && request.bind.is_none()
-                && request.variables().next().is_none() =>
+                && request.variables_read().next().is_none() =>
         {
             Ok(print_ok_after(move |cluster| {
                 let sent = send(cluster, &Variables::default(), *request);
@@ -109,7 +109,7 @@ fn parse_scheduled(
 /// Lets a scheduled request run without anyone waiting for it.
 fn discard_result(cluster: &mut Cluster, sent: Result<Ticket>) -> Result<()> {
     match sent {
-        Ok(ticket) => cluster.give_up(ticket),
+        Ok(ticket) => cluster.abandon_request(ticket),
         // The node or the coordinator is down. That is a valid outcome, not an error in the script.
         Err(error) if error.code() == Code::Unavailable => cluster.note(&error.to_string()),
         Err(error) => return Err(error),

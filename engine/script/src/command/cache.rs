@@ -1,7 +1,7 @@
 //! The commands `cache` and `show cache`.
 
 use super::routing::{format_table, up_or_down};
-use super::words::{LineWords, Parsed, or_off, parse_choice};
+use super::words::{LineWords, Parsed, accept_off_as_none, parse_choice};
 use super::{ClusterAct, print_ok_after};
 use crate::Result;
 use crate::blocking::{CacheSettings, CacheWritePolicy, Cluster};
@@ -13,7 +13,7 @@ const POLICIES: &[(&str, CacheWritePolicy)] = &[
 ];
 
 pub(super) fn parse_cache(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
-    if words.remaining() > 0 {
+    if words.remaining_count() > 0 {
         let restarts = words.parse_next("a fault", |text| {
             parse_choice(text, &[("kill", false), ("restart", true)])
         })?;
@@ -23,9 +23,11 @@ pub(super) fn parse_cache(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
         }));
     }
     let mut settings = CacheSettings::default();
-    let capacity = words.parse_setting("capacity", or_off(count))?.flatten();
+    let capacity = words
+        .parse_setting("capacity", accept_off_as_none(count))?
+        .flatten();
     settings.capacity = capacity.unwrap_or(settings.capacity);
-    words.parse_setting_into("ttl", or_off(duration), &mut settings.ttl)?;
+    words.parse_setting_into("ttl", accept_off_as_none(duration), &mut settings.ttl)?;
     words.parse_setting_into(
         "policy",
         |text| parse_choice(text, POLICIES),
@@ -40,7 +42,7 @@ pub(super) fn parse_cache(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
     }))
 }
 
-pub(super) fn show_cache(cluster: &mut Cluster) -> Result<String> {
+pub(super) fn render_cache(cluster: &mut Cluster) -> Result<String> {
     let (now, handle) = (cluster.now(), cluster.cache());
     let cache = handle.state()?;
     let counters = cache.counters();

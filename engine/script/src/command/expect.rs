@@ -7,7 +7,7 @@ use super::show_partitions::require_leaderless;
 use super::words::{LineWords, Parsed, parse_choice};
 use crate::base::time::{Pretty, nanos};
 use crate::blocking::{
-    CheckKind, Cluster, DISKS_UNREADABLE, GetOptions, ServiceCheck, skipped_note,
+    CheckKind, Cluster, DISKS_UNREADABLE, GetOptions, ServiceCheck, format_skipped_note,
 };
 use crate::check::{NOT_DECIDED, Verdict};
 use crate::draw::timeline_text;
@@ -15,7 +15,7 @@ use crate::nearest::unknown_word_message;
 use crate::node::{Node, Stats, full_key};
 use crate::nodes::require_leader;
 use crate::printed::Printed;
-use crate::syntax::written;
+use crate::syntax::format_script_word;
 use crate::values::{count, duration};
 use crate::{Error, NodeId, Result};
 
@@ -69,7 +69,7 @@ impl Expectation {
         };
         Ok(match verdict {
             Ok(skipped) => {
-                let notes = skipped_note(&skipped).into_iter().chain(unheard());
+                let notes = format_skipped_note(&skipped).into_iter().chain(unheard());
                 Printed {
                     detail: notes.reduce(|first, second| format!("{first}. {second}")),
                     ..Printed::from_text("ok")
@@ -115,7 +115,7 @@ fn to_outcome(
     })
 }
 
-fn verdict_check(
+fn build_verdict_check(
     kind: CheckKind,
     check: impl FnOnce(&mut Cluster) -> Result<Verdict> + 'static,
 ) -> ClusterCheck {
@@ -125,13 +125,13 @@ fn verdict_check(
     })
 }
 
-fn simple_check(kind: CheckKind, check: fn(&Cluster) -> Verdict) -> ClusterCheck {
-    verdict_check(kind, move |cluster| Ok(check(cluster)))
+fn build_simple_check(kind: CheckKind, check: fn(&Cluster) -> Verdict) -> ClusterCheck {
+    build_verdict_check(kind, move |cluster| Ok(check(cluster)))
 }
 
 /// `expect linearizable [K] [table=T]`.
 fn parse_linearizable(words: &mut LineWords<'_>, table: Option<String>) -> Parsed<ClusterCheck> {
-    let key = match words.remaining() {
+    let key = match words.remaining_count() {
         0 => None,
         _ => Some(words.next_bytes("a key")?),
     };
@@ -142,10 +142,10 @@ fn parse_linearizable(words: &mut LineWords<'_>, table: Option<String>) -> Parse
             return Err(words.place.error(words.line.end, message));
         }
         let check = Cluster::check_linearizable_with_stale_reads;
-        return Ok(simple_check(CheckKind::Linearizable, check));
+        return Ok(build_simple_check(CheckKind::Linearizable, check));
     }
     if key.is_none() && table.is_none() {
-        return Ok(simple_check(
+        return Ok(build_simple_check(
             CheckKind::Linearizable,
             Cluster::check_linearizable,
         ));
@@ -163,11 +163,11 @@ fn parse_linearizable(words: &mut LineWords<'_>, table: Option<String>) -> Parse
 }
 
 /// `expect not CHECK`. One violation is proof, so it doesn't matter what else the check skipped.
-fn negate(denied: Expectation) -> ClusterCheck {
+fn negate_expectation(denied: Expectation) -> ClusterCheck {
     Box::new(move |cluster| {
         Ok(match (denied.check)(cluster)? {
             Ok(skipped) => Err(Refutation {
-                note: skipped_note(&skipped),
+                note: format_skipped_note(&skipped),
                 .."it holds".to_owned().into()
             }),
             Err(failed) if failed.undecided => Ok(vec![format!(
@@ -190,25 +190,27 @@ pub(super) fn parse_expectation(words: &mut LineWords<'_>) -> Parsed<Expectation
     let check: ClusterCheck = match name {
         "converged" => {
             let within = within(words)?.unwrap_or_default();
-            verdict_check(CheckKind::Converged, move |cluster| {
+            build_verdict_check(CheckKind::Converged, move |cluster| {
                 wait_for_convergence(cluster, within)
             })
         }
-        "no-lost-writes" => simple_check(CheckKind::NoLostWrites, Cluster::check_no_lost_writes),
-        "linearizable" => parse_linearizable(words, table)?,
-        "sessions" => simple_check(CheckKind::Sessions, Cluster::check_sessions),
-        "causal" => simple_check(CheckKind::Causal, Cluster::check_causal),
-        "no-resurrection" => {
-            simple_check(CheckKind::NoResurrection, Cluster::check_no_resurrection)
+        "no-lost-writes" => {
+            build_simple_check(CheckKind::NoLostWrites, Cluster::check_no_lost_writes)
         }
-        "applied-once" => simple_check(CheckKind::AppliedOnce, Cluster::check_applied_once),
-        "stays-absent" => simple_check(CheckKind::StaysAbsent, Cluster::check_stays_absent),
-        "unambiguous" => simple_check(CheckKind::Unambiguous, Cluster::check_unambiguous),
-        "bounded" => simple_check(CheckKind::Bounded, Cluster::check_bounded),
-        "topology" => simple_check(CheckKind::Topology, Cluster::check_topology),
+        "linearizable" => parse_linearizable(words, table)?,
+        "sessions" => build_simple_check(CheckKind::Sessions, Cluster::check_sessions),
+        "causal" => build_simple_check(CheckKind::Causal, Cluster::check_causal),
+        "no-resurrection" => {
+            build_simple_check(CheckKind::NoResurrection, Cluster::check_no_resurrection)
+        }
+        "applied-once" => build_simple_check(CheckKind::AppliedOnce, Cluster::check_applied_once),
+        "stays-absent" => build_simple_check(CheckKind::StaysAbsent, Cluster::check_stays_absent),
+        "unambiguous" => build_simple_check(CheckKind::Unambiguous, Cluster::check_unambiguous),
+        "bounded" => build_simple_check(CheckKind::Bounded, Cluster::check_bounded),
+        "topology" => build_simple_check(CheckKind::Topology, Cluster::check_topology),
         "moved" => {
             let within = within(words)?.unwrap_or_default();
-            verdict_check(CheckKind::Moved, move |cluster| {
+            build_verdict_check(CheckKind::Moved, move |cluster| {
                 cluster.run_until_moved(within)
             })
         }
@@ -223,7 +225,7 @@ pub(super) fn parse_expectation(words: &mut LineWords<'_>) -> Parsed<Expectation
                 Ok(to_outcome(cluster, verdict, Vec::new))
             })
         }
-        "raft-safe" => simple_check(CheckKind::RaftSafe, Cluster::raft_safety),
+        "raft-safe" => build_simple_check(CheckKind::RaftSafe, Cluster::raft_safety),
         _ if let Ok(check) = parse_choice(name, ServiceCheck::NAMED) => {
             let within = within(words)?.unwrap_or_default();
             Box::new(move |cluster| {
@@ -251,7 +253,7 @@ pub(super) fn parse_expectation(words: &mut LineWords<'_>) -> Parsed<Expectation
             let message = "'not' can appear only once, before a check";
             return Err(words.place.error(twice.column, message));
         }
-        _ => negate(parse_expectation(words)?),
+        _ => negate_expectation(parse_expectation(words)?),
     };
     Ok(Expectation { name, check })
 }
@@ -276,7 +278,7 @@ fn parse_leader(words: &mut LineWords<'_>) -> Parsed<ClusterCheck> {
         Ok(match cluster.partition_of(&key)?.leader {
             Some(leader) if leader == expected => Ok(Vec::new()),
             Some(leader) => Err(format!("the leader is {leader}, not {expected}").into()),
-            None => Err(format!("{} has no leader now", written(&key)).into()),
+            None => Err(format!("{} has no leader now", format_script_word(&key)).into()),
         })
     }))
 }
@@ -317,7 +319,7 @@ fn parse_version(words: &mut LineWords<'_>, table: Option<String>) -> Parsed<Clu
             ..GetOptions::default()
         };
         let found: u64 = cluster.get(&key, &options)?.version;
-        let describe = || format!("{} is at version {found}", written(&key)).into();
+        let describe = || format!("{} is at version {found}", format_script_word(&key)).into();
         Ok((found == version).then(Vec::new).ok_or_else(describe))
     }))
 }
@@ -445,7 +447,7 @@ fn parse_stat(words: &mut LineWords<'_>) -> Parsed<ClusterCheck> {
                 let outcome = bound.check(found as f64, format!("{name} is {found}"));
                 Ok(outcome.map(|none| match via {
                     Some(_) => none,
-                    None => cluster.skipped_down("the statistics"),
+                    None => cluster.describe_skipped_down_nodes("the statistics"),
                 }))
             })
         }

@@ -16,7 +16,7 @@ pub(super) fn parse_node_query(words: &mut LineWords<'_>) -> Parsed<ClusterAct> 
     if let Some(role) = KeyRole::from_name(words.verb.name) {
         let key = words.next_bytes("a key")?;
         return Ok(Box::new(move |cluster| {
-            Ok(Printed::from_nodes(role.find(cluster, &key)?))
+            Ok(Printed::from_nodes(role.find_replicas(cluster, &key)?))
         }));
     }
     let node = words.parse_node()?;

@@ -31,7 +31,7 @@ pub(super) fn parse_lease(words: &mut LineWords<'_>) -> Parsed<LeaseLine> {
     let step = match (step, options.ttl.take()) {
         ("release", None) => LeaseStep::Release,
         ("release", Some(_)) => {
-            let column = words.assignment("ttl").map_or(1, |ttl| ttl.column);
+            let column = words.find_assignment("ttl").map_or(1, |ttl| ttl.column);
             return Err(words
                 .place
                 .error(column, "release does not take a TTL: remove ttl="));

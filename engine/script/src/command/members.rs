@@ -87,7 +87,7 @@ pub(super) fn parse_plan(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
             "make the change, and compare 'show partitions' before and after it",
         )?;
         let kind = kind.unwrap_or(cluster.config().placement);
-        let moved = cluster.weigh(&change, kind, keys)?.share();
+        let moved = cluster.estimate_movement(&change, kind, keys)?.share();
         Ok(Printed::from_text(format!("moved {:.1}%", moved * 100.0)))
     }))
 }

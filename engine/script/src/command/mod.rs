@@ -81,10 +81,10 @@ pub(crate) fn parse_instruction(
     nodes: &LineNodes,
 ) -> Parsed<Instruction> {
     let name = line.verb.text();
-    let Some(verb) = verbs::find(&name) else {
+    let Some(verb) = verbs::find_verb(&name) else {
         return Err(place.error(
             line.verb.column,
-            unknown_word_message("verb", &name, &verbs::names()),
+            unknown_word_message("verb", &name, &verbs::verb_names()),
         ));
     };
     // The settings on an `at` line belong to the scheduled command, which validates them itself.
@@ -164,7 +164,7 @@ fn parse(words: &mut LineWords<'_>) -> Parsed<Instruction> {
 
 fn parse_action(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
     Ok(match words.verb.name {
-        "at" => at::parse_at(words)?,
+        "at" => at::parse_at_command(words)?,
         "cache" => cache::parse_cache(words)?,
         "balancer" => routing::parse_balancer(words)?,
         "metadata" => routing::parse_metadata(words)?,

@@ -60,7 +60,7 @@ impl RequestLine {
     }
 
     /// Returns the variables that the request reads.
-    pub(crate) fn variables(&self) -> impl Iterator<Item = &Variable> {
+    pub(crate) fn variables_read(&self) -> impl Iterator<Item = &Variable> {
         let versions = self.conditions.iter().flatten();
         let versions = versions.filter_map(|condition| match condition {
             If::VersionOf(variable) => Some(variable),
@@ -96,10 +96,15 @@ pub(super) fn parse_request(words: &mut LineWords<'_>) -> Parsed<RequestLine> {
         return Err(words.place.error(column, message));
     }
     let bind = words.parse_binding()?;
-    let column = words.assignment("context").map_or(0, |c| c.value.column);
-    let conditions = words.assignment("if");
+    let column = words
+        .find_assignment("context")
+        .map_or(0, |c| c.value.column);
+    let conditions = words.find_assignment("if");
     let conditions = conditions.map(|setting| parse_conditions(words, setting));
-    if let (Some(wait), Some(_)) = (words.assignment("wait"), words.assignment("write")) {
+    if let (Some(wait), Some(_)) = (
+        words.find_assignment("wait"),
+        words.find_assignment("write"),
+    ) {
         let message = "use either wait= or write=, not both: wait=1 means the same as write=2";
         return Err(words.place.error(wait.column, message));
     }
@@ -197,14 +202,14 @@ fn parse_scan(words: &mut LineWords<'_>) -> Parsed<Action> {
         let end = &word.bytes[at + 2..];
         to = (!end.is_empty()).then(|| end.to_vec());
     }
-    if let Some(prefix) = words.assignment("prefix") {
+    if let Some(prefix) = words.find_assignment("prefix") {
         from = from.max(prefix.value.bytes.clone());
         to = to
             .into_iter()
             .chain(prefix_upper_bound(&prefix.value.bytes))
             .min();
     }
-    if let Some(first) = words.assignment("from") {
+    if let Some(first) = words.find_assignment("from") {
         from = from.max(first.value.bytes.clone());
     }
     let limit = words

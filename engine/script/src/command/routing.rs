@@ -1,6 +1,6 @@
 //! The commands `balancer`, `metadata` and `clients`, and the tables that `show` prints for them.
 
-use super::words::{LineWords, Parsed, or_off, parse_choice};
+use super::words::{LineWords, Parsed, accept_off_as_none, parse_choice};
 use super::{ClusterAct, print_ok_after};
 use crate::Result;
 use crate::base::time::Pretty;
@@ -23,7 +23,7 @@ pub(super) fn parse_balancer(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
         ("kill", |cluster| cluster.balancer().kill()),
         ("restart", |cluster| cluster.balancer().restart()),
     ];
-    if words.remaining() > 0 {
+    if words.remaining_count() > 0 {
         return parse_service_fault(words, FAULTS);
     }
     let mut settings = BalancerSettings::default();
@@ -39,7 +39,7 @@ pub(super) fn parse_metadata(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
         ("restart", |cluster| cluster.metadata().restart()),
         ("forget", |cluster| cluster.metadata().forget()),
     ];
-    if words.remaining() > 0 {
+    if words.remaining_count() > 0 {
         return parse_service_fault(words, FAULTS);
     }
     let mut settings = MetadataSettings::default();
@@ -55,8 +55,8 @@ pub(super) fn parse_clients(words: &LineWords<'_>) -> Parsed<ClusterAct> {
     words.parse_setting_into("retries", count, &mut settings.retries)?;
     words.parse_setting_into("backoff", duration, &mut settings.backoff)?;
     words.parse_setting_into("jitter", switch, &mut settings.jitter)?;
-    words.parse_setting_into("budget", or_off(share), &mut settings.budget)?;
-    words.parse_setting_into("hedge", or_off(duration), &mut settings.hedge)?;
+    words.parse_setting_into("budget", accept_off_as_none(share), &mut settings.budget)?;
+    words.parse_setting_into("hedge", accept_off_as_none(duration), &mut settings.hedge)?;
     words.parse_setting_into("idempotent", switch, &mut settings.idempotent)?;
     Ok(print_ok_after(move |cluster| {
         cluster.clients().configure(&settings)
@@ -77,7 +77,7 @@ pub(super) fn up_or_down(is_up: bool) -> String {
     if is_up { "up" } else { "down" }.to_owned()
 }
 
-pub(super) fn show_balancer(cluster: &mut Cluster) -> Result<String> {
+pub(super) fn render_balancer(cluster: &mut Cluster) -> Result<String> {
     let members = cluster.topology().members.clone();
     let handle = cluster.balancer();
     let balancer = handle.state()?;
@@ -86,7 +86,7 @@ pub(super) fn show_balancer(cluster: &mut Cluster) -> Result<String> {
             true => "in use",
             false => "dropped",
         };
-        let requests = balancer.requests_to(member.node);
+        let requests = balancer.request_count_for_node(member.node);
         (
             member.node.to_string(),
             format!("{state:<9}requests: {requests}"),
@@ -96,7 +96,7 @@ pub(super) fn show_balancer(cluster: &mut Cluster) -> Result<String> {
     Ok(format_table([state].into_iter().chain(nodes)))
 }
 
-pub(super) fn show_metadata(cluster: &mut Cluster) -> Result<String> {
+pub(super) fn render_metadata(cluster: &mut Cluster) -> Result<String> {
     let (now, handle) = (cluster.now(), cluster.metadata());
     let service = handle.state()?;
     let counters = service.counters();
@@ -116,7 +116,7 @@ pub(super) fn show_metadata(cluster: &mut Cluster) -> Result<String> {
     ]))
 }
 
-pub(super) fn show_clients(cluster: &mut Cluster) -> Result<String> {
+pub(super) fn render_clients(cluster: &mut Cluster) -> Result<String> {
     let counters = cluster.clients().state()?.counters();
     let rows = [
         ("requests", counters.requests),

@@ -42,7 +42,7 @@ pub(super) fn parse_service_command(words: &mut LineWords<'_>) -> Parsed<Service
         "migration" => parse_migration(words)?,
         _ => {
             let (fault, mut nodes) = (words.next_subcommand("a fault")?, Vec::new());
-            while nodes.is_empty() || words.remaining() > 0 {
+            while nodes.is_empty() || words.remaining_count() > 0 {
                 nodes.push(words.parse_next("a node", name)?);
             }
             to_fault(fault, ServiceProcess::TargetNodes(nodes))
@@ -157,7 +157,7 @@ fn parse_item(words: &mut LineWords<'_>, operation: &str, key: Bytes) -> Parsed<
         item.conditions.push(Condition::Value(
             words.next_bytes("the expected value")?.into(),
         ));
-    } else if let Some(setting) = words.assignment("if") {
+    } else if let Some(setting) = words.find_assignment("if") {
         for condition in parse_conditions(words, setting)? {
             let If::Holds(condition) = condition else {
                 let message = "a transaction can't use a variable; write the version as a number, or use if=value:V";
@@ -169,7 +169,7 @@ fn parse_item(words: &mut LineWords<'_>, operation: &str, key: Bytes) -> Parsed<
     item.edit = match operation {
         "put" | "cas" => Some(Edit::Put(words.next_bytes("a value")?.into())),
         "delete" => Some(Edit::Delete),
-        "incr" if words.remaining() == 0 => Some(Edit::Add(1)),
+        "incr" if words.remaining_count() == 0 => Some(Edit::Add(1)),
         "incr" => Some(Edit::Add(words.parse_next("a whole number", count)?)),
         _ => None,
     };
@@ -178,7 +178,7 @@ fn parse_item(words: &mut LineWords<'_>, operation: &str, key: Bytes) -> Parsed<
 }
 
 fn parse_coordinator(words: &mut LineWords<'_>) -> Parsed<ServiceCommand> {
-    if words.remaining() == 0 {
+    if words.remaining_count() == 0 {
         let mut settings = CoordinatorSettings::default();
         words.parse_setting_into("recovery", switch, &mut settings.recovery)?;
         words.parse_setting_into("takeover", duration, &mut settings.takeover)?;
@@ -215,7 +215,7 @@ fn parse_reader(words: &mut LineWords<'_>) -> Parsed<ServiceCommand> {
             let is_local = |text: &str| parse_choice(text, &[("global", false), ("local", true)]);
             words.parse_setting_into("scope", is_local, &mut settings.is_local)?;
             settings.field = words
-                .assignment("field")
+                .find_assignment("field")
                 .map(|it| it.value.bytes.clone())
                 .unwrap_or_default()
                 .into();

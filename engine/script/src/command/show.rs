@@ -6,7 +6,7 @@ use super::words::{LineWords, Parsed};
 use super::{ClusterAct, SAMPLE_KEYS_USUAL, cache, routing, show_services};
 use crate::base::time::Pretty;
 use crate::blocking::Cluster;
-use crate::check::{Asked, Outcome, cas_told};
+use crate::check::{Asked, Outcome, describe_cas};
 use crate::draw::{
     SpacetimeOptions, ring_svg, ring_text, spacetime_svg, spacetime_text, timeline_svg,
     timeline_text,
@@ -14,7 +14,7 @@ use crate::draw::{
 use crate::node::{Ballot, Edit, client_key};
 use crate::printed::{Printed, join_or_nothing};
 use crate::script::Picture;
-use crate::syntax::written;
+use crate::syntax::format_script_word;
 use crate::values::count;
 use crate::{Error, NodeId, Result};
 
@@ -30,10 +30,10 @@ const CATCH_UP_BY_LOG: &str = "replicas catch up from the leader's log, so use '
 pub(super) fn parse_show(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
     let key = |words: &mut LineWords<'_>| words.next_bytes("a key");
     Ok(match words.next_subcommand("what to show")? {
-        "ring" if words.remaining() == 0 => Box::new(|cluster| show_ring(cluster, None)),
+        "ring" if words.remaining_count() == 0 => Box::new(|cluster| render_ring(cluster, None)),
         "ring" => {
             let key = key(words)?;
-            Box::new(move |cluster| show_ring(cluster, Some(&key)))
+            Box::new(move |cluster| render_ring(cluster, Some(&key)))
         }
         "key" => {
             let (key, table) = (key(words)?, words.setting_text("table"));
@@ -41,48 +41,48 @@ pub(super) fn parse_show(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
         }
         "balance" => {
             let keys = words.parse_setting("keys", count)?;
-            text_action(move |cluster| show_balance(cluster, keys))
+            action_printing_text(move |cluster| render_balance(cluster, keys))
         }
         "members" => match words.parse_via()? {
-            None => text_action(|cluster| Ok(show_members(cluster))),
-            Some(node) => text_action(move |cluster| show_view(cluster, node)),
+            None => action_printing_text(|cluster| Ok(render_members(cluster))),
+            Some(node) => action_printing_text(move |cluster| render_liveness_view(cluster, node)),
         },
         "leader" => {
             let key = key(words)?;
-            Box::new(move |cluster| show_partitions::show_leader(cluster, &key))
+            Box::new(move |cluster| show_partitions::render_leader(cluster, &key))
         }
         "log" => {
             let key = key(words)?;
-            text_action(move |cluster| show_partitions::show_log(cluster, &key))
+            action_printing_text(move |cluster| show_partitions::render_log(cluster, &key))
         }
-        "partitions" => text_action(show_partitions::show_partitions),
-        "trace" => Box::new(|cluster| Ok(show_trace(cluster))),
-        "timeline" => Box::new(|cluster| Ok(show_timeline(cluster))),
-        "history" => text_action(|cluster| Ok(show_history(cluster))),
-        "outcome" => text_action(|cluster| Ok(cluster.outcome()?.to_string())),
-        "cache" => service_action(cache::show_cache),
-        "balancer" => service_action(routing::show_balancer),
-        "metadata" => service_action(routing::show_metadata),
-        "clients" => service_action(routing::show_clients),
-        "regions" => service_action(|cluster| Ok(cluster.regions().report()?.to_string())),
+        "partitions" => action_printing_text(show_partitions::render_partitions),
+        "trace" => Box::new(|cluster| Ok(render_trace(cluster))),
+        "timeline" => Box::new(|cluster| Ok(render_timeline(cluster))),
+        "history" => action_printing_text(|cluster| Ok(render_history(cluster))),
+        "outcome" => action_printing_text(|cluster| Ok(cluster.outcome()?.to_string())),
+        "cache" => action_printing_result(cache::render_cache),
+        "balancer" => action_printing_result(routing::render_balancer),
+        "metadata" => action_printing_result(routing::render_metadata),
+        "clients" => action_printing_result(routing::render_clients),
+        "regions" => action_printing_result(|cluster| Ok(cluster.regions().report()?.to_string())),
         topic @ ("transactions" | "stream" | "indexes" | "blobs" | "migration") => {
             Box::new(move |cluster| {
-                show_services::show_service(cluster, topic).map(Printed::from_text)
+                show_services::render_service(cluster, topic).map(Printed::from_text)
             })
         }
-        "hints" => text_action(show_hints),
-        "stats" => text_action(|cluster| Ok(show_stats(cluster))),
-        "faults" => text_action(|cluster| Ok(show_faults(cluster))),
-        "tree" => text_action(show_merkle_trees),
+        "hints" => action_printing_text(render_hints),
+        "stats" => action_printing_text(|cluster| Ok(render_stats(cluster))),
+        "faults" => action_printing_text(|cluster| Ok(render_faults(cluster))),
+        "tree" => action_printing_text(show_merkle_trees),
         other => unreachable!("'{other}' is in the table of verbs, but has no parser"),
     })
 }
 
-fn text_action(show: impl FnOnce(&Cluster) -> Result<String> + 'static) -> ClusterAct {
+fn action_printing_text(show: impl FnOnce(&Cluster) -> Result<String> + 'static) -> ClusterAct {
     Box::new(move |cluster| show(cluster).map(Printed::from_text))
 }
 
-fn service_action(show: fn(&mut Cluster) -> Result<String>) -> ClusterAct {
+fn action_printing_result(show: fn(&mut Cluster) -> Result<String>) -> ClusterAct {
     Box::new(move |cluster| show(cluster).map(Printed::from_text))
 }
 
@@ -95,14 +95,14 @@ fn diagram_output(text: &str, title: impl Into<String>, svg: String) -> Printed 
     }
 }
 
-fn show_ring(cluster: &Cluster, key: Option<&[u8]>) -> Result<Printed> {
+fn render_ring(cluster: &Cluster, key: Option<&[u8]>) -> Result<Printed> {
     require_leaderless(
         cluster,
         "show ring",
         "keys belong to partitions, so use 'show partitions'",
     )?;
     let title = match key {
-        Some(key) => format!("The ring and the replicas of {}", written(key)),
+        Some(key) => format!("The ring and the replicas of {}", format_script_word(key)),
         None => "The ring".to_owned(),
     };
     let (placement, copies) = (cluster.placement(), cluster.config().replication);
@@ -117,10 +117,10 @@ fn show_preference_list(cluster: &Cluster, key: &[u8], table: Option<&str>) -> R
         return Ok(Printed::from_nodes(owners));
     }
     let (text, nodes) = match cluster.holds_registers(table)? {
-        true => (show_register(cluster, key, table)?, Vec::new()),
+        true => (render_register(cluster, key, table)?, Vec::new()),
         false => (format_nodes(&owners), owners.clone()),
     };
-    let title = format!("The preference list of {}", written(key));
+    let title = format!("The preference list of {}", format_script_word(key));
     let svg = ring_svg(cluster.placement(), Some((key, owners.len())));
     Ok(Printed {
         nodes,
@@ -128,14 +128,14 @@ fn show_preference_list(cluster: &Cluster, key: &[u8], table: Option<&str>) -> R
     })
 }
 
-fn show_trace(cluster: &Cluster) -> Printed {
+fn render_trace(cluster: &Cluster) -> Printed {
     let options = SpacetimeOptions::default();
     let text = spacetime_text(cluster.trace(), &options, TEXT_COLUMNS);
     let svg = spacetime_svg(cluster.trace(), &options);
     diagram_output(&text, "Space-time diagram (time runs downward)", svg)
 }
 
-fn show_timeline(cluster: &Cluster) -> Printed {
+fn render_timeline(cluster: &Cluster) -> Printed {
     let text = timeline_text(cluster.history(), &[], TEXT_COLUMNS);
     let svg = timeline_svg(cluster.history(), &[]);
     diagram_output(&text, "Timeline of client requests", svg)
@@ -143,7 +143,7 @@ fn show_timeline(cluster: &Cluster) -> Printed {
 
 /// Lists each replica's Paxos state for a register: its promised and accepted ballots, version and value. A value that
 /// a majority accepted under the same ballot is marked as chosen.
-fn show_register(cluster: &Cluster, key: &[u8], table: Option<&str>) -> Result<String> {
+fn render_register(cluster: &Cluster, key: &[u8], table: Option<&str>) -> Result<String> {
     let acceptors = cluster.acceptors(key, table)?;
     let is_chosen = |accepted: Ballot| {
         let same = acceptors
@@ -164,19 +164,19 @@ fn show_register(cluster: &Cluster, key: &[u8], table: Option<&str>) -> Result<S
                 false => "",
             },
             acceptor.state.version,
-            value.map_or_else(|| "(nothing)".to_owned(), |value| written(value)),
+            value.map_or_else(|| "(nothing)".to_owned(), |value| format_script_word(value)),
         ));
     }
     Ok(rows.join("\n"))
 }
 
-fn show_balance(cluster: &Cluster, keys: Option<u64>) -> Result<String> {
+fn render_balance(cluster: &Cluster, keys: Option<u64>) -> Result<String> {
     if cluster.mode().has_leaders() {
         let note = keys.map_or(
             "",
             |_| "\nkeys= isn't used in this mode, which counts the stored keys.",
         );
-        return Ok(show_partitions::show_balance(cluster)? + note);
+        return Ok(show_partitions::render_balance(cluster)? + note);
     }
     let keys = keys.unwrap_or(SAMPLE_KEYS_USUAL);
     let balance = cluster.balance(keys)?;
@@ -193,7 +193,7 @@ fn show_balance(cluster: &Cluster, keys: Option<u64>) -> Result<String> {
         .join("\n"))
 }
 
-fn show_members(cluster: &Cluster) -> String {
+fn render_members(cluster: &Cluster) -> String {
     let waited_for = cluster.move_waits_for();
     let members = cluster.topology().everybody();
     let members = members.filter(|member| {
@@ -227,7 +227,7 @@ fn show_members(cluster: &Cluster) -> String {
 }
 
 /// Lists the liveness of each member as seen by `node`'s failure detector.
-fn show_view(cluster: &Cluster, node: NodeId) -> Result<String> {
+fn render_liveness_view(cluster: &Cluster, node: NodeId) -> Result<String> {
     let view = cluster.view(node).ok_or_else(|| Error::Unavailable {
         detail: format!("{node} is down, so it has no view of the members"),
     })?;
@@ -243,7 +243,7 @@ fn show_view(cluster: &Cluster, node: NodeId) -> Result<String> {
     Ok(rows.collect::<Vec<_>>().join("\n"))
 }
 
-fn show_hints(cluster: &Cluster) -> Result<String> {
+fn render_hints(cluster: &Cluster) -> Result<String> {
     require_leaderless(cluster, "show hints", CATCH_UP_BY_LOG)?;
     let hints = cluster.hints();
     let rows = hints
@@ -253,18 +253,20 @@ fn show_hints(cluster: &Cluster) -> Result<String> {
 }
 
 /// Lists the cluster's nonzero counters and its hot keys.
-fn show_stats(cluster: &Cluster) -> String {
+fn render_stats(cluster: &Cluster) -> String {
     let stats = cluster.stats();
     let counted = stats.total.named().filter(|(_, count)| *count > 0);
     let counted = counted.map(|(name, count)| format!("{name:<24} {count}"));
-    let hot = stats
-        .hot
-        .iter()
-        .map(|(key, count)| format!("hot key {:<16} {count} requests", written(client_key(key))));
+    let hot = stats.hot.iter().map(|(key, count)| {
+        format!(
+            "hot key {:<16} {count} requests",
+            format_script_word(client_key(key))
+        )
+    });
     join_or_nothing(counted.chain(hot), "\n")
 }
 
-fn show_faults(cluster: &Cluster) -> String {
+fn render_faults(cluster: &Cluster) -> String {
     let struck = cluster
         .fault_counts()
         .iter()
@@ -292,13 +294,13 @@ fn show_merkle_trees(cluster: &Cluster) -> Result<String> {
     Ok(join_or_nothing(rows, "\n"))
 }
 
-fn show_history(cluster: &Cluster) -> String {
+fn render_history(cluster: &Cluster) -> String {
     let operations = cluster.history().operations();
     let rows = operations.iter().take(HISTORY_LINES_MAX).map(|operation| {
-        let key = written(client_key(&operation.key));
+        let key = format_script_word(client_key(&operation.key));
         let asked = match &operation.asked {
             Asked::Get => format!("get {key}"),
-            Asked::Put { value, .. } => format!("put {key} {}", written(value)),
+            Asked::Put { value, .. } => format!("put {key} {}", format_script_word(value)),
             Asked::Delete { .. } => format!("delete {key}"),
             Asked::Update(change) => format!("update {key} {change}"),
             // A leader treats every write as a compare-and-set, but the client sent a plain one.
@@ -306,19 +308,22 @@ fn show_history(cluster: &Cluster) -> String {
                 if conditions.is_empty() && cluster.mode().has_leaders() =>
             {
                 match edit {
-                    Edit::Put(value) => format!("put {key} {}", written(value)),
+                    Edit::Put(value) => format!("put {key} {}", format_script_word(value)),
                     Edit::Delete => format!("delete {key}"),
                     Edit::Add(by) => format!("incr {key} {by}"),
                 }
             }
-            Asked::Cas { conditions, edit } => format!("cas {key} {}", cas_told(conditions, edit)),
+            Asked::Cas { conditions, edit } => {
+                format!("cas {key} {}", describe_cas(conditions, edit))
+            }
         };
         let outcome = match &operation.outcome {
             Outcome::Open => "no response yet".to_owned(),
             Outcome::Failed(code) => format!("error {}", code.name()),
-            Outcome::Done(answer) if matches!(operation.asked, Asked::Get) => {
-                join_or_nothing(answer.values.iter().map(|value| written(value)), ", ")
-            }
+            Outcome::Done(answer) if matches!(operation.asked, Asked::Get) => join_or_nothing(
+                answer.values.iter().map(|value| format_script_word(value)),
+                ", ",
+            ),
             Outcome::Done(_) => "ok".to_owned(),
         };
         let took = operation.ended.map_or_else(String::new, |ended| {

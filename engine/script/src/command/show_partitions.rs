@@ -8,7 +8,7 @@ use crate::draw::text::{display_width, fit_to_width};
 use crate::node::ReplicationMode;
 use crate::nodes::require_leader;
 use crate::printed::Printed;
-use crate::syntax::written;
+use crate::syntax::format_script_word;
 use crate::{Error, NodeId, Result};
 
 /// The number of entries at the end of the longest log that `show log` lists.
@@ -73,7 +73,7 @@ fn format_table(rows: &[Vec<String>], numbers: &[usize]) -> String {
     lines.collect::<Vec<_>>().join("\n")
 }
 
-fn heading(names: &[&str]) -> Vec<String> {
+fn header_row(names: &[&str]) -> Vec<String> {
     names.iter().map(|name| (*name).to_owned()).collect()
 }
 
@@ -90,7 +90,7 @@ fn role_names(cluster: &Cluster) -> (&'static str, &'static str) {
 }
 
 /// Prints the current leader of `key` without waiting for an election.
-pub(super) fn show_leader(cluster: &Cluster, key: &[u8]) -> Result<Printed> {
+pub(super) fn render_leader(cluster: &Cluster, key: &[u8]) -> Result<Printed> {
     require_leader(cluster, key)?;
     let partition = cluster.partition_of(key)?;
     let Some(node) = partition.leader else {
@@ -106,10 +106,10 @@ pub(super) fn show_leader(cluster: &Cluster, key: &[u8]) -> Result<Printed> {
 }
 
 /// Lists every partition with its part of the hash space, its replicas and its size.
-pub(super) fn show_partitions(cluster: &Cluster) -> Result<String> {
+pub(super) fn render_partitions(cluster: &Cluster) -> Result<String> {
     require_partitions(cluster, "show partitions", "show ring")?;
     let (leader, followers) = role_names(cluster);
-    let mut rows = vec![heading(&[
+    let mut rows = vec![header_row(&[
         "partition",
         "range",
         "term",
@@ -141,9 +141,9 @@ pub(super) fn show_partitions(cluster: &Cluster) -> Result<String> {
 }
 
 /// Lists how many partitions each node leads and stores, and how many keys those have.
-pub(super) fn show_balance(cluster: &Cluster) -> Result<String> {
+pub(super) fn render_balance(cluster: &Cluster) -> Result<String> {
     let partitions = cluster.partitions()?;
-    let mut rows = vec![heading(&[
+    let mut rows = vec![header_row(&[
         "node",
         "partitions led",
         "partitions stored",
@@ -187,7 +187,7 @@ struct EntryRisk<'a> {
 
 impl EntryRisk<'_> {
     /// Returns the last index of `replica`'s log that isn't marked.
-    fn safe_index(&self, replica: &ReplicaReport) -> u64 {
+    fn last_safe_index(&self, replica: &ReplicaReport) -> u64 {
         if self.mode == ReplicationMode::Raft {
             return replica.commit;
         }
@@ -209,7 +209,7 @@ impl EntryRisk<'_> {
 
     fn legend(&self) -> &'static str {
         let mut replicas = self.partition.replicas.iter();
-        let has_marks = replicas.any(|replica| last_index(replica) > self.safe_index(replica));
+        let has_marks = replicas.any(|replica| last_index(replica) > self.last_safe_index(replica));
         match (self.mode, has_marks) {
             (ReplicationMode::Raft, true) => "* = not committed, as far as that replica knows",
             (ReplicationMode::Raft, false) => "every entry is committed",
@@ -227,10 +227,10 @@ fn entry_at(replica: &ReplicaReport, index: u64) -> Option<&EntryReport> {
 }
 
 /// Lists the state of each replica of `key`'s partition, and then their logs side by side.
-pub(super) fn show_log(cluster: &Cluster, key: &[u8]) -> Result<String> {
+pub(super) fn render_log(cluster: &Cluster, key: &[u8]) -> Result<String> {
     require_partitions(cluster, "show log", "show key KEY")?;
     let partition = cluster.partition_of(key)?;
-    let mut states = vec![heading(&[
+    let mut states = vec![header_row(&[
         "node",
         "role",
         "term",
@@ -250,7 +250,11 @@ pub(super) fn show_log(cluster: &Cluster, key: &[u8]) -> Result<String> {
             replica.applied.to_string(),
         ]
     }));
-    let title = format!("partition {} holds {}", partition.name, written(key));
+    let title = format!(
+        "partition {} holds {}",
+        partition.name,
+        format_script_word(key)
+    );
     let mut parts = vec![format!(
         "{}\n{}",
         fit_to_width(&title, TEXT_COLUMNS),
@@ -260,7 +264,7 @@ pub(super) fn show_log(cluster: &Cluster, key: &[u8]) -> Result<String> {
         mode: cluster.mode(),
         partition: &partition,
     };
-    let indexes = listed_indexes(&risk);
+    let indexes = log_indexes_to_list(&risk);
     if indexes.is_empty() {
         parts.push("The logs have no entries.".to_owned());
         return Ok(parts.join("\n\n"));
@@ -273,12 +277,12 @@ pub(super) fn show_log(cluster: &Cluster, key: &[u8]) -> Result<String> {
 
 /// Chooses the log indexes to list: the tail of the longest log, and for each replica its first marked entry and its
 /// last entry. A replica that lags or has diverged therefore stays visible however long the other logs grow.
-fn listed_indexes(risk: &EntryRisk<'_>) -> BTreeSet<u64> {
+fn log_indexes_to_list(risk: &EntryRisk<'_>) -> BTreeSet<u64> {
     let replicas = &risk.partition.replicas;
     let end = replicas.iter().map(last_index).max().unwrap_or(0);
     let mut indexes = BTreeSet::new();
     for replica in replicas {
-        let edges = [risk.safe_index(replica) + 1, last_index(replica)];
+        let edges = [risk.last_safe_index(replica) + 1, last_index(replica)];
         let stored = replica.log.iter().map(|entry| entry.index);
         indexes
             .extend(stored.filter(|index| edges.contains(index) || index + LOG_TAIL_ENTRIES > end));
@@ -307,7 +311,7 @@ fn format_entries(
         }
         next = index + 1;
         rows.push(row(index.to_string(), &|replica| {
-            let mark = if index > risk.safe_index(replica) {
+            let mark = if index > risk.last_safe_index(replica) {
                 '*'
             } else {
                 ' '

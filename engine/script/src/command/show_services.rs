@@ -9,18 +9,21 @@ use crate::Result;
 use crate::base::time::{Mono, Pretty};
 use crate::blocking::{Cluster, MigrationMethod, ServiceReply, WorkerKind, WorkerStatus};
 use crate::printed::{Printed, join_or_nothing};
-use crate::syntax::written;
+use crate::syntax::format_script_word;
 
 /// The size above which `blob get` prints a value's size instead of its contents, in bytes.
 const PRINTED_BLOB_BYTES_MAX: usize = 256;
 
 pub(crate) fn format_reply(reply: &ServiceReply) -> String {
-    let value = |value: &Option<Bytes>| join_or_nothing(value.iter().map(|it| written(it)), "");
+    let value =
+        |value: &Option<Bytes>| join_or_nothing(value.iter().map(|it| format_script_word(it)), "");
     match reply {
         ServiceReply::Values(values) => {
             join_or_nothing(values.iter().map(|it| value(&it.value)), "; ")
         }
-        ServiceReply::Keys(keys) => join_or_nothing(keys.iter().map(|key| written(key)), ", "),
+        ServiceReply::Keys(keys) => {
+            join_or_nothing(keys.iter().map(|key| format_script_word(key)), ", ")
+        }
         ServiceReply::Blob(Some(blob)) if blob.len() > PRINTED_BLOB_BYTES_MAX => {
             format!("({} bytes)", blob.len())
         }
@@ -33,7 +36,7 @@ pub(crate) fn format_reply(reply: &ServiceReply) -> String {
 /// Parses `changes NAME [K]`.
 pub(super) fn parse_changes(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
     let name = words.next_word("a consumer")?.text();
-    let key = (words.remaining() > 0)
+    let key = (words.remaining_count() > 0)
         .then(|| words.next_bytes("a key"))
         .transpose()?;
     Ok(Box::new(move |cluster| {
@@ -45,14 +48,14 @@ pub(super) fn parse_changes(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
         let records = changes.map(|change| {
             let value = change
                 .new_value()
-                .map_or("(deleted)".to_owned(), |it| written(it));
-            format!("{}={value}", written(&change.key))
+                .map_or("(deleted)".to_owned(), |it| format_script_word(it));
+            format!("{}={value}", format_script_word(&change.key))
         });
         Ok(Printed::from_text(join_or_nothing(records, ", ")))
     }))
 }
 
-pub(super) fn show_service(cluster: &mut Cluster, topic: &str) -> Result<String> {
+pub(super) fn render_service(cluster: &mut Cluster, topic: &str) -> Result<String> {
     let (now, status) = (cluster.now(), cluster.services().status()?);
     let mut rows = Vec::new();
     match topic {
@@ -60,7 +63,7 @@ pub(super) fn show_service(cluster: &mut Cluster, topic: &str) -> Result<String>
             let (coordinator, locks) = (&status.coordinator, cluster.services().locks()?);
             let locks = locks
                 .iter()
-                .map(|(key, number)| format!("{} (T{number})", written(key)));
+                .map(|(key, number)| format!("{} (T{number})", format_script_word(key)));
             let recovery = match coordinator.settings.recovery {
                 true => format!(
                     "a standby takes over after {}",

@@ -81,10 +81,10 @@ impl<'a> LineWords<'a> {
 
     /// Returns whether another request argument follows, rather than `via`, `as` or the end of the line.
     pub(super) fn has_more_arguments(&self) -> bool {
-        self.remaining() > 0 && !self.next_is("via") && !self.next_is("as")
+        self.remaining_count() > 0 && !self.next_is("via") && !self.next_is("as")
     }
 
-    pub(super) fn remaining(&self) -> usize {
+    pub(super) fn remaining_count(&self) -> usize {
         self.line.arguments.len() - self.next
     }
 
@@ -122,7 +122,7 @@ impl<'a> LineWords<'a> {
 
     /// Parses an optional node. `None` means all nodes.
     pub(super) fn parse_node_or_all(&mut self) -> Parsed<Option<NodeId>> {
-        match self.remaining() {
+        match self.remaining_count() {
             0 => Ok(None),
             _ => self.parse_node().map(Some),
         }
@@ -130,7 +130,7 @@ impl<'a> LineWords<'a> {
 
     pub(super) fn parse_nodes(&mut self) -> Parsed<Vec<NodeId>> {
         let mut nodes = Vec::new();
-        while nodes.is_empty() || self.remaining() > 0 {
+        while nodes.is_empty() || self.remaining_count() > 0 {
             self.append_nodes(NodeSlot::List, &mut nodes)?;
         }
         Ok(nodes)
@@ -139,7 +139,7 @@ impl<'a> LineWords<'a> {
     /// Parses groups of nodes separated by `|`, such as `n1 n2 | n3`.
     pub(super) fn parse_groups(&mut self) -> Parsed<Vec<Vec<NodeId>>> {
         let mut groups = vec![Vec::new()];
-        while self.remaining() > 0 {
+        while self.remaining_count() > 0 {
             if let Some(Argument::Bar) = self.line.arguments.get(self.next) {
                 self.next += 1;
                 groups.push(Vec::new());
@@ -167,7 +167,7 @@ impl<'a> LineWords<'a> {
     }
 
     /// Returns the line's `name=value` setting. If the setting is repeated, the last one wins.
-    pub(super) fn assignment(&self, name: &str) -> Option<&'a Assignment> {
+    pub(super) fn find_assignment(&self, name: &str) -> Option<&'a Assignment> {
         let mut settings = self.line.settings.iter().rev();
         let setting = settings.find(|setting| setting.name == name)?;
         self.used.borrow_mut().push(&setting.name);
@@ -195,7 +195,7 @@ impl<'a> LineWords<'a> {
         read: impl FnOnce(&str) -> Result<T, String>,
     ) -> Parsed<Option<T>> {
         let read = |setting| parse_value(self.place, setting, read);
-        self.assignment(name).map(read).transpose()
+        self.find_assignment(name).map(read).transpose()
     }
 
     /// Stores the value of setting `name` in `field`, if the line has that setting.
@@ -231,7 +231,8 @@ impl<'a> LineWords<'a> {
     }
 
     pub(super) fn setting_text(&self, name: &str) -> Option<String> {
-        self.assignment(name).map(|setting| setting.value.text())
+        self.find_assignment(name)
+            .map(|setting| setting.value.text())
     }
 }
 
@@ -255,7 +256,7 @@ pub(super) fn parse_choice<T: Copy>(text: &str, choices: &[(&str, T)]) -> Result
 }
 
 /// Extends a parser to accept `off` as `None`.
-pub(super) fn or_off<T>(
+pub(super) fn accept_off_as_none<T>(
     read: impl FnOnce(&str) -> Result<T, String>,
 ) -> impl FnOnce(&str) -> Result<Option<T>, String> {
     |text| (text != "off").then(|| read(text)).transpose()

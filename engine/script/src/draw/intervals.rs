@@ -51,13 +51,13 @@ const FOOT: f64 = 34.0;
 #[must_use]
 pub fn intervals_svg(title: &str, panels: &[IntervalPanel]) -> String {
     let mut svg = Svg::new();
-    svg.text("kv-head", point_at(16.0, 27.0), Anchor::Start, title);
+    svg.draw_text("kv-head", point_at(16.0, 27.0), Anchor::Start, title);
     let mut y = HEAD;
     let mut descriptions = Vec::new();
     let x = |share: f64| LEFT + share.clamp(0.0, 1.0) * (WIDTH - LEFT - RIGHT);
     for panel in panels.iter().take(PANELS_MAX) {
         let rows = &panel.rows[..panel.rows.len().min(ROWS_MAX)];
-        svg.text(
+        svg.draw_text(
             "kv-bold",
             point_at(16.0, y + 18.0),
             Anchor::Start,
@@ -67,7 +67,7 @@ pub fn intervals_svg(title: &str, panels: &[IntervalPanel]) -> String {
         let bottom = y + ROW * rows.len() as f64;
         for quarter in 0..=4 {
             let at_x = x(f64::from(quarter) / 4.0);
-            svg.line("kv-hair", point_at(at_x, y), point_at(at_x, bottom));
+            svg.draw_line("kv-hair", point_at(at_x, y), point_at(at_x, bottom));
         }
         for (index, row) in rows.iter().enumerate() {
             let middle = y + ROW * (index as f64 + 0.5);
@@ -82,22 +82,22 @@ pub fn intervals_svg(title: &str, panels: &[IntervalPanel]) -> String {
                 row.label,
                 100.0 * row.error
             );
-            svg.line(line, point_at(low, middle), point_at(high, middle));
+            svg.draw_line(line, point_at(low, middle), point_at(high, middle));
             for end in [low, high] {
-                svg.line(
+                svg.draw_line(
                     line,
                     point_at(end, middle - 4.0),
                     point_at(end, middle + 4.0),
                 );
             }
-            svg.circle(dot, point_at(x(row.mean), middle), 4.0, &whole);
-            svg.text(
+            svg.draw_circle(dot, point_at(x(row.mean), middle), 4.0, &whole);
+            svg.draw_text(
                 text,
                 point_at(LEFT - 10.0, middle + 4.0),
                 Anchor::End,
                 &row.label,
             );
-            svg.text(
+            svg.draw_text(
                 text,
                 point_at(WIDTH - RIGHT + 10.0, middle + 4.0),
                 Anchor::Start,
@@ -108,7 +108,7 @@ pub fn intervals_svg(title: &str, panels: &[IntervalPanel]) -> String {
         y = bottom;
     }
     for (share, mark) in [(0.0, "0%"), (0.5, "50%"), (1.0, "100%")] {
-        svg.text(
+        svg.draw_text(
             "kv-soft kv-small",
             point_at(x(share), y + 18.0),
             Anchor::Middle,

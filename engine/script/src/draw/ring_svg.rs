@@ -3,9 +3,9 @@
 use core::f64::consts::TAU;
 
 use super::legend::{KEYS_SAMPLED, Legend, format_percent};
-use super::style::node_class;
+use super::style::node_css_class;
 use super::svg::{Anchor, Point, Svg, format_number, point_at};
-use super::text::{display_width, format_key, ordinal, pluralize, wrap};
+use super::text::{display_width, format_key, format_ordinal, pluralize, wrap_text};
 use super::walk::{KeyWalk, TokenRole};
 use crate::NodeId;
 use crate::ring::{Placement, Ring, Token};
@@ -58,8 +58,8 @@ fn render_ring(ring: &Ring, key: Option<(&[u8], usize)>) -> String {
     let owners = walk.as_ref().map_or(&[][..], |walk| &walk.owners);
     let legend = Legend::new(ring, owners, LEGEND_ROWS_MAX);
     let mut svg = Svg::new();
-    let heading = heading(ring);
-    svg.text("kv-head", point_at(20.0, 30.0), Anchor::Start, &heading);
+    let heading = ring_heading(ring);
+    svg.draw_text("kv-head", point_at(20.0, 30.0), Anchor::Start, &heading);
     svg.end_panel();
 
     draw_band(&mut svg, ring);
@@ -73,14 +73,14 @@ fn render_ring(ring: &Ring, key: Option<(&[u8], usize)>) -> String {
         }
         _ => {
             let tokens = pluralize(ring.tokens().len(), "token");
-            svg.text(
+            svg.draw_text(
                 "kv-soft",
                 point_at(CENTRE.x, CENTRE.y - 4.0),
                 Anchor::Middle,
                 &tokens,
             );
             let seed = format!("seed {}", ring.seed());
-            svg.text(
+            svg.draw_text(
                 "kv-soft kv-small",
                 point_at(CENTRE.x, CENTRE.y + 14.0),
                 Anchor::Middle,
@@ -103,7 +103,7 @@ fn render_ring(ring: &Ring, key: Option<(&[u8], usize)>) -> String {
             format!("Preference list of {}", format_key(key, KEY_COLUMNS_MAX)),
         ));
         notes.extend(preference_list_lines(ring, &walk.owners));
-        let skipped = wrap(&walk.describe_skipped(), NOTE_COLUMNS_MAX, 3);
+        let skipped = wrap_text(&walk.describe_skipped(), NOTE_COLUMNS_MAX, 3);
         notes.extend(skipped.into_iter().map(|line| ("kv-soft kv-small", line)));
     }
     if ring.tokens().len() > TOKENS_DRAWN_MAX {
@@ -118,7 +118,7 @@ fn render_ring(ring: &Ring, key: Option<(&[u8], usize)>) -> String {
     y += 8.0;
     for (class, note) in notes.iter().filter(|(_, note)| !note.is_empty()) {
         y += 18.0;
-        svg.text(class, point_at(LEGEND_X, y), Anchor::Start, note);
+        svg.draw_text(class, point_at(LEGEND_X, y), Anchor::Start, note);
     }
     if let Some(walk) = &walk {
         y = draw_marker_legend(&mut svg, walk, y);
@@ -128,7 +128,7 @@ fn render_ring(ring: &Ring, key: Option<(&[u8], usize)>) -> String {
     svg.finish(WIDTH, height, &heading, &description)
 }
 
-fn heading(placement: &dyn Placement) -> String {
+fn ring_heading(placement: &dyn Placement) -> String {
     let nodes = pluralize(placement.members().len(), "node");
     match placement.as_ring() {
         Some(ring) => {
@@ -173,7 +173,7 @@ fn preference_list_lines(
             break;
         }
         let named = chunk.iter().enumerate().map(|(offset, owner)| {
-            let place = ordinal(3 * index + offset + 1);
+            let place = format_ordinal(3 * index + offset + 1);
             format!(
                 "{place} {}",
                 KeyWalk::format_preference_list(placement, &[*owner])
@@ -217,7 +217,7 @@ fn arc_path(start: f64, turns: f64, radius: f64) -> String {
 
 /// Returns the ring's ranges as `(start, length, owner)`, in fractions of a full turn. Adjacent ranges with the same
 /// owner are merged.
-fn ranges(ring: &Ring) -> Vec<(f64, f64, NodeId)> {
+fn owned_ranges(ring: &Ring) -> Vec<(f64, f64, NodeId)> {
     let tokens = ring.tokens();
     let mut ends: Vec<(f64, NodeId)> = match tokens.len() {
         0..=TOKENS_DRAWN_MAX => tokens
@@ -248,9 +248,9 @@ fn ranges(ring: &Ring) -> Vec<(f64, f64, NodeId)> {
 }
 
 fn draw_band(svg: &mut Svg, ring: &Ring) {
-    for (start, turns, node) in ranges(ring) {
+    for (start, turns, node) in owned_ranges(ring) {
         svg.path(
-            &format!("kv-arc {}", node_class(node)),
+            &format!("kv-arc {}", node_css_class(node)),
             &arc_path(start, turns, RADIUS),
         );
     }
@@ -258,7 +258,7 @@ fn draw_band(svg: &mut Svg, ring: &Ring) {
         for (token, _) in ring.tokens() {
             let (inner, outer) = (RADIUS - BAND / 2.0, RADIUS + BAND / 2.0);
             let turn = token.turn();
-            svg.line(
+            svg.draw_line(
                 "kv-walk",
                 point_on_circle(turn, inner - 1.0),
                 point_on_circle(turn, outer + 3.0),
@@ -292,9 +292,9 @@ fn draw_token_labels(svg: &mut Svg, ring: &Ring) {
         if tier > 0 {
             let edge = point_on_circle(turn, RADIUS + BAND / 2.0 + 3.0);
             let end = point_on_circle(turn, RADIUS + BAND / 2.0 + TIERS[tier] - 9.0);
-            svg.line("kv-leader", edge, end);
+            svg.draw_line("kv-leader", edge, end);
         }
-        svg.text(
+        svg.draw_text(
             "kv-halo kv-small",
             point_at(point.x, point.y + 4.0),
             Anchor::Middle,
@@ -312,7 +312,7 @@ fn draw_walk(svg: &mut Svg, walk: &KeyWalk) {
         svg.path("kv-walk", &arc_path(start, turns, LANE));
     }
     let inside = RADIUS - BAND / 2.0 - 1.0;
-    svg.line(
+    svg.draw_line(
         "kv-walk",
         point_on_circle(start, inside),
         point_on_circle(start, LANE),
@@ -330,8 +330,8 @@ fn draw_walk(svg: &mut Svg, walk: &KeyWalk) {
         if let TokenRole::Owner(place) = step.met {
             let turn = step.token.turn();
             let centre = badge_position(turn, &badges);
-            svg.line("kv-walk", centre, point_on_circle(turn, inside));
-            svg.arrow_head("kv-solid", centre, point_on_circle(turn, inside));
+            svg.draw_line("kv-walk", centre, point_on_circle(turn, inside));
+            svg.draw_arrow_head("kv-solid", centre, point_on_circle(turn, inside));
             badges.push(centre);
             places.push(place);
         }
@@ -364,39 +364,39 @@ fn badge_position(turn: f64, others: &[Point]) -> Point {
 }
 
 fn draw_badge(svg: &mut Svg, centre: Point, place: usize) {
-    svg.circle("kv-badge", centre, 9.0, "");
+    svg.draw_circle("kv-badge", centre, 9.0, "");
     let below = point_at(centre.x, centre.y + 4.0);
-    svg.text("kv-badge-text", below, Anchor::Middle, &place.to_string());
+    svg.draw_text("kv-badge-text", below, Anchor::Middle, &place.to_string());
 }
 
 fn draw_skip_marker(svg: &mut Svg, centre: Point, met: TokenRole) {
     match met {
-        TokenRole::SameZone => svg.rect(
+        TokenRole::SameZone => svg.draw_rect(
             "kv-skip",
             point_at(centre.x - 4.0, centre.y - 4.0),
             8.0,
             8.0,
             0.0,
         ),
-        _ => svg.circle("kv-skip", centre, 4.0, "node already chosen"),
+        _ => svg.draw_circle("kv-skip", centre, 4.0, "node already chosen"),
     }
 }
 
 fn draw_center_key(svg: &mut Svg, key: &str, walk: &KeyWalk) {
-    svg.text(
+    svg.draw_text(
         "kv-small kv-soft",
         point_at(CENTRE.x, CENTRE.y - 18.0),
         Anchor::Middle,
         "key",
     );
-    svg.text(
+    svg.draw_text(
         "kv-mono kv-bold",
         point_at(CENTRE.x, CENTRE.y),
         Anchor::Middle,
         key,
     );
     let position = format!("at {}", walk.position);
-    svg.text(
+    svg.draw_text(
         "kv-mono kv-soft",
         point_at(CENTRE.x, CENTRE.y + 18.0),
         Anchor::Middle,
@@ -415,7 +415,7 @@ fn draw_marker_legend(svg: &mut Svg, walk: &KeyWalk, mut y: f64) -> f64 {
     for (met, meaning) in lines.into_iter().filter(|(met, _)| has(*met)) {
         y += 18.0;
         draw_skip_marker(svg, point_at(LEGEND_X + 6.0, y - 4.0), met);
-        svg.text(
+        svg.draw_text(
             "kv-soft kv-small",
             point_at(LEGEND_X + 20.0, y),
             Anchor::Start,
@@ -433,14 +433,14 @@ fn draw_legend(svg: &mut Svg, legend: &Legend, corner: Point, width: f64) -> f64
     let bar_left = left + 118.0;
     let bar_width = width - 118.0 - 50.0;
     for row in &legend.rows {
-        let swatch = node_class(row.member.node);
+        let swatch = node_css_class(row.member.node);
         let middle = y - 4.0;
-        svg.line(
+        svg.draw_line(
             &format!("kv-arc {swatch}"),
             point_at(left, middle),
             point_at(left + 16.0, middle),
         );
-        svg.text(
+        svg.draw_text(
             "kv-bold",
             point_at(left + 24.0, y),
             Anchor::Start,
@@ -450,22 +450,22 @@ fn draw_legend(svg: &mut Svg, legend: &Legend, corner: Point, width: f64) -> f64
             1 => row.member.zone.to_string(),
             weight => format!("{} ×{weight}", row.member.zone),
         };
-        svg.text("kv-soft", point_at(left + 66.0, y), Anchor::Start, &zone);
-        svg.rect(
+        svg.draw_text("kv-soft", point_at(left + 66.0, y), Anchor::Start, &zone);
+        svg.draw_rect(
             "kv-track",
             point_at(bar_left, y - 11.0),
             bar_width,
             14.0,
             2.0,
         );
-        svg.rect(
+        svg.draw_rect(
             "kv-bar",
             point_at(bar_left, y - 11.0),
             bar_width * row.share / largest,
             14.0,
             2.0,
         );
-        svg.text(
+        svg.draw_text(
             "kv-small",
             point_at(left + width, y),
             Anchor::End,
@@ -477,7 +477,7 @@ fn draw_legend(svg: &mut Svg, legend: &Legend, corner: Point, width: f64) -> f64
         y += ROW;
     }
     if let Some(rest) = &legend.rest {
-        svg.text("kv-soft", point_at(left + 24.0, y), Anchor::Start, rest);
+        svg.draw_text("kv-soft", point_at(left + 24.0, y), Anchor::Start, rest);
         y += ROW;
     }
     y - ROW
@@ -487,12 +487,12 @@ fn render_bars(placement: &dyn Placement, key: Option<(&[u8], usize)>) -> String
     const ROWS_MAX: usize = 32;
     let owners = key.map_or(Vec::new(), |(key, copies)| placement.owners(key, copies));
     let legend = Legend::new(placement, &owners, ROWS_MAX);
-    let heading = heading(placement);
+    let heading = ring_heading(placement);
     let mut description = format!("{heading}. {}", describe_legend(&legend));
     let mut svg = Svg::new();
-    svg.text("kv-head", point_at(20.0, 30.0), Anchor::Start, &heading);
+    svg.draw_text("kv-head", point_at(20.0, 30.0), Anchor::Start, &heading);
     let sampled = format!("share of {KEYS_SAMPLED} sampled keys");
-    svg.text(
+    svg.draw_text(
         "kv-soft kv-small",
         point_at(WIDTH - 20.0, 30.0),
         Anchor::End,
@@ -503,10 +503,10 @@ fn render_bars(placement: &dyn Placement, key: Option<(&[u8], usize)>) -> String
         description.push_str(&describe_key(placement, key, &owners));
         y += 30.0;
         let title = format!("Preference list of {}", format_key(key, KEY_COLUMNS_MAX));
-        svg.text("kv-bold", point_at(20.0, y), Anchor::Start, &title);
+        svg.draw_text("kv-bold", point_at(20.0, y), Anchor::Start, &title);
         for (class, line) in preference_list_lines(placement, &owners) {
             y += 18.0;
-            svg.text(class, point_at(20.0, y), Anchor::Start, &line);
+            svg.draw_text(class, point_at(20.0, y), Anchor::Start, &line);
         }
     }
     svg.finish(WIDTH, y + 24.0, &heading, &description)

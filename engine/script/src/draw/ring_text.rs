@@ -3,7 +3,7 @@
 use core::f64::consts::TAU;
 
 use super::legend::{KEYS_SAMPLED, Legend, format_percent};
-use super::text::{fit_to_width, format_key, ordinal, pluralize, wrap};
+use super::text::{fit_to_width, format_key, format_ordinal, pluralize, wrap_text};
 use super::walk::{KeyWalk, TokenRole};
 use crate::NodeId;
 use crate::ring::{Placement, Ring};
@@ -39,14 +39,14 @@ pub fn ring_text(placement: &dyn Placement, key: Option<(&[u8], usize)>, width: 
     };
     let legend = legend_lines(placement, &owners, legend_width);
 
-    let mut lines = vec![heading(placement), String::new()];
+    let mut lines = vec![ring_heading(placement), String::new()];
     match beside && !picture.is_empty() {
         true => lines.extend(side_by_side(&picture, &legend)),
         false => lines.extend(picture.into_iter().chain(legend)),
     }
     if let Some((key, copies)) = key {
         lines.push(String::new());
-        lines.extend(key_lines(placement, key, copies, &owners, width));
+        lines.extend(key_replica_lines(placement, key, copies, &owners, width));
     }
     let mut text = String::new();
     for line in lines {
@@ -56,7 +56,7 @@ pub fn ring_text(placement: &dyn Placement, key: Option<(&[u8], usize)>, width: 
     text
 }
 
-fn heading(placement: &dyn Placement) -> String {
+fn ring_heading(placement: &dyn Placement) -> String {
     let nodes = pluralize(placement.members().len(), "node");
     match placement.as_ring() {
         Some(ring) => format!(
@@ -218,7 +218,12 @@ fn legend_lines(placement: &dyn Placement, owners: &[NodeId], width: usize) -> V
             )
         })
         .collect();
-    lines.extend(legend.rest.iter().flat_map(|rest| wrap(rest, width, 2)));
+    lines.extend(
+        legend
+            .rest
+            .iter()
+            .flat_map(|rest| wrap_text(rest, width, 2)),
+    );
     lines
 }
 
@@ -233,7 +238,7 @@ fn render_bar(part: f64, columns: usize) -> String {
     bar + &" ".repeat(pad)
 }
 
-fn key_lines(
+fn key_replica_lines(
     placement: &dyn Placement,
     key: &[u8],
     copies: usize,
@@ -243,13 +248,13 @@ fn key_lines(
     let places = owners.iter().enumerate().map(|(index, owner)| {
         format!(
             "{} {}",
-            ordinal(index + 1),
+            format_ordinal(index + 1),
             KeyWalk::format_preference_list(placement, &[*owner])
         )
     });
     let list = places.collect::<Vec<_>>().join(", ");
     let name = format_key(key, 24);
-    let mut lines = wrap(&format!("{name} -> {list}"), width, 6);
+    let mut lines = wrap_text(&format!("{name} -> {list}"), width, 6);
     if let Some(ring) = placement.as_ring() {
         let walk = KeyWalk::new(ring, key, copies);
         let passed = walk.describe_skipped();
@@ -257,7 +262,7 @@ fn key_lines(
         if !passed.is_empty() {
             path = format!("{path}; {passed}");
         }
-        lines.extend(wrap(&path, width, 3));
+        lines.extend(wrap_text(&path, width, 3));
     }
     lines
 }

@@ -86,7 +86,7 @@ const COLOURS: u32 = 8;
 
 /// Returns the CSS classes for a node's stroke. They depend only on the node id, so a node looks the same in every
 /// diagram. After eight nodes, the colors repeat with a different dash pattern.
-pub(super) fn node_class(node: NodeId) -> String {
+pub(super) fn node_css_class(node: NodeId) -> String {
     let index = node.0.wrapping_sub(1);
     let colour = index % COLOURS;
     match index / COLOURS % 4 {

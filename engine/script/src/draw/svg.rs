@@ -66,7 +66,7 @@ impl Svg {
         }
     }
 
-    fn element(&mut self, written: core::fmt::Result) {
+    fn finish_element(&mut self, written: core::fmt::Result) {
         assert!(written.is_ok(), "writing to a String must not fail");
         self.body.push('\n');
     }
@@ -79,17 +79,24 @@ impl Svg {
         self.body.push_str(END);
     }
 
-    pub(super) fn line(&mut self, class: &str, from: Point, to: Point) {
+    pub(super) fn draw_line(&mut self, class: &str, from: Point, to: Point) {
         let (x1, y1) = (format_number(from.x), format_number(from.y));
         let (x2, y2) = (format_number(to.x), format_number(to.y));
         let written = write!(
             self.body,
             r#"<line class="{class}" x1="{x1}" y1="{y1}" x2="{x2}" y2="{y2}"/>"#
         );
-        self.element(written);
+        self.finish_element(written);
     }
 
-    pub(super) fn rect(&mut self, class: &str, corner: Point, width: f64, height: f64, round: f64) {
+    pub(super) fn draw_rect(
+        &mut self,
+        class: &str,
+        corner: Point,
+        width: f64,
+        height: f64,
+        round: f64,
+    ) {
         let (x, y) = (format_number(corner.x), format_number(corner.y));
         let (width, height, round) = (
             format_number(width),
@@ -100,10 +107,10 @@ impl Svg {
             self.body,
             r#"<rect class="{class}" x="{x}" y="{y}" width="{width}" height="{height}" rx="{round}"/>"#
         );
-        self.element(written);
+        self.finish_element(written);
     }
 
-    pub(super) fn circle(&mut self, class: &str, centre: Point, radius: f64, title: &str) {
+    pub(super) fn draw_circle(&mut self, class: &str, centre: Point, radius: f64, title: &str) {
         let (x, y, r) = (
             format_number(centre.x),
             format_number(centre.y),
@@ -120,16 +127,16 @@ impl Svg {
                 r#"<circle class="{class}" cx="{x}" cy="{y}" r="{r}"><title>{title}</title></circle>"#
             ),
         };
-        self.element(written);
+        self.finish_element(written);
     }
 
     pub(super) fn path(&mut self, class: &str, d: &str) {
         let written = write!(self.body, r#"<path class="{class}" d="{d}"/>"#);
-        self.element(written);
+        self.finish_element(written);
     }
 
     /// Draws an arrowhead at `tip`, pointing away from `tail`.
-    pub(super) fn arrow_head(&mut self, class: &str, tail: Point, tip: Point) {
+    pub(super) fn draw_arrow_head(&mut self, class: &str, tail: Point, tip: Point) {
         let (dx, dy) = (tip.x - tail.x, tip.y - tail.y);
         let length = (dx * dx + dy * dy).sqrt().max(1e-9);
         let (ux, uy) = (dx / length, dy / length);
@@ -150,12 +157,12 @@ impl Svg {
         self.path(class, &d);
     }
 
-    pub(super) fn text(&mut self, class: &str, point: Point, anchor: Anchor, text: &str) {
-        self.rotated_text(class, point, anchor, 0.0, text);
+    pub(super) fn draw_text(&mut self, class: &str, point: Point, anchor: Anchor, text: &str) {
+        self.draw_rotated_text(class, point, anchor, 0.0, text);
     }
 
     /// Draws text rotated clockwise by `degrees` around `point`.
-    pub(super) fn rotated_text(
+    pub(super) fn draw_rotated_text(
         &mut self,
         class: &str,
         point: Point,
@@ -178,7 +185,7 @@ impl Svg {
             self.body,
             r#"<text class="{class}" x="{x}" y="{y}"{anchor}{turn}>{text}</text>"#
         );
-        self.element(written);
+        self.finish_element(written);
     }
 
     /// Returns the finished SVG document, `width` by `height` pixels, with a title and description for screen readers.

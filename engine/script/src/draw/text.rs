@@ -46,7 +46,7 @@ pub(crate) fn fit_to_width(text: &str, columns_max: usize) -> String {
 }
 
 /// Wraps `text` at whitespace into at most `lines_max` lines of `columns_max` columns, truncating any overflow.
-pub(super) fn wrap(text: &str, columns_max: usize, lines_max: usize) -> Vec<String> {
+pub(super) fn wrap_text(text: &str, columns_max: usize, lines_max: usize) -> Vec<String> {
     let mut lines: Vec<String> = vec![String::new()];
     for word in text.split_whitespace() {
         let room = lines.last().map_or(0, |line| display_width(line));
@@ -77,7 +77,7 @@ pub(super) fn format_key(key: &[u8], columns_max: usize) -> String {
 }
 
 /// Formats a number as an English ordinal, such as `1st`, `2nd`, `3rd` or `4th`.
-pub(super) fn ordinal(number: usize) -> String {
+pub(super) fn format_ordinal(number: usize) -> String {
     let ending = match (number % 10, number % 100) {
         (_, 11..=13) => "th",
         (1, _) => "st",
@@ -119,11 +119,14 @@ mod tests {
     #[test]
     fn wrapping_keeps_every_word_until_the_last_line_is_full() {
         assert_eq!(
-            wrap("one two three four", 9, 3),
+            wrap_text("one two three four", 9, 3),
             ["one two", "three", "four"]
         );
-        assert_eq!(wrap("one two three four", 9, 2), ["one two", "three fo…"]);
-        assert_eq!(wrap("", 9, 2), [""]);
+        assert_eq!(
+            wrap_text("one two three four", 9, 2),
+            ["one two", "three fo…"]
+        );
+        assert_eq!(wrap_text("", 9, 2), [""]);
     }
 
     #[test]

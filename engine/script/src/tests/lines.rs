@@ -393,7 +393,7 @@ fn all_verbs() -> BTreeSet<String> {
 #[test]
 fn every_expect_and_show_subcommand_has_an_example() {
     for verb in ["expect", "show"] {
-        for word in verbs::find(verb).unwrap().words {
+        for word in verbs::find_verb(verb).unwrap().words {
             let line = format!("{verb} {word}");
             assert!(
                 WORK.iter()
@@ -480,7 +480,7 @@ fn every_cluster_setting_accepts_valid_values_and_rejects_invalid_ones() {
             "{line}\nfound    {message}\nexpected {said}"
         );
     }
-    let all = verbs::find("cluster").unwrap().options;
+    let all = verbs::find_verb("cluster").unwrap().options;
     assert_eq!(named, all, "VALUES needs one row per setting, in order");
 }
 

@@ -11,10 +11,10 @@ const REST: &str = "180s";
 
 /// Returns the scenario's lines followed by the epilogue that heals all faults and runs the checks.
 pub(super) fn with_epilogue(lines: &[String]) -> Vec<String> {
-    [lines, &epilogue(lines)].concat()
+    [lines, &closing_script_lines(lines)].concat()
 }
 
-fn epilogue(lines: &[String]) -> Vec<String> {
+fn closing_script_lines(lines: &[String]) -> Vec<String> {
     // Include up to three nodes that join later. They have no link settings of their own, but may have clock faults.
     let nodes = cluster_setting(lines, "nodes").unwrap_or(5) + 3;
     let (mut touched, mut spoiled, mut poisoned) =
@@ -98,7 +98,8 @@ fn epilogue(lines: &[String]) -> Vec<String> {
         .any(|line| line.starts_with(&format!("table {REGISTERS} ")))
     {
         closing.extend(
-            registers::keys().map(|key| format!("expect available {key} table={REGISTERS}")),
+            registers::register_keys()
+                .map(|key| format!("expect available {key} table={REGISTERS}")),
         );
         // Check linearizability last, so that it covers the reads just above.
         closing.push(format!("expect linearizable table={REGISTERS}"));

@@ -6,7 +6,7 @@ use super::leases::LeaseClients;
 use super::moves::Moves;
 use super::registers::{BURSTS, REGISTERS, Registers};
 use super::requests::Requests;
-use super::settings::{FaultMix, ScenarioKind, is_of_registers, random_settings};
+use super::settings::{FaultMix, ScenarioKind, is_register_bug, random_settings};
 use super::{Plan, episodes, targeted, types};
 use crate::base::mutant::Mutant;
 use crate::base::rng::Rng;
@@ -25,7 +25,7 @@ pub(super) fn generate_scenario(seed: u64, plan: &Plan) -> Vec<String> {
         Some(Mutant::SkipEpoch | Mutant::NewQuorumOnly | Mutant::StreamWithoutTail) => {
             Plan { nodes: 4, ..*plan }
         }
-        Some(mutant) if is_of_registers(mutant) => Plan { nodes: 3, ..*plan },
+        Some(mutant) if is_register_bug(mutant) => Plan { nodes: 3, ..*plan },
         _ => *plan,
     };
     let mut rng = Rng::from_seed(seed);
@@ -44,7 +44,7 @@ pub(super) fn generate_lines(
 ) -> Vec<String> {
     let mut lines = vec![cluster];
     if mix.counters {
-        lines.extend(types::table_lines());
+        lines.extend(types::crdt_table_lines());
     }
     if mix.registers {
         lines.push(format!("table {REGISTERS} conflict=cas"));
@@ -64,7 +64,7 @@ pub(super) fn generate_lines(
     let mut full = None;
     let mut kept = 0;
     while kept < plan.steps {
-        if let Some(fragment) = targeted::generate(rng, plan.mutant, &down, kept) {
+        if let Some(fragment) = targeted::generate_targeted_fault(rng, plan.mutant, &down, kept) {
             lines.extend(fragment);
             kept += 1;
             continue;
@@ -72,14 +72,14 @@ pub(super) fn generate_lines(
         kept += 1;
         if let Some(leases) = &mut leases {
             let up = (1..).zip(&down).filter(|(_, is_down)| !**is_down);
-            lines.extend(leases.generate(&up.map(|(node, _)| node).collect::<Vec<_>>()));
+            lines.extend(leases.generate_requests(&up.map(|(node, _)| node).collect::<Vec<_>>()));
         }
         if mix.wipe && kept.is_multiple_of(COPIED_EVERY) {
             let node = mix.wiped_only.unwrap_or_else(|| rng.index(down.len()));
             lines.push(format!("disk n{} backup", node + 1));
         }
         if mix.registers && plan.mutant.is_none() && rng.chance(episodes::EPISODE_PROBABILITY) {
-            lines.extend(episodes::generate(rng, mix, &down, kept));
+            lines.extend(episodes::generate_episode(rng, mix, &down, kept));
             continue;
         }
         if mix.registers && rng.chance(BURSTS) {
@@ -88,11 +88,11 @@ pub(super) fn generate_lines(
         }
         // The chosen fault may be disabled in this mix, in which case this step adds no line.
         let line = match rng.below(20) {
-            0 if mix.moves => moves.generate(rng, mix, &mut down),
+            0 if mix.moves => moves.generate_topology_change(rng, mix, &mut down),
             0..=4 => random_fault(rng, mix, &mut down, &mut full),
             5..=6 => Some(format!("run {}ms", rng.between(1, 400))),
             7 if mix.kind == ScenarioKind::Any => Some("run 3s".to_owned()),
-            _ => requests.generate(rng, mix, &down),
+            _ => requests.generate_request(rng, mix, &down),
         };
         lines.extend(line);
     }
@@ -131,7 +131,12 @@ fn random_fault(
             Some(format!("wipe n{name}"))
         }
         3 if mix.pause => Some(format!("pause n{name} {}ms", rng.between(1, 2_000))),
-        4 if mix.cut => Some(random_cut(rng, down.len() as u32, name, other)),
+        4 if mix.cut => Some(random_connectivity_fault(
+            rng,
+            down.len() as u32,
+            name,
+            other,
+        )),
         5 if mix.cut => Some("heal".to_owned()),
         6 if mix.hold => Some(match rng.chance(0.5) {
             true => format!("hold n{name} n{other}"),
@@ -153,7 +158,12 @@ fn random_fault(
     }
 }
 
-pub(super) fn random_cut(rng: &mut Rng, nodes: u32, name: usize, other: usize) -> String {
+pub(super) fn random_connectivity_fault(
+    rng: &mut Rng,
+    nodes: u32,
+    name: usize,
+    other: usize,
+) -> String {
     match rng.below(5) {
         0 => format!("oneway n{name} n{other}"),
         1 => format!("isolate n{name}"),

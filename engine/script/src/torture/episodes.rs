@@ -12,7 +12,12 @@ pub(super) const EPISODE_PROBABILITY: f64 = 0.04;
 const SHARED_KEYS: u64 = 3;
 
 /// Draws a timed-out write or an expiring value, followed by the requests that would see it change its fate.
-pub(super) fn generate(rng: &mut Rng, mix: &FaultMix, down: &[bool], turn: usize) -> Vec<String> {
+pub(super) fn generate_episode(
+    rng: &mut Rng,
+    mix: &FaultMix,
+    down: &[bool],
+    turn: usize,
+) -> Vec<String> {
     let mut up: Vec<usize> = (1..=down.len()).filter(|node| !down[node - 1]).collect();
     if up.len() < 3 {
         return Vec::new();
@@ -30,7 +35,7 @@ fn request_line(text: &str, via: usize) -> String {
 }
 
 /// A request that reveals whether the register holds `value`.
-fn probe_request(rng: &mut Rng, key: &str, value: &str, via: usize) -> String {
+fn random_probe_request(rng: &mut Rng, key: &str, value: &str, via: usize) -> String {
     match rng.below(4) {
         0 => request_line(&format!("cas {key} {value} {value}x"), via),
         1 => request_line(&format!("delete {key} if=value:{value}"), via),
@@ -67,7 +72,7 @@ fn timed_out_write(
         lines.extend(cut);
         lines.push(format!("wait a{turn}"));
     }
-    lines.push(probe_request(rng, &key, &value, reader));
+    lines.push(random_probe_request(rng, &key, &value, reader));
     lines.push("heal".to_owned());
     if mix.cut && rng.chance(0.5) {
         lines.push(format!("isolate n{third}"));
@@ -88,7 +93,7 @@ fn expiry_with_clock_skew(
     let mut lines = vec![
         request_line(&format!("put {key} {value} if=any ttl={ttl_ms}ms"), writer),
         format!("clock n{fast} +{}ms", rng.between(ttl_ms / 2, ttl_ms * 3)),
-        probe_request(rng, &key, &value, fast),
+        random_probe_request(rng, &key, &value, fast),
     ];
     if rng.chance(0.5) {
         lines.push(format!("clock n{fast} fine"));

@@ -34,7 +34,7 @@ impl LeaseClients {
     }
 
     /// Generates the lease requests of one step, if any. A lease is often still held afterward, when faults strike.
-    pub(super) fn generate(&mut self, gateways: &[u32]) -> Vec<String> {
+    pub(super) fn generate_requests(&mut self, gateways: &[u32]) -> Vec<String> {
         let Self { rng, table, rounds } = self;
         if gateways.is_empty() || !rng.chance(STEP_PROBABILITY) {
             return Vec::new();

@@ -234,7 +234,7 @@ fn check_plan(mode: ReplicationMode, plan: &Plan) -> Result<()> {
 /// Runs a scenario with its closing checks.
 fn run_with_epilogue(mode: ReplicationMode, lines: &[String]) -> Result<Ran> {
     match mode.has_leaders() {
-        true => leaders::run(lines),
+        true => leaders::run_leader_scenario(lines),
         false => run_lines(&closing::with_epilogue(lines), &hash_only_options()),
     }
 }
@@ -312,7 +312,7 @@ fn run_and_check(mode: ReplicationMode, lines: &[String]) -> Result<(Outcomes, O
     let done = operations
         .iter()
         .filter(|operation| matches!(operation.outcome, Outcome::Done(_)));
-    let (cas, contended) = contended::count_contended(cluster.history());
+    let (cas, contended) = contended::count_contended_cas_requests(cluster.history());
     let outcomes = Outcomes {
         operations: operations.len() as u64,
         acknowledged: done.count() as u64,

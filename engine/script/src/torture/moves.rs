@@ -31,7 +31,7 @@ impl Moves {
     }
 
     /// Generates a line that requests a random topology change. A new machine is appended to `down` as being up.
-    pub(super) fn generate(
+    pub(super) fn generate_topology_change(
         &mut self,
         rng: &mut Rng,
         mix: &FaultMix,
@@ -60,7 +60,7 @@ impl Moves {
                 format!("leave n{}{dead}", some + 1)
             }
             5 if down[some] && self.members[some] && gives_up => {
-                let new = self.new_node(down)?;
+                let new = self.allocate_new_node(down)?;
                 self.members[some] = false;
                 format!("replace n{} n{}", some + 1, new + 1)
             }
@@ -96,12 +96,12 @@ impl Moves {
                 self.members[node] = true;
                 node
             }
-            _ => self.new_node(down)?,
+            _ => self.allocate_new_node(down)?,
         };
         Some(format!("join n{} weight={}", node + 1, 1 + rng.below(2)))
     }
 
-    fn new_node(&mut self, down: &mut Vec<bool>) -> Option<usize> {
+    fn allocate_new_node(&mut self, down: &mut Vec<bool>) -> Option<usize> {
         if self.machines >= self.founded + NEWCOMERS {
             return None;
         }

@@ -16,7 +16,7 @@ const VALUES: u64 = 4;
 const RETRIED_WITHIN: u64 = 20;
 
 /// Returns the names of all register keys.
-pub(super) fn keys() -> impl Iterator<Item = String> {
+pub(super) fn register_keys() -> impl Iterator<Item = String> {
     let words = (0..WORDS).map(|key| format!("w{key}"));
     words.chain((0..NUMBERS).map(|key| format!("c{key}")))
 }

@@ -19,7 +19,7 @@ pub(super) struct Requests {
 }
 
 impl Requests {
-    pub(super) fn generate(
+    pub(super) fn generate_request(
         &mut self,
         rng: &mut Rng,
         mix: &FaultMix,
@@ -34,17 +34,17 @@ impl Requests {
         if mix.kind == ScenarioKind::Register {
             return Some(match rng.chance(0.8) {
                 true => self.single_writer_request(rng, via),
-                false => self.crdt_request(rng, mix, via),
+                false => self.random_crdt_request(rng, mix, via),
             });
         }
         let line = match rng.below(12) {
-            0..=1 if mix.counters => self.crdt_request(rng, mix, via),
+            0..=1 if mix.counters => self.random_crdt_request(rng, mix, via),
             2 if rng.chance(0.3) => format!("scan prefix=k via n{via}"),
             3 if self.retry.is_some() => {
                 let retry = self.retry.take()?;
                 return Some(format!("{retry} via n{via}"));
             }
-            _ => self.plain_request(rng, mix, via),
+            _ => self.random_plain_request(rng, mix, via),
         };
         Some(line)
     }
@@ -58,7 +58,7 @@ impl Requests {
         }
     }
 
-    fn plain_request(&mut self, rng: &mut Rng, mix: &FaultMix, via: usize) -> String {
+    fn random_plain_request(&mut self, rng: &mut Rng, mix: &FaultMix, via: usize) -> String {
         let key = rng.index(KEYS);
         let number = self.number;
         let start = self.random_start_prefix(rng);
@@ -101,7 +101,7 @@ impl Requests {
     }
 
     /// Generates a request on a CRDT table: an update, a removal or a read.
-    fn crdt_request(&mut self, rng: &mut Rng, mix: &FaultMix, via: usize) -> String {
+    fn random_crdt_request(&mut self, rng: &mut Rng, mix: &FaultMix, via: usize) -> String {
         let (request, again) = types::random_request(rng, mix, self.number);
         if again {
             self.retry = Some(request.clone());

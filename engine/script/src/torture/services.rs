@@ -23,7 +23,9 @@ pub fn run_seed(seed: u64, plan: &Plan) -> Result<Outcomes> {
 /// # Errors
 /// Returns the same errors as [`run_seed`].
 pub fn script(seed: u64, plan: &Plan) -> Result<String> {
-    Ok(as_script(&leaders::run(&generate_scenario(seed, plan)?)?))
+    Ok(as_script(&leaders::run_leader_scenario(
+        &generate_scenario(seed, plan)?,
+    )?))
 }
 
 /// Like [`history`](super::history), with the data services. Each item of a transaction appears as its own request.
@@ -31,8 +33,10 @@ pub fn script(seed: u64, plan: &Plan) -> Result<String> {
 /// # Errors
 /// Returns the same errors as [`run_seed`].
 pub fn history(seed: u64, plan: &Plan) -> Result<History> {
-    Ok(leaders::run(&generate_scenario(seed, plan)?)?
-        .cluster
-        .history()
-        .clone())
+    Ok(
+        leaders::run_leader_scenario(&generate_scenario(seed, plan)?)?
+            .cluster
+            .history()
+            .clone(),
+    )
 }

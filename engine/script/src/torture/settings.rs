@@ -51,7 +51,7 @@ pub(super) struct FaultMix {
     pub(super) deletes: bool,
 }
 
-fn pick<'a>(rng: &mut Rng, choices: &[&'a str]) -> &'a str {
+fn pick_random<'a>(rng: &mut Rng, choices: &[&'a str]) -> &'a str {
     choices[rng.index(choices.len())]
 }
 
@@ -108,12 +108,12 @@ impl FaultMix {
     ///
     /// Both are left off when the injected bug is in an unrelated component. Registers are also left off in scenarios
     /// whose requests can wait almost indefinitely.
-    fn with_agreement(mut self, rng: &mut Rng, plan: &Plan) -> Self {
+    fn with_consensus_workloads(mut self, rng: &mut Rng, plan: &Plan) -> Self {
         // Registers have no hints, so their replicas converge only in scenarios that run repair.
         self.registers |=
             plan.mutant.is_none() && self.kind == ScenarioKind::Any && rng.chance(0.65);
         self.moves = match plan.mutant {
-            Some(mutant) => is_of_moves(mutant),
+            Some(mutant) => is_topology_change_bug(mutant),
             None => self.kind != ScenarioKind::HintsAlone && rng.chance(0.65),
         };
         if self.wipe && !self.may_lose_all_disks() {
@@ -134,7 +134,7 @@ impl FaultMix {
     }
 
     /// Enables the faults and request types that are needed to expose the injected bug.
-    fn targeting(mut self, mutant: Option<Mutant>) -> Self {
+    fn with_faults_for_mutant(mut self, mutant: Option<Mutant>) -> Self {
         match mutant {
             Some(Mutant::SkipFsync | Mutant::EarlyAck) => {
                 (self.kill, self.wipe, self.disk) = (true, false, false);
@@ -183,7 +183,7 @@ impl FaultMix {
 }
 
 /// Returns whether the injected bug is in the consensus protocol for registers.
-pub(super) fn is_of_registers(mutant: Mutant) -> bool {
+pub(super) fn is_register_bug(mutant: Mutant) -> bool {
     matches!(
         mutant,
         Mutant::EagerAccept
@@ -208,14 +208,14 @@ pub(super) fn random_settings(rng: &mut Rng, seed: u64, plan: &Plan) -> (String,
     };
     let mut mix = FaultMix::random(rng, kind, plan.mutant.is_some())
         .without_intolerable_faults()
-        .targeting(plan.mutant)
-        .with_agreement(rng, plan);
+        .with_faults_for_mutant(plan.mutant)
+        .with_consensus_workloads(rng, plan);
     let quorums = match (kind, plan.mutant) {
         // Avoid W=3: with one full disk no write would reach three replicas in time, and a writer whose put failed has
         // no context for its next put.
         (ScenarioKind::Register, _) => "read=2 write=2",
         (_, Some(_)) => "read=2 write=2",
-        _ => pick(
+        _ => pick_random(
             rng,
             &[
                 "read=2 write=2",
@@ -235,7 +235,7 @@ pub(super) fn random_settings(rng: &mut Rng, seed: u64, plan: &Plan) -> (String,
         (ScenarioKind::Register, _) => "siblings",
         (_, Some(Mutant::RawClock)) => "lww",
         (_, Some(Mutant::DropSibling | Mutant::ReuseDot)) => "siblings",
-        _ => pick(rng, &["siblings", "siblings", "lww"]),
+        _ => pick_random(rng, &["siblings", "siblings", "lww"]),
     };
     let mut line = format!(
         "cluster nodes={} zones={} replication=3 {quorums} conflict={conflict}",
@@ -243,9 +243,9 @@ pub(super) fn random_settings(rng: &mut Rng, seed: u64, plan: &Plan) -> (String,
         1 + rng.below(2),
     );
     for setting in [
-        maintenance_settings(rng, kind, plan.mutant),
+        random_maintenance_settings(rng, kind, plan.mutant),
         read_settings(rng, kind, plan.mutant),
-        network_settings(rng, &mix, plan.mutant),
+        random_network_settings(rng, &mix, plan.mutant),
     ] {
         line.push(' ');
         line.push_str(&setting);
@@ -257,7 +257,7 @@ pub(super) fn random_settings(rng: &mut Rng, seed: u64, plan: &Plan) -> (String,
 }
 
 /// Returns whether the injected bug only appears during a topology change.
-pub(super) fn is_of_moves(mutant: Mutant) -> bool {
+pub(super) fn is_topology_change_bug(mutant: Mutant) -> bool {
     matches!(
         mutant,
         Mutant::SkipEpoch
@@ -267,11 +267,15 @@ pub(super) fn is_of_moves(mutant: Mutant) -> bool {
     )
 }
 
-fn maintenance_settings(rng: &mut Rng, kind: ScenarioKind, mutant: Option<Mutant>) -> String {
+fn random_maintenance_settings(
+    rng: &mut Rng,
+    kind: ScenarioKind,
+    mutant: Option<Mutant>,
+) -> String {
     let sloppy = match (kind, mutant) {
         (ScenarioKind::Register, _) => "off",
         (_, Some(Mutant::SloppyAsStrict)) => "off",
-        _ => pick(rng, &["off", "off", "on"]),
+        _ => pick_random(rng, &["off", "off", "on"]),
     };
     let (hints, repair) = match (kind, mutant) {
         (ScenarioKind::HintsAlone, _) => ("on", "off"),
@@ -279,22 +283,22 @@ fn maintenance_settings(rng: &mut Rng, kind: ScenarioKind, mutant: Option<Mutant
         (_, Some(Mutant::NewQuorumOnly | Mutant::StreamWithoutTail)) => ("off", "10s"),
         (_, Some(Mutant::SloppyAsStrict)) => ("on", "2s"),
         _ => (
-            pick(rng, &["on", "on", "off"]),
-            pick(rng, &["200ms", "500ms", "1s"]),
+            pick_random(rng, &["on", "on", "off"]),
+            pick_random(rng, &["200ms", "500ms", "1s"]),
         ),
     };
     let purge = match (kind, mutant) {
         (ScenarioKind::HintsAlone, _) => "off",
         (ScenarioKind::Healthy, _) | (_, Some(Mutant::PurgeEarly)) => "safe",
-        _ => pick(rng, &["off", "safe", "safe"]),
+        _ => pick_random(rng, &["off", "safe", "safe"]),
     };
     format!(
         "sloppy={sloppy} hints={hints} repair={repair} purge={purge} purgeevery={}ms grace={}ms detector={} gossip={}ms health={}",
         rng.between(300, 3_000),
         rng.below(2_000),
-        pick(rng, &["swim", "swim", "phi", "off"]),
+        pick_random(rng, &["swim", "swim", "phi", "off"]),
         rng.between(100, 1_000),
-        pick(rng, &["on", "off"]),
+        pick_random(rng, &["on", "off"]),
     )
 }
 
@@ -304,7 +308,7 @@ fn read_settings(rng: &mut Rng, kind: ScenarioKind, mutant: Option<Mutant>) -> S
         (_, Some(Mutant::NewQuorumOnly | Mutant::StreamWithoutTail)) => "off",
         (ScenarioKind::Register, _) => "blocking",
         (_, Some(Mutant::BackwardRepair)) => "async",
-        _ => pick(rng, &["off", "async", "blocking"]),
+        _ => pick_random(rng, &["off", "async", "blocking"]),
     };
     let timeout_ms = match kind {
         ScenarioKind::Register => 600_000,
@@ -312,12 +316,12 @@ fn read_settings(rng: &mut Rng, kind: ScenarioKind, mutant: Option<Mutant>) -> S
     };
     format!(
         "readrepair={repair} digests={} hedge={} timeout={timeout_ms}ms",
-        pick(rng, &["on", "off"]),
-        pick(rng, &["off", "p99", "8ms"]),
+        pick_random(rng, &["on", "off"]),
+        pick_random(rng, &["off", "p99", "8ms"]),
     )
 }
 
-fn network_settings(rng: &mut Rng, mix: &FaultMix, mutant: Option<Mutant>) -> String {
+fn random_network_settings(rng: &mut Rng, mix: &FaultMix, mutant: Option<Mutant>) -> String {
     if mutant == Some(Mutant::ForwardTwice) {
         return format!(
             "delay=1ms..{}ms loss=0% duplicate=20% reorder=20%",

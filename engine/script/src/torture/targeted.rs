@@ -1,7 +1,7 @@
 //! Targeted script fragments that are likely to expose an injected bug, such as a badly timed crash
 //! followed by a read that would notice.
 
-use super::settings::{is_of_moves, is_of_registers};
+use super::settings::{is_register_bug, is_topology_change_bug};
 use crate::base::mutant::Mutant;
 use crate::base::rng::Rng;
 
@@ -9,7 +9,7 @@ use crate::base::rng::Rng;
 const TARGETED_FAULT_CHANCE: f64 = 0.15;
 
 /// With probability `TARGETED_FAULT_CHANCE`, returns the script fragment that targets `mutant`. Returns `None` if any node is down.
-pub(super) fn generate(
+pub(super) fn generate_targeted_fault(
     rng: &mut Rng,
     mutant: Option<Mutant>,
     down: &[bool],
@@ -23,8 +23,8 @@ pub(super) fn generate(
     let next = |node: usize| node % down.len() + 1;
     let (other, third) = (next(victim), next(next(victim)));
     let key = match rng.below(5) {
-        _ if is_of_registers(mutant) => format!("a{turn}"),
-        _ if is_of_moves(mutant) => format!("k{}", turn % 5),
+        _ if is_register_bug(mutant) => format!("a{turn}"),
+        _ if is_topology_change_bug(mutant) => format!("k{}", turn % 5),
         key => format!("k{key}"),
     };
     let mut beside = (1..=4).filter(|node| *node != victim && *node != third);
@@ -36,7 +36,7 @@ pub(super) fn generate(
         ('L', beside()),
         ('H', beside()),
     ];
-    let mut text = template_for(mutant)?.replace('K', &key);
+    let mut text = template_for_mutant(mutant)?.replace('K', &key);
     for (name, node) in nodes {
         text = text.replace(name, &format!("n{node}"));
     }
@@ -49,7 +49,7 @@ pub(super) fn generate(
 ///
 /// `V` is the victim node, `O` another node and `T` a third. `L` and `H` are the nodes among the first four that are
 /// neither `V` nor `T`. `K` is a key, and `N` is the step number, which makes names and values unique.
-fn template_for(mutant: Mutant) -> Option<&'static str> {
+fn template_for_mutant(mutant: Mutant) -> Option<&'static str> {
     Some(match mutant {
         Mutant::EarlyAck => {
             "disk V slow=40ms

@@ -18,7 +18,7 @@ const KEYS: u64 = 2;
 const PARTS: u64 = 4;
 
 /// Returns the script lines that create the CRDT tables.
-pub(super) fn table_lines() -> impl Iterator<Item = String> {
+pub(super) fn crdt_table_lines() -> impl Iterator<Item = String> {
     let types = TYPES.into_iter();
     types.map(|(name, conflict, ..)| format!("table {name} conflict={conflict}"))
 }

@@ -64,7 +64,7 @@ impl CachedAnswers {
     }
 
     /// Evicts and returns the least recently used key, if there are more than `capacity` keys.
-    pub(super) fn evict_above(&mut self, capacity: usize) -> Option<Bytes> {
+    pub(super) fn evict_if_over_capacity(&mut self, capacity: usize) -> Option<Bytes> {
         if self.keys.len() <= capacity {
             return None;
         }

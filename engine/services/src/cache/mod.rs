@@ -17,7 +17,7 @@ use kvorum_base::{Error, Result};
 use kvorum_node::node::contents::shown;
 use kvorum_node::node::{Answer, Edit, Request, RequestKind, client_key};
 
-use crate::{Service, ServiceCall, ServiceInput, ServiceOutput, reply};
+use crate::{Service, ServiceCall, ServiceInput, ServiceOutput, reply_output};
 use entries::CachedAnswers;
 pub use settings::{CacheCounters, CacheSettings, CacheWritePolicy};
 
@@ -56,7 +56,7 @@ impl Service for Cache {
         match input {
             ServiceInput::Client(client, ..) if self.calls.len() >= TICKETS_MAX => {
                 let detail = format!("the cache already has {TICKETS_MAX} requests in flight");
-                out.push(reply(client, Err(Error::Overloaded { detail })));
+                out.push(reply_output(client, Err(Error::Overloaded { detail })));
             }
             ServiceInput::Client(client, call) if call.request.kind.writes() => {
                 self.send(client, call, out);
@@ -75,9 +75,9 @@ impl Service for Cache {
                 }
             }
             ServiceInput::Timer(tag) => match self.timers.remove(&tag) {
-                Some(CacheTimer::Hit(client, answer)) => out.push(reply(client, Ok(answer))),
+                Some(CacheTimer::Hit(client, answer)) => out.push(reply_output(client, Ok(answer))),
                 Some(CacheTimer::Fill(call, answer)) => self.finish(now, call, &Ok(answer), out),
-                Some(CacheTimer::Deadline(call, client)) => self.time_out(call, client, out),
+                Some(CacheTimer::Deadline(call, client)) => self.time_out_call(call, client, out),
                 None => {}
             },
         }
@@ -201,7 +201,7 @@ impl Cache {
         out.push(ServiceOutput::SetTimer(self.last_tag, delay));
     }
 
-    fn time_out(&mut self, tag: u64, client: RequestId, out: &mut Vec<ServiceOutput>) {
+    fn time_out_call(&mut self, tag: u64, client: RequestId, out: &mut Vec<ServiceOutput>) {
         if self
             .calls
             .get_mut(&tag)
@@ -209,7 +209,7 @@ impl Cache {
         {
             let detail =
                 "the read missed the cache, and timed out before the cache was filled".to_owned();
-            out.push(reply(client, Err(Error::Unavailable { detail })));
+            out.push(reply_output(client, Err(Error::Unavailable { detail })));
         }
     }
 
@@ -234,7 +234,9 @@ impl Cache {
         // A retry with an idempotency key is acknowledged even if a later write has replaced its value.
         let writes_through = self.settings.policy == CacheWritePolicy::Through && token.is_none();
         match (kind, result) {
-            (RequestKind::Get, Ok(answer)) => self.fill(now, &call, answer.clone(), out),
+            (RequestKind::Get, Ok(answer)) => {
+                self.fill_from_answer(now, &call, answer.clone(), out)
+            }
             (
                 RequestKind::Put { value, .. }
                 | RequestKind::Cas {
@@ -248,32 +250,32 @@ impl Cache {
                     dot: None,
                     ..answer.clone()
                 };
-                self.fill(now, &call, answer, out);
+                self.fill_from_answer(now, &call, answer, out);
             }
             _ => {}
         }
         out.extend(
             call.clients
                 .iter()
-                .map(|client| reply(*client, result.clone())),
+                .map(|client| reply_output(*client, result.clone())),
         );
     }
 
     /// Tells the cache that the application has written a table-prefixed key.
     pub fn invalidate(&mut self, key: &Bytes, out: &mut Vec<ServiceOutput>) {
-        self.revoke(key, self.settings.invalidate, out);
+        self.revoke_leases(key, self.settings.invalidate, out);
     }
 
     /// Removes a table-prefixed key, or all keys, even if the application's own writes don't invalidate.
     pub fn evict(&mut self, key: Option<&Bytes>, out: &mut Vec<ServiceOutput>) {
         match key {
-            Some(key) => self.revoke(key, true, out),
+            Some(key) => self.revoke_leases(key, true, out),
             None if self.is_down => {}
             None => self.restart(),
         }
     }
 
-    fn revoke(&mut self, key: &Bytes, removes_entry: bool, out: &mut Vec<ServiceOutput>) {
+    fn revoke_leases(&mut self, key: &Bytes, removes_entry: bool, out: &mut Vec<ServiceOutput>) {
         if self.settings.leases {
             let calls = self
                 .calls
@@ -288,7 +290,13 @@ impl Cache {
         }
     }
 
-    fn fill(&mut self, now: Mono, call: &StoreCall, answer: Answer, out: &mut Vec<ServiceOutput>) {
+    fn fill_from_answer(
+        &mut self,
+        now: Mono,
+        call: &StoreCall,
+        answer: Answer,
+        out: &mut Vec<ServiceOutput>,
+    ) {
         let key = &call.request.key;
         if self.is_down {
             return;
@@ -301,7 +309,7 @@ impl Cache {
             .insert(key, answer, self.settings.ttl.map(|ttl| now.after(ttl)));
         self.counters.fills += 1;
         out.push(trace_note("fills", key));
-        if let Some(victim) = self.entries.evict_above(self.settings.capacity) {
+        if let Some(victim) = self.entries.evict_if_over_capacity(self.settings.capacity) {
             self.counters.evictions += 1;
             out.push(trace_note("evicts", &victim));
         }

@@ -16,7 +16,7 @@ use kvorum_node::causal::Token;
 use kvorum_node::node::contents::shown;
 use kvorum_node::node::{Answer, RequestKind, client_key};
 
-use crate::{Service, ServiceCall, ServiceInput, ServiceOutput, reply};
+use crate::{Service, ServiceCall, ServiceInput, ServiceOutput, reply_output};
 use settings::DELAY_MAX;
 pub use settings::{ClientCounters, ClientSettings};
 
@@ -70,9 +70,9 @@ impl Service for RetryingClient {
                 }
             }
             ServiceInput::Timer(tag) => match self.timers.remove(&tag) {
-                Some((id, ClientTimer::Deadline)) => self.time_out(id, tag, out),
+                Some((id, ClientTimer::Deadline)) => self.time_out_attempt(id, tag, out),
                 Some((id, ClientTimer::Retry)) => self.send(id, out),
-                Some((id, ClientTimer::Hedge)) => self.hedge(id, out),
+                Some((id, ClientTimer::Hedge)) => self.send_hedged_read(id, out),
                 None => {}
             },
         }
@@ -170,16 +170,16 @@ impl RetryingClient {
     }
 
     /// Sends a second copy of a read whose first attempt is still in flight.
-    fn hedge(&mut self, id: RequestId, out: &mut Vec<ServiceOutput>) {
+    fn send_hedged_read(&mut self, id: RequestId, out: &mut Vec<ServiceOutput>) {
         let is_slow = self.calls.get(&id).is_some_and(|it| it.retries == 0);
-        if is_slow && self.spend_budget(id, out) {
+        if is_slow && self.try_spend_retry_budget(id, out) {
             self.counters.hedges += 1;
-            self.trace(id, "sends a hedged read", out);
+            self.add_trace_note(id, "sends a hedged read", out);
             self.send(id, out);
         }
     }
 
-    fn time_out(&mut self, id: RequestId, tag: u64, out: &mut Vec<ServiceOutput>) {
+    fn time_out_attempt(&mut self, id: RequestId, tag: u64, out: &mut Vec<ServiceOutput>) {
         let Some(request) = self.calls.get(&id).map(|it| &it.call.request) else {
             return;
         };
@@ -194,7 +194,7 @@ impl RetryingClient {
             false => Error::Unavailable { detail },
         };
         self.counters.timeouts += 1;
-        self.trace(id, "abandons an attempt", out);
+        self.add_trace_note(id, "abandons an attempt", out);
         self.end_attempt(id, tag, Err(error), out);
     }
 
@@ -220,10 +220,10 @@ impl RetryingClient {
                 return;
             }
             pending.retries += 1;
-            if retries < self.settings.retries && self.spend_budget(id, out) {
+            if retries < self.settings.retries && self.try_spend_retry_budget(id, out) {
                 self.counters.retries += 1;
-                let delay = self.backoff(retries);
-                self.trace(id, &format!("waits {} and retries", Pretty(delay)), out);
+                let delay = self.backoff_delay(retries);
+                self.add_trace_note(id, &format!("waits {} and retries", Pretty(delay)), out);
                 return self.set_timer(id, ClientTimer::Retry, delay, out);
             }
         }
@@ -237,10 +237,10 @@ impl RetryingClient {
             },
             _ => error,
         });
-        out.push(reply(id, result));
+        out.push(reply_output(id, result));
     }
 
-    fn backoff(&mut self, earlier_retries: u32) -> Duration {
+    fn backoff_delay(&mut self, earlier_retries: u32) -> Duration {
         let delay = (self.settings.backoff * (1 << earlier_retries)).min(DELAY_MAX);
         match self.settings.jitter {
             true => Duration::from_nanos(self.rng.between(0, nanos(delay))),
@@ -249,7 +249,7 @@ impl RetryingClient {
     }
 
     /// Returns whether the budget allows one more attempt, and charges for it if so.
-    fn spend_budget(&mut self, id: RequestId, out: &mut Vec<ServiceOutput>) -> bool {
+    fn try_spend_retry_budget(&mut self, id: RequestId, out: &mut Vec<ServiceOutput>) -> bool {
         if self.settings.budget.is_none() {
             return true;
         }
@@ -257,12 +257,12 @@ impl RetryingClient {
         self.credits = left.unwrap_or(self.credits);
         if left.is_none() {
             self.counters.throttled += 1;
-            self.trace(id, "has used up the retry budget", out);
+            self.add_trace_note(id, "has used up the retry budget", out);
         }
         left.is_some()
     }
 
-    fn trace(&self, id: RequestId, event: &str, out: &mut Vec<ServiceOutput>) {
+    fn add_trace_note(&self, id: RequestId, event: &str, out: &mut Vec<ServiceOutput>) {
         if let Some(pending) = self.calls.get(&id) {
             let key = shown(client_key(&pending.call.request.key));
             out.push(ServiceOutput::Note(format!("client of {key}: {event}")));

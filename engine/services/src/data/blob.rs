@@ -16,7 +16,7 @@ use kvorum_node::node::contents::shown;
 
 use super::migration::connect_to_current;
 use super::runtime::Io;
-use super::store::{ATTEMPTS_MAX, records_in};
+use super::store::{ATTEMPTS_MAX, query_for_folder};
 
 const CHUNKS: &str = "chunk/";
 /// The upload id of the naive design, in which every upload overwrites the same chunks.
@@ -55,7 +55,7 @@ fn manifest_name(key: &[u8]) -> Vec<u8> {
 /// Returns a key's manifest and its version.
 async fn load(io: &Io, key: &[u8]) -> Result<(Manifest, u64)> {
     let answer = io
-        .retry(io.get_record(&manifest_name(key)), ATTEMPTS_MAX)
+        .send_with_retries(io.get_record(&manifest_name(key)), ATTEMPTS_MAX)
         .await?;
     let Some(mut input) = answer.values.first().map(|it| Reader::new(it)) else {
         return Ok(Default::default());
@@ -69,7 +69,7 @@ async fn load(io: &Io, key: &[u8]) -> Result<(Manifest, u64)> {
 }
 
 /// Changes a manifest with a compare-and-set, and returns the result.
-async fn update(
+async fn update_manifest(
     io: &Io,
     key: &[u8],
     change: &(dyn Fn(Manifest) -> Result<Manifest> + Sync),
@@ -85,7 +85,7 @@ async fn update(
             .into_iter()
             .for_each(|it| put_varint(&mut out, it));
         match io
-            .retry(
+            .send_with_retries(
                 io.write_record(&manifest_name(key), Some(version), Edit::Put(out.into())),
                 1,
             )
@@ -97,7 +97,7 @@ async fn update(
     }
 }
 
-async fn publish(io: &Io, key: &[u8], upload: u64, chunks: u64) -> Result<()> {
+async fn publish_manifest(io: &Io, key: &[u8], upload: u64, chunks: u64) -> Result<()> {
     let change = |old: Manifest| match upload > old.fence || upload == IN_PLACE {
         true => Ok(Manifest {
             upload,
@@ -110,8 +110,8 @@ async fn publish(io: &Io, key: &[u8], upload: u64, chunks: u64) -> Result<()> {
                     .to_owned(),
         }),
     };
-    update(io, key, &change).await?;
-    io.note(format!("blob: writes the manifest of {}", shown(key)));
+    update_manifest(io, key, &change).await?;
+    io.add_trace_note(format!("blob: writes the manifest of {}", shown(key)));
     Ok(())
 }
 
@@ -122,7 +122,7 @@ pub(super) async fn put(
     crash_after: Option<usize>,
 ) -> Result<()> {
     let (settings, upload) = {
-        let mut status = io.status();
+        let mut status = io.service_status();
         status.last_upload = (status.last_upload.max(IN_PLACE) + 1).max(io.now().0 / 1_000);
         (
             status.blobs,
@@ -135,7 +135,7 @@ pub(super) async fn put(
     };
     let count = value.len().div_ceil(settings.chunk_bytes) as u64;
     if settings.manifest_first {
-        publish(io, key, upload, count).await?;
+        publish_manifest(io, key, upload, count).await?;
     }
     for (number, chunk) in (1..)
         .zip(value.chunks(settings.chunk_bytes))
@@ -146,7 +146,7 @@ pub(super) async fn put(
             None,
             Edit::Put(value.slice_ref(chunk)),
         );
-        if let Err(error) = io.retry(write, ATTEMPTS_MAX).await {
+        if let Err(error) = io.send_with_retries(write, ATTEMPTS_MAX).await {
             let detail = format!(
                 "chunk {number} of {count} failed with '{}'; upload the value again",
                 error.code().name()
@@ -157,18 +157,18 @@ pub(super) async fn put(
                 Error::Unavailable { detail }
             });
         }
-        io.note(format!(
+        io.add_trace_note(format!(
             "blob: writes chunk {number} of {count} of {}",
             shown(key)
         ));
     }
     if let Some(written) = crash_after {
         let detail = format!("the uploader crashed after {written} of {count} chunks");
-        io.note(format!("blob: {detail}"));
+        io.add_trace_note(format!("blob: {detail}"));
         return Err(Error::Ambiguous { detail });
     }
     if !settings.manifest_first {
-        publish(io, key, upload, count).await?;
+        publish_manifest(io, key, upload, count).await?;
     }
     Ok(())
 }
@@ -178,7 +178,9 @@ pub(super) async fn get(io: &Io, key: &[u8]) -> Result<Option<Bytes>> {
     while manifest.upload != 0 {
         let reads = (1..=manifest.chunks)
             .map(|number| io.get_record(&chunk_name(key, manifest.upload, number)));
-        let answers = io.retry_all(reads.collect(), ATTEMPTS_MAX).await?;
+        let answers = io
+            .send_all_with_retries(reads.collect(), ATTEMPTS_MAX)
+            .await?;
         let chunks: Vec<Bytes> = answers.into_iter().flat_map(|it| it.values).collect();
         if chunks.len() as u64 == manifest.chunks {
             return Ok(Some(chunks.concat().into()));
@@ -199,7 +201,7 @@ pub(super) async fn get(io: &Io, key: &[u8]) -> Result<Option<Bytes>> {
 
 /// Empties the manifest. The record stays, because it holds the fence.
 pub(super) async fn delete(io: &Io, key: &[u8]) -> Result<()> {
-    update(io, key, &|old| {
+    update_manifest(io, key, &|old| {
         Ok(Manifest {
             upload: 0,
             chunks: 0,
@@ -211,10 +213,10 @@ pub(super) async fn delete(io: &Io, key: &[u8]) -> Result<()> {
 }
 
 /// Deletes the chunks that no manifest lists and whose upload is older than the grace period. Returns their number.
-pub(super) async fn collect(io: &Io) -> Result<u64> {
-    let (now, grace) = (io.now(), io.status().blobs.grace);
+pub(super) async fn delete_orphaned_chunks(io: &Io) -> Result<u64> {
+    let (now, grace) = (io.now(), io.service_status().blobs.grace);
     let pages = connect_to_current(io)
-        .gather(records_in(CHUNKS), ATTEMPTS_MAX)
+        .query_all_partitions(query_for_folder(CHUNKS), ATTEMPTS_MAX)
         .await?;
     let mut names: Vec<Bytes> = pages
         .into_iter()
@@ -238,7 +240,7 @@ pub(super) async fn collect(io: &Io) -> Result<u64> {
                     ..old
                 }),
             };
-        let manifest = update(io, key, &fence).await?;
+        let manifest = update_manifest(io, key, &fence).await?;
         let mut deletes = Vec::new();
         for (.., number) in of_upload {
             if manifest.upload != upload || *number > manifest.chunks {
@@ -249,9 +251,9 @@ pub(super) async fn collect(io: &Io) -> Result<u64> {
                 ));
             }
         }
-        deleted += io.retry_all(deletes, ATTEMPTS_MAX).await?.len() as u64;
+        deleted += io.send_all_with_retries(deletes, ATTEMPTS_MAX).await?.len() as u64;
     }
-    io.status().collected_chunks += deleted;
-    io.note(format!("blob: collects {deleted} orphaned chunks"));
+    io.service_status().collected_chunks += deleted;
+    io.add_trace_note(format!("blob: collects {deleted} orphaned chunks"));
     Ok(deleted)
 }

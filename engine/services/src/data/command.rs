@@ -8,7 +8,7 @@ use kvorum_base::limits::{
     BLOB_BYTES_MAX, KEY_BYTES_MAX, REGISTER_CONDITIONS_MAX, RUN_SECONDS_MAX, SCRIPT_LINE_BYTES_MAX,
     SERVICE_NAME_BYTES_MAX, TRANSACTION_BYTES_MAX, TRANSACTION_KEYS_MAX, VALUE_BYTES_MAX,
 };
-use kvorum_base::text::script_word;
+use kvorum_base::text::format_script_word;
 use kvorum_base::time::ExactMicros;
 use kvorum_base::{Error, NodeId, Result};
 use kvorum_node::node::{Answer, Condition, Edit};
@@ -235,7 +235,7 @@ fn check_keys(keys: &[&Bytes]) -> Result<()> {
         if keys[..index].contains(key) {
             return Err(Error::invalid(format!(
                 "a transaction can use the key {} only once; combine its items",
-                script_word(key)
+                format_script_word(key)
             )));
         }
     }
@@ -316,11 +316,11 @@ impl ServiceCommand {
 }
 
 /// Formats ` name=value`, or nothing if there is no value.
-fn setting(name: &str, value: Option<impl fmt::Display>) -> String {
+fn format_optional_setting(name: &str, value: Option<impl fmt::Display>) -> String {
     value.map_or_else(String::new, |value| format!(" {name}={value}"))
 }
 
-fn name_in<T: PartialEq>(choices: &[(&'static str, T)], choice: &T) -> &'static str {
+fn choice_name<T: PartialEq>(choices: &[(&'static str, T)], choice: &T) -> &'static str {
     choices
         .iter()
         .find(|(_, it)| it == choice)
@@ -330,9 +330,9 @@ fn name_in<T: PartialEq>(choices: &[(&'static str, T)], choice: &T) -> &'static 
 /// Formats the item in script syntax.
 impl fmt::Display for TransactionItem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let key = script_word(&self.key);
+        let key = format_script_word(&self.key);
         match &self.edit {
-            Some(Edit::Put(value)) => write!(f, "put {key} {}", script_word(value))?,
+            Some(Edit::Put(value)) => write!(f, "put {key} {}", format_script_word(value))?,
             Some(Edit::Delete) => write!(f, "delete {key}")?,
             Some(Edit::Add(by)) => write!(f, "incr {key} {by}")?,
             None => write!(f, "check {key}")?,
@@ -349,12 +349,13 @@ impl fmt::Display for TransactionItem {
                 Condition::Value(value) => conditions.push([b"value:", &value[..]].concat()),
             }
         }
-        let conditions = (!conditions.is_empty()).then(|| script_word(&conditions.join(&b',')));
+        let conditions =
+            (!conditions.is_empty()).then(|| format_script_word(&conditions.join(&b',')));
         write!(
             f,
             "{}{}",
-            setting("if", conditions),
-            setting("min", self.minimum)
+            format_optional_setting("if", conditions),
+            format_optional_setting("min", self.minimum)
         )
     }
 }
@@ -362,8 +363,9 @@ impl fmt::Display for TransactionItem {
 /// Formats the command in script syntax.
 impl fmt::Display for ServiceCommand {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let word = |name: &str| script_word(name.as_bytes());
-        let span = |name, span: Option<Duration>| setting(name, span.map(ExactMicros));
+        let word = |name: &str| format_script_word(name.as_bytes());
+        let span =
+            |name, span: Option<Duration>| format_optional_setting(name, span.map(ExactMicros));
         match self {
             Self::Transact {
                 items,
@@ -375,12 +377,12 @@ impl fmt::Display for ServiceCommand {
                     f,
                     "transact {}{}{}",
                     items.join(", "),
-                    setting("token", *token),
+                    format_optional_setting("token", *token),
                     span("timeout", *timeout)
                 )
             }
             Self::TransactRead(keys, timeout) => {
-                let keys: Vec<String> = keys.iter().map(|key| script_word(key)).collect();
+                let keys: Vec<String> = keys.iter().map(|key| format_script_word(key)).collect();
                 write!(
                     f,
                     "transact get {}{}",
@@ -399,7 +401,7 @@ impl fmt::Display for ServiceCommand {
             Self::KillCoordinatorAfter(point) => write!(
                 f,
                 "coordinator kill after={}",
-                name_in(CrashPoint::NAMED, point)
+                choice_name(CrashPoint::NAMED, point)
             ),
             Self::ConfigureStream(retention) => {
                 write!(f, "stream retention={}", ExactMicros(*retention))
@@ -414,14 +416,21 @@ impl fmt::Display for ServiceCommand {
                 )
             }
             Self::CreateIndex(name, it) => {
-                let field = (!it.field.is_empty()).then(|| script_word(&it.field));
-                write!(f, "index create {}{}", word(name), setting("field", field))?;
+                let field = (!it.field.is_empty()).then(|| format_script_word(&it.field));
+                write!(
+                    f,
+                    "index create {}{}",
+                    word(name),
+                    format_optional_setting("field", field)
+                )?;
                 match it.is_local {
                     true => f.write_str(" scope=local"),
                     false => write!(f, " poll={} rate={}", ExactMicros(it.poll), it.rate),
                 }
             }
-            Self::Query(name, value) => write!(f, "query {} {}", word(name), script_word(value)),
+            Self::Query(name, value) => {
+                write!(f, "query {} {}", word(name), format_script_word(value))
+            }
             Self::ConfigureBlobs(it) => {
                 let order = if it.manifest_first { "first" } else { "last" };
                 write!(
@@ -439,17 +448,17 @@ impl fmt::Display for ServiceCommand {
                 // An escaped byte takes up to four characters, and a script's line has a limit.
                 let value = match value.len() {
                     bytes if bytes > SCRIPT_LINE_BYTES_MAX / 5 => format!("size={bytes}"),
-                    _ => script_word(value),
+                    _ => format_script_word(value),
                 };
                 write!(
                     f,
                     "blob put {} {value}{}",
-                    script_word(key),
-                    setting("crash", *crash_after)
+                    format_script_word(key),
+                    format_optional_setting("crash", *crash_after)
                 )
             }
-            Self::GetBlob(key) => write!(f, "blob get {}", script_word(key)),
-            Self::DeleteBlob(key) => write!(f, "blob delete {}", script_word(key)),
+            Self::GetBlob(key) => write!(f, "blob get {}", format_script_word(key)),
+            Self::DeleteBlob(key) => write!(f, "blob delete {}", format_script_word(key)),
             Self::CollectChunks => f.write_str("blob collect"),
             Self::StartMigration(MigrationSettings {
                 nodes,
@@ -457,7 +466,7 @@ impl fmt::Display for ServiceCommand {
                 method,
                 rate,
             }) => {
-                let method = name_in(MigrationMethod::NAMED, method);
+                let method = choice_name(MigrationMethod::NAMED, method);
                 write!(
                     f,
                     "migration start nodes={nodes} partitions={partitions} method={method} rate={rate}"

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use kvorum_base::{Error, Result};
 use kvorum_node::node::contents::shown;
 use kvorum_node::node::service_call::{
-    KeyChange, ServiceQuery, ServiceWrite, index_list, indexed_part,
+    KeyChange, ServiceQuery, ServiceWrite, extract_indexed_field, index_list_name,
 };
 use kvorum_node::node::{PartitionId, full_key};
 
@@ -16,11 +16,11 @@ use super::runtime::Io;
 use super::store::{ATTEMPTS_MAX, PartitionPage, UNTIL_DONE};
 use super::{IndexSettings, ServiceReply, stream};
 
-pub(super) async fn create(io: &Io, name: &str, settings: &IndexSettings) -> Result<()> {
+pub(super) async fn create_index(io: &Io, name: &str, settings: &IndexSettings) -> Result<()> {
     if !settings.is_local {
-        return stream::subscribe(io, name).await;
+        return stream::subscribe_to_changes(io, name).await;
     }
-    io.broadcast(
+    io.broadcast_to_partitions(
         ServiceWrite::EnableLocalIndex(settings.field.clone()),
         UNTIL_DONE,
     )
@@ -31,15 +31,19 @@ pub(super) async fn create(io: &Io, name: &str, settings: &IndexSettings) -> Res
 
 /// Returns the list of a global index for one value, and its place in the hash space. A rebuilt index has a new
 /// generation, so that it doesn't inherit the entries whose removal it missed.
-fn locate(io: &Io, (name, generation): (&str, u64), term: &[u8]) -> (Bytes, PartitionId) {
-    let list = index_list(format!("{name}/{generation}").as_bytes(), term);
+fn locate_index_list(
+    io: &Io,
+    (name, generation): (&str, u64),
+    term: &[u8],
+) -> (Bytes, PartitionId) {
+    let list = index_list_name(format!("{name}/{generation}").as_bytes(), term);
     let point = PartitionId::of_key(&full_key(0, &list), io.store.partitions);
     (list, point)
 }
 
 /// Moves each key from its old value's list to its new value's list. Each write carries the key's revision, so the
 /// writes may be repeated and may arrive in any order.
-pub(super) async fn apply(
+pub(super) async fn apply_changes_to_index(
     io: &Io,
     index: (&str, u64),
     settings: &IndexSettings,
@@ -47,13 +51,13 @@ pub(super) async fn apply(
 ) -> Result<()> {
     let mut writes = Vec::new();
     for change in changes {
-        let [old, new] =
-            [change.old_value(), change.new_value()].map(|it| indexed_part(it?, &settings.field));
+        let [old, new] = [change.old_value(), change.new_value()]
+            .map(|it| extract_indexed_field(it?, &settings.field));
         for (term, is_live) in [(old.filter(|_| old != new), false), (new, true)] {
             let Some(term) = term else { continue };
-            let ((list, point), key) = (locate(io, index, term), change.key.clone());
+            let ((list, point), key) = (locate_index_list(io, index, term), change.key.clone());
             let verb = if is_live { "adds" } else { "removes" };
-            io.note(format!(
+            io.add_trace_note(format!(
                 "index {}: {verb} {} under {}",
                 index.0,
                 shown(&key),
@@ -65,13 +69,13 @@ pub(super) async fn apply(
                 revision: change.revision(),
                 is_live,
             };
-            writes.push(io.call_partition(point, &entry));
+            writes.push(io.partition_call_request(point, &entry));
         }
     }
-    io.retry_all(writes, UNTIL_DONE).await.map(drop)
+    io.send_all_with_retries(writes, UNTIL_DONE).await.map(drop)
 }
 
-pub(super) async fn query(
+pub(super) async fn query_index(
     io: &Io,
     name: &str,
     settings: &IndexSettings,
@@ -87,18 +91,18 @@ pub(super) async fn query(
     let mut pages = Vec::new();
     if settings.is_local {
         pages = io
-            .gather(
-                ServiceQuery::LocalIndex(index_list(&settings.field, term)),
+            .query_all_partitions(
+                ServiceQuery::LocalIndex(index_list_name(&settings.field, term)),
                 ATTEMPTS_MAX,
             )
             .await?;
     } else {
-        let (list, point) = locate(io, (name, generation), term);
+        let (list, point) = locate_index_list(io, (name, generation), term);
         let (query, mut next) = (ServiceQuery::GlobalIndex(list), Some(Bytes::new()));
         while let Some(from) = next {
             let page = PartitionPage::decode(
                 point,
-                io.retry(io.query(&query, point, &from), ATTEMPTS_MAX)
+                io.send_with_retries(io.query_request(&query, point, &from), ATTEMPTS_MAX)
                     .await?,
             )?;
             next = page.next.clone();

@@ -30,7 +30,7 @@ fn connect_to_target(io: &Io, settings: &MigrationSettings) -> Io {
 
 /// Returns a connection to the cluster that has the data now, for reads that address its partitions.
 pub(super) fn connect_to_current(io: &Io) -> Io {
-    let status = io.status();
+    let status = io.service_status();
     match status.workers.get(MIGRATION_WORKER).map(|it| &it.kind) {
         Some(WorkerKind::Migration(settings)) if status.cutover_took.is_some() => {
             connect_to_target(io, settings)
@@ -40,18 +40,23 @@ pub(super) fn connect_to_current(io: &Io) -> Io {
 }
 
 /// Builds a write that keeps the key's version and deadline, so that clients' conditions still work after the cutover.
-fn import(target: &Io, table: TableId, change: &KeyChange, conditions: &[Condition]) -> Request {
+fn build_import_request(
+    target: &Io,
+    table: TableId,
+    change: &KeyChange,
+    conditions: &[Condition],
+) -> Request {
     let call = ServiceWrite::Import(
         table,
         change.revision(),
         change.new.as_ref().and_then(|it| it.deadline),
     );
     let edit = change.new_value().cloned().map_or(Edit::Delete, Edit::Put);
-    target.call_key(&change.key, &call, conditions, edit)
+    target.key_call_request(&change.key, &call, conditions, edit)
 }
 
 /// Applies rows of the backfill, or records of the stream, to the new cluster.
-pub(super) async fn copy(
+pub(super) async fn copy_changes_to_target(
     io: &Io,
     settings: &MigrationSettings,
     changes: &[KeyChange],
@@ -60,22 +65,30 @@ pub(super) async fn copy(
     // A dual write has no revision to compare with, so the backfill can only leave existing keys alone.
     let condition = (settings.method == MigrationMethod::DualWrites).then_some(Condition::Absent);
     for change in changes {
-        io.note(format!("migration: copies {}", shown(&change.key)));
-        imports.push(import(&target, 0, change, condition.as_slice()));
+        io.add_trace_note(format!("migration: copies {}", shown(&change.key)));
+        imports.push(build_import_request(
+            &target,
+            0,
+            change,
+            condition.as_slice(),
+        ));
     }
-    target.retry_all(imports, UNTIL_DONE).await.map(drop)
+    target
+        .send_all_with_retries(imports, UNTIL_DONE)
+        .await
+        .map(drop)
 }
 
 /// Sends the second half of a dual write. The application ignores its result.
-pub(super) fn mirror(io: &Io, settings: &MigrationSettings, request: Request) {
+pub(super) fn mirror_write_to_target(io: &Io, settings: &MigrationSettings, request: Request) {
     connect_to_target(io, settings).spawn(Process::Client, |target| async move {
         let key = shown(&request.key[1..]);
-        let outcome = if target.retry(request, 1).await.is_ok() {
+        let outcome = if target.send_with_retries(request, 1).await.is_ok() {
             "accepts"
         } else {
             "misses"
         };
-        target.note(format!(
+        target.add_trace_note(format!(
             "migration: the new cluster {outcome} the dual write of {key}"
         ));
         Ok(())
@@ -83,11 +96,15 @@ pub(super) fn mirror(io: &Io, settings: &MigrationSettings, request: Request) {
 }
 
 /// Returns the rows of a table that differ, as the old cluster and the new one have them.
-async fn compare(io: &Io, target: &Io, table: TableId) -> Result<Vec<[Option<KeyChange>; 2]>> {
+async fn find_differing_rows(
+    io: &Io,
+    target: &Io,
+    table: TableId,
+) -> Result<Vec<[Option<KeyChange>; 2]>> {
     let mut rows: BTreeMap<Bytes, [Option<KeyChange>; 2]> = BTreeMap::new();
     for (side, cluster) in [io, target].into_iter().enumerate() {
         let pages = cluster
-            .gather(ServiceQuery::Rows(vec![table].into()), ATTEMPTS_MAX)
+            .query_all_partitions(ServiceQuery::Rows(vec![table].into()), ATTEMPTS_MAX)
             .await?;
         for (key, state) in pages.into_iter().flat_map(|page| page.rows) {
             rows.entry(key).or_default()[side] = Some(KeyChange::from_row(key.clone(), &state)?);
@@ -97,8 +114,11 @@ async fn compare(io: &Io, target: &Io, table: TableId) -> Result<Vec<[Option<Key
 }
 
 /// Returns the keys whose values differ between the clusters. A change that is still on its way counts as a difference.
-pub(super) async fn verify(io: &Io, settings: &MigrationSettings) -> Result<Vec<Bytes>> {
-    let mut rows = compare(io, &connect_to_target(io, settings), 0).await?;
+pub(super) async fn find_mismatched_keys(
+    io: &Io,
+    settings: &MigrationSettings,
+) -> Result<Vec<Bytes>> {
+    let mut rows = find_differing_rows(io, &connect_to_target(io, settings), 0).await?;
     rows.retain(|[old, new]| {
         old.as_ref().map(KeyChange::new_value) != new.as_ref().map(KeyChange::new_value)
     });
@@ -109,33 +129,39 @@ pub(super) async fn verify(io: &Io, settings: &MigrationSettings) -> Result<Vec<
 }
 
 /// Makes the new cluster's copy of a fenced table equal to the old one's.
-async fn reconcile(io: &Io, target: &Io, table: TableId) -> Result<()> {
-    let rows = compare(io, target, table).await?.into_iter();
+async fn reconcile_table(io: &Io, target: &Io, table: TableId) -> Result<()> {
+    let rows = find_differing_rows(io, target, table).await?.into_iter();
     let changes = rows.filter_map(|[old, new]| {
         old.or(new.map(|extra| KeyChange::new(extra.key, extra.new, None)))
     });
     let imports = changes
-        .map(|change| import(target, table, &change, &[]))
+        .map(|change| build_import_request(target, table, &change, &[]))
         .collect();
-    target.retry_all(imports, ATTEMPTS_MAX).await.map(drop)
+    target
+        .send_all_with_retries(imports, ATTEMPTS_MAX)
+        .await
+        .map(drop)
 }
 
 /// Copies what the stream doesn't carry: the services' own records, the idempotency keys and the versions of removed keys.
 async fn copy_remaining_state(io: &Io, target: &Io) -> Result<()> {
-    reconcile(io, target, SERVICE_DATA).await?;
+    reconcile_table(io, target, SERVICE_DATA).await?;
     let (mut imports, mut removed_version) = (Vec::new(), 0);
-    for page in io.gather(ServiceQuery::Retries, ATTEMPTS_MAX).await? {
+    for page in io
+        .query_all_partitions(ServiceQuery::Retries, ATTEMPTS_MAX)
+        .await?
+    {
         removed_version = removed_version.max(page.status.removed_version);
         for (name, outcome) in page.rows {
             if let Some((key, token)) = name.split_last_chunk() {
                 let call = ServiceWrite::ImportRetry(u64::from_be_bytes(*token));
-                imports.push(target.call_key(key, &call, &[], Edit::Put(outcome)));
+                imports.push(target.key_call_request(key, &call, &[], Edit::Put(outcome)));
             }
         }
     }
-    target.retry_all(imports, ATTEMPTS_MAX).await?;
+    target.send_all_with_retries(imports, ATTEMPTS_MAX).await?;
     target
-        .broadcast(ServiceWrite::RaiseVersions(removed_version), ATTEMPTS_MAX)
+        .broadcast_to_partitions(ServiceWrite::RaiseVersions(removed_version), ATTEMPTS_MAX)
         .await
 }
 
@@ -146,24 +172,28 @@ pub(super) async fn cut_over(
     timeout: Duration,
 ) -> Result<()> {
     let started = io.now();
-    io.status().fence += 1;
-    let fence = io.status().fence;
+    io.service_status().fence += 1;
+    let fence = io.service_status().fence;
     let Err(error) = prepare_cutover(io, settings, fence, started.after(timeout)).await else {
         let blocked = io.now().since(started);
-        io.status().cutover_took = Some(blocked);
-        io.crash(Process::Worker(MIGRATION_WORKER.to_owned()));
-        io.note(format!(
+        io.service_status().cutover_took = Some(blocked);
+        io.crash_process(Process::Worker(MIGRATION_WORKER.to_owned()));
+        io.add_trace_note(format!(
             "migration: sends clients to the new cluster, after blocking writes for {}",
             Pretty(blocked)
         ));
         return Ok(());
     };
-    io.note("migration: cancels the cutover, and allows writes again".to_owned());
-    io.status().fence = fence + 2;
+    io.add_trace_note("migration: cancels the cutover, and allows writes again".to_owned());
+    io.service_status().fence = fence + 2;
     let unfence = ServiceWrite::Fence(fence + 2);
-    if io.broadcast(unfence.clone(), 1).await.is_err() {
+    if io
+        .broadcast_to_partitions(unfence.clone(), 1)
+        .await
+        .is_err()
+    {
         io.spawn(Process::Client, |io| async move {
-            io.broadcast(unfence, UNTIL_DONE).await
+            io.broadcast_to_partitions(unfence, UNTIL_DONE).await
         });
     }
     Err(match error {
@@ -195,19 +225,19 @@ async fn prepare_cutover(
     if !io.with_worker(MIGRATION_WORKER, |it| it.is_backfilled) {
         return Err(cutover_error("the backfill hasn't finished"));
     }
-    io.note("migration: blocks writes to the old cluster".to_owned());
+    io.add_trace_note("migration: blocks writes to the old cluster".to_owned());
     let raise_fence = |number| {
         let number = if io.has_bug(Mutant::CutoverWithoutFence) {
             0
         } else {
             number
         };
-        io.broadcast(ServiceWrite::Fence(number), ATTEMPTS_MAX)
+        io.broadcast_to_partitions(ServiceWrite::Fence(number), ATTEMPTS_MAX)
     };
     raise_fence(fence).await?;
     // A prepared transaction may still commit, in spite of the fence.
     while io
-        .gather(ServiceQuery::Locks, ATTEMPTS_MAX)
+        .query_all_partitions(ServiceQuery::Locks, ATTEMPTS_MAX)
         .await?
         .iter()
         .any(|page| !page.rows.is_empty())
@@ -220,10 +250,10 @@ async fn prepare_cutover(
     }
     let target = connect_to_target(io, settings);
     if io.with_worker(MIGRATION_WORKER, |it| it.gaps) > 0 {
-        io.note("migration: copies the changes that the stream no longer had".to_owned());
-        reconcile(io, &target, 0).await?;
+        io.add_trace_note("migration: copies the changes that the stream no longer had".to_owned());
+        reconcile_table(io, &target, 0).await?;
     }
-    let differing = verify(io, settings).await?;
+    let differing = find_mismatched_keys(io, settings).await?;
     if let Some(key) = differing.first() {
         let detail = format!(
             "clients stay on the old cluster, because the new one differs on {}; 'migration verify' lists all such keys",
@@ -233,7 +263,7 @@ async fn prepare_cutover(
     }
     if !follows_stream {
         // Dual writes can leave equal values with different versions.
-        reconcile(io, &target, 0).await?;
+        reconcile_table(io, &target, 0).await?;
     }
     raise_fence(fence + 1).await?;
     copy_remaining_state(io, &target).await

@@ -60,11 +60,11 @@ pub enum ClusterRole {
 #[derive(Debug)]
 #[non_exhaustive]
 pub enum ServiceEffect {
-    /// Sends a request, whose result goes to [`DataServices::deliver`] with this tag.
+    /// Sends a request, whose result goes to [`DataServices::deliver_result`] with this tag.
     Send(u64, ClusterRole, Box<Request>),
-    /// Calls [`DataServices::deliver`] with this tag after a delay.
+    /// Calls [`DataServices::deliver_result`] with this tag after a delay.
     SetTimer(u64, Duration),
-    /// Calls [`DataServices::time_out`] for a command after a delay.
+    /// Calls [`DataServices::time_out_command`] for a command after a delay.
     SetDeadline(RequestId, Duration),
     /// Answers a command.
     Reply(RequestId, Result<ServiceReply>),
@@ -102,7 +102,7 @@ impl DataServices {
 
     /// Returns the services' settings and progress. Drop the result before the next call.
     pub fn status(&self) -> impl core::ops::Deref<Target = ServiceStatus> {
-        self.0.io.status()
+        self.0.io.service_status()
     }
 
     /// Starts a command, which gets exactly one [`ServiceEffect::Reply`]. The driver itself creates a migration's new
@@ -128,39 +128,44 @@ impl DataServices {
         }
         self.0.set_time(now);
         let io = &self.0.io;
-        let (process, timeout) = admit(io, &command)?;
+        let (process, timeout) = admit_command(io, &command)?;
         let may_write = !matches!(command, ServiceCommand::TransactRead(..));
         io.open(id, process.clone(), may_write, timeout);
         io.spawn(process, |io| async move {
-            io.reply(id, run(&io, id, command).await);
+            io.reply(id, run_command(&io, id, command).await);
             Ok(())
         });
         Ok(self.0.take_effects())
     }
 
     /// Delivers the result of a request, or any result for a timer.
-    pub fn deliver(&mut self, now: Mono, tag: u64, result: Result<Answer>) -> Vec<ServiceEffect> {
+    pub fn deliver_result(
+        &mut self,
+        now: Mono,
+        tag: u64,
+        result: Result<Answer>,
+    ) -> Vec<ServiceEffect> {
         self.0.set_time(now);
-        self.0.deliver(tag, result);
+        self.0.deliver_result(tag, result);
         self.0.take_effects()
     }
 
     /// Fails a command that has reached its deadline, unless it has been answered.
-    pub fn time_out(&mut self, id: RequestId) -> Vec<ServiceEffect> {
+    pub fn time_out_command(&mut self, id: RequestId) -> Vec<ServiceEffect> {
         self.0
             .io
-            .abandon(id, "some partitions did not answer in time");
+            .abandon_command(id, "some partitions did not answer in time");
         self.0.take_effects()
     }
 
     /// Repeats a client's write in the new cluster, if a migration with dual writes is in progress.
-    pub fn mirror(&mut self, now: Mono, request: &Request) -> Vec<ServiceEffect> {
+    pub fn mirror_write_to_target(&mut self, now: Mono, request: &Request) -> Vec<ServiceEffect> {
         self.0.set_time(now);
         if let Ok(settings) = find_migration(&self.0.io)
             && settings.method == MigrationMethod::DualWrites
             && fenced_tables(self.status().fence).is_empty()
         {
-            migration::mirror(&self.0.io, &settings, request.clone());
+            migration::mirror_write_to_target(&self.0.io, &settings, request.clone());
         }
         self.0.take_effects()
     }
@@ -168,7 +173,7 @@ impl DataServices {
 
 /// Checks a command against the services' state. Returns the process that runs it and, if its task can retry forever,
 /// how long the client waits.
-fn admit(io: &Io, command: &ServiceCommand) -> Result<(Process, Option<Duration>)> {
+fn admit_command(io: &Io, command: &ServiceCommand) -> Result<(Process, Option<Duration>)> {
     match command {
         ServiceCommand::Transact { .. }
             if find_migration(io).is_ok_and(|it| it.method == MigrationMethod::DualWrites) =>
@@ -178,7 +183,7 @@ fn admit(io: &Io, command: &ServiceCommand) -> Result<(Process, Option<Duration>
             ));
         }
         ServiceCommand::Transact { timeout, .. } | ServiceCommand::TransactRead(_, timeout) => {
-            if io.status().coordinator.is_down {
+            if io.service_status().coordinator.is_down {
                 let detail =
                     "the transaction coordinator is down, and no standby has taken over; try again, or restart it"
                         .to_owned();
@@ -186,7 +191,7 @@ fn admit(io: &Io, command: &ServiceCommand) -> Result<(Process, Option<Duration>
             }
             return Ok((Process::Coordinator, timeout.or(Some(TIMEOUT_DEFAULT))));
         }
-        ServiceCommand::ConfigureStream(retention) => io.status().retention = *retention,
+        ServiceCommand::ConfigureStream(retention) => io.service_status().retention = *retention,
         ServiceCommand::CreateConsumer(name, it) => {
             add_worker(io, name, WorkerKind::Consumer(*it))?
         }
@@ -206,7 +211,7 @@ fn check_state(io: &Io, command: &ServiceCommand) -> Result<()> {
         ServiceCommand::Query(name, _) => find_index(io, name).map(drop),
         ServiceCommand::PutBlob {
             value, crash_after, ..
-        } => match value.len().div_ceil(io.status().blobs.chunk_bytes) {
+        } => match value.len().div_ceil(io.service_status().blobs.chunk_bytes) {
             chunks if chunks > BLOB_CHUNKS_MAX => Err(Error::invalid(format!(
                 "the value needs {chunks} chunks, and the limit is {BLOB_CHUNKS_MAX}; use larger chunks"
             ))),
@@ -217,7 +222,7 @@ fn check_state(io: &Io, command: &ServiceCommand) -> Result<()> {
         },
         ServiceCommand::VerifyMigration => find_migration(io).map(drop),
         ServiceCommand::CutOver(_) => {
-            find_migration(io).and_then(|_| match fenced_tables(io.status().fence) {
+            find_migration(io).and_then(|_| match fenced_tables(io.service_status().fence) {
                 [] => Ok(()),
                 _ => Err(Error::invalid(
                     "a cutover is already in progress; wait for it",
@@ -229,7 +234,7 @@ fn check_state(io: &Io, command: &ServiceCommand) -> Result<()> {
                 "a local index has no worker, because each partition maintains its own part",
             )),
             ServiceProcess::Consumer(name) => {
-                match io.status().workers.get(name).map(|it| &it.kind) {
+                match io.service_status().workers.get(name).map(|it| &it.kind) {
                     Some(WorkerKind::Consumer(_)) => Ok(()),
                     _ => Err(missing_error("consumer", name)),
                 }
@@ -241,27 +246,31 @@ fn check_state(io: &Io, command: &ServiceCommand) -> Result<()> {
     }
 }
 
-async fn run(io: &Io, id: RequestId, command: ServiceCommand) -> Result<ServiceReply> {
+async fn run_command(io: &Io, id: RequestId, command: ServiceCommand) -> Result<ServiceReply> {
     match &command {
         ServiceCommand::Transact { items, token, .. } => {
-            io.status().coordinator.last_transaction += 1;
-            let number = io.status().coordinator.last_transaction;
-            return transaction::write(io, (id, number), items, *token).await;
+            io.service_status().coordinator.last_transaction += 1;
+            let number = io.service_status().coordinator.last_transaction;
+            return transaction::run_write_transaction(io, (id, number), items, *token).await;
         }
-        ServiceCommand::TransactRead(keys, _) => return transaction::read(io, keys).await,
+        ServiceCommand::TransactRead(keys, _) => {
+            return transaction::run_read_transaction(io, keys).await;
+        }
         ServiceCommand::ConfigureCoordinator(settings) => {
-            io.status().coordinator.settings = *settings
+            io.service_status().coordinator.settings = *settings
         }
         ServiceCommand::KillCoordinatorAfter(point) => {
-            io.status().coordinator.crash_point = Some(*point)
+            io.service_status().coordinator.crash_point = Some(*point)
         }
-        ServiceCommand::ConfigureStream(_) => stream::enable(io).await?,
-        ServiceCommand::CreateConsumer(name, _) => stream::subscribe(io, name).await?,
-        ServiceCommand::CreateIndex(name, settings) => index::create(io, name, settings).await?,
+        ServiceCommand::ConfigureStream(_) => stream::enable_change_stream(io).await?,
+        ServiceCommand::CreateConsumer(name, _) => stream::subscribe_to_changes(io, name).await?,
+        ServiceCommand::CreateIndex(name, settings) => {
+            index::create_index(io, name, settings).await?
+        }
         ServiceCommand::Query(name, term) => {
-            return index::query(io, name, &find_index(io, name)?, term).await;
+            return index::query_index(io, name, &find_index(io, name)?, term).await;
         }
-        ServiceCommand::ConfigureBlobs(settings) => io.status().blobs = *settings,
+        ServiceCommand::ConfigureBlobs(settings) => io.service_status().blobs = *settings,
         ServiceCommand::PutBlob {
             key,
             value,
@@ -269,10 +278,16 @@ async fn run(io: &Io, id: RequestId, command: ServiceCommand) -> Result<ServiceR
         } => blob::put(io, key, value, *crash_after).await?,
         ServiceCommand::GetBlob(key) => return blob::get(io, key).await.map(ServiceReply::Blob),
         ServiceCommand::DeleteBlob(key) => blob::delete(io, key).await?,
-        ServiceCommand::CollectChunks => return blob::collect(io).await.map(ServiceReply::Count),
-        ServiceCommand::StartMigration(_) => stream::subscribe(io, MIGRATION_WORKER).await?,
+        ServiceCommand::CollectChunks => {
+            return blob::delete_orphaned_chunks(io)
+                .await
+                .map(ServiceReply::Count);
+        }
+        ServiceCommand::StartMigration(_) => {
+            stream::subscribe_to_changes(io, MIGRATION_WORKER).await?
+        }
         ServiceCommand::VerifyMigration => {
-            return migration::verify(io, &find_migration(io)?)
+            return migration::find_mismatched_keys(io, &find_migration(io)?)
                 .await
                 .map(ServiceReply::Keys);
         }
@@ -287,13 +302,15 @@ async fn run(io: &Io, id: RequestId, command: ServiceCommand) -> Result<ServiceR
         ServiceCommand::Kill(process) | ServiceCommand::Restart(process) => {
             let stays_down = matches!(command, ServiceCommand::Kill(_));
             match process {
-                ServiceProcess::Coordinator if stays_down => transaction::kill(io),
+                ServiceProcess::Coordinator if stays_down => transaction::kill_coordinator(io),
                 ServiceProcess::Coordinator => transaction::start(io, "restarts"),
                 ServiceProcess::Consumer(name) | ServiceProcess::Index(name) => {
                     stream::crash_worker(io, name, stays_down)
                 }
                 ServiceProcess::Migration => stream::crash_worker(io, MIGRATION_WORKER, stays_down),
-                ServiceProcess::TargetNodes(_) => io.note(format!("migration: {command}")),
+                ServiceProcess::TargetNodes(_) => {
+                    io.add_trace_note(format!("migration: {command}"))
+                }
             }
         }
     }
@@ -301,7 +318,7 @@ async fn run(io: &Io, id: RequestId, command: ServiceCommand) -> Result<ServiceR
 }
 
 fn add_worker(io: &Io, name: &str, kind: WorkerKind) -> Result<()> {
-    let workers = &mut io.status().workers;
+    let workers = &mut io.service_status().workers;
     let problem = if let Some(worker) = workers.get(name) {
         format!("the {} already exists", worker.title(name))
     } else if workers.contains_key(MIGRATION_WORKER)
@@ -324,7 +341,7 @@ fn missing_error(kind: &str, name: &str) -> Error {
 }
 
 fn find_index(io: &Io, name: &str) -> Result<IndexSettings> {
-    match io.status().workers.get(name).map(|it| &it.kind) {
+    match io.service_status().workers.get(name).map(|it| &it.kind) {
         Some(WorkerKind::Index(settings)) => Ok(settings.clone()),
         _ => Err(missing_error("index", name)),
     }
@@ -332,7 +349,7 @@ fn find_index(io: &Io, name: &str) -> Result<IndexSettings> {
 
 /// Returns the settings of the migration in progress.
 fn find_migration(io: &Io) -> Result<MigrationSettings> {
-    let status = io.status();
+    let status = io.service_status();
     match status.workers.get(MIGRATION_WORKER).map(|it| &it.kind) {
         _ if status.cutover_took.is_some() => {
             Err(Error::invalid("the migration has already cut over"))

@@ -62,19 +62,19 @@ pub(super) struct Io {
     pub(super) store: StoreSettings,
 }
 
-fn borrow<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
+fn lock_uncontended<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
     let guard = shared.try_lock().ok();
     guard.expect("a service must not borrow its state twice")
 }
 
 impl Io {
     pub(super) fn now(&self) -> Mono {
-        borrow(&self.mailbox).now
+        lock_uncontended(&self.mailbox).now
     }
 
     /// Returns the settings and progress that a control plane would keep. They survive crashes.
-    pub(super) fn status(&self) -> MutexGuard<'_, ServiceStatus> {
-        borrow(&self.status)
+    pub(super) fn service_status(&self) -> MutexGuard<'_, ServiceStatus> {
+        lock_uncontended(&self.status)
     }
 
     pub(super) fn has_bug(&self, bug: Mutant) -> bool {
@@ -82,10 +82,10 @@ impl Io {
     }
 
     pub(super) fn emit(&self, effect: ServiceEffect) {
-        borrow(&self.mailbox).effects.push(effect);
+        lock_uncontended(&self.mailbox).effects.push(effect);
     }
 
-    pub(super) fn note(&self, text: String) {
+    pub(super) fn add_trace_note(&self, text: String) {
         self.emit(ServiceEffect::Note(text));
     }
 
@@ -95,12 +95,12 @@ impl Io {
         F: Future<Output = Result<()>> + Send + Sync + 'static,
     {
         let spawn = Control::Spawn(process, Box::pin(job(self.clone())));
-        borrow(&self.mailbox).controls.push_back(spawn);
+        lock_uncontended(&self.mailbox).controls.push_back(spawn);
     }
 
     /// Stops all tasks of a process as soon as the running task waits, and fails the commands that they serve.
-    pub(super) fn crash(&self, process: Process) {
-        borrow(&self.mailbox)
+    pub(super) fn crash_process(&self, process: Process) {
+        lock_uncontended(&self.mailbox)
             .controls
             .push_back(Control::Crash(process));
     }
@@ -113,7 +113,9 @@ impl Io {
         may_write: bool,
         timeout: Option<Duration>,
     ) {
-        borrow(&self.mailbox).open.insert(id, (process, may_write));
+        lock_uncontended(&self.mailbox)
+            .open
+            .insert(id, (process, may_write));
         if let Some(timeout) = timeout {
             self.emit(ServiceEffect::SetDeadline(id, timeout));
         }
@@ -121,13 +123,16 @@ impl Io {
 
     /// Answers a command, unless it already has an answer.
     pub(super) fn reply(&self, id: RequestId, result: Result<ServiceReply>) {
-        if borrow(&self.mailbox).open.remove(&id).is_some() {
+        if lock_uncontended(&self.mailbox).open.remove(&id).is_some() {
             self.emit(ServiceEffect::Reply(id, result));
         }
     }
 
-    pub(super) fn abandon(&self, id: RequestId, reason: &str) {
-        let may_write = borrow(&self.mailbox).open.get(&id).is_some_and(|it| it.1);
+    pub(super) fn abandon_command(&self, id: RequestId, reason: &str) {
+        let may_write = lock_uncontended(&self.mailbox)
+            .open
+            .get(&id)
+            .is_some_and(|it| it.1);
         let error = match may_write {
             true => Error::Ambiguous {
                 detail: format!("{reason}, but the command may still take effect"),
@@ -153,7 +158,7 @@ impl Io {
 
     fn wait(&self, mut wait: Option<Wait>) -> impl Future<Output = Vec<Result<Answer>>> {
         poll_fn(move |_| {
-            let mut mailbox = borrow(&self.mailbox);
+            let mut mailbox = lock_uncontended(&self.mailbox);
             mailbox.wait = wait.take();
             match mailbox.wait {
                 Some(_) => Poll::Pending,
@@ -197,11 +202,11 @@ impl Executor {
     }
 
     pub(super) fn set_time(&self, now: Mono) {
-        borrow(&self.io.mailbox).now = now;
+        lock_uncontended(&self.io.mailbox).now = now;
     }
 
     /// Delivers the result of a request or a timer. It is dropped if its task has crashed.
-    pub(super) fn deliver(&mut self, tag: u64, result: Result<Answer>) {
+    pub(super) fn deliver_result(&mut self, tag: u64, result: Result<Answer>) {
         let Some((&first, task)) = self.tasks.range_mut(..=tag).next_back() else {
             return;
         };
@@ -211,44 +216,44 @@ impl Executor {
         if task.results.iter().all(Option::is_some)
             && let Some(task) = self.tasks.remove(&first)
         {
-            self.resume(task);
+            self.resume_task(task);
         }
     }
 
     /// Starts and crashes tasks as requested, and returns the effects since the last call.
     pub(super) fn take_effects(&mut self) -> Vec<ServiceEffect> {
         loop {
-            let control = borrow(&self.io.mailbox).controls.pop_front();
+            let control = lock_uncontended(&self.io.mailbox).controls.pop_front();
             match control {
-                Some(Control::Spawn(process, future)) => self.resume(Task {
+                Some(Control::Spawn(process, future)) => self.resume_task(Task {
                     process,
                     future,
                     results: Vec::new(),
                 }),
                 Some(Control::Crash(process)) => {
                     self.tasks.retain(|_, task| task.process != process);
-                    let open = borrow(&self.io.mailbox).open.clone();
+                    let open = lock_uncontended(&self.io.mailbox).open.clone();
                     for (id, _) in open.iter().filter(|(_, (owner, _))| *owner == process) {
-                        self.io.abandon(*id, "the coordinator crashed");
+                        self.io.abandon_command(*id, "the coordinator crashed");
                     }
                 }
-                None => return core::mem::take(&mut borrow(&self.io.mailbox).effects),
+                None => return core::mem::take(&mut lock_uncontended(&self.io.mailbox).effects),
             }
         }
     }
 
-    fn resume(&mut self, mut task: Task) {
-        borrow(&self.io.mailbox).results = task.results.drain(..).flatten().collect();
+    fn resume_task(&mut self, mut task: Task) {
+        lock_uncontended(&self.io.mailbox).results = task.results.drain(..).flatten().collect();
         if let Poll::Ready(Err(error)) = task
             .future
             .as_mut()
             .poll(&mut Context::from_waker(Waker::noop()))
         {
-            self.io.note(format!(
+            self.io.add_trace_note(format!(
                 "a background task of the services has stopped: {error}"
             ));
         }
-        let (first, mut mailbox) = (self.next_tag, borrow(&self.io.mailbox));
+        let (first, mut mailbox) = (self.next_tag, lock_uncontended(&self.io.mailbox));
         match mailbox.wait.take() {
             None => return,
             Some(Wait::Timer(span)) => {

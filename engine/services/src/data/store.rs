@@ -5,7 +5,7 @@ use core::time::Duration;
 use bytes::Bytes;
 use kvorum_base::{Code, Result};
 use kvorum_node::node::service_call::{
-    KEY_CALLS, PartitionStatus, SERVICE_DATA, ServiceQuery, ServiceWrite, point_key,
+    KEY_CALLS, PartitionStatus, SERVICE_DATA, ServiceQuery, ServiceWrite, key_for_partition_point,
 };
 use kvorum_node::node::{
     Answer, Condition, Edit, Level, PartitionId, PartitionRange, Request, RequestKind, full_key,
@@ -49,7 +49,7 @@ impl PartitionPage {
             },
             status,
             rows: rows.collect(),
-            next: page.after.map(|last| successor(&last)),
+            next: page.after.map(|last| successor_key(&last)),
         })
     }
 }
@@ -89,8 +89,8 @@ impl Sweep {
         let reads = self
             .cursors
             .iter()
-            .map(|(id, from)| io.query(&self.query, *id, from));
-        let answers = io.retry_all(reads.collect(), attempts).await?;
+            .map(|(id, from)| io.query_request(&self.query, *id, from));
+        let answers = io.send_all_with_retries(reads.collect(), attempts).await?;
         let mut pages = Vec::new();
         for ((id, from), answer) in core::mem::take(&mut self.cursors).into_iter().zip(answers) {
             let page = PartitionPage::decode(id, answer)?;
@@ -107,17 +107,17 @@ impl Sweep {
 }
 
 /// Returns the query for the services' records whose names start with `folder`. Its rows have the rest of each name.
-pub(super) fn records_in(folder: &str) -> ServiceQuery {
+pub(super) fn query_for_folder(folder: &str) -> ServiceQuery {
     ServiceQuery::Rows(full_key(SERVICE_DATA, folder.as_bytes()))
 }
 
 /// Returns the smallest key that sorts after `key`.
-fn successor(key: &[u8]) -> Bytes {
+fn successor_key(key: &[u8]) -> Bytes {
     [key, &[0]].concat().into()
 }
 
 impl Io {
-    pub(super) fn request(&self, key: Bytes, kind: RequestKind) -> Request {
+    pub(super) fn build_request(&self, key: Bytes, kind: RequestKind) -> Request {
         Request {
             key,
             kind,
@@ -132,38 +132,50 @@ impl Io {
 
     /// Builds a read of one of the services' own records.
     pub(super) fn get_record(&self, name: &[u8]) -> Request {
-        self.request(full_key(SERVICE_DATA, name), RequestKind::Get)
+        self.build_request(full_key(SERVICE_DATA, name), RequestKind::Get)
     }
 
     /// Builds a write of one of the services' own records. With a `version`, it is a compare-and-set.
     pub(super) fn write_record(&self, name: &[u8], version: Option<u64>, edit: Edit) -> Request {
         let conditions = version.map(Condition::Version).into_iter().collect();
-        self.request(
+        self.build_request(
             full_key(SERVICE_DATA, name),
             RequestKind::Cas { conditions, edit },
         )
     }
 
-    pub(super) fn call_key(
+    pub(super) fn key_call_request(
         &self,
         key: &[u8],
         call: &ServiceWrite,
         conditions: &[Condition],
         edit: Edit,
     ) -> Request {
-        self.request(full_key(KEY_CALLS, key), call.to_request(conditions, edit))
+        self.build_request(full_key(KEY_CALLS, key), call.to_request(conditions, edit))
     }
 
-    pub(super) fn call_partition(&self, point: PartitionId, call: &ServiceWrite) -> Request {
-        self.request(point_key(point), call.to_request(&[], Edit::Delete))
+    pub(super) fn partition_call_request(
+        &self,
+        point: PartitionId,
+        call: &ServiceWrite,
+    ) -> Request {
+        self.build_request(
+            key_for_partition_point(point),
+            call.to_request(&[], Edit::Delete),
+        )
     }
 
-    pub(super) fn query(&self, query: &ServiceQuery, point: PartitionId, from: &[u8]) -> Request {
-        self.request(query.to_key(point, from), RequestKind::Get)
+    pub(super) fn query_request(
+        &self,
+        query: &ServiceQuery,
+        point: PartitionId,
+        from: &[u8],
+    ) -> Request {
+        self.build_request(query.to_key(point, from), RequestKind::Get)
     }
 
     /// Sends requests that are safe to repeat, each up to `attempts` times until it has a definite result.
-    pub(super) async fn retry_all(
+    pub(super) async fn send_all_with_retries(
         &self,
         requests: Vec<Request>,
         attempts: usize,
@@ -199,18 +211,31 @@ impl Io {
         }
     }
 
-    pub(super) async fn retry(&self, request: Request, attempts: usize) -> Result<Answer> {
-        Ok(self.retry_all(vec![request], attempts).await?.remove(0))
+    pub(super) async fn send_with_retries(
+        &self,
+        request: Request,
+        attempts: usize,
+    ) -> Result<Answer> {
+        Ok(self
+            .send_all_with_retries(vec![request], attempts)
+            .await?
+            .remove(0))
     }
 
     /// Applies a write to every partition. A partition that splits afterward passes the result on to both halves.
-    pub(super) async fn broadcast(&self, call: ServiceWrite, attempts: usize) -> Result<()> {
+    pub(super) async fn broadcast_to_partitions(
+        &self,
+        call: ServiceWrite,
+        attempts: usize,
+    ) -> Result<()> {
         let mut points: Vec<PartitionId> = PartitionId::initial(self.store.partitions).collect();
         while !points.is_empty() {
             let calls = points
                 .iter()
-                .map(|point| self.call_partition(*point, &call));
-            let answers = self.retry_all(calls.collect(), attempts).await?;
+                .map(|point| self.partition_call_request(*point, &call));
+            let answers = self
+                .send_all_with_retries(calls.collect(), attempts)
+                .await?;
             let next = |(id, answer): (PartitionId, Answer)| {
                 PartitionRange {
                     id,
@@ -224,7 +249,7 @@ impl Io {
     }
 
     /// Returns all pages of all partitions.
-    pub(super) async fn gather(
+    pub(super) async fn query_all_partitions(
         &self,
         query: ServiceQuery,
         attempts: usize,

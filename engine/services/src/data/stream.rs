@@ -43,15 +43,15 @@ impl Io {
         update: impl FnOnce(&mut WorkerStatus) -> T,
     ) -> T {
         update(
-            self.status()
+            self.service_status()
                 .workers
                 .get_mut(name)
                 .expect("a worker is never removed"),
         )
     }
 
-    fn note_worker(&self, name: &str, event: &str) {
-        self.note(format!(
+    fn trace_worker_event(&self, name: &str, event: &str) {
+        self.add_trace_note(format!(
             "{}: {event}",
             self.with_worker(name, |it| it.title(name))
         ));
@@ -59,16 +59,18 @@ impl Io {
 }
 
 /// Makes every partition record its changes, with the current retention.
-pub(super) async fn enable(io: &Io) -> Result<()> {
-    let retention_ms = io.status().retention.as_millis() as u64;
-    io.broadcast(ServiceWrite::EnableStream(retention_ms), UNTIL_DONE)
+pub(super) async fn enable_change_stream(io: &Io) -> Result<()> {
+    let retention_ms = io.service_status().retention.as_millis() as u64;
+    io.broadcast_to_partitions(ServiceWrite::EnableStream(retention_ms), UNTIL_DONE)
         .await
 }
 
 /// Starts a new reader at the current end of the stream. A backfill starts later, so no change falls between the two.
-pub(super) async fn subscribe(io: &Io, name: &str) -> Result<()> {
-    enable(io).await?;
-    let pages = io.gather(ServiceQuery::Status, UNTIL_DONE).await?;
+pub(super) async fn subscribe_to_changes(io: &Io, name: &str) -> Result<()> {
+    enable_change_stream(io).await?;
+    let pages = io
+        .query_all_partitions(ServiceQuery::Status, UNTIL_DONE)
+        .await?;
     let mut start = Positions::new();
     start.extend(
         pages
@@ -85,9 +87,9 @@ pub(super) async fn subscribe(io: &Io, name: &str) -> Result<()> {
 
 /// Crashes a worker, and restarts it from its checkpoint unless it stays down.
 pub(super) fn crash_worker(io: &Io, name: &str, stays_down: bool) {
-    io.crash(Process::Worker(name.to_owned()));
+    io.crash_process(Process::Worker(name.to_owned()));
     io.with_worker(name, |it| it.is_down = stays_down);
-    io.note_worker(
+    io.trace_worker_event(
         name,
         if stays_down {
             "crashes"
@@ -117,34 +119,41 @@ fn spawn_worker(io: &Io, name: &str) {
     };
     let name = name.to_owned();
     io.spawn(Process::Worker(name.clone()), |io| {
-        follow(io, name, settings, start)
+        follow_change_stream(io, name, settings, start)
     });
 }
 
-async fn follow(io: Io, name: String, settings: ConsumerSettings, start: Positions) -> Result<()> {
+async fn follow_change_stream(
+    io: Io,
+    name: String,
+    settings: ConsumerSettings,
+    start: Positions,
+) -> Result<()> {
     let record = format!("checkpoint/{name}").into_bytes();
-    let checkpoint = io.retry(io.get_record(&record), UNTIL_DONE).await?;
+    let checkpoint = io
+        .send_with_retries(io.get_record(&record), UNTIL_DONE)
+        .await?;
     let mut positions = checkpoint
         .values
         .first()
         .map_or(Ok(start), |it| decode_positions(it))?;
     let (mut saved, mut saved_at) = (positions.clone(), io.now());
     let save = |positions: &Positions| {
-        io.retry(
+        io.send_with_retries(
             io.write_record(&record, None, encode_positions(positions)),
             1,
         )
     };
     loop {
         let polled_at = io.now();
-        let batch = poll(&io, &mut positions).await?;
+        let batch = poll_changes(&io, &mut positions).await?;
         if io.has_bug(Mutant::CheckpointFirst) && !batch.changes.is_empty() {
             let _ = save(&positions).await;
         }
         if batch.has_gap {
             handle_gap(&io, &name, &settings);
         }
-        process(&io, &name, &batch.changes).await?;
+        process_changes(&io, &name, &batch.changes).await?;
         io.with_worker(&name, |worker| {
             worker.records += batch.changes.len() as u64;
             if !batch.has_more && !batch.has_failed {
@@ -156,7 +165,7 @@ async fn follow(io: Io, name: String, settings: ConsumerSettings, start: Positio
             && save(&positions).await.is_ok()
         {
             (saved, saved_at) = (positions.clone(), io.now());
-            io.note_worker(&name, "saves a checkpoint");
+            io.trace_worker_event(&name, "saves a checkpoint");
         }
         if !batch.has_more {
             io.sleep(settings.poll).await;
@@ -165,10 +174,10 @@ async fn follow(io: Io, name: String, settings: ConsumerSettings, start: Positio
 }
 
 /// Reads one page from each partition, and advances `positions` past it.
-async fn poll(io: &Io, positions: &mut Positions) -> Result<Batch> {
+async fn poll_changes(io: &Io, positions: &mut Positions) -> Result<Batch> {
     let polled: Vec<(PartitionId, u64)> = positions.iter().map(|(id, at)| (*id, *at)).collect();
     let reads = polled.iter().map(|(id, at)| {
-        io.query(
+        io.query_request(
             &ServiceQuery::Changes,
             *id,
             &at.saturating_add(1).to_be_bytes(),
@@ -218,7 +227,7 @@ async fn poll(io: &Io, positions: &mut Positions) -> Result<Batch> {
 
 /// Reacts to records that are gone. Whatever was derived from the stream can no longer be trusted.
 fn handle_gap(io: &Io, name: &str, settings: &ConsumerSettings) {
-    io.note_worker(
+    io.trace_worker_event(
         name,
         "has fallen behind the stream's retention, and missed records",
     );
@@ -234,17 +243,21 @@ fn handle_gap(io: &Io, name: &str, settings: &ConsumerSettings) {
     }
 }
 
-async fn process(io: &Io, name: &str, changes: &[KeyChange]) -> Result<()> {
+async fn process_changes(io: &Io, name: &str, changes: &[KeyChange]) -> Result<()> {
     let (kind, gaps) = io.with_worker(name, |it| (it.kind.clone(), it.gaps));
     match kind {
-        WorkerKind::Index(settings) => index::apply(io, (name, gaps), &settings, changes).await?,
-        WorkerKind::Migration(settings) => migration::copy(io, &settings, changes).await?,
+        WorkerKind::Index(settings) => {
+            index::apply_changes_to_index(io, (name, gaps), &settings, changes).await?
+        }
+        WorkerKind::Migration(settings) => {
+            migration::copy_changes_to_target(io, &settings, changes).await?
+        }
         WorkerKind::Consumer(settings) => {
             for change in changes {
                 let value = change
                     .new_value()
                     .map_or("(deleted)".to_owned(), |it| shown(it));
-                io.note_worker(name, &format!("receives {}={value}", shown(&change.key)));
+                io.trace_worker_event(name, &format!("receives {}={value}", shown(&change.key)));
                 io.emit(ServiceEffect::Delivered(
                     name.to_owned(),
                     Box::new(change.clone()),
@@ -263,13 +276,13 @@ fn spawn_backfill(io: &Io, name: &str) {
         (it.is_backfilled, it.backfilled_keys) = (false, 0)
     });
     io.spawn(Process::Worker(name.to_owned()), |io| {
-        backfill(io, name.to_owned())
+        backfill_existing_keys(io, name.to_owned())
     });
 }
 
 /// Processes every existing key as if it had just been created, while the stream is being followed. A row can be out of
 /// date by the time that it is written, so the write must lose to a later revision from the stream.
-async fn backfill(io: Io, name: String) -> Result<()> {
+async fn backfill_existing_keys(io: Io, name: String) -> Result<()> {
     let (rate, generation) = match io.with_worker(&name, |it| (it.kind.clone(), it.gaps)) {
         (WorkerKind::Index(settings), gaps) => (settings.rate, Some(gaps)),
         (WorkerKind::Migration(settings), _) => (settings.rate, None),
@@ -294,13 +307,13 @@ async fn backfill(io: Io, name: String) -> Result<()> {
             if is_replaced() {
                 return Ok(());
             }
-            process(&io, &name, batch).await?;
+            process_changes(&io, &name, batch).await?;
             io.with_worker(&name, |it| it.backfilled_keys += batch.len() as u64);
         }
     }
     if !is_replaced() {
         io.with_worker(&name, |it| it.is_backfilled = true);
-        io.note_worker(&name, "finishes the backfill");
+        io.trace_worker_event(&name, "finishes the backfill");
     }
     Ok(())
 }

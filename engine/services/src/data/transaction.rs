@@ -25,12 +25,14 @@ use kvorum_base::limits::IDEMPOTENCY_WINDOW_MS;
 use kvorum_base::mutant::Mutant;
 use kvorum_base::{Error, Result};
 use kvorum_node::node::contents::shown;
-use kvorum_node::node::service_call::{KEY_CALLS, KeyChange, ServiceWrite, take_bytes};
+use kvorum_node::node::service_call::{
+    KEY_CALLS, KeyChange, ServiceWrite, read_length_prefixed_bytes,
+};
 use kvorum_node::node::{Answer, Edit, PartitionId, Request, RequestKind, full_key};
 
 use super::migration::connect_to_current;
 use super::runtime::{Io, Process};
-use super::store::{ATTEMPTS_MAX, RETRY_PAUSE, Sweep, UNTIL_DONE, records_in};
+use super::store::{ATTEMPTS_MAX, RETRY_PAUSE, Sweep, UNTIL_DONE, query_for_folder};
 use super::{CrashPoint, ServiceEffect, ServiceReply, TransactionItem, VersionedValue};
 
 const FOLDER: &str = "txn/";
@@ -85,7 +87,11 @@ impl Record {
             keys: Vec::new(),
         };
         while !input.rest().is_empty() {
-            let (key, version, sum) = (take_bytes(input)?, input.varint()?, take_bytes(input)?);
+            let (key, version, sum) = (
+                read_length_prefixed_bytes(input)?,
+                input.varint()?,
+                read_length_prefixed_bytes(input)?,
+            );
             let value = (!sum.is_empty()).then_some(sum);
             record.keys.push((key, VersionedValue { version, value }));
         }
@@ -102,17 +108,19 @@ impl Record {
 }
 
 /// A coordinator record, with its name and version in the store.
-struct Stored {
+struct StoredTransaction {
     name: Bytes,
     version: u64,
     record: Record,
 }
 
-impl Stored {
+impl StoredTransaction {
     async fn load(io: &Io, name: &Bytes) -> Result<Option<Self>> {
         let Answer {
             values, version, ..
-        } = io.retry(io.get_record(name), UNTIL_DONE).await?;
+        } = io
+            .send_with_retries(io.get_record(name), UNTIL_DONE)
+            .await?;
         let record = values.first().map(|it| Record::decode(it)).transpose()?;
         Ok(record.map(|record| Self {
             name: name.clone(),
@@ -122,11 +130,11 @@ impl Stored {
     }
 
     /// Proposes a decision for a pending transaction. If another coordinator decided first, this adopts its decision.
-    async fn decide(&mut self, io: &Io, proposal: Phase) -> Result<()> {
+    async fn propose_decision(&mut self, io: &Io, proposal: Phase) -> Result<()> {
         let transaction = self.record.transaction;
         self.record.phase = proposal;
         let write = io.write_record(&self.name, Some(self.version), self.record.to_edit());
-        match io.retry(write, UNTIL_DONE).await {
+        match io.send_with_retries(write, UNTIL_DONE).await {
             Ok(answer) => self.version = answer.version,
             Err(_) => match Self::load(io, &self.name).await? {
                 Some(stored) if stored.record.transaction == transaction => *self = stored,
@@ -139,7 +147,7 @@ impl Stored {
         } else {
             "abort"
         };
-        io.note(format!(
+        io.add_trace_note(format!(
             "coordinator: records the decision to {decision} T{transaction}"
         ));
         Ok(())
@@ -154,7 +162,7 @@ impl Stored {
         };
         let calls = keys
             .iter()
-            .map(|key| io.call_key(key, &decision, &[], Edit::Delete));
+            .map(|key| io.key_call_request(key, &decision, &[], Edit::Delete));
         let (results, mut unconfirmed) = (io.send_all(calls.collect()).await, Vec::new());
         for (key, result) in keys.into_iter().zip(results) {
             if self.record.is_committed() {
@@ -166,7 +174,7 @@ impl Stored {
     }
 
     /// Sends the decision to these participants until all of them have applied it.
-    async fn announce(&self, io: &Io, mut keys: Vec<Bytes>) {
+    async fn announce_decision(&self, io: &Io, mut keys: Vec<Bytes>) {
         loop {
             keys = self.send_decision(io, keys).await;
             if keys.is_empty() {
@@ -198,30 +206,30 @@ impl Stored {
             _ => io.write_record(&self.name, Some(self.version), Edit::Delete),
         };
         // A conflict means that the record has already been cleaned up.
-        let _ = io.retry(write, UNTIL_DONE).await;
+        let _ = io.send_with_retries(write, UNTIL_DONE).await;
     }
 
     /// Finishes a transaction that another coordinator, or an earlier attempt, has started.
-    async fn resolve(&mut self, io: &Io) -> Result<()> {
+    async fn finish_abandoned(&mut self, io: &Io) -> Result<()> {
         if self.record.phase == Phase::Pending {
-            self.decide(io, Phase::Aborted).await?;
+            self.propose_decision(io, Phase::Aborted).await?;
         }
-        self.announce(io, self.participants()).await;
+        self.announce_decision(io, self.participants()).await;
         self.clean_up(io).await;
         Ok(())
     }
 }
 
 /// Runs a write transaction. It answers the client as soon as all keys are unlocked, before it removes the record.
-pub(super) async fn write(
+pub(super) async fn run_write_transaction(
     io: &Io,
     (client, transaction): (RequestId, u64),
     items: &[TransactionItem],
     token: Option<u64>,
 ) -> Result<ServiceReply> {
-    let mut stored = begin(io, transaction, items, token).await?;
+    let mut stored = begin_transaction(io, transaction, items, token).await?;
     if stored.record.is_committed() {
-        io.note(format!(
+        io.add_trace_note(format!(
             "coordinator: T{} already committed with this idempotency key",
             stored.record.transaction
         ));
@@ -235,7 +243,7 @@ pub(super) async fn write(
             is_check: item.edit.is_none(),
             minimum: item.minimum,
         };
-        io.call_key(
+        io.key_call_request(
             &item.key,
             &call,
             &item.conditions,
@@ -262,11 +270,13 @@ pub(super) async fn write(
     } else {
         Phase::Aborted
     };
-    stored.decide(io, proposal).await?;
+    stored.propose_decision(io, proposal).await?;
     crash_if_armed(io, CrashPoint::Decision).await;
     let commits = stored.record.is_committed();
-    if commits && io.status().coordinator.crash_point == Some(CrashPoint::FirstCommit) {
-        stored.announce(io, vec![items[0].key.clone()]).await;
+    if commits && io.service_status().coordinator.crash_point == Some(CrashPoint::FirstCommit) {
+        stored
+            .announce_decision(io, vec![items[0].key.clone()])
+            .await;
         crash_if_armed(io, CrashPoint::FirstCommit).await;
     }
 
@@ -280,19 +290,19 @@ pub(super) async fn write(
         // An abort changes nothing, so the client needn't wait for a participant that is down.
         io.reply(client, result.clone());
     }
-    stored.announce(io, unconfirmed).await;
+    stored.announce_decision(io, unconfirmed).await;
     io.reply(client, result.clone());
     stored.clean_up(io).await;
     result
 }
 
 /// Creates the pending record, or returns the record of an earlier attempt that has committed.
-async fn begin(
+async fn begin_transaction(
     io: &Io,
     transaction: u64,
     items: &[TransactionItem],
     token: Option<u64>,
-) -> Result<Stored> {
+) -> Result<StoredTransaction> {
     let hash = |hash, item: &TransactionItem| hash64_with(hash, item.to_string().as_bytes());
     let (name, fingerprint) = match token {
         Some(token) => (
@@ -314,17 +324,17 @@ async fn begin(
             keys,
         },
     );
-    io.note(format!("coordinator: begins T{transaction}"));
+    io.add_trace_note(format!("coordinator: begins T{transaction}"));
     for _ in 0..ATTEMPTS_MAX {
         match io
-            .retry(
+            .send_with_retries(
                 io.write_record(&name, Some(0), record.to_edit()),
                 ATTEMPTS_MAX,
             )
             .await
         {
             Ok(Answer { version, .. }) => {
-                return Ok(Stored {
+                return Ok(StoredTransaction {
                     name,
                     version,
                     record,
@@ -334,7 +344,7 @@ async fn begin(
             Err(_) if token.is_some() => break,
             Err(error) => return Err(to_abort_error("the coordinator record", error)),
         }
-        let Some(mut earlier) = Stored::load(io, &name).await? else {
+        let Some(mut earlier) = StoredTransaction::load(io, &name).await? else {
             continue;
         };
         if (earlier.record.transaction, earlier.record.phase) == (transaction, Phase::Pending) {
@@ -345,7 +355,7 @@ async fn begin(
                 "a different transaction has used this idempotency key; choose a new token=",
             ));
         }
-        earlier.resolve(io).await?;
+        earlier.finish_abandoned(io).await?;
         if earlier.record.is_committed() {
             return Ok(earlier);
         }
@@ -376,14 +386,16 @@ fn to_abort_error(cause: &str, error: Error) -> Error {
 }
 
 /// Reads all keys twice. If none was locked or has changed, they all had these values between the two reads.
-pub(super) async fn read(io: &Io, keys: &[Bytes]) -> Result<ServiceReply> {
+pub(super) async fn run_read_transaction(io: &Io, keys: &[Bytes]) -> Result<ServiceReply> {
     let reads: Vec<Request> = keys
         .iter()
-        .map(|key| io.request(full_key(KEY_CALLS, key), RequestKind::Get))
+        .map(|key| io.build_request(full_key(KEY_CALLS, key), RequestKind::Get))
         .collect();
     let mut previous = Vec::new();
     for _ in 0..=ATTEMPTS_MAX {
-        let answers = io.retry_all(reads.clone(), ATTEMPTS_MAX).await?;
+        let answers = io
+            .send_all_with_retries(reads.clone(), ATTEMPTS_MAX)
+            .await?;
         let values: Vec<VersionedValue> = answers.into_iter().map(Into::into).collect();
         if values == previous || keys.len() == 1 || io.has_bug(Mutant::ReadOnce) {
             return Ok(ServiceReply::Values(values));
@@ -398,22 +410,22 @@ pub(super) async fn read(io: &Io, keys: &[Bytes]) -> Result<ServiceReply> {
 
 async fn crash_if_armed(io: &Io, point: CrashPoint) {
     if io
-        .status()
+        .service_status()
         .coordinator
         .crash_point
         .take_if(|armed| *armed == point)
         .is_some()
     {
-        kill(io);
+        kill_coordinator(io);
         core::future::pending::<()>().await;
     }
 }
 
 /// Crashes the coordinator. With recovery on, a standby takes over after a while.
-pub(super) fn kill(io: &Io) {
-    io.note("coordinator: crashes".to_owned());
-    io.crash(Process::Coordinator);
-    let coordinator = &mut io.status().coordinator;
+pub(super) fn kill_coordinator(io: &Io) {
+    io.add_trace_note("coordinator: crashes".to_owned());
+    io.crash_process(Process::Coordinator);
+    let coordinator = &mut io.service_status().coordinator;
     coordinator.is_down = true;
     if coordinator.settings.recovery {
         let delay = coordinator.settings.takeover;
@@ -427,17 +439,17 @@ pub(super) fn kill(io: &Io) {
 
 /// Starts a coordinator, which finishes the transactions of its predecessors while it accepts new ones.
 pub(super) fn start(io: &Io, event: &str) {
-    io.note(format!("coordinator: {event}"));
-    io.crash(Process::Coordinator);
+    io.add_trace_note(format!("coordinator: {event}"));
+    io.crash_process(Process::Coordinator);
     let cluster = connect_to_current(io);
-    let coordinator = &mut io.status().coordinator;
+    let coordinator = &mut io.service_status().coordinator;
     coordinator.is_down = false;
     let last = coordinator.last_transaction;
     // Each partition is searched separately, so one that is down doesn't delay the transactions of the others.
     for partition in PartitionId::initial(cluster.store.partitions) {
         let (cluster, mut sweep) = (
             cluster.clone(),
-            Sweep::starting_at(vec![partition], records_in(FOLDER)),
+            Sweep::starting_at(vec![partition], query_for_folder(FOLDER)),
         );
         io.spawn(Process::Coordinator, move |io| async move {
             while !sweep.is_done() {
@@ -451,12 +463,12 @@ pub(super) fn start(io: &Io, event: &str) {
                         KeyChange::from_row([FOLDER.as_bytes(), &name].concat().into(), &state)?;
                     let record = Record::decode(row.new_value().map_or(&[], |it| it))?;
                     if record.transaction <= last && record.phase != Phase::Finished {
-                        let stored = Stored {
+                        let stored = StoredTransaction {
                             name: row.key,
                             version: row.new.map_or(0, |it| it.version),
                             record,
                         };
-                        io.spawn(Process::Coordinator, |io| recover(io, stored));
+                        io.spawn(Process::Coordinator, |io| recover_transaction(io, stored));
                     }
                 }
             }
@@ -465,13 +477,13 @@ pub(super) fn start(io: &Io, event: &str) {
     }
 }
 
-async fn recover(io: Io, mut stored: Stored) -> Result<()> {
-    io.note(format!(
+async fn recover_transaction(io: Io, mut stored: StoredTransaction) -> Result<()> {
+    io.add_trace_note(format!(
         "coordinator: recovers T{}",
         stored.record.transaction
     ));
     if io.has_bug(Mutant::ForgetDecision) {
         stored.record.phase = Phase::Pending;
     }
-    stored.resolve(&io).await
+    stored.finish_abandoned(&io).await
 }

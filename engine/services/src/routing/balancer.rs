@@ -58,7 +58,7 @@ impl LoadBalancer {
     }
 
     /// Crashes or restarts the load balancer. Either way, it forgets the results of its health checks.
-    pub fn set_up(&mut self, is_up: bool) {
+    pub fn set_running(&mut self, is_up: bool) {
         self.is_down = !is_up;
         self.misses.clear();
     }
@@ -77,7 +77,7 @@ impl LoadBalancer {
 
     /// Returns the number of attempts that the load balancer has sent to `node`.
     #[must_use]
-    pub fn requests_to(&self, node: NodeId) -> u64 {
+    pub fn request_count_for_node(&self, node: NodeId) -> u64 {
         self.requests.get(&node).copied().unwrap_or(0)
     }
 

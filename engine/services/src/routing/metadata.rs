@@ -108,7 +108,7 @@ impl MetadataService {
     }
 
     /// Crashes or restarts the service. The clients keep their map.
-    pub fn set_up(&mut self, is_up: bool) {
+    pub fn set_running(&mut self, is_up: bool) {
         self.is_down = !is_up;
     }
 
@@ -136,7 +136,7 @@ impl MetadataService {
     }
 
     /// Reports a failed attempt, so that the next one fetches the map first.
-    pub fn suspect_map(&mut self) {
+    pub fn mark_map_stale(&mut self) {
         self.is_suspect = true;
     }
 

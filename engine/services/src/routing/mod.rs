@@ -62,14 +62,16 @@ impl Router {
     /// Returns whether the router decides where requests go, because the cluster has something to route by.
     #[must_use]
     pub fn is_in_use(&self) -> bool {
-        self.balancer.is_some() || self.metadata.is_some() || self.regions.settings().are_several()
+        self.balancer.is_some()
+            || self.metadata.is_some()
+            || self.regions.settings().is_multi_region()
     }
 
     /// Returns the node for an attempt. Successive attempts of a request go to different nodes, if there are enough.
     ///
     /// # Errors
     /// Returns [`Error::Unavailable`] if there is no node to try, or a routing service that is needed is down.
-    pub fn route(
+    pub fn choose_node(
         &mut self,
         now: Mono,
         call: &ServiceCall,
@@ -85,7 +87,10 @@ impl Router {
             nodes.sort_by_key(|node| *node <= via);
             turn -= 1;
         }
-        let (regions, region) = (self.regions.settings(), self.regions.serving(call.region));
+        let (regions, region) = (
+            self.regions.settings(),
+            self.regions.serving_region(call.region),
+        );
         nodes.retain(|node| regions.region_of(*node) == region);
         if let Some(balancer) = &self.balancer {
             balancer.retain_healthy(&mut nodes)?;
@@ -105,7 +110,7 @@ impl Router {
 }
 
 fn no_node_error(regions: RegionSettings, region: RegionId) -> Error {
-    let detail = match regions.are_several() {
+    let detail = match regions.is_multi_region() {
         true => format!(
             "every node in {region} is down, and its clients haven't moved to another region"
         ),

@@ -29,7 +29,7 @@ pub struct RegionMonitor {
 impl RegionMonitor {
     pub(super) fn new(settings: &LeaderSettings) -> Self {
         let has_standbys =
-            settings.mode == ReplicationMode::Primary && settings.regions.are_several();
+            settings.mode == ReplicationMode::Primary && settings.regions.is_multi_region();
         Self {
             settings: settings.regions,
             active: has_standbys.then(RegionId::default),
@@ -45,10 +45,10 @@ impl RegionMonitor {
         self.settings
     }
 
-    /// Returns the interval between calls of [`check`](Self::check), or `None` if there is no automatic failover.
+    /// Returns the interval between calls of [`check_regions`](Self::check_regions), or `None` if there is no automatic failover.
     #[must_use]
-    pub fn interval(&self) -> Option<Duration> {
-        let is_automatic = self.settings.are_several() && !self.settings.failover.is_zero();
+    pub fn check_interval(&self) -> Option<Duration> {
+        let is_automatic = self.settings.is_multi_region() && !self.settings.failover.is_zero();
         is_automatic.then(|| (self.settings.failover / CHECKS_PER_FAILOVER).max(INTERVAL_MIN))
     }
 
@@ -71,11 +71,11 @@ impl RegionMonitor {
 
     /// Returns the region that serves the clients of `home`. Clients that are cut off with their region can't move.
     #[must_use]
-    pub fn serving(&self, home: RegionId) -> RegionId {
+    pub fn serving_region(&self, home: RegionId) -> RegionId {
         if !self.failed.contains(&home) || self.isolated.contains(&home) {
             return home;
         }
-        let mut others = self.active.into_iter().chain(self.settings.all());
+        let mut others = self.active.into_iter().chain(self.settings.all_regions());
         let other = others.find(|it| !self.failed.contains(it) && !self.isolated.contains(it));
         other.unwrap_or(home)
     }
@@ -90,9 +90,9 @@ impl RegionMonitor {
     }
 
     /// Checks every region once, and describes each change. This may change the [active](Self::active) region.
-    pub fn check(&mut self, now: Mono, cluster: &dyn ClusterView) -> Vec<String> {
+    pub fn check_regions(&mut self, now: Mono, cluster: &dyn ClusterView) -> Vec<String> {
         let (mut notes, mut standby) = (Vec::new(), None);
-        for region in self.settings.all() {
+        for region in self.settings.all_regions() {
             if self.is_healthy(region, cluster) {
                 standby = standby.or(Some(region));
                 self.unhealthy_since.remove(&region);
@@ -114,7 +114,7 @@ impl RegionMonitor {
 
     /// Makes `region` the active one at an operator's request, and gives up on the regions that are unhealthy.
     pub fn promote(&mut self, region: RegionId, cluster: &dyn ClusterView) {
-        let regions = self.settings.all();
+        let regions = self.settings.all_regions();
         self.failed = regions
             .filter(|it| !self.is_healthy(*it, cluster))
             .collect();

@@ -26,7 +26,7 @@ impl CacheHandle<'_> {
         }
         // Invalid settings must not leave a cache behind.
         Cache::default().reset(settings.clone())?;
-        for region in self.0.config.leaders.regions.all() {
+        for region in self.0.config.leaders.regions.all_regions() {
             let cache = world.services.caches.entry(region).or_default();
             cache.reset(settings.clone())?;
         }
@@ -51,7 +51,7 @@ impl CacheHandle<'_> {
     /// # Errors
     /// Same as [`CacheHandle::state`].
     pub fn kill(&mut self) -> Result<()> {
-        self.inject(Cache::kill, "cache kill", "cache: crashes")
+        self.inject_fault(Cache::kill, "cache kill", "cache: crashes")
     }
 
     /// Restarts the cache, which empties it.
@@ -59,10 +59,10 @@ impl CacheHandle<'_> {
     /// # Errors
     /// Same as [`CacheHandle::state`].
     pub fn restart(&mut self) -> Result<()> {
-        self.inject(Cache::restart, "cache restart", "cache: restarts empty")
+        self.inject_fault(Cache::restart, "cache restart", "cache: restarts empty")
     }
 
-    fn inject(&mut self, fault: fn(&mut Cache), line: &str, note: &str) -> Result<()> {
+    fn inject_fault(&mut self, fault: fn(&mut Cache), line: &str, note: &str) -> Result<()> {
         let services = &mut self.0.world.services;
         fault(
             services
@@ -96,7 +96,7 @@ impl CacheHandle<'_> {
             ));
         }
         let cluster = &mut *self.0;
-        let mut terms = cluster.read_terms(&RequestKind::Get, options)?;
+        let mut terms = cluster.read_request_parameters(&RequestKind::Get, options)?;
         terms.is_cached = true;
         let noted = cluster
             .journal

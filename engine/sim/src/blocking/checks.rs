@@ -72,11 +72,13 @@ impl Cluster {
         if self.mode().has_leaders() {
             return PartitionChecks(self).check_partitions_converged();
         }
-        let disks = self.disks()?;
+        let disks = self.read_all_disks()?;
         let hints = self.stats().hints;
         let copies = |key: &Bytes| self.key_replication_factor(key);
         check::converged(&disks, &*self.placement, &copies, &hints)?;
-        let registers = self.register_replicas().map_err(unreadable_violation)?;
+        let registers = self
+            .register_replicas()
+            .map_err(unreadable_disks_violation)?;
         registers
             .iter()
             .try_for_each(RegisterReplicas::check_converged)
@@ -118,7 +120,8 @@ impl Cluster {
         }
         let copies = |key: &Bytes| self.key_replication_factor(key);
         let resolve = |key: &Bytes| self.tables.of(key).resolve();
-        let cells = check::behind(&self.read_disks()?, &*self.placement, &copies, &resolve);
+        let cells =
+            check::count_stale_replicas(&self.read_disks()?, &*self.placement, &copies, &resolve);
         let registers = self.register_replicas()?;
         Ok(cells
             + registers
@@ -137,12 +140,14 @@ impl Cluster {
         if self.mode().has_leaders() {
             return PartitionChecks(self).check_leaders_kept_writes();
         }
-        self.check_each_table(&self.disks()?, |part| {
+        self.check_each_table(&self.read_all_disks()?, |part| {
             let (table, survivors) = (part.table, part.survivors);
             let (history, copies) = (part.history, table.replication);
             match table.policy {
                 Policy::Cas => {
-                    let held = self.registers().map_err(unreadable_violation)?;
+                    let held = self
+                        .latest_register_states()
+                        .map_err(unreadable_disks_violation)?;
                     check::changes_kept(history, &held, copies, survivors)
                 }
                 Policy::Crdt(kind) => {
@@ -165,7 +170,7 @@ impl Cluster {
         if self.mode().has_leaders() {
             return Ok(());
         }
-        self.check_each_table(&self.disks()?, |part| {
+        self.check_each_table(&self.read_all_disks()?, |part| {
             if !matches!(part.table.policy, Policy::Latest) {
                 return Ok(());
             }
@@ -179,7 +184,7 @@ impl Cluster {
     }
 
     /// Of each register the state that was accepted last, over the disks of all members.
-    pub(super) fn registers(&self) -> Result<BTreeMap<Bytes, RegisterState>> {
+    pub(super) fn latest_register_states(&self) -> Result<BTreeMap<Bytes, RegisterState>> {
         let mut latest: BTreeMap<Bytes, Acceptor> = BTreeMap::new();
         for member in self.topology().everybody() {
             for (key, acceptor) in self.world.acceptors(member.node)? {
@@ -234,7 +239,7 @@ impl Cluster {
     /// # Errors
     /// The first write that did.
     pub fn check_unambiguous(&self) -> Verdict {
-        check::unambiguous(&self.history)
+        check::check_no_ambiguous_writes(&self.history)
     }
 
     /// Whether no session saw its own past undone.
@@ -246,7 +251,7 @@ impl Cluster {
             return versions::check_sessions(&self.history);
         }
         self.check_each_table(&Disks::new(), |part| {
-            check::sessions(part.history, part.table.resolve(), part.survivors)
+            check::check_session_guarantees(part.history, part.table.resolve(), part.survivors)
         })
     }
 
@@ -259,7 +264,7 @@ impl Cluster {
         if self.mode().has_leaders() {
             return versions::check_no_overwritten_reads(&self.history);
         }
-        self.check_each_table(&self.disks()?, |part| {
+        self.check_each_table(&self.read_all_disks()?, |part| {
             let copies = part.table.replication;
             check::overwritten_stays_gone(part.history, &part.disks, copies, part.survivors)
         })
@@ -273,7 +278,7 @@ impl Cluster {
         if self.mode().has_leaders() {
             return PartitionChecks(self).check_leaders_kept_deletes();
         }
-        self.check_each_table(&self.disks()?, |part| {
+        self.check_each_table(&self.read_all_disks()?, |part| {
             let (copies, survivors) = (part.table.replication, part.survivors);
             if let Policy::Crdt(kind) = part.table.policy {
                 let (history, disks) = (part.history, &part.disks);
@@ -292,7 +297,7 @@ impl Cluster {
         if self.mode().has_leaders() {
             return PartitionChecks(self).check_leaders_applied_once();
         }
-        self.check_each_table(&self.disks()?, |part| match part.table.policy {
+        self.check_each_table(&self.read_all_disks()?, |part| match part.table.policy {
             Policy::Crdt(kind) => {
                 let copies = part.table.replication;
                 check::counted_once(part.history, &part.disks, kind, part.survivors, copies)
@@ -405,7 +410,10 @@ impl Cluster {
         for key in check::changed_during_scan(&before, &after) {
             skipped.add("keys that changed during the scan", &full_key(id, key));
         }
-        Ok((check::scanned(&rows, &before, &after), skipped.phrases()))
+        Ok((
+            check::check_scan_rows(&rows, &before, &after),
+            skipped.describe_by_reason(),
+        ))
     }
 
     /// Returns the current state of each key in a table, merged across the disks of all members. TTLs are evaluated
@@ -490,7 +498,7 @@ impl Cluster {
         disks: &Disks,
         mut check: impl FnMut(&CheckedTable<'_>) -> Verdict,
     ) -> Verdict {
-        let survivors = self.survivors();
+        let survivors = self.tolerated_data_loss();
         for id in 0..self.conflicts.len() as TableId {
             let Some(table) = self.tables.get(id) else {
                 continue;
@@ -527,7 +535,7 @@ impl Cluster {
     }
 
     /// Describes the data loss that the checkers must tolerate in this run, such as wiped disks and purged tombstones.
-    pub(super) fn survivors(&self) -> Survivors {
+    pub(super) fn tolerated_data_loss(&self) -> Survivors {
         Survivors {
             lost: self.lost.clone(),
             // A disk that lied about fsync or flipped a bit can't be trusted to still hold its data.
@@ -540,7 +548,7 @@ impl Cluster {
         }
     }
 
-    pub(super) fn disks(&self) -> core::result::Result<Disks, Violation> {
+    pub(super) fn read_all_disks(&self) -> core::result::Result<Disks, Violation> {
         let running = self
             .nodes()
             .into_iter()
@@ -550,7 +558,7 @@ impl Cluster {
                          linearizability or the session guarantees instead";
             return Err(Violation::new(DISKS_UNREADABLE, words));
         }
-        self.read_disks().map_err(unreadable_violation)
+        self.read_disks().map_err(unreadable_disks_violation)
     }
 
     fn read_disks(&self) -> Result<Disks> {
@@ -578,17 +586,19 @@ impl Cluster {
             false => self.count_leaderless_losses()?,
         };
         let mut outcome = check::RunOutcome::of(&self.history, losses.lost.into_iter().collect());
-        outcome.not_checked = losses.skipped.phrases();
-        outcome.not_checked.extend(self.skipped_history());
+        outcome.not_checked = losses.skipped.describe_by_reason();
+        outcome.not_checked.extend(self.describe_skipped_history());
         Ok(outcome)
     }
 
     fn count_leaderless_losses(&self) -> Result<LossCount<'_>> {
-        let disks = self.disks().map_err(|it| Error::invalid(it.words))?;
-        let registers = self.registers()?;
+        let disks = self
+            .read_all_disks()
+            .map_err(|it| Error::invalid(it.words))?;
+        let registers = self.latest_register_states()?;
         let may_have_hints = self.hints().iter().any(|(.., count)| *count > 0)
             || self.nodes().iter().any(|node| !self.is_up(*node));
-        let mut losses = LossCount::new(&self.history, self.survivors(), self.now());
+        let mut losses = LossCount::new(&self.history, self.tolerated_data_loss(), self.now());
         for (key, places) in check::indexes_by_key(&self.history) {
             let table = self.tables.of(key);
             if table.is_of_registers() {
@@ -608,7 +618,7 @@ impl Cluster {
     }
 }
 
-pub(super) fn unreadable_violation(error: crate::Error) -> Violation {
+pub(super) fn unreadable_disks_violation(error: crate::Error) -> Violation {
     Violation::new(DISKS_UNREADABLE, error.to_string())
 }
 
@@ -721,7 +731,7 @@ impl Cluster {
             CheckKind::Converged => {
                 let mut skipped = match self.mode().has_leaders() {
                     true => Vec::new(),
-                    false => self.skipped_down("the hints"),
+                    false => self.describe_skipped_down_nodes("the hints"),
                 };
                 if self.world.services.is_migrating() {
                     skipped.push("the replicas of the migration's new cluster".to_owned());
@@ -731,8 +741,10 @@ impl Cluster {
                 }
                 return skipped;
             }
-            CheckKind::Bounded => return self.skipped_down("the queues and repair traffic"),
-            CheckKind::Moved => return self.skipped_down("the epoch"),
+            CheckKind::Bounded => {
+                return self.describe_skipped_down_nodes("the queues and repair traffic");
+            }
+            CheckKind::Moved => return self.describe_skipped_down_nodes("the epoch"),
             CheckKind::Linearizable => return self.skipped_by_linearizable(None, None),
             CheckKind::Unambiguous => {}
             CheckKind::StaysAbsent => keys.add_for_stays_absent(&self.history),
@@ -746,9 +758,9 @@ impl Cluster {
             check,
             CheckKind::Causal | CheckKind::NoResurrection | CheckKind::StaysAbsent
         );
-        let mut skipped = keys.phrases();
-        skipped.extend(self.skipped_scans(None).filter(|_| checks_reads));
-        skipped.extend(self.skipped_history());
+        let mut skipped = keys.describe_by_reason();
+        skipped.extend(self.describe_skipped_scans(None).filter(|_| checks_reads));
+        skipped.extend(self.describe_skipped_history());
         skipped
     }
 
@@ -756,7 +768,7 @@ impl Cluster {
     /// nothing.
     #[must_use]
     pub fn skipped_note(&self, check: CheckKind) -> Option<String> {
-        skipped_note(&self.skipped(check))
+        format_skipped_note(&self.skipped(check))
     }
 
     /// Describes what the linearizability check skips when it is limited to one table, or to one table-prefixed key.
@@ -770,16 +782,16 @@ impl Cluster {
         keys.add_for_linearizable(&self.history, |other| {
             table.is_none_or(|id| other.first() == Some(&id)) && key.is_none_or(|key| key == other)
         });
-        let mut skipped = keys.phrases();
-        skipped.extend(self.skipped_scans(table));
+        let mut skipped = keys.describe_by_reason();
+        skipped.extend(self.describe_skipped_scans(table));
         // The check of a single key fails if the history has dropped that key.
-        skipped.extend(self.skipped_history().filter(|_| key.is_none()));
+        skipped.extend(self.describe_skipped_history().filter(|_| key.is_none()));
         skipped
     }
 
     /// Names the members that are down, for a check that reads `what` from the memory of each node.
     #[doc(hidden)]
-    pub fn skipped_down(&self, what: &str) -> Vec<String> {
+    pub fn describe_skipped_down_nodes(&self, what: &str) -> Vec<String> {
         let members = self.topology().everybody().map(|member| member.node);
         let down = members.filter(|node| !self.is_up(*node));
         let down: Vec<String> = down.map(|node| node.to_string()).collect();
@@ -790,13 +802,13 @@ impl Cluster {
         vec![format!("{what} of nodes that are down ({down})")]
     }
 
-    fn skipped_scans(&self, table: Option<TableId>) -> Option<String> {
+    fn describe_skipped_scans(&self, table: Option<TableId>) -> Option<String> {
         let mut scanned = self.scanned.iter();
         let any = scanned.any(|id| table.is_none_or(|table| table == *id));
         any.then(|| "the results of scans".to_owned())
     }
 
-    fn skipped_history(&self) -> Option<String> {
+    fn describe_skipped_history(&self) -> Option<String> {
         let left_out = self.history.left_out()?;
         Some(format!("keys that the history dropped ({left_out})"))
     }
@@ -817,7 +829,7 @@ impl Cluster {
             if check == CheckKind::NoLostWrites
                 && !self.mode().has_leaders()
                 && part.table.is_of_registers()
-                && let Ok(held) = self.registers()
+                && let Ok(held) = self.latest_register_states()
             {
                 keys.add_purged_registers(&table, &held);
             }
@@ -835,6 +847,6 @@ impl Cluster {
 
 /// Joins the phrases of [`Cluster::skipped`] into one line.
 #[doc(hidden)]
-pub fn skipped_note(skipped: &[String]) -> Option<String> {
+pub fn format_skipped_note(skipped: &[String]) -> Option<String> {
     (!skipped.is_empty()).then(|| format!("not checked: {}", skipped.join("; ")))
 }

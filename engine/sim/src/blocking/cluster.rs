@@ -152,11 +152,11 @@ impl Cluster {
         }
         if let Some(causality) = own.as_ref().and_then(|own| own.causality()) {
             let tables = Tables::clone(&world.settings.tables);
-            world.settings.tables = Arc::new(tables.told_by(causality));
+            world.settings.tables = Arc::new(tables.with_causality(causality));
         }
         if let Some(merge) = own.as_ref().and_then(|own| own.merge_values()) {
             let tables = Tables::clone(&world.settings.tables);
-            world.settings.tables = Arc::new(tables.merged_by(merge));
+            world.settings.tables = Arc::new(tables.with_value_merger(merge));
         }
         let has_parts = own.is_some();
         world.parts = own;
@@ -175,7 +175,7 @@ impl Cluster {
         world: World,
     ) -> Result<Self> {
         let mut cluster = Self {
-            conflicts: vec![config.default_conflict()],
+            conflicts: vec![config.default_conflict_policy()],
             history: History::for_mode(config.leaders.mode),
             config,
             placement,
@@ -344,7 +344,7 @@ impl Cluster {
     /// Returns [`Error::Overloaded`] if the cluster doesn't settle.
     pub fn settle(&mut self) -> Result<()> {
         self.journal.record_line(|| "settle".to_owned());
-        planned::settle(self)?;
+        planned::run_until_idle(self)?;
         self.collect_finished();
         Ok(())
     }
@@ -453,7 +453,7 @@ impl Cluster {
 
     /// Puts a remark into the trace, for the reader of its picture. It doesn't change the trace hash.
     pub fn note(&mut self, text: &str) {
-        self.world.annotate(text);
+        self.world.add_unhashed_note(text);
     }
 
     #[doc(hidden)]

@@ -86,7 +86,7 @@ impl ClusterConfig {
     }
 
     /// Returns how the default table resolves conflicts. A leader orders all writes, so every key is then a register.
-    pub(super) fn default_conflict(&self) -> Conflict {
+    pub(super) fn default_conflict_policy(&self) -> Conflict {
         match self.leaders.mode.has_leaders() {
             true => Conflict::Cas,
             false => self.conflict,
@@ -97,28 +97,35 @@ impl ClusterConfig {
     #[must_use]
     pub fn settings(&self) -> Settings {
         let table = self
-            .default_conflict()
+            .default_conflict_policy()
             .to_table("", self.replication, self.ttl);
-        let tables = Tables::new(table).asked_at(self.read, self.write);
-        self.node_settings(Arc::new(tables.led_by(self.leaders, self.seed)))
+        let tables = Tables::new(table).with_default_levels(self.read, self.write);
+        self.node_settings(Arc::new(
+            tables.with_leader_settings(self.leaders, self.seed),
+        ))
     }
 
     fn initial_placement(&self) -> Result<Arc<dyn Placement>> {
         let regions = self.leaders.regions;
-        if !regions.are_several() {
+        if !regions.is_multi_region() {
             return self.place(self.placement, self.members());
         }
         let in_region = |region| {
             let mut members = self.members();
             members.retain(|member| regions.region_of(member.node) == region);
-            let replication = regions.replicas_in(region, self.replication).max(1);
+            let replication = regions
+                .replica_count_in_region(region, self.replication)
+                .max(1);
             Self {
                 replication,
                 ..self.clone()
             }
             .place(self.placement, members)
         };
-        let placements = regions.all().map(in_region).collect::<Result<_>>()?;
+        let placements = regions
+            .all_regions()
+            .map(in_region)
+            .collect::<Result<_>>()?;
         Ok(Arc::new(RegionalPlacement::new(placements)?))
     }
 

@@ -15,7 +15,9 @@ use super::tickets::{OpenRequest, TicketEnd};
 use crate::base::id::RequestId;
 use crate::base::limits::TICKETS_MAX;
 use crate::check::{Asked, Operation, Outcome, Promise};
-use crate::data_services::{DataHost, Observer, execute, host, step_target, sync_target};
+use crate::data_services::{
+    DataHost, Observer, advance_target_cluster, data_host_mut, execute_effects, step_target_cluster,
+};
 use crate::node::service_call::KeyChange;
 use crate::node::{Answer, LeaderSettings, Level, ReplicationMode, full_key};
 use crate::sim::{World, WorldConfig};
@@ -72,7 +74,7 @@ impl ServicesHandle<'_> {
     /// Returns [`Error::InvalidArgument`] or [`Error::TooLarge`] if the command is invalid or the cluster doesn't use
     /// Raft, and [`Error::Unavailable`] for a transaction while the coordinator is down. Nothing has changed then.
     pub fn start(&mut self, command: ServiceCommand) -> Result<Ticket> {
-        self.connect()?;
+        self.get_or_create_host()?;
         let cluster = &mut *self.0;
         if cluster.tickets.count() >= TICKETS_MAX {
             let detail = format!("{TICKETS_MAX} requests were started and not waited for");
@@ -97,7 +99,11 @@ impl ServicesHandle<'_> {
             _ => {}
         }
         let world = &mut cluster.world;
-        let (called, id, host) = (world.now, RequestId(world.request_next), host(world));
+        let (called, id, host) = (
+            world.now,
+            RequestId(world.request_next),
+            data_host_mut(world),
+        );
         let effects = host.services.start(called, id, command.clone())?;
         host.target = target.or(host.target.take());
         let number = host.history.record_command(&command, called);
@@ -114,7 +120,7 @@ impl ServicesHandle<'_> {
         }
         world.request_next += 1;
         world.services.waiting_users += 1;
-        execute(world, effects);
+        execute_effects(world, effects);
 
         let (ticket, operations) = (Ticket(id), open_operations(cluster, &command)?);
         cluster
@@ -154,7 +160,7 @@ impl ServicesHandle<'_> {
     /// # Errors
     /// Returns [`Error::InvalidArgument`] if the cluster doesn't use Raft.
     pub fn status(&mut self) -> Result<ServiceStatus> {
-        Ok(self.connect()?.services.status().clone())
+        Ok(self.get_or_create_host()?.services.status().clone())
     }
 
     /// Returns each locked key, with the number of the transaction that holds it.
@@ -162,7 +168,7 @@ impl ServicesHandle<'_> {
     /// # Errors
     /// Same as [`ServicesHandle::status`].
     pub fn locks(&mut self) -> Result<Vec<(Bytes, u64)>> {
-        Ok(self.connect()?.history.locks())
+        Ok(self.get_or_create_host()?.history.locks())
     }
 
     /// Returns the records that a consumer has received, in order and with any repeats.
@@ -180,15 +186,15 @@ impl ServicesHandle<'_> {
                 "there is no consumer '{consumer}'; create it first, like: consumer create {consumer}"
             )));
         }
-        let history = &self.connect()?.history;
+        let history = &self.get_or_create_host()?.history;
         history
             .check_complete()
             .map_err(|it| Error::invalid(it.words))?;
-        Ok(history.delivered(consumer))
+        Ok(history.delivered_changes(consumer))
     }
 
     /// Returns the services, and creates them on first use.
-    pub(super) fn connect(&mut self) -> Result<&mut DataHost> {
+    pub(super) fn get_or_create_host(&mut self) -> Result<&mut DataHost> {
         let Cluster { world, config, .. } = &mut *self.0;
         world.running()?;
         check_mode(
@@ -201,9 +207,9 @@ impl ServicesHandle<'_> {
                 DataServices::new(config.leaders.partitions, config.timeout, config.mutant);
             world.services.data = Some(Box::new(DataHost::new(services)));
             world.services.observer = Some(Observer::new(world));
-            world.services.submit = Some(super::requests::submit);
+            world.services.submit = Some(super::requests::submit_to_node);
         }
-        Ok(host(world))
+        Ok(data_host_mut(world))
     }
 }
 
@@ -230,10 +236,10 @@ fn create_target(cluster: &Cluster, settings: &MigrationSettings) -> Result<Worl
 
 /// Crashes or restarts nodes of a migration's new cluster. Those that are already in that state stay as they are.
 fn set_running(world: &mut World, nodes: &[NodeId], is_running: bool) -> Result<()> {
-    let target = sync_target(world)?;
+    let target = advance_target_cluster(world)?;
     nodes
         .iter()
-        .try_for_each(|node| target.peek_host(*node).map(drop))?;
+        .try_for_each(|node| target.find_host(*node).map(drop))?;
     for node in nodes {
         match (target.is_up(*node), is_running) {
             (true, false) => target.kill(*node)?,
@@ -241,7 +247,7 @@ fn set_running(world: &mut World, nodes: &[NodeId], is_running: bool) -> Result<
             _ => {}
         }
     }
-    step_target(world);
+    step_target_cluster(world);
     Ok(())
 }
 

@@ -167,7 +167,7 @@ impl Cluster {
     /// Schedules `act` to run at the virtual time `at`. The action must not advance time. If it fails, the call that is
     /// advancing time at that point returns the error.
     #[doc(hidden)]
-    pub fn plan_at(
+    pub fn schedule_action_at(
         &mut self,
         at: Mono,
         act: impl FnOnce(&mut Self) -> Result<()> + Send + Sync + 'static,

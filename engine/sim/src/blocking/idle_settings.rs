@@ -33,7 +33,7 @@ pub(super) fn find_ineffective(config: &ClusterConfig) -> Vec<String> {
         (&["burst"], config.rate == 0, "rate"),
         (
             &["regiondelay", "failover"],
-            !config.leaders.regions.are_several(),
+            !config.leaders.regions.is_multi_region(),
             "regions",
         ),
     ];

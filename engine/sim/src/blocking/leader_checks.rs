@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 
-use super::checks::{CheckKind, unreadable_violation};
+use super::checks::{CheckKind, unreadable_disks_violation};
 use super::cluster::Cluster;
 use crate::base::hash::hash64_with;
-use crate::base::text::one_line;
+use crate::base::text::format_on_one_line;
 use crate::base::time::{Mono, Wall};
 use crate::check::versions::{self, AppliedKeys};
 use crate::check::{
@@ -44,7 +44,7 @@ struct StoredGroup {
 }
 
 impl StoredGroup {
-    fn newest(&self) -> Option<(&NodeId, &ReplicaData)> {
+    fn newest_replica(&self) -> Option<(&NodeId, &ReplicaData)> {
         self.data.iter().max_by_key(|(_, data)| data.applied)
     }
 }
@@ -55,7 +55,7 @@ pub(super) struct PartitionChecks<'a>(pub(super) &'a Cluster);
 impl<'a> PartitionChecks<'a> {
     pub(super) fn count_losses(&self) -> Result<LossCount<'a>> {
         let (history, keys) = (&self.0.history, self.applied_keys()?);
-        let mut losses = LossCount::new(history, self.0.survivors(), self.0.now());
+        let mut losses = LossCount::new(history, self.0.tolerated_data_loss(), self.0.now());
         if self.0.mode() == ReplicationMode::Primary {
             losses.lost.extend(self.lost_write_indexes(&keys));
             return Ok(losses);
@@ -75,7 +75,7 @@ impl<'a> PartitionChecks<'a> {
         let lost = self.count_losses()?.lost.into_iter();
         let lost = lost.filter_map(|operation| {
             let write = &self.0.history[operation];
-            let (version, value) = versions::state_after(write)?;
+            let (version, value) = versions::state_after_operation(write)?;
             Some(LostWrite {
                 key: write.key.slice(1..),
                 value: value.cloned(),
@@ -88,20 +88,20 @@ impl<'a> PartitionChecks<'a> {
     }
 
     pub(super) fn check_leaders_kept_writes(&self) -> Verdict {
-        let keys = self.applied_keys().map_err(unreadable_violation)?;
+        let keys = self.applied_keys().map_err(unreadable_disks_violation)?;
         versions::check_none_lost(&self.0.history, &self.lost_write_indexes(&keys))
     }
 
     pub(super) fn check_leaders_kept_deletes(&self) -> Verdict {
         versions::check_no_resurrection(
             &self.0.history,
-            &self.applied_keys().map_err(unreadable_violation)?,
+            &self.applied_keys().map_err(unreadable_disks_violation)?,
         )
     }
 
     pub(super) fn check_leaders_applied_once(&self) -> Verdict {
-        let keys = self.applied_keys().map_err(unreadable_violation)?;
-        let (discarded, survivors) = (self.discarded_write_indexes(), self.0.survivors());
+        let keys = self.applied_keys().map_err(unreadable_disks_violation)?;
+        let (discarded, survivors) = (self.discarded_write_indexes(), self.0.tolerated_data_loss());
         versions::check_applied_once(&self.0.history, &keys, |place| {
             let write = &self.0.history[place];
             write.answer().is_some()
@@ -114,7 +114,8 @@ impl<'a> PartitionChecks<'a> {
 
     fn lost_write_indexes(&self, keys: &AppliedKeys) -> Vec<usize> {
         if self.0.mode() == ReplicationMode::Raft {
-            let (replication, survivors) = (self.0.config.replication, self.0.survivors());
+            let (replication, survivors) =
+                (self.0.config.replication, self.0.tolerated_data_loss());
             return versions::missing_writes(&self.0.history, keys, replication, &survivors);
         }
         let discarded = self.discarded_write_indexes();
@@ -131,7 +132,7 @@ impl<'a> PartitionChecks<'a> {
                 .token
                 .is_none_or(|token| retries.insert((&write.key, token)))
         };
-        let held = versions::held_writes(&self.0.history, keys);
+        let held = versions::writes_in_applied_state(&self.0.history, keys);
         let gone = discarded.difference(&held).copied();
         gone.filter(is_lost).collect()
     }
@@ -141,7 +142,7 @@ impl<'a> PartitionChecks<'a> {
         if self.0.mode() != ReplicationMode::Primary {
             return BTreeSet::new();
         }
-        let groups = self.0.world.groups(GroupDetail::Logs);
+        let groups = self.0.world.partition_groups(GroupDetail::Logs);
         let is_discarded = |place: &usize| {
             let write = &self.0.history[*place];
             let group =
@@ -160,7 +161,7 @@ impl<'a> PartitionChecks<'a> {
                 self.0
                     .world
                     .lineage()
-                    .discards((group.range.id, node), last, entry)
+                    .log_discards((group.range.id, node), last, entry)
             })
         };
         let places = 0..self.0.history.operations().len();
@@ -186,14 +187,14 @@ impl<'a> PartitionChecks<'a> {
             let data: BTreeMap<_, _> = replicas.collect();
             StoredGroup { group, data }
         };
-        let groups = world.groups(GroupDetail::Logs);
+        let groups = world.partition_groups(GroupDetail::Logs);
         Ok(groups.into_iter().map(stored).collect())
     }
 
     /// Returns the keys that clients see. After a migration's cutover, the default table is in the new cluster.
     pub(super) fn applied_keys(&self) -> Result<AppliedKeys> {
         let mut keys = self.applied_keys_in(&self.0.world)?;
-        if let Some(target) = crate::data_services::new_cluster(&self.0.world) {
+        if let Some(target) = crate::data_services::target_cluster_after_cutover(&self.0.world) {
             let moved = self.applied_keys_in(target)?;
             keys.held.retain(|key, _| key.first() != Some(&0));
             keys.held.extend(moved.held);
@@ -205,7 +206,7 @@ impl<'a> PartitionChecks<'a> {
     fn applied_keys_in(&self, world: &World) -> Result<AppliedKeys> {
         let (mut keys, mut behind) = (AppliedKeys::default(), Vec::new());
         for stored in Self::stored_groups(world)? {
-            let (range, newest) = (stored.group.range, stored.newest());
+            let (range, newest) = (stored.group.range, stored.newest_replica());
             let applied = newest.map(|(_, data)| data.applied).unwrap_or_default();
             let last = stored
                 .group
@@ -251,9 +252,9 @@ impl<'a> PartitionChecks<'a> {
 
     pub(super) fn check_partitions_converged(&self) -> Verdict {
         let broken = |words: String| Err(Violation::new("convergence", words));
-        for stored in Self::stored_groups(&self.0.world).map_err(unreadable_violation)? {
+        for stored in Self::stored_groups(&self.0.world).map_err(unreadable_disks_violation)? {
             let id = stored.group.range.id;
-            let Some((first, newest)) = stored.newest() else {
+            let Some((first, newest)) = stored.newest_replica() else {
                 return broken(format!("every replica of {id} has lost its data"));
             };
             let (voters, topology) = (stored.group.voters().len(), self.0.topology());
@@ -287,7 +288,7 @@ impl<'a> PartitionChecks<'a> {
     pub(super) fn partition_keys_behind(&self) -> Result<u64> {
         let (mut behind, empty) = (0, ReplicaData::default());
         for stored in Self::stored_groups(&self.0.world)? {
-            let newest = stored.newest().map_or(&empty, |(_, data)| data);
+            let newest = stored.newest_replica().map_or(&empty, |(_, data)| data);
             for member in stored.group.members() {
                 let data = stored.data.get(&member.node).unwrap_or(&empty);
                 behind += differing_keys(newest, data).count() as u64;
@@ -339,7 +340,10 @@ fn differing_keys<'a>(
 fn describe_state(state: Option<&RegisterState>) -> String {
     match state.and_then(|state| Some((state.value.as_ref()?, state.version))) {
         Some((value, version)) => {
-            format!("{} at version {version}", one_line(value, VALUE_CHARS_MAX))
+            format!(
+                "{} at version {version}",
+                format_on_one_line(value, VALUE_CHARS_MAX)
+            )
         }
         None => "no value".to_owned(),
     }

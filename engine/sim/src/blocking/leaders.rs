@@ -8,7 +8,7 @@ use super::partition_report::PartitionReport;
 use super::planned;
 use super::request_options::OptionRules;
 use super::requests::RequestTerms;
-use crate::base::text::{one_line, script_word};
+use crate::base::text::{format_on_one_line, format_script_word};
 use crate::base::time::Pretty;
 use crate::causal::Context;
 use crate::check::Verdict;
@@ -54,14 +54,14 @@ impl Cluster {
     pub fn leader(&mut self, key: &[u8]) -> Result<NodeId> {
         self.world.require_leaders("finding a key's leader")?;
         let from = self.now();
-        let elected = self.wait_for(|cluster| Ok(cluster.current_leader(key)));
+        let elected = self.run_until_some(|cluster| Ok(cluster.current_leader(key)));
         if self.now() > from {
             self.journal.record_run(self.now().since(from));
         }
         elected?.ok_or_else(|| Error::Unavailable {
             detail: format!(
                 "the partition of {} has elected no leader {}; restart its replicas or heal the network",
-                one_line(key, KEY_CHARS_MAX),
+                format_on_one_line(key, KEY_CHARS_MAX),
                 self.describe_wait_limit(),
             ),
         })
@@ -74,13 +74,13 @@ impl Cluster {
     pub fn follower(&mut self, key: &[u8]) -> Result<NodeId> {
         self.world.require_leaders("finding a key's follower")?;
         let leader = self.leader(key)?;
-        let group = self.running_group(key);
+        let group = self.running_group_for_key(key);
         let members = group.members().map(|member| member.node);
         let followers = members.filter(|node| *node != leader && self.is_up(*node));
         followers.min().ok_or_else(|| Error::Unavailable {
             detail: format!(
                 "{} has no running follower; its only running replica is the leader, {leader}",
-                one_line(key, KEY_CHARS_MAX)
+                format_on_one_line(key, KEY_CHARS_MAX)
             ),
         })
     }
@@ -92,7 +92,7 @@ impl Cluster {
     /// Returns [`Error::InvalidArgument`] in leaderless mode.
     pub fn partitions(&self) -> Result<Vec<PartitionReport>> {
         self.world.require_leaders("listing the partitions")?;
-        let groups = self.world.groups(GroupDetail::Logs);
+        let groups = self.world.partition_groups(GroupDetail::Logs);
         let report = |group| PartitionReport::from_facts(group, self.mode());
         Ok(groups.iter().map(report).collect())
     }
@@ -104,7 +104,9 @@ impl Cluster {
     /// Returns [`Error::InvalidArgument`] in leaderless mode.
     pub fn partition_of(&self, key: &[u8]) -> Result<PartitionReport> {
         self.world.require_leaders("finding a key's partition")?;
-        let group = self.world.group_of(&full_key(0, key), GroupDetail::Logs);
+        let group = self
+            .world
+            .group_for_key(&full_key(0, key), GroupDetail::Logs);
         Ok(PartitionReport::from_facts(&group, self.mode()))
     }
 
@@ -122,21 +124,21 @@ impl Cluster {
                 self.mode()
             )));
         }
-        let line = || format!("split {}", script_word(key));
-        self.as_command(line, |cluster| cluster.split_now(key))
+        let line = || format!("split {}", format_script_word(key));
+        self.record_as_command(line, |cluster| cluster.split_now(key))
     }
 
     fn split_now(&mut self, key: &[u8]) -> Result<String> {
         self.leader(key)?;
-        let range = self.running_group(key).range;
+        let range = self.running_group_for_key(key).range;
         let (lower, upper) = range.halves().ok_or_else(|| {
             Error::invalid(format!(
                 "{} can't be split again: its hash range is as small as it can be",
                 range.id
             ))
         })?;
-        let split = self.command_until(key, PartitionCommand::Split(range), |cluster| {
-            let groups = cluster.world.groups(GroupDetail::Running);
+        let split = self.repeat_command_until(key, PartitionCommand::Split(range), |cluster| {
+            let groups = cluster.world.partition_groups(GroupDetail::Running);
             [lower, upper].iter().all(|half| {
                 let group = groups.iter().find(|group| group.range.id == half.id);
                 let leader = group.and_then(GroupFacts::leader);
@@ -159,13 +161,13 @@ impl Cluster {
     pub fn transfer(&mut self, key: &[u8], to: NodeId) -> Result<()> {
         self.world.require_leaders("transfer")?;
         self.pick_coordinator(Some(to))?;
-        let line = || format!("transfer {} to {to}", script_word(key));
-        self.as_command(line, |cluster| cluster.transfer_now(key, to))
+        let line = || format!("transfer {} to {to}", format_script_word(key));
+        self.record_as_command(line, |cluster| cluster.transfer_now(key, to))
     }
 
     fn transfer_now(&mut self, key: &[u8], to: NodeId) -> Result<()> {
         self.leader(key)?;
-        let group = self.running_group(key);
+        let group = self.running_group_for_key(key);
         let id = group.range.id;
         if group.voters().iter().all(|voter| voter.node != to) {
             let voters: Vec<String> = group.voters().iter().map(ToString::to_string).collect();
@@ -180,7 +182,7 @@ impl Cluster {
             });
         }
         let leads = |cluster: &Self| cluster.current_leader(key) == Some(to);
-        match self.command_until(key, PartitionCommand::Transfer(id, to), leads)? {
+        match self.repeat_command_until(key, PartitionCommand::Transfer(id, to), leads)? {
             true => Ok(()),
             false => Err(self.unfinished_error(&format!("the transfer of {id} to {to}"))),
         }
@@ -210,7 +212,7 @@ impl Cluster {
 
     /// Like [`Cluster::as_line`], but if the call fails, the recorded script line expects that error, so that the
     /// replay script still passes.
-    fn as_command<T>(
+    fn record_as_command<T>(
         &mut self,
         line: impl FnOnce() -> String,
         work: impl FnOnce(&mut Self) -> Result<T>,
@@ -231,14 +233,14 @@ impl Cluster {
 
     /// Sends `command` to the leader of `key` until `done` holds. The command is repeated once per heartbeat, because a
     /// busy leader ignores it. Returns whether `done` held before the timeout.
-    fn command_until(
+    fn repeat_command_until(
         &mut self,
         key: &[u8],
         command: PartitionCommand,
         done: impl Fn(&Self) -> bool,
     ) -> Result<bool> {
         let mut due = self.now();
-        let finished = self.wait_for(|cluster| {
+        let finished = self.run_until_some(|cluster| {
             if done(cluster) {
                 return Ok(Some(()));
             }
@@ -256,7 +258,7 @@ impl Cluster {
     }
 
     /// Advances virtual time until `poll` returns a value, for at most [`WAIT_ELECTIONS`] election timeouts.
-    fn wait_for<T>(
+    fn run_until_some<T>(
         &mut self,
         mut poll: impl FnMut(&mut Self) -> Result<Option<T>>,
     ) -> Result<Option<T>> {
@@ -267,7 +269,7 @@ impl Cluster {
             if found.is_some() || self.now() >= until {
                 return Ok(found);
             }
-            planned::run_until(self, self.world.next_poll())?;
+            planned::run_until(self, self.world.next_poll_time())?;
             self.collect_finished();
         }
     }
@@ -275,7 +277,7 @@ impl Cluster {
     /// Runs a new cluster until every node knows every leader. A network that allows no election is not an error.
     pub(super) fn await_first_leaders(&mut self) -> Result<()> {
         if self.mode().has_leaders() {
-            self.wait_for(|cluster| Ok(cluster.world.leaders_are_known().then_some(())))?;
+            self.run_until_some(|cluster| Ok(cluster.world.leaders_are_known().then_some(())))?;
         }
         Ok(())
     }
@@ -294,19 +296,20 @@ impl Cluster {
         }
     }
 
-    fn running_group(&self, key: &[u8]) -> GroupFacts {
-        self.world.group_of(&full_key(0, key), GroupDetail::Running)
+    fn running_group_for_key(&self, key: &[u8]) -> GroupFacts {
+        self.world
+            .group_for_key(&full_key(0, key), GroupDetail::Running)
     }
 
     fn current_leader(&self, key: &[u8]) -> Option<NodeId> {
-        Some(self.running_group(key).leader()?.id.node)
+        Some(self.running_group_for_key(key).leader()?.id.node)
     }
 
     /// Returns the nodes that have a replica of a table-prefixed key, with the leader first.
     pub(super) fn partition_members(&self, full: &[u8]) -> Vec<NodeId> {
-        let mut group = self.world.group_of(full, GroupDetail::Running);
+        let mut group = self.world.group_for_key(full, GroupDetail::Running);
         if group.leader().is_none() {
-            group = self.world.group_of(full, GroupDetail::Logs);
+            group = self.world.group_for_key(full, GroupDetail::Logs);
         }
         let leader = group.leader().map(|leader| leader.id.node);
         let mut nodes: Vec<NodeId> = group.members().map(|member| member.node).collect();

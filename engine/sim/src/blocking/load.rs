@@ -100,7 +100,7 @@ impl LoadReport {
 impl LoadPlan {
     /// Runs the workload against `cluster` and reports the results. This implements [`Cluster::load`].
     pub(super) fn run(&self, cluster: &mut Cluster) -> Result<LoadReport> {
-        self.check()?;
+        self.validate()?;
         let nodes = cluster.nodes();
         let before: Vec<u64> = nodes
             .iter()
@@ -189,7 +189,7 @@ impl LoadPlan {
 
     /// Rejects a plan whose parameters are out of range. These limits don't depend on the cluster.
     #[doc(hidden)]
-    pub fn check(&self) -> Result<()> {
+    pub fn validate(&self) -> Result<()> {
         if !(1..=LOAD_OPERATIONS_MAX).contains(&self.operations) {
             return Err(Error::invalid(format!(
                 "load: use from 1 to {LOAD_OPERATIONS_MAX} operations"
@@ -266,7 +266,7 @@ impl LoadClient {
         let mut source = WorkloadSource::at_node(step.map(after));
         self.turn += step.unwrap_or(0) + 1;
         if cluster.world.services.router().is_in_use() {
-            source = WorkloadSource::in_region(cluster, self.sent);
+            source = WorkloadSource::rotating_region(cluster, self.sent);
             self.sent += 1;
         }
         let is_read = self.rng.chance(plan.reads);

@@ -189,17 +189,17 @@ impl Cluster {
     /// # Errors
     /// Returns [`Error::InvalidArgument`] if the joining node is already a member, the leaving node isn't a member, the
     /// sample is too large or the cluster isn't leaderless.
-    pub fn weigh(
+    pub fn estimate_movement(
         &self,
         change: &TopologyChange,
         kind: PlacementKind,
         keys: u64,
     ) -> Result<Movement> {
         self.world.require_leaderless("estimating key movement")?;
-        if self.config.leaders.regions.are_several() {
-            return Err(crate::ring::RegionalPlacement::fixed_membership());
+        if self.config.leaders.regions.is_multi_region() {
+            return Err(crate::ring::RegionalPlacement::fixed_membership_error());
         }
-        let keys = sample(keys)?;
+        let keys = checked_sample_keys(keys)?;
         let before = self
             .config()
             .place(kind, self.placement().members().to_vec())?;
@@ -217,7 +217,7 @@ impl Cluster {
     /// Returns [`Error::InvalidArgument`] if the sample is too large or the cluster isn't leaderless.
     pub fn balance(&self, keys: u64) -> Result<Balance> {
         self.world.require_leaderless("measuring key balance")?;
-        Ok(balance(self.placement(), sample(keys)?))
+        Ok(balance(self.placement(), checked_sample_keys(keys)?))
     }
 }
 
@@ -226,11 +226,24 @@ pub fn sample_keys(count: u64) -> impl Iterator<Item = Vec<u8>> {
     (0..count).map(|number| format!("key-{number}").into_bytes())
 }
 
-fn sample(keys: u64) -> Result<impl Iterator<Item = Vec<u8>>> {
+fn checked_sample_keys(keys: u64) -> Result<impl Iterator<Item = Vec<u8>>> {
     if (1..=SAMPLE_KEYS_MAX).contains(&keys) {
         return Ok(sample_keys(keys));
     }
     Err(Error::invalid(format!(
         "keys={keys} must be between 1 and {SAMPLE_KEYS_MAX}"
     )))
+}
+
+impl Cluster {
+    /// The old name of [`Self::estimate_movement`].
+    #[deprecated(since = "0.2.0", note = "renamed to `estimate_movement`")]
+    pub fn weigh(
+        &self,
+        change: &TopologyChange,
+        kind: PlacementKind,
+        keys: u64,
+    ) -> Result<Movement> {
+        self.estimate_movement(change, kind, keys)
+    }
 }

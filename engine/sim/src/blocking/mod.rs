@@ -44,7 +44,7 @@ pub use checks::CheckKind;
 #[doc(hidden)]
 pub use checks::DISKS_UNREADABLE;
 #[doc(hidden)]
-pub use checks::skipped_note;
+pub use checks::format_skipped_note;
 pub use cluster::{Cluster, EndedRun};
 pub use config::{PlacementKind, owners_needed};
 pub use data_services::ServicesHandle;

@@ -37,7 +37,7 @@ pub struct PutOptions {
 impl PutOptions {
     /// Converts these options to read options, using the write consistency level for the read.
     #[doc(hidden)]
-    pub fn for_read(&self) -> GetOptions {
+    pub fn to_read_options(&self) -> GetOptions {
         GetOptions {
             via: self.via,
             read: self.write,

@@ -65,9 +65,9 @@ pub(super) fn run_until(cluster: &mut Cluster, until: Mono) -> Result<()> {
 }
 
 /// Runs the next scheduled action or simulation event. Returns `false` if there is nothing left to run.
-pub(super) fn step(cluster: &mut Cluster) -> Result<bool> {
+pub(super) fn run_next_action_or_event(cluster: &mut Cluster) -> Result<bool> {
     if !cluster.planned.0.is_empty()
-        && let Some(next) = cluster.world.next_at()
+        && let Some(next) = cluster.world.next_event_time()
         && let Some(due) = cluster.planned.take_before(next)
     {
         return run_action(cluster, due).map(|()| true);
@@ -76,7 +76,7 @@ pub(super) fn step(cluster: &mut Cluster) -> Result<bool> {
 }
 
 /// Runs until no request is in flight.
-pub(super) fn settle(cluster: &mut Cluster) -> Result<()> {
+pub(super) fn run_until_idle(cluster: &mut Cluster) -> Result<()> {
     if cluster.mode().has_leaders() {
         let mut settling = SettleDetector::new(&cluster.world);
         while let Some(until) = settling.next_deadline(&cluster.world)? {
@@ -84,6 +84,9 @@ pub(super) fn settle(cluster: &mut Cluster) -> Result<()> {
         }
         return Ok(());
     }
-    while !cluster.planned.0.is_empty() && !cluster.world.is_settled() && step(cluster)? {}
+    while !cluster.planned.0.is_empty()
+        && !cluster.world.is_settled()
+        && run_next_action_or_event(cluster)?
+    {}
     cluster.world.settle()
 }

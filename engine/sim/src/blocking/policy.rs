@@ -46,7 +46,7 @@ impl Conflict {
         Table {
             name: name.to_owned(),
             replication,
-            policy: self.policy(),
+            policy: self.to_policy(),
             stamped_by: match self {
                 Self::LwwWall => StampedBy::Wall,
                 _ => StampedBy::Hybrid,
@@ -55,7 +55,7 @@ impl Conflict {
         }
     }
 
-    fn policy(self) -> Policy {
+    fn to_policy(self) -> Policy {
         match self {
             Self::Siblings => Policy::Siblings,
             Self::Lww | Self::LwwWall => Policy::Latest,

@@ -47,7 +47,7 @@ pub struct RegionStatus {
 }
 
 /// A failed condition is a normal response from a store that is working.
-fn is_served(write: &Operation) -> bool {
+fn store_was_available(write: &Operation) -> bool {
     matches!(
         write.outcome,
         Outcome::Done(_) | Outcome::Failed(Code::Conflict)
@@ -63,12 +63,13 @@ impl RegionReport {
             let operations = history.operations().iter().enumerate();
             let writes = operations.filter(|(place, it)| {
                 it.writes()
-                    && history.region(*place) == Some(region)
+                    && history.client_region(*place) == Some(region)
                     && failed_at.is_some()
                     && it.ended >= failed_at
             });
-            let (served, failed): (Vec<_>, Vec<_>) =
-                writes.map(|(_, it)| it).partition(|it| is_served(it));
+            let (served, failed): (Vec<_>, Vec<_>) = writes
+                .map(|(_, it)| it)
+                .partition(|it| store_was_available(it));
             let last_bad = failed.iter().map(|it| it.called).max().max(failed_at);
             let later = served.iter().filter(|it| Some(it.called) >= last_bad);
             let recovered_at = later.filter_map(|it| it.ended).min();
@@ -80,13 +81,13 @@ impl RegionReport {
                 nodes,
                 is_isolated: monitor.isolated().contains(&region),
                 is_standby: monitor.active().is_some_and(|active| active != region),
-                served_by: monitor.serving(region),
+                served_by: monitor.serving_region(region),
                 failed_writes: failed.len(),
                 recovery: recovered_at.zip(failed_at).map(|(to, from)| to.since(from)),
             }
         };
         Ok(Self {
-            regions: settings.all().map(status).collect(),
+            regions: settings.all_regions().map(status).collect(),
             failure: cluster.region_failure,
             lost_writes: outcome.lost_writes.len(),
             not_checked: outcome.not_checked,

@@ -3,7 +3,7 @@
 use super::cluster::Cluster;
 use super::region_report::RegionReport;
 use crate::node::RegionId;
-use crate::sim::{WorldView, activate_region, drop_backlog, with_router};
+use crate::sim::{WorldView, activate_region, drop_outbound_messages, with_router};
 use crate::{Error, NodeId, Result};
 
 /// Controls the regions of a cluster. [`Cluster::regions`] returns it.
@@ -48,7 +48,7 @@ impl RegionsHandle<'_> {
     /// # Errors
     /// See [`RegionsHandle`].
     pub fn kill(&mut self, region: RegionId) -> Result<()> {
-        self.fail("kill", region, |cluster, nodes| {
+        self.apply_fault_to_region("kill", region, |cluster, nodes| {
             let running: Vec<NodeId> = nodes.into_iter().filter(|it| cluster.is_up(*it)).collect();
             running.into_iter().try_for_each(|node| cluster.kill(node))
         })
@@ -59,7 +59,7 @@ impl RegionsHandle<'_> {
     /// # Errors
     /// See [`RegionsHandle`].
     pub fn wipe(&mut self, region: RegionId) -> Result<()> {
-        self.fail("wipe", region, |cluster, nodes| {
+        self.apply_fault_to_region("wipe", region, |cluster, nodes| {
             nodes.into_iter().try_for_each(|node| cluster.wipe(node))
         })
     }
@@ -75,7 +75,7 @@ impl RegionsHandle<'_> {
         isolated.insert(region);
         let groups = isolated.iter().map(|region| self.nodes(*region));
         let groups = groups.collect::<Result<Vec<_>>>()?;
-        self.fail("isolate", region, |cluster, _| cluster.partition(&groups))?;
+        self.apply_fault_to_region("isolate", region, |cluster, _| cluster.partition(&groups))?;
         let monitor = &mut self.0.world.services.router_mut().regions;
         monitor.set_isolated(isolated);
         Ok(())
@@ -133,7 +133,7 @@ impl RegionsHandle<'_> {
     }
 
     fn require_regions(&self) -> Result<()> {
-        match self.0.config.leaders.regions.are_several() {
+        match self.0.config.leaders.regions.is_multi_region() {
             true => Ok(()),
             false => Err(Error::invalid(
                 "this cluster has one region; create it with more, like: cluster nodes=6 regions=3",
@@ -141,7 +141,7 @@ impl RegionsHandle<'_> {
         }
     }
 
-    fn fail(
+    fn apply_fault_to_region(
         &mut self,
         verb: &str,
         region: RegionId,
@@ -150,7 +150,7 @@ impl RegionsHandle<'_> {
         let nodes = self.nodes(region)?;
         let line = || format!("{verb} {region}");
         self.0.as_line(line, |cluster| fault(cluster, nodes))?;
-        drop_backlog(&mut self.0.world, region);
+        drop_outbound_messages(&mut self.0.world, region);
         self.0.region_failure = Some((region, self.0.now()));
         Ok(())
     }

@@ -1,6 +1,6 @@
 //! Formats requests and responses for the trace.
 
-use crate::check::cas_told;
+use crate::check::describe_cas;
 use crate::node::contents::shown;
 use crate::node::service_call::describe_call;
 use crate::node::{Answer, Request, RequestKind};
@@ -24,7 +24,7 @@ pub(super) fn format_request(request: &Request) -> String {
         RequestKind::Remove { part, .. } => format!("update {key} {part}"),
         RequestKind::Scan { limit, .. } => format!("scan {key} limit={limit}"),
         RequestKind::Cas { conditions, edit } => {
-            format!("cas {key} {}", cas_told(conditions, edit))
+            format!("cas {key} {}", describe_cas(conditions, edit))
         }
         RequestKind::Reshape(change) => topology_change_text(change),
     }

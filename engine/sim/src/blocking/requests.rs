@@ -276,7 +276,7 @@ impl Cluster {
     /// # Errors
     /// Same as [`Cluster::start_put`].
     pub fn start_get(&mut self, key: &[u8], options: &GetOptions) -> Result<Ticket> {
-        let terms = self.read_terms(&RequestKind::Get, options)?;
+        let terms = self.read_request_parameters(&RequestKind::Get, options)?;
         let noted = self
             .journal
             .copy_if_recording(&RequestKind::Get, || options.to_put_options());
@@ -286,7 +286,7 @@ impl Cluster {
     }
 
     /// Converts read options into request parameters.
-    pub(super) fn read_terms<'a>(
+    pub(super) fn read_request_parameters<'a>(
         &self,
         kind: &RequestKind,
         options: &'a GetOptions,
@@ -321,13 +321,13 @@ impl Cluster {
         };
         let to = to.map(|to| full_key(table, to));
         let kind = RequestKind::Scan { to, limit };
-        let terms = self.read_terms(&kind, options)?;
+        let terms = self.read_request_parameters(&kind, options)?;
         // Each page is its own entry, because the caller may stop early or do something else between pages.
         let noted = self
             .journal
             .copy_if_recording(&kind, || options.to_put_options());
         let key = from.clone();
-        let ticket = self.start_full(from, kind, terms, None, None)?;
+        let ticket = self.start_prefixed_request(from, kind, terms, None, None)?;
         self.journal.record_request(ticket, client_key(&key), noted);
         Ok(ticket)
     }
@@ -344,12 +344,16 @@ impl Cluster {
     /// [`Error::Unavailable`] if no node is running, and [`Error::Closed`] if the cluster is stopped during the call.
     /// Requests that fail are only recorded in the history.
     pub fn traffic(&mut self, span: Duration) -> Result<()> {
-        super::traffic::run(self, span)
+        super::traffic::run_traffic(self, span)
     }
 }
 
 /// Sends a request directly to a node.
-pub(super) fn submit(world: &mut World, via: NodeId, request: Request) -> Result<RequestId> {
+pub(super) fn submit_to_node(
+    world: &mut World,
+    via: NodeId,
+    request: Request,
+) -> Result<RequestId> {
     // The services' own records are binary.
     let render = if request.kind.writes() || request.key.first() == Some(&SERVICE_DATA) {
         format_ok
@@ -393,10 +397,10 @@ impl Cluster {
         ttl: Option<Duration>,
     ) -> Result<Ticket> {
         let key = full_key(terms.table, key);
-        self.start_full(key, kind, terms, token, ttl)
+        self.start_prefixed_request(key, kind, terms, token, ttl)
     }
 
-    pub(super) fn start_full(
+    pub(super) fn start_prefixed_request(
         &mut self,
         key: Bytes,
         mut kind: RequestKind,
@@ -432,7 +436,7 @@ impl Cluster {
             let detail = format!("{TICKETS_MAX} requests were started and not waited for");
             return Err(Error::Overloaded { detail });
         }
-        let uses_services = terms.is_cached || services.intercepts(kind.writes());
+        let uses_services = terms.is_cached || services.intercepts_request(kind.writes());
         let region = terms.via.map_or(services.client_region, |via| {
             self.config.leaders.regions.region_of(via)
         });
@@ -451,7 +455,7 @@ impl Cluster {
             .map(|name| self.sessions.get_or_create(name))
             .transpose()?;
         let session_token = session
-            .map(|session| self.sessions.token(session, &key))
+            .map(|session| self.sessions.causal_context(session, &key))
             .transpose()?;
         let session_token = session_token.unwrap_or_default();
         let kind = with_session_context(kind, session.is_some(), &session_token);
@@ -477,12 +481,12 @@ impl Cluster {
             ttl,
         };
         let ticket = Ticket(match uses_services {
-            true => submit_to_services(&mut self.world, submit, via, |id| {
+            true => submit_to_services(&mut self.world, submit_to_node, via, |id| {
                 let mut call = ServiceCall::new(id, region, request);
                 (call.via, call.is_cached) = (terms.via, terms.is_cached);
                 call
             })?,
-            false => submit(&mut self.world, via, request)?,
+            false => submit_to_node(&mut self.world, via, request)?,
         });
         let place = match asked {
             None => None,
@@ -588,13 +592,13 @@ impl Cluster {
             if !self.tickets.open.contains_key(&ticket) {
                 return Err(Error::invalid("this request was already waited for"));
             }
-            let stepped = super::planned::step(self);
+            let stepped = super::planned::run_next_action_or_event(self);
             if let Err(error) = &stepped
                 && *error != Error::Closed
             {
                 // A replay must wait here too, because time has passed.
                 self.journal.record_response(ticket, &Context::default());
-                self.give_up(ticket);
+                self.abandon_request(ticket);
             }
             assert!(
                 stepped?,
@@ -605,7 +609,7 @@ impl Cluster {
 
     /// Marks a request as abandoned, so that its result is discarded when it finishes.
     #[doc(hidden)]
-    pub fn give_up(&mut self, ticket: Ticket) {
+    pub fn abandon_request(&mut self, ticket: Ticket) {
         if let Some(open) = self.tickets.open.get_mut(&ticket) {
             open.given_up = true;
         }
@@ -636,10 +640,11 @@ impl Cluster {
                 }
             }
             if let (Some(session), Ok(answer)) = (open.session, &ended.result) {
-                self.sessions.observe(session, &open.key, &answer.context);
+                self.sessions
+                    .merge_context(session, &open.key, &answer.context);
             }
             let end = match open.scans {
-                true => TicketEnd::Scan(ended.result.map(scan_of)),
+                true => TicketEnd::Scan(ended.result.map(scan_page_from_answer)),
                 false => TicketEnd::Read(ended.result.map(|answer| Read {
                     context: match self.tables.of(&open.key).is_of_registers() {
                         // A condition sees a register without a value as version 0.
@@ -661,7 +666,7 @@ impl Cluster {
 }
 
 /// Converts a scan response into a page, removing the table prefix from each key.
-fn scan_of(answer: Answer) -> Scan {
+fn scan_page_from_answer(answer: Answer) -> Scan {
     let page = answer.page.unwrap_or_default();
     let rows = page.rows.into_iter();
     Scan {

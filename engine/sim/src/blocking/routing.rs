@@ -46,7 +46,7 @@ impl BalancerHandle<'_> {
     /// # Errors
     /// Same as [`BalancerHandle::state`].
     pub fn kill(&mut self) -> Result<()> {
-        self.set_up(false)
+        self.set_running(false)
     }
 
     /// Restarts the load balancer, which then assumes that every node is healthy.
@@ -54,12 +54,12 @@ impl BalancerHandle<'_> {
     /// # Errors
     /// Same as [`BalancerHandle::state`].
     pub fn restart(&mut self) -> Result<()> {
-        self.set_up(true)
+        self.set_running(true)
     }
 
-    fn set_up(&mut self, is_up: bool) -> Result<()> {
+    fn set_running(&mut self, is_up: bool) -> Result<()> {
         let balancer = self.0.world.services.router_mut().balancer.as_mut();
-        balancer.ok_or_else(no_balancer_error)?.set_up(is_up);
+        balancer.ok_or_else(no_balancer_error)?.set_running(is_up);
         record_fault(self.0, "balancer", "load balancer", is_up);
         Ok(())
     }
@@ -96,7 +96,7 @@ impl MetadataHandle<'_> {
     /// # Errors
     /// Same as [`MetadataHandle::state`].
     pub fn kill(&mut self) -> Result<()> {
-        self.set_up(false)
+        self.set_running(false)
     }
 
     /// Restarts the metadata service.
@@ -104,7 +104,7 @@ impl MetadataHandle<'_> {
     /// # Errors
     /// Same as [`MetadataHandle::state`].
     pub fn restart(&mut self) -> Result<()> {
-        self.set_up(true)
+        self.set_running(true)
     }
 
     /// Discards the clients' partition map, as a restart of the clients would.
@@ -118,8 +118,8 @@ impl MetadataHandle<'_> {
         Ok(())
     }
 
-    fn set_up(&mut self, is_up: bool) -> Result<()> {
-        self.service()?.set_up(is_up);
+    fn set_running(&mut self, is_up: bool) -> Result<()> {
+        self.service()?.set_running(is_up);
         record_fault(self.0, "metadata", "metadata service", is_up);
         Ok(())
     }

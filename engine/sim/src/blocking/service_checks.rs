@@ -11,7 +11,7 @@ use super::leader_checks::PartitionChecks;
 use crate::base::time::ExactMicros;
 use crate::check::{NOT_DECIDED, Verdict, Violation};
 use crate::node::contents::shown;
-use crate::node::service_call::indexed_part;
+use crate::node::service_call::extract_indexed_field;
 use crate::{Error, Result};
 
 /// How much virtual time passes between two attempts of a check that may wait.
@@ -64,7 +64,7 @@ impl ServicesHandle<'_> {
             ));
         }
         super::Cluster::check_run(within)?;
-        self.connect()?;
+        self.get_or_create_host()?;
         let until = self.0.now().after(within);
         let line = || {
             let name = ServiceCheck::NAMED
@@ -124,7 +124,7 @@ impl ServicesHandle<'_> {
             ServiceCheck::Blobs => {
                 for key in history.blobs.keys() {
                     let read = self.run(ServiceCommand::GetBlob(key.clone()));
-                    verdicts.push(self.connect()?.history.blobs.verdict());
+                    verdicts.push(self.get_or_create_host()?.history.blobs.verdict());
                     verdicts.push(read.map(drop).map_err(|error| {
                         Violation::new(
                             NOT_DECIDED,
@@ -144,11 +144,12 @@ impl ServicesHandle<'_> {
     }
 
     /// Returns the keys that an index must list for each value that the table has or had.
-    fn expected_entries(&mut self, field: &[u8]) -> Result<BTreeMap<Bytes, Vec<Bytes>>> {
-        let term = |value: &Bytes| indexed_part(value, field).map(|it| value.slice_ref(it));
+    fn expected_index_entries(&mut self, field: &[u8]) -> Result<BTreeMap<Bytes, Vec<Bytes>>> {
+        let term =
+            |value: &Bytes| extract_indexed_field(value, field).map(|it| value.slice_ref(it));
         let mut entries = BTreeMap::new();
         entries.extend(
-            self.connect()?
+            self.get_or_create_host()?
                 .history
                 .former_values()
                 .filter_map(term)
@@ -168,7 +169,7 @@ impl ServicesHandle<'_> {
     }
 
     fn check_index(&mut self, name: &str, field: &[u8]) -> Result<Verdict> {
-        let expected = self.expected_entries(field)?;
+        let expected = self.expected_index_entries(field)?;
         for batch in expected
             .iter()
             .collect::<Vec<_>>()
@@ -211,7 +212,7 @@ impl ServicesHandle<'_> {
                     (None, None) => continue,
                 };
                 return Ok(Err(
-                    match self.expected_entries(field)?.get(*term) == Some(keys) {
+                    match self.expected_index_entries(field)?.get(*term) == Some(keys) {
                         true => Violation::new("indexes converge", words),
                         false => Violation::new(
                             NOT_DECIDED,

@@ -43,7 +43,7 @@ impl Sessions {
     /// # Errors
     /// Returns [`Error::Overloaded`] for a new key if the session already tracks [`SESSION_KEYS_MAX`] keys, because the
     /// guarantees can't hold for an untracked key.
-    pub(super) fn token(&self, session: u32, key: &Bytes) -> Result<Context> {
+    pub(super) fn causal_context(&self, session: u32, key: &Bytes) -> Result<Context> {
         let Some(tokens) = self.tokens.get(session as usize) else {
             return Ok(Context::default());
         };
@@ -59,7 +59,7 @@ impl Sessions {
     }
 
     /// Merges the causal context of a response into the session's context for `key`.
-    pub(super) fn observe(&mut self, session: u32, key: &Bytes, seen: &Context) {
+    pub(super) fn merge_context(&mut self, session: u32, key: &Bytes, seen: &Context) {
         if let Some(tokens) = self.tokens.get_mut(session as usize) {
             tokens.entry(key.clone()).or_default().join(seen);
         }

@@ -55,7 +55,7 @@ pub struct SettingSpec {
 }
 
 impl Setting {
-    pub(super) const fn documented(
+    pub(super) const fn with_documentation(
         self,
         section: SettingSection,
         example: &'static str,
@@ -94,7 +94,7 @@ impl SettingSpec {
         self
     }
 
-    pub(super) const fn live(mut self) -> Self {
+    pub(super) const fn changeable_at_runtime(mut self) -> Self {
         self.live = true;
         self
     }
@@ -104,7 +104,7 @@ impl SettingSpec {
         self
     }
 
-    pub(super) const fn pascal_case(mut self, name: &'static str) -> Self {
+    pub(super) const fn with_pascal_case_name(mut self, name: &'static str) -> Self {
         self.pascal_case = Some(name);
         self
     }
@@ -225,7 +225,7 @@ pub(super) fn switch_value<'a, T: Copy + PartialEq>(
     SettingValue::Switch(Box::new(Named { value, words }))
 }
 
-pub(super) const fn setting(
+pub(super) const fn define_setting(
     name: &'static str,
     about: &'static str,
     value: fn(&mut ClusterConfig) -> SettingValue<'_>,

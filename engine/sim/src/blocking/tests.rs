@@ -35,7 +35,7 @@ fn via(node: NodeId) -> PutOptions {
 }
 
 fn read_via(node: NodeId) -> GetOptions {
-    via(node).for_read()
+    via(node).to_read_options()
 }
 
 fn in_table(name: &str) -> PutOptions {

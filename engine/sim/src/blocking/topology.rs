@@ -144,8 +144,8 @@ impl Cluster {
         via: Option<NodeId>,
         timeout: Option<Duration>,
     ) -> Result<Ticket> {
-        if self.config.leaders.regions.are_several() {
-            return Err(RegionalPlacement::fixed_membership());
+        if self.config.leaders.regions.is_multi_region() {
+            return Err(RegionalPlacement::fixed_membership_error());
         }
         if let TopologyChange::Remove(dead) | TopologyChange::Replace(dead, _) = change {
             // No data is streamed from a dead node, so treat its disk as lost.
@@ -153,7 +153,7 @@ impl Cluster {
         }
         let via = match via {
             Some(node) => node,
-            None => self.any_member()?,
+            None => self.first_running_member()?,
         };
         let request = Request {
             key: Bytes::from_static(&[0]),
@@ -185,7 +185,7 @@ impl Cluster {
     }
 
     /// Returns the first member that is up.
-    fn any_member(&self) -> Result<NodeId> {
+    fn first_running_member(&self) -> Result<NodeId> {
         let mut members = self.topology().members.iter().map(|member| member.node);
         let up = members.find(|node| self.world.is_up(*node));
         up.ok_or_else(|| Error::Unavailable {

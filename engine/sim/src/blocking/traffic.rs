@@ -37,7 +37,7 @@ impl WorkloadSource {
     }
 
     /// Returns the source of request number `turn`, if the regions take turns.
-    pub(super) fn in_region(cluster: &Cluster, turn: u32) -> Self {
+    pub(super) fn rotating_region(cluster: &Cluster, turn: u32) -> Self {
         Self {
             via: None,
             region: Some(RegionId(turn % cluster.config.leaders.regions.count + 1)),
@@ -47,7 +47,10 @@ impl WorkloadSource {
     /// Returns the next region if the cluster has a router, and otherwise the next running node.
     fn next(self, cluster: &Cluster) -> Result<Self> {
         if cluster.world.services.router().is_in_use() {
-            return Ok(Self::in_region(cluster, self.region.map_or(0, |it| it.0)));
+            return Ok(Self::rotating_region(
+                cluster,
+                self.region.map_or(0, |it| it.0),
+            ));
         }
         let mut running = cluster.nodes();
         running.retain(|node| cluster.is_up(*node));
@@ -72,7 +75,7 @@ impl WorkloadSource {
     }
 }
 
-pub(super) fn run(cluster: &mut Cluster, span: Duration) -> Result<()> {
+pub(super) fn run_traffic(cluster: &mut Cluster, span: Duration) -> Result<()> {
     if !(TRAFFIC_INTERVAL..=Duration::from_secs(TRAFFIC_SECONDS_MAX)).contains(&span) {
         return Err(Error::invalid(format!(
             "traffic: use a time from {}ms to {TRAFFIC_SECONDS_MAX}s",
@@ -84,7 +87,7 @@ pub(super) fn run(cluster: &mut Cluster, span: Duration) -> Result<()> {
         let mut writes = Vec::new();
         let sent = send_traffic(cluster, span, &mut writes);
         for write in writes {
-            cluster.give_up(write.ticket);
+            cluster.abandon_request(write.ticket);
         }
         sent
     })
@@ -99,7 +102,7 @@ fn send_traffic(
     for _ in 0..nanos(span) / nanos(TRAFFIC_INTERVAL) {
         for _ in 0..POLLS_PER_INTERVAL {
             cluster.run_for(TRAFFIC_INTERVAL / POLLS_PER_INTERVAL)?;
-            read_back(cluster, writes)?;
+            read_back_acknowledged_writes(cluster, writes)?;
         }
         source = source.next(cluster)?;
         // The time makes the key unique across calls.
@@ -121,7 +124,10 @@ fn send_traffic(
 }
 
 /// Removes the finished writes from `writes`, and starts a read of each one that was acknowledged.
-fn read_back(cluster: &mut Cluster, writes: &mut Vec<TrafficWrite>) -> Result<()> {
+fn read_back_acknowledged_writes(
+    cluster: &mut Cluster,
+    writes: &mut Vec<TrafficWrite>,
+) -> Result<()> {
     for at in (0..writes.len()).rev() {
         let Some(ended) = cluster.poll(writes[at].ticket) else {
             continue;
@@ -136,7 +142,7 @@ fn read_back(cluster: &mut Cluster, writes: &mut Vec<TrafficWrite>) -> Result<()
                     };
                     cluster.start_get(&write.key, &options)
                 })?;
-                cluster.give_up(ticket);
+                cluster.abandon_request(ticket);
             }
             Err(error) if error.code() == Code::InvalidArgument => return Err(error),
             Err(_) => {}

@@ -24,14 +24,14 @@ pub(super) fn check_parts(
         seed: world.seed,
     };
     let has_own_placement = || own.placement(node, world.placement.members()).is_some();
-    if config.leaders.regions.are_several() && has_own_placement() {
+    if config.leaders.regions.is_multi_region() && has_own_placement() {
         return Err(Error::invalid(
             "a custom placement doesn't know about regions; remove it, or use regions=1",
         ));
     }
     if own.whole_node(&start).is_some() {
         check_mode("a custom node", LEADERLESS, mode)?;
-        if let Some(part) = leaderless_part(own) {
+        if let Some(part) = leaderless_only_part_name(own) {
             return Err(replaced_by_node(&format!("a custom {part}")));
         }
     }
@@ -39,7 +39,7 @@ pub(super) fn check_parts(
         // The leader-based modes assign whole partitions to nodes, so they never ask where a key belongs.
         if let Some(part) = has_own_placement()
             .then_some("placement")
-            .or_else(|| leaderless_part(own))
+            .or_else(|| leaderless_only_part_name(own))
         {
             check_mode(&format!("a custom {part}"), LEADERLESS, mode)?;
         }
@@ -58,7 +58,7 @@ pub(super) fn check_parts(
 }
 
 /// Returns the name of a custom part that only the built-in leaderless protocol calls, if there is one.
-fn leaderless_part(own: &dyn OwnParts) -> Option<&'static str> {
+fn leaderless_only_part_name(own: &dyn OwnParts) -> Option<&'static str> {
     let node = NodeId(1);
     let parts = [
         ("causality check", own.causality().is_some()),

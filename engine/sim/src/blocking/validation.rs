@@ -58,7 +58,7 @@ impl ClusterConfig {
         check_range("burst", self.burst, 1, u64::from(u32::MAX))?;
         let mut config = self.clone();
         let mut settings = SETTINGS.iter();
-        settings.try_for_each(|setting| (setting.value)(&mut config).check(setting.name))?;
+        settings.try_for_each(|setting| (setting.value)(&mut config).validate(setting.name))?;
         self.check_leaders()
     }
 
@@ -146,7 +146,7 @@ impl ClusterConfig {
 
 impl SettingValue<'_> {
     /// Rejects a value that is out of range for its kind of setting.
-    fn check(&self, name: &str) -> Result<()> {
+    fn validate(&self, name: &str) -> Result<()> {
         let (shortest, span) = match self {
             Self::Share(share) if !(0.0..=1.0).contains(&**share) => {
                 return Err(Error::invalid(format!(

@@ -52,7 +52,7 @@ pub(super) fn skip_reason(history: &History, places: &[usize]) -> Option<&'stati
 /// Whether a write is allowed to take effect at any time after it was sent.
 pub(super) fn may_apply_later(history: &History, place: usize) -> bool {
     let write = &history[place];
-    let unanswered = write.ended.is_none() || history.lost_coordinator(place);
+    let unanswered = write.ended.is_none() || history.ended_by_coordinator_crash(place);
     let may_linger = unanswered || write.token.is_some() || history.mode().has_leaders();
     write.writes() && write.effect() == Effect::Unknown && may_linger
 }
@@ -93,7 +93,7 @@ fn check_register(history: &History, mut places: Vec<usize>) -> Verdict {
                 describe_request(history, write),
                 describe_end(&history[write]),
             );
-            return Err(Violation::new(RULE, words).shown_by(history, [write, missed, seen]));
+            return Err(Violation::new(RULE, words).with_evidence(history, [write, missed, seen]));
         }
     }
     Ok(())
@@ -159,7 +159,7 @@ fn proves_absent(operation: &Operation, value: &Bytes) -> bool {
 ///
 /// # Errors
 /// The first write that was.
-pub fn unambiguous(history: &History) -> Verdict {
+pub fn check_no_ambiguous_writes(history: &History) -> Verdict {
     let mut operations = history.operations().iter();
     match operations.position(|one| one.outcome == Outcome::Failed(Code::Ambiguous)) {
         None => Ok(()),
@@ -168,7 +168,11 @@ pub fn unambiguous(history: &History) -> Verdict {
                 "{} ended with an unknown outcome (error ambiguous)",
                 describe_request(history, place)
             );
-            Err(Violation::new("no ambiguous results", words).shown_by(history, [place]))
+            Err(Violation::new("no ambiguous results", words).with_evidence(history, [place]))
         }
     }
 }
+
+/// The old name of [`check_no_ambiguous_writes`].
+#[deprecated(since = "0.2.0", note = "renamed to `check_no_ambiguous_writes`")]
+pub use check_no_ambiguous_writes as unambiguous;

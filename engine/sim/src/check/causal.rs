@@ -14,7 +14,7 @@ use super::survivors::{Concurrent, Survivors};
 use super::words::{
     count_replicas, describe_end, describe_request, format_value, format_values, shown_key,
 };
-use super::{Disks, Verdict, Violation, covers_all, indexes_by_key};
+use super::{Disks, Verdict, Violation, covers_all_writes, indexes_by_key};
 use crate::NodeId;
 use crate::causal::{Dot, Version, VersionVector};
 
@@ -25,7 +25,7 @@ const RULE: &str = "an overwritten value never returns";
 /// The merged contents of `disks` must not contain a version that an acknowledged write superseded, whether or not the
 /// replicas have converged. Also, if R + W exceeds `replication`, a quorum read must see every write that was
 /// acknowledged before the read started. W is reduced to account for copies on lost disks. Writes with no durability
-/// guarantee ([`Survivors::promised`]) are skipped.
+/// guarantee ([`Survivors::write_must_survive`]) are skipped.
 ///
 /// # Errors
 /// Returns the first violation. The disks are checked first, in key order, and then the reads, in call order.
@@ -40,7 +40,7 @@ pub fn overwritten_stays_gone(
         for &place in places {
             let write = &history[place];
             if let (Some(dot), Some(superseded)) = (write.dot(), write.supersedes())
-                && survivors.promised(write, replication)
+                && survivors.write_must_survive(write, replication)
                 && let Some((node, old, version)) =
                     find_superseded_live(disks, key, superseded, dot, survivors.concurrent)
             {
@@ -97,7 +97,7 @@ fn resurrection_violation(
         shown_key(&write.key),
     );
     let written = find_write_by_dot(history, places, old);
-    Violation::new(RULE, words).shown_by(history, written.into_iter().chain([place]))
+    Violation::new(RULE, words).with_evidence(history, written.into_iter().chain([place]))
 }
 
 /// Returns the history index of the write that was assigned `dot`.
@@ -128,8 +128,8 @@ fn check_strict_reads(
         };
         let known = acknowledged.entry(&operation.key).or_default();
         match (event.edge, operation.dot()) {
-            (Edge::Return, Some(dot)) if survivors.met_by(operation) > 0 => {
-                let copies = survivors.met_by(operation);
+            (Edge::Return, Some(dot)) if survivors.replicas_guaranteed_to_hold(operation) > 0 => {
+                let copies = survivors.replicas_guaranteed_to_hold(operation);
                 known.dots.entry(copies).or_default().see(dot);
                 known.places.push(event.place);
             }
@@ -140,7 +140,7 @@ fn check_strict_reads(
                 for (_, needed) in needed {
                     let seen = &answer.context.seen;
                     let end = history.ended(event.place);
-                    if !covers_all(seen, needed)
+                    if !covers_all_writes(seen, needed)
                         && !is_explained_by_purge(history, places, survivors, seen, needed, end)
                     {
                         return Err(missed_write_violation(
@@ -175,7 +175,8 @@ fn missed_write_violation(
     let operations = history.operations();
     let unseen = |place: &&usize| {
         let write = &operations[**place];
-        meets(&survivors.met_by(write)) && write.dot().is_some_and(|dot| !seen.covers(dot))
+        meets(&survivors.replicas_guaranteed_to_hold(write))
+            && write.dot().is_some_and(|dot| !seen.covers(dot))
     };
     // Report the most recent write that the read missed.
     let write = known.places.iter().rev().find(unseen).copied();
@@ -195,5 +196,5 @@ fn missed_write_violation(
         describe_request(history, read),
         count_replicas(operations[read].quorum),
     );
-    Violation::new(RULE, words).shown_by(history, write.into_iter().chain([read]))
+    Violation::new(RULE, words).with_evidence(history, write.into_iter().chain([read]))
 }

@@ -66,7 +66,7 @@ pub fn converged(
 /// Counts the (key, replica) pairs in which the replica lacks data that another replica of the key has. For a given
 /// key, `copies` returns the replication factor and `resolve` returns the conflict resolution policy.
 #[must_use]
-pub fn behind(
+pub fn count_stale_replicas(
     disks: &Disks,
     placement: &dyn Placement,
     copies: &dyn Fn(&Bytes) -> usize,
@@ -103,7 +103,7 @@ impl RegisterReplicas {
     ///
     /// Ballots aren't compared, because a read may write the same state again under a new ballot. All registers
     /// without a value are equal, because each replica purges its tombstone separately.
-    fn stale(&self) -> impl Iterator<Item = [(NodeId, &RegisterState, Wall); 2]> {
+    fn find_stale_replicas(&self) -> impl Iterator<Item = [(NodeId, &RegisterState, Wall); 2]> {
         let newest = self
             .replicas
             .iter()
@@ -125,12 +125,13 @@ impl RegisterReplicas {
 
     /// How many replicas differ from the newest one.
     pub(crate) fn stale_count(&self) -> u64 {
-        self.stale().count() as u64
+        self.find_stale_replicas().count() as u64
     }
 
     /// Checks that all replicas have the same value, version and deadline.
     pub(crate) fn check_converged(&self) -> Verdict {
-        let Some([(first, newest, first_now), (second, other, second_now)]) = self.stale().next()
+        let Some([(first, newest, first_now), (second, other, second_now)]) =
+            self.find_stale_replicas().next()
         else {
             return Ok(());
         };
@@ -173,3 +174,7 @@ fn describe_cell(cell: &Cell) -> String {
         cell.seen()
     )
 }
+
+/// The old name of [`count_stale_replicas`].
+#[deprecated(since = "0.2.0", note = "renamed to `count_stale_replicas`")]
+pub use count_stale_replicas as behind;

@@ -52,7 +52,9 @@ pub fn rows(history: &History) -> impl Iterator<Item = Row> + '_ {
     let versioned = history.mode().has_leaders();
     operations
         .zip(times)
-        .map(move |(operation, (call_ns, return_ns))| row(operation, versioned, call_ns, return_ns))
+        .map(move |(operation, (call_ns, return_ns))| {
+            operation_to_row(operation, versioned, call_ns, return_ns)
+        })
 }
 
 /// Returns the call and return time of each operation, in nanoseconds, adjusted so that times strictly increase in
@@ -71,7 +73,12 @@ fn distinct_times(history: &History) -> Vec<(u64, Option<u64>)> {
     times
 }
 
-fn row(operation: &Operation, versioned: bool, call_ns: u64, return_ns: Option<u64>) -> Row {
+fn operation_to_row(
+    operation: &Operation,
+    versioned: bool,
+    call_ns: u64,
+    return_ns: Option<u64>,
+) -> Row {
     let (op, asked) = match &operation.asked {
         Asked::Get if operation.level == Level::LocalSerial => ("get-local", None),
         Asked::Get => ("get", None),

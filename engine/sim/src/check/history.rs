@@ -179,17 +179,19 @@ impl Operation {
     fn memory_bytes(&self) -> usize {
         let asked = match &self.asked {
             Asked::Get | Asked::Delete { context: None } => 0,
-            Asked::Put { value, context } => value.len().saturating_add(context_bytes(context)),
+            Asked::Put { value, context } => {
+                value.len().saturating_add(context_memory_bytes(context))
+            }
             Asked::Delete {
                 context: Some(context),
-            } => context_bytes(context),
+            } => context_memory_bytes(context),
             Asked::Update(change) => change.bytes(),
-            Asked::Cas { conditions, edit } => cas_bytes(conditions, edit),
+            Asked::Cas { conditions, edit } => cas_memory_bytes(conditions, edit),
         };
         size_of::<Self>()
             .saturating_add(self.key.len())
             .saturating_add(asked)
-            .saturating_add(self.answer().map_or(0, answer_bytes))
+            .saturating_add(self.answer().map_or(0, answer_memory_bytes))
     }
 }
 
@@ -199,7 +201,7 @@ fn retain_flagged<T>(list: &mut Vec<T>, kept: &[bool]) {
     list.retain(|_| kept.next().copied().unwrap_or_default());
 }
 
-fn cas_bytes(conditions: &[Condition], edit: &Edit) -> usize {
+fn cas_memory_bytes(conditions: &[Condition], edit: &Edit) -> usize {
     let compared = conditions.iter().map(|condition| match condition {
         Condition::Value(value) => value.len(),
         Condition::Absent | Condition::Exists | Condition::Version(_) => 0,
@@ -211,14 +213,14 @@ fn cas_bytes(conditions: &[Condition], edit: &Edit) -> usize {
     compared.fold(put, usize::saturating_add)
 }
 
-fn context_bytes(context: &Context) -> usize {
+fn context_memory_bytes(context: &Context) -> usize {
     let seen = context.seen.len().saturating_mul(DOT_BYTES);
     seen.saturating_add(context.counted.len())
 }
 
-fn answer_bytes(answer: &Answer) -> usize {
+fn answer_memory_bytes(answer: &Answer) -> usize {
     let values = answer.values.iter().map(Bytes::len);
-    values.fold(context_bytes(&answer.context), usize::saturating_add)
+    values.fold(context_memory_bytes(&answer.context), usize::saturating_add)
 }
 
 /// A position in the total order of a history's events. Events are ordered by time, and ties are broken by recording
@@ -288,7 +290,7 @@ pub(crate) struct WriteTtl {
 }
 
 impl WriteTtl {
-    pub(super) fn ms(self) -> i64 {
+    pub(super) fn as_millis(self) -> i64 {
         i64::try_from(self.span.as_millis()).unwrap_or(i64::MAX)
     }
 }
@@ -455,7 +457,7 @@ impl History {
                 Ok(answer) => Outcome::Done(answer.clone()),
                 Err(error) => Outcome::Failed(error.code()),
             };
-            let answer = operation.answer().map_or(0, answer_bytes);
+            let answer = operation.answer().map_or(0, answer_memory_bytes);
             self.bytes = self.bytes.saturating_add(answer);
             self.events[place].1 = self.recorded;
             self.recorded += 1;
@@ -484,7 +486,7 @@ impl History {
     }
 
     /// Returns the TTL of a write, if it has one and the history has recorded it.
-    pub(super) fn ttl(&self, place: usize) -> Option<WriteTtl> {
+    pub(super) fn write_ttl(&self, place: usize) -> Option<WriteTtl> {
         self.ttls.get(&self.events[place].0).copied()
     }
 
@@ -502,7 +504,7 @@ impl History {
     }
 
     /// Returns the region that a request came from, or `None` if its client was tied to a node instead of a router.
-    pub(crate) fn region(&self, place: usize) -> Option<RegionId> {
+    pub(crate) fn client_region(&self, place: usize) -> Option<RegionId> {
         self.regions.get(&self.events[place].0).copied()
     }
 
@@ -518,7 +520,7 @@ impl History {
     }
 
     /// Whether an operation ended because its coordinator crashed.
-    pub(super) fn lost_coordinator(&self, place: usize) -> bool {
+    pub(super) fn ended_by_coordinator_crash(&self, place: usize) -> bool {
         self.orphaned.contains(&self.events[place].0)
     }
 

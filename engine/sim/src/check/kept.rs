@@ -25,7 +25,8 @@ pub fn changes_kept(
 ) -> Verdict {
     for (key, places) in indexes_by_key(history) {
         let operation = |place: usize| &history[place];
-        let Some((wanted, latest)) = latest_durable(history, &places, replication, survivors)
+        let Some((wanted, latest)) =
+            latest_durable_change(history, &places, replication, survivors)
         else {
             continue;
         };
@@ -44,7 +45,7 @@ pub fn changes_kept(
         });
         let lost = match state.version.cmp(&wanted) {
             core::cmp::Ordering::Less => !may_be_forgotten,
-            core::cmp::Ordering::Equal => !is_what_it_put(operation(latest), &state),
+            core::cmp::Ordering::Equal => !state_matches_edit(operation(latest), &state),
             core::cmp::Ordering::Greater => false,
         };
         if lost {
@@ -55,14 +56,14 @@ pub fn changes_kept(
                 format_value(state.value.as_ref()),
                 state.version,
             );
-            return Err(Violation::new(RULE, words).shown_by(history, [latest]));
+            return Err(Violation::new(RULE, words).with_evidence(history, [latest]));
         }
     }
     Ok(())
 }
 
 /// The version and place of a register's latest change that must survive.
-fn latest_durable(
+fn latest_durable_change(
     history: &History,
     places: &[usize],
     replication: usize,
@@ -71,8 +72,8 @@ fn latest_durable(
     let durable = places.iter().filter_map(|place| {
         let change = &history[*place];
         let version = change.answer()?.version;
-        let counts =
-            matches!(change.asked, Asked::Cas { .. }) && survivors.promised(change, replication);
+        let counts = matches!(change.asked, Asked::Cas { .. })
+            && survivors.write_must_survive(change, replication);
         counts.then_some((version, *place))
     });
     durable.max()
@@ -80,7 +81,7 @@ fn latest_durable(
 
 /// The registers whose latest acknowledged change is no longer on any disk. [`changes_kept`] accepts this only if the
 /// register may have been purged, so it can't tell whether the change was lost first.
-pub(super) fn unverifiable<'a>(
+pub(super) fn unverifiable_registers<'a>(
     history: &'a History,
     held: &BTreeMap<Bytes, node::RegisterState>,
     replication: usize,
@@ -89,14 +90,14 @@ pub(super) fn unverifiable<'a>(
     let keys = indexes_by_key(history)
         .into_iter()
         .filter_map(|(key, places)| {
-            let (wanted, latest) = latest_durable(history, &places, replication, survivors)?;
+            let (wanted, latest) = latest_durable_change(history, &places, replication, survivors)?;
             let state = held.get(key).cloned().unwrap_or_default();
-            (state.version < wanted && !is_what_it_put(&history[latest], &state)).then_some(key)
+            (state.version < wanted && !state_matches_edit(&history[latest], &state)).then_some(key)
         });
     keys.collect()
 }
 
-fn is_what_it_put(change: &Operation, state: &node::RegisterState) -> bool {
+fn state_matches_edit(change: &Operation, state: &node::RegisterState) -> bool {
     let Asked::Cas { edit, .. } = &change.asked else {
         return true;
     };

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::history::{Asked, Effect, History, Promise};
 use super::skipped::SkippedKeys;
 use super::survivors::{Survivors, Tombstones};
-use super::versions::state_after;
+use super::versions::state_after_operation;
 use crate::base::time::Mono;
 use crate::causal::{Cell, Stamp};
 use crate::node::{Edit, Level, RegisterState};
@@ -72,9 +72,10 @@ impl<'a> LossCount<'a> {
 
     fn may_have_expired(&self, place: usize) -> bool {
         let (write, skew) = (&self.history[place], &self.history.skew);
-        self.history.ttl(place).is_some_and(|ttl| {
-            let (lowest_ms, _) = skew.readings_ms(write.called, write.answer().and(write.ended));
-            lowest_ms.saturating_add(ttl.ms()) <= skew.peak_ms(self.now)
+        self.history.write_ttl(place).is_some_and(|ttl| {
+            let (lowest_ms, _) =
+                skew.clock_reading_bounds_ms(write.called, write.answer().and(write.ended));
+            lowest_ms.saturating_add(ttl.as_millis()) <= skew.max_clock_reading_ms(self.now)
         })
     }
 
@@ -163,7 +164,7 @@ impl<'a> LossCount<'a> {
         let mut lowest = vec![u64::MAX; places.len() + 1];
         for (index, place) in places.iter().enumerate().rev() {
             let request = &history[*place];
-            let found = match state_after(request) {
+            let found = match state_after_operation(request) {
                 _ if history.is_cached(*place) => u64::MAX,
                 Some((version, _)) if request.writes() && request.token.is_none() => {
                     version.saturating_sub(1)
@@ -177,7 +178,7 @@ impl<'a> LossCount<'a> {
         }
         for (first, place) in self.acknowledged_writes(places) {
             let write = &history[place];
-            let Some((version, value)) = state_after(write) else {
+            let Some((version, value)) = state_after_operation(write) else {
                 continue;
             };
             let held = held.filter(|held| held.value.is_some());

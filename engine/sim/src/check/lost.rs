@@ -13,7 +13,7 @@ use crate::causal::{Cell, Dot, Resolve, Stamp, Version};
 
 const RULE: &str = "no lost writes";
 
-/// Checks that every write guaranteed by [`Survivors::promised`] is still stored, or was superseded by a write that had
+/// Checks that every write guaranteed by [`Survivors::write_must_survive`] is still stored, or was superseded by a write that had
 /// seen it. `disks` includes nodes that are down, because a write on any disk is not lost.
 ///
 /// Under last-write-wins, a write with a later timestamp may also supersede it, unless that other write had to be
@@ -43,7 +43,7 @@ pub fn no_lost_writes(
             survivors,
         };
         for &place in &places {
-            if survivors.promised(&history[place], replication) {
+            if survivors.write_must_survive(&history[place], replication) {
                 check.check_write(place)?;
             }
         }
@@ -74,7 +74,7 @@ impl LostWriteCheck<'_> {
             return Ok(());
         };
         let Some(dot) = answer.dot else {
-            return self.missing_verdict(
+            return self.missing_write_verdict(
                 place,
                 "has no version ID (dot), so no replica can have stored it",
             );
@@ -82,15 +82,16 @@ impl LostWriteCheck<'_> {
         if !self.cell.seen().covers(dot) {
             return match self.is_explained_by_purge(place, dot) {
                 true => Ok(()),
-                false => self.missing_verdict(place, "is lost: no replica has it"),
+                false => self.missing_write_verdict(place, "is lost: no replica has it"),
             };
         }
         if let Some(version) = self.cell.live().get(dot) {
             return match version.value.as_ref() == value || version.is_dropped() {
                 true => Ok(()),
-                false => {
-                    self.missing_verdict(place, "is lost: that version now has a different value")
-                }
+                false => self.missing_write_verdict(
+                    place,
+                    "is lost: that version now has a different value",
+                ),
             };
         }
         // A retry handled by two coordinators is one write with two dots, and the surviving copy may have the other
@@ -103,17 +104,17 @@ impl LostWriteCheck<'_> {
             let called = self.history.called(self.first_attempt(place)).at;
             self.other_operations(place).any(|other| {
                 let other = &self.history[other];
-                supersedes(other, dot, called)
+                could_supersede(other, dot, called)
             })
         } else {
-            if let Some(earlier) = self.wrong_winner(place, answer.context.stamp) {
+            if let Some(earlier) = self.find_wrong_winner(place, answer.context.stamp) {
                 return self.overwritten_verdict(place, earlier);
             }
             self.cell.stamp() >= answer.context.stamp
         };
         match superseded {
             true => Ok(()),
-            false => self.missing_verdict(
+            false => self.missing_write_verdict(
                 place,
                 "is lost: it was discarded, although no later writer had seen it",
             ),
@@ -158,7 +159,7 @@ impl LostWriteCheck<'_> {
 
     /// Returns the surviving write that wrongly won over the write at `place`. Returns `None` if there is none, or if a
     /// third write could have legitimately superseded the one at `place`.
-    fn wrong_winner(&self, place: usize, stamp: Stamp) -> Option<usize> {
+    fn find_wrong_winner(&self, place: usize, stamp: Stamp) -> Option<usize> {
         let operations = self.history.operations();
         let winner = self.cell.live().iter();
         let (dot, _) = winner.max_by_key(|(dot, version)| (version.stamp, *dot))?;
@@ -186,7 +187,7 @@ impl LostWriteCheck<'_> {
             describe_request(self.history, earlier),
             describe_end(winner),
         );
-        Err(Violation::new(RULE, words).shown_by(self.history, [earlier, place]))
+        Err(Violation::new(RULE, words).with_evidence(self.history, [earlier, place]))
     }
 
     /// Returns whether tombstone purging can explain why no trace of the write remains. It can if the write is a delete
@@ -231,7 +232,7 @@ impl LostWriteCheck<'_> {
         self.places.iter().any(removes)
     }
 
-    fn missing_verdict(&self, place: usize, how: &str) -> Verdict {
+    fn missing_write_verdict(&self, place: usize, how: &str) -> Verdict {
         let write = &self.history[place];
         let dot = write
             .dot()
@@ -241,13 +242,13 @@ impl LostWriteCheck<'_> {
             describe_request(self.history, place),
             count_replicas(write.quorum)
         );
-        Err(Violation::new(RULE, words).shown_by(self.history, [place]))
+        Err(Violation::new(RULE, words).with_evidence(self.history, [place]))
     }
 }
 
 /// Returns whether `write` could have legitimately removed the version with `dot`, whose own write was called at
 /// `called`.
-fn supersedes(write: &Operation, dot: Dot, called: Mono) -> bool {
+fn could_supersede(write: &Operation, dot: Dot, called: Mono) -> bool {
     let context = match &write.asked {
         Asked::Put { context, .. }
         | Asked::Delete {

@@ -8,7 +8,7 @@
 //! | checker | invariant | source |
 //! |---|---|---|
 //! | [`linearizable`] | every key is one register | Herlihy and Wing 1990 |
-//! | [`sessions`] | a session never sees its own past undone | Terry et al. 1994 |
+//! | [`check_session_guarantees`] | a session never sees its own past undone | Terry et al. 1994 |
 //! | [`no_lost_writes`] | what was acknowledged is still there | Dynamo 2007, section 4 |
 //! | [`changes_kept`] | the same for registers | |
 //! | [`applied_once`], [`counted_once`] | no write counts twice | |
@@ -16,9 +16,9 @@
 //! | [`deleted_stays_gone`] | a deleted value never returns | Cassandra's tombstones |
 //! | [`parts_are_kept`], [`removed_parts_stay_gone`] | the same for elements, fields and registers | Shapiro et al. 2011 |
 //! | [`stays_absent`] | a timed-out or expired value doesn't appear after a read missed it | |
-//! | [`unambiguous`] | no write has an unknown outcome | |
+//! | [`check_no_ambiguous_writes`] | no write has an unknown outcome | |
 //! | [`converged`] | replicas are equal, hints are delivered | Terry et al. 1995 |
-//! | [`scanned`] | a scan returns the stored data | |
+//! | [`check_scan_rows`] | a scan returns the stored data | |
 //! | [`stream_bounded`], [`within_limits`] | repair sends what differs, limits hold | |
 
 mod absent;
@@ -48,14 +48,14 @@ mod tests;
 pub(crate) mod versions;
 mod words;
 
-pub use absent::{stays_absent, unambiguous};
+pub use absent::{check_no_ambiguous_writes, stays_absent, unambiguous};
 pub use bounded::{
     EXCHANGE_OVERHEAD_BYTES, LimitedFigure, STREAM_FACTOR, StreamFigures, stream_bounded,
     within_limits,
 };
 pub use causal::overwritten_stays_gone;
 pub(crate) use converged::RegisterReplicas;
-pub use converged::{behind, converged};
+pub use converged::{behind, converged, count_stale_replicas};
 pub use export::{Row, rows};
 pub(crate) use history::WriteTtl;
 pub use history::{
@@ -70,12 +70,12 @@ pub use outcome::{OUTAGE_MIN, RunOutcome};
 pub use parts::{parts_are_kept, removed_parts_stay_gone};
 pub use resurrection::deleted_stays_gone;
 pub(crate) use scan::changed_during_scan;
-pub use scan::{StandingKey, Stands, scanned};
-pub use session::sessions;
+pub use scan::{StandingKey, Stands, check_scan_rows, scanned};
+pub use session::{check_session_guarantees, sessions};
 pub(crate) use skew::SkewRecord;
 pub(crate) use skipped::{SkippedKeys, TableHistory};
 pub use survivors::{Concurrent, Survivors, Tombstones};
-pub use words::{cas_told, shown_key};
+pub use words::{cas_told, describe_cas, shown_key};
 
 use core::fmt;
 use std::collections::BTreeMap;
@@ -112,7 +112,11 @@ impl Violation {
 
     /// Attaches the operations that demonstrate the violation, deduplicated and sorted in call order.
     #[must_use]
-    pub fn shown_by(mut self, history: &History, places: impl IntoIterator<Item = usize>) -> Self {
+    pub fn with_evidence(
+        mut self,
+        history: &History,
+        places: impl IntoIterator<Item = usize>,
+    ) -> Self {
         self.operations.extend(places);
         self.operations.sort_by_key(|place| history.called(*place));
         self.operations.dedup();
@@ -132,7 +136,7 @@ impl core::error::Error for Violation {}
 pub type Verdict = core::result::Result<(), Violation>;
 
 /// Returns whether `whole` includes every write in `part`.
-fn covers_all(whole: &VersionVector, part: &VersionVector) -> bool {
+fn covers_all_writes(whole: &VersionVector, part: &VersionVector) -> bool {
     matches!(part.compare(whole), Relation::Before | Relation::Equal)
 }
 
@@ -143,4 +147,13 @@ pub(crate) fn indexes_by_key(history: &History) -> BTreeMap<&Bytes, Vec<usize>> 
         by_key.entry(&operation.key).or_default().push(place);
     }
     by_key
+}
+
+impl Violation {
+    /// The old name of [`Self::with_evidence`].
+    #[deprecated(since = "0.2.0", note = "renamed to `with_evidence`")]
+    #[must_use]
+    pub fn shown_by(self, history: &History, places: impl IntoIterator<Item = usize>) -> Self {
+        self.with_evidence(history, places)
+    }
 }

@@ -174,7 +174,9 @@ fn counter_changes(
                 Effect::Never
             }
             _ if removals.may_have_removed(place) => Effect::Unknown,
-            Effect::Certain if !survivors.promised(operation, replication) => Effect::Unknown,
+            Effect::Certain if !survivors.write_must_survive(operation, replication) => {
+                Effect::Unknown
+            }
             effect => effect,
         };
         let Some(token) = operation.token else {

@@ -71,9 +71,9 @@ impl RunOutcome {
         for event in events.iter().filter(|it| history[it.place].writes()) {
             let write = &history[event.place];
             cluster.observe(event, write);
-            if let Some(region) = history.region(event.place) {
+            if let Some(region) = history.client_region(event.place) {
                 regions.entry(region).or_default().observe(event, write);
-            } else if !history.lost_coordinator(event.place) {
+            } else if !history.ended_by_coordinator_crash(event.place) {
                 let node: &mut OutageClock = nodes.entry(write.via).or_default();
                 node.observe(event, write);
             }

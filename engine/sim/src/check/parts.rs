@@ -37,12 +37,12 @@ pub fn parts_are_kept(
             let Some((name, _)) = added_entry(&operation.asked) else {
                 continue;
             };
-            let promised =
-                operation.effect() == Effect::Certain && survivors.promised(operation, replication);
+            let promised = operation.effect() == Effect::Certain
+                && survivors.write_must_survive(operation, replication);
             if !promised || there.contains(&name) {
                 continue;
             }
-            let of_part = removals.filter(|asked| removes_name(asked, &name));
+            let of_part = removals.filter(|asked| removes_entry_named(asked, &name));
             // Attempts with the same idempotency key are one change, and a removal may have seen any of them.
             let mut tries = places.iter().filter(|other| {
                 let token = history[**other].token;
@@ -58,7 +58,7 @@ pub fn parts_are_kept(
                     describe_end(operation),
                     shown_key(key)
                 );
-                return Err(Violation::new("no lost writes", words).shown_by(history, [place]));
+                return Err(Violation::new("no lost writes", words).with_evidence(history, [place]));
             }
         }
     }
@@ -80,7 +80,7 @@ pub fn removed_parts_stay_gone(
     for (key, places) in keys_to_check(history, kind) {
         let removals = Removals::from_history(history, survivors, replication, &places);
         for (name, value) in merged_entries(disks, key, kind)? {
-            let of_part = removals.filter(|asked| removes_name(asked, &name));
+            let of_part = removals.filter(|asked| removes_entry_named(asked, &name));
             let mut taken = None;
             let stands = places.iter().any(|place| {
                 let operation = &history[*place];
@@ -105,7 +105,7 @@ pub fn removed_parts_stay_gone(
                     shown_key(key)
                 );
                 let violation = Violation::new("a deleted value never returns", words);
-                return Err(violation.shown_by(history, [place, removal]));
+                return Err(violation.with_evidence(history, [place, removal]));
             }
         }
     }
@@ -138,7 +138,7 @@ fn added_entry(asked: &Asked) -> Option<(Bytes, Bytes)> {
 }
 
 /// Returns whether the removal `asked` applies to the element or field called `name`.
-fn removes_name(asked: &Asked, name: &Bytes) -> bool {
+fn removes_entry_named(asked: &Asked, name: &Bytes) -> bool {
     match asked {
         Asked::Update(Change::Remove(part) | Change::Unset { field: part }) => part == name,
         _ => true,
@@ -155,7 +155,7 @@ fn merged_entries(
     for cell in disks.values().filter_map(|cells| cells.get(key)) {
         merged.merge(cell, &KeepSiblings);
     }
-    let state = crdt::held(kind, &merged, Wall(0))
+    let state = crdt::merged_state(kind, &merged, Wall(0))
         .map_err(|error| Violation::new("data types can be read", error.to_string()))?;
     let owned = |(name, value): (&Bytes, &Bytes)| (name.clone(), value.clone());
     Ok(match &state {

@@ -7,7 +7,7 @@
 
 use std::collections::BTreeSet;
 
-use super::covers_all;
+use super::covers_all_writes;
 use super::history::{Asked, Effect, History, Moment, Operation};
 use super::survivors::{Survivors, Tombstones};
 use crate::causal::{Dot, VersionVector};
@@ -74,7 +74,7 @@ pub(super) fn is_explained_by_purge(
             covered.join(&removed);
         }
     }
-    covers_all(&covered, needed)
+    covers_all_writes(&covered, needed)
 }
 
 /// Returns whether the write `operation` has a TTL and returned before every known write in `seen` was called.

@@ -73,7 +73,8 @@ impl<'a> Removals<'a> {
 
     /// Returns the first removal that definitely and durably removed the update at index `change`.
     pub(super) fn definite_removal(&self, change: usize) -> Option<usize> {
-        let took = |place: &usize| self.is_durable(*place) && self.observed_change(change, *place);
+        let took =
+            |place: &usize| self.is_durable(*place) && self.removal_observed_change(change, *place);
         self.places.iter().copied().find(took)
     }
 
@@ -90,10 +91,10 @@ impl<'a> Removals<'a> {
         first
             && removal.effect() == Effect::Certain
             && removal.promise == Promise::Strict
-            && self.survivors.promised(removal, self.replication)
+            && self.survivors.write_must_survive(removal, self.replication)
     }
 
-    fn observed_change(&self, change: usize, removal: usize) -> bool {
+    fn removal_observed_change(&self, change: usize, removal: usize) -> bool {
         let operations = self.history.operations();
         let (changed, removed) = (&operations[change], &operations[removal]);
         if let Asked::Delete {
@@ -102,7 +103,7 @@ impl<'a> Removals<'a> {
         {
             return changed.dot().is_some_and(|dot| context.seen.covers(dot));
         }
-        let copies = self.survivors.met_by(changed);
+        let copies = self.survivors.replicas_guaranteed_to_hold(changed);
         changed.effect() == Effect::Certain
             && copies > 0
             && copies + removed.quorum > self.replication

@@ -43,7 +43,7 @@ pub fn deleted_stays_gone(
             else {
                 continue;
             };
-            if survivors.promised(delete, replication)
+            if survivors.write_must_survive(delete, replication)
                 && let Some((node, old, version)) =
                     find_superseded_live(disks, key, covered, dot, survivors.concurrent)
                 && let Some(value) = &version.value
@@ -56,7 +56,7 @@ pub fn deleted_stays_gone(
                 );
                 let put = find_write_by_dot(history, &places, old);
                 let shown_by = put.into_iter().chain([place]);
-                return Err(Violation::new(RULE, words).shown_by(history, shown_by));
+                return Err(Violation::new(RULE, words).with_evidence(history, shown_by));
             }
         }
         let removals = DeletedPuts::from_history(history, &places, survivors);
@@ -86,7 +86,11 @@ impl<'a> DeletedPuts<'a> {
             .filter_map(|place| {
                 let delete = &operations[*place];
                 delete.dot()?;
-                Some((*place, survivors.met_by(delete), delete.supersedes()?))
+                Some((
+                    *place,
+                    survivors.replicas_guaranteed_to_hold(delete),
+                    delete.supersedes()?,
+                ))
             })
             .filter(|(_, copies, _)| *copies > 0)
             .collect();
@@ -170,5 +174,5 @@ fn resurrection_violation(
         describe_request(history, delete),
         describe_end(&operations[delete]),
     );
-    Violation::new(RULE, words).shown_by(history, [put, delete, read])
+    Violation::new(RULE, words).with_evidence(history, [put, delete, read])
 }

@@ -25,7 +25,7 @@ pub struct StandingKey {
 /// A snapshot of every key in a table.
 pub type Stands = BTreeMap<Bytes, StandingKey>;
 
-/// The keys that [`scanned`] skips, because they changed while the scan ran.
+/// The keys that [`check_scan_rows`] skips, because they changed while the scan ran.
 pub(crate) fn changed_during_scan<'a>(
     before: &'a Stands,
     after: &'a Stands,
@@ -39,7 +39,7 @@ pub(crate) fn changed_during_scan<'a>(
 ///
 /// # Errors
 /// Returns a violation for the first key that is out of order, missing, spurious or has the wrong values.
-pub fn scanned(rows: &[(Bytes, Vec<Bytes>)], before: &Stands, after: &Stands) -> Verdict {
+pub fn check_scan_rows(rows: &[(Bytes, Vec<Bytes>)], before: &Stands, after: &Stands) -> Verdict {
     let broken = |words: String| Err(Violation::new(RULE, words));
     if let Some(pair) = rows.windows(2).find(|pair| pair[0].0 >= pair[1].0) {
         return broken(match pair[0].0 == pair[1].0 {
@@ -91,3 +91,7 @@ pub fn scanned(rows: &[(Bytes, Vec<Bytes>)], before: &Stands, after: &Stands) ->
     }
     Ok(())
 }
+
+/// The old name of [`check_scan_rows`].
+#[deprecated(since = "0.2.0", note = "renamed to `check_scan_rows`")]
+pub use check_scan_rows as scanned;

@@ -19,7 +19,7 @@ use super::history::{Asked, Edge, History};
 use super::purge::is_explained_by_purge;
 use super::survivors::Survivors;
 use super::words::{describe_request, format_values};
-use super::{Verdict, Violation, covers_all, indexes_by_key};
+use super::{Verdict, Violation, covers_all_writes, indexes_by_key};
 use crate::causal::{Resolve, Stamp, VersionVector};
 use crate::node::Answer;
 
@@ -29,7 +29,11 @@ use crate::node::Answer;
 /// # Errors
 /// Returns the first operation, in call order, that violates a guarantee, along with the earlier operation that it
 /// missed.
-pub fn sessions(history: &History, resolve: &dyn Resolve, survivors: &Survivors) -> Verdict {
+pub fn check_session_guarantees(
+    history: &History,
+    resolve: &dyn Resolve,
+    survivors: &Survivors,
+) -> Verdict {
     let by_key = indexes_by_key(history);
     let mut pasts: BTreeMap<(u32, &Bytes), SessionHistory> = BTreeMap::new();
     for event in history.events() {
@@ -39,7 +43,7 @@ pub fn sessions(history: &History, resolve: &dyn Resolve, survivors: &Survivors)
         };
         let past = pasts.entry((session, &operation.key)).or_default();
         match event.edge {
-            Edge::Return => past.add(event.place, answer, operation.writes()),
+            Edge::Return => past.record_answer(event.place, answer, operation.writes()),
             Edge::Call => {
                 let places = by_key.get(&operation.key).map_or(&[][..], Vec::as_slice);
                 SessionCheck {
@@ -69,7 +73,7 @@ struct SessionHistory {
 }
 
 impl SessionHistory {
-    fn add(&mut self, place: usize, answer: &Answer, writes: bool) {
+    fn record_answer(&mut self, place: usize, answer: &Answer, writes: bool) {
         if !writes {
             self.saw.join(&answer.context.seen);
         } else if let Some(dot) = answer.dot {
@@ -107,7 +111,7 @@ impl SessionCheck<'_> {
                 self.has_observed(place, answer, needed)
             };
             if !known {
-                return Err(self.violation(session, rule, place, answer, index == 0));
+                return Err(self.build_violation(session, rule, place, answer, index == 0));
             }
         }
         Ok(())
@@ -115,7 +119,7 @@ impl SessionCheck<'_> {
 
     fn has_observed(&self, place: usize, answer: &Answer, needed: &VersionVector) -> bool {
         let seen = &answer.context.seen;
-        covers_all(seen, needed)
+        covers_all_writes(seen, needed)
             || is_explained_by_purge(
                 self.history,
                 self.places,
@@ -126,7 +130,7 @@ impl SessionCheck<'_> {
             )
     }
 
-    fn violation(
+    fn build_violation(
         &self,
         session: u32,
         rule: &'static str,
@@ -142,7 +146,7 @@ impl SessionCheck<'_> {
                     .dot()
                     .is_some_and(|dot| !answer.context.seen.covers(dot)),
                 (false, Some(read)) if !earlier.writes() => {
-                    !covers_all(&answer.context.seen, &read.context.seen)
+                    !covers_all_writes(&answer.context.seen, &read.context.seen)
                 }
                 _ => false,
             }
@@ -178,6 +182,10 @@ impl SessionCheck<'_> {
             shown(place)
         );
         let shown_by = earlier.copied().into_iter().chain([place]);
-        Violation::new(rule, words).shown_by(self.history, shown_by)
+        Violation::new(rule, words).with_evidence(self.history, shown_by)
     }
 }
+
+/// The old name of [`check_session_guarantees`].
+#[deprecated(since = "0.2.0", note = "renamed to `check_session_guarantees`")]
+pub use check_session_guarantees as sessions;

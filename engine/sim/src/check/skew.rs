@@ -30,20 +30,20 @@ pub(crate) struct SkewRecord {
     doublings: u32,
 }
 
-fn true_ms(at: Mono) -> i64 {
+fn true_time_ms(at: Mono) -> i64 {
     (at.0 / 1_000_000).cast_signed()
 }
 
 impl SkewRecord {
     /// Records that a node used a clock that was `offset_ms` ahead, or behind if that is negative.
-    pub(crate) fn observe(&mut self, at: Mono, offset_ms: i64) {
+    pub(crate) fn record_offset(&mut self, at: Mono, offset_ms: i64) {
         if offset_ms != 0 {
             self.push(SkewPeriod {
-                first_ms: true_ms(at),
-                last_ms: true_ms(at),
+                first_ms: true_time_ms(at),
+                last_ms: true_time_ms(at),
                 behind_ms: offset_ms.saturating_neg().max(0),
                 ahead_ms: offset_ms.max(0),
-                peak_ms: true_ms(at).saturating_add(offset_ms),
+                peak_ms: true_time_ms(at).saturating_add(offset_ms),
             });
         }
     }
@@ -78,8 +78,8 @@ impl SkewRecord {
     }
 
     /// Returns bounds on the lowest and the highest reading of any clock from `from` to `to`.
-    pub(super) fn readings_ms(&self, from: Mono, to: Option<Mono>) -> (i64, i64) {
-        let (from, to) = (true_ms(from), to.map_or(i64::MAX, true_ms));
+    pub(super) fn clock_reading_bounds_ms(&self, from: Mono, to: Option<Mono>) -> (i64, i64) {
+        let (from, to) = (true_time_ms(from), to.map_or(i64::MAX, true_time_ms));
         let first = self.periods.partition_point(|it| it.last_ms < from);
         let periods = self.periods[first..]
             .iter()
@@ -93,12 +93,12 @@ impl SkewRecord {
     }
 
     /// Returns a bound on the highest reading that any clock had reached by `at`.
-    pub(super) fn peak_ms(&self, at: Mono) -> i64 {
+    pub(super) fn max_clock_reading_ms(&self, at: Mono) -> i64 {
         let count = self
             .periods
-            .partition_point(|it| it.first_ms <= true_ms(at));
+            .partition_point(|it| it.first_ms <= true_time_ms(at));
         let last = self.periods[..count].last();
-        last.map_or(0, |it| it.peak_ms).max(true_ms(at))
+        last.map_or(0, |it| it.peak_ms).max(true_time_ms(at))
     }
 
     /// Returns the distance between the fastest and the slowest clock of the run, counting the true time as a clock.
@@ -129,12 +129,15 @@ mod tests {
         });
         let mut record = SkewRecord::default();
         for (at, offset_ms) in readings.clone() {
-            record.observe(at, offset_ms);
+            record.record_offset(at, offset_ms);
         }
         assert!(record.periods.len() <= PERIODS_MAX);
         for (at, offset_ms) in readings {
-            let (low, high) = record.readings_ms(at, Some(at));
-            assert!((low..=high.min(record.peak_ms(at))).contains(&(true_ms(at) + offset_ms)));
+            let (low, high) = record.clock_reading_bounds_ms(at, Some(at));
+            assert!(
+                (low..=high.min(record.max_clock_reading_ms(at)))
+                    .contains(&(true_time_ms(at) + offset_ms))
+            );
         }
     }
 }

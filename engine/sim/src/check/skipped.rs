@@ -28,7 +28,7 @@ impl SkippedKeys {
     }
 
     /// One phrase per reason, such as `CRDTs (keys a, b, c and 2 more)`.
-    pub(crate) fn phrases(&self) -> Vec<String> {
+    pub(crate) fn describe_by_reason(&self) -> Vec<String> {
         let phrase = |(reason, keys): (&Cow<'_, str>, &BTreeSet<Bytes>)| {
             let named: Vec<String> = keys.iter().take(NAMED_KEYS_MAX).map(shown_key).collect();
             let noun = if keys.len() == 1 { "key" } else { "keys" };
@@ -62,7 +62,7 @@ impl SkippedKeys {
             }
             let mut ttls = BTreeMap::new();
             for place in places {
-                let (operation, ttl) = (&history[place], history.ttl(place));
+                let (operation, ttl) = (&history[place], history.write_ttl(place));
                 let token = operation
                     .token
                     .filter(|_| operation.effect() != Effect::Never);
@@ -108,7 +108,9 @@ impl SkippedKeys {
         table: &TableHistory<'_>,
         held: &BTreeMap<Bytes, RegisterState>,
     ) {
-        for key in kept::unverifiable(table.history, held, table.replication, table.survivors) {
+        for key in
+            kept::unverifiable_registers(table.history, held, table.replication, table.survivors)
+        {
             self.add("registers that may have been purged", key);
         }
     }
@@ -172,7 +174,7 @@ impl<'a> TableHistory<'a> {
 
     /// Why an acknowledged write is allowed to be missing, if it is.
     fn non_durable_reason(&self, write: &Operation) -> Option<&'static str> {
-        if !write.writes() || self.survivors.promised(write, self.replication) {
+        if !write.writes() || self.survivors.write_must_survive(write, self.replication) {
             return None;
         }
         Some(match write.promise {

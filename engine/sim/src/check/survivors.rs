@@ -80,7 +80,7 @@ impl Survivors {
     /// must see the write if R plus this number exceeds N. Lost disks don't reduce the number while any copy survives,
     /// because those nodes are rebuilt before they serve reads.
     #[must_use]
-    pub fn met_by(&self, write: &Operation) -> usize {
+    pub fn replicas_guaranteed_to_hold(&self, write: &Operation) -> usize {
         match self.copies(write) {
             0 => 0,
             _ => write.quorum.saturating_sub(self.rolled_back.len()),
@@ -95,7 +95,7 @@ impl Survivors {
     /// | fewer replicas, or fallback nodes | no disk was lost since the write |
     /// | [`Promise::None`] | never |
     #[must_use]
-    pub fn promised(&self, write: &Operation, replication: usize) -> bool {
+    pub fn write_must_survive(&self, write: &Operation, replication: usize) -> bool {
         match write.promise {
             Promise::Strict if write.quorum.saturating_mul(2) > replication => {
                 self.copies(write) > 0
@@ -103,5 +103,21 @@ impl Survivors {
             Promise::Strict | Promise::Sloppy => self.lost_since(write.called) == 0,
             Promise::None => false,
         }
+    }
+}
+
+impl Survivors {
+    /// The old name of [`Self::replicas_guaranteed_to_hold`].
+    #[deprecated(since = "0.2.0", note = "renamed to `replicas_guaranteed_to_hold`")]
+    #[must_use]
+    pub fn met_by(&self, write: &Operation) -> usize {
+        self.replicas_guaranteed_to_hold(write)
+    }
+
+    /// The old name of [`Self::write_must_survive`].
+    #[deprecated(since = "0.2.0", note = "renamed to `write_must_survive`")]
+    #[must_use]
+    pub fn promised(&self, write: &Operation, replication: usize) -> bool {
+        self.write_must_survive(write, replication)
     }
 }

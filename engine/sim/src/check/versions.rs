@@ -30,7 +30,7 @@ pub(crate) struct AppliedKeys {
     pub(crate) pending: BTreeSet<Bytes>,
 }
 
-fn edit(operation: &Operation) -> Option<&Edit> {
+fn cas_edit(operation: &Operation) -> Option<&Edit> {
     match &operation.asked {
         Asked::Cas { edit, .. } if operation.effect() != Effect::Never => Some(edit),
         _ => None,
@@ -39,13 +39,13 @@ fn edit(operation: &Operation) -> Option<&Edit> {
 
 /// Returns whether an operation may have left its key without a value, at once or after a TTL.
 pub(super) fn may_remove_value(operation: &Operation) -> bool {
-    edit(operation).is_some_and(|edit| *edit == Edit::Delete || operation.expires)
+    cas_edit(operation).is_some_and(|edit| *edit == Edit::Delete || operation.expires)
 }
 
 /// Returns the version and the value that an operation wrote or read. A read that finds no value has no version.
-pub(crate) fn state_after(operation: &Operation) -> Option<(u64, Option<&Bytes>)> {
+pub(crate) fn state_after_operation(operation: &Operation) -> Option<(u64, Option<&Bytes>)> {
     let answer = operation.answer()?;
-    let value = match edit(operation) {
+    let value = match cas_edit(operation) {
         Some(Edit::Put(value)) => Some(value),
         Some(Edit::Delete) => None,
         Some(Edit::Add(_)) | None => Some(answer.values.first()?),
@@ -82,8 +82,8 @@ pub(crate) fn missing_writes(
         let vanished_below = removable_version_bound(history, &places);
         let is_missing = |place: &usize| {
             let write = &history[*place];
-            let promised = write.writes() && survivors.promised(write, replication);
-            let Some((version, value)) = state_after(write).filter(|_| promised) else {
+            let promised = write.writes() && survivors.write_must_survive(write, replication);
+            let Some((version, value)) = state_after_operation(write).filter(|_| promised) else {
                 return false;
             };
             match keys.held.get(key) {
@@ -102,11 +102,11 @@ pub(crate) fn missing_writes(
 
 /// Returns the puts whose value is in the applied state and can't have come from any other write. A retry can keep a
 /// write alive although a failover has discarded the log entry that was acknowledged to the client.
-pub(crate) fn held_writes(history: &History, keys: &AppliedKeys) -> BTreeSet<usize> {
+pub(crate) fn writes_in_applied_state(history: &History, keys: &AppliedKeys) -> BTreeSet<usize> {
     let mut held = BTreeSet::new();
     for (key, mut places) in indexes_by_key(history) {
         let value = keys.held.get(key).and_then(|state| state.value.as_ref());
-        places.retain(|place| match edit(&history[*place]) {
+        places.retain(|place| match cas_edit(&history[*place]) {
             Some(Edit::Put(put)) => Some(put) == value,
             Some(Edit::Add(_)) => true,
             Some(Edit::Delete) | None => false,
@@ -116,7 +116,7 @@ pub(crate) fn held_writes(history: &History, keys: &AppliedKeys) -> BTreeSet<usi
         };
         let is_retry =
             |place: &usize| first.token.is_some() && history[*place].token == first.token;
-        if matches!(edit(first), Some(Edit::Put(_))) && places[1..].iter().all(is_retry) {
+        if matches!(cas_edit(first), Some(Edit::Put(_))) && places[1..].iter().all(is_retry) {
             held.extend(places);
         }
     }
@@ -142,12 +142,14 @@ pub(crate) fn check_none_lost(history: &History, lost: &[usize]) -> Verdict {
     if lost.len() > listed.len() {
         words += &format!("; and {} more", lost.len() - listed.len());
     }
-    Err(Violation::new("no lost writes", words).shown_by(history, lost.iter().copied()))
+    Err(Violation::new("no lost writes", words).with_evidence(history, lost.iter().copied()))
 }
 
 /// Checks the four session guarantees: no request sees an older state than an earlier request of its session.
 pub(crate) fn check_sessions(history: &History) -> Verdict {
-    let Some((earlier, later)) = first_regression(history, |operation, _| operation.session) else {
+    let Some((earlier, later)) =
+        first_version_regression(history, |operation, _| operation.session)
+    else {
         return Ok(());
     };
     let rule = match (history[earlier].writes(), history[later].writes()) {
@@ -161,7 +163,7 @@ pub(crate) fn check_sessions(history: &History) -> Verdict {
         describe_result(history, later),
         describe_result(history, earlier)
     );
-    Err(Violation::new(rule, words).shown_by(history, [earlier, later]))
+    Err(Violation::new(rule, words).with_evidence(history, [earlier, later]))
 }
 
 /// Checks that no read through the leader misses a write that was acknowledged before the read started.
@@ -170,7 +172,7 @@ pub(crate) fn check_no_overwritten_reads(history: &History) -> Verdict {
         Edge::Call => is_leader_read(operation).then_some(0),
         Edge::Return => operation.writes().then_some(0),
     };
-    let Some((write, read)) = first_regression(history, scope) else {
+    let Some((write, read)) = first_version_regression(history, scope) else {
         return Ok(());
     };
     let words = format!(
@@ -179,12 +181,12 @@ pub(crate) fn check_no_overwritten_reads(history: &History) -> Verdict {
         describe_result(history, write)
     );
     Err(Violation::new("an overwritten value never returns", words)
-        .shown_by(history, [write, read]))
+        .with_evidence(history, [write, read]))
 }
 
 /// Finds a request that saw an older state of its key than one that had returned before it was called. Only requests
 /// to which `scope` gives the same number are compared.
-fn first_regression(
+fn first_version_regression(
     history: &History,
     scope: impl Fn(&Operation, Edge) -> Option<u32>,
 ) -> Option<(usize, usize)> {
@@ -199,7 +201,7 @@ fn first_regression(
         else {
             continue;
         };
-        let (state, slot) = (state_after(operation), (scope, &operation.key));
+        let (state, slot) = (state_after_operation(operation), (scope, &operation.key));
         let known = newest.get(&slot).copied();
         if event.edge == Edge::Return {
             if let Some((version, value)) = state
@@ -234,14 +236,14 @@ pub(crate) fn check_no_resurrection(history: &History, keys: &AppliedKeys) -> Ve
         let report = |gone: usize, back: String, read: Option<usize>| {
             let words = format!("{}, but {back}", describe_result(history, gone));
             Err(Violation::new(RESURRECTION, words)
-                .shown_by(history, read.into_iter().chain([gone])))
+                .with_evidence(history, read.into_iter().chain([gone])))
         };
         for &read in places
             .iter()
             .filter(|read| is_leader_read(&history[**read]))
         {
-            if let Some((version, Some(value))) = state_after(&history[read])
-                && let Some(gone) = removals.covering(value, version, Some(read))
+            if let Some((version, Some(value))) = state_after_operation(&history[read])
+                && let Some(gone) = removals.find_proof_of_removal(value, version, Some(read))
             {
                 return report(
                     gone,
@@ -252,7 +254,7 @@ pub(crate) fn check_no_resurrection(history: &History, keys: &AppliedKeys) -> Ve
         }
         if let Some(held) = keys.held.get(key).filter(|_| !keys.pending.contains(key))
             && let Some(value) = held.value.as_ref().filter(|_| held.deadline.is_none())
-            && let Some(gone) = removals.covering(value, held.version, None)
+            && let Some(gone) = removals.find_proof_of_removal(value, held.version, None)
         {
             let back = format!("the older value {} has reappeared", format_bytes(value));
             return report(gone, back, None);
@@ -277,9 +279,9 @@ impl<'a> Removals<'a> {
         let (mut gone, mut written, mut expiring) = (Vec::new(), BTreeMap::new(), BTreeSet::new());
         for &place in places {
             let (operation, ended) = (&history[place], history.ended(place));
-            let state = state_after(operation);
+            let state = state_after_operation(operation);
             expiring.extend(state.filter(|_| operation.expires));
-            let value = match edit(operation) {
+            let value = match cas_edit(operation) {
                 Some(Edit::Put(value)) => Some(value),
                 Some(Edit::Add(_)) => None,
                 Some(Edit::Delete) | None => {
@@ -301,7 +303,12 @@ impl<'a> Removals<'a> {
     }
 
     /// Returns a request that ended before `read` and proved that this version of the key was gone for good.
-    fn covering(&self, value: &Bytes, version: u64, read: Option<usize>) -> Option<usize> {
+    fn find_proof_of_removal(
+        &self,
+        value: &Bytes,
+        version: u64,
+        read: Option<usize>,
+    ) -> Option<usize> {
         let history = self.history;
         let mut last_write = None;
         for ended in [Some(value), None]
@@ -316,7 +323,7 @@ impl<'a> Removals<'a> {
         let later = self.gone[first..].iter().copied();
         let mut between = later.take_while(|gone| read.is_none_or(|read| *gone < read));
         between.find(|gone| {
-            let covers = match state_after(&history[*gone]) {
+            let covers = match state_after_operation(&history[*gone]) {
                 Some((deleted, _)) => version < deleted,
                 None => self.expiring.contains(&(version, Some(value))),
             };
@@ -338,7 +345,7 @@ pub(crate) fn check_applied_once(
         let mut retried: BTreeMap<u64, (usize, usize)> = BTreeMap::new();
         for &place in places
             .iter()
-            .filter(|place| edit(&history[**place]).is_some())
+            .filter(|place| cas_edit(&history[**place]).is_some())
         {
             let operation = &history[place];
             let earlier = operation.token.and_then(|token| retried.get(&token));
@@ -360,7 +367,9 @@ pub(crate) fn check_applied_once(
                     describe_result(history, writes[slot]),
                     describe_result(history, place)
                 );
-                return Err(Violation::new(ONCE, words).shown_by(history, [writes[slot], place]));
+                return Err(
+                    Violation::new(ONCE, words).with_evidence(history, [writes[slot], place])
+                );
             }
         }
         if !keys.pending.contains(key) && !places.iter().any(|it| may_remove_value(&history[*it])) {
@@ -395,7 +404,7 @@ fn check_totals(
     }
     let (mut least, mut most) = (0, 0);
     for &place in writes {
-        let Some(Edit::Add(by)) = edit(&history[place]) else {
+        let Some(Edit::Add(by)) = cas_edit(&history[place]) else {
             return Ok(());
         };
         let by = i128::from(*by);

@@ -4,7 +4,7 @@ use bytes::Bytes;
 
 use super::history::{Asked, History, Operation, Outcome};
 use crate::Code;
-use crate::base::text::one_line;
+use crate::base::text::format_on_one_line;
 use crate::base::time::clock;
 use crate::node::{Condition, Edit, client_key};
 
@@ -19,7 +19,7 @@ pub fn shown_key(key: &Bytes) -> String {
 
 /// Formats bytes on a single line, truncating long input.
 pub(super) fn format_bytes(bytes: &[u8]) -> String {
-    one_line(bytes, SHOWN_CHARS_MAX)
+    format_on_one_line(bytes, SHOWN_CHARS_MAX)
 }
 
 /// Formats a value, or returns `no value` if there is no value.
@@ -44,7 +44,7 @@ pub(super) fn format_request(operation: &Operation) -> String {
         Asked::Put { value, .. } => format!("put {key}={}", format_bytes(value)),
         Asked::Delete { .. } => format!("delete {key}"),
         Asked::Update(change) => format!("update {key} {}", change),
-        Asked::Cas { conditions, edit } => format!("cas {key} {}", cas_told(conditions, edit)),
+        Asked::Cas { conditions, edit } => format!("cas {key} {}", describe_cas(conditions, edit)),
     }
 }
 
@@ -120,7 +120,7 @@ pub(super) fn describe_end(operation: &Operation) -> String {
 
 /// Formats the conditions and the edit of a compare-and-set, for example `if absent: put v1`.
 #[must_use]
-pub fn cas_told(conditions: &[Condition], edit: &Edit) -> String {
+pub fn describe_cas(conditions: &[Condition], edit: &Edit) -> String {
     let describe = |condition: &Condition| match condition {
         Condition::Absent => "absent".to_owned(),
         Condition::Exists => "exists".to_owned(),
@@ -140,3 +140,7 @@ pub fn cas_told(conditions: &[Condition], edit: &Edit) -> String {
         }
     }
 }
+
+/// The old name of [`describe_cas`].
+#[deprecated(since = "0.2.0", note = "renamed to `describe_cas`")]
+pub use describe_cas as cas_told;

@@ -64,7 +64,7 @@ impl NetworkConfig {
     /// # Errors
     /// Returns [`Error::InvalidArgument`] with the name of the invalid setting and its valid range.
     pub fn check(&self) -> Result<()> {
-        self.delays().check()?;
+        self.delay_distribution().check()?;
         for (name, share) in [
             ("loss", self.loss),
             ("duplicate", self.duplicate),
@@ -72,10 +72,10 @@ impl NetworkConfig {
         ] {
             check_share(name, share)?;
         }
-        check_held_up(self.reorder_by)
+        check_extra_delay(self.reorder_by)
     }
 
-    fn delays(&self) -> Delay {
+    fn delay_distribution(&self) -> Delay {
         self.delay.unwrap_or(Delay::Uniform {
             min: self.delay_min,
             max: self.delay_max,
@@ -124,7 +124,7 @@ impl LinkConfig {
         ] {
             check_share(name, share.unwrap_or(0.0))?;
         }
-        check_held_up(self.reorder_by.unwrap_or_default())
+        check_extra_delay(self.reorder_by.unwrap_or_default())
     }
 }
 
@@ -137,7 +137,7 @@ fn check_share(name: &str, share: f64) -> Result<()> {
     )))
 }
 
-fn check_held_up(span: Duration) -> Result<()> {
+fn check_extra_delay(span: Duration) -> Result<()> {
     if span <= Duration::from_secs(RUN_SECONDS_MAX) {
         return Ok(());
     }
@@ -160,7 +160,7 @@ impl LinkBehavior {
     pub(super) fn new(network: &NetworkConfig, own: Option<&LinkConfig>) -> Self {
         let own = own.copied().unwrap_or_default();
         Self {
-            delay: own.delay.unwrap_or_else(|| network.delays()),
+            delay: own.delay.unwrap_or_else(|| network.delay_distribution()),
             loss: own.loss.unwrap_or(network.loss),
             duplicate: own.duplicate.unwrap_or(network.duplicate),
             reorder: own.reorder.unwrap_or(network.reorder),

@@ -73,9 +73,11 @@ impl Delay {
             Self::Fixed(delay) => nanos(delay),
             Self::Uniform { min, max } => rng.between(nanos(min), nanos(max)),
             Self::Exponential { floor, mean } => {
-                nanos(floor) + exponential(nanos(mean) - nanos(floor), rng)
+                nanos(floor) + sample_exponential(nanos(mean) - nanos(floor), rng)
             }
-            Self::HeavyTail { floor, cap } => pareto(nanos(floor).max(1), nanos(cap).max(1), rng),
+            Self::HeavyTail { floor, cap } => {
+                sample_pareto(nanos(floor).max(1), nanos(cap).max(1), rng)
+            }
         }
     }
 }
@@ -83,7 +85,7 @@ impl Delay {
 /// Samples an exponential distribution using only comparisons (von Neumann, "Various techniques used in connection with
 /// random digits", 1951). A decreasing run of uniform samples that starts at x has odd length with probability e^-x. An
 /// odd run accepts x, and each even run adds one `mean` to the result.
-fn exponential(mean: u64, rng: &mut Rng) -> u64 {
+fn sample_exponential(mean: u64, rng: &mut Rng) -> u64 {
     for whole in 0..EXPONENTIAL_MEANS_MAX {
         let first = rng.next_u64();
         let (mut last, mut length) = (first, 1_u32);
@@ -95,20 +97,20 @@ fn exponential(mean: u64, rng: &mut Rng) -> u64 {
             (last, length) = (next, length + 1);
         }
         if length % 2 == 1 {
-            return whole * mean + scaled(mean, first);
+            return whole * mean + scale_by_fraction(mean, first);
         }
     }
     EXPONENTIAL_MEANS_MAX * mean
 }
 
 /// Returns `span * fraction / 2^64`.
-fn scaled(span: u64, fraction: u64) -> u64 {
+fn scale_by_fraction(span: u64, fraction: u64) -> u64 {
     ((u128::from(span) * u128::from(fraction)) >> 64) as u64
 }
 
 /// Samples a bounded Pareto distribution by inverting its CDF, `F(x) = (1 - low/x) / (1 - low/high)`. For a uniform
 /// sample `u`, the result is `low * high / (high - u * (high - low))`.
-fn pareto(low: u64, high: u64, rng: &mut Rng) -> u64 {
+fn sample_pareto(low: u64, high: u64, rng: &mut Rng) -> u64 {
     let drawn = rng.between(0, high - low);
     (u128::from(low) * u128::from(high) / u128::from(high - drawn)) as u64
 }

@@ -34,7 +34,7 @@ impl HeldLinks {
         !self.links.is_empty() && self.links.contains_key(&(from, to))
     }
 
-    pub(crate) fn has_room(&self) -> bool {
+    pub(crate) fn has_capacity(&self) -> bool {
         self.messages < HELD_MESSAGES_MAX
     }
 

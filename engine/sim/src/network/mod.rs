@@ -63,11 +63,11 @@ impl Network {
             holds: HeldLinks::default(),
             order: Order::default(),
         };
-        network.set(config);
+        network.set_config(config);
         network
     }
 
-    pub(crate) fn set(&mut self, config: NetworkConfig) {
+    pub(crate) fn set_config(&mut self, config: NetworkConfig) {
         self.config = config;
         self.whole = LinkBehavior::new(&config, None);
         self.order.track_reordering(config.reorder > 0.0);
@@ -91,14 +91,14 @@ impl Network {
         };
         let regions = self.regions;
         let distance_ns =
-            match regions.are_several() && regions.region_of(from) != regions.region_of(to) {
+            match regions.is_multi_region() && regions.region_of(from) != regions.region_of(to) {
                 true => nanos(regions.delay),
                 false => 0,
             };
         let takes_ns = distance_ns + link.delay.sample(&mut self.rng);
-        let dropped = chance(link.loss, &mut self.rng);
-        let copied = chance(link.duplicate, &mut self.rng);
-        let held_up = chance(link.reorder, &mut self.rng);
+        let dropped = random_bool(link.loss, &mut self.rng);
+        let copied = random_bool(link.duplicate, &mut self.rng);
+        let held_up = random_bool(link.reorder, &mut self.rng);
         let copy_ns = copied.then(|| distance_ns + link.delay.sample(&mut self.rng));
         let lost = self
             .reach
@@ -115,6 +115,6 @@ impl Network {
 }
 
 /// Returns true with probability `share`. A disabled fault, with probability 0, doesn't consume a random number.
-fn chance(share: f64, rng: &mut Rng) -> bool {
+fn random_bool(share: f64, rng: &mut Rng) -> bool {
     share > 0.0 && rng.chance(share)
 }

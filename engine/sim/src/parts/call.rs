@@ -58,9 +58,11 @@ impl Caller {
         match self.object.call(method, arguments) {
             Ok(answer) => read(&answer).or_else(|| {
                 let wrong = format!("returned {}; this must be {wanted}", format_value(&answer));
-                self.fail(method, arguments, &wrong)
+                self.fail_with_wrong_result(method, arguments, &wrong)
             }),
-            Err(Raised(words)) => self.fail(method, arguments, &format!("raised {words}")),
+            Err(Raised(words)) => {
+                self.fail_with_wrong_result(method, arguments, &format!("raised {words}"))
+            }
         }
     }
 
@@ -70,7 +72,7 @@ impl Caller {
     }
 
     /// Calls `method` and ignores its return value.
-    pub(super) fn notify(&self, method: &'static str, arguments: &[PartValue]) {
+    pub(super) fn call_ignoring_result(&self, method: &'static str, arguments: &[PartValue]) {
         self.call_and_convert(method, arguments, "nothing", |_| Some(()));
     }
 
@@ -85,11 +87,18 @@ impl Caller {
                 object,
                 ..self.clone()
             }),
-            Err(Raised(words)) => self.fail("", arguments, &format!("raised {words}")),
+            Err(Raised(words)) => {
+                self.fail_with_wrong_result("", arguments, &format!("raised {words}"))
+            }
         }
     }
 
-    fn fail<T>(&self, method: &str, asked: &[PartValue], wrong: &str) -> Option<T> {
+    fn fail_with_wrong_result<T>(
+        &self,
+        method: &str,
+        asked: &[PartValue],
+        wrong: &str,
+    ) -> Option<T> {
         self.stop_run(method, asked, wrong);
         None
     }

@@ -3,7 +3,7 @@
 use super::call::Caller;
 use super::value::PartValue;
 use crate::base::time::Wall;
-use crate::causal::{Hlc, Stamp, StampClock, refuse_far_ahead};
+use crate::causal::{Hlc, Stamp, StampClock, reject_stamp_too_far_ahead};
 use crate::{NodeId, Result};
 
 #[derive(Debug)]
@@ -14,7 +14,7 @@ pub(super) struct Clock {
 }
 
 /// Converts a timestamp to the `Stamp` record that the learner's code receives.
-pub(super) fn stamp_record(stamp: Stamp) -> PartValue {
+pub(super) fn to_stamp_record(stamp: Stamp) -> PartValue {
     let fields = vec![
         PartValue::ms(stamp.wall_ms),
         PartValue::Int(stamp.logical.into()),
@@ -27,9 +27,9 @@ impl Clock {
     pub(super) fn new(class: Caller, seen: Stamp) -> Self {
         let object = class.instantiate(&[]);
         if let Some(object) = object.as_ref().filter(|_| seen != Stamp::default()) {
-            object.notify(
+            object.call_ignoring_result(
                 "observe",
-                &[stamp_record(seen), PartValue::ms(seen.wall_ms)],
+                &[to_stamp_record(seen), PartValue::ms(seen.wall_ms)],
             );
         }
         Self {
@@ -58,9 +58,9 @@ impl StampClock for Clock {
     }
 
     fn observe(&mut self, seen: Stamp, wall: Wall) -> Result<()> {
-        refuse_far_ahead(seen, wall)?;
+        reject_stamp_too_far_ahead(seen, wall)?;
         if let Some(object) = &self.object {
-            object.notify("observe", &[stamp_record(seen), PartValue::ms(wall.0)]);
+            object.call_ignoring_result("observe", &[to_stamp_record(seen), PartValue::ms(wall.0)]);
         }
         self.spare.observe(seen, wall)
     }

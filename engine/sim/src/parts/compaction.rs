@@ -12,7 +12,7 @@ use crate::storage::levels::{Describe, LEVELS_MAX};
 pub(super) struct CustomPicker(pub(super) Caller);
 
 /// Converts the sorted runs of one level, newest first, to the records that the learner's code receives.
-fn level_records(levels: &TableLevels, level: u8) -> PartValue {
+fn to_level_records(levels: &TableLevels, level: u8) -> PartValue {
     let runs = levels.level(level).iter().map(|run| {
         let deletes = run.tables().iter().map(|table| table.meta().deletes).sum();
         let fields = [run.id(), run.bytes(), run.entries(), deletes];
@@ -22,7 +22,11 @@ fn level_records(levels: &TableLevels, level: u8) -> PartValue {
 }
 
 /// Builds a plan that compacts the sorted runs with these IDs into one run at `target_level`.
-fn merge_plan(levels: &TableLevels, runs: &[u64], target_level: u8) -> Option<CompactionPlan> {
+fn build_merge_plan(
+    levels: &TableLevels,
+    runs: &[u64],
+    target_level: u8,
+) -> Option<CompactionPlan> {
     let all = levels.runs().iter();
     let chosen: Vec<_> = all.filter(|run| runs.contains(&run.id())).collect();
     if chosen.len() != runs.len() {
@@ -48,7 +52,7 @@ impl Picker for CustomPicker {
         if levels.is_empty() || !state.busy.is_empty() {
             return None;
         }
-        let all = (0..LEVELS_MAX as u8).map(|number| level_records(levels, number));
+        let all = (0..LEVELS_MAX as u8).map(|number| to_level_records(levels, number));
         let wanted = "the numbers of adjacent runs and the level for the merged result, like ([14, 11], 1), or nothing";
         let plan = self.0.call_and_convert(
             "pick",
@@ -61,7 +65,7 @@ impl Picker for CustomPicker {
                 let [runs, target] = answer.items()? else {
                     return None;
                 };
-                let plan = merge_plan(
+                let plan = build_merge_plan(
                     levels,
                     &runs.each(PartValue::whole)?,
                     u8::try_from(target.whole()?).ok()?,

@@ -11,7 +11,7 @@ use crate::sim::DetectorStart;
 
 pub(super) fn create_detector(class: Caller, start: &DetectorStart<'_>) -> Box<dyn Detector> {
     let settings = (start.phi.clone(), class);
-    Box::new(PhiAccrual::<CustomDetector>::suspecting(
+    Box::new(PhiAccrual::<CustomDetector>::with_suspicion(
         start.node,
         start.life,
         start.members,
@@ -33,9 +33,9 @@ impl CustomDetector {
         PartValue::ms(now.0.saturating_sub(self.frozen_ns))
     }
 
-    fn notify(&self, method: &'static str, now: Mono) {
+    fn call_ignoring_result(&self, method: &'static str, now: Mono) {
         if let Some(object) = &self.object {
-            object.notify(method, &[self.time_argument(now)]);
+            object.call_ignoring_result(method, &[self.time_argument(now)]);
         }
     }
 }
@@ -51,11 +51,11 @@ impl Suspicion for CustomDetector {
     }
 
     fn heartbeat(&mut self, now: Mono) {
-        self.notify("heartbeat", now);
+        self.call_ignoring_result("heartbeat", now);
     }
 
     fn restart(&mut self, now: Mono) {
-        self.notify("restart", now);
+        self.call_ignoring_result("restart", now);
     }
 
     fn skip(&mut self, span: Duration) {

@@ -26,14 +26,14 @@ struct Eviction {
     slots: BTreeSet<Slot>,
 }
 
-fn entry_value(slot: Slot) -> PartValue {
+fn slot_to_part_value(slot: Slot) -> PartValue {
     PartValue::Int(i64::from(slot))
 }
 
 impl Eviction {
-    fn notify(&self, method: &'static str, arguments: &[PartValue]) {
+    fn call_ignoring_result(&self, method: &'static str, arguments: &[PartValue]) {
         if let Some(object) = &self.object {
-            object.notify(method, arguments);
+            object.call_ignoring_result(method, arguments);
         }
     }
 }
@@ -46,11 +46,14 @@ impl EvictionPolicy for Eviction {
     fn on_insert(&mut self, slot: Slot, item: Item, _now_ms: u64) {
         self.slots.insert(slot);
         let (hash, bytes) = (PartValue::Bits(item.key_hash), i64::from(item.weight_bytes));
-        self.notify("insert", &[entry_value(slot), hash, PartValue::Int(bytes)]);
+        self.call_ignoring_result(
+            "insert",
+            &[slot_to_part_value(slot), hash, PartValue::Int(bytes)],
+        );
     }
 
     fn on_hit(&mut self, slot: Slot, _now_ms: u64) {
-        self.notify("hit", &[entry_value(slot)]);
+        self.call_ignoring_result("hit", &[slot_to_part_value(slot)]);
     }
 
     fn on_update(&mut self, slot: Slot, item: Item, now_ms: u64) {
@@ -60,7 +63,7 @@ impl EvictionPolicy for Eviction {
 
     fn on_remove(&mut self, slot: Slot) {
         self.slots.remove(&slot);
-        self.notify("remove", &[entry_value(slot)]);
+        self.call_ignoring_result("remove", &[slot_to_part_value(slot)]);
     }
 
     fn victim(&mut self, _incoming: Item, _now_ms: u64) -> Option<Slot> {

@@ -28,14 +28,14 @@ impl Hints {
     }
 }
 
-fn key_value(full: &[u8]) -> PartValue {
+fn key_to_part_value(full: &[u8]) -> PartValue {
     PartValue::Bytes(Bytes::copy_from_slice(client_key(full)))
 }
 
-fn hint_record(hint: &Hint) -> PartValue {
+fn to_hint_record(hint: &Hint) -> PartValue {
     let fields = vec![
         PartValue::ms(hint.number),
-        key_value(&hint.key),
+        key_to_part_value(&hint.key),
         PartValue::ms(hint.at.0),
     ];
     PartValue::Record("Hint", fields)
@@ -51,7 +51,7 @@ impl HintStore for Hints {
     ) -> bool {
         let asked = [
             PartValue::node(target),
-            key_value(write.0),
+            key_to_part_value(write.0),
             oldest.map_or(PartValue::Nothing, |oldest| PartValue::ms(oldest.0)),
             PartValue::ms(now.0),
         ];
@@ -64,7 +64,7 @@ impl HintStore for Hints {
     fn replay(&mut self, target: NodeId, waiting: &[Hint], now: Wall) -> Vec<usize> {
         let asked = [
             PartValue::node(target),
-            PartValue::List(waiting.iter().map(hint_record).collect()),
+            PartValue::List(waiting.iter().map(to_hint_record).collect()),
             PartValue::ms(now.0),
         ];
         let wanted = "the numbers of the hints to send, without duplicates, like [1, 2]";
@@ -89,7 +89,7 @@ impl HintStore for Hints {
         if let Some(object) = &self.object {
             let numbers = numbers.iter().map(|number| PartValue::ms(*number));
             let numbers = PartValue::List(numbers.collect());
-            object.notify("delivered", &[PartValue::node(target), numbers]);
+            object.call_ignoring_result("delivered", &[PartValue::node(target), numbers]);
         }
     }
 }

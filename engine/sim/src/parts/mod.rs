@@ -68,7 +68,7 @@ pub struct PartKind {
     pub lesson: u8,
 }
 
-const fn part_kind(
+const fn define_part_kind(
     name: &'static str,
     about: &'static str,
     given: Given,
@@ -87,18 +87,18 @@ const fn part_kind(
 /// Every replaceable part, in lesson order.
 #[rustfmt::skip]
 pub const PARTS: &[PartKind] = &[
-    part_kind("placement", "which nodes store a key", Given::Object, &["owners"], 2),
-    part_kind("resolver", "which reply a read returns, and which replicas it repairs", Given::Object, &["resolve"], 3),
-    part_kind("compaction", "which sorted runs are compacted next", Given::Object, &["pick"], 5),
-    part_kind("filter", "which SSTables may contain a key", Given::Object, &["build", "may_contain"], 5),
-    part_kind("detector", "how strongly a silent peer is suspected of being down", Given::Class, &["heartbeat", "restart", "phi", "convict_at"], 6),
-    part_kind("conflict", "how concurrent values are merged into one", Given::Object, &["merge"], 7),
-    part_kind("versions", "which versions are concurrent, and which were overwritten", Given::Object, &["update", "sync"], 7),
-    part_kind("clock", "the timestamps that last-write-wins compares", Given::Class, &["stamp", "observe"], 7),
-    part_kind("hints", "which hints are stored for a node that is down, and which are replayed", Given::Class, &["add", "replay", "delivered"], 8),
-    part_kind("difference", "which leaves of two Merkle trees differ", Given::Object, &["differing"], 8),
-    part_kind("eviction", "which block is evicted from a full cache", Given::Class, &["insert", "hit", "remove", "victim"], 9),
-    part_kind("node", "the entire behavior of a node", Given::Class, &["on_request", "on_message", "on_timer"], 10),
+    define_part_kind("placement", "which nodes store a key", Given::Object, &["owners"], 2),
+    define_part_kind("resolver", "which reply a read returns, and which replicas it repairs", Given::Object, &["resolve"], 3),
+    define_part_kind("compaction", "which sorted runs are compacted next", Given::Object, &["pick"], 5),
+    define_part_kind("filter", "which SSTables may contain a key", Given::Object, &["build", "may_contain"], 5),
+    define_part_kind("detector", "how strongly a silent peer is suspected of being down", Given::Class, &["heartbeat", "restart", "phi", "convict_at"], 6),
+    define_part_kind("conflict", "how concurrent values are merged into one", Given::Object, &["merge"], 7),
+    define_part_kind("versions", "which versions are concurrent, and which were overwritten", Given::Object, &["update", "sync"], 7),
+    define_part_kind("clock", "the timestamps that last-write-wins compares", Given::Class, &["stamp", "observe"], 7),
+    define_part_kind("hints", "which hints are stored for a node that is down, and which are replayed", Given::Class, &["add", "replay", "delivered"], 8),
+    define_part_kind("difference", "which leaves of two Merkle trees differ", Given::Object, &["differing"], 8),
+    define_part_kind("eviction", "which block is evicted from a full cache", Given::Class, &["insert", "hit", "remove", "victim"], 9),
+    define_part_kind("node", "the entire behavior of a node", Given::Class, &["on_request", "on_message", "on_timer"], 10),
 ];
 
 /// The learner's objects for one cluster, keyed by part name.

@@ -71,7 +71,7 @@ pub(super) fn build_placement(
 }
 
 /// Converts a member to the `Member` record that the learner's code receives.
-fn member_record(member: &Member) -> PartValue {
+fn to_member_record(member: &Member) -> PartValue {
     let zone = PartValue::Text(member.zone.to_string());
     let weight = PartValue::Int(member.weight.into());
     PartValue::Record("Member", vec![PartValue::node(member.node), zone, weight])
@@ -87,12 +87,12 @@ impl CustomPlacement {
         }
     }
 
-    fn call_owners(&self, key: &[u8], copies: usize) -> Option<Vec<NodeId>> {
+    fn call_owners_method(&self, key: &[u8], copies: usize) -> Option<Vec<NodeId>> {
         let members = self.members();
         let asked = [
             PartValue::Bytes(bytes::Bytes::copy_from_slice(key)),
             PartValue::Int(copies as i64),
-            PartValue::List(members.iter().map(member_record).collect()),
+            PartValue::List(members.iter().map(to_member_record).collect()),
         ];
         let wanted = format!("a list of {copies} distinct members, like [\"n1\", \"n2\"]");
         self.caller
@@ -128,7 +128,7 @@ impl Placement for CustomPlacement {
             return self.members.owners(key, copies);
         }
         // Don't hold the lock while calling the learner's object, because the call may be slow.
-        let Some(list) = self.call_owners(key, copies) else {
+        let Some(list) = self.call_owners_method(key, copies) else {
             self.unplaced.insert(key, copies, self.members());
             return self.members.owners(key, copies);
         };

@@ -1,7 +1,7 @@
 //! Adapts a learner's read resolver, which picks the reply that a read returns and the replicas to repair.
 
 use super::call::Caller;
-use super::clock::stamp_record;
+use super::clock::to_stamp_record;
 use super::value::PartValue;
 use crate::NodeId;
 use crate::base::id::Nodes;
@@ -17,7 +17,7 @@ fn to_reply_record((node, cell): &(NodeId, &Cell)) -> PartValue {
     let fields = vec![
         PartValue::node(*node),
         PartValue::List(values.collect()),
-        stamp_record(cell.stamp()),
+        to_stamp_record(cell.stamp()),
         PartValue::Vector(cell.seen().clone()),
     ];
     PartValue::Record("Reply", fields)

@@ -12,13 +12,13 @@ const WANTED: &str =
     "the current versions as Versions(seen, live), using only the dots that were passed in";
 
 /// Converts a dot, the unique ID of a write, to the `Dot` record that the learner's code receives.
-fn dot_record(dot: Dot) -> PartValue {
+fn to_dot_record(dot: Dot) -> PartValue {
     let counter = PartValue::ms(dot.counter);
     PartValue::Record("Dot", vec![PartValue::Text(dot.actor.to_string()), counter])
 }
 
-fn version_records(cell: &Cell) -> PartValue {
-    let live = cell.live().dots().map(dot_record).collect();
+fn to_version_records(cell: &Cell) -> PartValue {
+    let live = cell.live().dots().map(to_dot_record).collect();
     let seen = PartValue::Vector(cell.seen().clone());
     PartValue::Record("Versions", vec![seen, PartValue::List(live)])
 }
@@ -29,14 +29,19 @@ fn parse_causal_state(answer: &PartValue, known: &[Dot]) -> Option<Standing> {
     let [PartValue::Vector(seen), live] = answer.items()? else {
         return None;
     };
-    let find = |named: &PartValue| known.iter().copied().find(|known| is_named(named, *known));
+    let find = |named: &PartValue| {
+        known
+            .iter()
+            .copied()
+            .find(|known| value_names_dot(named, *known))
+    };
     Some(Standing {
         seen: seen.clone(),
         live: live.each(find)?,
     })
 }
 
-fn is_named(named: &PartValue, known: Dot) -> bool {
+fn value_names_dot(named: &PartValue, known: Dot) -> bool {
     let Some([PartValue::Text(actor), counter]) = named.items() else {
         return false;
     };
@@ -46,8 +51,8 @@ fn is_named(named: &PartValue, known: Dot) -> bool {
 impl Causality for Versions {
     fn update(&self, cell: &Cell, written: Dot, context: &VersionVector) -> Standing {
         let asked = [
-            version_records(cell),
-            dot_record(written),
+            to_version_records(cell),
+            to_dot_record(written),
             PartValue::Vector(context.clone()),
         ];
         let known: Vec<Dot> = cell.live().dots().chain([written]).collect();
@@ -58,7 +63,7 @@ impl Causality for Versions {
     }
 
     fn sync(&self, cell: &Cell, other: &Cell) -> Standing {
-        let asked = [version_records(cell), version_records(other)];
+        let asked = [to_version_records(cell), to_version_records(other)];
         let known: Vec<Dot> = cell.live().dots().chain(other.live().dots()).collect();
         let answer = self.0.call_and_convert("sync", &asked, WANTED, |answer| {
             parse_causal_state(answer, &known)

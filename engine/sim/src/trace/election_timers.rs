@@ -45,7 +45,7 @@ impl ElectionTimerTracker {
 
     /// Records a replica's deadline if it has changed. Past a limit, the timer is recorded as stopped, because an
     /// outdated deadline would look like a timeout.
-    pub(super) fn observe(
+    pub(super) fn record_deadline_if_changed(
         &mut self,
         (at, frames_before): ChangePlace,
         (node, partition): (NodeId, PartitionId),

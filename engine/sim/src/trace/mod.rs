@@ -94,7 +94,7 @@ impl Trace {
     /// text.
     #[must_use]
     pub fn keeps(&self) -> bool {
-        self.has_room() || self.recording.is_some()
+        self.has_capacity() || self.recording.is_some()
     }
 
     /// Returns the recording for the player, if recording was started.
@@ -111,7 +111,7 @@ impl Trace {
         self.recording.get_or_insert_default()
     }
 
-    fn has_room(&self) -> bool {
+    fn has_capacity(&self) -> bool {
         self.keep == TraceKeep::All && self.events.len() < TRACE_EVENTS_MAX
     }
 
@@ -124,7 +124,7 @@ impl Trace {
 
     /// Returns a copy of the trace for diagrams, with each note's text replaced if `retell` returns a new text for it.
     #[must_use]
-    pub fn retold(&self, mut retell: impl FnMut(&str) -> Option<String>) -> Self {
+    pub fn with_rewritten_notes(&self, mut retell: impl FnMut(&str) -> Option<String>) -> Self {
         let mut trace = self.clone();
         for event in &mut trace.events {
             if let EventKind::Note { text } = &mut event.what
@@ -191,7 +191,7 @@ impl Trace {
         if let Some(recording) = &mut self.recording {
             recording.record_event(at, &what);
         }
-        if self.has_room() {
+        if self.has_capacity() {
             self.events.push(TraceEvent { at, what });
         }
     }
@@ -202,5 +202,14 @@ impl Trace {
     #[must_use]
     pub fn hash(&self) -> String {
         format!("{:016x}", self.hash)
+    }
+}
+
+impl Trace {
+    /// The old name of [`Self::with_rewritten_notes`].
+    #[deprecated(since = "0.2.0", note = "renamed to `with_rewritten_notes`")]
+    #[must_use]
+    pub fn retold(&self, retell: impl FnMut(&str) -> Option<String>) -> Self {
+        self.with_rewritten_notes(retell)
     }
 }

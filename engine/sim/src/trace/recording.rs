@@ -182,10 +182,10 @@ impl Recording {
     /// run. Each change to a replica counts as a frame.
     #[must_use]
     pub fn is_full(&self) -> bool {
-        self.size() >= RECORDING_FRAMES_MAX
+        self.item_count() >= RECORDING_FRAMES_MAX
     }
 
-    fn size(&self) -> usize {
+    fn item_count(&self) -> usize {
         self.frames.len() + self.replicas.changes.len()
     }
 
@@ -222,7 +222,7 @@ impl Recording {
 
     /// Counts one more item of `kind`, and returns whether the current segment, limited to `most` such items, has room
     /// for it.
-    fn try_admit(&mut self, kind: &'static str, most: usize) -> bool {
+    fn try_use_quota(&mut self, kind: &'static str, most: usize) -> bool {
         let count = self.counts.entry(kind).or_default();
         *count += 1;
         *count <= most && !self.is_full()
@@ -230,7 +230,7 @@ impl Recording {
 
     /// Records a request if the current segment has room. Returns true if this starts tracking the request's key.
     pub(crate) fn record_request(&mut self, request: RequestId, key: &Bytes, of_key: bool) -> bool {
-        if !self.try_admit("a call", TAKE_CALLS_MAX) {
+        if !self.try_use_quota("a call", TAKE_CALLS_MAX) {
             return false;
         }
         self.requests.insert(request, key.clone());
@@ -254,11 +254,11 @@ impl Recording {
     }
 
     fn admits_service_event(&mut self) -> bool {
-        self.try_admit("a service event", TAKE_SERVICE_EVENTS_MAX)
+        self.try_use_quota("a service event", TAKE_SERVICE_EVENTS_MAX)
     }
 
     /// Leaves out a poll of the change stream. Polls never stop, and a reader's notes already say what it has received.
-    pub(crate) fn omit_poll(&mut self, request: RequestId) {
+    pub(crate) fn omit_stream_poll(&mut self, request: RequestId) {
         self.polls.get_or_insert_default().insert(request);
     }
 
@@ -317,14 +317,14 @@ impl Recording {
         is_new
     }
 
-    pub(crate) fn admits_message(&mut self, kind: &'static str) -> bool {
-        self.try_admit(kind, TAKE_ALIKE_MAX)
+    pub(crate) fn should_record_message(&mut self, kind: &'static str) -> bool {
+        self.try_use_quota(kind, TAKE_ALIKE_MAX)
     }
 
     /// Returns whether to record a heartbeat because it restarts a follower's election timer. These heartbeats have
     /// their own limit, so that other routine messages can't crowd them out.
-    pub(crate) fn admits_heartbeat(&mut self, from: NodeId, to: NodeId) -> bool {
-        if self.size() >= ROUTINE_FRAMES_MAX || !self.replicas.leads(from, to) {
+    pub(crate) fn should_record_heartbeat(&mut self, from: NodeId, to: NodeId) -> bool {
+        if self.item_count() >= ROUTINE_FRAMES_MAX || !self.replicas.is_leader_of(from, to) {
             return false;
         }
         let count = self.heartbeats.entry((from, to)).or_default();
@@ -348,13 +348,14 @@ impl Recording {
     ) -> bool {
         let is_admitted = match partition {
             _ if is_routine => {
-                return self.size() < ROUTINE_FRAMES_MAX && self.admits_message("routine");
+                return self.item_count() < ROUTINE_FRAMES_MAX
+                    && self.should_record_message("routine");
             }
             Some(partition) if !self.replicas.is_tracking(partition) => return false,
             Some(partition) => {
-                !self.is_full() && self.replicas.admits_message(partition, from, label)
+                !self.is_full() && self.replicas.should_record_message(partition, from, label)
             }
-            None => self.admits_message(label),
+            None => self.should_record_message(label),
         };
         let has_key =
             |partition: PartitionId| self.key_points.iter().any(|key| key.root == partition.root);
@@ -390,11 +391,11 @@ impl Recording {
                 false if self.partitions.is_some() => return,
                 is_kept => is_kept,
             },
-            EventKind::Stored { .. } => self.try_admit("a sync", TAKE_ALIKE_MAX),
+            EventKind::Stored { .. } => self.try_use_quota("a sync", TAKE_ALIKE_MAX),
             EventKind::Note { text } if SERVICE_NOTES.iter().any(|it| text.starts_with(it)) => {
                 self.admits_service_event()
             }
-            EventKind::Note { .. } => self.try_admit("a note", TAKE_ALIKE_MAX),
+            EventKind::Note { .. } => self.try_use_quota("a note", TAKE_ALIKE_MAX),
             EventKind::Restart { node } | EventKind::Clock { node, .. } => {
                 self.mark_changed(*node);
                 true
@@ -419,7 +420,7 @@ impl Recording {
         }
         if let EventKind::Kill { node } | EventKind::Wipe { node } = *what {
             let is_gone = matches!(what, EventKind::Wipe { .. });
-            for partition in self.replicas.hosted_by(node).collect::<Vec<_>>() {
+            for partition in self.replicas.partitions_hosted_by(node).collect::<Vec<_>>() {
                 self.stop_replica(at, node, partition, is_gone);
             }
         }
@@ -434,18 +435,22 @@ impl Recording {
         running: impl Iterator<Item = HostedReplica<'n>>,
         virtual_time: impl Fn(Mono) -> Mono,
     ) -> Vec<PartitionId> {
-        let mut missing: Vec<PartitionId> = self.replicas.hosted_by(node).collect();
+        let mut missing: Vec<PartitionId> = self.replicas.partitions_hosted_by(node).collect();
         let mut applied = 0_u64;
         for replica in running {
             missing.retain(|partition| *partition != replica.range.id);
             applied = applied.wrapping_add(replica.applied.index);
             if !self.is_full() {
                 let place = (at, self.frames.len());
-                self.replicas.observe(place, &replica, &self.key_points);
+                self.replicas
+                    .record_if_changed(place, &replica, &self.key_points);
                 if self.replicas.is_tracking(replica.range.id) {
                     let deadline = replica.replicator.election_deadline().map(&virtual_time);
-                    self.election_timers
-                        .observe(place, (node, replica.range.id), deadline);
+                    self.election_timers.record_deadline_if_changed(
+                        place,
+                        (node, replica.range.id),
+                        deadline,
+                    );
                 }
             }
         }
@@ -466,7 +471,8 @@ impl Recording {
         if !self.is_full() {
             let place = (at, self.frames.len());
             self.replicas.stop(place, (node, partition), is_gone);
-            self.election_timers.observe(place, (node, partition), None);
+            self.election_timers
+                .record_deadline_if_changed(place, (node, partition), None);
         }
     }
 
@@ -478,7 +484,7 @@ impl Recording {
         sight: Option<StoreSight>,
     ) {
         self.stores
-            .observe((at, self.frames.len()), node, cause, sight);
+            .record_store((at, self.frames.len()), node, cause, sight);
     }
 
     pub(crate) fn mark_changed(&mut self, node: NodeId) {
@@ -491,7 +497,7 @@ impl Recording {
         (holds.len() == self.keys.len() && !self.changed.contains(&node)).then_some(holds)
     }
 
-    pub(crate) fn has_room_for_sights(&self) -> bool {
+    pub(crate) fn can_record_node_snapshot(&self) -> bool {
         let count = self.counts.get("a sight");
         !self.is_full() && count.is_none_or(|count| *count < TAKE_SIGHTS_MAX)
     }

@@ -119,7 +119,7 @@ impl ReplicaTracker {
         self.counts.clear();
     }
 
-    fn try_admit(&mut self, partition: PartitionId, quota: GroupQuota, most: usize) -> bool {
+    fn try_use_quota(&mut self, partition: PartitionId, quota: GroupQuota, most: usize) -> bool {
         let count = self.counts.entry((partition, quota)).or_default();
         *count += 1;
         *count <= most
@@ -129,32 +129,32 @@ impl ReplicaTracker {
         self.followed.contains(&partition)
     }
 
-    pub(super) fn admits_message(
+    pub(super) fn should_record_message(
         &mut self,
         partition: PartitionId,
         from: NodeId,
         label: &'static str,
     ) -> bool {
         let quota = GroupQuota::Messages(from, label);
-        self.try_admit(partition, quota, TAKE_GROUP_MESSAGES_MAX)
+        self.try_use_quota(partition, quota, TAKE_GROUP_MESSAGES_MAX)
     }
 
     /// Returns whether `leader` leads a followed partition of which `follower` has a replica.
-    pub(super) fn leads(&self, leader: NodeId, follower: NodeId) -> bool {
-        self.hosted_by(leader).any(|partition| {
+    pub(super) fn is_leader_of(&self, leader: NodeId, follower: NodeId) -> bool {
+        self.partitions_hosted_by(leader).any(|partition| {
             self.latest[&(leader, partition)].0.role == Some(GroupRole::Leader)
                 && self.latest.contains_key(&(follower, partition))
         })
     }
 
     /// Returns the partitions of which `node` had a replica when it was last recorded.
-    pub(crate) fn hosted_by(&self, node: NodeId) -> impl Iterator<Item = PartitionId> {
+    pub(crate) fn partitions_hosted_by(&self, node: NodeId) -> impl Iterator<Item = PartitionId> {
         let onward = self.latest.range((node, PartitionId::default())..);
         onward.map_while(move |((host, partition), _)| (*host == node).then_some(*partition))
     }
 
     /// Records `replica` if it has changed. `key_points` are the points of the tracked keys in the hash space.
-    pub(super) fn observe(
+    pub(super) fn record_if_changed(
         &mut self,
         (at, frames_before): ChangePlace,
         replica: &HostedReplica<'_>,
@@ -175,7 +175,7 @@ impl ReplicaTracker {
             Some((old, _)) if (old.role, old.hard) == (state.role, state.hard) => GroupQuota::Logs,
             _ => GroupQuota::Roles,
         };
-        if !self.try_admit(partition, quota, TAKE_REPLICA_CHANGES_MAX) {
+        if !self.try_use_quota(partition, quota, TAKE_REPLICA_CHANGES_MAX) {
             return;
         }
         let tail = || replica.replicator.log().after(state.first() - 1);

@@ -233,7 +233,7 @@ impl StoreTracker {
         }
     }
 
-    pub(super) fn observe(
+    pub(super) fn record_store(
         &mut self,
         (at, frames_before): (Mono, usize),
         node: NodeId,

@@ -94,10 +94,10 @@ impl FramePool {
     }
 
     /// Returns a frame for `len` bytes, or `None` if the pool is exhausted or `len` exceeds the largest frame size.
-    pub(super) fn take(self: &Arc<Self>, len: usize) -> Option<BlockFrame> {
+    pub(super) fn take_frame(self: &Arc<Self>, len: usize) -> Option<BlockFrame> {
         let mut free = self.lock_free_list();
         let begun = free.begun;
-        let memory = free.take(len.div_ceil(STEP_BYTES).max(1))?;
+        let memory = free.take_frame(len.div_ceil(STEP_BYTES).max(1))?;
         let has_begun_another = begun > 0 && free.begun > begun;
         drop(free);
         if has_begun_another && let Some(listener) = self.listener.get() {
@@ -113,9 +113,9 @@ impl FramePool {
     /// Pre-faults pages for upcoming reads. The target is twice the number of pages that reads have started using since
     /// the last call.
     pub(super) fn prefault(&self) {
-        let wanted = self.lock_free_list().pages_wanted();
+        let wanted = self.lock_free_list().pages_to_prefault();
         for _ in 0..wanted {
-            let mut page = self.lock_free_list().untouched_page();
+            let mut page = self.lock_free_list().take_untouched_page();
             // Write to the page to fault it in, without holding the lock. Filling the whole page also works when the OS
             // doesn't provide huge pages.
             page.fill(0);
@@ -133,7 +133,7 @@ impl fmt::Debug for FramePool {
 }
 
 impl FreeFrames {
-    fn take(&mut self, steps: usize) -> Option<BytesMut> {
+    fn take_frame(&mut self, steps: usize) -> Option<BytesMut> {
         let fitting = self.by_size.get_mut(steps)?.pop();
         fitting
             .or_else(|| self.split_off(steps * STEP_BYTES))
@@ -146,14 +146,14 @@ impl FreeFrames {
             self.page = match self.ready.pop() {
                 Some(page) => page,
                 None if self.begun == 0 => allocate_aligned(HUGE_PAGE_BYTES, STEP_BYTES),
-                None => self.untouched_page(),
+                None => self.take_untouched_page(),
             };
             self.begun += 1;
         }
         Some(self.page.split_to(bytes))
     }
 
-    fn untouched_page(&mut self) -> BytesMut {
+    fn take_untouched_page(&mut self) -> BytesMut {
         if self.slab.len() < HUGE_PAGE_BYTES {
             self.slab = allocate_aligned(SLAB_BYTES, HUGE_PAGE_BYTES);
             prefer_huge_pages(&self.slab);
@@ -161,7 +161,7 @@ impl FreeFrames {
         self.slab.split_to(HUGE_PAGE_BYTES)
     }
 
-    fn pages_wanted(&mut self) -> usize {
+    fn pages_to_prefault(&mut self) -> usize {
         let lately = self.begun - core::mem::replace(&mut self.begun_before, self.begun);
         let is_half_cut =
             self.begun > 1 || (self.begun == 1 && self.page.len() < HUGE_PAGE_BYTES / 2);
@@ -238,15 +238,15 @@ mod tests {
     #[test]
     fn a_frame_is_reused_only_after_its_last_reference_is_dropped() {
         let pool = FramePool::new(STEP_BYTES);
-        let mut frame = pool.take(3).expect("there is room for one");
+        let mut frame = pool.take_frame(3).expect("there is room for one");
         frame.as_mut().copy_from_slice(b"abc");
         let block = frame.freeze();
         let value = block.slice(1..);
         drop(block);
-        assert!(pool.take(3).is_none());
+        assert!(pool.take_frame(3).is_none());
         assert_eq!(value, b"bc"[..]);
         drop(value);
-        assert!(pool.take(3).is_some());
+        assert!(pool.take_frame(3).is_some());
     }
 
     #[test]
@@ -254,7 +254,7 @@ mod tests {
         let pool = FramePool::new(5 * HUGE_PAGE_BYTES);
         let mut frames = Vec::new();
         let mut ready_after = |more: usize| {
-            frames.extend((0..more).map_while(|_| pool.take(8 << 10)));
+            frames.extend((0..more).map_while(|_| pool.take_frame(8 << 10)));
             pool.prefault();
             pool.lock_free_list().ready.len()
         };
@@ -272,18 +272,20 @@ mod tests {
         let (pool, notifications) = (FramePool::new(5 * HUGE_PAGE_BYTES), Arc::new(Mutex::new(0)));
         let count = Arc::clone(&notifications);
         pool.set_listener(Arc::new(move || *count.lock().unwrap() += 1));
-        let _frames: Vec<_> = (0..3 * 256).map(|_| pool.take(8 << 10)).collect();
+        let _frames: Vec<_> = (0..3 * 256).map(|_| pool.take_frame(8 << 10)).collect();
         assert_eq!(*notifications.lock().unwrap(), 2);
     }
 
     #[test]
     fn the_pool_stays_within_capacity_and_reuses_large_frames_for_small_blocks() {
         let pool = FramePool::new(10 * PACKED_BYTES_MAX);
-        assert!(pool.take(PACKED_BYTES_MAX + 1).is_none());
-        let frames: Vec<_> = (0..20).map_while(|_| pool.take(PACKED_BYTES_MAX)).collect();
+        assert!(pool.take_frame(PACKED_BYTES_MAX + 1).is_none());
+        let frames: Vec<_> = (0..20)
+            .map_while(|_| pool.take_frame(PACKED_BYTES_MAX))
+            .collect();
         assert_eq!(frames.len(), 10);
         drop(frames);
-        let frames: Vec<_> = (0..20).map_while(|_| pool.take(100)).collect();
+        let frames: Vec<_> = (0..20).map_while(|_| pool.take_frame(100)).collect();
         assert_eq!(frames.len(), 10);
         assert!(frames.iter().all(|frame| frame.as_ref().len() == 100));
     }

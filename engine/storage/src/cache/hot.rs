@@ -101,12 +101,12 @@ impl<B> HotSlots<B> {
 
 /// The operations that the cache needs on an SSTable's hot slots, with the block type erased.
 trait Links: Send + Sync {
-    fn take_touched(&self, number: u32) -> bool;
+    fn take_accessed_flag(&self, number: u32) -> bool;
     fn clear_slot(&self, number: u32);
 }
 
 impl<B: Send + Sync> Links for HotSlots<B> {
-    fn take_touched(&self, number: u32) -> bool {
+    fn take_accessed_flag(&self, number: u32) -> bool {
         // A read that happens between checking and clearing the accessed bit is lost. That is acceptable, because the
         // bit is only an eviction hint.
         self.slots.get(number as usize).is_some_and(|slot| {
@@ -142,19 +142,19 @@ impl HotLink {
         }
     }
 
-    fn links(&self) -> Option<Arc<dyn Links>> {
+    fn upgrade_slots(&self) -> Option<Arc<dyn Links>> {
         self.slots.as_ref()?.upgrade()
     }
 
     /// Returns whether the block was read through its hot slot since the last call, and clears the accessed bit.
-    pub(super) fn take_touched(&self) -> bool {
-        self.links()
-            .is_some_and(|links| links.take_touched(self.number))
+    pub(super) fn take_accessed_flag(&self) -> bool {
+        self.upgrade_slots()
+            .is_some_and(|links| links.take_accessed_flag(self.number))
     }
 
     /// Clears the hot slot that points at this block, if there is one, and resets the link.
     pub(super) fn unlink(&mut self) {
-        if let Some(links) = self.links() {
+        if let Some(links) = self.upgrade_slots() {
             links.clear_slot(self.number);
         }
         self.slots = None;

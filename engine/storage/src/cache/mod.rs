@@ -149,7 +149,7 @@ impl BlockCache {
     /// Locks the shard that owns `hash`. Lock poisoning is ignored, because no shard operation can panic partway
     /// through an update.
     #[inline]
-    fn shard(&self, hash: u64) -> MutexGuard<'_, Shard> {
+    fn lock_shard(&self, hash: u64) -> MutexGuard<'_, Shard> {
         let shard = &self.shards[(hash & self.shard_mask) as usize].0;
         shard.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -160,7 +160,7 @@ impl BlockCache {
     pub fn get(&self, file: FileId, offset: u64) -> Option<Bytes> {
         let key = BlockKey { file, offset };
         let hash = key.hash();
-        self.shard(hash).get(key, hash)
+        self.lock_shard(hash).get(key, hash)
     }
 
     /// Like [`get`](Self::get), but on a hit also parses the block and stores it in the SSTable's hot slot `hot`, so
@@ -175,7 +175,7 @@ impl BlockCache {
     ) -> Option<Result<Arc<B>>> {
         let key = BlockKey { file, offset };
         let hash = key.hash();
-        self.shard(hash).get_hot(key, hash, hot, parse)
+        self.lock_shard(hash).get_hot(key, hash, hot, parse)
     }
 
     /// Records a cache hit that was served through an SSTable's hot slot, bypassing the shards.
@@ -189,7 +189,7 @@ impl BlockCache {
     pub(crate) fn holds(&self, file: FileId, offset: u64) -> bool {
         let key = BlockKey { file, offset };
         let hash = key.hash();
-        self.shard(hash).holds(key, hash)
+        self.lock_shard(hash).holds(key, hash)
     }
 
     /// Caches `bytes` as the block at `offset` in `file`, evicting other blocks to make room. Does nothing if the block
@@ -197,7 +197,7 @@ impl BlockCache {
     pub fn insert(&self, file: FileId, offset: u64, bytes: Bytes) {
         let key = BlockKey { file, offset };
         let hash = key.hash();
-        self.shard(hash).insert(key, hash, bytes);
+        self.lock_shard(hash).insert(key, hash, bytes);
     }
 
     /// Records whether the store's SSTables, which total `bytes`, would all fit in the cache.
@@ -207,13 +207,13 @@ impl BlockCache {
     }
 
     /// Returns whether all of the store's SSTables would fit in the cache.
-    pub(crate) fn is_roomy(&self) -> bool {
+    pub(crate) fn fits_all_tables(&self) -> bool {
         self.is_roomy.load(Ordering::Relaxed)
     }
 
     /// Returns a buffer of `len` bytes to read or decompress a block into, taken from the pool if possible.
-    pub(crate) fn frame(&self, len: usize) -> BlockFrame {
-        let pooled = self.frames.as_ref().and_then(|pool| pool.take(len));
+    pub(crate) fn allocate_frame(&self, len: usize) -> BlockFrame {
+        let pooled = self.frames.as_ref().and_then(|pool| pool.take_frame(len));
         pooled.unwrap_or_else(|| BlockFrame::from_heap(len))
     }
 
@@ -258,7 +258,7 @@ impl BlockCache {
             ..BlockCacheStats::default()
         };
         for index in 0..self.shards.len() as u64 {
-            self.shard(index).add_to(&mut sum);
+            self.lock_shard(index).add_to_stats(&mut sum);
         }
         sum
     }

@@ -26,7 +26,7 @@ impl<const N: usize> AsRef<[u8]> for Packed<N> {
     }
 }
 
-fn pack<const N: usize>(block: &[u8]) -> Bytes {
+fn pack_block_inline<const N: usize>(block: &[u8]) -> Bytes {
     let len = block.len();
     let mut bytes = [0; N];
     bytes[..len].copy_from_slice(block);
@@ -38,7 +38,7 @@ fn pack<const N: usize>(block: &[u8]) -> Bytes {
 macro_rules! by_size {
     ($block:expr, $($steps:literal)+) => {
         match $block.len().div_ceil(STEP_BYTES) {
-            $($steps => pack::<{ $steps * STEP_BYTES }>($block),)+
+            $($steps => pack_block_inline::<{ $steps * STEP_BYTES }>($block),)+
             _ => Bytes::copy_from_slice($block),
         }
     };

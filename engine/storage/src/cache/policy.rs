@@ -84,7 +84,7 @@ impl Eviction {
     /// `touched` tests and clears a block's accessed bit, which records reads that bypassed the policy. An accessed
     /// candidate counts as a hit, and the policy picks another. Readers may keep setting the bits, so the last of
     /// `tries` candidates is evicted regardless.
-    pub(super) fn evict_for(
+    pub(super) fn evict_for_incoming(
         &mut self,
         incoming: Item,
         tries: usize,

@@ -138,9 +138,9 @@ impl Shard {
         };
         while self.bytes + cost > self.capacity_bytes {
             let links = &self.links;
-            let touched = |slot: Slot| links[slot as usize].take_touched();
+            let touched = |slot: Slot| links[slot as usize].take_accessed_flag();
             let tries = self.links.len();
-            let Some(victim) = self.policy.evict_for(item, tries, touched) else {
+            let Some(victim) = self.policy.evict_for_incoming(item, tries, touched) else {
                 return;
             };
             self.remove(victim);
@@ -162,7 +162,7 @@ impl Shard {
         self.evictions += 1;
     }
 
-    pub(super) fn add_to(&self, sum: &mut BlockCacheStats) {
+    pub(super) fn add_to_stats(&self, sum: &mut BlockCacheStats) {
         sum.bytes += self.bytes as u64;
         sum.blocks += self.slots.len() as u64;
         sum.hits += self.hits;

@@ -49,7 +49,7 @@ pub fn check_plan<T: Describe>(levels: &Levels<T>, plan: &CompactionPlan) -> Res
             target.level
         )));
     }
-    staying.check_passing(&found, target)?;
+    staying.check_age_order_preserved(&found, target)?;
     match plan {
         CompactionPlan::Merge { .. } => {
             if let Some((from, to)) = key_span(found.iter().map(|(_, table)| *table)) {
@@ -109,7 +109,11 @@ impl<'a, T: Describe> UnplannedTables<'a, T> {
         Ok(())
     }
 
-    fn check_passing(&self, inputs: &[(RunPlace, &TableMeta)], target: RunPlace) -> Result<()> {
+    fn check_age_order_preserved(
+        &self,
+        inputs: &[(RunPlace, &TableMeta)],
+        target: RunPlace,
+    ) -> Result<()> {
         for &(place, table) in inputs {
             for (other_place, other) in self.overlapping(&table.smallest, &table.end) {
                 let down = place.is_newer_than(other_place) && other_place.is_newer_than(target);

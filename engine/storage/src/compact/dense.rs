@@ -25,7 +25,7 @@ pub(super) fn is_dense(table: &TableMeta, percent: u64, now_ms: u64) -> bool {
 ///
 /// No snapshot may be older than any entry in the SSTable. Otherwise, some tombstones could survive the rewrite, and
 /// the SSTable would be picked again.
-pub(super) fn rewrite_bottom(
+pub(super) fn plan_bottom_table_rewrite(
     levels: &TableLevels,
     state: &PickState<'_>,
     percent: u64,

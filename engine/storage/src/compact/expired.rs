@@ -19,7 +19,7 @@ pub(super) fn has_expired(table: &TableMeta, now_ms: u64) -> bool {
 }
 
 /// Plans to drop every SSTable for which `goes` returns true, unless it overlaps an older SSTable that is being kept.
-pub(super) fn drop_bottom(
+pub(super) fn plan_bottom_table_drop(
     levels: &TableLevels,
     state: &PickState<'_>,
     reason: Reason,
@@ -44,8 +44,11 @@ pub(super) fn drop_bottom(
 }
 
 /// Plans to drop all fully expired SSTables that can be removed without resurrecting older data.
-pub(super) fn pick(levels: &TableLevels, state: &PickState<'_>) -> Option<CompactionPlan> {
-    drop_bottom(levels, state, Reason::Expired, |table| {
+pub(super) fn plan_expired_table_drop(
+    levels: &TableLevels,
+    state: &PickState<'_>,
+) -> Option<CompactionPlan> {
+    plan_bottom_table_drop(levels, state, Reason::Expired, |table| {
         has_expired(table, state.now_ms)
     })
 }

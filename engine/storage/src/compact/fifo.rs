@@ -45,20 +45,20 @@ impl FifoPicker {
 
 impl Picker for FifoPicker {
     fn pick(&self, levels: &TableLevels, state: &PickState<'_>) -> Option<CompactionPlan> {
-        expired::pick(levels, state)
-            .or_else(|| drop_retained(levels, state, self.options.retention_ms))
+        expired::plan_expired_table_drop(levels, state)
+            .or_else(|| plan_drop_past_retention(levels, state, self.options.retention_ms))
             .or_else(|| drop_over_size(levels, state, self.options.bytes_max))
     }
 }
 
 /// Plans to drop the SSTables that were written at least `retention_ms` ago. An SSTable is kept if it overlaps a
 /// remaining SSTable in an older run, because dropping it could resurrect old values.
-pub(super) fn drop_retained(
+pub(super) fn plan_drop_past_retention(
     levels: &TableLevels,
     state: &PickState<'_>,
     retention_ms: u64,
 ) -> Option<CompactionPlan> {
-    expired::drop_bottom(levels, state, Reason::Retention, |table| {
+    expired::plan_bottom_table_drop(levels, state, Reason::Retention, |table| {
         table.created_ms.saturating_add(retention_ms) <= state.now_ms
     })
 }

@@ -73,7 +73,7 @@ impl LazyLeveled {
         Ok(Self { options })
     }
 
-    fn sizes(&self) -> OutputLimits {
+    fn output_limits(&self) -> OutputLimits {
         OutputLimits {
             table_bytes: self.options.table_bytes,
             overlap_tables: OVERLAP_TABLES,
@@ -102,7 +102,7 @@ impl LazyLeveled {
         let inputs = || runs.iter().map(|run| RunInput::whole(run)).collect();
         let plan = if runs.len() > 1 {
             let target = RunTarget::Into(newest.id());
-            self.sizes()
+            self.output_limits()
                 .plan_merge(levels, inputs(), last, target, Reason::ManyRuns)
         } else if levels.bytes(last) > self.limit_bytes(last)
             && !(state.claims.iter()).any(|claim| claim.level == last || claim.level == last + 1)
@@ -130,7 +130,7 @@ impl LazyLeveled {
 
     /// If `level` needs compaction, plans to merge all of its runs into a new run in the next level. If the next level
     /// is the last, they are merged into its existing run instead.
-    fn merge_level(
+    fn plan_level_merge(
         &self,
         levels: &TableLevels,
         state: &PickState<'_>,
@@ -150,9 +150,9 @@ impl LazyLeveled {
                 if !levels.level(last).is_empty() {
                     return None;
                 }
-                let plan = self
-                    .sizes()
-                    .plan_merge(levels, inputs, last, target, Reason::Alike);
+                let plan =
+                    self.output_limits()
+                        .plan_merge(levels, inputs, last, target, Reason::Alike);
                 return state.is_free(levels, &plan).then_some(plan);
             };
             target = RunTarget::Into(run.id());
@@ -163,9 +163,9 @@ impl LazyLeveled {
                 inputs.push(RunInput::some(run, below));
             }
         }
-        let plan = self
-            .sizes()
-            .plan_merge(levels, inputs, level + 1, target, Reason::Alike);
+        let plan =
+            self.output_limits()
+                .plan_merge(levels, inputs, level + 1, target, Reason::Alike);
         state.is_free(levels, &plan).then_some(plan)
     }
 }
@@ -174,9 +174,13 @@ impl Picker for LazyLeveled {
     fn pick(&self, levels: &TableLevels, state: &PickState<'_>) -> Option<CompactionPlan> {
         let percent = self.options.tombstone_percent;
         let last = levels.deepest().unwrap_or(0).max(1);
-        expired::pick(levels, state)
+        expired::plan_expired_table_drop(levels, state)
             .or_else(|| self.plan_last_level(levels, state, last))
-            .or_else(|| (0..last).find_map(|level| self.merge_level(levels, state, level, last)))
-            .or_else(|| dense::rewrite_bottom(levels, state, percent, self.sizes()))
+            .or_else(|| {
+                (0..last).find_map(|level| self.plan_level_merge(levels, state, level, last))
+            })
+            .or_else(|| {
+                dense::plan_bottom_table_rewrite(levels, state, percent, self.output_limits())
+            })
     }
 }

@@ -87,7 +87,7 @@ impl SizeTiered {
         Ok(Self { options })
     }
 
-    fn sizes(&self) -> OutputLimits {
+    fn output_limits(&self) -> OutputLimits {
         OutputLimits {
             table_bytes: self.options.table_bytes,
             overlap_tables: OVERLAP_TABLES,
@@ -105,9 +105,15 @@ impl SizeTiered {
         for level in 0..LEVELS_MAX as u8 {
             let runs = levels.level(level);
             for window in similar_run_windows(&self.options, runs, &|run| is_idle(state, run)) {
-                let cost = cost(&runs[window.clone()]);
+                let cost = bytes_per_run_removed(&runs[window.clone()]);
                 if best.as_ref().is_none_or(|(least, _)| cost < *least) {
-                    let plan = merge_window(self.sizes(), levels, level, window, Reason::Alike);
+                    let plan = plan_adjacent_run_merge(
+                        self.output_limits(),
+                        levels,
+                        level,
+                        window,
+                        Reason::Alike,
+                    );
                     if state.is_free(levels, &plan) {
                         best = Some((cost, plan));
                     }
@@ -137,9 +143,15 @@ impl SizeTiered {
                 if width < 2 || !runs[window.clone()].iter().all(|run| is_idle(state, run)) {
                     continue;
                 }
-                let cost = cost(&runs[window.clone()]);
+                let cost = bytes_per_run_removed(&runs[window.clone()]);
                 if best.as_ref().is_none_or(|(least, _)| cost < *least) {
-                    let plan = merge_window(self.sizes(), levels, level, window, Reason::RunsMax);
+                    let plan = plan_adjacent_run_merge(
+                        self.output_limits(),
+                        levels,
+                        level,
+                        window,
+                        Reason::RunsMax,
+                    );
                     if state.is_free(levels, &plan) {
                         best = Some((cost, plan));
                     }
@@ -153,10 +165,12 @@ impl SizeTiered {
 impl Picker for SizeTiered {
     fn pick(&self, levels: &TableLevels, state: &PickState<'_>) -> Option<CompactionPlan> {
         let percent = self.options.tombstone_percent;
-        expired::pick(levels, state)
+        expired::plan_expired_table_drop(levels, state)
             .or_else(|| self.pick_similar_runs(levels, state))
             .or_else(|| self.pick_to_limit_runs(levels, state))
-            .or_else(|| dense::rewrite_bottom(levels, state, percent, self.sizes()))
+            .or_else(|| {
+                dense::plan_bottom_table_rewrite(levels, state, percent, self.output_limits())
+            })
     }
 }
 
@@ -198,7 +212,7 @@ pub(super) fn similar_run_windows<'a, R>(
 
 /// Plans a compaction of the adjacent runs `window` in `level`. The output goes to the next level if they are the
 /// level's oldest runs, and otherwise replaces them in place.
-pub(super) fn merge_window(
+pub(super) fn plan_adjacent_run_merge(
     sizes: OutputLimits,
     levels: &TableLevels,
     level: u8,
@@ -228,6 +242,6 @@ fn total_bytes<T>(runs: &[std::sync::Arc<SortedRun<T>>]) -> u64 {
         .fold(0, |sum, run| sum.saturating_add(run.bytes()))
 }
 
-fn cost<T>(runs: &[std::sync::Arc<SortedRun<T>>]) -> f64 {
+fn bytes_per_run_removed<T>(runs: &[std::sync::Arc<SortedRun<T>>]) -> f64 {
     total_bytes(runs) as f64 / (runs.len().max(2) - 1) as f64
 }

@@ -11,7 +11,7 @@
 use core::ops::Range;
 use std::sync::Arc;
 
-use crate::compact::fifo::{drop_over_size, drop_retained};
+use crate::compact::fifo::{drop_over_size, plan_drop_past_retention};
 use crate::compact::plan::{OutputLimits, RunInput};
 use crate::compact::tiered::{SizeTieredOptions, is_idle, similar_run_windows};
 use crate::compact::{
@@ -83,7 +83,7 @@ impl TimeWindow {
     }
 
     /// Returns the number of the time window that `run` belongs to, based on the creation time of its newest SSTable.
-    fn window(&self, run: &SortedRun<Arc<TableMeta>>) -> u64 {
+    fn window_number(&self, run: &SortedRun<Arc<TableMeta>>) -> u64 {
         let newest = run.tables().iter().map(|table| table.created_ms).max();
         newest.unwrap_or(0) / self.options.window_ms
     }
@@ -96,7 +96,7 @@ impl TimeWindow {
     ) -> Vec<(u64, Range<usize>)> {
         let mut stretches: Vec<(u64, Range<usize>)> = Vec::new();
         for (at, run) in runs.iter().enumerate() {
-            let window = self.window(run);
+            let window = self.window_number(run);
             match stretches.last_mut() {
                 Some((last, range)) if *last == window => range.end = at + 1,
                 _ => stretches.push((window, at..at + 1)),
@@ -120,7 +120,11 @@ impl TimeWindow {
         sizes.plan_merge(levels, inputs, 0, RunTarget::Into(runs[0].id()), reason)
     }
 
-    fn merge_within(&self, levels: &TableLevels, state: &PickState<'_>) -> Option<CompactionPlan> {
+    fn plan_merge_within_window(
+        &self,
+        levels: &TableLevels,
+        state: &PickState<'_>,
+    ) -> Option<CompactionPlan> {
         let runs = levels.level(0);
         let now = state.now_ms / self.options.window_ms;
         self.group_by_window(runs)
@@ -146,9 +150,9 @@ impl TimeWindow {
 
 impl Picker for TimeWindow {
     fn pick(&self, levels: &TableLevels, state: &PickState<'_>) -> Option<CompactionPlan> {
-        expired::pick(levels, state)
-            .or_else(|| drop_retained(levels, state, self.options.retention_ms))
+        expired::plan_expired_table_drop(levels, state)
+            .or_else(|| plan_drop_past_retention(levels, state, self.options.retention_ms))
             .or_else(|| drop_over_size(levels, state, self.options.bytes_max))
-            .or_else(|| self.merge_within(levels, state))
+            .or_else(|| self.plan_merge_within_window(levels, state))
     }
 }

@@ -56,7 +56,7 @@ impl<T: Copy + Default> Chain<T> {
     }
 
     /// Initializes the state of `slot` without adding it to a list.
-    pub(super) fn occupy(&mut self, slot: Slot, state: T) {
+    pub(super) fn initialize_slot(&mut self, slot: Slot, state: T) {
         assert!(slot < SLOTS_MAX, "slot {slot} exceeds the slot limit");
         let index = slot as usize;
         let node = ChainNode {

@@ -52,7 +52,7 @@ struct CounterPlace {
 impl CounterPlace {
     /// Returns the word index and the bit offset of the key's counter in `row`.
     #[inline]
-    fn counter(&self, row: usize) -> (usize, u32) {
+    fn counter_position(&self, row: usize) -> (usize, u32) {
         let index = self.counters >> (8 * row);
         (2 * row + (index as usize >> 4 & 1), (index & 15) * 4)
     }
@@ -78,7 +78,7 @@ impl FrequencySketch {
     }
 
     #[inline]
-    fn locate(&self, key_hash: u64) -> CounterPlace {
+    fn locate_counters(&self, key_hash: u64) -> CounterPlace {
         // Remix the hash, because the caller's hash may be weak. The low half selects the block and the high half
         // selects the counters.
         let mixed = u128::from(key_hash ^ 0x9E37_79B9_7F4A_7C15) * 0xD6E8_FEB8_6659_FD93;
@@ -94,10 +94,10 @@ impl FrequencySketch {
     #[inline]
     #[must_use]
     pub fn estimate(&self, key_hash: u64) -> u8 {
-        let place = self.locate(key_hash);
+        let place = self.locate_counters(key_hash);
         let words = &self.blocks[place.block].0;
         let counts = (0..ROWS).map(|row| {
-            let (word, shift) = place.counter(row);
+            let (word, shift) = place.counter_position(row);
             (words[word] >> shift & 15) as u8
         });
         counts.min().unwrap_or(0)
@@ -108,10 +108,10 @@ impl FrequencySketch {
     pub fn record(&mut self, key_hash: u64) {
         let least = self.estimate(key_hash);
         if least < COUNT_MAX {
-            let place = self.locate(key_hash);
+            let place = self.locate_counters(key_hash);
             let words = &mut self.blocks[place.block].0;
             for row in 0..ROWS {
-                let (word, shift) = place.counter(row);
+                let (word, shift) = place.counter_position(row);
                 if (words[word] >> shift & 15) as u8 == least {
                     words[word] += 1 << shift;
                 }
@@ -119,7 +119,7 @@ impl FrequencySketch {
         }
         self.records += 1;
         if self.records >= self.sample() {
-            self.halve();
+            self.halve_counters();
         }
     }
 
@@ -129,7 +129,7 @@ impl FrequencySketch {
         self.blocks.len() as u64 * ENTRIES_PER_BLOCK * RECORDS_PER_ENTRY
     }
 
-    fn halve(&mut self) {
+    fn halve_counters(&mut self) {
         for word in self.blocks.iter_mut().flat_map(|block| &mut block.0) {
             *word = *word >> 1 & HALF;
         }

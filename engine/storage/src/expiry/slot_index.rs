@@ -19,7 +19,7 @@ pub(super) struct SlotIndex {
 }
 
 #[inline]
-fn fragment(hash: u64) -> u64 {
+fn hash_upper_half(hash: u64) -> u64 {
     hash >> 32
 }
 
@@ -44,7 +44,7 @@ impl SlotIndex {
 
     #[inline]
     fn find_bucket(&self, hash: u64, mut is_it: impl FnMut(u32) -> bool) -> Option<usize> {
-        let fragment = fragment(hash);
+        let fragment = hash_upper_half(hash);
         let mut place = self.home_bucket(fragment);
         loop {
             let word = self.places[place];
@@ -71,10 +71,10 @@ impl SlotIndex {
             self.grow();
         }
         self.used += 1;
-        self.set(fragment(hash) << 32 | u64::from(slot));
+        self.insert_word(hash_upper_half(hash) << 32 | u64::from(slot));
     }
 
-    fn set(&mut self, word: u64) {
+    fn insert_word(&mut self, word: u64) {
         let mut place = self.home_bucket(word >> 32);
         while self.places[place] != EMPTY {
             place = self.next_bucket(place);
@@ -86,7 +86,7 @@ impl SlotIndex {
         let doubled = vec![EMPTY; self.places.len() * 2];
         for word in core::mem::replace(&mut self.places, doubled) {
             if word != EMPTY {
-                self.set(word);
+                self.insert_word(word);
             }
         }
     }

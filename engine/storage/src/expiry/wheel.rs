@@ -80,7 +80,7 @@ pub struct Wheel {
     len: usize,
 }
 
-fn digit(time_ms: u64, level: usize) -> usize {
+fn digit_at_level(time_ms: u64, level: usize) -> usize {
     (time_ms >> (level as u32 * DIGIT_BITS)) as usize % LISTS
 }
 
@@ -120,8 +120,8 @@ impl Wheel {
             level: 0,
             digit: 0,
         };
-        self.chain.occupy(id, timer);
-        self.link(id);
+        self.chain.initialize_slot(id, timer);
+        self.link_timer(id);
         self.len += 1;
     }
 
@@ -129,7 +129,7 @@ impl Wheel {
     pub fn cancel(&mut self, id: Slot) -> bool {
         let waits = self.chain.is_linked(id);
         if waits {
-            self.unlink(id);
+            self.unlink_timer(id);
             self.len -= 1;
         }
         waits
@@ -141,7 +141,7 @@ impl Wheel {
         if now_ms < self.now_ms {
             return None;
         }
-        while let Some((level, digit)) = self.next_list() {
+        while let Some((level, digit)) = self.earliest_nonempty_list() {
             let start_ms = self.list_start_ms(level, digit);
             if start_ms > now_ms {
                 break;
@@ -150,12 +150,12 @@ impl Wheel {
             let oldest = self.levels[level].lists[digit].oldest();
             if level == 0 {
                 let id = oldest.expect("an occupied timer wheel bucket must have an entry");
-                self.unlink(id);
+                self.unlink_timer(id);
                 self.len -= 1;
                 let deadline_ms = self.chain.state(id).deadline_ms;
                 return Some(DueTimer { id, deadline_ms });
             }
-            self.cascade(level, digit);
+            self.cascade_timers(level, digit);
         }
         self.now_ms = now_ms;
         None
@@ -167,7 +167,7 @@ impl Wheel {
     }
 
     /// Returns the level and digit of the non-empty list that starts earliest.
-    fn next_list(&self) -> Option<(usize, usize)> {
+    fn earliest_nonempty_list(&self) -> Option<(usize, usize)> {
         let taken = |(_, level): &(usize, &WheelLevel)| level.taken != 0;
         let (level, found) = self.levels.iter().enumerate().find(taken)?;
         Some((level, found.taken.trailing_zeros() as usize))
@@ -182,19 +182,19 @@ impl Wheel {
     }
 
     /// Cascades the timers of a list that the wheel has reached into the lower levels, oldest first.
-    fn cascade(&mut self, level: usize, digit: usize) {
+    fn cascade_timers(&mut self, level: usize, digit: usize) {
         while let Some(id) = self.levels[level].lists[digit].oldest() {
-            self.unlink(id);
-            self.link(id);
+            self.unlink_timer(id);
+            self.link_timer(id);
         }
     }
 
-    fn link(&mut self, id: Slot) {
+    fn link_timer(&mut self, id: Slot) {
         let timer = self.chain.state_mut(id);
         let at_ms = timer.deadline_ms.max(self.now_ms);
         let differs = at_ms ^ self.now_ms;
         let level = (63 - (differs | 1).leading_zeros()) / DIGIT_BITS;
-        let digit = digit(at_ms, level as usize);
+        let digit = digit_at_level(at_ms, level as usize);
         timer.level = level as u8;
         timer.digit = digit as u8;
         let level = &mut self.levels[level as usize];
@@ -202,7 +202,7 @@ impl Wheel {
         self.chain.push(&mut level.lists[digit], id);
     }
 
-    fn unlink(&mut self, id: Slot) {
+    fn unlink_timer(&mut self, id: Slot) {
         let timer = self.chain.state(id);
         let (level, digit) = (timer.level as usize, timer.digit as usize);
         let level = &mut self.levels[level];

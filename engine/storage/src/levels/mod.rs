@@ -197,7 +197,7 @@ impl<T> Levels<T> {
     pub fn map<U>(&self, mut hold: impl FnMut(&T) -> U) -> Levels<U> {
         Levels {
             runs: (self.runs.iter())
-                .map(|run| Arc::new(run.map(&mut hold)))
+                .map(|run| Arc::new(run.map_tables(&mut hold)))
                 .collect(),
             starts: self.starts,
         }

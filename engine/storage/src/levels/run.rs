@@ -137,13 +137,13 @@ impl<T> SortedRun<T> {
     /// Returns the inclusive lower bound of the run's key range.
     #[must_use]
     pub fn smallest(&self) -> &[u8] {
-        self.bounds.smallest(0)
+        self.bounds.smallest_key(0)
     }
 
     /// Returns the exclusive upper bound of the run's key range.
     #[must_use]
     pub fn end(&self) -> &[u8] {
-        self.bounds.end(self.tables.len() - 1)
+        self.bounds.end_key(self.tables.len() - 1)
     }
 
     /// Returns the SSTable whose key range contains `key`, if there is one.
@@ -157,13 +157,13 @@ impl<T> SortedRun<T> {
     /// starts. This equals the number of SSTables that end at or before `key`.
     #[must_use]
     pub fn seek(&self, key: &[u8]) -> usize {
-        self.bounds.count_ended(key)
+        self.bounds.count_tables_ending_by(key)
     }
 
     /// Returns the number of SSTables that start before `key`. A backward seek starts in the last of those SSTables.
     #[must_use]
     pub fn seek_before(&self, key: &[u8]) -> usize {
-        self.bounds.count_started(key)
+        self.bounds.count_tables_starting_before(key)
     }
 
     /// Returns the SSTables that overlap the key range `from..to`. If `to` is `None`, the range has no upper bound.
@@ -184,7 +184,7 @@ impl<T> SortedRun<T> {
         start..end.max(start)
     }
 
-    pub(super) fn map<U>(&self, hold: impl FnMut(&T) -> U) -> SortedRun<U> {
+    pub(super) fn map_tables<U>(&self, hold: impl FnMut(&T) -> U) -> SortedRun<U> {
         SortedRun {
             place: self.place,
             tables: self.tables.iter().map(hold).collect(),
@@ -233,62 +233,66 @@ impl TableBounds {
         };
         let tables = bounds.cuts.len() / 2;
         // The bounds are sorted, so the common prefix of the first and last is common to all of them.
-        let (first, last) = (bounds.smallest(0), bounds.end(tables - 1));
+        let (first, last) = (bounds.smallest_key(0), bounds.end_key(tables - 1));
         bounds.shared = first.iter().zip(last).take_while(|(a, b)| a == b).count();
-        let behind = |bound: &[u8]| key_head(&bound[bounds.shared..]);
-        let end_heads = (0..tables).map(|table| behind(bounds.end(table))).collect();
+        let behind = |bound: &[u8]| first_eight_bytes_as_u64(&bound[bounds.shared..]);
+        let end_heads = (0..tables)
+            .map(|table| behind(bounds.end_key(table)))
+            .collect();
         let smallest_heads = (0..tables)
-            .map(|table| behind(bounds.smallest(table)))
+            .map(|table| behind(bounds.smallest_key(table)))
             .collect();
         bounds.end_heads = end_heads;
         bounds.smallest_heads = smallest_heads;
         bounds
     }
 
-    fn bound(&self, at: usize) -> &[u8] {
+    fn bound_key(&self, at: usize) -> &[u8] {
         let start = if at == 0 { 0 } else { self.cuts[at - 1] };
         &self.keys[start..self.cuts[at]]
     }
 
-    fn smallest(&self, table: usize) -> &[u8] {
-        self.bound(2 * table)
+    fn smallest_key(&self, table: usize) -> &[u8] {
+        self.bound_key(2 * table)
     }
 
-    fn end(&self, table: usize) -> &[u8] {
-        self.bound(2 * table + 1)
+    fn end_key(&self, table: usize) -> &[u8] {
+        self.bound_key(2 * table + 1)
     }
 
     /// Returns the index of the SSTable whose key range contains `key`, if there is one.
     #[inline]
     fn table_containing(&self, key: &[u8]) -> Option<usize> {
         let rest = key.strip_prefix(&self.keys[..self.shared])?;
-        let head = key_head(rest);
-        let table = self.count_ended_from_head(head, key);
+        let head = first_eight_bytes_as_u64(rest);
+        let table = self.count_tables_ending_by_key_head(head, key);
         let smallest_head = *self.smallest_heads.get(table)?;
-        let begun = smallest_head < head || (smallest_head == head && self.smallest(table) <= key);
+        let begun =
+            smallest_head < head || (smallest_head == head && self.smallest_key(table) <= key);
         begun.then_some(table)
     }
 
     /// Returns the number of SSTables that end at or before `key`.
-    fn count_ended(&self, key: &[u8]) -> usize {
+    fn count_tables_ending_by(&self, key: &[u8]) -> usize {
         match self.compare_with_prefix(key) {
             core::cmp::Ordering::Less => 0,
             core::cmp::Ordering::Greater => self.end_heads.len(),
-            core::cmp::Ordering::Equal => {
-                self.count_ended_from_head(key_head(&key[self.shared..]), key)
-            }
+            core::cmp::Ordering::Equal => self.count_tables_ending_by_key_head(
+                first_eight_bytes_as_u64(&key[self.shared..]),
+                key,
+            ),
         }
     }
 
     /// Returns the number of SSTables that start before `key`.
-    fn count_started(&self, key: &[u8]) -> usize {
+    fn count_tables_starting_before(&self, key: &[u8]) -> usize {
         match self.compare_with_prefix(key) {
             core::cmp::Ordering::Less => 0,
             core::cmp::Ordering::Greater => self.smallest_heads.len(),
             core::cmp::Ordering::Equal => {
-                let head = key_head(&key[self.shared..]);
-                count_before(&self.smallest_heads, head, |table| {
-                    self.smallest(table) < key
+                let head = first_eight_bytes_as_u64(&key[self.shared..]);
+                count_bounds_before(&self.smallest_heads, head, |table| {
+                    self.smallest_key(table) < key
                 })
             }
         }
@@ -297,8 +301,8 @@ impl TableBounds {
     /// Returns the number of SSTables that end at or before `key`. The key must start with the shared prefix, and
     /// `head` must be its next 8 bytes.
     #[inline]
-    fn count_ended_from_head(&self, head: u64, key: &[u8]) -> usize {
-        count_before(&self.end_heads, head, |table| self.end(table) <= key)
+    fn count_tables_ending_by_key_head(&self, head: u64, key: &[u8]) -> usize {
+        count_bounds_before(&self.end_heads, head, |table| self.end_key(table) <= key)
     }
 
     /// Compares `key` with the prefix that all bounds share. Returns `Equal` if the key starts with that prefix.
@@ -311,7 +315,7 @@ impl TableBounds {
 /// Returns the number of bounds that sort before a key, by binary search. `heads` holds an 8-byte prefix of each bound,
 /// and `head` is the key's. When the prefixes are equal, `before(index)` compares the full keys.
 #[inline]
-fn count_before(heads: &[u64], head: u64, before: impl Fn(usize) -> bool) -> usize {
+fn count_bounds_before(heads: &[u64], head: u64, before: impl Fn(usize) -> bool) -> usize {
     let mut low = heads.partition_point(|&other| other < head);
     if heads.get(low) != Some(&head) {
         return low;
@@ -331,7 +335,7 @@ fn count_before(heads: &[u64], head: u64, before: impl Fn(usize) -> bool) -> usi
 /// Returns the first 8 bytes as a big-endian integer, which preserves their sort order. Shorter input is padded with
 /// zeros.
 #[inline]
-fn key_head(bytes: &[u8]) -> u64 {
+fn first_eight_bytes_as_u64(bytes: &[u8]) -> u64 {
     if let Some(first) = bytes.first_chunk::<8>() {
         return u64::from_be_bytes(*first);
     }

@@ -144,7 +144,7 @@ impl Pool {
             }),
         });
         let signal = Arc::clone(&shared.signal);
-        store.announce_work_to(Box::new(move || signal.notify()))?;
+        store.set_work_listener(Box::new(move || signal.notify()))?;
         let mut pool = Self {
             shared,
             threads: Vec::new(),
@@ -158,7 +158,7 @@ impl Pool {
             };
             let thread = std::thread::Builder::new()
                 .name(format!("kvorum-{number}"))
-                .spawn(move || shared.run(duty))
+                .spawn(move || shared.run_worker(duty))
                 .map_err(|why| {
                     Error::invalid(format!("cannot start a thread for the pool: {why}"))
                 })?;
@@ -169,10 +169,10 @@ impl Pool {
 }
 
 impl PoolState {
-    fn run(&self, duty: JobKinds) {
+    fn run_worker(&self, duty: JobKinds) {
         while !self.signal.has_ended() {
             let seen = *self.signal.lock_generation();
-            match self.store.step_at(duty, STEP_BYTES) {
+            match self.store.step_for_duty(duty, STEP_BYTES) {
                 Ok(Step::Worked { bytes }) => self.throttle(bytes, duty),
                 Ok(Step::Idle | Step::Busy) => self.signal.wait(LOOK_AGAIN, Some(seen)),
                 Err(_) => self.signal.wait(AFTER_FAILURE, None),

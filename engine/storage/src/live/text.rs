@@ -151,11 +151,11 @@ impl<R: BufRead> TextLines<R> {
         };
         // Skip the rest of an overlong line only now that the next line is needed, because the line may never end.
         while self.overlong {
-            self.overlong = matches!(self.next_unit(encoding)?, TextUnit::Unit(_));
+            self.overlong = matches!(self.next_text_unit(encoding)?, TextUnit::Unit(_));
         }
         let mut units = Vec::new();
         loop {
-            match self.next_unit(encoding)? {
+            match self.next_text_unit(encoding)? {
                 TextUnit::Unit(unit) if units.len() < bytes_max => units.push(unit),
                 TextUnit::Unit(_) => {
                     self.overlong = true;
@@ -183,7 +183,7 @@ impl<R: BufRead> TextLines<R> {
         }
     }
 
-    fn next_unit(&mut self, encoding: Encoding) -> Result<TextUnit, TextError> {
+    fn next_text_unit(&mut self, encoding: Encoding) -> Result<TextUnit, TextError> {
         loop {
             let after_return = mem::take(&mut self.after_return);
             return Ok(match self.read_code_unit(encoding)? {

@@ -170,7 +170,7 @@ impl Manifest {
             ));
         };
         let file = vfs.open(&manifest_file_name(id))?;
-        let read = read::read(id, &file.read_all()?)?;
+        let read = read::replay_manifest(id, &file.read_all()?)?;
         Ok((file, read))
     }
 
@@ -398,7 +398,7 @@ struct ManifestDraft {
 impl ManifestDraft {
     fn write(vfs: &dyn Vfs, id: FileId, state: &ManifestState) -> Result<Self> {
         let name = draft_file_name(id);
-        let written = Self::fill(vfs, id, state);
+        let written = Self::write_snapshot(vfs, id, state);
         if written.is_err() && vfs.exists(&name).unwrap_or(false) {
             // Ignore a failure to clean up and report the original error. The next open deletes any leftover draft.
             let _ = vfs.remove(&name);
@@ -406,14 +406,14 @@ impl ManifestDraft {
         written
     }
 
-    fn fill(vfs: &dyn Vfs, id: FileId, state: &ManifestState) -> Result<Self> {
+    fn write_snapshot(vfs: &dyn Vfs, id: FileId, state: &ManifestState) -> Result<Self> {
         let mut out = vec![0; HEADER_BYTES];
         let mut label = Label {
             kind: RecordKind::Edit,
             number: 0,
             durable: 0,
         };
-        for edit in state.snapshot(SNAPSHOT_EDIT_BYTES) {
+        for edit in state.to_snapshot_edits(SNAPSHOT_EDIT_BYTES) {
             let offset = out.len() as u64;
             record::encode(id, offset, label, &mut out, |out| edit.encode(out));
             label.number += 1;

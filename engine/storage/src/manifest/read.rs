@@ -38,7 +38,7 @@ pub(super) struct ManifestContent {
 }
 
 /// Parses `file`, the contents of manifest `id`, and applies its edits in order to rebuild the state.
-pub(super) fn read(id: FileId, file: &[u8]) -> Result<ManifestContent> {
+pub(super) fn replay_manifest(id: FileId, file: &[u8]) -> Result<ManifestContent> {
     let header = match Header::decode(id, file) {
         Err(Error::Corruption { detail }) => return Err(corruption_error(id, 0, &detail)),
         decoded => decoded?,

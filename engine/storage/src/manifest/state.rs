@@ -67,14 +67,14 @@ impl ManifestState {
             .map(|(place, meta)| place.run.max(meta.id))
             .max();
         next.next_file = next.next_file.max(used.unwrap_or(0).saturating_add(1));
-        advance(
+        advance_counter(
             "oldest live WAL segment number",
             &mut next.log_min,
             edit.log_min,
         )?;
-        advance("next file number", &mut next.next_file, edit.next_file)?;
+        advance_counter("next file number", &mut next.next_file, edit.next_file)?;
         let last_sequence = edit.last_sequence;
-        advance(
+        advance_counter(
             "last sequence number",
             &mut next.last_sequence,
             last_sequence,
@@ -89,7 +89,7 @@ impl ManifestState {
     }
 
     /// Returns a list of edits that rebuild this state from an empty one. Each edit encodes to about `bytes` bytes.
-    pub(super) fn snapshot(&self, bytes: usize) -> Vec<VersionEdit> {
+    pub(super) fn to_snapshot_edits(&self, bytes: usize) -> Vec<VersionEdit> {
         let mut edits = vec![VersionEdit {
             log_min: Some(self.log_min),
             next_file: Some(self.next_file),
@@ -125,7 +125,7 @@ fn check_table(meta: &TableMeta) -> Result<()> {
     Err(Error::corruption(format!("SSTable {} {what}", meta.id)))
 }
 
-fn advance(what: &str, number: &mut u64, to: Option<u64>) -> Result<()> {
+fn advance_counter(what: &str, number: &mut u64, to: Option<u64>) -> Result<()> {
     let Some(to) = to else { return Ok(()) };
     if to < *number {
         return Err(Error::corruption(format!(

@@ -264,7 +264,7 @@ fn a_large_state_is_written_as_several_edits() {
         manifest.commit(&edit).unwrap();
     }
     let state = manifest.state().clone();
-    assert!(state.snapshot(SNAPSHOT_EDIT_BYTES).len() > 3);
+    assert!(state.to_snapshot_edits(SNAPSHOT_EDIT_BYTES).len() > 3);
     manifest.rewrite();
     assert!(!manifest.is_poisoned());
     assert_eq!(Manifest::inspect(&disk).unwrap(), state);

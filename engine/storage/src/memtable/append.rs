@@ -32,7 +32,7 @@ impl<T> AppendList<T> {
     /// Returns the element at index `at`, or `None` if there is none yet.
     #[inline]
     pub fn get(&self, at: usize) -> Option<&T> {
-        let (chunk, place) = locate(at);
+        let (chunk, place) = chunk_and_index(at);
         self.chunks.get(chunk)?.get()?.get(place)?.get()
     }
 
@@ -42,7 +42,7 @@ impl<T> AppendList<T> {
     /// May panic if two threads append concurrently.
     pub fn push(&self, value: T) -> usize {
         let at = self.len.load(Ordering::Relaxed);
-        let (chunk, place) = locate(at);
+        let (chunk, place) = chunk_and_index(at);
         let chunk = &self.chunks[chunk];
         if chunk.get().is_none() {
             let room = (0..FIRST_CHUNK.max(at)).map(|_| OnceLock::new()).collect();
@@ -64,7 +64,7 @@ impl<T> AppendList<T> {
 /// Splits a list index into a chunk number and an index within that chunk. Chunk 0 holds indexes `0..8`, and chunk `c`
 /// holds `8 << (c - 1) .. 8 << c`.
 #[inline]
-fn locate(at: usize) -> (usize, usize) {
+fn chunk_and_index(at: usize) -> (usize, usize) {
     if at < FIRST_CHUNK {
         return (0, at);
     }

@@ -88,7 +88,7 @@ impl Arena {
             length <= 1 << 31,
             "a memtable must hold less than 32 GiB of keys and values"
         );
-        let (chunk, _) = locate(length as Offset);
+        let (chunk, _) = chunk_and_index(length as Offset);
         let fresh = self.chunks[chunk].set(WordChunk::zeroed(length)).is_ok();
         assert!(fresh, "an arena chunk must be allocated only once");
         bump.next = length;
@@ -98,14 +98,14 @@ impl Arena {
     /// Returns the word at offset `at`.
     #[inline]
     pub fn word(&self, at: Offset) -> &AtomicU64 {
-        let (words, start) = self.chunk(at);
+        let (words, start) = self.chunk_containing(at);
         words.word(start)
     }
 
     /// Returns `count` words starting at offset `at`. They must belong to a single allocation.
     #[inline]
     pub fn words(&self, at: Offset, count: usize) -> &[AtomicU64] {
-        let (words, start) = self.chunk(at);
+        let (words, start) = self.chunk_containing(at);
         words.slice(start, count)
     }
 
@@ -115,7 +115,7 @@ impl Arena {
     /// The caller must meet the requirements of [`WordChunk::bytes`].
     #[inline]
     pub unsafe fn bytes(&self, at: Offset, len: usize) -> &[u8] {
-        let (words, start) = self.chunk(at);
+        let (words, start) = self.chunk_containing(at);
         // SAFETY: The caller guarantees that nothing writes to these words while the returned slice is alive.
         unsafe { words.bytes(start, len) }
     }
@@ -126,7 +126,7 @@ impl Arena {
     /// The caller must meet the requirements of [`WordChunk::write_bytes`].
     #[inline]
     pub unsafe fn write_bytes(&self, at: Offset, bytes: &[u8]) {
-        let (words, start) = self.chunk(at);
+        let (words, start) = self.chunk_containing(at);
         // SAFETY: The caller guarantees exclusive access to these words.
         unsafe { words.write_bytes(start, bytes) }
     }
@@ -134,7 +134,7 @@ impl Arena {
     /// Prefetches `lines` CPU cache lines, starting at offset `at`.
     #[inline]
     pub fn prefetch(&self, at: Offset, lines: usize) {
-        let (chunk, start) = locate(at);
+        let (chunk, start) = chunk_and_index(at);
         if let Some(words) = self.chunks.get(chunk).and_then(OnceLock::get) {
             for line in 0..lines {
                 words.prefetch(start + line * 8);
@@ -143,8 +143,8 @@ impl Arena {
     }
 
     #[inline]
-    fn chunk(&self, at: Offset) -> (&WordChunk, usize) {
-        let (chunk, start) = locate(at);
+    fn chunk_containing(&self, at: Offset) -> (&WordChunk, usize) {
+        let (chunk, start) = chunk_and_index(at);
         let words = self.chunks[chunk]
             .get()
             .expect("an arena offset must point into an allocated chunk");
@@ -155,7 +155,7 @@ impl Arena {
 /// Splits an offset into a chunk index and a word index within that chunk. An offset below the first chunk yields an
 /// out-of-range chunk index.
 #[inline]
-fn locate(at: Offset) -> (usize, usize) {
+fn chunk_and_index(at: Offset) -> (usize, usize) {
     let highest = 31 - (at | 1).leading_zeros();
     let chunk = (highest as usize).wrapping_sub(FIRST_CHUNK_WORDS.trailing_zeros() as usize);
     (chunk, (at ^ (1 << highest)) as usize)

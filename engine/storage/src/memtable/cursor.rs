@@ -35,7 +35,7 @@ impl MemtableCursor {
     fn seek_newest_version(&mut self) {
         self.version = match self.walk.record() {
             0 => 0,
-            record => self.table.records.newest(record),
+            record => self.table.records.newest_version(record),
         };
     }
 
@@ -43,20 +43,20 @@ impl MemtableCursor {
     fn seek_oldest_version(&mut self) {
         self.version = match self.walk.record() {
             0 => 0,
-            record => self.table.records.oldest(record),
+            record => self.table.records.oldest_version(record),
         };
     }
 }
 
 impl EntryCursor for MemtableCursor {
     fn seek_first(&mut self) -> Result<()> {
-        self.walk.first(&self.table.tree, &self.table.records);
+        self.walk.seek_first(&self.table.tree, &self.table.records);
         self.seek_newest_version();
         Ok(())
     }
 
     fn seek_last(&mut self) -> Result<()> {
-        self.walk.last(&self.table.tree, &self.table.records);
+        self.walk.seek_last(&self.table.tree, &self.table.records);
         self.seek_oldest_version();
         Ok(())
     }
@@ -66,7 +66,7 @@ impl EntryCursor for MemtableCursor {
         self.walk.seek(&self.table.tree, records, key);
         let record = self.walk.record();
         if record != 0 && records.key(record) == key {
-            self.version = records.visible(records.newest(record), sequence);
+            self.version = records.visible_version(records.newest_version(record), sequence);
             if self.version != 0 {
                 return Ok(());
             }
@@ -87,7 +87,7 @@ impl EntryCursor for MemtableCursor {
     fn next(&mut self) -> Result<()> {
         assert!(self.version != 0, "the cursor must be on an entry");
         let records = &self.table.records;
-        self.version = records.older(self.version);
+        self.version = records.older_version(self.version);
         if self.version == 0 {
             self.walk.next(records);
             self.seek_newest_version();
@@ -99,7 +99,7 @@ impl EntryCursor for MemtableCursor {
     fn prev(&mut self) -> Result<()> {
         assert!(self.version != 0, "the cursor must be on an entry");
         let records = &self.table.records;
-        self.version = records.newer(self.walk.record(), self.version);
+        self.version = records.newer_version(self.walk.record(), self.version);
         if self.version == 0 {
             self.walk.previous(records);
             self.seek_oldest_version();

@@ -62,7 +62,7 @@ impl HashIndex {
     }
 
     #[inline]
-    fn table(&self) -> Option<&WordChunk> {
+    fn current_table(&self) -> Option<&WordChunk> {
         let current = self.current.load(Ordering::Acquire).checked_sub(1)?;
         self.generations[current].get()
     }
@@ -70,7 +70,7 @@ impl HashIndex {
     /// Returns the offset of the record that matches `hash` and for which `is_key` returns true.
     #[inline]
     pub fn find(&self, hash: u64, mut is_key: impl FnMut(Offset) -> bool) -> Option<Offset> {
-        let table = self.table()?;
+        let table = self.current_table()?;
         let half = hash >> 32;
         let mask = table.len() - 1;
         let mut place = home_slot(half, table.len());
@@ -89,7 +89,7 @@ impl HashIndex {
     /// Prefetches the hash table slot for `hash` into the CPU cache.
     #[inline]
     pub fn prefetch(&self, hash: u64) {
-        if let Some(table) = self.table() {
+        if let Some(table) = self.current_table() {
             table.prefetch(home_slot(hash >> 32, table.len()));
         }
     }
@@ -101,7 +101,7 @@ impl HashIndex {
             self.grow(fill);
         }
         let table = self
-            .table()
+            .current_table()
             .expect("the hash index must be allocated before an insert");
         // Release ordering ensures that a reader that sees the slot also sees the fully written record.
         put(
@@ -121,7 +121,7 @@ impl HashIndex {
             many => many * 2,
         };
         let longer = WordChunk::zeroed(slots);
-        if let Some(table) = self.table() {
+        if let Some(table) = self.current_table() {
             for slot in table.slice(0, table.len()) {
                 let slot = slot.load(Ordering::Relaxed);
                 if slot != 0 {

@@ -68,12 +68,12 @@ impl NodeLink {
 
     /// Creates a leaf link that points to `record`.
     #[inline]
-    pub fn leaf(record: Offset) -> Self {
+    pub fn to_leaf(record: Offset) -> Self {
         Self(1 << 32 | u64::from(record))
     }
 
     #[inline]
-    fn node(code: u64, depth: usize, at: Offset) -> Self {
+    fn to_node(code: u64, depth: usize, at: Offset) -> Self {
         Self((depth as u64) << 40 | code << 32 | u64::from(at))
     }
 
@@ -103,7 +103,7 @@ impl NodeLink {
 
     /// Returns the type of node that the link points to.
     #[inline]
-    pub fn shape(self) -> NodeShape {
+    pub fn node_shape(self) -> NodeShape {
         match self.0 >> 32 & 0xf {
             0 => NodeShape::None,
             1 => NodeShape::Leaf,
@@ -115,11 +115,11 @@ impl NodeLink {
 
     /// Returns the arena words that make up the node, or an empty slice for a leaf or null link.
     #[inline]
-    fn words(self, arena: &Arena) -> &[AtomicU64] {
-        let count = match self.shape() {
+    fn node_words(self, arena: &Arena) -> &[AtomicU64] {
+        let count = match self.node_shape() {
             NodeShape::None | NodeShape::Leaf => return &[],
             NodeShape::End => 2,
-            NodeShape::List(room) => header_words(room) + room,
+            NodeShape::List(room) => header_word_count(room) + room,
             NodeShape::Direct => BYTES,
         };
         arena.words(self.offset(), count)
@@ -129,7 +129,7 @@ impl NodeLink {
     /// [`GOES_ON`] for an `End` node.
     #[inline]
     pub fn child(self, arena: &Arena, branch: u32) -> Self {
-        match self.find(arena, branch) {
+        match self.find_child_slot(arena, branch) {
             Some(at) => Self(arena.word(at).load(Ordering::Acquire)),
             None => Self::NONE,
         }
@@ -138,16 +138,16 @@ impl NodeLink {
     /// Returns the arena offset of the child slot for `branch`, or `None` if the node has no such slot. In a direct
     /// node, the slot may hold a null link.
     #[inline]
-    pub fn find(self, arena: &Arena, branch: u32) -> Option<Offset> {
-        match self.shape() {
+    pub fn find_child_slot(self, arena: &Arena, branch: u32) -> Option<Offset> {
+        match self.node_shape() {
             NodeShape::None | NodeShape::Leaf => None,
             NodeShape::End | NodeShape::Direct => Some(self.offset() + branch),
             NodeShape::List(room) => {
-                let head = header_words(room);
+                let head = header_word_count(room);
                 let words = arena.words(self.offset(), head);
                 let first = words[0].load(Ordering::Acquire);
                 let count = (first & 0xff) as usize;
-                let mut matches = equal_bytes(first, branch as u8) & !0xff;
+                let mut matches = matching_bytes_mask(first, branch as u8) & !0xff;
                 let mut word = 0;
                 loop {
                     while matches != 0 {
@@ -161,7 +161,8 @@ impl NodeLink {
                     if word * 8 > count {
                         return None;
                     }
-                    matches = equal_bytes(words[word].load(Ordering::Relaxed), branch as u8);
+                    matches =
+                        matching_bytes_mask(words[word].load(Ordering::Relaxed), branch as u8);
                 }
             }
         }
@@ -170,13 +171,13 @@ impl NodeLink {
     /// Returns the branch value and link of the first child whose branch value is at least `from`.
     #[inline]
     pub fn at_or_after(self, arena: &Arena, from: u32) -> Option<(u32, Self)> {
-        match self.shape() {
+        match self.node_shape() {
             NodeShape::None | NodeShape::Leaf => None,
             NodeShape::List(room) => self.nearest_child(arena, room, |branch| {
                 (branch >= from).then(|| branch - from)
             }),
             NodeShape::End | NodeShape::Direct => {
-                let words = self.words(arena);
+                let words = self.node_words(arena);
                 (from as usize..words.len()).find_map(|branch| occupied_child(words, branch))
             }
         }
@@ -184,14 +185,14 @@ impl NodeLink {
 
     /// Returns the branch value and link of the last child whose branch value is less than `to`.
     #[inline]
-    pub fn before(self, arena: &Arena, to: u32) -> Option<(u32, Self)> {
-        match self.shape() {
+    pub fn last_child_before(self, arena: &Arena, to: u32) -> Option<(u32, Self)> {
+        match self.node_shape() {
             NodeShape::None | NodeShape::Leaf => None,
             NodeShape::List(room) => {
                 self.nearest_child(arena, room, |branch| (branch < to).then(|| to - branch))
             }
             NodeShape::End | NodeShape::Direct => {
-                let words = self.words(arena);
+                let words = self.node_words(arena);
                 (0..words.len().min(to as usize))
                     .rev()
                     .find_map(|branch| occupied_child(words, branch))
@@ -208,7 +209,7 @@ impl NodeLink {
         room: usize,
         distance: impl Fn(u32) -> Option<u32>,
     ) -> Option<(u32, Self)> {
-        let words = self.words(arena);
+        let words = self.node_words(arena);
         let count = (words[0].load(Ordering::Acquire) & 0xff) as usize;
         let mut best = None;
         for at in 0..count {
@@ -220,7 +221,7 @@ impl NodeLink {
             }
         }
         let (_, branch, at) = best?;
-        let link = Self(words[header_words(room) + at].load(Ordering::Acquire));
+        let link = Self(words[header_word_count(room) + at].load(Ordering::Acquire));
         Some((branch, link))
     }
 
@@ -228,16 +229,16 @@ impl NodeLink {
     /// prefetched.
     #[inline]
     pub fn prefetch_children(self, arena: &Arena) {
-        match self.shape() {
+        match self.node_shape() {
             NodeShape::List(room) => {
-                let words = self.words(arena);
+                let words = self.node_words(arena);
                 let count = (words[0].load(Ordering::Acquire) & 0xff) as usize;
                 prefetch_links(
                     arena,
-                    &words[header_words(room)..header_words(room) + count],
+                    &words[header_word_count(room)..header_word_count(room) + count],
                 );
             }
-            NodeShape::Direct => prefetch_links(arena, &self.words(arena)[..BRANCHES_AHEAD]),
+            NodeShape::Direct => prefetch_links(arena, &self.node_words(arena)[..BRANCHES_AHEAD]),
             NodeShape::None | NodeShape::Leaf | NodeShape::End => {}
         }
     }
@@ -245,15 +246,15 @@ impl NodeLink {
     /// Prefetches upcoming children of a direct node after an iterator advances from child `from` to child `to`.
     #[inline]
     pub fn prefetch_ahead(self, arena: &Arena, from: u32, to: u32) {
-        if self.shape() == NodeShape::Direct {
+        if self.node_shape() == NodeShape::Direct {
             let ahead = |branch: u32| (branch as usize + BRANCHES_AHEAD).min(BYTES);
-            prefetch_links(arena, &self.words(arena)[ahead(from)..ahead(to)]);
+            prefetch_links(arena, &self.node_words(arena)[ahead(from)..ahead(to)]);
         }
     }
 
     /// Allocates an `End` node at `depth`. `ends` links to the key that ends at that depth, and `goes_on` links to the
     /// longer keys.
-    pub fn make_end(
+    pub fn make_end_node(
         arena: &Arena,
         bump: &mut Bump,
         depth: usize,
@@ -264,53 +265,53 @@ impl NodeLink {
         let words = arena.words(at, 2);
         words[ENDS as usize].store(ends.0, Ordering::Relaxed);
         words[GOES_ON as usize].store(goes_on.0, Ordering::Relaxed);
-        Self::node(2, depth, at)
+        Self::to_node(2, depth, at)
     }
 
     /// Allocates a list node at `depth` with two children.
-    pub fn make_pair(
+    pub fn make_pair_node(
         arena: &Arena,
         bump: &mut Bump,
         depth: usize,
         one: (u8, Self),
         other: (u8, Self),
     ) -> Self {
-        let node = Self::make_list(arena, bump, depth, LIST_MIN);
+        let node = Self::make_list_node(arena, bump, depth, LIST_MIN);
         node.push(arena, one);
         node.push(arena, other);
         node
     }
 
-    fn make_list(arena: &Arena, bump: &mut Bump, depth: usize, room: usize) -> Self {
-        let at = arena.allocate(bump, header_words(room) + room);
+    fn make_list_node(arena: &Arena, bump: &mut Bump, depth: usize, room: usize) -> Self {
+        let at = arena.allocate(bump, header_word_count(room) + room);
         let code = (room + 1).trailing_zeros() + 2;
-        Self::node(u64::from(code), depth, at)
+        Self::to_node(u64::from(code), depth, at)
     }
 
     /// Adds a child for a key byte that the node doesn't have yet. If the node is full, returns a larger copy that
     /// includes the child, which the caller must link into the tree.
-    pub fn add(self, arena: &Arena, bump: &mut Bump, branch: (u8, Self)) -> Option<Self> {
-        let NodeShape::List(room) = self.shape() else {
+    pub fn add_child(self, arena: &Arena, bump: &mut Bump, branch: (u8, Self)) -> Option<Self> {
+        let NodeShape::List(room) = self.node_shape() else {
             // Release ordering ensures that a reader that sees the link also sees the node or record it points to.
             arena
                 .word(self.offset() + u32::from(branch.0))
                 .store(branch.1.0, Ordering::Release);
             return None;
         };
-        let words = self.words(arena);
+        let words = self.node_words(arena);
         let count = (words[0].load(Ordering::Relaxed) & 0xff) as usize;
         if count < room {
             self.push(arena, branch);
             return None;
         }
         let longer = if room < LIST_MAX {
-            Self::make_list(arena, bump, self.depth(), room * 2 + 1)
+            Self::make_list_node(arena, bump, self.depth(), room * 2 + 1)
         } else {
-            Self::node(3, self.depth(), arena.allocate(bump, BYTES))
+            Self::to_node(3, self.depth(), arena.allocate(bump, BYTES))
         };
         for at in 0..count {
             let byte = key_byte(words, at);
-            let link = Self(words[header_words(room) + at].load(Ordering::Relaxed));
+            let link = Self(words[header_word_count(room) + at].load(Ordering::Relaxed));
             longer.put(arena, (byte, link));
         }
         longer.put(arena, branch);
@@ -320,7 +321,7 @@ impl NodeLink {
     /// Adds a child to a list or direct node that is not full.
     #[inline]
     fn put(self, arena: &Arena, branch: (u8, Self)) {
-        if let NodeShape::List(_) = self.shape() {
+        if let NodeShape::List(_) = self.node_shape() {
             self.push(arena, branch);
         } else {
             arena
@@ -332,7 +333,7 @@ impl NodeLink {
     /// Appends a child to a list node that is not full.
     #[inline]
     fn push(self, arena: &Arena, (byte, link): (u8, Self)) {
-        let words = self.words(arena);
+        let words = self.node_words(arena);
         let first = words[0].load(Ordering::Relaxed);
         let count = (first & 0xff) as usize;
         let head = words.len() - list_capacity(words.len());
@@ -367,7 +368,7 @@ fn key_byte(words: &[AtomicU64], at: usize) -> u8 {
 
 /// Returns the number of header words, which hold the child count and key bytes, in a list node with capacity `room`.
 #[inline]
-const fn header_words(room: usize) -> usize {
+const fn header_word_count(room: usize) -> usize {
     room.div_ceil(8)
 }
 
@@ -379,7 +380,7 @@ const fn list_capacity(words: usize) -> usize {
 
 /// Compares all eight bytes of `word` with `byte`, and returns a mask with the high bit set in each byte that matches.
 #[inline]
-const fn equal_bytes(word: u64, byte: u8) -> u64 {
+const fn matching_bytes_mask(word: u64, byte: u8) -> u64 {
     const LOW: u64 = 0x7f7f_7f7f_7f7f_7f7f;
     let differ = word ^ (byte as u64).wrapping_mul(0x0101_0101_0101_0101);
     !(((differ & LOW) + LOW) | differ | LOW)

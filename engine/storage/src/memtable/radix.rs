@@ -44,7 +44,7 @@ impl Radix {
     }
 
     /// Stores `link` at arena offset `slot`, or in the root pointer if `slot` is 0.
-    fn store(&self, records: &Records, slot: Offset, link: NodeLink) {
+    fn store_link(&self, records: &Records, slot: Offset, link: NodeLink) {
         let word = match slot {
             0 => &self.root,
             at => records.arena.word(at),
@@ -60,10 +60,10 @@ impl Radix {
     pub fn insert(&self, records: &Records, bump: &mut Bump, record: Offset) {
         let key = records.key(record);
         let arena = &records.arena;
-        let leaf = NodeLink::leaf(record);
+        let leaf = NodeLink::to_leaf(record);
         let (mut slot, mut link) = (0, self.root());
         if link == NodeLink::NONE {
-            self.store(records, 0, leaf);
+            self.store_link(records, 0, leaf);
             return;
         }
         // `agreed` is the number of leading key bytes known to match every key under `link`. It stops growing once path
@@ -71,9 +71,9 @@ impl Radix {
         let (mut agreed, mut above) = (0, 0);
         let parting = loop {
             let depth = link.depth();
-            match link.shape() {
+            match link.node_shape() {
                 NodeShape::List(_) | NodeShape::Direct if depth < key.len() => {
-                    let place = link.find(arena, u32::from(key[depth]));
+                    let place = link.find_child_slot(arena, u32::from(key[depth]));
                     let child = place.map_or(NodeLink::NONE, |at| {
                         NodeLink::from_word(arena.word(at).load(Ordering::Relaxed))
                     });
@@ -98,7 +98,7 @@ impl Radix {
                 }
                 _ => {}
             }
-            break divergence_from(records, key, any_record(records, link));
+            break divergence_from_record(records, key, any_record_in_subtree(records, link));
         };
         if parting.at < above {
             (slot, link) = self.descend(records, key, parting.at);
@@ -112,13 +112,13 @@ impl Radix {
         let arena = &records.arena;
         let (mut slot, mut link) = (0, self.root());
         loop {
-            let at = match link.shape() {
+            let at = match link.node_shape() {
                 NodeShape::None | NodeShape::Leaf => return (slot, link),
                 NodeShape::End if link.depth() <= depth && link.depth() < key.len() => {
                     link.offset() + GOES_ON
                 }
                 NodeShape::List(_) | NodeShape::Direct if link.depth() < depth => link
-                    .find(arena, u32::from(key[link.depth()]))
+                    .find_child_slot(arena, u32::from(key[link.depth()]))
                     .expect("the radix tree must have a branch for an already matched prefix"),
                 _ => return (slot, link),
             };
@@ -140,22 +140,22 @@ impl Radix {
         let arena = &records.arena;
         let key = records.key(leaf.offset());
         let depth = parting.at;
-        let is_branching = matches!(link.shape(), NodeShape::List(_) | NodeShape::Direct);
+        let is_branching = matches!(link.node_shape(), NodeShape::List(_) | NodeShape::Direct);
         let node = match (key.get(depth), parting.found) {
             (Some(&byte), _) if is_branching && link.depth() == depth => {
-                match link.add(arena, bump, (byte, leaf)) {
+                match link.add_child(arena, bump, (byte, leaf)) {
                     Some(longer) => longer,
                     None => return,
                 }
             }
             (Some(&byte), Some(found)) => {
-                NodeLink::make_pair(arena, bump, depth, (found, link), (byte, leaf))
+                NodeLink::make_pair_node(arena, bump, depth, (found, link), (byte, leaf))
             }
-            (Some(_), None) => NodeLink::make_end(arena, bump, depth, link, leaf),
-            (None, Some(_)) => NodeLink::make_end(arena, bump, depth, leaf, link),
+            (Some(_), None) => NodeLink::make_end_node(arena, bump, depth, link, leaf),
+            (None, Some(_)) => NodeLink::make_end_node(arena, bump, depth, leaf, link),
             (None, None) => panic!("a key must not be inserted into the radix tree twice"),
         };
-        self.store(records, slot, node);
+        self.store_link(records, slot, node);
     }
 
     /// Searches for `key` and returns the point at which it diverges from the closest key in the tree. Returns `None`
@@ -164,7 +164,7 @@ impl Radix {
         let mut link = self.root();
         loop {
             let depth = link.depth();
-            let child = match link.shape() {
+            let child = match link.node_shape() {
                 NodeShape::None => return None,
                 NodeShape::Leaf => break,
                 NodeShape::End if key.len() > depth => link.child(&records.arena, GOES_ON),
@@ -179,14 +179,18 @@ impl Radix {
             }
             link = child;
         }
-        Some(divergence_from(records, key, any_record(records, link)))
+        Some(divergence_from_record(
+            records,
+            key,
+            any_record_in_subtree(records, link),
+        ))
     }
 }
 
 /// Returns a record from the subtree `link`, which must not be `NodeLink::NONE`.
-fn any_record(records: &Records, link: NodeLink) -> Offset {
+fn any_record_in_subtree(records: &Records, link: NodeLink) -> Offset {
     let mut link = link;
-    while link.shape() != NodeShape::Leaf {
+    while link.node_shape() != NodeShape::Leaf {
         let (_, child) = link
             .at_or_after(&records.arena, 0)
             .expect("an inner radix tree node must have a child");
@@ -196,9 +200,9 @@ fn any_record(records: &Records, link: NodeLink) -> Offset {
 }
 
 /// Returns the point at which `key` diverges from the key of `record`.
-fn divergence_from(records: &Records, key: &[u8], record: Offset) -> Divergence {
+fn divergence_from_record(records: &Records, key: &[u8], record: Offset) -> Divergence {
     let found = records.key(record);
-    let at = common_prefix(key, found);
+    let at = common_prefix_len(key, found);
     Divergence {
         at,
         found: found.get(at).copied(),
@@ -207,7 +211,7 @@ fn divergence_from(records: &Records, key: &[u8], record: Offset) -> Divergence 
 
 /// Returns the length of the common prefix of `a` and `b`, in bytes.
 #[inline]
-fn common_prefix(a: &[u8], b: &[u8]) -> usize {
+fn common_prefix_len(a: &[u8], b: &[u8]) -> usize {
     let (a_words, b_words) = (a.as_chunks::<8>().0, b.as_chunks::<8>().0);
     for (at, (a, b)) in a_words.iter().zip(b_words).enumerate() {
         let differ = u64::from_le_bytes(*a) ^ u64::from_le_bytes(*b);

@@ -79,7 +79,7 @@ impl Ranges {
                 .deletes
                 .get(older - 1)
                 .expect("every earlier range tombstone must be in the list");
-            skyline = overlay(&skyline, &layer.skyline);
+            skyline = overlay_fragments(&skyline, &layer.skyline);
             older &= older - 1;
         }
         let bytes = from.len() + to.len() + LAYER_BYTES + skyline.len() * FRAGMENT_BYTES;
@@ -92,7 +92,7 @@ impl Ranges {
     }
 
     /// Returns the sequence number of the newest range tombstone that covers `key` and is visible at `snapshot`.
-    pub fn covering(&self, key: &[u8], snapshot: Sequence) -> Option<Sequence> {
+    pub fn newest_covering_sequence(&self, key: &[u8], snapshot: Sequence) -> Option<Sequence> {
         let mut number = self.visible_count(snapshot);
         while number != 0 {
             let layer = self.deletes.get(number - 1)?;
@@ -128,14 +128,14 @@ impl Ranges {
     }
 
     /// Returns all range tombstones, oldest first.
-    pub fn all(&self) -> Vec<RangeDelete> {
+    pub fn all_tombstones(&self) -> Vec<RangeDelete> {
         let layers = (0..self.count()).filter_map(|at| self.deletes.get(at));
         layers.map(|layer| layer.delete.clone()).collect()
     }
 }
 
 /// Merges two sorted lists of disjoint fragments into one. Where they overlap, `newer` takes precedence.
-fn overlay(newer: &[Fragment], older: &[Fragment]) -> Vec<Fragment> {
+fn overlay_fragments(newer: &[Fragment], older: &[Fragment]) -> Vec<Fragment> {
     let mut merged = Vec::with_capacity(newer.len() + older.len());
     let mut newer = newer.iter().peekable();
     for fragment in older {

@@ -76,7 +76,7 @@ struct VersionHead {
 impl VersionHead {
     /// Returns the number of words that precede the value, including the optional expiration time and skip pointer.
     #[inline]
-    fn words(self) -> usize {
+    fn word_count(self) -> usize {
         2 + usize::from(self.flags & DEADLINE != 0) + usize::from(self.flags & OLDER != 0)
     }
 }
@@ -109,13 +109,13 @@ impl Records {
 
     /// Returns the offset of the newest version of `record`.
     #[inline]
-    pub fn newest(&self, record: Offset) -> Offset {
+    pub fn newest_version(&self, record: Offset) -> Offset {
         // Acquire ordering ensures that the version's contents are visible once its offset is loaded.
         self.arena.word(record).load(Ordering::Acquire) as Offset
     }
 
     #[inline]
-    fn head(&self, version: Offset) -> VersionHead {
+    fn version_head(&self, version: Offset) -> VersionHead {
         let words = self.arena.words(version, 2);
         let first = words[0].load(Ordering::Relaxed);
         let second = words[1].load(Ordering::Relaxed);
@@ -129,14 +129,14 @@ impl Records {
 
     /// Returns the offset of the next older version, or 0 if `version` is the oldest.
     #[inline]
-    pub fn older(&self, version: Offset) -> Offset {
-        self.head(version).older
+    pub fn older_version(&self, version: Offset) -> Offset {
+        self.version_head(version).older
     }
 
     /// Returns the sequence number of `version`.
     #[inline]
     pub fn sequence(&self, version: Offset) -> Sequence {
-        self.head(version).sequence
+        self.version_head(version).sequence
     }
 
     fn skip_pointer(&self, version: Offset, head: VersionHead) -> SkipPointer {
@@ -146,7 +146,7 @@ impl Records {
                 depth: 0,
             };
         }
-        let word = self.arena.word(version + head.words() as Offset - 1);
+        let word = self.arena.word(version + head.word_count() as Offset - 1);
         let word = word.load(Ordering::Relaxed);
         SkipPointer {
             to: word as Offset,
@@ -157,22 +157,22 @@ impl Records {
     /// Returns the newest version that is visible at `snapshot`, searching from `version` toward older versions.
     /// Returns 0 if none is visible.
     #[inline]
-    pub fn visible(&self, version: Offset, snapshot: Sequence) -> Offset {
-        let head = self.head(version);
+    pub fn visible_version(&self, version: Offset, snapshot: Sequence) -> Offset {
+        let head = self.version_head(version);
         if head.sequence <= snapshot {
             return version;
         }
-        let oldest_newer = self.oldest_above(version, snapshot);
-        self.older(oldest_newer)
+        let oldest_newer = self.oldest_version_above(version, snapshot);
+        self.older_version(oldest_newer)
     }
 
     /// Returns the oldest version whose sequence number is greater than `floor`, searching from `version` toward older
     /// versions. `version` itself must be newer than `floor`.
     #[cold]
-    pub fn oldest_above(&self, version: Offset, floor: Sequence) -> Offset {
+    pub fn oldest_version_above(&self, version: Offset, floor: Sequence) -> Offset {
         let mut version = version;
         loop {
-            let head = self.head(version);
+            let head = self.version_head(version);
             let leap = self.skip_pointer(version, head).to;
             if leap != version && self.sequence(leap) > floor {
                 version = leap;
@@ -185,11 +185,11 @@ impl Records {
     }
 
     /// Returns the offset of the oldest version of `record`.
-    pub fn oldest(&self, record: Offset) -> Offset {
-        let newest = self.newest(record);
+    pub fn oldest_version(&self, record: Offset) -> Offset {
+        let newest = self.newest_version(record);
         let mut version = newest;
         loop {
-            let head = self.head(version);
+            let head = self.version_head(version);
             if head.older == 0 {
                 return version;
             }
@@ -199,18 +199,18 @@ impl Records {
     }
 
     /// Returns the version of `record` that was written right after `version`, or 0 if `version` is the newest.
-    pub fn newer(&self, record: Offset, version: Offset) -> Offset {
-        let newest = self.newest(record);
+    pub fn newer_version(&self, record: Offset, version: Offset) -> Offset {
+        let newest = self.newest_version(record);
         if newest == version {
             return 0;
         }
-        self.oldest_above(newest, self.sequence(version))
+        self.oldest_version_above(newest, self.sequence(version))
     }
 
     /// Returns `version` of `record` as an `Entry` that borrows its key and value without copying.
     #[inline]
     pub fn entry(&self, record: Offset, version: Offset) -> Entry<'_> {
-        let head = self.head(version);
+        let head = self.version_head(version);
         Entry {
             key: self.key(record),
             sequence: head.sequence,
@@ -240,7 +240,7 @@ impl Records {
         // SAFETY: The value was written before the version was published, and it is never modified.
         unsafe {
             self.arena
-                .bytes(version + head.words() as Offset, head.length as usize)
+                .bytes(version + head.word_count() as Offset, head.length as usize)
         }
     }
 
@@ -253,7 +253,7 @@ impl Records {
     /// Returns the value of `version`. Large values are shared by reference count, and small values are copied.
     #[inline]
     pub fn value(&self, version: Offset) -> Bytes {
-        let head = self.head(version);
+        let head = self.version_head(version);
         if head.flags & LARGE != 0 {
             self.large_value(head).clone()
         } else if head.length == 0 {
@@ -266,30 +266,30 @@ impl Records {
     /// Allocates a record for `key` with `write` as its first version. Readers can't see the record until the caller
     /// publishes the returned offset.
     #[inline]
-    pub fn create(&self, bump: &mut Bump, key: &[u8], write: NewVersion<'_>) -> Offset {
+    pub fn create_record(&self, bump: &mut Bump, key: &[u8], write: NewVersion<'_>) -> Offset {
         let key_words = key.len().div_ceil(WORD_BYTES);
-        let head = self.draw_head(write, 0);
-        let version_words = head.words() + inline_words(write.value);
+        let head = self.build_version_head(write, 0);
+        let version_words = head.word_count() + inline_word_count(write.value);
         let record = self.arena.allocate(bump, 1 + key_words + version_words);
         let version = record + 1 + key_words as Offset;
         let first = (key.len() as u64) << 32 | u64::from(version);
         self.arena.word(record).store(first, Ordering::Relaxed);
         // SAFETY: The words were just allocated, and no other thread knows their offset yet.
         unsafe { self.arena.write_bytes(record + 1, key) };
-        self.fill(version, head, write, None);
+        self.write_version(version, head, write, None);
         record
     }
 
     /// Adds `write` as the newest version of `record` and publishes it to readers.
     #[inline]
-    pub fn update(&self, bump: &mut Bump, record: Offset, write: NewVersion<'_>) {
-        let older = self.newest(record);
-        let head = self.draw_head(write, older);
-        let leap = self.draw_leap(older);
+    pub fn add_version(&self, bump: &mut Bump, record: Offset, write: NewVersion<'_>) {
+        let older = self.newest_version(record);
+        let head = self.build_version_head(write, older);
+        let leap = self.compute_skip_pointer(older);
         let version = self
             .arena
-            .allocate(bump, head.words() + inline_words(write.value));
-        self.fill(version, head, write, Some(leap));
+            .allocate(bump, head.word_count() + inline_word_count(write.value));
+        self.write_version(version, head, write, Some(leap));
         let word = self.arena.word(record);
         let key_length = word.load(Ordering::Relaxed) & !0xffff_ffff;
         // Release ordering ensures that a reader that sees the offset also sees the fully written version.
@@ -297,7 +297,7 @@ impl Records {
     }
 
     #[inline]
-    fn draw_head(&self, write: NewVersion<'_>, older: Offset) -> VersionHead {
+    fn build_version_head(&self, write: NewVersion<'_>, older: Offset) -> VersionHead {
         let mut flags = match write.kind {
             EntryKind::Delete => 0,
             EntryKind::Put => PUT,
@@ -323,8 +323,8 @@ impl Records {
 
     /// Computes the skip pointer for a new version whose predecessor is `older`.
     #[inline]
-    fn draw_leap(&self, older: Offset) -> SkipPointer {
-        let below = self.skip_pointer(older, self.head(older));
+    fn compute_skip_pointer(&self, older: Offset) -> SkipPointer {
+        let below = self.skip_pointer(older, self.version_head(older));
         let depth = below.depth + 1;
         let milestone = if below.depth.is_multiple_of(MILESTONE) {
             older
@@ -344,9 +344,9 @@ impl Records {
     /// to `milestone`.
     #[cold]
     fn milestone_skip_target(&self, milestone: Offset) -> Offset {
-        let near = self.skip_pointer(milestone, self.head(milestone));
-        let middle = self.skip_pointer(near.to, self.head(near.to));
-        let far = self.skip_pointer(middle.to, self.head(middle.to));
+        let near = self.skip_pointer(milestone, self.version_head(milestone));
+        let middle = self.skip_pointer(near.to, self.version_head(near.to));
+        let far = self.skip_pointer(middle.to, self.version_head(middle.to));
         if near.depth - middle.depth == middle.depth - far.depth {
             middle.to
         } else {
@@ -355,14 +355,14 @@ impl Records {
     }
 
     #[inline]
-    fn fill(
+    fn write_version(
         &self,
         version: Offset,
         head: VersionHead,
         write: NewVersion<'_>,
         leap: Option<SkipPointer>,
     ) {
-        let words = self.arena.words(version, head.words());
+        let words = self.arena.words(version, head.word_count());
         let store = |at: usize, word: u64| AtomicU64::store(&words[at], word, Ordering::Relaxed);
         store(0, head.sequence << 8 | head.flags);
         store(1, u64::from(head.length) << 32 | u64::from(head.older));
@@ -371,7 +371,7 @@ impl Records {
         }
         if let Some(leap) = leap {
             store(
-                head.words() - 1,
+                head.word_count() - 1,
                 u64::from(leap.depth) << 32 | u64::from(leap.to),
             );
         }
@@ -379,7 +379,7 @@ impl Records {
             // SAFETY: The words were just allocated, and no other thread knows their offset yet.
             unsafe {
                 self.arena
-                    .write_bytes(version + head.words() as Offset, write.value);
+                    .write_bytes(version + head.word_count() as Offset, write.value);
             }
         }
     }
@@ -388,7 +388,7 @@ impl Records {
 /// Returns the number of arena words needed for `value`. This is 0 for a large value, which is stored outside the
 /// arena.
 #[inline]
-fn inline_words(value: &[u8]) -> usize {
+fn inline_word_count(value: &[u8]) -> usize {
     if value.len() >= LARGE_VALUE_BYTES {
         0
     } else {

@@ -101,16 +101,21 @@ impl Memtable {
     }
 
     #[inline]
-    fn find(&self, key: &[u8], hash: u64) -> Option<Offset> {
+    fn find_record(&self, key: &[u8], hash: u64) -> Option<Offset> {
         self.index
             .find(hash, |record| self.records.key(record) == key)
     }
 
     #[inline]
-    fn locate(&self, key: &[u8], hash: u64, snapshot: Sequence) -> Option<(Offset, Offset)> {
-        let record = self.find(key, hash)?;
-        let newest = self.records.newest(record);
-        match self.records.visible(newest, snapshot) {
+    fn find_visible_version(
+        &self,
+        key: &[u8],
+        hash: u64,
+        snapshot: Sequence,
+    ) -> Option<(Offset, Offset)> {
+        let record = self.find_record(key, hash)?;
+        let newest = self.records.newest_version(record);
+        match self.records.visible_version(newest, snapshot) {
             0 => None,
             version => Some((record, version)),
         }
@@ -120,7 +125,7 @@ impl Memtable {
     /// [`hash64`](crate::base::hash::hash64) of the key.
     #[must_use]
     pub fn get(&self, key: &[u8], hash: u64, snapshot: Sequence) -> Option<FoundEntry> {
-        let (record, version) = self.locate(key, hash, snapshot)?;
+        let (record, version) = self.find_visible_version(key, hash, snapshot)?;
         let entry = self.records.entry(record, version);
         Some(FoundEntry {
             sequence: entry.sequence,
@@ -139,7 +144,7 @@ impl Memtable {
         snapshot: Sequence,
         look: impl FnOnce(Entry<'_>) -> T,
     ) -> Option<T> {
-        let (record, version) = self.locate(key, hash, snapshot)?;
+        let (record, version) = self.find_visible_version(key, hash, snapshot)?;
         Some(look(self.records.entry(record, version)))
     }
 
@@ -160,7 +165,7 @@ impl Memtable {
     /// Returns the memtable's range tombstones, oldest first.
     #[must_use]
     pub fn range_deletes(&self) -> Vec<RangeDelete> {
-        self.ranges.all()
+        self.ranges.all_tombstones()
     }
 
     /// Returns the sequence number of the newest range tombstone that covers `key` and is visible at `snapshot`.
@@ -168,7 +173,7 @@ impl Memtable {
     #[must_use]
     pub fn covering_delete(&self, key: &[u8], snapshot: Sequence) -> Option<Sequence> {
         if self.has_range_deletes() {
-            self.ranges.covering(key, snapshot)
+            self.ranges.newest_covering_sequence(key, snapshot)
         } else {
             None
         }
@@ -246,7 +251,7 @@ impl MemtableWriter<'_> {
         value: &[u8],
     ) {
         assert!(key.len() <= DEPTH_MAX, "a key must be smaller than 16 MiB");
-        self.advance(sequence);
+        self.advance_sequence(sequence);
         let table = self.table;
         let writing = &mut *self.writing;
         let write = NewVersion {
@@ -255,10 +260,10 @@ impl MemtableWriter<'_> {
             deadline_ms,
             value,
         };
-        match table.find(key, hash) {
-            Some(record) => table.records.update(&mut writing.bump, record, write),
+        match table.find_record(key, hash) {
+            Some(record) => table.records.add_version(&mut writing.bump, record, write),
             None => {
-                let record = table.records.create(&mut writing.bump, key, write);
+                let record = table.records.create_record(&mut writing.bump, key, write);
                 table.tree.insert(&table.records, &mut writing.bump, record);
                 table.index.insert(&mut writing.index, hash, record);
             }
@@ -279,12 +284,12 @@ impl MemtableWriter<'_> {
         if from >= to {
             return;
         }
-        self.advance(sequence);
+        self.advance_sequence(sequence);
         self.writing.other_bytes += self.table.ranges.push(from, to, sequence);
     }
 
     #[inline]
-    fn advance(&mut self, sequence: Sequence) {
+    fn advance_sequence(&mut self, sequence: Sequence) {
         let writing = &mut *self.writing;
         let is_first = writing.sequence_min == Sequence::MAX;
         assert!(

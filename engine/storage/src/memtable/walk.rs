@@ -27,13 +27,13 @@ impl TreeWalk {
     }
 
     /// Moves to the record with the smallest key.
-    pub fn first(&mut self, tree: &Radix, records: &Records) {
+    pub fn seek_first(&mut self, tree: &Radix, records: &Records) {
         self.way.clear();
         self.descend_to_first(records, tree.root());
     }
 
     /// Moves to the record with the largest key.
-    pub fn last(&mut self, tree: &Radix, records: &Records) {
+    pub fn seek_last(&mut self, tree: &Radix, records: &Records) {
         self.way.clear();
         self.descend_to_last(records, tree.root());
     }
@@ -56,7 +56,7 @@ impl TreeWalk {
     /// Moves to the previous record in key order.
     pub fn previous(&mut self, records: &Records) {
         while let Some((node, branch)) = self.way.last_mut() {
-            if let Some((before, link)) = node.before(&records.arena, *branch) {
+            if let Some((before, link)) = node.last_child_before(&records.arena, *branch) {
                 *branch = before;
                 self.descend_to_last(records, link);
                 return;
@@ -91,7 +91,7 @@ impl TreeWalk {
     pub fn seek_before(&mut self, tree: &Radix, records: &Records, key: &[u8]) {
         self.seek(tree, records, key);
         if self.record == 0 {
-            self.last(tree, records);
+            self.seek_last(tree, records);
         } else {
             self.previous(records);
         }
@@ -108,7 +108,7 @@ impl TreeWalk {
     fn descend(&mut self, tree: &Radix, records: &Records, key: &[u8], depth: usize) -> NodeLink {
         let mut link = tree.root();
         loop {
-            let branch = match link.shape() {
+            let branch = match link.node_shape() {
                 NodeShape::None | NodeShape::Leaf => return link,
                 NodeShape::End if link.depth() <= depth && link.depth() < key.len() => GOES_ON,
                 NodeShape::List(_) | NodeShape::Direct if link.depth() <= depth => {
@@ -120,7 +120,7 @@ impl TreeWalk {
                 _ => return link,
             };
             self.way.push((link, branch));
-            if link.depth() == depth && link.shape() != NodeShape::End {
+            if link.depth() == depth && link.node_shape() != NodeShape::End {
                 return NodeLink::NONE;
             }
             link = link.child(&records.arena, branch);
@@ -131,13 +131,13 @@ impl TreeWalk {
     fn is_at_branch_node(&self, depth: usize) -> bool {
         self.way
             .last()
-            .is_some_and(|(node, _)| node.depth() == depth && node.shape() != NodeShape::End)
+            .is_some_and(|(node, _)| node.depth() == depth && node.node_shape() != NodeShape::End)
     }
 
     #[inline]
     fn descend_to_first(&mut self, records: &Records, link: NodeLink) {
         let mut link = link;
-        while !matches!(link.shape(), NodeShape::Leaf | NodeShape::None) {
+        while !matches!(link.node_shape(), NodeShape::Leaf | NodeShape::None) {
             link.prefetch_children(&records.arena);
             let Some((branch, child)) = link.at_or_after(&records.arena, 0) else {
                 break;
@@ -150,9 +150,9 @@ impl TreeWalk {
 
     fn descend_to_last(&mut self, records: &Records, link: NodeLink) {
         let mut link = link;
-        while !matches!(link.shape(), NodeShape::Leaf | NodeShape::None) {
+        while !matches!(link.node_shape(), NodeShape::Leaf | NodeShape::None) {
             link.prefetch_children(&records.arena);
-            let Some((branch, child)) = link.before(&records.arena, u32::MAX) else {
+            let Some((branch, child)) = link.last_child_before(&records.arena, u32::MAX) else {
                 break;
             };
             self.way.push((link, branch));

@@ -90,7 +90,7 @@ impl<C: EntryCursor> MergeCursor<C> {
 
     /// Returns the heap element for the current entry of `child`, or `None` if that child is exhausted.
     #[inline(always)]
-    fn head(&self, child: usize) -> Option<MergeHead> {
+    fn heap_item_for_child(&self, child: usize) -> Option<MergeHead> {
         let start = key_prefix(self.children[child].entry()?.key);
         let prefix = match self.direction {
             Direction::Forward => start,
@@ -142,7 +142,7 @@ impl<C: EntryCursor> MergeCursor<C> {
     fn build_heap(&mut self) {
         self.rest.clear();
         for child in 0..self.children.len() {
-            if let Some(head) = self.head(child) {
+            if let Some(head) = self.heap_item_for_child(child) {
                 self.rest.push(head);
             }
         }
@@ -190,7 +190,7 @@ impl<C: EntryCursor> MergeCursor<C> {
         let Some(&runner_up) = self.rest.first() else {
             return;
         };
-        match self.head(self.winner.child) {
+        match self.heap_item_for_child(self.winner.child) {
             Some(head) if self.precedes(runner_up, head) => {
                 self.rest[0] = head;
                 self.winner = runner_up;
@@ -220,7 +220,7 @@ impl<C: EntryCursor> MergeCursor<C> {
                 (false, Direction::Forward) => child.seek_first()?,
                 (false, Direction::Backward) => child.seek_last()?,
             }
-            if let Some(head) = self.head(at) {
+            if let Some(head) = self.heap_item_for_child(at) {
                 self.rest.push(head);
             }
         }

@@ -17,7 +17,7 @@ pub(super) fn key_prefix(key: &[u8]) -> Prefix {
 /// Returns whether two keys are equal. Compares the first 16 bytes inline first, which rules out most unequal keys
 /// without calling `memcmp`.
 #[inline]
-pub(super) fn is_same(a: &[u8], b: &[u8]) -> bool {
+pub(super) fn keys_equal(a: &[u8], b: &[u8]) -> bool {
     a.first_chunk::<16>() == b.first_chunk::<16>() && a == b
 }
 

@@ -125,7 +125,7 @@ impl RangeDeletes {
     #[must_use]
     pub fn covering(&self, key: &[u8], snapshot: Sequence) -> Option<Sequence> {
         let fragments = self.fragments.as_deref()?;
-        let sequence = fragments.covering(fragments.boundary_index(key), snapshot);
+        let sequence = fragments.newest_covering_sequence(fragments.boundary_index(key), snapshot);
         (sequence > 0).then_some(sequence)
     }
 
@@ -250,15 +250,15 @@ impl Fragments {
     /// Returns the sequence number of the newest tombstone that covers fragment `place - 1`, or 0 if there is no such
     /// fragment or tombstone.
     #[inline]
-    fn newest(&self, place: usize) -> Sequence {
+    fn newest_sequence(&self, place: usize) -> Sequence {
         self.newest.get(place.wrapping_sub(1)).copied().unwrap_or(0)
     }
 
     /// Returns the sequence number of the newest tombstone that covers fragment `place - 1` and is visible at
     /// `snapshot`, or 0 if there is none.
     #[inline]
-    fn covering(&self, place: usize, snapshot: Sequence) -> Sequence {
-        let newest = self.newest(place);
+    fn newest_covering_sequence(&self, place: usize, snapshot: Sequence) -> Sequence {
+        let newest = self.newest_sequence(place);
         if newest <= snapshot {
             newest
         } else {
@@ -266,7 +266,7 @@ impl Fragments {
         }
     }
 
-    /// The slow path of [`covering`](Self::covering), which walks the segment tree from the fragment's leaf to the
+    /// The slow path of [`Self::newest_covering_sequence`], which walks the segment tree from the fragment's leaf to the
     /// root.
     fn walk_segment_tree(&self, place: usize, snapshot: Sequence) -> Sequence {
         let mut node = self.newest.len() + place - 1;
@@ -347,7 +347,7 @@ impl Coverage {
     pub fn covering(&mut self, key: &[u8], snapshot: Sequence) -> Sequence {
         let mut newest = 0;
         for step in &mut self.steps {
-            newest = newest.max(step.covering(key, snapshot));
+            newest = newest.max(step.newest_covering_sequence(key, snapshot));
         }
         newest
     }
@@ -355,11 +355,13 @@ impl Coverage {
 
 impl CoverageStep {
     #[inline]
-    fn covering(&mut self, key: &[u8], snapshot: Sequence) -> Sequence {
+    fn newest_covering_sequence(&mut self, key: &[u8], snapshot: Sequence) -> Sequence {
         let moved = self.seek(key);
         if moved || self.snapshot != snapshot {
             self.snapshot = snapshot;
-            self.sequence = self.fragments.covering(self.place, snapshot);
+            self.sequence = self
+                .fragments
+                .newest_covering_sequence(self.place, snapshot);
         }
         self.sequence
     }

@@ -266,7 +266,7 @@ impl<C: EntryCursor, B: FnMut(&[u8]) -> bool> Retain<C, B> {
             let given = if dead {
                 self.handle_tombstone(sequence)?
             } else {
-                self.keep_value(!same_key)?
+                self.filter_live_value(!same_key)?
             };
             if let Some(given) = given {
                 self.given = given;
@@ -278,7 +278,7 @@ impl<C: EntryCursor, B: FnMut(&[u8]) -> bool> Retain<C, B> {
     /// Decides what to write for the live value under the cursor, applying the compaction filter and zeroing the
     /// sequence number where possible. `newest` is true if this is the key's newest version.
     #[inline]
-    fn keep_value(&mut self, newest: bool) -> Result<Option<Retained>> {
+    fn filter_live_value(&mut self, newest: bool) -> Result<Option<Retained>> {
         let Some(entry) = self.cursor.entry() else {
             return Ok(None);
         };
@@ -312,13 +312,14 @@ impl<C: EntryCursor, B: FnMut(&[u8]) -> bool> Retain<C, B> {
     /// Handles a tombstone, or a value that has expired or been filtered out. Returns a tombstone to write, or `None`
     /// if there is no older version left to shadow.
     fn handle_tombstone(&mut self, sequence: Sequence) -> Result<Option<Retained>> {
-        let vanishes = self.is_bottommost() && (self.stratum == 0 || !self.look_for_older()?);
+        let vanishes =
+            self.is_bottommost() && (self.stratum == 0 || !self.skip_to_older_stripe()?);
         Ok((!vanishes).then_some(Retained::Tombstone(sequence)))
     }
 
     /// Skips the current key's remaining versions in this snapshot stripe (stratum), and returns whether the key has a
     /// version in an older stripe.
-    fn look_for_older(&mut self) -> Result<bool> {
+    fn skip_to_older_stripe(&mut self) -> Result<bool> {
         self.stale = false;
         loop {
             self.cursor.next()?;

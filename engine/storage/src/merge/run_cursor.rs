@@ -55,7 +55,7 @@ impl<T, C: EntryCursor> RunCursor<T, C> {
     }
 
     /// Releases the currently open SSTable, unless `keep` returns true for that SSTable and its cursor.
-    pub(crate) fn close_unless(&mut self, keep: impl FnOnce(&T, &C) -> bool) {
+    pub(crate) fn close_table_unless(&mut self, keep: impl FnOnce(&T, &C) -> bool) {
         let is_kept = |open: &C| keep(&self.run.tables()[self.at], open);
         if !self.open.as_ref().is_some_and(is_kept) {
             self.open = None;
@@ -63,7 +63,7 @@ impl<T, C: EntryCursor> RunCursor<T, C> {
     }
 
     /// Limits the cursor to the SSTables whose indexes are in `within`.
-    pub(crate) fn restrict(&mut self, within: Range<usize>) {
+    pub(crate) fn restrict_to_tables(&mut self, within: Range<usize>) {
         self.within = within;
     }
 
@@ -84,7 +84,7 @@ impl<T, C: EntryCursor> RunCursor<T, C> {
     }
 
     /// Moves to the first entry of the first non-empty SSTable at or after index `at`.
-    fn first_from(&mut self, at: usize) -> Result<()> {
+    fn seek_first_from(&mut self, at: usize) -> Result<()> {
         for at in at..self.within.end {
             if self.open_table(at, C::seek_first)? {
                 return Ok(());
@@ -95,7 +95,7 @@ impl<T, C: EntryCursor> RunCursor<T, C> {
     }
 
     /// Moves to the last entry of the last non-empty SSTable before index `end`.
-    fn last_before(&mut self, end: usize) -> Result<()> {
+    fn seek_last_before(&mut self, end: usize) -> Result<()> {
         for at in (self.within.start..end).rev() {
             if self.open_table(at, C::seek_last)? {
                 return Ok(());
@@ -107,22 +107,22 @@ impl<T, C: EntryCursor> RunCursor<T, C> {
 
     #[cold]
     fn next_table(&mut self) -> Result<()> {
-        self.first_from(self.at + 1)
+        self.seek_first_from(self.at + 1)
     }
 
     #[cold]
     fn previous_table(&mut self) -> Result<()> {
-        self.last_before(self.at)
+        self.seek_last_before(self.at)
     }
 }
 
 impl<T, C: EntryCursor> EntryCursor for RunCursor<T, C> {
     fn seek_first(&mut self) -> Result<()> {
-        self.first_from(self.within.start)
+        self.seek_first_from(self.within.start)
     }
 
     fn seek_last(&mut self) -> Result<()> {
-        self.last_before(self.within.end)
+        self.seek_last_before(self.within.end)
     }
 
     fn seek(&mut self, key: &[u8], sequence: Sequence) -> Result<()> {
@@ -145,7 +145,7 @@ impl<T, C: EntryCursor> EntryCursor for RunCursor<T, C> {
         if stands || stage != SeekStage::Stand {
             return Ok(());
         }
-        self.first_from(at + 1)
+        self.seek_first_from(at + 1)
     }
 
     fn seek_before(&mut self, key: &[u8]) -> Result<()> {
@@ -158,7 +158,7 @@ impl<T, C: EntryCursor> EntryCursor for RunCursor<T, C> {
         if self.open_table(at, |cursor| cursor.seek_before(key))? {
             return Ok(());
         }
-        self.last_before(at)
+        self.seek_last_before(at)
     }
 
     #[inline]

@@ -28,7 +28,7 @@
 use bytes::Bytes;
 
 use super::bounds::Bounds;
-use super::prefix::is_same;
+use super::prefix::keys_equal;
 use super::range_deletes::{Coverage, RangeDeletes};
 use crate::Result;
 use crate::cursor::EntryCursor;
@@ -157,8 +157,8 @@ impl<C: EntryCursor> Visible<C> {
         reason = "the returned item borrows from `self`, which `Iterator` doesn't allow"
     )]
     pub fn next(&mut self) -> Result<Option<Pair<'_>>> {
-        match self.forward() {
-            Ok(true) => Ok(self.pair()),
+        match self.step_forward() {
+            Ok(true) => Ok(self.current_key_value()),
             Ok(false) => {
                 self.place = ScanPlace::AfterLast;
                 Ok(None)
@@ -176,10 +176,10 @@ impl<C: EntryCursor> Visible<C> {
     /// Fails in the same way as [`next`](Self::next).
     #[inline]
     pub fn prev(&mut self) -> Result<Option<Pair<'_>>> {
-        match self.backward() {
+        match self.step_backward() {
             Ok(true) => {
                 self.place = ScanPlace::Backward;
-                Ok(self.pair())
+                Ok(self.current_key_value())
             }
             Ok(false) => {
                 self.place = ScanPlace::BeforeFirst;
@@ -197,32 +197,32 @@ impl<C: EntryCursor> Visible<C> {
     fn entry(&self) -> Option<Entry<'_>> {
         match self.place {
             ScanPlace::Forward => self.cursor.entry(),
-            ScanPlace::Backward => Some(self.saved.entry(&self.key)),
+            ScanPlace::Backward => Some(self.saved.to_entry(&self.key)),
             _ => None,
         }
     }
 
     #[inline]
-    fn pair(&self) -> Option<Pair<'_>> {
+    fn current_key_value(&self) -> Option<Pair<'_>> {
         self.entry().map(|entry| (entry.key, entry.value))
     }
 
     /// Advances to the next visible key and sets `place` to `Forward`. Returns false if there is no such key.
     #[inline]
-    fn forward(&mut self) -> Result<bool> {
+    fn step_forward(&mut self) -> Result<bool> {
         // `done` is true if `self.key` has already been handled, so its remaining versions must be skipped.
         let mut done = true;
         let mut steps = 0;
         if self.place == ScanPlace::Forward {
             self.cursor.next()?;
         } else {
-            match self.enter_forward()? {
+            match self.prepare_forward_scan()? {
                 Some(given) => done = given,
                 None => return Ok(false),
             }
         }
         while let Some(entry) = self.cursor.entry() {
-            if done && is_same(entry.key, &self.key) {
+            if done && keys_equal(entry.key, &self.key) {
                 steps += 1;
                 if steps > STEPS_MAX {
                     // Seek past the remaining versions. This lands on the key's version with sequence number 0 if it
@@ -276,7 +276,7 @@ impl<C: EntryCursor> Visible<C> {
 
     /// Positions the underlying cursor to start a forward scan, or to switch to one. Returns whether the remaining
     /// versions of `self.key` must be skipped, or `None` if the iterator is already past the end.
-    fn enter_forward(&mut self) -> Result<Option<bool>> {
+    fn prepare_forward_scan(&mut self) -> Result<Option<bool>> {
         let from = self.bounds.from();
         match self.place {
             ScanPlace::AfterLast => return Ok(None),
@@ -295,8 +295,8 @@ impl<C: EntryCursor> Visible<C> {
 
     /// Moves to the previous visible key and saves it in `self.key` and `self.saved`. Returns false if there is no such
     /// key.
-    fn backward(&mut self) -> Result<bool> {
-        if !self.enter_backward()? {
+    fn step_backward(&mut self) -> Result<bool> {
+        if !self.prepare_backward_scan()? {
             return Ok(false);
         }
         let mut newer = 0;
@@ -337,7 +337,7 @@ impl<C: EntryCursor> Visible<C> {
 
     /// Positions the underlying cursor for a backward step. Returns false if the iterator is already before the first
     /// key.
-    fn enter_backward(&mut self) -> Result<bool> {
+    fn prepare_backward_scan(&mut self) -> Result<bool> {
         let to = self.bounds.to();
         let key = self.key.as_slice();
         match (self.place, to) {
@@ -373,7 +373,7 @@ impl<C: EntryCursor> Visible<C> {
 }
 
 impl SavedVersion {
-    fn entry<'a>(&'a self, key: &'a [u8]) -> Entry<'a> {
+    fn to_entry<'a>(&'a self, key: &'a [u8]) -> Entry<'a> {
         Entry {
             key,
             sequence: self.sequence,

@@ -58,7 +58,7 @@ impl TableSet {
                 counters.flush_bytes.add(bytes);
                 // The flush is committed, so the memtable's WAL segments can be deleted. Failing to delete them only
                 // wastes space.
-                let obsolete = lock(&store.writer).retire(store, sealed.log_next);
+                let obsolete = lock(&store.writer).retire_wal_segments(store, sealed.log_next);
                 for segment in obsolete {
                     // Ignore errors: the next open deletes any orphaned WAL segment.
                     let _ = store.env.vfs.remove(&log_file_name(segment));
@@ -147,7 +147,7 @@ impl TableSet {
             .collect();
         let blocks = &self.cache.context().cache;
         blocks.expect_table_bytes(levels.bytes_total());
-        store.views.install(levels, flushed);
+        store.views.publish_levels(levels, flushed);
         drop(manifest);
         lock(&self.graveyard).extend(buried);
         Ok(())

@@ -150,7 +150,7 @@ pub fn scrub(
         if matches!(checked, Err(Error::InvalidArgument { .. })) {
             check_format(&**vfs, &name)?;
         }
-        report.add(meta, checked);
+        report.record_table(meta, checked);
         if !progress(report.bytes, all) {
             break;
         }

@@ -163,10 +163,10 @@ impl Maintenance {
             }
             let picked =
                 jobs.with_compaction_state(store, |levels, state| self.picker.pick(levels, state));
-            let Some(plan) = picked.or_else(|| self.pick_for_scans(store, &jobs)) else {
+            let Some(plan) = picked.or_else(|| self.pick_compaction_for_scans(store, &jobs)) else {
                 return Ok(None);
             };
-            if let Some(job) = jobs.begin(store, plan)? {
+            if let Some(job) = jobs.begin_compaction(store, plan)? {
                 return Ok(Some(job));
             }
         }
@@ -174,7 +174,7 @@ impl Maintenance {
 
     /// Picks a compaction that is only needed to speed up scans, provided the accumulated scan debt covers its cost in
     /// bytes.
-    fn pick_for_scans(&self, store: &Store, jobs: &Jobs) -> Option<CompactionPlan> {
+    fn pick_compaction_for_scans(&self, store: &Store, jobs: &Jobs) -> Option<CompactionPlan> {
         let debt = &store.env.scan_debt;
         let owed = debt.bytes();
         if owed == 0 {
@@ -201,7 +201,7 @@ impl Maintenance {
         // visible to readers.
         let newest = sealed.memtable.sequence_max().unwrap_or(0);
         if store.visible() < newest
-            && let Err(why) = store.commits.sync_to(store, newest)
+            && let Err(why) = store.commits.sync_to_sequence(store, newest)
         {
             let mut jobs = lock(&self.jobs);
             jobs.flushing = false;
@@ -216,7 +216,7 @@ impl Maintenance {
     }
 
     /// Starts a manual compaction that merges the SSTables overlapping `from..to`, if there are any, down to `level`.
-    pub(super) fn begin_range(
+    pub(super) fn begin_range_compaction(
         &self,
         store: &Store,
         from: &[u8],
@@ -232,7 +232,7 @@ impl Maintenance {
             None => Ok(RangeJob::Needless),
             Some((false, _)) => Ok(RangeJob::Blocked),
             Some((true, plan)) => {
-                let job = jobs.begin(store, plan)?;
+                let job = jobs.begin_compaction(store, plan)?;
                 Ok(job.map_or(RangeJob::Needless, RangeJob::Begun))
             }
         }
@@ -250,12 +250,12 @@ impl Maintenance {
         let mut jobs = lock(&self.jobs);
         jobs.running -= 1;
         if done {
-            jobs.release(&job);
+            jobs.release_reservations(&job);
             drop(jobs);
             // Delete the output of a failed job, unless the store is poisoned. In that case a manifest edit that lists
             // these files may have reached the disk, so leave them for the next open to sort out.
             if outcome.is_err() && !store.env.is_poisoned() {
-                job.merge.discard(store);
+                job.merge.discard_outputs(store);
             }
         } else {
             jobs.parked.push_back(job);
@@ -290,14 +290,18 @@ impl Jobs {
 
     /// Starts a compaction job for `plan`. A plan that only moves or drops SSTables is applied immediately, and `None`
     /// is returned.
-    fn begin(&mut self, store: &Store, plan: CompactionPlan) -> Result<Option<MaintenanceJob>> {
+    fn begin_compaction(
+        &mut self,
+        store: &Store,
+        plan: CompactionPlan,
+    ) -> Result<Option<MaintenanceJob>> {
         if !matches!(plan, CompactionPlan::Merge { .. }) {
             store.tables.apply_trivial_plan(store, &plan)?;
             return Ok(None);
         }
         let view = store.views.load_full();
         let fresh = store.env.allocate_file_id();
-        let merge = MergeJob::compaction(store, &view, &plan)?;
+        let merge = MergeJob::for_compaction(store, &view, &plan)?;
         self.busy.extend(plan.files());
         let picture = view.levels.map(|table| Arc::clone(table.meta()));
         self.claims
@@ -310,7 +314,7 @@ impl Jobs {
     }
 
     /// Releases the SSTables, key ranges or flush slot that `job` had reserved.
-    fn release(&mut self, job: &MaintenanceJob) {
+    fn release_reservations(&mut self, job: &MaintenanceJob) {
         match &job.target {
             JobTarget::Flush(_) => self.flushing = false,
             JobTarget::Compact { plan, fresh } => {

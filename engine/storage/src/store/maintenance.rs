@@ -29,7 +29,7 @@ impl Store {
     ///
     /// # Errors
     /// Returns [`Error::InvalidArgument`] if a listener is already registered.
-    pub fn announce_work_to(&self, listener: Box<dyn Fn() + Send + Sync>) -> Result<()> {
+    pub fn set_work_listener(&self, listener: Box<dyn Fn() + Send + Sync>) -> Result<()> {
         let listener = Listener::from(listener);
         self.maintenance.set_listener(Arc::clone(&listener))?;
         self.tables.cache.context().cache.set_listener(listener);
@@ -56,11 +56,11 @@ impl Store {
     /// Returns any disk error. The job is abandoned, its output files are deleted, and it is retried later. If a failed
     /// write leaves the manifest in an unknown state, the store is poisoned, as after a failed [`sync`](Self::sync).
     pub fn step(&self, budget_bytes: u64) -> Result<Step> {
-        self.step_at(JobKinds::All, budget_bytes)
+        self.step_for_duty(JobKinds::All, budget_bytes)
     }
 
     /// Like [`step`](Self::step), but runs only the kinds of job selected by `duty`.
-    pub(crate) fn step_at(&self, duty: JobKinds, budget_bytes: u64) -> Result<Step> {
+    pub(crate) fn step_for_duty(&self, duty: JobKinds, budget_bytes: u64) -> Result<Step> {
         if duty != JobKinds::Flushes {
             self.tables.delete_obsolete_files(&self.env);
         }
@@ -118,7 +118,7 @@ impl Store {
         self.sync()?;
         let mut writer = lock(&self.writer);
         self.env.check_writable()?;
-        writer.seal(self)
+        writer.seal_memtable(self)
     }
 
     /// Compacts the key range `from..to` down to the deepest level, which removes tombstones, expired values and
@@ -151,7 +151,10 @@ impl Store {
         // Compact to at least level 1, so that level 0 is empty for the next flush.
         let level = deepest.max(1).min(LEVELS_MAX as u8 - 1);
         let mut job = loop {
-            match self.maintenance.begin_range(self, from, to, level)? {
+            match self
+                .maintenance
+                .begin_range_compaction(self, from, to, level)?
+            {
                 RangeJob::Needless => return Ok(true),
                 RangeJob::Begun(job) => break job,
                 // Another job is using some of the SSTables. Let it finish, then include its output in this compaction.
@@ -180,5 +183,13 @@ impl Store {
             self.maintenance.wait_for_job();
         }
         Ok(())
+    }
+}
+
+impl Store {
+    /// The old name of [`Self::set_work_listener`].
+    #[deprecated(since = "0.2.0", note = "renamed to `set_work_listener`")]
+    pub fn announce_work_to(&self, listener: Box<dyn Fn() + Send + Sync>) -> Result<()> {
+        self.set_work_listener(listener)
     }
 }

@@ -72,7 +72,11 @@ impl MergeJob {
     }
 
     /// Creates a job that compacts the input runs of `plan` into a single sorted run.
-    pub(super) fn compaction(store: &Store, view: &View, plan: &CompactionPlan) -> Result<Self> {
+    pub(super) fn for_compaction(
+        store: &Store,
+        view: &View,
+        plan: &CompactionPlan,
+    ) -> Result<Self> {
         let CompactionPlan::Merge {
             target_level,
             created_ms,
@@ -156,7 +160,7 @@ impl MergeJob {
     }
 
     /// Deletes the output files of a failed merge.
-    pub(super) fn discard(mut self, store: &Store) {
+    pub(super) fn discard_outputs(mut self, store: &Store) {
         self.output.open = None;
         for id in self.output.begun {
             // Ignore errors: the next open deletes any orphaned SSTable.
@@ -191,10 +195,10 @@ impl MergeOutput {
             self.last_key.clear();
             self.last_key.extend_from_slice(entry.key);
         }
-        self.builder(store)?.add(entry)
+        self.get_or_open_builder(store)?.add(entry)
     }
 
-    fn builder(&mut self, store: &Store) -> Result<&mut TableBuilder> {
+    fn get_or_open_builder(&mut self, store: &Store) -> Result<&mut TableBuilder> {
         if self.open.is_none() {
             let id = store.env.allocate_file_id();
             self.begun.push(id);
@@ -224,7 +228,7 @@ impl MergeOutput {
 
     fn finish(&mut self, store: &Store) -> Result<()> {
         if !self.deletes.clip(&self.from, None).is_empty() {
-            self.builder(store)?;
+            self.get_or_open_builder(store)?;
         }
         self.finish_table(None)
     }

@@ -47,10 +47,10 @@ impl Store {
     ///   data.
     /// - [`Error::Io`] or [`Error::DiskFull`] if a disk operation fails.
     pub fn open(vfs: Arc<dyn Vfs>, options: Options) -> Result<Self> {
-        options.check()?;
+        options.validate()?;
         let lock = vfs.lock()?;
         let files = vfs.list()?;
-        let picker = options.compaction.picker()?;
+        let picker = options.compaction.build_picker()?;
         check_recent_formats(&*vfs, &files)?;
         let loaded = load_manifest(&vfs, &files)?;
         let state = loaded
@@ -68,7 +68,7 @@ impl Store {
         context.cache.expect_table_bytes(state.levels.bytes_total());
         let tables = TableCache::new(Arc::clone(&vfs), context, options.tables_open_max);
         let levels = state.levels.map(|meta| tables.handle(Arc::clone(meta)));
-        let replayed = replay(&*vfs, &state, options.memtable_bytes)?;
+        let replayed = replay_wal(&*vfs, &state, options.memtable_bytes)?;
         let last = replayed.log.last_sequence;
         let numbered = file_ids(&files, log_file_id).chain(file_ids(&files, table_file_id));
         let id = state.next_file.max(numbered.max().map_or(1, |id| id + 1));
@@ -188,7 +188,7 @@ pub(super) fn has_unlisted_table_after(
 }
 
 /// Replays the WAL into new memtables, without modifying any file.
-fn replay(vfs: &dyn Vfs, state: &ManifestState, memtable_bytes: usize) -> Result<ReplayedLog> {
+fn replay_wal(vfs: &dyn Vfs, state: &ManifestState, memtable_bytes: usize) -> Result<ReplayedLog> {
     let mut active = Arc::new(Memtable::new(memtable_bytes));
     let mut sealed: Vec<Arc<Sealed>> = Vec::new();
     let recovery = Recovery {

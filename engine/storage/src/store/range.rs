@@ -48,7 +48,7 @@ impl Range {
         snapshot: Sequence,
         bounds: Bounds,
     ) -> Result<Self> {
-        let deletes = range_deletes(view, &bounds)?;
+        let deletes = overlapping_range_deletes(view, &bounds)?;
         let place = view.parking.thread_slot(&env.scan_debt);
         // Skip the active memtable if it is empty.
         let is_active = !view.active.is_empty();
@@ -58,7 +58,7 @@ impl Range {
             .filter(|cursor| cursor.cursor().width() == width);
         let mut cursor = parked.unwrap_or_else(|| new_cursor(view, is_active));
         for source in cursor.cursor_mut().children_mut() {
-            source.restrict(&bounds);
+            source.restrict_to_bounds(&bounds);
         }
         cursor.reset_for_scan(snapshot, env.now_ms(), bounds, &deletes);
         Ok(Self {
@@ -116,7 +116,7 @@ fn new_cursor(view: &View, with_active: bool) -> RangeCursor {
 }
 
 /// Returns the range tombstones in `view` that may overlap `bounds`.
-fn range_deletes(view: &View, bounds: &Bounds) -> Result<Vec<RangeDeletes>> {
+fn overlapping_range_deletes(view: &View, bounds: &Bounds) -> Result<Vec<RangeDeletes>> {
     let mut deletes = Vec::new();
     let sealed = view.sealed.iter();
     let sealed = sealed.map(|sealed| (&sealed.memtable, &sealed.deletes));
@@ -143,7 +143,7 @@ impl Drop for Range {
         let sources = cursor.cursor_mut().children_mut().iter_mut();
         let entered = sources.filter_map(MergeSource::release_blocks);
         let (runs, reads) = entered.fold((0, 0), |(runs, all), reads| (runs + 1, all + reads));
-        self.place.debt.count_scan(runs, reads);
+        self.place.debt.add_scan_cost(runs, reads);
         self.place.park(cursor);
     }
 }

@@ -101,7 +101,7 @@ impl View {
         key: &[u8],
         snapshot: Sequence,
     ) -> Result<Option<Bytes>> {
-        let (found, covered) = self.newest(key, snapshot)?;
+        let (found, covered) = self.newest_version(key, snapshot)?;
         let is_alive = |found: &FoundEntry| {
             found.kind == EntryKind::Put
                 && found.sequence >= covered
@@ -115,7 +115,11 @@ impl View {
     ///
     /// The search stops at the first memtable or run that has either one, because all remaining sources hold only older
     /// data.
-    fn newest(&self, key: &[u8], snapshot: Sequence) -> Result<(Option<FoundEntry>, Sequence)> {
+    fn newest_version(
+        &self,
+        key: &[u8],
+        snapshot: Sequence,
+    ) -> Result<(Option<FoundEntry>, Sequence)> {
         let hash = hash64(key);
         let sealed = self.sealed.iter().map(|sealed| &sealed.memtable);
         for memtable in core::iter::once(&self.active).chain(sealed) {

@@ -81,7 +81,7 @@ pub fn repair(vfs: &Arc<dyn Vfs>) -> Result<RepairReport> {
                 }
             }
         }
-        None => salvage(vfs, &mut edit, &mut report)?,
+        None => salvage_intact_tables(vfs, &mut edit, &mut report)?,
     }
     let last = edit.added.iter().map(|(_, meta)| meta.sequence_max).max();
     edit.last_sequence = edit.last_sequence.max(last);
@@ -212,7 +212,11 @@ fn is_outdated(vfs: &dyn Vfs, state: &ManifestState) -> Result<bool> {
 }
 
 /// Adds the data of all intact SSTables to `edit`, as one sorted run in level 0.
-fn salvage(vfs: &Arc<dyn Vfs>, edit: &mut VersionEdit, report: &mut RepairReport) -> Result<()> {
+fn salvage_intact_tables(
+    vfs: &Arc<dyn Vfs>,
+    edit: &mut VersionEdit,
+    report: &mut RepairReport,
+) -> Result<()> {
     // Compaction resets sequence numbers and drops tombstones, so the SSTables may not show how much was flushed. The WAL
     // does, because a segment is deleted only after its writes have been flushed.
     edit.last_sequence = sequence_before_log(&**vfs)?;

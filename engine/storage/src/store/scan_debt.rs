@@ -32,7 +32,7 @@ impl ScanDebt {
 
     /// Adds the cost of a scan that did a seek in `runs` sorted runs and read `blocks_read` blocks from disk.
     #[inline]
-    pub(super) fn count_scan(&self, runs: u64, blocks_read: u64) {
+    pub(super) fn add_scan_cost(&self, runs: u64, blocks_read: u64) {
         let factor = if blocks_read > 0 { UNCACHED_FACTOR } else { 1 };
         if runs > 1 {
             self.owed.add(0, (runs - 1) * factor * self.seek_bytes);

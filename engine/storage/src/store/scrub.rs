@@ -21,7 +21,7 @@ pub struct ScrubReport {
 
 impl ScrubReport {
     /// Adds the SSTable described by `meta` to the totals, and records the error if its verification failed.
-    pub(super) fn add(&mut self, meta: &TableMeta, checked: Result<()>) {
+    pub(super) fn record_table(&mut self, meta: &TableMeta, checked: Result<()>) {
         if let Err(why) = checked {
             let name = table_file_name(meta.id);
             self.damage.push(format!("{name}: {why}"));
@@ -46,7 +46,7 @@ impl Store {
     /// since the store was opened, starting with the file's name. This costs one atomic load.
     #[must_use]
     pub fn damage(&self) -> Option<&str> {
-        self.tables.cache.context().counters.damage()
+        self.tables.cache.context().counters.first_damage()
     }
 
     /// Reads about `budget_bytes` of one SSTable, bypassing the block cache, and verifies the file's checksums when it
@@ -107,7 +107,7 @@ impl Store {
         for table in tables {
             let meta = table.meta();
             let read = table.reader_arc();
-            report.add(meta, read.and_then(|reader| reader.verify(&mut |_| {})));
+            report.record_table(meta, read.and_then(|reader| reader.verify(&mut |_| {})));
             if !progress(report.bytes, all) {
                 break;
             }

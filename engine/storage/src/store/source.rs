@@ -39,16 +39,16 @@ impl MergeSource {
     }
 
     /// Prepares the cursor for a new scan by limiting it to the SSTables that overlap `bounds`.
-    pub(super) fn restrict(&mut self, bounds: &Bounds) {
+    pub(super) fn restrict_to_bounds(&mut self, bounds: &Bounds) {
         let Self::Run(cursor) = self else { return };
         let within = cursor.run().range_touching(bounds.from(), bounds.to());
         // A reused cursor keeps its SSTable open only if the table cache still has the same reader open, so that the
         // cache stays in control of the open files.
         let is_still_open = |table: &Arc<TableHandle>, open: &TableCursor| {
-            !within.is_empty() && table.is_read_by(open.table())
+            !within.is_empty() && table.is_current_reader(open.table())
         };
-        cursor.close_unless(is_still_open);
-        cursor.restrict(within);
+        cursor.close_table_unless(is_still_open);
+        cursor.restrict_to_tables(within);
     }
 
     /// Releases the blocks that the cursor has pinned. If the cursor had an SSTable open, returns the number of reads
@@ -59,7 +59,7 @@ impl MergeSource {
         // Close the SSTable unless it is the only one in the run, since the next scan will probably start in a
         // different one.
         let is_alone = cursor.run().tables().len() == 1;
-        cursor.close_unless(|_, _| is_alone);
+        cursor.close_table_unless(|_, _| is_alone);
         Some(reads)
     }
 }

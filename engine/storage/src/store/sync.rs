@@ -33,16 +33,16 @@ impl GroupCommit {
     }
 
     #[inline]
-    pub(super) fn synced(&self) -> Sequence {
+    pub(super) fn synced_sequence(&self) -> Sequence {
         self.synced.load(Ordering::Acquire)
     }
 
     /// Blocks until every write up to `sequence` is durable, running the fsync on this thread if no other thread is
     /// running one.
-    pub(super) fn sync_to(&self, store: &Store, sequence: Sequence) -> Result<()> {
+    pub(super) fn sync_to_sequence(&self, store: &Store, sequence: Sequence) -> Result<()> {
         let mut leading = lock(&self.leading);
         loop {
-            if self.synced() >= sequence {
+            if self.synced_sequence() >= sequence {
                 return Ok(());
             }
             store.env.check_writable()?;
@@ -63,7 +63,7 @@ impl GroupCommit {
     }
 
     fn sync_all(&self, store: &Store, wanted: Sequence) -> Result<()> {
-        let pending = lock(&store.writer).pending_sync(wanted);
+        let pending = lock(&store.writer).segments_to_sync(wanted);
         let (segments, target) = match pending {
             Ok(pending) => pending,
             Err(full @ Error::DiskFull { .. }) => return Err(full),

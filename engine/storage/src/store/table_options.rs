@@ -23,7 +23,7 @@ pub(super) fn table_options(store: &Store, level: u8) -> TableOptions {
     let options = &store.env.options;
     TableOptions {
         block_bytes: block_bytes(store),
-        compression: compression_at(store, level),
+        compression: compression_at_level(store, level),
         bits_per_key: match options.filter_bits {
             FilterBits::None => 0.0,
             FilterBits::Uniform(bits) => bits,
@@ -46,7 +46,7 @@ pub(super) fn table_options(store: &Store, level: u8) -> TableOptions {
 /// Returns the options for the SSTable that `memtable` is flushed to.
 pub(super) fn flush_options(store: &Store, memtable: &Arc<Memtable>) -> TableOptions {
     TableOptions {
-        compression: compression_at(store, compression_level(store, memtable)),
+        compression: compression_at_level(store, level_for_flush_compression(store, memtable)),
         ..table_options(store, 0)
     }
 }
@@ -56,7 +56,7 @@ pub(super) fn flush_options(store: &Store, memtable: &Arc<Memtable>) -> TableOpt
 /// If all of its keys sort after the existing keys, as in a sequential load, the SSTable will move to the last level
 /// without being rewritten. The flush is then the only chance to compress it, so this returns the deepest level.
 /// Otherwise it returns 0.
-fn compression_level(store: &Store, memtable: &Arc<Memtable>) -> u8 {
+fn level_for_flush_compression(store: &Store, memtable: &Arc<Memtable>) -> u8 {
     let mut cursor = memtable.cursor();
     let first = cursor.seek_first().ok().and(cursor.entry());
     let levels = &store.views.load().levels;
@@ -79,7 +79,7 @@ fn block_bytes(store: &Store) -> usize {
     }
 }
 
-fn compression_at(store: &Store, level: u8) -> Compression {
+fn compression_at_level(store: &Store, level: u8) -> Compression {
     let options = &store.env.options;
     match level >= options.compress_from_level {
         true => options.compression,

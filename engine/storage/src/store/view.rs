@@ -106,7 +106,7 @@ impl Views {
     }
 
     /// Publishes a new view in which `active` receives writes and `sealed` is queued for flushing.
-    pub(super) fn seal(&self, sealed: Arc<Sealed>, active: Arc<Memtable>) {
+    pub(super) fn publish_sealed_memtable(&self, sealed: Arc<Sealed>, active: Arc<Memtable>) {
         self.update(|view| View {
             active,
             active_deletes: DeleteSet::default(),
@@ -120,7 +120,11 @@ impl Views {
 
     /// Publishes a new view with the given `levels`. After a flush, also removes the `flushed` memtable, whose data is
     /// now in those levels.
-    pub(super) fn install(&self, levels: Levels<Arc<TableHandle>>, flushed: Option<&Arc<Sealed>>) {
+    pub(super) fn publish_levels(
+        &self,
+        levels: Levels<Arc<TableHandle>>,
+        flushed: Option<&Arc<Sealed>>,
+    ) {
         let waits =
             |sealed: &&Arc<Sealed>| flushed.is_none_or(|flushed| !Arc::ptr_eq(flushed, sealed));
         self.update(|view| View {

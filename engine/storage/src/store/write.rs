@@ -109,7 +109,7 @@ impl Store {
                 limit: CONDITIONS_MAX,
             });
         }
-        write_stall::make_room(self, batch.record_bytes())?;
+        write_stall::apply_write_stall(self, batch.record_bytes())?;
         let appended = {
             let mut writer = lock(&self.writer);
             self.env.check_writable()?;
@@ -119,7 +119,7 @@ impl Store {
             }
             writer.append(self, batch, durability)?
         };
-        self.acknowledge(&appended, durability)?;
+        self.finish_with_durability(&appended, durability)?;
         Ok(appended.last)
     }
 
@@ -130,7 +130,7 @@ impl Store {
     pub fn sync(&self) -> Result<()> {
         let last = lock(&self.writer).last_sequence();
         self.env.check_writable()?;
-        self.commits.sync_to(self, last)
+        self.commits.sync_to_sequence(self, last)
     }
 
     /// Hints that the caller will call [`sync`](Self::sync) every few writes. This enables preallocation for the
@@ -151,13 +151,13 @@ impl Store {
         Ok(())
     }
 
-    fn acknowledge(&self, appended: &LogPosition, durability: Durability) -> Result<()> {
+    fn finish_with_durability(&self, appended: &LogPosition, durability: Durability) -> Result<()> {
         let synced_first = match durability {
             Durability::Fsync => appended.last,
             Durability::Os | Durability::Memory => appended.promised,
         };
-        if self.commits.synced() < synced_first {
-            self.commits.sync_to(self, synced_first)?;
+        if self.commits.synced_sequence() < synced_first {
+            self.commits.sync_to_sequence(self, synced_first)?;
         }
         self.views.publish_sequence(appended.last);
         Ok(())
@@ -168,7 +168,7 @@ impl Store {
     /// write, and leave [`make_room`](Self::make_room) to another thread.
     #[must_use]
     pub fn needs_room(&self) -> bool {
-        write_stall::is_memtable_full(self) || write_stall::is_behind(self)
+        write_stall::is_memtable_full(self) || write_stall::has_maintenance_backlog(self)
     }
 
     /// Does the work that [`needs_room`](Self::needs_room) reports, or waits until other threads have done it.
@@ -176,14 +176,14 @@ impl Store {
     /// # Errors
     /// Returns any disk error, or [`Error::Overloaded`] if compaction can't end the write stall.
     pub fn make_room(&self) -> Result<()> {
-        write_stall::catch_up(self)?;
+        write_stall::work_off_backlog(self)?;
         let mut writer = lock(&self.writer);
         self.env.check_writable()?;
         if write_stall::is_memtable_full(self) {
-            writer.seal(self)?;
+            writer.seal_memtable(self)?;
         }
         drop(writer);
-        write_stall::catch_up(self)
+        write_stall::work_off_backlog(self)
     }
 }
 

@@ -37,15 +37,15 @@ impl Backlog {
 
 /// Returns whether `memtables_sealed_max` memtables are sealed, counting the active memtable too once it is three
 /// quarters full. Making writers wait for a flush at this point lowers peak memory use.
-fn is_crowded(store: &Store) -> bool {
+fn has_max_sealed_memtables(store: &Store) -> bool {
     let (options, view) = (&store.env.options, store.views.load());
     let is_nearly_full = || view.active.bytes() >= options.memtable_bytes / 4 * 3;
     !view.sealed.is_empty()
         && view.sealed.len() + usize::from(is_nearly_full()) >= options.memtables_sealed_max
 }
 
-pub(super) fn is_behind(store: &Store) -> bool {
-    is_crowded(store) || Backlog::from_store(store) != Backlog::None
+pub(super) fn has_maintenance_backlog(store: &Store) -> bool {
+    has_max_sealed_memtables(store) || Backlog::from_store(store) != Backlog::None
 }
 
 pub(super) fn is_memtable_full(store: &Store) -> bool {
@@ -53,19 +53,19 @@ pub(super) fn is_memtable_full(store: &Store) -> bool {
 }
 
 /// Does flush and compaction work, or waits for it, until writes are no longer stalled.
-pub(super) fn catch_up(store: &Store) -> Result<()> {
-    while is_crowded(store) && store.maintenance.wait_for_flush() {}
-    work_while_stalled(store, is_behind)
+pub(super) fn work_off_backlog(store: &Store) -> Result<()> {
+    while has_max_sealed_memtables(store) && store.maintenance.wait_for_flush() {}
+    work_while_stalled(store, has_maintenance_backlog)
 }
 
 /// Applies any write stall before a write of `bytes` bytes. If flushes or compactions are behind, the calling thread
 /// does some of that work or waits for it.
-pub(super) fn make_room(store: &Store, bytes: usize) -> Result<()> {
+pub(super) fn apply_write_stall(store: &Store, bytes: usize) -> Result<()> {
     // If another thread is flushing, just wait. This thread can't help with that flush, and compacting instead would
     // only compete with it for disk bandwidth.
-    if is_crowded(store) && store.maintenance.wait_for_flush() {
+    if has_max_sealed_memtables(store) && store.maintenance.wait_for_flush() {
         store.env.counters.stalls_stop.add(1);
-        while is_crowded(store) && store.maintenance.wait_for_flush() {}
+        while has_max_sealed_memtables(store) && store.maintenance.wait_for_flush() {}
     }
     match Backlog::from_store(store) {
         Backlog::None => Ok(()),
@@ -77,11 +77,11 @@ pub(super) fn make_room(store: &Store, bytes: usize) -> Result<()> {
             let _ = store.step(share);
             Ok(())
         }
-        Backlog::Stop => wait_for_room(store),
+        Backlog::Stop => wait_until_stall_ends(store),
     }
 }
 
-fn wait_for_room(store: &Store) -> Result<()> {
+fn wait_until_stall_ends(store: &Store) -> Result<()> {
     store.env.counters.stalls_stop.add(1);
     work_while_stalled(store, |store| Backlog::from_store(store) == Backlog::Stop)
 }

@@ -80,7 +80,7 @@ impl StoreWriter {
     ) -> Result<LogPosition> {
         let env = &store.env;
         if self.active.bytes() >= env.options.memtable_bytes {
-            self.rotate(store)?;
+            self.rotate_memtable_and_wal(store)?;
         }
         let first = self.next_sequence;
         let last = first + batch.len() as u64 - 1;
@@ -99,7 +99,7 @@ impl StoreWriter {
             self.write_ahead(store);
         }
         let before = self.segment.bytes();
-        let synced = store.commits.synced();
+        let synced = store.commits.synced_sequence();
         let payload = batch.payload();
         match self
             .segment
@@ -123,12 +123,12 @@ impl StoreWriter {
     /// Seals the active memtable, unless it is empty.
     ///
     /// # Errors
-    /// Same as [`rotate`](Self::rotate).
-    pub(super) fn seal(&mut self, store: &Store) -> Result<()> {
+    /// Same as [`rotate_memtable_and_wal`](Self::rotate_memtable_and_wal).
+    pub(super) fn seal_memtable(&mut self, store: &Store) -> Result<()> {
         if self.active.is_empty() {
             return Ok(());
         }
-        self.rotate(store)
+        self.rotate_memtable_and_wal(store)
     }
 
     /// Seals the active memtable and starts a new one, with a new WAL segment.
@@ -136,7 +136,7 @@ impl StoreWriter {
     /// # Errors
     /// Returns [`Error::DiskFull`] without changing anything. Any other error poisons the store, because a failed
     /// directory fsync can also lose directory entries that other threads depend on.
-    fn rotate(&mut self, store: &Store) -> Result<()> {
+    fn rotate_memtable_and_wal(&mut self, store: &Store) -> Result<()> {
         let segment = match self.next_segment(store) {
             Ok(segment) => segment,
             Err(full @ Error::DiskFull { .. }) => return Err(full),
@@ -152,7 +152,7 @@ impl StoreWriter {
             log_next: id,
             deletes: DeleteSet::default(),
         });
-        store.views.seal(sealed, active);
+        store.views.publish_sealed_memtable(sealed, active);
         store.maintenance.notify_listener();
         Ok(())
     }
@@ -162,7 +162,7 @@ impl StoreWriter {
         let options = SegmentOptions {
             id: store.env.allocate_file_id(),
             first_sequence: self.next_sequence,
-            durable_sequence: store.commits.synced(),
+            durable_sequence: store.commits.synced_sequence(),
             ahead: Preallocation::Nothing,
             recycled: self.recycled.pop(),
         };
@@ -171,7 +171,10 @@ impl StoreWriter {
 
     /// Writes out the WAL buffer and returns the segments to fsync, oldest first, so that all writes up to `wanted`
     /// become durable. Also returns the highest sequence number that those fsyncs will cover.
-    pub(super) fn pending_sync(&mut self, wanted: Sequence) -> Result<(Vec<SyncHandle>, Sequence)> {
+    pub(super) fn segments_to_sync(
+        &mut self,
+        wanted: Sequence,
+    ) -> Result<(Vec<SyncHandle>, Sequence)> {
         match self.segment.flush_buffer() {
             // The disk has no space for the later, buffered writes, but all writes up to `wanted` are already in the
             // file, so the fsync can go ahead.
@@ -189,7 +192,7 @@ impl StoreWriter {
     ///
     /// Segments are recycled only if the WAL is being fsynced. Without fsyncs, recycling slows writes down: a small
     /// write to a page that has left the OS page cache must wait for the page to be read from disk.
-    pub(super) fn retire(&mut self, store: &Store, log_next: FileId) -> Vec<FileId> {
+    pub(super) fn retire_wal_segments(&mut self, store: &Store, log_next: FileId) -> Vec<FileId> {
         self.unsynced.retain(|(id, _)| *id >= log_next);
         let keep = self.segments.partition_point(|segment| *segment < log_next);
         let (synced, never_synced): (Vec<_>, _) =

@@ -30,7 +30,7 @@ impl AskedExtents {
         let (word, bit) = (self.0.get((extent / 64) as usize), 1 << (extent % 64));
         if word.is_some_and(|word| word.fetch_or(bit, Ordering::Relaxed) & bit == 0) {
             let offset = extent * EXTENT_BYTES;
-            let bytes = EXTENT_BYTES.max(handle.end() - offset);
+            let bytes = EXTENT_BYTES.max(handle.end_offset() - offset);
             file.advise(FileAdvice::ReadSoon { offset, bytes });
         }
     }

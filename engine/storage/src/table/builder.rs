@@ -3,7 +3,7 @@
 use bytes::Bytes;
 
 use super::block::BlockWriter;
-use super::block::seal::seal;
+use super::block::seal::compress_and_checksum;
 use super::footer::{FOOTER_BYTES, Section, TableFooter};
 use super::index::{BlockBound, Handle, IndexWriter, encode_top_index};
 use super::options::{BLOCK_BYTES_RANGE, Compression, TableOptions};
@@ -145,10 +145,11 @@ impl TableBuilder {
             }
             self.hashes.push(hash64(entry.key));
         }
-        if !self.block.push_within(&entry, self.options.block_bytes) {
+        if !self.block.push_if_fits(&entry, self.options.block_bytes) {
             self.finish_block()?;
-            self.bound = BlockBound::between(&self.last_key, self.last_sequence, entry.key);
-            self.block.push_within(&entry, self.options.block_bytes);
+            self.bound =
+                BlockBound::separator_between(&self.last_key, self.last_sequence, entry.key);
+            self.block.push_if_fits(&entry, self.options.block_bytes);
         }
         self.last_key.clear();
         self.last_key.extend_from_slice(entry.key);
@@ -193,7 +194,7 @@ impl TableBuilder {
     #[must_use]
     pub fn estimated_bytes(&self) -> u64 {
         let filter = self.hashes.len() as f64 * self.options.bits_per_key / 8.0;
-        self.position()
+        self.file_offset()
             + (self.block.estimated_bytes() + self.index.estimated_bytes()) as u64
             + filter as u64
     }
@@ -211,15 +212,16 @@ impl TableBuilder {
     }
 
     /// Returns the file offset of the next byte to be written, including buffered output.
-    fn position(&self) -> u64 {
+    fn file_offset(&self) -> u64 {
         self.written_bytes + self.chunk.len() as u64
     }
 
     fn finish_block(&mut self) -> Result<()> {
-        let (at, offset) = (self.chunk.len(), self.position());
+        let (at, offset) = (self.chunk.len(), self.file_offset());
         self.block.finish_into(&mut self.chunk);
         let compression = self.options.compression;
-        let bytes = seal(&mut self.chunk, at, offset, compression, &mut self.scratch);
+        let bytes =
+            compress_and_checksum(&mut self.chunk, at, offset, compression, &mut self.scratch);
         let handle = Handle {
             offset,
             bytes: block_len_u32(bytes)?,
@@ -250,10 +252,10 @@ impl TableBuilder {
 
     /// Appends `payload` as an uncompressed block with a checksum trailer, and returns its location.
     fn write_section(&mut self, payload: &[u8]) -> Section {
-        let (at, offset) = (self.chunk.len(), self.position());
+        let (at, offset) = (self.chunk.len(), self.file_offset());
         self.chunk.extend_from_slice(payload);
         let none = Compression::None;
-        let bytes = seal(&mut self.chunk, at, offset, none, &mut self.scratch);
+        let bytes = compress_and_checksum(&mut self.chunk, at, offset, none, &mut self.scratch);
         Section {
             offset,
             bytes: bytes as u64,
@@ -284,12 +286,12 @@ impl TableBuilder {
             };
             partitions.push((bound, handle));
         }
-        range_deletes::sort(&mut self.range_deletes);
+        range_deletes::sort_range_deletes(&mut self.range_deletes);
         self.properties.partitions = partitions.len() as u64;
         self.properties.meta.id = id;
         self.set_range();
         let bits_per_key = self.options.bits_per_key;
-        let (name, filter) = filter::build(&self.options.filter, &self.hashes, bits_per_key);
+        let (name, filter) = filter::build_filter(&self.options.filter, &self.hashes, bits_per_key);
         self.properties.filter_name = name;
         let mut footer = TableFooter {
             filter: self.write_section(&filter),

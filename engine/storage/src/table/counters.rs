@@ -49,11 +49,11 @@ pub(super) enum FilterOutcome {
 
 impl TableCounters {
     #[inline]
-    pub(super) fn count_filter(&self, outcome: FilterOutcome) {
+    pub(super) fn record_filter_outcome(&self, outcome: FilterOutcome) {
         self.counts.add(outcome as usize, 1);
     }
 
-    pub(super) fn count_read(&self, blocks: u64, bytes: u64) {
+    pub(super) fn record_read(&self, blocks: u64, bytes: u64) {
         self.counts.add(BLOCKS_READ, blocks);
         self.counts.add(BLOCK_BYTES_READ, bytes);
     }
@@ -67,7 +67,7 @@ impl TableCounters {
         }
     }
 
-    pub(crate) fn damage(&self) -> Option<&str> {
+    pub(crate) fn first_damage(&self) -> Option<&str> {
         self.damage.get().map(String::as_str)
     }
 

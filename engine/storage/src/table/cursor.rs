@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 use super::block::{Block, EntrySlot};
 use super::fetch::{FillCache, ReadAhead};
-use super::index::{handle_at, position};
+use super::index::{decode_handle_at, find_index_entry};
 use super::reader::{Partition, TableReader};
 use crate::Result;
 use crate::cursor::{EntryCursor, SeekStage};
@@ -67,7 +67,7 @@ impl TableCursor {
     }
 
     fn partition_count(&self) -> usize {
-        self.table.top_index().map_or(0, Block::count)
+        self.table.top_index().map_or(0, Block::entry_count)
     }
 
     /// Makes index partition `index` the current one, loading it if needed, and calls `ask` on it.
@@ -84,7 +84,7 @@ impl TableCursor {
         }
         self.partition = index;
         self.fetched = None;
-        match self.table.partition(index)? {
+        match self.table.index_partition(index)? {
             Partition::Pinned(block) => ask(block),
             Partition::Fetched(block) => {
                 let answer = ask(&block);
@@ -104,24 +104,29 @@ impl TableCursor {
                 self.block_index = index;
                 block
             }
-            None => self.load_cold(partition, index)?,
+            None => self.load_block_from_cache_or_file(partition, index)?,
         };
         self.key.clear();
-        self.key.extend_from_slice(block.prefix());
+        self.key.extend_from_slice(block.shared_key_prefix());
         Ok(self.block.insert(block))
     }
 
     /// The slow path of `load_block`, which gets the data block from the block cache or the file when its hot slot is empty.
     #[inline(never)]
-    fn load_cold(&mut self, partition: usize, index: usize) -> Result<Arc<Block>> {
+    fn load_block_from_cache_or_file(
+        &mut self,
+        partition: usize,
+        index: usize,
+    ) -> Result<Arc<Block>> {
         // Drop the current block first. It may hold the last reference to the readahead buffer, which can then be
         // reused.
         self.block = None;
         let data_end = self.table.data_end;
-        let handle = self.with_partition(partition, |block| handle_at(block, index, data_end))?;
+        let handle =
+            self.with_partition(partition, |block| decode_handle_at(block, index, data_end))?;
         self.block_index = index;
         let (place, ahead) = ((partition, index), &mut self.ahead);
-        self.table.data_block(place, handle, self.fill, ahead)
+        self.table.read_data_block(place, handle, self.fill, ahead)
     }
 
     /// The first stage of a seek. Uses the index to find the data block for `(key, sequence)`, records its position and
@@ -131,9 +136,9 @@ impl TableCursor {
         let Some(top) = self.table.top_index() else {
             return Ok(());
         };
-        let partition = position(top, key, sequence)?;
+        let partition = find_index_entry(top, key, sequence)?;
         self.block_index =
-            self.with_partition(partition, |block| position(block, key, sequence))?;
+            self.with_partition(partition, |block| find_index_entry(block, key, sequence))?;
         self.table.prefetch_block(partition, self.block_index);
         Ok(())
     }
@@ -147,11 +152,15 @@ impl TableCursor {
     /// Also prefetches upcoming entries.
     #[inline]
     fn seek_entry_or_next_block(&mut self, index: usize) -> Result<()> {
-        let Some(block) = self.block.as_ref().filter(|block| index < block.count()) else {
+        let Some(block) = self
+            .block
+            .as_ref()
+            .filter(|block| index < block.entry_count())
+        else {
             return self.next_block();
         };
         let ahead = index.wrapping_add(ENTRIES_AHEAD);
-        if ahead == block.count() {
+        if ahead == block.entry_count() {
             self.prefetch_next_block();
         }
         block.prefetch_entries(ahead, 1);
@@ -174,7 +183,7 @@ impl TableCursor {
     /// Moves to the first entry of the next data block, if there is one.
     fn next_block(&mut self) -> Result<()> {
         let (mut partition, mut index) = (self.partition, self.block_index + 1);
-        if index >= self.with_partition(partition, |block| Ok(block.count()))? {
+        if index >= self.with_partition(partition, |block| Ok(block.entry_count()))? {
             (partition, index) = (partition + 1, 0);
             if partition >= self.partition_count() {
                 return Ok(());
@@ -193,12 +202,12 @@ impl TableCursor {
             None => match partition.checked_sub(1) {
                 Some(before) => {
                     partition = before;
-                    self.with_partition(partition, |block| Ok(block.count()))? - 1
+                    self.with_partition(partition, |block| Ok(block.entry_count()))? - 1
                 }
                 None => return Ok(()),
             },
         };
-        let last = self.load_block(partition, index, false)?.count() - 1;
+        let last = self.load_block(partition, index, false)?.entry_count() - 1;
         self.seek_entry(last)
     }
 
@@ -230,8 +239,8 @@ impl EntryCursor for TableCursor {
             let Some(partition) = cursor.partition_count().checked_sub(1) else {
                 return Ok(());
             };
-            let index = cursor.with_partition(partition, |block| Ok(block.count()))? - 1;
-            let last = cursor.load_block(partition, index, false)?.count() - 1;
+            let index = cursor.with_partition(partition, |block| Ok(block.entry_count()))? - 1;
+            let last = cursor.load_block(partition, index, false)?.entry_count() - 1;
             cursor.seek_entry(last)
         })
     }
@@ -248,9 +257,9 @@ impl EntryCursor for TableCursor {
             SeekStage::Block => cursor.find_block(key, sequence),
             SeekStage::Entry => {
                 let block = cursor.load_block(cursor.partition, cursor.block_index, false)?;
-                let rank = block.rank(key, |newer| newer > sequence)?;
+                let rank = block.count_entries_before(key, |newer| newer > sequence)?;
                 block.prefetch_entries(rank, ENTRIES_AHEAD);
-                let left = block.count() - rank;
+                let left = block.entry_count() - rank;
                 if left < ENTRIES_AHEAD {
                     cursor.prefetch_next_block();
                 }
@@ -268,7 +277,7 @@ impl EntryCursor for TableCursor {
             }
             cursor.find_block(key, SEQUENCE_MAX)?;
             let block = cursor.load_block(cursor.partition, cursor.block_index, false)?;
-            match block.rank(key, |_| false)?.checked_sub(1) {
+            match block.count_entries_before(key, |_| false)?.checked_sub(1) {
                 Some(last) => cursor.seek_entry(last),
                 None => cursor.previous_block(),
             }

@@ -60,7 +60,7 @@ impl ReadAhead {
 
     fn buffered_block(&self, handle: Handle) -> Option<Bytes> {
         let start = handle.offset.checked_sub(self.window_at)? as usize;
-        let end = start.checked_add(handle.sealed_bytes() as usize)?;
+        let end = start.checked_add(handle.on_disk_bytes() as usize)?;
         (end <= self.window.len()).then(|| self.window.slice(start..end))
     }
 }
@@ -89,7 +89,7 @@ impl BlockSource<'_> {
         self.file
             .read_exact_at(offset, buffer)
             .inspect_err(|error| self.counters.record_damage(self.id, error))?;
-        self.counters.count_read(1, buffer.len() as u64);
+        self.counters.record_read(1, buffer.len() as u64);
         Ok(())
     }
 
@@ -102,14 +102,14 @@ impl BlockSource<'_> {
     /// Returns the block at `handle`, from the cache if possible and otherwise from the file. The caller must have
     /// checked that the block is within its section.
     #[inline]
-    pub(super) fn block(&self, handle: Handle, fill: FillCache) -> Result<Block> {
+    pub(super) fn get_or_read_block(&self, handle: Handle, fill: FillCache) -> Result<Block> {
         if let Some(bytes) = self.cache.get(self.id, handle.offset) {
             return Block::parse(bytes);
         }
         self.read_block(handle, fill)
     }
 
-    /// Like [`block`](Self::block), but on a cache hit also stores the block in its empty hot slot `hot`, so that later
+    /// Like [`get_or_read_block`](Self::get_or_read_block), but on a cache hit also stores the block in its empty hot slot `hot`, so that later
     /// reads skip the cache lookup.
     pub(super) fn block_with_hot_slot(
         &self,
@@ -146,12 +146,12 @@ impl BlockSource<'_> {
 
     #[inline(never)]
     fn read_block(&self, handle: Handle, fill: FillCache) -> Result<Block> {
-        if self.cache.is_roomy() {
+        if self.cache.fits_all_tables() {
             self.extents.prefetch_extent(self.file, handle);
         }
         // The caller has checked that the block is within the file, so a corrupt handle can't cause an allocation
         // larger than the file.
-        let mut frame = self.cache.frame(handle.sealed_bytes() as usize);
+        let mut frame = self.cache.allocate_frame(handle.on_disk_bytes() as usize);
         self.read(handle.offset, frame.as_mut())?;
         match self.verify_checksum(frame.as_ref(), handle.offset)? {
             SealedForm::Raw(bytes) => frame.truncate(bytes),
@@ -161,7 +161,7 @@ impl BlockSource<'_> {
     }
 
     fn decompress(&self, block: &Lz4Block<'_>) -> Result<BlockFrame> {
-        let mut frame = self.cache.frame(block.raw_bytes);
+        let mut frame = self.cache.allocate_frame(block.raw_bytes);
         block.decompress_into(frame.as_mut())?;
         Ok(frame)
     }
@@ -208,7 +208,7 @@ impl BlockSource<'_> {
             // Copy the block out of the readahead buffer. Otherwise, the cache would keep the whole buffer alive while
             // charging for only one block.
             SealedForm::Raw(bytes) => {
-                let mut frame = self.cache.frame(bytes);
+                let mut frame = self.cache.allocate_frame(bytes);
                 frame.as_mut().copy_from_slice(&sealed[..bytes]);
                 frame
             }
@@ -221,7 +221,7 @@ impl BlockSource<'_> {
     fn read_window(&self, handle: Handle, ahead: &mut ReadAhead) -> Result<()> {
         ahead.last_bytes = (ahead.last_bytes * 2).clamp(AHEAD_BYTES_MIN, AHEAD_BYTES_MAX);
         let left = self.end - handle.offset;
-        let bytes = ahead.last_bytes.min(left).max(handle.sealed_bytes());
+        let bytes = ahead.last_bytes.min(left).max(handle.on_disk_bytes());
         // Reuse the previous readahead buffer, unless one of its blocks is still referenced.
         let window = core::mem::take(&mut ahead.window).try_into_mut();
         let mut window = window.unwrap_or_else(|_| BytesMut::new());

@@ -31,7 +31,7 @@ pub(super) struct Section {
 }
 
 impl Section {
-    fn end(self) -> Option<u64> {
+    fn end_offset(self) -> Option<u64> {
         let sealed = self.bytes.checked_add(SEAL_BYTES as u64)?;
         self.offset.checked_add(sealed)
     }
@@ -97,15 +97,15 @@ impl TableFooter {
                  wrote it"
             )));
         }
-        footer.check(file_bytes)?;
+        footer.check_section_layout(file_bytes)?;
         Ok(footer)
     }
 
     /// Checks that the metadata sections are contiguous and end exactly where the footer begins.
-    fn check(&self, file_bytes: u64) -> Result<()> {
+    fn check_section_layout(&self, file_bytes: u64) -> Result<()> {
         let mut at = self.filter.offset;
         for section in self.sections() {
-            match section.end() {
+            match section.end_offset() {
                 Some(end) if section.offset == at => at = end,
                 _ => {
                     return Err(Error::corruption(

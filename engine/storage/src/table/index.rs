@@ -57,14 +57,14 @@ impl Handle {
 
     /// Returns the block's size on disk in bytes, including its checksum trailer.
     #[inline]
-    pub(super) fn sealed_bytes(self) -> u64 {
+    pub(super) fn on_disk_bytes(self) -> u64 {
         u64::from(self.bytes) + SEAL_BYTES as u64
     }
 
     /// Returns the file offset just past the block's checksum trailer.
     #[inline]
-    pub(super) fn end(self) -> u64 {
-        self.offset.wrapping_add(self.sealed_bytes())
+    pub(super) fn end_offset(self) -> u64 {
+        self.offset.wrapping_add(self.on_disk_bytes())
     }
 }
 
@@ -77,7 +77,11 @@ pub(super) struct BlockBound {
 
 impl BlockBound {
     /// Returns the shortest separator between the last entry of one block and the first key of the next block.
-    pub(super) fn between(last_key: &[u8], last_sequence: Sequence, first_key: &[u8]) -> Self {
+    pub(super) fn separator_between(
+        last_key: &[u8],
+        last_sequence: Sequence,
+        first_key: &[u8],
+    ) -> Self {
         if last_key == first_key {
             return Self {
                 key: first_key.to_vec(),
@@ -101,7 +105,7 @@ fn push(block: &mut BlockWriter, bound: &BlockBound, handle: Handle, bytes_max: 
         deadline_ms: NEVER_MS,
         value: &handle.encode(),
     };
-    block.push_within(&entry, bytes_max)
+    block.push_if_fits(&entry, bytes_max)
 }
 
 /// Builds an SSTable's index. The index is buffered in memory, at about 25 bytes per data block, until all data blocks
@@ -118,7 +122,7 @@ pub(super) struct IndexWriter {
 impl IndexWriter {
     pub(super) fn add(&mut self, bound: BlockBound, handle: Handle) {
         if push(&mut self.open, &bound, handle, PARTITION_BYTES) {
-            if self.open.count() == 1 {
+            if self.open.entry_count() == 1 {
                 self.open_bound = bound;
             }
             return;
@@ -170,18 +174,18 @@ pub(super) fn encode_top_index(partitions: &[(BlockBound, Handle)]) -> Vec<u8> {
 /// Returns the position of the last entry in the index `block` whose lower bound is at most `(key, sequence)`. Returns
 /// 0 if the target is below every bound.
 #[inline]
-pub(super) fn position(block: &Block, key: &[u8], sequence: Sequence) -> Result<usize> {
+pub(super) fn find_index_entry(block: &Block, key: &[u8], sequence: Sequence) -> Result<usize> {
     let below = SEQUENCE_MAX.saturating_sub(sequence);
-    let rank = block.rank(key, |bound_below| bound_below <= below)?;
+    let rank = block.count_entries_before(key, |bound_below| bound_below <= below)?;
     Ok(rank.saturating_sub(1))
 }
 
 /// Decodes the block handle in entry `index` of an index block. Returns a corruption error if the handle extends past
 /// file offset `limit`.
 #[inline]
-pub(super) fn handle_at(block: &Block, index: usize, limit: u64) -> Result<Handle> {
+pub(super) fn decode_handle_at(block: &Block, index: usize, limit: u64) -> Result<Handle> {
     let handle = Handle::decode(block.value(&block.decode_slot(index)?))?;
-    if handle.end() > limit {
+    if handle.end_offset() > limit {
         return Err(Error::corruption(
             "an SSTable's index points to a block beyond the end of its section",
         ));
@@ -191,7 +195,7 @@ pub(super) fn handle_at(block: &Block, index: usize, limit: u64) -> Result<Handl
 
 /// Decodes entry `index` of an index block. Returns the entry's slot, from which its key can be rebuilt, and the
 /// sequence number of its lower bound.
-pub(super) fn bound_at(block: &Block, index: usize) -> Result<(EntrySlot, Sequence)> {
+pub(super) fn decode_bound_at(block: &Block, index: usize) -> Result<(EntrySlot, Sequence)> {
     let slot = block.decode_slot(index)?;
     let sequence = SEQUENCE_MAX
         .checked_sub(slot.sequence)

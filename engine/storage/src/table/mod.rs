@@ -11,7 +11,8 @@
 //!                     filter: maybe -> find partition --> find block -> search block -> value
 //! ```
 //!
-//! The file consists of these parts, in order and without gaps. Each has its own checksum (see `block/seal.rs`).
+//! The file consists of these parts, in order and without gaps. Each has its own checksum.
+//! `block/seal.rs` compresses and decompresses blocks, and writes and verifies their checksums.
 //!
 //! | Part | Contents | Kept in memory |
 //! |---|---|---|

@@ -36,7 +36,7 @@ impl PinBudget {
 
     /// Reserves `bytes` from the budget until the returned guard is dropped. Returns `None` if that would exceed the
     /// budget.
-    pub(super) fn charge(&self, bytes: u64) -> Option<PinCharge> {
+    pub(super) fn try_reserve(&self, bytes: u64) -> Option<PinCharge> {
         let fits = |used: u64| -> Option<u64> {
             let used = used.checked_add(bytes)?;
             (used <= self.shared.bytes_max).then_some(used)

@@ -16,7 +16,7 @@ use crate::{Error, Result};
 /// The minimum encoded size of a range tombstone, in bytes: two key lengths and a sequence number.
 const BYTES_MIN: u64 = 3;
 
-pub(super) fn sort(deletes: &mut [RangeDelete]) {
+pub(super) fn sort_range_deletes(deletes: &mut [RangeDelete]) {
     deletes.sort_by(|a, b| {
         let starts = a.from.cmp(&b.from);
         starts

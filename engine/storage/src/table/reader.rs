@@ -7,13 +7,13 @@ use arc_swap::Guard;
 use bytes::Bytes;
 
 use super::around::AskedExtents;
-use super::block::seal::unseal;
+use super::block::seal::verify_and_decompress;
 use super::block::{Block, BlockLookup};
 use super::counters::{FilterOutcome, TableCounters};
 use super::fetch::{BlockSource, FillCache, HotPlace, ReadAhead};
 use super::filter::TableFilter;
 use super::footer::{FOOTER_BYTES, Section, TableFooter};
-use super::index::{Handle, handle_at, position};
+use super::index::{Handle, decode_handle_at, find_index_entry};
 use super::options::FilterChoice;
 use super::pins::{PinBudget, PinCharge};
 use super::properties::Properties;
@@ -149,14 +149,14 @@ impl TableReader {
             top if top.is_empty() => None,
             top => Some(Block::parse(top)?),
         };
-        if top.as_ref().map_or(0, Block::count) as u64 != properties.partitions {
+        if top.as_ref().map_or(0, Block::entry_count) as u64 != properties.partitions {
             return Err(Error::corruption(
                 "an SSTable's top-level index does not match the partition count in its properties",
             ));
         }
         let mut data_end = footer.filter.offset;
         if let Some(top) = &top {
-            data_end = handle_at(top, 0, footer.filter.offset)?.offset;
+            data_end = decode_handle_at(top, 0, footer.filter.offset)?.offset;
         }
         let mut reader = Self {
             file,
@@ -184,23 +184,24 @@ impl TableReader {
             return Ok(());
         };
         let bytes = end - self.data_end;
-        let Some(charge) = self.context.pins.charge(bytes) else {
+        let Some(charge) = self.context.pins.try_reserve(bytes) else {
             return Ok(());
         };
         let mut section = vec![0; bytes as usize];
         self.file.read_exact_at(self.data_end, &mut section)?;
         let section = Bytes::from(section);
-        let mut partitions = Vec::with_capacity(top.count());
+        let mut partitions = Vec::with_capacity(top.entry_count());
         let mut data_blocks = 0_usize;
-        for index in 0..top.count() {
-            let handle = handle_at(top, index, end)?;
+        for index in 0..top.entry_count() {
+            let handle = decode_handle_at(top, index, end)?;
             let start = handle.offset.checked_sub(self.data_end);
             let start = start.ok_or_else(|| Error::corruption("an SSTable's top-level index points into the data blocks instead of at an index partition"))?;
-            let sealed = section.slice(start as usize..(handle.end() - self.data_end) as usize);
-            let block = Block::parse(unseal(sealed, handle.offset)?)?;
+            let sealed =
+                section.slice(start as usize..(handle.end_offset() - self.data_end) as usize);
+            let block = Block::parse(verify_and_decompress(sealed, handle.offset)?)?;
             let first = u32::try_from(data_blocks)
                 .map_err(|_| Error::corruption("an SSTable's index lists too many data blocks"))?;
-            data_blocks += block.count();
+            data_blocks += block.entry_count();
             partitions.push(PinnedPartition { block, first });
         }
         self.pinned_bytes += bytes;
@@ -216,7 +217,7 @@ impl TableReader {
         if self.context.cache.capacity_bytes() == 0 {
             return;
         }
-        if let Some(charge) = self.context.pins.charge(bytes) {
+        if let Some(charge) = self.context.pins.try_reserve(bytes) {
             self.pinned_bytes += bytes;
             self.hot = Some(Hot {
                 slots: Arc::new(HotSlots::new(data_blocks)),
@@ -260,15 +261,15 @@ impl TableReader {
     pub fn get(&self, key: &[u8], hash: u64, snapshot: Sequence) -> Result<Option<FoundEntry>> {
         let counters = &*self.context.counters;
         if !self.filter.may_contain(hash) {
-            counters.count_filter(FilterOutcome::Negative);
+            counters.record_filter_outcome(FilterOutcome::Negative);
             return Ok(None);
         }
         let Some(top) = &self.top else {
             return Ok(None);
         };
-        let number = position(top, key, snapshot)?;
-        let partition = self.partition(number)?;
-        let index = position(&partition, key, snapshot)?;
+        let number = find_index_entry(top, key, snapshot)?;
+        let partition = self.index_partition(number)?;
+        let index = find_index_entry(&partition, key, snapshot)?;
         let place = self.hot_slot(number, index);
         if let Some(HotPlace { slots, number }) = place
             && let Some(guard) = slots.load(number, true)
@@ -277,16 +278,18 @@ impl TableReader {
             self.context.cache.count_hot_hit();
             return self.search_block(block, key, snapshot);
         }
-        let handle = handle_at(&partition, index, self.data_end)?;
+        let handle = decode_handle_at(&partition, index, self.data_end)?;
         match place {
             Some(hot) => {
-                let block = self
-                    .data_source()
-                    .block_with_hot_slot(handle, hot, FillCache::Yes)?;
+                let block =
+                    self.data_block_source()
+                        .block_with_hot_slot(handle, hot, FillCache::Yes)?;
                 self.search_block(&block, key, snapshot)
             }
             None => {
-                let block = self.data_source().block(handle, FillCache::Yes)?;
+                let block = self
+                    .data_block_source()
+                    .get_or_read_block(handle, FillCache::Yes)?;
                 self.search_block(&block, key, snapshot)
             }
         }
@@ -302,7 +305,7 @@ impl TableReader {
         snapshot: Sequence,
     ) -> Result<Option<FoundEntry>> {
         let lookup = block.find(key, snapshot)?;
-        self.context.counters.count_filter(match lookup {
+        self.context.counters.record_filter_outcome(match lookup {
             _ if self.filter.is_none() => FilterOutcome::Unfiltered,
             BlockLookup::Absent => FilterOutcome::FalsePositive,
             BlockLookup::Visible(_) | BlockLookup::Hidden => FilterOutcome::TruePositive,
@@ -327,7 +330,7 @@ impl TableReader {
     }
 
     #[inline]
-    fn source(&self, end: u64) -> BlockSource<'_> {
+    fn block_source(&self, end: u64) -> BlockSource<'_> {
         BlockSource {
             file: self.file.as_ref(),
             id: self.meta.id,
@@ -339,13 +342,13 @@ impl TableReader {
     }
 
     #[inline]
-    fn data_source(&self) -> BlockSource<'_> {
-        self.source(self.data_end)
+    fn data_block_source(&self) -> BlockSource<'_> {
+        self.block_source(self.data_end)
     }
 
     /// Returns index partition number `index`, which must be less than the number of entries in the top-level index.
     #[inline]
-    pub(super) fn partition(&self, index: usize) -> Result<Partition<'_>> {
+    pub(super) fn index_partition(&self, index: usize) -> Result<Partition<'_>> {
         match &self.partitions {
             IndexPartitions::Pinned(partitions, _) => match partitions.get(index) {
                 Some(pinned) => Ok(Partition::Pinned(&pinned.block)),
@@ -362,8 +365,10 @@ impl TableReader {
             .as_ref()
             .ok_or_else(super::block::malformed_error)?;
         let end = self.footer.filter.offset;
-        let handle = handle_at(top, index, end)?;
-        let block = self.source(end).block(handle, FillCache::Yes)?;
+        let handle = decode_handle_at(top, index, end)?;
+        let block = self
+            .block_source(end)
+            .get_or_read_block(handle, FillCache::Yes)?;
         Ok(Partition::Fetched(block))
     }
 
@@ -417,7 +422,7 @@ impl TableReader {
 
     /// Loads data block `index` of `partition`, located at `handle`, from the block cache or the file. Cursors call
     /// this when the block's hot slot is empty.
-    pub(super) fn data_block(
+    pub(super) fn read_data_block(
         &self,
         (partition, index): (usize, usize),
         handle: Handle,
@@ -425,7 +430,7 @@ impl TableReader {
         ahead: &mut ReadAhead,
     ) -> Result<Arc<Block>> {
         let hot = self.hot_slot(partition, index);
-        self.data_source()
+        self.data_block_source()
             .block_with_readahead(handle, hot, fill, ahead)
     }
 }
@@ -446,5 +451,5 @@ pub(super) fn read_footer(file: &dyn File, file_bytes: u64) -> Result<TableFoote
 fn read_section(file: &dyn File, section: Section) -> Result<Bytes> {
     let mut sealed = vec![0; (section.bytes + super::block::seal::SEAL_BYTES as u64) as usize];
     file.read_exact_at(section.offset, &mut sealed)?;
-    unseal(Bytes::from(sealed), section.offset)
+    verify_and_decompress(Bytes::from(sealed), section.offset)
 }

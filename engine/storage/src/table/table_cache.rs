@@ -184,7 +184,7 @@ impl TableHandle {
 
     /// Returns whether `reader` is still the one that [`reader`](Self::reader) would return. If so, also marks the
     /// SSTable as recently used.
-    pub(crate) fn is_read_by(&self, reader: &Arc<TableReader>) -> bool {
+    pub(crate) fn is_current_reader(&self, reader: &Arc<TableReader>) -> bool {
         let open = self.reader.load();
         let is = open.as_ref().is_some_and(|open| Arc::ptr_eq(open, reader));
         if is && !self.asked.load(Ordering::Relaxed) {

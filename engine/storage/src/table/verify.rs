@@ -3,9 +3,9 @@
 use bytes::Bytes;
 
 use super::block::Block;
-use super::block::seal::unseal;
+use super::block::seal::verify_and_decompress;
 use super::footer::FOOTER_BYTES;
-use super::index::{Handle, bound_at, handle_at};
+use super::index::{Handle, decode_bound_at, decode_handle_at};
 use super::properties::Properties;
 use super::reader::{TableReader, read_footer};
 use crate::base::hash::hash64;
@@ -28,15 +28,15 @@ struct FileScan<'a> {
 }
 
 impl FileScan<'_> {
-    fn end(&self) -> u64 {
+    fn end_offset(&self) -> u64 {
         self.table.meta().bytes - FOOTER_BYTES as u64
     }
 
     /// Returns the next `bytes` bytes of the file, refilling the buffer if needed.
-    fn take(&mut self, bytes: u64) -> Result<Bytes> {
+    fn read_next_bytes(&mut self, bytes: u64) -> Result<Bytes> {
         let held = self.chunk_at + self.chunk.len() as u64 - self.at;
         if bytes > held {
-            let left = self.end() - self.at;
+            let left = self.end_offset() - self.at;
             if bytes > left {
                 return Err(self.corruption_error("a block extends into the footer"));
             }
@@ -55,12 +55,12 @@ impl FileScan<'_> {
         Ok(self.chunk.slice(start..start + bytes as usize))
     }
 
-    fn block(&mut self, handle: Handle) -> Result<Block> {
+    fn read_block(&mut self, handle: Handle) -> Result<Block> {
         if handle.offset != self.at {
             return Err(self.corruption_error("blocks overlap or leave gaps"));
         }
-        let sealed = self.take(handle.sealed_bytes())?;
-        Block::parse(unseal(sealed, handle.offset)?)
+        let sealed = self.read_next_bytes(handle.on_disk_bytes())?;
+        Block::parse(verify_and_decompress(sealed, handle.offset)?)
     }
 
     fn corruption_error(&self, what: &str) -> Error {
@@ -108,15 +108,15 @@ impl TableReader {
         }
         self.verify_data(&mut scan, &mut tally)?;
         if let Some(top) = self.top_index() {
-            for index in 0..top.count() {
-                scan.block(handle_at(top, index, self.footer.filter.offset)?)?;
+            for index in 0..top.entry_count() {
+                scan.read_block(decode_handle_at(top, index, self.footer.filter.offset)?)?;
             }
         }
-        let (sections_at, end) = (scan.at, scan.end());
+        let (sections_at, end) = (scan.at, scan.end_offset());
         if sections_at != self.footer.filter.offset {
             return Err(scan.corruption_error("there is a gap before the filter block"));
         }
-        let sections = scan.take(end - sections_at)?;
+        let sections = scan.read_next_bytes(end - sections_at)?;
         for section in [
             self.footer.filter,
             self.footer.top,
@@ -125,7 +125,7 @@ impl TableReader {
         ] {
             let start = (section.offset - sections_at) as usize;
             let sealed = section.bytes as usize + super::block::seal::SEAL_BYTES;
-            unseal(sections.slice(start..start + sealed), section.offset)?;
+            verify_and_decompress(sections.slice(start..start + sealed), section.offset)?;
         }
         if scan.body.clone().finalize() != self.meta().checksum {
             return Err(scan.corruption_error("the checksum of the whole file does not match"));
@@ -137,11 +137,11 @@ impl TableReader {
         let Some(top) = self.top_index() else {
             return Ok(());
         };
-        for number in 0..top.count() {
-            let partition = self.partition(number)?;
+        for number in 0..top.entry_count() {
+            let partition = self.index_partition(number)?;
             tally.properties.partitions += 1;
-            for index in 0..partition.count() {
-                let block = scan.block(handle_at(&partition, index, self.data_end)?)?;
+            for index in 0..partition.entry_count() {
+                let block = scan.read_block(decode_handle_at(&partition, index, self.data_end)?)?;
                 tally.properties.data_blocks += 1;
                 let lower = index_bound(&partition, index)?;
                 if index == 0 && index_bound(top, number)? != lower {
@@ -152,7 +152,7 @@ impl TableReader {
                 if tally
                     .last
                     .as_ref()
-                    .is_some_and(|last| !precedes(last, &lower))
+                    .is_some_and(|last| !entry_precedes(last, &lower))
                 {
                     return Err(scan.corruption_error(
                         "an index key does not sort after the last entry of the previous block",
@@ -174,12 +174,12 @@ impl TableReader {
         lower: &(Vec<u8>, Sequence),
         tally: &mut TableTally,
     ) -> Result<()> {
-        for index in 0..block.count() {
+        for index in 0..block.entry_count() {
             let slot = block.decode_slot(index)?;
-            let mut key = block.prefix().to_vec();
+            let mut key = block.shared_key_prefix().to_vec();
             block.rebuild_key(&slot, &mut key);
             let here = (key, slot.sequence);
-            if index == 0 && precedes(&here, lower) {
+            if index == 0 && entry_precedes(&here, lower) {
                 return Err(Error::corruption(
                     "an index key sorts after the first entry of its block",
                 ));
@@ -187,11 +187,11 @@ impl TableReader {
             if tally
                 .last
                 .as_ref()
-                .is_some_and(|last| !precedes(last, &here))
+                .is_some_and(|last| !entry_precedes(last, &here))
             {
                 return Err(Error::corruption("entries are out of order"));
             }
-            if block.rank(&here.0, |newer| newer > here.1)? != index {
+            if block.count_entries_before(&here.0, |newer| newer > here.1)? != index {
                 return Err(Error::corruption(
                     "an entry cannot be found by searching its block",
                 ));
@@ -251,12 +251,12 @@ impl TableReader {
 }
 
 fn index_bound(block: &Block, index: usize) -> Result<(Vec<u8>, Sequence)> {
-    let (slot, sequence) = bound_at(block, index)?;
-    let mut key = block.prefix().to_vec();
+    let (slot, sequence) = decode_bound_at(block, index)?;
+    let mut key = block.shared_key_prefix().to_vec();
     block.rebuild_key(&slot, &mut key);
     Ok((key, sequence))
 }
 
-fn precedes(a: &(Vec<u8>, Sequence), b: &(Vec<u8>, Sequence)) -> bool {
+fn entry_precedes(a: &(Vec<u8>, Sequence), b: &(Vec<u8>, Sequence)) -> bool {
     order(&a.0, a.1, &b.0, b.1).is_lt()
 }

@@ -129,7 +129,7 @@ impl FaultDisk {
     /// Schedules `fault` to be injected. Starting now, the disk counts the `calls` that the fault applies to, and
     /// `when` selects which of them fail. If several faults trigger on the same call, the one scheduled first wins.
     pub fn fail(&self, fault: CallFault, calls: Calls, when: FaultAt) {
-        lock(&self.shared.plans).add(fault, calls, when);
+        lock(&self.shared.plans).add_fault(fault, calls, when);
     }
 
     /// Limits the free space to `bytes` bytes. Once it is used up, writes store as much as fits and return
@@ -151,12 +151,12 @@ impl FaultDisk {
 
     /// Cancels all scheduled [`CallFault::Full`] faults and removes the free space limit.
     pub fn free_space(&self) {
-        lock(&self.shared.plans).free_space();
+        lock(&self.shared.plans).remove_space_limit();
     }
 
     /// Cancels all scheduled faults, removes the free space limit, and restores power.
     pub fn heal(&self) {
-        lock(&self.shared.plans).heal();
+        lock(&self.shared.plans).clear_faults();
     }
 
     /// Returns whether a [`CallFault::PowerLoss`] has been injected and not yet healed.
@@ -167,14 +167,14 @@ impl FaultDisk {
 
     /// Returns the number of calls that had a fault injected, including those made while the power was off.
     #[must_use]
-    pub fn strikes(&self) -> u64 {
+    pub fn injected_fault_count(&self) -> u64 {
         lock(&self.shared.plans).strikes
     }
 
     /// Returns the number of calls so far that match `calls`, whether or not they failed.
     #[must_use]
     pub fn calls(&self, calls: Calls) -> u64 {
-        lock(&self.shared.plans).count(calls)
+        lock(&self.shared.plans).count_calls(calls)
     }
 
     /// Returns the total number of bytes written to files.
@@ -189,7 +189,7 @@ impl FaultDisk {
         lock(&self.shared.plans).bytes_read
     }
 
-    fn check(&self, call: Call, name: &str) -> Result<()> {
+    fn fail_if_fault_due(&self, call: Call, name: &str) -> Result<()> {
         fail_if_faulted(self.shared.next_fault(call), || {
             format!("{call:?} of '{name}'")
         })
@@ -203,7 +203,7 @@ impl Vfs for FaultDisk {
         } else {
             Call::Create
         };
-        self.check(call, name)?;
+        self.fail_if_fault_due(call, name)?;
         let file = self.disk.open(name)?;
         Ok(Box::new(FaultFile::new(
             name,
@@ -213,32 +213,32 @@ impl Vfs for FaultDisk {
     }
 
     fn exists(&self, name: &str) -> Result<bool> {
-        self.check(Call::Exists, name)?;
+        self.fail_if_fault_due(Call::Exists, name)?;
         self.disk.exists(name)
     }
 
     fn list(&self) -> Result<Vec<String>> {
-        self.check(Call::List, ".")?;
+        self.fail_if_fault_due(Call::List, ".")?;
         self.disk.list()
     }
 
     fn remove(&self, name: &str) -> Result<()> {
-        self.check(Call::Remove, name)?;
+        self.fail_if_fault_due(Call::Remove, name)?;
         self.disk.remove(name)
     }
 
     fn rename(&self, from: &str, to: &str) -> Result<()> {
-        self.check(Call::Rename, from)?;
+        self.fail_if_fault_due(Call::Rename, from)?;
         self.disk.rename(from, to)
     }
 
     fn link(&self, from: &str, folder: &str, to: &str) -> Result<()> {
-        self.check(Call::Link, from)?;
+        self.fail_if_fault_due(Call::Link, from)?;
         self.disk.link(from, folder, to)
     }
 
     fn folder(&self, name: &str) -> Result<Arc<dyn Vfs>> {
-        self.check(Call::Folder, name)?;
+        self.fail_if_fault_due(Call::Folder, name)?;
         let disk = self.disk.folder(name)?;
         Ok(Arc::new(Self {
             disk,
@@ -247,7 +247,7 @@ impl Vfs for FaultDisk {
     }
 
     fn lock(&self) -> Result<Box<dyn Lock>> {
-        self.check(Call::Lock, ".")?;
+        self.fail_if_fault_due(Call::Lock, ".")?;
         self.disk.lock()
     }
 
@@ -255,5 +255,14 @@ impl Vfs for FaultDisk {
         let fault = self.shared.next_fault(Call::SyncDir);
         let what = || "sync of the folder".to_owned();
         self.shared.sync(fault, what, || self.disk.sync_dir())
+    }
+}
+
+impl FaultDisk {
+    /// The old name of [`Self::injected_fault_count`].
+    #[deprecated(since = "0.2.0", note = "renamed to `injected_fault_count`")]
+    #[must_use]
+    pub fn strikes(&self) -> u64 {
+        self.injected_fault_count()
     }
 }

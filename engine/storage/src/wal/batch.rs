@@ -242,7 +242,7 @@ impl<'a> BatchView<'a> {
         let mut reader = Reader::new(payload);
         let mut operations = 0;
         while !reader.rest().is_empty() {
-            check_next(&mut reader)?;
+            check_next_operation(&mut reader)?;
             operations += 1;
         }
         Ok(Self {
@@ -336,7 +336,7 @@ impl<'a> BatchOperations<'a> {
 }
 
 /// Validates and skips one encoded operation. This makes all the checks that [`BatchOperations`] omits when decoding.
-fn check_next(reader: &mut Reader<'_>) -> Result<()> {
+fn check_next_operation(reader: &mut Reader<'_>) -> Result<()> {
     match reader.byte()? {
         TAG_PUT => {
             reader.slice(STORED_KEY_BYTES_MAX)?;

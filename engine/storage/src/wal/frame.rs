@@ -252,7 +252,7 @@ impl FrameHeader {
 
     /// Returns whether `payload` matches the payload checksum in this header.
     #[must_use]
-    pub fn vouches_for(&self, payload: &[u8]) -> bool {
+    pub fn matches_payload(&self, payload: &[u8]) -> bool {
         crc32fast::hash(payload) == self.payload_checksum
     }
 
@@ -260,5 +260,14 @@ impl FrameHeader {
     #[must_use]
     pub fn next_sequence(&self) -> Sequence {
         self.first_sequence + self.operations
+    }
+}
+
+impl FrameHeader {
+    /// The old name of [`Self::matches_payload`].
+    #[deprecated(since = "0.2.0", note = "renamed to `matches_payload`")]
+    #[must_use]
+    pub fn vouches_for(&self, payload: &[u8]) -> bool {
+        self.matches_payload(payload)
     }
 }

@@ -95,7 +95,7 @@ impl SegmentReader {
             });
         }
         let payload = &self.bytes_from(payload_at, header.payload_bytes)?[..header.payload_bytes];
-        if !header.vouches_for(payload) {
+        if !header.matches_payload(payload) {
             return Ok(FrameAt::Broken {
                 why: "fails its checksum",
             });
@@ -112,7 +112,7 @@ impl SegmentReader {
     ///
     /// Payloads are not verified. A header has its own checksum, so its durable watermark can be trusted even if the
     /// payload is corrupt.
-    pub(super) fn search(
+    pub(super) fn search_for_frames(
         &mut self,
         offset: u64,
         mut visit: impl FnMut(u64, &FrameHeader),

@@ -58,7 +58,8 @@ use crate::vfs::Vfs;
 use crate::{Error, Result};
 
 use evidence::{
-    SyncProof, check_void, corruption_error, decode_batch, record_sync_proof, synced_before,
+    SyncProof, check_superseded_frames, corruption_error, decode_batch, proven_synced_sequence,
+    record_sync_proof,
 };
 
 /// The policy for a corrupt WAL, that is, one that has lost a write acknowledged as durable.
@@ -220,7 +221,7 @@ impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
                 }
             }
             if let Some(OpenSegment { reader, end, .. }) = segments.pop_front() {
-                stop = Some(self.replay(reader?, end)?);
+                stop = Some(self.replay_segment(reader?, end)?);
             }
         }
         self.recovered.last_sequence = self.first_missing_sequence() - 1;
@@ -243,7 +244,8 @@ impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
             if let Ok(reader) = &mut reader {
                 let begin = reader.header.first_sequence;
                 if begin >= end.0
-                    && let Err(error) = check_void(reader, SEGMENT_HEADER_BYTES as u64, begin, end)
+                    && let Err(error) =
+                        check_superseded_frames(reader, SEGMENT_HEADER_BYTES as u64, begin, end)
                 {
                     self.recovered.damage = Some(self.tolerate_corruption(error)?);
                     end = (Sequence::MAX, FileId::MAX);
@@ -300,20 +302,24 @@ impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
         }
         self.next = Some(first);
         self.recovered.whole_bytes += SEGMENT_HEADER_BYTES as u64;
-        self.synced = self.synced.max(synced_before(header));
+        self.synced = self.synced.max(proven_synced_sequence(header));
         Ok(true)
     }
 
     /// Replays one segment, stopping at the first frame that is invalid, out of sequence, superseded, or a close
     /// marker.
-    fn replay(&mut self, mut reader: SegmentReader, end: (Sequence, FileId)) -> Result<ReplayEnd> {
+    fn replay_segment(
+        &mut self,
+        mut reader: SegmentReader,
+        end: (Sequence, FileId),
+    ) -> Result<ReplayEnd> {
         let id = reader.header.id;
         let mut void = end.0;
         let mut next = reader.header.first_sequence;
         let mut offset = SEGMENT_HEADER_BYTES as u64;
         let (why, closed) = loop {
             if next >= void {
-                match check_void(&mut reader, offset, next, end) {
+                match check_superseded_frames(&mut reader, offset, next, end) {
                     Ok(()) => break ("is superseded by a later segment", false),
                     Err(error) => {
                         self.recovered.damage = Some(self.tolerate_corruption(error)?);
@@ -426,10 +432,12 @@ impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
             });
             let durable = stop.reader.header.durable_sequence;
             record_sync_proof(&mut witness, missing, id, 0, durable);
-            let seen = stop.reader.search(stop.offset, |offset, header| {
-                self.synced = self.synced.max(header.durable_sequence);
-                record_sync_proof(&mut witness, missing, id, offset, header.durable_sequence);
-            })?;
+            let seen = stop
+                .reader
+                .search_for_frames(stop.offset, |offset, header| {
+                    self.synced = self.synced.max(header.durable_sequence);
+                    record_sync_proof(&mut witness, missing, id, offset, header.durable_sequence);
+                })?;
             let former = stop.reader.header.former_bytes.max(stop.offset);
             self.recovered.torn_bytes = if seen.frames_end > stop.offset {
                 seen.frames_end - stop.offset
@@ -484,9 +492,9 @@ impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
             }
         };
         let header = reader.header;
-        self.synced = self.synced.max(synced_before(&header));
+        self.synced = self.synced.max(proven_synced_sequence(&header));
         record_sync_proof(witness, missing, id, 0, header.durable_sequence);
-        let seen = reader.search(SEGMENT_HEADER_BYTES as u64, |offset, header| {
+        let seen = reader.search_for_frames(SEGMENT_HEADER_BYTES as u64, |offset, header| {
             self.synced = self.synced.max(header.durable_sequence);
             record_sync_proof(witness, missing, id, offset, header.durable_sequence);
         })?;

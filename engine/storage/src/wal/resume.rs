@@ -32,7 +32,7 @@ use crate::{Error, Result};
 /// Returns any disk error. Run recovery again before retrying.
 pub fn resume(vfs: &dyn Vfs, recovered: &RecoveredLog, id: FileId) -> Result<SegmentWriter> {
     let begin = match recovered.unproven {
-        Some(near) => Some(first_unproven(vfs, recovered, near)?),
+        Some(near) => Some(first_batch_not_known_durable(vfs, recovered, near)?),
         None => None,
     };
     let last = recovered.last_sequence;
@@ -58,7 +58,11 @@ pub fn resume(vfs: &dyn Vfs, recovered: &RecoveredLog, id: FileId) -> Result<Seg
 
 /// Returns the position of the first batch that contains a write not known to be durable, searching forward from
 /// `near`.
-fn first_unproven(vfs: &dyn Vfs, recovered: &RecoveredLog, near: FramePlace) -> Result<FramePlace> {
+fn first_batch_not_known_durable(
+    vfs: &dyn Vfs,
+    recovered: &RecoveredLog,
+    near: FramePlace,
+) -> Result<FramePlace> {
     let mut found = near;
     for_each_batch(vfs, recovered, near, |place, header, _| {
         found = place;

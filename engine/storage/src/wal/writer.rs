@@ -239,11 +239,11 @@ impl SegmentWriter {
         header.encode(self.id, offset, &mut self.buffer);
         let outcome = if payload.len() > LOG_BUFFER_BYTES_MAX {
             // Write a large payload directly, to avoid copying it into the buffer.
-            self.write_out(payload, header.next_sequence())
+            self.write_buffer_and_tail(payload, header.next_sequence())
         } else {
             self.buffer.extend_from_slice(payload);
             if mode == AppendMode::WriteThrough || full {
-                self.write_out(&[], header.next_sequence())
+                self.write_buffer_and_tail(&[], header.next_sequence())
             } else {
                 Ok(())
             }
@@ -257,7 +257,7 @@ impl SegmentWriter {
     }
 
     /// Writes the buffer to the file, followed by `tail`. On error, the buffer is left unchanged.
-    fn write_out(&mut self, tail: &[u8], next_sequence: Sequence) -> Result<()> {
+    fn write_buffer_and_tail(&mut self, tail: &[u8], next_sequence: Sequence) -> Result<()> {
         self.file.write_at(self.written_bytes, &self.buffer)?;
         let tail_at = self.written_bytes + self.buffer.len() as u64;
         if !tail.is_empty() {
@@ -296,7 +296,7 @@ impl SegmentWriter {
         if self.buffer.is_empty() {
             return Ok(());
         }
-        self.write_out(&[], self.next_sequence)
+        self.write_buffer_and_tail(&[], self.next_sequence)
     }
 
     /// Closes the WAL on a clean shutdown: fsyncs all frames, then appends and fsyncs a close marker. If recovery finds

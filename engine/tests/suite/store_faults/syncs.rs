@@ -260,7 +260,7 @@ fn live_on(actions: &[Action], kind: Calls, nth: u64) -> Result<(), String> {
         clock.set(Wall(tracker.now_ms));
         let store = match Store::open(Arc::new(disk.clone()), tiny(&clock)) {
             Ok(store) => store,
-            Err(Error::Io { .. }) if disk.strikes() > 0 => continue,
+            Err(Error::Io { .. }) if disk.injected_fault_count() > 0 => continue,
             Err(why) => return Err(format!("life {incarnation}: {why}")),
         };
         let found = tracker.prefix(&store)?;

@@ -17,7 +17,7 @@ pub(super) const CHECKS: Checks = Checks {
     properties: properties! {
         rule "When several writers expect the same version, only one succeeds": 60 of generate_competing_writers => check_one_writer_wins;
         rule "A key never reuses a version number": 60 of random_steps => check_versions_increase;
-        engine "The results match the conditional writes in Kvorum's engine": 80 of random_steps => matches_engine;
+        engine "The results match the conditional writes in Kvorum's engine": 80 of random_steps => check_against_engine;
     },
     adapters: None,
 };
@@ -170,7 +170,7 @@ fn check_versions_increase(done: &[Done]) -> Result<(), Wrong> {
     }
 }
 
-fn matches_engine(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
     let Some(Done { step, answer }) = done.last() else {
         return Ok(());
     };

@@ -1,6 +1,6 @@
 //! Directed tests for the versioned map exercise.
 
-use super::matches_engine;
+use super::check_against_engine;
 use crate::check::{DirectedRule, rule, steps};
 use crate::{Step, call};
 
@@ -27,7 +27,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
         rule(
             "Each key has its own versions, which every put increments",
-            matches_engine,
+            check_against_engine,
             [steps![
                 new(),
                 get(b"a"),
@@ -40,7 +40,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "Versions continue after a delete",
-            matches_engine,
+            check_against_engine,
             [steps![
                 new(),
                 delete(b"a"),
@@ -52,12 +52,12 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "A conditional put changes the key only if the version matches",
-            matches_engine,
+            check_against_engine,
             cases_for_each_condition(&call!("put", b"a", b"eggs")),
         ),
         rule(
             "A conditional delete changes the key only if the version matches",
-            matches_engine,
+            check_against_engine,
             cases_for_each_condition(&call!("delete", b"a")),
         ),
     ]

@@ -12,7 +12,7 @@ pub(super) const CHECKS: Checks = Checks {
     fits: is_valid_case,
     properties: properties! {
         rule "When buckets are added, a key can move only to a new bucket": 150 of generate_growing_buckets => check_minimal_movement;
-        engine "Every result matches the jump hash in Kvorum's engine": 300 of generate_lookup => matches_engine;
+        engine "Every result matches the jump hash in Kvorum's engine": 300 of generate_lookup => check_against_engine;
     },
     adapters: None,
 };
@@ -124,7 +124,7 @@ fn check_minimal_movement(done: &[Done]) -> Result<(), Wrong> {
     Ok(())
 }
 
-fn matches_engine(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
     let Some((key, buckets, bucket)) = parse_last_call(done)? else {
         return Ok(());
     };

@@ -1,6 +1,6 @@
 //! Directed tests for the jump hash exercise.
 
-use super::{BUCKETS_MAX, matches_engine};
+use super::{BUCKETS_MAX, check_against_engine};
 use crate::check::{DirectedRule, rule, steps};
 
 /// The first random number of this key is exactly 2^-19, so its first jump is to bucket 2^19.
@@ -14,13 +14,13 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
         rule(
             "Keys and states use all 64 bits, without a sign",
-            matches_engine,
+            check_against_engine,
             [1, 1 << 32, (1 << 63) - 1, 1 << 63, u64::MAX]
                 .map(|key: u64| steps![jump_hash(key, 1_000), jump_hash(key, BUCKETS_MAX)]),
         ),
         rule(
             "A key jumps to the largest j for which r <= (b + 1)/j",
-            matches_engine,
+            check_against_engine,
             [
                 steps![jump_hash(SMALL_R, (1 << 19) + 1)],
                 steps![jump_hash(LARGEST_R, 2)],
@@ -29,7 +29,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "A key doesn't jump to a bucket that doesn't exist",
-            matches_engine,
+            check_against_engine,
             [
                 steps![jump_hash(SMALL_R, 1 << 19)],
                 steps![jump_hash(LARGEST_R, 1)],

@@ -19,7 +19,7 @@ pub(super) const CHECKS: Checks = Checks {
         rule "A list has n distinct nodes, or all nodes if there are fewer": 40 of random_steps => check_distinct_members;
         rule "When a node joins or leaves, only its own keys move": 40 of generate_membership_change => check_minimal_movement;
         rule "A list repeats a zone only after it has used every zone": 40 of random_steps => check_zone_spread;
-        engine "Every list matches the ring in Kvorum's engine": 100 of random_steps => matches_engine;
+        engine "Every list matches the ring in Kvorum's engine": 100 of random_steps => check_against_engine;
     },
     adapters: None,
 };
@@ -82,7 +82,7 @@ fn examples() -> Vec<Example> {
         ),
     ]
     .map(|(name, mut steps, asked)| {
-        let expected = engine_preference_list(&members_after(&steps), &asked).into();
+        let expected = engine_preference_list(&members_after_steps(&steps), &asked).into();
         steps.push(asked);
         Example {
             name,
@@ -94,7 +94,7 @@ fn examples() -> Vec<Example> {
 }
 
 /// Returns the ring's members and their weights after `steps`.
-fn members_after(steps: &[Step]) -> BTreeMap<&str, i128> {
+fn members_after_steps(steps: &[Step]) -> BTreeMap<&str, i128> {
     let mut members = BTreeMap::new();
     for step in steps {
         let Some(node) = step.with.first().and_then(Value::text) else {
@@ -120,7 +120,7 @@ fn is_valid_case(steps: &[Step]) -> bool {
     };
     steps.first() == Some(&call!("new"))
         && (1..steps.len()).all(|at| {
-            let (before, step) = (members_after(&steps[..at]), &steps[at]);
+            let (before, step) = (members_after_steps(&steps[..at]), &steps[at]);
             match (step.method, step.with.as_slice()) {
                 ("add", [node, weight @ ..]) => {
                     let is_weight = |weight: &Value| {
@@ -167,7 +167,7 @@ fn random_key(rng: &mut Rng) -> Vec<u8> {
 }
 
 fn push_join(rng: &mut Rng, steps: &mut Vec<Step>) {
-    let known = members_after(steps);
+    let known = members_after_steps(steps);
     let free: Vec<String> = (1..=NODES)
         .map(|id| format!("n{id}"))
         .filter(|node| !known.contains_key(node.as_str()))
@@ -182,7 +182,7 @@ fn push_join(rng: &mut Rng, steps: &mut Vec<Step>) {
 }
 
 fn push_leave(rng: &mut Rng, steps: &mut Vec<Step>) {
-    let known: Vec<String> = members_after(steps)
+    let known: Vec<String> = members_after_steps(steps)
         .into_keys()
         .map(str::to_owned)
         .collect();
@@ -259,7 +259,7 @@ fn check_distinct_members(done: &[Done]) -> Result<(), Wrong> {
     let Some((steps, asked, answer)) = last_lookup(done) else {
         return Ok(());
     };
-    let (list, members) = (parse_node_list(answer)?, members_after(&steps));
+    let (list, members) = (parse_node_list(answer)?, members_after_steps(&steps));
     for (at, node) in list.iter().enumerate() {
         if !members.contains_key(node) {
             return Err(Wrong::rule(format!(
@@ -296,7 +296,10 @@ fn check_minimal_movement(done: &[Done]) -> Result<(), Wrong> {
     };
     // A node that has left must not be listed, even if an earlier list contained it.
     check_distinct_members(done)?;
-    let (before, after) = (members_after(&steps[..earlier]), members_after(&steps));
+    let (before, after) = (
+        members_after_steps(&steps[..earlier]),
+        members_after_steps(&steps),
+    );
     let (old, new) = (
         parse_node_list(&done[earlier].answer)?,
         parse_node_list(answer)?,
@@ -335,7 +338,7 @@ fn check_zone_spread(done: &[Done]) -> Result<(), Wrong> {
     let Some((steps, asked, answer)) = last_lookup(done) else {
         return Ok(());
     };
-    let (list, members) = (parse_node_list(answer)?, members_after(&steps));
+    let (list, members) = (parse_node_list(answer)?, members_after_steps(&steps));
     let zone = |node: &str| zone_of(asked, node).map(str::to_owned);
     for (at, node) in list.iter().enumerate() {
         let used: Vec<_> = list[..at].iter().map(|node| zone(node)).collect();
@@ -350,11 +353,11 @@ fn check_zone_spread(done: &[Done]) -> Result<(), Wrong> {
     Ok(())
 }
 
-fn matches_engine(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
     let Some((steps, asked, answer)) = last_lookup(done) else {
         return Ok(());
     };
-    let members = members_after(&steps);
+    let members = members_after_steps(&steps);
     let expected = Value::from(engine_preference_list(&members, asked));
     if *answer == expected {
         return Ok(());

@@ -1,6 +1,6 @@
 //! Directed tests for the hash ring exercise.
 
-use super::matches_engine;
+use super::check_against_engine;
 use crate::check::{DirectedRule, rule, steps};
 use crate::{Step, Value, call};
 
@@ -44,17 +44,17 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
         rule(
             "A node has 64 tokens per unit of weight, numbered from 0",
-            matches_engine,
+            check_against_engine,
             (1..=4).map(|weight| lookups_at_tokens(five_node_ring(weight), "n1", &edges(weight))),
         ),
         rule(
             "The default weight is 1",
-            matches_engine,
+            check_against_engine,
             ["n2", "n4"].map(|node| lookups_at_tokens(five_node_ring(1), node, &edges(1))),
         ),
         rule(
             "Lookups reflect every node that joins or leaves",
-            matches_engine,
+            check_against_engine,
             [
                 changed(steps![remove("n1")]),
                 changed(steps![remove("n3")]),
@@ -65,12 +65,12 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "A list doesn't depend on the lookups before it",
-            matches_engine,
+            check_against_engine,
             [lookups_at_tokens(five_node_ring(1), "n1", &[0; 70])],
         ),
         rule(
             "Skipped nodes come last, in the order of the walk",
-            matches_engine,
+            check_against_engine,
             ["aaaaa", "aaaab", "aabbc", "ababa"].map(zoned_lookups),
         ),
     ]

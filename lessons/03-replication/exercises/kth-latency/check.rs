@@ -11,8 +11,8 @@ pub(super) const CHECKS: Checks = Checks {
     examples,
     fits: is_valid_case,
     properties: properties! {
-        rule "With few samples, the result matches a brute-force calculation": 150 of generate_small_request => matches_enumeration;
-        rule "With many samples, the result matches a simulation": 30 of generate_large_request => matches_simulation;
+        rule "With few samples, the result matches a brute-force calculation": 150 of generate_small_request => check_against_enumeration;
+        rule "With many samples, the result matches a simulation": 30 of generate_large_request => check_against_simulation;
     },
     adapters: None,
 };
@@ -175,7 +175,7 @@ fn parse_last_call(done: &[Done]) -> Result<Option<(LatencyQuery, i128)>, Wrong>
     }
 }
 
-fn matches_enumeration(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_enumeration(done: &[Done]) -> Result<(), Wrong> {
     let Some((asked, ms)) = parse_last_call(done)? else {
         return Ok(());
     };
@@ -209,7 +209,7 @@ fn matches_enumeration(done: &[Done]) -> Result<(), Wrong> {
     }
 }
 
-fn matches_simulation(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_simulation(done: &[Done]) -> Result<(), Wrong> {
     let Some((asked, ms)) = parse_last_call(done)? else {
         return Ok(());
     };

@@ -16,7 +16,7 @@ pub(super) const CHECKS: Checks = Checks {
     fits: is_valid_case,
     properties: properties! {
         rule "After read repair, all replicas that replied have the same write": 200 of generate_replies => check_replicas_converge;
-        engine "The value and the repairs match those of Kvorum's engine": 200 of generate_replies => matches_engine;
+        engine "The value and the repairs match those of Kvorum's engine": 200 of generate_replies => check_against_engine;
     },
     adapters: None,
 };
@@ -247,7 +247,7 @@ fn check_replicas_converge(done: &[Done]) -> Result<(), Wrong> {
     }
 }
 
-fn matches_engine(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
     let Some((replies, r, value, repair)) = parse_last_call(done)? else {
         return Ok(());
     };

@@ -1,6 +1,6 @@
 //! Directed tests for the read repair exercise.
 
-use super::{matches_engine, reply_record};
+use super::{check_against_engine, reply_record};
 use crate::check::{DirectedRule, rule};
 use crate::{Step, Value, call};
 
@@ -34,22 +34,22 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
         rule(
             "The higher timestamp wins, whoever the writer is",
-            matches_engine,
+            check_against_engine,
             cases_in_every_order([(9, "n5", tea), (10, "n3", milk), (11, "n1", eggs)]),
         ),
         rule(
             "If the timestamps are equal, the greater writer name wins",
-            matches_engine,
+            check_against_engine,
             cases_in_every_order([(5, "n2", tea), (5, "n3", eggs), (5, "n1", milk)]),
         ),
         rule(
             "A replica with the same value from an older write is repaired",
-            matches_engine,
+            check_against_engine,
             cases_in_every_order([(4, "n2", milk), (5, "n1", milk), (5, "n2", milk)]),
         ),
         rule(
             "A delete and an empty value are writes like any other",
-            matches_engine,
+            check_against_engine,
             [
                 cases_in_every_order([unseen, (4, "n1", milk), (5, "n1", None)]),
                 cases_in_every_order([(3, "n1", milk), (4, "n1", None), (5, "n1", Some(""))]),
@@ -58,7 +58,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "A key that no replica has seen needs no repair",
-            matches_engine,
+            check_against_engine,
             [
                 vec![call!(
                     "resolve_read",

@@ -19,9 +19,9 @@ pub(super) const CHECKS: Checks = Checks {
     examples,
     fits: is_valid_case,
     properties: properties! {
-        rule "Calls from one thread give the right results": 60 of generate_mixed_calls => matches_model;
-        rule "Similar keys are different keys": 1 of similar_keys => matches_model;
-        rule "Versions and sums can be large": 1 of many_writes => matches_model_after_many;
+        rule "Calls from one thread give the right results": 60 of generate_mixed_calls => check_against_model;
+        rule "Similar keys are different keys": 1 of similar_keys_case => check_against_model;
+        rule "Versions and sums can be large": 1 of many_writes_case => check_against_model_after_many;
     },
     adapters: None,
 };
@@ -104,7 +104,7 @@ fn generate_mixed_calls(rng: &mut Rng) -> Vec<Step> {
     steps
 }
 
-fn similar_keys(_: &mut Rng) -> Vec<Step> {
+fn similar_keys_case(_: &mut Rng) -> Vec<Step> {
     let mut steps = steps![new()];
     steps.extend(SIMILAR_KEYS.map(|key| call!("put", key, -1000)));
     steps.extend(SIMILAR_KEYS.map(|key| call!("increment", key, 999)));
@@ -112,7 +112,7 @@ fn similar_keys(_: &mut Rng) -> Vec<Step> {
     steps
 }
 
-fn many_writes(_: &mut Rng) -> Vec<Step> {
+fn many_writes_case(_: &mut Rng) -> Vec<Step> {
     let mut steps = steps![new()];
     steps.extend(vec![call!("increment", "a", 1000); MANY]);
     let same_low_bits = (1_i64 << 32) + MANY as i64;
@@ -124,8 +124,8 @@ fn many_writes(_: &mut Rng) -> Vec<Step> {
     steps
 }
 
-fn matches_model_after_many(done: &[Done]) -> Result<(), Wrong> {
-    judge_after_many(done, matches_model)
+fn check_against_model_after_many(done: &[Done]) -> Result<(), Wrong> {
+    judge_after_many(done, check_against_model)
 }
 
 #[derive(Default)]
@@ -163,7 +163,7 @@ impl CasModel {
     }
 }
 
-fn matches_model(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
     replay(done, CasModel::apply)
 }
 

@@ -17,9 +17,9 @@ pub(super) const CHECKS: Checks = Checks {
     fits: is_valid_case,
     properties: properties! {
         rule "A short history is linearizable if it has a valid order":
-            400 of generate_short_history => matches_brute_force;
-        engine "The results match the engine's checker": 200 of generate_long_history => matches_engine;
-        engine "Many concurrent writes are checked within the time limit": 2 of generate_concurrent_puts => matches_engine;
+            400 of generate_short_history => check_against_brute_force;
+        engine "The results match the engine's checker": 200 of generate_long_history => check_against_engine;
+        engine "Many concurrent writes are checked within the time limit": 2 of generate_concurrent_puts => check_against_engine;
     },
     adapters: None,
 };
@@ -247,7 +247,7 @@ fn generate_concurrent_puts(rng: &mut Rng) -> Vec<Step> {
 
 // Property checks, which validate the results of the learner's code.
 
-fn matches_brute_force(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_brute_force(done: &[Done]) -> Result<(), Wrong> {
     let Some(Done { step, answer }) = done.last() else {
         return Ok(());
     };
@@ -258,7 +258,7 @@ fn matches_brute_force(done: &[Done]) -> Result<(), Wrong> {
     check_verdict(&ops, init, expected, answer)
 }
 
-fn matches_engine(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
     let Some(Done { step, answer }) = done.last() else {
         return Ok(());
     };

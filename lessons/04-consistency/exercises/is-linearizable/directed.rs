@@ -1,6 +1,6 @@
 //! Directed tests for the linearizability checker exercise.
 
-use super::{Op, get_op, matches_brute_force, matches_engine, put_op};
+use super::{Op, check_against_brute_force, check_against_engine, get_op, put_op};
 use crate::check::{DirectedRule, rule};
 use crate::{Step, Value, call};
 
@@ -40,7 +40,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
         rule(
             "A read before any write returns the initial value",
-            matches_brute_force,
+            check_against_brute_force,
             [
                 case_in_both_orders(&[]),
                 case_in_both_orders(&[get_op("tea", 1, 2)]),
@@ -50,7 +50,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "Concurrent writes take effect in either order, but in only one",
-            matches_brute_force,
+            check_against_brute_force,
             [
                 case_in_both_orders(&[eggs, milk, get_op("eggs", 5, 6)]),
                 case_in_both_orders(&[eggs, milk, get_op("milk", 5, 6)]),
@@ -65,7 +65,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "A read may get its value from any write of that value",
-            matches_brute_force,
+            check_against_brute_force,
             [
                 case_in_both_orders(&[
                     put_op("eggs", 1, 2),
@@ -82,14 +82,14 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "An unavailable write never takes effect",
-            matches_brute_force,
+            check_against_brute_force,
             ["tea", "eggs"].map(|read| {
                 case_in_both_orders(&[failed_put("unavailable", "eggs", 1, 2), get_op(read, 3, 4)])
             }),
         ),
         rule(
             "An ambiguous write takes effect at most once, and not before it starts",
-            matches_brute_force,
+            check_against_brute_force,
             [
                 case_in_both_orders(&[get_op("eggs", 1, 2), ambiguous("eggs", 3, 4)]),
                 case_in_both_orders(&[
@@ -107,7 +107,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "Eleven concurrent writes are checked without trying every order",
-            matches_engine,
+            check_against_engine,
             [
                 concurrent_writes_case("ok", "tea"),
                 concurrent_writes_case("ok", "jam"),

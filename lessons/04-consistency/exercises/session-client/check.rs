@@ -6,7 +6,9 @@ use std::collections::BTreeMap;
 use kvorum::base::rng::Rng;
 use kvorum::base::time::Mono;
 use kvorum::causal::{Actor, Context, Dot, KeepLatest, Stamp};
-use kvorum::check::{Asked, History, Operation, Outcome, Promise, Survivors, sessions};
+use kvorum::check::{
+    Asked, History, Operation, Outcome, Promise, Survivors, check_session_guarantees,
+};
 use kvorum::node::{Answer, Level};
 use kvorum::{Code, NodeId};
 
@@ -19,7 +21,7 @@ pub(super) const CHECKS: Checks = Checks {
     fits: is_valid_case,
     properties: properties! {
         rule "The client uses the first replica with an acceptable response": 150 of generate_session => check_first_eligible_replica;
-        engine "The engine's checker confirms all session guarantees": 150 of generate_session => check_session_guarantees;
+        engine "The engine's checker confirms all session guarantees": 150 of generate_session => check_session_history;
     },
     adapters: adapters!(),
 };
@@ -260,11 +262,12 @@ fn check_first_eligible_replica(done: &[Done]) -> Result<(), Wrong> {
     }
 }
 
-fn check_session_guarantees(done: &[Done]) -> Result<(), Wrong> {
+fn check_session_history(done: &[Done]) -> Result<(), Wrong> {
     let Some((last, before)) = done.split_last() else {
         return Ok(());
     };
-    let Err(violation) = sessions(&to_engine_history(done), &KeepLatest, &Survivors::default())
+    let Err(violation) =
+        check_session_guarantees(&to_engine_history(done), &KeepLatest, &Survivors::default())
     else {
         return Ok(());
     };

@@ -1,6 +1,6 @@
 //! Directed tests for the session client exercise.
 
-use super::{check_first_eligible_replica, check_session_guarantees};
+use super::{check_first_eligible_replica, check_session_history};
 use crate::check::{DirectedRule, rule, steps};
 use crate::{Done, Step, Wrong, call};
 
@@ -15,7 +15,7 @@ fn session_case(mut steps: Vec<Step>) -> Vec<Step> {
 
 fn check_replica_and_guarantees(done: &[Done]) -> Result<(), Wrong> {
     check_first_eligible_replica(done)?;
-    check_session_guarantees(done)
+    check_session_history(done)
 }
 
 pub(crate) fn rules() -> Vec<DirectedRule> {

@@ -21,7 +21,7 @@ pub(super) const CHECKS: Checks = Checks {
         rule "The probability is 0 only when the quorums overlap": 60 of generate_single_call => check_overlapping_quorums;
         rule "The result is the smallest r that meets the limit":
             40 of generate_every_read_quorum => check_fewest_replicas;
-        engine "The probabilities match the engine's simulated clusters": 80 of generate_small_cluster => matches_engine;
+        engine "The probabilities match the engine's simulated clusters": 80 of generate_small_cluster => check_against_engine;
     },
     adapters: None,
 };
@@ -179,7 +179,7 @@ fn format_probability(chance: Option<f64>) -> String {
     format!("{:.3}", chance.unwrap_or(f64::NAN))
 }
 
-fn matches_engine(done: &[Done]) -> std::result::Result<(), Wrong> {
+fn check_against_engine(done: &[Done]) -> std::result::Result<(), Wrong> {
     let Some(Done { step, answer }) = done.last() else {
         return Ok(());
     };

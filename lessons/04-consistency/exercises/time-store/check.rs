@@ -13,7 +13,7 @@ pub(super) const CHECKS: Checks = Checks {
     examples,
     fits: is_valid_case,
     properties: properties! {
-        rule "A read finds the right version, in whatever order the writes arrive": 150 of generate_mixed_calls => matches_model;
+        rule "A read finds the right version, in whatever order the writes arrive": 150 of generate_mixed_calls => check_against_model;
     },
     adapters: None,
 };
@@ -123,10 +123,10 @@ fn is_valid_case(steps: &[Step]) -> bool {
 }
 
 fn generate_mixed_calls(rng: &mut Rng) -> Vec<Step> {
-    scaled_calls(rng, 0, 1)
+    random_scaled_calls(rng, 0, 1)
 }
 
-fn scaled_calls(rng: &mut Rng, start: i64, unit: i64) -> Vec<Step> {
+fn random_scaled_calls(rng: &mut Rng, start: i64, unit: i64) -> Vec<Step> {
     let mut steps = vec![call!("new")];
     for _ in 0..40 {
         let key = ["a", "a", "b"][rng.index(3)];
@@ -141,7 +141,7 @@ fn scaled_calls(rng: &mut Rng, start: i64, unit: i64) -> Vec<Step> {
     steps
 }
 
-fn matches_model(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
     replay(
         done,
         |writes: &mut Vec<(String, i64, Option<String>)>, step| {

@@ -1,6 +1,6 @@
 //! Directed tests for the time-based store exercise, for the rules that need more calls than an example.
 
-use super::{matches_model, scaled_calls};
+use super::{check_against_model, random_scaled_calls};
 use crate::check::{DirectedRule, rule, steps};
 use crate::edge_cases::{
     MANY, MARKER_VALUES, SIMILAR_KEYS, cases_with_large_times, judge_after_many,
@@ -16,27 +16,27 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
         rule(
             "Every version of a long history stays readable",
-            matches_model,
+            check_against_model,
             [steps],
         ),
         rule(
             "Timestamps and their differences can exceed 32 bits",
-            matches_model,
-            cases_with_large_times(scaled_calls),
+            check_against_model,
+            cases_with_large_times(random_scaled_calls),
         ),
         rule(
             "Similar keys are different keys",
-            matches_model,
+            check_against_model,
             [similar_keys()],
         ),
         rule(
             "No string is reserved as a marker",
-            matches_model,
+            check_against_model,
             MARKER_VALUES.map(|value| steps![new(), put("a", value, 1), get("a", 1)]),
         ),
         rule(
             "A key can have hundreds of versions",
-            |done| judge_after_many(done, matches_model),
+            |done| judge_after_many(done, check_against_model),
             [many_versions()],
         ),
     ]

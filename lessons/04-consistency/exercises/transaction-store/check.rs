@@ -15,7 +15,7 @@ pub(super) const CHECKS: Checks = Checks {
     examples,
     fits: is_valid_case,
     properties: properties! {
-        rule "Commits and rollbacks work at any depth": 150 of generate_mixed_calls => matches_model;
+        rule "Commits and rollbacks work at any depth": 150 of generate_mixed_calls => check_against_model;
     },
     adapters: None,
 };
@@ -165,7 +165,7 @@ struct TransactionModel {
     saved: Vec<BTreeMap<String, String>>,
 }
 
-fn matches_model(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
     replay(done, |model: &mut TransactionModel, step| {
         let TransactionModel { values, saved } = model;
         let why = format!(

@@ -1,6 +1,6 @@
 //! Directed tests for the nested transactions exercise, for the rules that need more calls than an example.
 
-use super::matches_model;
+use super::check_against_model;
 use crate::check::{DirectedRule, rule, steps};
 use crate::edge_cases::{MANY, MARKER_VALUES, SIMILAR_KEYS, judge_after_many};
 use crate::{Step, call};
@@ -25,12 +25,12 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
         rule(
             "Commits and rollbacks close the innermost of four transactions",
-            matches_model,
+            check_against_model,
             (0..16).map(nested_transactions),
         ),
         rule(
             "The count of a shared value falls by one key at a time",
-            matches_model,
+            check_against_model,
             [steps![
                 new(),
                 put("a", "tea"),
@@ -46,12 +46,12 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "Similar keys are different keys",
-            matches_model,
+            check_against_model,
             [similar_keys()],
         ),
         rule(
             "No string is reserved as a marker",
-            matches_model,
+            check_against_model,
             MARKER_VALUES.map(|value| {
                 steps![
                     new(),
@@ -67,12 +67,12 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "Hundreds of keys can have one value",
-            |done| judge_after_many(done, matches_model),
+            |done| judge_after_many(done, check_against_model),
             [many_keys()],
         ),
         rule(
             "Hundreds of transactions can be open",
-            |done| judge_after_many(done, matches_model),
+            |done| judge_after_many(done, check_against_model),
             [many_transactions()],
         ),
     ]

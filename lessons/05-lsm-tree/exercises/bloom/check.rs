@@ -124,7 +124,10 @@ fn check_no_false_negatives(done: &[Done]) -> Result<(), Wrong> {
 
 /// Returns the false positive rate that `rate` measured, the number of keys added and the configured bits per key.
 /// Returns `None` unless the filter holds `fill` times its capacity, because shrinking can change either number.
-fn measured_rate(done: &[Done], fill: u64) -> Result<Option<(f64, u64, u64)>, Wrong> {
+fn measured_false_positive_rate(
+    done: &[Done],
+    fill: u64,
+) -> Result<Option<(f64, u64, u64)>, Wrong> {
     let [new, Done { step, answer }] = done else {
         return Ok(None);
     };
@@ -159,7 +162,7 @@ fn optimal_false_positive_rate(bits_per_key: f64) -> f64 {
 }
 
 fn check_false_positive_rate(done: &[Done]) -> Result<(), Wrong> {
-    let Some((rate, _, bits)) = measured_rate(done, 1)? else {
+    let Some((rate, _, bits)) = measured_false_positive_rate(done, 1)? else {
         return Ok(());
     };
     let best = optimal_false_positive_rate(bits as f64);
@@ -176,7 +179,7 @@ fn check_false_positive_rate(done: &[Done]) -> Result<(), Wrong> {
 }
 
 fn check_bit_budget(done: &[Done]) -> Result<(), Wrong> {
-    let Some((rate, added, bits)) = measured_rate(done, 2)? else {
+    let Some((rate, added, bits)) = measured_false_positive_rate(done, 2)? else {
         return Ok(());
     };
     // The filter holds twice its capacity, so each key effectively has half as many bits.
@@ -194,7 +197,7 @@ fn check_bit_budget(done: &[Done]) -> Result<(), Wrong> {
 }
 
 fn check_rate_against_engine(done: &[Done]) -> Result<(), Wrong> {
-    let Some((rate, _, bits)) = measured_rate(done, 1)? else {
+    let Some((rate, _, bits)) = measured_false_positive_rate(done, 1)? else {
         return Ok(());
     };
     let engine = expected_rate(bits as f64);

@@ -24,7 +24,7 @@ pub(super) const CHECKS: Checks = Checks {
         rule "A read rarely accesses a run that doesn't contain its key": 10 of generate_many_runs => check_store_results;
         rule "A power failure loses no acknowledged writes": 200 of generate_power_cuts => check_store_results;
         rule "Flushes and compactions survive a power failure at any step": 200 of generate_interrupted_flush_or_compaction => check_store_results;
-        engine "Scans and reads match the engine's store": 40 of generate_scans => matches_engine;
+        engine "Scans and reads match the engine's store": 40 of generate_scans => check_against_engine;
     },
     adapters: adapters!(),
 };
@@ -192,7 +192,7 @@ fn check_store_results(done: &[Done]) -> Result<(), Wrong> {
     }
 }
 
-fn matches_engine(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
     let Some(Done { step, answer }) = done.last() else {
         return Ok(());
     };

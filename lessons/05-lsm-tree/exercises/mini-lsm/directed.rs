@@ -1,6 +1,6 @@
 //! Directed tests for the LSM tree exercise.
 
-use super::{check_store_results, matches_engine, open_step, with_final_reads};
+use super::{check_against_engine, check_store_results, open_step, with_final_reads};
 use crate::check::{DirectedRule, rule, steps};
 use crate::{Step, call};
 
@@ -75,7 +75,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "A scan returns the live keys from its start up to its end",
-            matches_engine,
+            check_against_engine,
             [
                 writes_across_runs(scans()),
                 writes_across_runs([steps![flush(), restart()], scans()].concat()),

@@ -15,7 +15,7 @@ pub(super) const CHECKS: Checks = Checks {
     examples,
     fits: is_valid_case,
     properties: properties! {
-        rule "No later call changes a snapshot": 150 of generate_mixed_calls => matches_model;
+        rule "No later call changes a snapshot": 150 of generate_mixed_calls => check_against_model;
     },
     adapters: None,
 };
@@ -124,7 +124,7 @@ struct SnapshotModel {
     snapshots: Vec<BTreeMap<String, String>>,
 }
 
-fn matches_model(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
     replay(done, |model: &mut SnapshotModel, step| {
         let SnapshotModel { values, snapshots } = model;
         let why = format!("Before this call, the store held {values:?}.");

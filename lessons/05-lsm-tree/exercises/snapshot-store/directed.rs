@@ -1,6 +1,6 @@
 //! Directed tests for the snapshot store exercise, for the rules that need more calls than an example.
 
-use super::matches_model;
+use super::check_against_model;
 use crate::check::{DirectedRule, rule, steps};
 use crate::edge_cases::{MANY, MARKER_VALUES, SIMILAR_KEYS, judge_after_many};
 use crate::{Step, call};
@@ -12,7 +12,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
         rule(
             "A key that was never written is missing",
-            matches_model,
+            check_against_model,
             [steps![
                 new(),
                 get("a"),
@@ -23,17 +23,17 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "Every one of many snapshots stays readable",
-            matches_model,
+            check_against_model,
             [many],
         ),
         rule(
             "Similar keys are different keys",
-            matches_model,
+            check_against_model,
             [similar_keys()],
         ),
         rule(
             "No string is reserved as a marker",
-            matches_model,
+            check_against_model,
             MARKER_VALUES.map(|value| {
                 steps![
                     new(),
@@ -47,7 +47,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "A store can have hundreds of snapshots",
-            |done| judge_after_many(done, matches_model),
+            |done| judge_after_many(done, check_against_model),
             [many_snapshots()],
         ),
     ]

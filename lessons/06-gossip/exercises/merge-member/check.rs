@@ -20,7 +20,7 @@ pub(super) const CHECKS: Checks = Checks {
         rule "A merge returns one of its inputs, regardless of their order": 60 of generate_merges => check_merge_returns_an_input;
         rule "After a refutation, other nodes see the member as alive":
             60 of generate_refutations => check_refutation_wins;
-        engine "The results match the engine's nodes": 60 of generate_merges_and_refutations => matches_engine;
+        engine "The results match the engine's nodes": 60 of generate_merges_and_refutations => check_against_engine;
     },
     adapters: None,
 };
@@ -211,7 +211,7 @@ fn engine_incarnation_after(own: u32, heard: MemberState) -> u32 {
     node.incarnation().refuted
 }
 
-fn matches_engine(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
     let Some(last) = done.last() else {
         return Ok(());
     };

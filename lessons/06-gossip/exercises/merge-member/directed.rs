@@ -1,6 +1,6 @@
 //! Directed tests for the membership merge exercise. They try every status at a lower, equal and higher incarnation.
 
-use super::{INCARNATION_MAX, STATUSES, belief_record, matches_engine};
+use super::{INCARNATION_MAX, STATUSES, belief_record, check_against_engine};
 use crate::check::{DirectedRule, rule};
 use crate::{Value, call};
 
@@ -15,7 +15,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
         rule(
             "A merge compares the incarnations first, and then the statuses",
-            matches_engine,
+            check_against_engine,
             all_beliefs().map(|a| {
                 all_beliefs()
                     .map(|b| call!("merge_member", a.clone(), b))
@@ -24,7 +24,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "A node raises its incarnation exactly as far as each update requires",
-            matches_engine,
+            check_against_engine,
             INCARNATIONS.map(|own| {
                 all_beliefs()
                     .map(|heard| call!("refute", own, heard))

@@ -20,7 +20,7 @@ pub(super) const CHECKS: Checks = Checks {
             60 of generate_long_silence => check_phi_increases;
         rule "The peer is convicted when phi reaches 8":
             60 of generate_long_silence => check_conviction_time;
-        engine "The results match the engine's detector": 150 of random_steps => matches_engine;
+        engine "The results match the engine's detector": 150 of random_steps => check_against_engine;
     },
     adapters: None,
 };
@@ -232,7 +232,7 @@ fn mono_from_ms(ms: u64) -> Mono {
     Mono(0).after(Duration::from_millis(ms))
 }
 
-fn matches_engine(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
     let Some(last) = done.last() else {
         return Ok(());
     };

@@ -1,6 +1,6 @@
 //! Directed tests for the phi accrual failure detector exercise.
 
-use super::matches_engine;
+use super::check_against_engine;
 use crate::Step;
 use crate::check::{DirectedRule, rule, steps};
 
@@ -20,23 +20,23 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
         rule(
             "The mean is the exact average of the intervals in the window",
-            matches_engine,
+            check_against_engine,
             [1, 3, 10].map(|window| heartbeat_case(window, &[2_000, 3_001, 9_000, 1_501, 4_000])),
         ),
         rule(
             "The minimum applies to the mean, not to each interval",
-            matches_engine,
+            check_against_engine,
             [heartbeat_case(3, &[100, 200, 9_000, 300, 400, 500])],
         ),
         rule(
             "Two heartbeats in the same millisecond make an interval of 0",
-            matches_engine,
+            check_against_engine,
             [heartbeat_case(3, &[6_000, 0, 0, 0])],
         ),
         // With a mean of 1000 ms, phi reaches 8 after 18,420.7 ms. With 3000 ms, it does so after 55,262.04 ms.
         rule(
             "A silence is an outage from the millisecond at which phi reaches 8",
-            matches_engine,
+            check_against_engine,
             [
                 heartbeat_case(3, &[18_420]),
                 heartbeat_case(3, &[18_421]),
@@ -46,7 +46,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "An outage keeps the earlier intervals, and the next one starts after it",
-            matches_engine,
+            check_against_engine,
             [heartbeat_case(3, &[2_000, 4_000, 900_000, 5_000])],
         ),
     ]

@@ -8,24 +8,24 @@ use crate::{Checks, Done, Example, Step, Value, Wrong, adapters, call, examples,
 mod directed;
 
 use directed::{
-    belief_merge_case, check_round_robin_pings, check_seeded_order, each_ack_path_case,
-    each_message_kind_case, late_ack, long_silence, many_rounds, matches_model, refutation_case,
-    same_seed_steps, second_suspicion, silence_among_six, silence_among_three,
+    belief_merge_case, check_against_model, check_round_robin_pings, check_seeded_order,
+    each_ack_path_case, each_message_kind_case, late_ack, long_silence, many_rounds,
+    refutation_case, same_seed_steps, second_suspicion, silence_among_six, silence_among_three,
 };
 
 pub(super) const CHECKS: Checks = Checks {
     examples,
     fits: is_valid_case,
     properties: properties! {
-        rule "Each kind of message gets the right response": 1 of each_message_kind_case => matches_model;
-        rule "The higher incarnation wins, and then the worse status": 1 of belief_merge_case => matches_model;
-        rule "A node refutes a claim that it is suspect or dead": 1 of refutation_case => matches_model;
-        rule "An unanswered ping leads to two ping-reqs and a suspicion": 1 of silence_among_six => matches_model;
-        rule "A node with one possible helper asks that one": 1 of silence_among_three => matches_model;
-        rule "A direct or forwarded ack prevents a suspicion": 1 of each_ack_path_case => matches_model;
-        rule "An ack counts only for its own target": 1 of late_ack => matches_model;
-        rule "A suspect is marked as dead after 8 periods and stays dead": 1 of long_silence => matches_model;
-        rule "Each suspicion has its own timeout": 1 of second_suspicion => matches_model;
+        rule "Each kind of message gets the right response": 1 of each_message_kind_case => check_against_model;
+        rule "The higher incarnation wins, and then the worse status": 1 of belief_merge_case => check_against_model;
+        rule "A node refutes a claim that it is suspect or dead": 1 of refutation_case => check_against_model;
+        rule "An unanswered ping leads to two ping-reqs and a suspicion": 1 of silence_among_six => check_against_model;
+        rule "A node with one possible helper asks that one": 1 of silence_among_three => check_against_model;
+        rule "A direct or forwarded ack prevents a suspicion": 1 of each_ack_path_case => check_against_model;
+        rule "An ack counts only for its own target": 1 of late_ack => check_against_model;
+        rule "A suspect is marked as dead after 8 periods and stays dead": 1 of long_silence => check_against_model;
+        rule "Each suspicion has its own timeout": 1 of second_suspicion => check_against_model;
         rule "Each round pings every member once, in a new order": 1 of many_rounds => check_round_robin_pings;
         rule "All random choices come from the node's generator": 1 of same_seed_steps => check_seeded_order;
         rule "Every node marks a stopped node as dead in time": 15 of generate_node_failure => check_detection_time;

@@ -518,7 +518,7 @@ fn cluster_size(done: &[Done]) -> u64 {
     new.unwrap_or(NODES_MAX)
 }
 
-pub(super) fn matches_model(done: &[Done]) -> Result<(), Wrong> {
+pub(super) fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
     let mut model = SwimModel::new(cluster_size(done));
     done.iter().try_for_each(|done| model.check_step(done))
 }

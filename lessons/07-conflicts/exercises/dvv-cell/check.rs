@@ -20,17 +20,17 @@ pub(super) const CHECKS: Checks = Checks {
     examples,
     fits: is_valid_case,
     properties: properties! {
-        rule "The context omits servers with no writes": 1 of no_own_writes => matches_engine;
-        rule "The values are in alphabetical order": 1 of unordered_values => matches_engine;
-        rule "Each server numbers its own writes from 1": 1 of numbered_writes => matches_engine;
-        rule "A write replaces exactly the values that its context covers": 1 of partly_covered => matches_engine;
-        rule "A write replaces values that haven't arrived yet": 1 of covered_before_it_arrives => matches_engine;
+        rule "The context omits servers with no writes": 1 of no_own_writes => check_against_engine;
+        rule "The values are in alphabetical order": 1 of unordered_values => check_against_engine;
+        rule "Each server numbers its own writes from 1": 1 of numbered_writes => check_against_engine;
+        rule "A write replaces exactly the values that its context covers": 1 of partly_covered => check_against_engine;
+        rule "A write replaces values that haven't arrived yet": 1 of covered_before_it_arrives => check_against_engine;
         rule "A cell changes only through its own calls": 1 of shared_state_case => check_cells_are_isolated;
-        rule "A sync drops only the values that the other cell has replaced": 1 of each_sync_case => matches_engine;
+        rule "A sync drops only the values that the other cell has replaced": 1 of each_sync_case => check_against_engine;
         rule "A client's context doesn't change when the cell does": 1 of held_contexts => check_context_is_unchanged;
         rule "A value can be read right after it is written": 40 of generate_puts => check_put_is_visible;
         rule "Two cells are identical after they sync in both directions": 80 of generate_mutual_sync => check_convergence;
-        engine "The results match the engine's cells": 200 of random_steps => matches_engine;
+        engine "The results match the engine's cells": 200 of random_steps => check_against_engine;
     },
     adapters: adapters!(),
 };
@@ -94,7 +94,7 @@ fn accepted_write_count(steps: &[Step], server: &str) -> u64 {
 }
 
 /// Returns whether `step` makes the client hold on to a context.
-fn keeps_context(step: &Step) -> bool {
+fn step_keeps_context(step: &Step) -> bool {
     ["keep_context", "put_and_keep"].contains(&step.method)
 }
 
@@ -122,7 +122,7 @@ fn is_valid_case(steps: &[Step]) -> bool {
                 ("sync", [Value::Object(other)]) => is_made(*other) && *other != step.on,
                 ("values" | "context" | "keep_context", []) => true,
                 ("kept_context", []) => {
-                    let kept = before.iter().rfind(|step| keeps_context(step));
+                    let kept = before.iter().rfind(|step| step_keeps_context(step));
                     kept.is_some_and(|kept| kept.on == step.on)
                 }
                 _ => false,
@@ -230,7 +230,7 @@ fn check_convergence(done: &[Done]) -> Result<(), Wrong> {
     )))
 }
 
-fn matches_engine(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
     let Some((last, before)) = done.split_last() else {
         return Ok(());
     };

@@ -2,7 +2,7 @@
 
 use kvorum::base::rng::Rng;
 
-use super::{context_value, create_cells, matches_engine, server_name, sync_step};
+use super::{check_against_engine, context_value, create_cells, server_name, sync_step};
 use crate::{Done, Language, Step, Wrong, call};
 
 const A: u64 = 1;
@@ -151,7 +151,7 @@ pub(super) fn check_cells_are_isolated(done: &[Done]) -> Result<(), Wrong> {
                 server_name(last.step.on)
             ),
         )),
-        _ => matches_engine(done),
+        _ => check_against_engine(done),
     }
 }
 
@@ -160,7 +160,10 @@ pub(super) fn check_context_is_unchanged(done: &[Done]) -> Result<(), Wrong> {
     let Some(last) = done.last().filter(|it| it.step.method == "kept_context") else {
         return Ok(());
     };
-    let Some(kept) = done.iter().rfind(|done| super::keeps_context(&done.step)) else {
+    let Some(kept) = done
+        .iter()
+        .rfind(|done| super::step_keeps_context(&done.step))
+    else {
         return Ok(());
     };
     let (held, rule) = match kept.step.with.get(1) {

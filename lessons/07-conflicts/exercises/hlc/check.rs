@@ -18,7 +18,7 @@ pub(super) const CHECKS: Checks = Checks {
         rule "Each timestamp is higher than all earlier and received timestamps":
             100 of random_steps => check_timestamps_increase;
         rule "No timestamp is ahead of the latest time that the clock has seen": 100 of random_steps => check_drift_is_bounded;
-        engine "The timestamps match the engine's clock": 100 of random_steps => matches_engine;
+        engine "The timestamps match the engine's clock": 100 of random_steps => check_against_engine;
     },
     adapters: None,
 };
@@ -188,7 +188,7 @@ fn check_drift_is_bounded(done: &[Done]) -> Result<(), Wrong> {
     )))
 }
 
-fn matches_engine(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
     let mut clock = Hlc::default();
     let node = NodeId(1);
     let mut highest = (0, 0);

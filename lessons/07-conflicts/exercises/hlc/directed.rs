@@ -1,6 +1,6 @@
 //! Directed tests for the hybrid logical clock exercise.
 
-use super::{matches_engine, update_step};
+use super::{check_against_engine, update_step};
 use crate::check::{DirectedRule, rule, steps};
 use crate::{Step, call};
 
@@ -16,7 +16,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
         rule(
             "The first timestamp has the counter 0, even at the earliest time",
-            matches_engine,
+            check_against_engine,
             [
                 steps![new(), now(1), now(1)],
                 vec![call!("new"), update_step(1, 0, 1)],
@@ -24,12 +24,12 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "The counter restarts only when the wall clock passes the highest time",
-            matches_engine,
+            check_against_engine,
             near.map(|wall_ms| case_from_1000_ms(call!("now", wall_ms))),
         ),
         rule(
             "An update continues from the highest of the three clocks",
-            matches_engine,
+            check_against_engine,
             near.into_iter()
                 .flat_map(updates)
                 .flatten()
@@ -37,7 +37,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "A timestamp is rejected only if it is too far ahead of the wall clock",
-            matches_engine,
+            check_against_engine,
             [
                 case_from_1000_ms(update_step(62_001, 5, 2_000)),
                 case_from_1000_ms(update_step(60_501, 5, 500)),
@@ -47,7 +47,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "A large counter never carries into the time",
-            matches_engine,
+            check_against_engine,
             [65_535, 1_000_000].map(|count| case_from_1000_ms(update_step(1_000, count, 1_000))),
         ),
     ]

@@ -19,7 +19,7 @@ pub(super) const CHECKS: Checks = Checks {
         rule "A merge doesn't change the other replica":
             40 of generate_reads_around_change => check_replicas_are_isolated;
         rule "Two replicas have the same elements after merging in both directions": 60 of generate_mutual_merge => check_convergence;
-        engine "The elements on every replica match the engine's OR-Set": 150 of random_steps => matches_engine;
+        engine "The elements on every replica match the engine's OR-Set": 150 of random_steps => check_against_engine;
     },
     adapters: None,
 };
@@ -184,7 +184,7 @@ fn check_convergence(done: &[Done]) -> Result<(), Wrong> {
     ))
 }
 
-fn matches_engine(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
     let Some((last, before)) = done.split_last() else {
         return Ok(());
     };

@@ -1,6 +1,6 @@
 //! Directed tests for the observed-remove set exercise.
 
-use super::{create_replicas, matches_engine};
+use super::{check_against_engine, create_replicas};
 use crate::check::{DirectedRule, rule, steps};
 use crate::{Step, Value, call};
 
@@ -20,7 +20,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
         rule(
             "Adding an element that is already in the set is a new addition",
-            matches_engine,
+            check_against_engine,
             [read_after_each_step(steps![
                 a.add("milk"),
                 b.merge(from(a)),
@@ -32,7 +32,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "A removal covers every addition that it has seen, and only that element",
-            matches_engine,
+            check_against_engine,
             [read_after_each_step(steps![
                 a.add("milk"),
                 a.add("tea"),
@@ -46,7 +46,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "A second removal doesn't undo the first",
-            matches_engine,
+            check_against_engine,
             [read_after_each_step(steps![
                 a.add("milk"),
                 a.add("tea"),
@@ -60,7 +60,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "Additions and removals travel through a third replica",
-            matches_engine,
+            check_against_engine,
             [read_after_each_step(steps![
                 a.add("milk"),
                 b.merge(from(a)),
@@ -73,7 +73,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "Replicas share no state after a merge",
-            matches_engine,
+            check_against_engine,
             [read_after_each_step(steps![
                 a.add("tea"),
                 a.add("pen"),
@@ -91,7 +91,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "The elements are sorted, without duplicates",
-            matches_engine,
+            check_against_engine,
             [read_after_each_step(steps![
                 a.add("tea"),
                 a.add("pen"),

@@ -17,7 +17,7 @@ pub(super) const CHECKS: Checks = Checks {
         rule "Merging two vectors gives the same result in either order": 60 of generate_swapped_joins => check_join_commutes;
         rule "The set of siblings doesn't depend on the order of the list":
             60 of generate_reversed_siblings => check_siblings_ignore_order;
-        engine "The results match the engine's version vectors": 200 of generate_any_call => matches_engine;
+        engine "The results match the engine's version vectors": 200 of generate_any_call => check_against_engine;
     },
     adapters: None,
 };
@@ -194,7 +194,7 @@ fn check_siblings_ignore_order(done: &[Done]) -> Result<(), Wrong> {
     )))
 }
 
-fn matches_engine(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
     let Some(last) = done.last() else {
         return Ok(());
     };

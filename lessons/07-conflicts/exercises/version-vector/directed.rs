@@ -1,6 +1,6 @@
 //! Directed tests for the version vector exercise.
 
-use super::{SERVERS, matches_engine, vector_value};
+use super::{SERVERS, check_against_engine, vector_value};
 use crate::check::{DirectedRule, rule};
 use crate::{Step, Value, call};
 
@@ -37,17 +37,17 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
         rule(
             "A comparison looks at the servers of both vectors",
-            matches_engine,
+            check_against_engine,
             cases_for_every_pair("compare"),
         ),
         rule(
             "A merge has the higher count for every server of either vector",
-            matches_engine,
+            check_against_engine,
             cases_for_every_pair("join"),
         ),
         rule(
             "A vector is replaced from anywhere in the list, but only by a single vector",
-            matches_engine,
+            check_against_engine,
             [
                 siblings_case(&[&[2, 2], &[0, 0, 1], &[1], &[0, 1]]),
                 siblings_case(&[&[1], &[0, 1], &[0, 0, 1], &[2, 2]]),
@@ -57,7 +57,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "Siblings keep their order, and the first copy of each",
-            matches_engine,
+            check_against_engine,
             [
                 siblings_case(&[&[0, 500], &[0, 0, 9], &[1], &[0, 500]]),
                 siblings_case(&[&[], &[]]),

@@ -11,9 +11,9 @@ pub(super) const CHECKS: Checks = Checks {
     examples,
     fits: is_valid_case,
     properties: properties! {
-        rule "A hint is kept until its replica confirms it": 150 of generate_short_outage => matches_model;
+        rule "A hint is kept until its replica confirms it": 150 of generate_short_outage => check_against_model;
         rule "After the window, new hints are rejected and expired hints are not sent":
-            150 of generate_long_outage => matches_model;
+            150 of generate_long_outage => check_against_model;
     },
     adapters: None,
 };
@@ -221,7 +221,7 @@ fn random_steps(rng: &mut Rng, window: u64, pause_max: u64) -> Vec<Step> {
 
 // Property checks, which validate the results of the learner's code.
 
-fn matches_model(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
     let Some((last, before)) = done.split_last() else {
         return Ok(());
     };

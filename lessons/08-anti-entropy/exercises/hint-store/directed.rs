@@ -1,6 +1,6 @@
 //! Directed tests for the hinted handoff exercise.
 
-use super::matches_model;
+use super::check_against_model;
 use crate::call;
 use crate::check::{DirectedRule, rule, steps};
 
@@ -9,7 +9,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
         rule(
             "All replicas share one sequence, and only stored hints use it",
-            matches_model,
+            check_against_model,
             [steps![
                 new(50),
                 add("n1", "milk", 0),
@@ -24,7 +24,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "A confirmation removes only its own hint, however often it arrives",
-            matches_model,
+            check_against_model,
             [steps![
                 new(50),
                 add("n1", "milk", 0),
@@ -42,7 +42,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "The oldest stored hint decides whether a new hint is accepted",
-            matches_model,
+            check_against_model,
             [
                 steps![
                     new(50),
@@ -72,7 +72,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "A replay drops only its replica's expired hints, and renews none",
-            matches_model,
+            check_against_model,
             [steps![
                 new(50),
                 add("n1", "milk", 0),
@@ -87,7 +87,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "The store keeps hundreds of hints",
-            matches_model,
+            check_against_model,
             [steps![new(1_000)]
                 .into_iter()
                 .chain(many)

@@ -16,7 +16,7 @@ fn case_with_final_reads(steps: Vec<Step>) -> Vec<Step> {
     .concat()
 }
 
-fn matches_model(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
     check_values(done)?;
     check_transfer_count(done)?;
     check_leaf_read_count(done)
@@ -42,12 +42,12 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
         rule(
             "A purge removes exactly the tombstones that have reached the grace period",
-            matches_model,
+            check_against_model,
             [14, 15].map(|now| after_deletes(steps![a.purge(now), a.repair(with(b), now)])),
         ),
         rule(
             "A purge keeps every value, even next to an old tombstone",
-            matches_model,
+            check_against_model,
             [after_deletes(steps![
                 b.put("ann", "jam", 6),
                 a.repair(with(b), 7),
@@ -58,7 +58,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "A repair merges old tombstones before it purges them",
-            matches_model,
+            check_against_model,
             [
                 after_deletes(steps![a.repair(with(b), 50)]),
                 after_deletes(steps![b.repair(with(a), 50)]),
@@ -66,13 +66,13 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "A repair keeps young tombstones, which a third replica may still need",
-            matches_model,
+            check_against_model,
             [a, b]
                 .map(|next| after_deletes(steps![a.repair(with(b), 14), next.repair(with(c), 14)])),
         ),
         rule(
             "A repair purges both replicas, even if they already agree",
-            matches_model,
+            check_against_model,
             [a, b].into_iter().flat_map(|next| {
                 [
                     after_deletes(steps![a.repair(with(b), 50), next.repair(with(c), 50)]),
@@ -86,7 +86,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "A version is sent only if the merge keeps it and a replica lacks it",
-            matches_model,
+            check_against_model,
             [case_with_final_reads(steps![
                 a.put("ann", "milk", 0),
                 b.put("ann", "tea", 0),
@@ -101,7 +101,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "A leaf with several differing keys is read once",
-            matches_model,
+            check_against_model,
             [case_with_final_reads(steps![
                 a.put("bob", "pen", 0),
                 a.repair(with(b), 0),

@@ -16,9 +16,9 @@ pub(super) const CHECKS: Checks = Checks {
     examples: field_examples,
     fits: is_valid_case,
     properties: properties! {
-        rule "Random puts, gets and deletes give the right results": 40 of generate_field_calls => matches_model;
-        rule "Similar keys and fields stay separate": 1 of similar_names => matches_model;
-        rule "No string is reserved as a marker": 1 of marker_values => matches_model;
+        rule "Random puts, gets and deletes give the right results": 40 of generate_field_calls => check_against_model;
+        rule "Similar keys and fields stay separate": 1 of similar_names => check_against_model;
+        rule "No string is reserved as a marker": 1 of marker_values => check_against_model;
     },
     adapters: None,
 };
@@ -27,24 +27,24 @@ pub(super) const LATER_LEVELS: &[Checks] = &[
     Checks {
         examples: scan_examples,
         properties: properties! {
-            rule "Scans follow random writes": 40 of generate_scan_calls => matches_model;
-            rule "Scans tell similar names apart": 1 of similar_prefixes => matches_model;
+            rule "Scans follow random writes": 40 of generate_scan_calls => check_against_model;
+            rule "Scans tell similar names apart": 1 of similar_prefixes => check_against_model;
         },
         ..CHECKS
     },
     Checks {
         examples: ttl_examples,
         properties: properties! {
-            rule "Every method respects random TTLs": 80 of generate_ttl_calls => matches_model;
-            rule "TTLs are exact with large times and similar names": 1 of large_ttls => matches_model;
+            rule "Every method respects random TTLs": 80 of generate_ttl_calls => check_against_model;
+            rule "TTLs are exact with large times and similar names": 1 of large_ttls => check_against_model;
         },
         ..CHECKS
     },
     Checks {
         examples: backup_examples,
         properties: properties! {
-            rule "Backups can be taken and restored in any order": 120 of generate_backup_calls => matches_model;
-            rule "Backups work with large times": 1 of large_backup_times => matches_model;
+            rule "Backups can be taken and restored in any order": 120 of generate_backup_calls => check_against_model;
+            rule "Backups work with large times": 1 of large_backup_times => check_against_model;
         },
         ..CHECKS
     },
@@ -316,7 +316,7 @@ impl DatabaseModel {
     }
 }
 
-fn matches_model(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
     let Some((last, earlier)) = done.split_last() else {
         return Ok(());
     };

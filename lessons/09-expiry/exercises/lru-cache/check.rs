@@ -13,7 +13,7 @@ pub(super) const CHECKS: Checks = Checks {
     examples,
     fits: is_valid_case,
     properties: properties! {
-        rule "Any sequence of calls evicts keys in LRU order": 150 of generate_mixed_calls => matches_model;
+        rule "Any sequence of calls evicts keys in LRU order": 150 of generate_mixed_calls => check_against_model;
     },
     adapters: None,
 };
@@ -124,7 +124,7 @@ struct LruModel {
     entries: Vec<(String, String)>,
 }
 
-fn matches_model(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
     replay(done, |model: &mut LruModel, step| {
         let entries = &mut model.entries;
         let keys = Vec::from_iter(entries.iter().map(|(key, _)| key.as_str()));

@@ -1,6 +1,6 @@
 //! Directed tests for the LRU cache exercise, for the rules that need more calls than an example.
 
-use super::matches_model;
+use super::check_against_model;
 use crate::check::{DirectedRule, rule, steps};
 use crate::edge_cases::{MANY, MARKER_VALUES, SIMILAR_KEYS, judge_after_many};
 use crate::{Step, call};
@@ -27,28 +27,28 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
         rule(
             "A use moves a key to the end of the order from any position",
-            matches_model,
+            check_against_model,
             pairs()
                 .map(|(first, second)| eviction_order_case(steps![get(first), put(second, "tea")])),
         ),
         rule(
             "A delete at any position keeps the order of the other keys",
-            matches_model,
+            check_against_model,
             pairs().map(|(first, second)| eviction_order_case(steps![delete(first), get(second)])),
         ),
         rule(
             "Similar keys are different keys",
-            matches_model,
+            check_against_model,
             [similar_keys()],
         ),
         rule(
             "No string is reserved as a marker",
-            matches_model,
+            check_against_model,
             MARKER_VALUES.map(|value| steps![new(1), put("a", value), get("a"), delete("a")]),
         ),
         rule(
             "A large cache evicts exactly at its capacity",
-            |done| judge_after_many(done, matches_model),
+            |done| judge_after_many(done, check_against_model),
             [many_keys()],
         ),
     ]

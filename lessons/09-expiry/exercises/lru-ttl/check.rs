@@ -13,7 +13,7 @@ pub(super) const CHECKS: Checks = Checks {
     examples,
     fits: is_valid_case,
     properties: properties! {
-        rule "Expiration and eviction work together in any sequence of calls": 150 of generate_mixed_calls => matches_model;
+        rule "Expiration and eviction work together in any sequence of calls": 150 of generate_mixed_calls => check_against_model;
     },
     adapters: None,
 };
@@ -112,10 +112,10 @@ fn is_valid_case(steps: &[Step]) -> bool {
 }
 
 fn generate_mixed_calls(rng: &mut Rng) -> Vec<Step> {
-    scaled_calls(rng, 0, 1)
+    random_scaled_calls(rng, 0, 1)
 }
 
-fn scaled_calls(rng: &mut Rng, start_ms: i64, unit_ms: i64) -> Vec<Step> {
+fn random_scaled_calls(rng: &mut Rng, start_ms: i64, unit_ms: i64) -> Vec<Step> {
     let capacity = 1 + rng.index(5);
     let mut steps = vec![call!("new", capacity)];
     let mut now_ms = start_ms;
@@ -140,7 +140,7 @@ struct LruTtlModel {
     entries: Vec<(String, String, i64)>,
 }
 
-fn matches_model(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
     replay(done, |model: &mut LruTtlModel, step| {
         if step.method == "new" {
             model.capacity = step.int_at(0) as usize;

@@ -1,6 +1,6 @@
 //! Directed tests for the LRU cache with TTLs, for the inputs that random cases don't contain.
 
-use super::{matches_model, scaled_calls};
+use super::{check_against_model, random_scaled_calls};
 use crate::check::{DirectedRule, rule, steps};
 use crate::edge_cases::{
     MANY, MARKER_VALUES, SIMILAR_KEYS, cases_with_large_times, judge_after_many,
@@ -11,22 +11,22 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
         rule(
             "Times and TTLs can exceed 32 bits",
-            matches_model,
-            cases_with_large_times(scaled_calls),
+            check_against_model,
+            cases_with_large_times(random_scaled_calls),
         ),
         rule(
             "Similar keys are different keys",
-            matches_model,
+            check_against_model,
             [similar_keys()],
         ),
         rule(
             "No string is reserved as a marker",
-            matches_model,
+            check_against_model,
             MARKER_VALUES.map(|value| steps![new(1), put(0, "a", value, 5), get(0, "a"), size(0)]),
         ),
         rule(
             "Hundreds of keys can be live, and expire at once",
-            |done| judge_after_many(done, matches_model),
+            |done| judge_after_many(done, check_against_model),
             [
                 steps![put(0, "a", "tea", 900), size(0), size(500)],
                 steps![get(500, "k259"), get(500, "k99")],

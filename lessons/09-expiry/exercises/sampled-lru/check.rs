@@ -18,7 +18,7 @@ pub(super) const CHECKS: Checks = Checks {
             60 of generate_distinct_puts => check_victim_age;
         rule "With one sample, any entry can be evicted": 10 of generate_single_sample_cache => check_victims_are_random;
         engine "When all entries are sampled, evictions match Kvorum's exact LRU":
-            100 of generate_fully_sampled_cache => matches_engine;
+            100 of generate_fully_sampled_cache => check_against_engine;
     },
     adapters: None,
 };
@@ -207,7 +207,7 @@ struct ExactLru {
 }
 
 impl ExactLru {
-    fn item(key: u64) -> Item {
+    fn item_for_key(key: u64) -> Item {
         Item {
             key_hash: key,
             weight_bytes: 1,
@@ -226,18 +226,20 @@ impl ExactLru {
     fn put(&mut self, key: u64, value: Value, capacity: usize) -> Value {
         if let Some(known) = self.values.iter_mut().find(|(known, _)| *known == key) {
             known.1 = value;
-            self.policy.on_update(key as Slot, Self::item(key), 0);
+            self.policy
+                .on_update(key as Slot, Self::item_for_key(key), 0);
             return Value::Nothing;
         }
         let mut gone = Value::Nothing;
         if self.values.len() == capacity
-            && let Some(victim) = self.policy.victim(Self::item(key), 0)
+            && let Some(victim) = self.policy.victim(Self::item_for_key(key), 0)
         {
             self.policy.on_evict(victim);
             self.values.retain(|(known, _)| *known != u64::from(victim));
             gone = self::key_name(victim.into()).into();
         }
-        self.policy.on_insert(key as Slot, Self::item(key), 0);
+        self.policy
+            .on_insert(key as Slot, Self::item_for_key(key), 0);
         self.values.push((key, value));
         gone
     }
@@ -246,7 +248,7 @@ impl ExactLru {
     fn eviction_order(&self) -> Vec<String> {
         let mut policy = self.policy.clone();
         let oldest = || {
-            let victim = policy.victim(Self::item(0), 0)?;
+            let victim = policy.victim(Self::item_for_key(0), 0)?;
             policy.on_evict(victim);
             Some(key_name(victim.into()))
         };
@@ -254,7 +256,7 @@ impl ExactLru {
     }
 }
 
-fn matches_engine(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
     let steps: Vec<&Step> = done.iter().map(|done| &done.step).collect();
     let Some((capacity, samples)) =
         parse_constructor(&steps).filter(|(capacity, samples)| samples >= capacity)

@@ -1,7 +1,8 @@
 //! Directed tests for the sampled LRU exercise.
 
 use super::{
-    check_victim_age, evicted_keys, key_name, matches_engine, new_cache_step, parse_constructor,
+    check_against_engine, check_victim_age, evicted_keys, key_name, new_cache_step,
+    parse_constructor,
 };
 use crate::check::{DirectedRule, rule, steps};
 use crate::{Done, Step, Wrong, call};
@@ -82,7 +83,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
         rule(
             "A hit and an update each count as a use, and a miss doesn't",
-            matches_engine,
+            check_against_engine,
             [
                 exact_lru_case(3, steps![get("k1")]),
                 exact_lru_case(3, steps![get("k2"), get("k1"), put("k3", "tea"), get("k2")]),
@@ -92,7 +93,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "The new key takes the place of the evicted one",
-            matches_engine,
+            check_against_engine,
             [exact_lru_case(
                 3,
                 steps![put("k7", "tea"), get("k7"), get("k1"), put("k7", "jam")],
@@ -100,7 +101,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "An empty string is a value like any other",
-            matches_engine,
+            check_against_engine,
             [exact_lru_case(
                 3,
                 steps![put("k1", ""), put("k2", ""), get("k1"), put("k2", "tea")],

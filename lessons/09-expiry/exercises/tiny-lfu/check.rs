@@ -118,7 +118,7 @@ impl Sketch {
             records: 0,
         };
         for Done { step, .. } in done.iter().filter(|done| done.step.method == "record") {
-            sketch.record(*int_arguments(step)?.first()?);
+            sketch.record_access(*int_arguments(step)?.first()?);
         }
         Some(sketch)
     }
@@ -136,7 +136,7 @@ impl Sketch {
         ((mixed >> 32) % (4 * self.capacity)) as usize
     }
 
-    fn record(&mut self, key: u64) {
+    fn record_access(&mut self, key: u64) {
         let counters = self.counters(key);
         let least = counters.into_iter().min().unwrap_or(0);
         for (row, count) in counters.into_iter().enumerate() {

@@ -19,7 +19,7 @@ impl TinyLfuModel {
     fn apply(&mut self, step: &Step) -> Option<(Value, String)> {
         match (step.method, int_arguments(step)?.as_slice()) {
             ("record", &[key]) => {
-                self.sketch.record(key);
+                self.sketch.record_access(key);
                 None
             }
             ("estimate", &[key]) => {
@@ -50,7 +50,7 @@ impl TinyLfuModel {
     }
 
     fn access(&mut self, key: u64) -> bool {
-        self.sketch.record(key);
+        self.sketch.record_access(key);
         let is_hit = self.keys.contains(&key);
         self.keys.retain(|other| *other != key);
         if self.keys.len() as u64 == self.sketch.capacity {
@@ -64,7 +64,7 @@ impl TinyLfuModel {
     }
 }
 
-fn matches_model(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
     let (Some(sketch), Some(last)) = (done.get(..1).and_then(Sketch::from_calls), done.last())
     else {
         return Ok(());
@@ -120,7 +120,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "Asking for an estimate or an admission is not a use",
-            matches_model,
+            check_against_model,
             [steps![
                 new(5),
                 record(1),
@@ -134,7 +134,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "An access is recorded before the admission is decided",
-            matches_model,
+            check_against_model,
             [
                 access_case(1, &[1, 2, 2, 2, 1]),
                 access_case(2, &[1, 2, 3, 3, 3, 2, 1]),
@@ -142,7 +142,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ),
         rule(
             "The victim is the least recently used key, and a rejection doesn't change it",
-            matches_model,
+            check_against_model,
             [
                 access_case(2, &[1, 2, 1, 3, 3, 3, 1, 2]),
                 access_case(2, &[1, 1, 1, 2, 3, 3, 3, 2, 1]),

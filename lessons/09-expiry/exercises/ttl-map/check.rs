@@ -16,7 +16,7 @@ pub(super) const CHECKS: Checks = Checks {
             100 of random_steps => check_expiry;
         rule "A sweep that does not use its whole budget leaves no expired entries":
             100 of generate_sweeps => check_sweep_removes_expired;
-        engine "Every result matches Kvorum's own cache": 150 of random_steps => matches_engine;
+        engine "Every result matches Kvorum's own cache": 150 of random_steps => check_against_engine;
     },
     adapters: None,
 };
@@ -305,7 +305,7 @@ fn replay_on_engine(steps: impl Iterator<Item = Step>) -> Option<(ByteCache, Val
     Some((cache, answer))
 }
 
-fn matches_engine(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
     let Some((last, before)) = done.split_last() else {
         return Ok(());
     };

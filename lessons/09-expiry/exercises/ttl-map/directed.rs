@@ -1,6 +1,6 @@
 //! Directed tests for the TTL map exercise.
 
-use super::{check_expiry, matches_engine};
+use super::{check_against_engine, check_expiry};
 use crate::check::{DirectedRule, rule, steps};
 use crate::{Done, Step, Wrong};
 
@@ -17,7 +17,7 @@ fn three_entry_case(steps: Vec<Step>) -> Vec<Step> {
 
 fn check_expiry_and_engine(done: &[Done]) -> Result<(), Wrong> {
     check_expiry(done)?;
-    matches_engine(done)
+    check_against_engine(done)
 }
 
 pub(crate) fn rules() -> Vec<DirectedRule> {

@@ -14,7 +14,7 @@ pub(super) const CHECKS: Checks = Checks {
         rule "The cluster is the smallest one with equal zones":
             150 of generate_workload => check_smallest_node_count;
         rule "The bottleneck is the largest requirement": 150 of generate_workload => check_bottleneck;
-        engine "Every plan matches `kvorum estimate`": 300 of generate_workload => matches_estimator;
+        engine "Every plan matches `kvorum estimate`": 300 of generate_workload => check_against_estimator;
     },
     adapters: None,
 };
@@ -86,7 +86,7 @@ fn is_safe_to_round_up(number: f64) -> bool {
 fn values_to_round_up(i: &Inputs, sheet: &Worksheet) -> [f64; 4] {
     [
         (worksheet_value(sheet, "disk writes")
-            + worksheet_value(sheet, "disk reads") * i.read_headroom())
+            + worksheet_value(sheet, "disk reads") * i.read_growth_after_zone_loss())
             / i.disk_rate,
         worksheet_value(sheet, "data on disks") / (i.disk_bytes * i.disk_fill),
         2.0 * worksheet_value(sheet, "replica requests") * i.item_bytes / i.network_rate,
@@ -277,7 +277,7 @@ fn check_bottleneck(done: &[Done]) -> Result<(), Wrong> {
     )))
 }
 
-fn matches_estimator(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_estimator(done: &[Done]) -> Result<(), Wrong> {
     let Some(Done { step, answer }) = done.last() else {
         return Ok(());
     };

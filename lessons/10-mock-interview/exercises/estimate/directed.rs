@@ -1,6 +1,6 @@
 //! Directed tests for the capacity estimation exercise.
 
-use super::{check_bottleneck, check_smallest_node_count, matches_estimator};
+use super::{check_against_estimator, check_bottleneck, check_smallest_node_count};
 use crate::check::{DirectedRule, rule};
 use crate::{Done, Step, Value, Wrong, call, record};
 
@@ -18,7 +18,7 @@ fn design_record(copies: u32, write_amplification: u32) -> Value {
 fn check_entire_plan(done: &[Done]) -> Result<(), Wrong> {
     check_smallest_node_count(done)?;
     check_bottleneck(done)?;
-    matches_estimator(done)
+    check_against_estimator(done)
 }
 
 pub(crate) fn rules() -> Vec<DirectedRule> {

@@ -15,7 +15,7 @@ pub(super) const CHECKS: Checks = Checks {
     examples,
     fits: is_valid_case,
     properties: properties! {
-        rule "Both algorithms decide correctly for any traffic": 150 of generate_traffic => matches_model;
+        rule "Both algorithms decide correctly for any traffic": 150 of generate_traffic => check_against_model;
     },
     adapters: None,
 };
@@ -144,7 +144,7 @@ struct LimiterModel {
     allowed: BTreeMap<(&'static str, String), Vec<i64>>,
 }
 
-fn matches_model(done: &[Done]) -> Result<(), Wrong> {
+fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
     replay(done, |model: &mut LimiterModel, step| {
         if step.method == "new" {
             (model.limit, model.window_ms) = (step.int_at(0), step.int_at(1));

@@ -1,6 +1,6 @@
 //! Directed tests for the rate limiter, for the inputs that random cases don't contain.
 
-use super::matches_model;
+use super::check_against_model;
 use crate::check::{DirectedRule, rule};
 use crate::edge_cases::{LARGE_TIMES, MANY, SIMILAR_KEYS, judge_after_many};
 use crate::{Step, call};
@@ -26,41 +26,41 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
         rule(
             "A request that is 1 ms early is rejected, however long the window is",
-            matches_model,
+            check_against_model,
             refill_boundary_cases(0),
         ),
         rule(
             "Fractions of a token add up without rounding",
-            matches_model,
+            check_against_model,
             [3, 7, 13]
                 .map(|window_ms| requests_at_times(1, window_ms, &Vec::from_iter(0..=window_ms)))
                 .concat(),
         ),
         rule(
             "The limit times the window can exceed 32 bits",
-            matches_model,
+            check_against_model,
             products.concat(),
         ),
         rule(
             "A client can be idle for years",
-            matches_model,
+            check_against_model,
             pauses.concat(),
         ),
         rule(
             "Large times lose no precision",
-            matches_model,
+            check_against_model,
             LARGE_TIMES
                 .map(|time| refill_boundary_cases(time - 1))
                 .concat(),
         ),
         rule(
             "Clients with similar names are different clients",
-            matches_model,
+            check_against_model,
             for_both_methods(1, 1000, &Vec::from_iter(similar)),
         ),
         rule(
             "The limit stays exact with hundreds of requests or clients",
-            |done| judge_after_many(done, matches_model),
+            |done| judge_after_many(done, check_against_model),
             [
                 requests_at_times(MANY as i64, 100_000, &burst),
                 for_both_methods(1, 1000, &Vec::from_iter(many)),

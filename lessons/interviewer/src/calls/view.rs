@@ -157,7 +157,7 @@ fn step_json(session: &Session, now_ms: i64) -> Value {
 
 fn review_json(session: &Session, review: &review::PhaseReview) -> Value {
     let mut value = json!(review);
-    value["unanswered"] = (!review::can_tick(session, review.dimension)).into();
+    value["unanswered"] = (!review::has_evidence_for_checklist(session, review.dimension)).into();
     value
 }
 
@@ -174,7 +174,7 @@ fn proposal_json(session: &Session, id: &str) -> Option<Value> {
         "name": dimension.name,
         "levels": dimension.levels,
         "mark": score.score.unwrap_or(*MARKS.start()),
-        "range": score::allowed_range(session, dimension),
+        "range": score::allowed_self_score_range(session, dimension),
         "grounds": grounds.collect::<Value>(),
         "slips": [],
         "missing": [],
@@ -198,7 +198,7 @@ fn final_step_json(session: &Session) -> Value {
         .iter()
         .map(|one| review_json(session, one))
         .collect();
-    whole["hints"] = json!(report::hints(session));
+    whole["hints"] = json!(report::hints_received(session));
     whole["replay"] = phase_json(report.replay);
     whole["markdown"] = report::markdown(session).into();
     json!({
@@ -255,7 +255,7 @@ fn transcript_json(session: &Session) -> Vec<Value> {
 fn run_json(session: &Session, run: &RecordedRun<'_>) -> Value {
     let (required, claimed) = (
         measure::requirement_outcomes(session, run),
-        measure::own_claims(run),
+        measure::design_claim_sentences(run),
     );
     let claims = run.claims.iter().map(|claim| {
         let search = run.search(claim);

@@ -1,7 +1,8 @@
 //! Checks a candidate's capacity estimates against the scenario's load and against their own design.
 
 use kvorum_estimator::{
-    Catalog, Hardware, HardwareRole, Inputs, Worksheet, estimate, estimate_on, format_quantity,
+    Catalog, Hardware, HardwareRole, Inputs, Worksheet, estimate, estimate_on_hardware,
+    format_quantity,
 };
 use kvorum_quiz::typed;
 use serde::{Deserialize, Serialize};
@@ -131,7 +132,7 @@ pub fn check_estimate(
 ) -> Option<EstimateCheck> {
     let (id, label, unit, step) = *QUANTITIES.iter().find(|known| known.0 == id)?;
     let load = assumed_load(scenario);
-    let inputs = design.map_or(load, |design| design.inputs_for(load));
+    let inputs = design.map_or(load, |design| design.estimator_inputs_for_load(load));
     let sheet = compute_worksheet(&inputs).ok()?;
     let expected = sheet.steps.iter().find(|it| it.name == step)?.value;
     let number = |value: f64| {
@@ -189,7 +190,7 @@ pub fn check_estimate(
 /// that the design follows that estimate.
 #[must_use]
 pub fn check_capacity(design: &Design, estimated_nodes: Option<f64>) -> Vec<EstimateCheck> {
-    let inputs = design.inputs_for(scenario_load(design.scenario));
+    let inputs = design.estimator_inputs_for_load(scenario_load(design.scenario));
     let nodes = f64::from(design.number("nodes"));
     let mut checks = Vec::new();
     if let Ok(sheet) = compute_worksheet(&inputs) {
@@ -219,7 +220,7 @@ pub fn check_capacity(design: &Design, estimated_nodes: Option<f64>) -> Vec<Esti
     checks.extend(estimated_nodes.map(|estimated| EstimateCheck {
         id: "consistency".to_owned(),
         label: "The design follows your estimate".to_owned(),
-        ok: is_near(nodes, estimated, TOLERANCE),
+        ok: is_within_factor(nodes, estimated, TOLERANCE),
         given: format_quantity(nodes, "nodes"),
         expected: format_quantity(estimated, "nodes"),
         explanation: format!(
@@ -229,7 +230,7 @@ pub fn check_capacity(design: &Design, estimated_nodes: Option<f64>) -> Vec<Esti
     checks
 }
 
-fn is_near(value: f64, expected: f64, tolerance: f64) -> bool {
+fn is_within_factor(value: f64, expected: f64, tolerance: f64) -> bool {
     (expected / tolerance..=expected * tolerance).contains(&value)
 }
 
@@ -247,7 +248,7 @@ pub(crate) fn assumed_hardware(inputs: &Inputs) -> &'static Hardware {
 
 /// Computes the estimate on the machines that the interview assumes.
 pub(super) fn compute_worksheet(inputs: &Inputs) -> Result<Worksheet, String> {
-    estimate_on(inputs, assumed_hardware(inputs))
+    estimate_on_hardware(inputs, assumed_hardware(inputs))
 }
 
 /// Returns the node count without the limits on requests and IOPS, which a candidate can avoid by caching or batching.

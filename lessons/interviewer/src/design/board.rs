@@ -137,7 +137,7 @@ fn apply_edits(
             wiring::redraw_arrows(&mut board);
             board.validate()?;
         }
-        let before = file.drawing();
+        let before = file.synced_drawing();
         file.set_drawing(&board);
         if let (Some(scenario), BoardMode::Sandbox) = (scenario, mode) {
             update_service_claims(&mut file, scenario, &before);
@@ -166,11 +166,11 @@ fn update_service_claims(file: &mut BoardFile, scenario: &Scenario, before: &Boa
         let section = kind.id_and_title().0;
         let usual = ServiceClaim::EXAMPLES
             .into_iter()
-            .find(|it| it.section() == section);
+            .find(|it| it.service_section() == section);
         let Some(usual) = usual.filter(|_| before.has_kind(kind) != file.has_key(section)) else {
             continue;
         };
-        let is_own = |text: &String| matches!(ServiceClaim::parse(text), Some(Ok(claim)) if claim.section() == section);
+        let is_own = |text: &String| matches!(ServiceClaim::parse(text), Some(Ok(claim)) if claim.service_section() == section);
         let mut claims: Vec<String> = file.claims().into_iter().map(str::to_owned).collect();
         if before.has_kind(kind) {
             claims.retain(|it| !is_own(it));
@@ -198,7 +198,7 @@ fn board_json(scenario: &'static Scenario, text: &str) -> Value {
         Ok(file) => file,
         Err(problem) => return unreadable_file_json(text, &problem),
     };
-    let board = file.drawing();
+    let board = file.synced_drawing();
     let mut fields = form::form_fields(scenario, &file, &board);
     // In an interview, the scenario decides the workload.
     let system = system_form::form_fields(&file, Some(&super::scenario_load(scenario))).into_iter();
@@ -206,7 +206,7 @@ fn board_json(scenario: &'static Scenario, text: &str) -> Value {
         !field.name.starts_with("workload.") && !SERVICE_WORKLOAD.contains(&field.name.as_str())
     }));
     let mut problems = check::find_problems(&board);
-    problems.extend(file_problems(scenario, text, &file, &board, &fields));
+    problems.extend(find_file_problems(scenario, text, &file, &board, &fields));
     json!({
         "text": text,
         "ready": problems.is_empty(),
@@ -219,7 +219,7 @@ fn board_json(scenario: &'static Scenario, text: &str) -> Value {
 }
 
 /// Returns the problems that [`Design::read`] finds, each attached to the box that has the setting.
-fn file_problems(
+fn find_file_problems(
     scenario: &'static Scenario,
     text: &str,
     file: &BoardFile,
@@ -256,7 +256,10 @@ fn locate_problems(
     board: &BoardGraph,
     fields: &[BoardField],
 ) -> Vec<BoardProblem> {
-    let (keys, mut system_lines) = (system::load_model_keys(), system::key_lines(text));
+    let (keys, mut system_lines) = (
+        system::load_model_keys(),
+        system::keys_with_line_numbers(text),
+    );
     system_lines.retain(|(name, _)| keys.contains(&name.split('.').next().unwrap_or_default()));
     let mut problems = Vec::new();
     for problem in found {

@@ -57,7 +57,7 @@ impl ServiceClaim {
         Self::Migrated,
     ];
 
-    fn template(self) -> &'static str {
+    fn sentence_template(self) -> &'static str {
         match self {
             Self::Atomic => "a transaction changes all of its keys or none",
             Self::Delivered(_) => "a consumer gets every change after {time} offline",
@@ -68,7 +68,7 @@ impl ServiceClaim {
         }
     }
 
-    pub(super) fn about(self) -> &'static str {
+    pub(super) fn description(self) -> &'static str {
         match self {
             Self::Atomic => "It finishes and releases its locks, even if its coordinator crashes.",
             Self::Delivered(_) => "Each key's changes arrive in order, at least once.",
@@ -80,7 +80,7 @@ impl ServiceClaim {
     }
 
     /// Returns the section of the service that the claim needs.
-    pub(crate) fn section(self) -> &'static str {
+    pub(crate) fn service_section(self) -> &'static str {
         match self {
             Self::Atomic => "transactions",
             Self::Delivered(_) => "stream",
@@ -94,10 +94,12 @@ impl ServiceClaim {
     pub(crate) fn parse(text: &str) -> Option<Result<Self, String>> {
         let words: Vec<&str> = text.split_whitespace().collect();
         Self::EXAMPLES.into_iter().find_map(|claim| {
-            Some(match match_template(claim.template(), &words)?.first() {
-                Some((_, time)) => parse_duration(time).map(Self::Delivered),
-                None => Ok(claim),
-            })
+            Some(
+                match match_template(claim.sentence_template(), &words)?.first() {
+                    Some((_, time)) => parse_duration(time).map(Self::Delivered),
+                    None => Ok(claim),
+                },
+            )
         })
     }
 }
@@ -105,10 +107,12 @@ impl ServiceClaim {
 impl fmt::Display for ServiceClaim {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Delivered(outage) => {
-                f.write_str(&self.template().replace("{time}", &format_duration(*outage)))
-            }
-            _ => f.write_str(self.template()),
+            Self::Delivered(outage) => f.write_str(
+                &self
+                    .sentence_template()
+                    .replace("{time}", &format_duration(*outage)),
+            ),
+            _ => f.write_str(self.sentence_template()),
         }
     }
 }
@@ -176,7 +180,7 @@ impl Design {
     }
 
     /// Returns a copy with the service and the setting that `claim` needs, or `None` if the store doesn't support it.
-    pub(crate) fn with_service_for(&self, claim: ServiceClaim) -> Option<Self> {
+    pub(crate) fn with_service_for_claim(&self, claim: ServiceClaim) -> Option<Self> {
         let (key, value) = match claim {
             ServiceClaim::Atomic => ("recovery", "on".to_owned()),
             ServiceClaim::Delivered(outage) => (
@@ -191,7 +195,7 @@ impl Design {
         let mut other = self.clone();
         let section = other
             .sections
-            .entry(claim.section())
+            .entry(claim.service_section())
             .or_insert(Value::Table(Table::new()));
         section.as_table_mut()?.insert(key.to_owned(), value.into());
         super::system::apply_settings(&other.sections, &mut Default::default()).ok()?;
@@ -199,7 +203,7 @@ impl Design {
     }
 
     /// Returns the edits that give this design the services of `other`, which is one of its cures.
-    pub(super) fn service_edits_to(&self, other: &Self) -> Vec<SettingEdit> {
+    pub(super) fn service_edits_to_match(&self, other: &Self) -> Vec<SettingEdit> {
         if self.sections == other.sections {
             return Vec::new();
         }

@@ -57,7 +57,7 @@ impl Design {
     }
 
     /// Returns a copy of the design without the parts around its store.
-    pub(crate) fn store_only(&self) -> Self {
+    pub(crate) fn with_store_only(&self) -> Self {
         Self {
             sections: toml::Table::new(),
             free_form: Vec::new(),
@@ -99,7 +99,7 @@ impl Design {
     }
 
     /// Returns the edits that turn this design's file into one for `other`.
-    pub(crate) fn edits_to(&self, other: &Self) -> Vec<SettingEdit> {
+    pub(crate) fn edits_to_match(&self, other: &Self) -> Vec<SettingEdit> {
         let mut edits = Vec::new();
         let mut edit = |key: String, value: Option<&str>| {
             let value = value.map(str::to_owned);
@@ -127,7 +127,7 @@ impl Design {
                 edit(format!("levels.{name}"), Some(level));
             }
         }
-        edits.extend(self.service_edits_to(other));
+        edits.extend(self.service_edits_to_match(other));
         edits
     }
 }

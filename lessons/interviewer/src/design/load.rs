@@ -60,11 +60,11 @@ impl Design {
     /// read quorum.
     #[must_use]
     pub fn inputs(&self) -> Inputs {
-        self.inputs_for(self.load)
+        self.estimator_inputs_for_load(self.load)
     }
 
     /// Returns the same as [`Design::inputs`] for another workload.
-    pub(crate) fn inputs_for(&self, load: Inputs) -> Inputs {
+    pub(crate) fn estimator_inputs_for_load(&self, load: Inputs) -> Inputs {
         let read = self.scenario.operation_of_kind(OperationKind::Read);
         Inputs {
             copies: f64::from(self.number("replication")),

@@ -142,7 +142,7 @@ impl Design {
     }
 
     /// Returns whether a collection or counter is stored under several keys. A plain value always has one key.
-    pub(crate) fn spreads_item(&self) -> bool {
+    pub(crate) fn splits_item_across_keys(&self) -> bool {
         let does = |kind| self.scenario.operation_of_kind(kind).is_some();
         self.number("split") > 1 && (does(OperationKind::Add) || does(OperationKind::Count))
     }
@@ -253,7 +253,7 @@ impl Design {
         if self.architecture().has_leaders() || level.contains(char::is_whitespace) {
             return self.check_leader_level(operation, level);
         }
-        if reads && self.spreads_item() && level.contains('_') {
+        if reads && self.splits_item_across_keys() && level.contains('_') {
             return Err(format!(
                 "{} = {level}: an item that is split across keys is read with a scan, which can't use a per-zone \
                  level; choose another level, or set split = 1",

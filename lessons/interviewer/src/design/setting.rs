@@ -80,7 +80,7 @@ impl DesignSetting {
     }
 
     /// Returns whether a scenario's template shows this setting.
-    pub(crate) fn matters_in(&self, scenario: &Scenario) -> bool {
+    pub(crate) fn applies_to_scenario(&self, scenario: &Scenario) -> bool {
         self.always || scenario.settings.iter().any(|name| name == self.name)
     }
 

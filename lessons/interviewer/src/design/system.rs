@@ -23,7 +23,7 @@ pub(super) fn load_model_keys() -> Vec<&'static str> {
 }
 
 /// Lists a file's keys, such as `cache` and `cache.ttl`, each with its 1-based line.
-pub(super) fn key_lines(text: &str) -> Vec<(String, usize)> {
+pub(super) fn keys_with_line_numbers(text: &str) -> Vec<(String, usize)> {
     let line = |offset| text.bytes().take(offset).filter(|it| *it == b'\n').count() + 1;
     let table = DeTable::parse_recoverable(text).0.into_inner();
     let mut lines = Vec::new();
@@ -46,7 +46,12 @@ pub(super) fn key_lines(text: &str) -> Vec<(String, usize)> {
 
 /// Returns the 1-based line that sets `name`, if there is one.
 pub(super) fn find_line(text: &str, name: &str) -> Option<usize> {
-    Some(key_lines(text).into_iter().find(|(key, _)| key == name)?.1)
+    Some(
+        keys_with_line_numbers(text)
+            .into_iter()
+            .find(|(key, _)| key == name)?
+            .1,
+    )
 }
 
 /// Returns the load model's settings for a scenario's load.
@@ -104,7 +109,7 @@ pub(super) fn to_system_design(
             _ if system.get(name).is_some() => system.set(name, value)?,
             // With range partitioning, an item's keys are adjacent, so they stay on the same replicas.
             "split"
-                if design.spreads_item()
+                if design.splits_item_across_keys()
                     && !design.is_ranged()
                     && !is_written("store.hotsplit") =>
             {

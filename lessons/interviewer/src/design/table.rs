@@ -95,7 +95,7 @@ pub fn setting_table(scenario: &Scenario, architecture: DesignArchitecture) -> V
     let settings = settings.map(|setting| setting_row(scenario, setting));
     let levels = scenario.operations.iter();
     settings
-        .chain(levels.map(|operation| level_row(operation, architecture)))
+        .chain(levels.map(|operation| consistency_level_row(operation, architecture)))
         .collect()
 }
 
@@ -146,12 +146,15 @@ fn setting_row(scenario: &Scenario, setting: &DesignSetting) -> SettingRow {
         },
         default: setting.usual.to_owned(),
         choices,
-        common: setting.matters_in(scenario),
+        common: setting.applies_to_scenario(scenario),
         fixed: scenario.given.get(name).cloned(),
     }
 }
 
-fn level_row(operation: &ClientOperation, architecture: DesignArchitecture) -> SettingRow {
+fn consistency_level_row(
+    operation: &ClientOperation,
+    architecture: DesignArchitecture,
+) -> SettingRow {
     let reads = operation.kind == OperationKind::Read;
     let choices: &[(&str, &str)] = match (architecture, reads) {
         (DesignArchitecture::Leaderless, _) => &[

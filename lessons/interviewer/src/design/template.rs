@@ -34,7 +34,11 @@ pub fn template(scenario: &Scenario) -> String {
         let _ = writeln!(text, "  \"{claim}\",");
     }
     text.push_str("]\n\n# This is a single copy of the data. Turn it into your design.\n");
-    let shown = || SETTINGS.iter().filter(|it| it.matters_in(scenario));
+    let shown = || {
+        SETTINGS
+            .iter()
+            .filter(|it| it.applies_to_scenario(scenario))
+    };
     let everywhere = |it: &&DesignSetting| {
         let mut all = DesignArchitecture::ALL.into_iter();
         all.all(|architecture| it.applies_to(architecture))
@@ -74,7 +78,7 @@ pub fn template(scenario: &Scenario) -> String {
         "\n# With Raft, each of these sections adds a service, which allows another claim.\n",
     );
     for claim in super::ServiceClaim::EXAMPLES {
-        let _ = writeln!(text, "#   [{}]: {claim}", claim.section());
+        let _ = writeln!(text, "#   [{}]: {claim}", claim.service_section());
     }
     text
 }

@@ -134,7 +134,7 @@ pub(super) fn split_sentences(text: &str) -> Vec<&str> {
 
 /// Returns whether `words` start like a question. Within a sentence, the test is stricter, because a clause such as
 /// "which is fine" or "can fail" doesn't ask anything.
-fn opens_question(words: &[String], within_sentence: bool) -> bool {
+fn starts_like_question(words: &[String], within_sentence: bool) -> bool {
     let words = words.iter().map(String::as_str);
     let mut words = words.skip_while(|word| list_contains(LEAD_INS, word) || *word == "#");
     let [first, second, third] = [(); 3].map(|()| words.next().unwrap_or_default());
@@ -161,17 +161,17 @@ fn opens_question(words: &[String], within_sentence: bool) -> bool {
 }
 
 /// Returns the positions at which a question starts within a sentence.
-fn question_starts(words: &[String]) -> impl Iterator<Item = usize> {
+fn question_start_positions(words: &[String]) -> impl Iterator<Item = usize> {
     (0..words.len()).filter(move |&at| match at.checked_sub(1) {
-        None => opens_question(words, false),
+        None => starts_like_question(words, false),
         Some(_) if starts_question_after_condition(words, at) => true,
         Some(before) => {
             list_contains(", and also", &words[before])
                 && !list_contains(LEAD_INS, &words[at])
-                && (opens_question(&words[at..], true)
+                && (starts_like_question(&words[at..], true)
                     || words[before] == ","
                         && list_contains(AUXILIARIES, &words[at])
-                        && is_scene(words))
+                        && starts_with_condition(words))
         }
     })
 }
@@ -190,7 +190,7 @@ fn starts_question_after_condition(words: &[String], at: usize) -> bool {
     let (Some(condition), [first, second, rest @ ..]) = (words.get(start..at), &words[at..]) else {
         return false;
     };
-    if condition.len() < CONDITION_WORDS_MIN || !is_scene(condition) {
+    if condition.len() < CONDITION_WORDS_MIN || !starts_with_condition(condition) {
         return false;
     }
     // In "if it fails what should we do", the question started a word earlier.
@@ -238,7 +238,7 @@ fn starts_question_after_condition(words: &[String], at: usize) -> bool {
 }
 
 /// Returns whether the words start with a condition, such as "if" or "during".
-pub(super) fn is_scene(words: &[String]) -> bool {
+pub(super) fn starts_with_condition(words: &[String]) -> bool {
     words
         .first()
         .is_some_and(|word| CONDITIONS.split(' ').any(|one| stem(one) == stem(word)))
@@ -258,7 +258,7 @@ pub(super) fn is_question(words: &[String]) -> bool {
     let is_plan = ["i will", "i would", "let me", "i"]
         .iter()
         .any(|start| find_phrase(words, start) == Some(0));
-    !is_plan && question_starts(words).next().is_some()
+    !is_plan && question_start_positions(words).next().is_some()
         || REQUESTS.iter().any(|phrase| has(phrase))
         || asks_amount && !has("that is how")
         || words.ends_with(&["or".to_owned(), "not".to_owned()]) && !has("whether")
@@ -299,7 +299,7 @@ pub(super) fn is_choice(words: &[String]) -> bool {
 }
 
 /// Returns whether a question depends on what came before it, as in "should it wait?" or "like a day?".
-pub(super) fn refers_back(words: &[String]) -> bool {
+pub(super) fn refers_to_earlier_text(words: &[String]) -> bool {
     words
         .iter()
         .any(|word| list_contains("it that they them those then", word))
@@ -309,7 +309,7 @@ pub(super) fn refers_back(words: &[String]) -> bool {
 }
 
 /// Returns whether a statement sets up a case to ask about, as in "Suppose a zone fails" or "Two clients write at once".
-pub(super) fn is_scenario(words: &[String]) -> bool {
+pub(super) fn is_hypothetical(words: &[String]) -> bool {
     let first = words.iter().find(|word| !list_contains(LEAD_INS, word));
     first
         .is_some_and(|word| list_contains("suppose say imagine if a an two someone somebody", word))
@@ -332,7 +332,7 @@ pub(super) struct AskingClause<'w> {
 
 /// Splits a sentence such as "how many users are there, and where are they?" into its questions.
 pub(super) fn split_clauses(words: &[String]) -> Vec<AskingClause<'_>> {
-    let mut starts: Vec<usize> = question_starts(words).collect();
+    let mut starts: Vec<usize> = question_start_positions(words).collect();
     starts.dedup_by(|later, earlier| {
         words[*earlier..*later]
             .iter()
@@ -343,14 +343,16 @@ pub(super) fn split_clauses(words: &[String]) -> Vec<AskingClause<'_>> {
         Some(first) => {
             let mut scenes =
                 (0..*first).filter(|&at| at == 0 || list_contains(LEAD_INS, &words[at - 1]));
-            *first = scenes.find(|&at| is_scene(&words[at..])).unwrap_or(*first);
+            *first = scenes
+                .find(|&at| starts_with_condition(&words[at..]))
+                .unwrap_or(*first);
         }
     }
     let ends = starts.iter().skip(1).copied().chain([words.len()]);
     let clause = |(index, (&start, end)): (usize, (&usize, usize))| {
         let asking = &words[start..end];
         // An aside only counts after the first few words, because a sentence can also open with one.
-        let skipped = question_starts(asking)
+        let skipped = question_start_positions(asking)
             .next()
             .map_or(asking.len(), |at| asking.len().min(at + 2));
         let asides = ASIDES

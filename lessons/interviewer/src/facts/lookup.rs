@@ -53,7 +53,7 @@ impl TopicFit<'_> {
 impl TopicMatch<'_> {
     /// Returns whether this match contains and overrides `other`. For example, "availability zones" overrides
     /// "availability".
-    fn covers(&self, other: &Self) -> bool {
+    fn overrides(&self, other: &Self) -> bool {
         self.words != other.words
             && self.words & other.words == other.words
             && (self.is_phrase || self.strength >= other.strength)
@@ -87,7 +87,7 @@ impl FactSheet {
     pub(super) fn look_up_topics(&self, clause: &AskingClause<'_>) -> Vec<&SheetTopic> {
         let topics = self.look_up_list_items(&word_stems(clause.asking));
         // In "I'm thinking about latency, what do we need there?", only the preamble names the topic.
-        match topics.is_empty() && self.is_empty_of_meaning(clause.asking) {
+        match topics.is_empty() && self.is_only_filler(clause.asking) {
             true => self.look_up_list_items(&word_stems(clause.whole)),
             false => topics,
         }
@@ -101,7 +101,7 @@ impl FactSheet {
     }
 
     /// Returns whether the words are all filler, as in "roughly what would that be?".
-    pub(super) fn is_empty_of_meaning(&self, words: &[String]) -> bool {
+    pub(super) fn is_only_filler(&self, words: &[String]) -> bool {
         self.count_unexplained_words(&word_stems(words), 0) == 0
     }
 
@@ -115,7 +115,7 @@ impl FactSheet {
     }
 
     /// Returns whether the words clearly name a fact, even if the question about it is unclear.
-    pub(super) fn names_fact(&self, words: &[String]) -> bool {
+    pub(super) fn mentions_fact(&self, words: &[String]) -> bool {
         let mut matches = self.find_matches(&word_stems(words)).into_iter();
         matches.any(|one| one.topic.is_fact() && one.strength >= PatternStrength::Sure)
     }
@@ -137,7 +137,7 @@ impl FactSheet {
             for end in splits.chain([stems.len()]) {
                 let item = &stems[start..end];
                 // A condition, as in "during a partition, can we lose writes?", isn't an item.
-                if !super::grammar::is_scene(item) {
+                if !super::grammar::starts_with_condition(item) {
                     let mut matches = self.find_matches(item);
                     // In "by ID, or also by user", the last word doesn't ask for the number of users.
                     matches.retain(|one| {
@@ -178,7 +178,7 @@ impl FactSheet {
             let mut others = matches
                 .iter()
                 .filter(|other| !std::ptr::eq(other.topic, one.topic));
-            others.any(|other| other.covers(one))
+            others.any(|other| other.overrides(one))
         };
         let mut covered = matches
             .iter()

@@ -205,7 +205,7 @@ impl FactSheet {
                     && [statement, clause.whole]
                         .into_iter()
                         .any(is_brief_assumption);
-            let topics = self.topics_for(&clause, uses_context.then_some(statement));
+            let topics = self.topics_for_clause(&clause, uses_context.then_some(statement));
             if topics.is_empty() {
                 unclear.push((question, clause.whole));
             }
@@ -215,8 +215,8 @@ impl FactSheet {
         }
         // "Roughly?" or "Is that two?" after a question that was answered needs no reply of its own.
         unclear.retain(|(_, words)| {
-            let elaborates = grammar::refers_back(words) && !self.names_fact(words);
-            clarified.replies.is_empty() || !(elaborates || self.is_empty_of_meaning(words))
+            let elaborates = grammar::refers_to_earlier_text(words) && !self.mentions_fact(words);
+            clarified.replies.is_empty() || !(elaborates || self.is_only_filler(words))
         });
         let is_answered = !clarified.replies.is_empty() || unclear.len() > 1;
         for (question, words) in unclear {
@@ -257,7 +257,7 @@ impl FactSheet {
 
     /// Returns the topics that one question gets a reply about. `statement` is the sentence before it, which may be
     /// empty, or `None` if the question has to stand alone.
-    fn topics_for(
+    fn topics_for_clause(
         &self,
         clause: &AskingClause<'_>,
         statement: Option<&[String]>,
@@ -269,9 +269,9 @@ impl FactSheet {
                 TopicRole::Hint | TopicRole::Time => true,
                 TopicRole::Courtesy => self.is_only_remark(clause.whole),
                 _ => {
-                    self.is_only_remark(clause.whole) && !self.names_fact(clause.asking)
+                    self.is_only_remark(clause.whole) && !self.mentions_fact(clause.asking)
                         || !topics.iter().any(|one| one.is_fact())
-                            && !self.names_fact(clause.asking)
+                            && !self.mentions_fact(clause.asking)
                 }
             });
         topics = remark.map_or(topics, |remark| vec![remark]);
@@ -289,9 +289,9 @@ impl FactSheet {
         };
         // In "I'll assume a million users. Is that right?", the statement names the topic.
         let refers_back = checks_in
-            || self.is_empty_of_meaning(clause.asking)
-            || grammar::refers_back(clause.asking)
-            || statement.is_some_and(grammar::is_scenario);
+            || self.is_only_filler(clause.asking)
+            || grammar::refers_to_earlier_text(clause.asking)
+            || statement.is_some_and(grammar::is_hypothetical);
         let mut contexts = Vec::new();
         if let Some(statement) = statement.filter(|_| refers_back) {
             let preamble = clause.whole.strip_suffix(clause.asking).unwrap_or_default();
@@ -300,7 +300,7 @@ impl FactSheet {
             contexts.push(clause.whole);
         }
         // In "What do we store, the response or a status?", the words before the comma are the question.
-        if !checks_in && !grammar::is_scene(clause.asking) {
+        if !checks_in && !grammar::starts_with_condition(clause.asking) {
             contexts.extend(clause.asking.split(|word| word == ",").next());
         }
         if let Some(found) = contexts
@@ -313,7 +313,7 @@ impl FactSheet {
         let subject = match checks_in {
             true => contexts
                 .into_iter()
-                .find(|words| grammar::is_assumption(words) && !self.is_empty_of_meaning(words)),
+                .find(|words| grammar::is_assumption(words) && !self.is_only_filler(words)),
             false => Some(clause.asking),
         };
         // An assumption that may contradict a fact is unclear, and must not get a nod.

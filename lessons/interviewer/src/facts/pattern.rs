@@ -75,7 +75,8 @@ impl TopicPattern {
     /// Returns the positions of the words that match, or `None` if the pattern doesn't apply.
     pub(super) fn find_match(&self, stems: &[String]) -> Option<WordSet> {
         let anywhere = |phrase: &[PatternTerm], taken: WordSet| {
-            let found = (0..stems.len()).filter_map(|at| phrase_at(phrase, stems, at));
+            let found =
+                (0..stems.len()).filter_map(|at| longest_phrase_match_at(phrase, stems, at));
             let free = found.filter(|words| words & taken == 0);
             free.min_by_key(|words| words.count_zeros())
         };
@@ -94,12 +95,12 @@ impl TopicPattern {
 }
 
 /// Returns the longest match of `terms` that starts at the word `at`.
-fn phrase_at(terms: &[PatternTerm], stems: &[String], at: usize) -> Option<WordSet> {
+fn longest_phrase_match_at(terms: &[PatternTerm], stems: &[String], at: usize) -> Option<WordSet> {
     let Some((first, rest)) = terms.split_first() else {
         return Some(0);
     };
     let PatternTerm::AnyOf(any) = first else {
-        return (at..=at + GAP_WORDS_MAX).find_map(|at| phrase_at(rest, stems, at));
+        return (at..=at + GAP_WORDS_MAX).find_map(|at| longest_phrase_match_at(rest, stems, at));
     };
     let is_article = |at: usize| {
         stems
@@ -118,8 +119,9 @@ fn phrase_at(terms: &[PatternTerm], stems: &[String], at: usize) -> Option<WordS
             words |= 1 << next;
             next += 1;
         }
-        let after_article = || is_article(next).then(|| phrase_at(rest, stems, next + 1))?;
-        Some(words | phrase_at(rest, stems, next).or_else(after_article)?)
+        let after_article =
+            || is_article(next).then(|| longest_phrase_match_at(rest, stems, next + 1))?;
+        Some(words | longest_phrase_match_at(rest, stems, next).or_else(after_article)?)
     };
     let phrases = any.iter().flat_map(|class| class.iter());
     phrases

@@ -77,7 +77,7 @@ impl FactSheet {
         !remarks.is_empty()
             && others
                 .iter()
-                .all(|words| words.len() <= FILLER_WORDS_MAX && self.is_empty_of_meaning(words))
+                .all(|words| words.len() <= FILLER_WORDS_MAX && self.is_only_filler(words))
     }
 
     /// Returns the role of the conversational topic whose reply is `say`.

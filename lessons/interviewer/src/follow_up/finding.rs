@@ -37,7 +37,7 @@ impl BoardFinding {
                 })?;
                 Some(format!("You have only one {name} node."))
             }
-            Self::Bottleneck => Some(run_load(text)?.bottleneck.sentence),
+            Self::Bottleneck => Some(run_load_model(text)?.bottleneck.sentence),
             Self::WrongPrediction => {
                 let runs = measure::runs(session);
                 let mut predictions = runs.iter().flat_map(|run| &run.predictions);
@@ -48,9 +48,9 @@ impl BoardFinding {
     }
 }
 
-fn run_load(text: &str) -> Option<LoadResult> {
+fn run_load_model(text: &str) -> Option<LoadResult> {
     let runnable = RunnableDesign::parse(text, Catalog::built_in()).ok()?;
-    runnable.run_load().ok()
+    runnable.run_load_model().ok()
 }
 
 /// Runs the load without each optional box, and describes the first one that isn't missed.
@@ -61,7 +61,7 @@ fn describe_unneeded_box(text: &str) -> Option<String> {
     OPTIONAL_BOXES.into_iter().find_map(|(section, name)| {
         let mut without = settings.clone();
         without.remove(section)?;
-        let load = run_load(&without.to_string())?;
+        let load = run_load_model(&without.to_string())?;
         // Storage space is the same with and without the box, so only the request load counts.
         let tiers = load.boxes.iter();
         let busiest = tiers.flat_map(|tier| &tier.utilization).copied().fold(0.0, f64::max);

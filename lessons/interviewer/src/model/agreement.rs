@@ -110,7 +110,7 @@ pub struct ModelAgreement(pub Vec<(u8, Option<u8>)>);
 impl ModelAgreement {
     /// Returns each figure's name and value. Agreement is counted over the valid scores.
     #[must_use]
-    pub fn figures(&self) -> Vec<(&'static str, String)> {
+    pub fn summary_rows(&self) -> Vec<(&'static str, String)> {
         let scored = self
             .0
             .iter()
@@ -155,5 +155,14 @@ impl ModelAgreement {
             ),
         ]);
         figures
+    }
+}
+
+impl ModelAgreement {
+    /// The old name of [`Self::summary_rows`].
+    #[deprecated(since = "0.2.0", note = "renamed to `summary_rows`")]
+    #[must_use]
+    pub fn figures(&self) -> Vec<(&'static str, String)> {
+        self.summary_rows()
     }
 }

@@ -60,7 +60,7 @@ impl ChatAttempt {
 
     /// Returns the body of the HTTP request.
     #[must_use]
-    pub fn body(&self, request: &ChatRequest, model: &str) -> String {
+    pub fn request_body(&self, request: &ChatRequest, model: &str) -> String {
         let mut body = request.to_json(model, self.tries);
         body["stream"] = json!(self.is_streamed());
         if let Some(fields) = body.as_object_mut() {
@@ -78,7 +78,7 @@ impl ChatAttempt {
     }
 
     /// Decides whether to try again. If the server names the parameter that it rejects, only that parameter changes.
-    pub fn after(&mut self, outcome: ChatOutcome) -> ChatProgress {
+    pub fn decide_retry(&mut self, outcome: ChatOutcome) -> ChatProgress {
         let fail = |message| ChatProgress::Done(Err(ModelFailure::new(message)));
         match &outcome {
             ChatOutcome::Status {

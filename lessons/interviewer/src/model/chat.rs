@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 pub use super::attempt::{ChatAttempt, REPLY_TOKENS_DEFAULT, REPLY_TOKENS_MAX};
 pub use super::response::ChatResponse;
-use super::response::json_objects;
+use super::response::find_json_objects;
 use super::to_single_line;
 use crate::actions::{InterviewRefusal, validate_model_name};
 
@@ -166,9 +166,9 @@ impl ApiKey {
     }
 
     /// Returns whether a reply repeats the key, even with JSON escapes.
-    pub(super) fn is_in(&self, reply: &str) -> bool {
+    pub(super) fn appears_in(&self, reply: &str) -> bool {
         let escaped = json!(self.0).to_string();
-        let mut decoded = json_objects(reply)
+        let mut decoded = find_json_objects(reply)
             .into_iter()
             .map(|(object, _)| object.to_string());
         self.0.len() >= SECRET_BYTES_MIN
@@ -176,7 +176,7 @@ impl ApiKey {
                 || decoded.any(|text| text.contains(&escaped[1..escaped.len() - 1])))
     }
 
-    pub(super) fn is_partly_in(&self, text: &str) -> bool {
+    pub(super) fn partly_appears_in(&self, text: &str) -> bool {
         let mut parts = self.0.as_bytes().windows(SECRET_BYTES_MIN);
         parts.any(|part| text.as_bytes().windows(part.len()).any(|run| run == part))
     }
@@ -223,7 +223,7 @@ pub struct ChatRequest {
 }
 
 impl ChatRequest {
-    /// Returns the body of the HTTP request. Prefer [`ChatAttempt::body`], which also suits reasoning models.
+    /// Returns the body of the HTTP request. Prefer [`ChatAttempt::request_body`], which also suits reasoning models.
     #[must_use]
     pub fn body(&self, model: &str, tries: ChatTries) -> String {
         self.to_json(model, tries).to_string()

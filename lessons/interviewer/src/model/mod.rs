@@ -177,7 +177,7 @@ fn last_entry_ms(session: &Session) -> i64 {
 }
 
 fn parse_reply<T: DeserializeOwned>(reply: &str) -> Result<T, ModelFailure> {
-    let object = response::final_object(reply).and_then(|object| T::deserialize(object).ok());
+    let object = response::final_json_object(reply).and_then(|object| T::deserialize(object).ok());
     object.ok_or_else(|| ModelFailure::unusable_reply("it wasn't the JSON that was asked for"))
 }
 

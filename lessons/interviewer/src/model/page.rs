@@ -65,7 +65,7 @@ pub(crate) fn handle_model_read(sent: &Value) -> Result<Value, InterviewRefusal>
     let mut response = ChatResponse::default();
     response.push(required_field::<String>(sent, "body", "text")?.as_bytes());
     Ok(match sent["partial"] == true {
-        true => json!({ "preview": response.preview(key.as_ref()) }),
+        true => json!({ "preview": response.question_preview(key.as_ref()) }),
         false => json!(response.finish(status, sent["retry_after"].as_str(), key.as_ref())),
     })
 }
@@ -97,11 +97,13 @@ pub(crate) fn handle_model_turn(
     tries.tokens_max = read_tokens_max(sent)?;
     tries.wants_stream = sent["stream"] == true && task.is_streamable();
     let outcome = optional_field::<ChatOutcome>(sent, "outcome", "the outcome of a request")?;
-    let progress = outcome.map_or(ChatProgress::Retry(0), |outcome| tries.after(outcome));
+    let progress = outcome.map_or(ChatProgress::Retry(0), |outcome| {
+        tries.decide_retry(outcome)
+    });
     let reply = match (progress, task.request(session)) {
         (ChatProgress::Retry(seconds), Ok(request)) => {
             return Ok(ModelTurn::Send(json!({
-                "body": tries.body(&request, &model),
+                "body": tries.request_body(&request, &model),
                 "stream_bytes_max": tries.is_streamed().then_some(STREAM_BYTES_MAX),
                 "wait_seconds": seconds,
                 "tries": tries,

@@ -26,7 +26,7 @@ const SCORING_RULE: &str = "Judge the reasoning, not the vocabulary. The right t
 
 /// Encodes untrusted text as one line. Without `<` and `[`, it can neither close its tag nor spell one of the control
 /// tokens of a chat template, such as `<|im_end|>` or `[INST]`.
-fn data_line(label: &str, text: &str) -> String {
+fn encode_untrusted_line(label: &str, text: &str) -> String {
     let text = json!(text).to_string();
     let text = text.replace('<', "\\u003c").replace('[', "\\u005b");
     format!("{label}: {text}\n")
@@ -46,12 +46,14 @@ fn conversation_lines(session: &Session) -> Vec<(Phase, String)> {
         let line = match event {
             Event::Phase { phase: next } => {
                 phase = *next;
-                data_line("phase", phase.title())
+                encode_untrusted_line("phase", phase.title())
             }
             Event::Asked { say } | Event::Told { say } | Event::ModelSaid { say, .. } => {
-                data_line("interviewer", say)
+                encode_untrusted_line("interviewer", say)
             }
-            Event::Said { text } | Event::Inquired { text } => data_line("candidate", text),
+            Event::Said { text } | Event::Inquired { text } => {
+                encode_untrusted_line("candidate", text)
+            }
             _ => return None,
         };
         Some((phase, line))
@@ -74,7 +76,10 @@ fn conversation_excerpt(
         } else if kept.is_empty() {
             return Err(too_long_error());
         } else {
-            kept.insert_str(0, &data_line("note", "Earlier phases are left out."));
+            kept.insert_str(
+                0,
+                &encode_untrusted_line("note", "Earlier phases are left out."),
+            );
             break;
         }
     }
@@ -97,7 +102,7 @@ fn design_excerpt(session: &Session, bytes_max: usize) -> String {
     let text = lines.join("\n");
     match &text[..text.floor_char_boundary(bytes_max)] {
         "" => String::new(),
-        text => wrap_in_tag("design", &data_line("file", text)),
+        text => wrap_in_tag("design", &encode_untrusted_line("file", text)),
     }
 }
 
@@ -110,34 +115,35 @@ fn describe_results(session: &Session, runs_max: usize) -> String {
             lines.extend(
                 estimates
                     .iter()
-                    .map(|one| data_line("estimate", &one.sentence())),
+                    .map(|one| encode_untrusted_line("estimate", &one.sentence())),
             );
         }
     }
     let runs = measure::runs(session);
     for prediction in runs.iter().flat_map(|run| &run.predictions) {
-        lines += &data_line("prediction", &prediction.sentence());
+        lines += &encode_untrusted_line("prediction", &prediction.sentence());
     }
     for (number, run) in (1..).zip(&runs).skip(runs.len().saturating_sub(runs_max)) {
         for claim in run.claims {
             let label = format!("run {number}, claim {}", claim.outcome());
-            lines += &data_line(&label, &format!("{}. {}", claim.claim, claim.why));
+            lines += &encode_untrusted_line(&label, &format!("{}. {}", claim.claim, claim.why));
         }
         for cost in run.details.iter().flat_map(|details| &details.costs) {
-            lines += &data_line(
+            lines += &encode_untrusted_line(
                 &format!("run {number}, measured"),
                 &format!("{}: {}", cost.what, cost.value),
             );
         }
         for claim in measure::unclaimed(session.scenario, run.claims) {
-            lines += &data_line(&format!("run {number}, required but not claimed"), &claim);
+            lines +=
+                &encode_untrusted_line(&format!("run {number}, required but not claimed"), &claim);
         }
     }
     if runs
         .last()
         .is_some_and(|run| run.design != session.transcript.design())
     {
-        lines += &data_line("note", "The design has changed since the last run.");
+        lines += &encode_untrusted_line("note", "The design has changed since the last run.");
     }
     wrap_in_tag("results", &lines)
 }
@@ -187,7 +193,7 @@ pub(super) fn clarify_request(
 ) -> Result<ChatRequest, ModelFailure> {
     let lines: String = questions
         .iter()
-        .map(|one| data_line("candidate", one))
+        .map(|one| encode_untrusted_line("candidate", one))
         .collect();
     if lines.len() > TRANSCRIPT_BYTES_MAX {
         return Err(too_long_error());

@@ -64,7 +64,7 @@ impl ChatResponse {
 
     /// Returns whether to read on. It is false once a stream has ended or the body is over its limit.
     #[must_use]
-    pub fn wants_more(&self) -> bool {
+    pub fn needs_more_input(&self) -> bool {
         !self.is_done && !self.is_too_large()
     }
 
@@ -113,10 +113,10 @@ impl ChatResponse {
     /// Returns the words of a follow-up question that have arrived, or nothing if the reply doesn't start with one. The
     /// question hasn't been validated, so show it as unfinished, and remove it when the response ends.
     #[must_use]
-    pub fn preview(&self, key: Option<&ApiKey>) -> String {
-        let reply = self.content.as_deref().and_then(without_reasoning);
+    pub fn question_preview(&self, key: Option<&ApiKey>) -> String {
+        let reply = self.content.as_deref().and_then(strip_reasoning);
         let question = reply.and_then(partial_question).unwrap_or_default();
-        match key.is_some_and(|key| key.is_partly_in(&question)) {
+        match key.is_some_and(|key| key.partly_appears_in(&question)) {
             true => String::new(),
             false => truncate(&to_single_line(&question), QUESTION_CHARS_MAX),
         }
@@ -133,7 +133,7 @@ impl ChatResponse {
         let status = |code, detail: &str| {
             // Some services repeat a rejected key with only its middle masked.
             let is_secret =
-                matches!(code, 401 | 403) || key.is_some_and(|key| key.is_partly_in(detail));
+                matches!(code, 401 | 403) || key.is_some_and(|key| key.partly_appears_in(detail));
             ChatOutcome::Status {
                 code,
                 retry_seconds: retry_after.and_then(|value| value.trim().parse().ok()),
@@ -164,11 +164,13 @@ impl ChatResponse {
         if let Some(problem) = problem {
             return status(200, problem);
         }
-        match self.content.as_deref().map(without_reasoning) {
+        match self.content.as_deref().map(strip_reasoning) {
             None => ChatOutcome::Malformed,
             Some(None) => status(200, UNFINISHED),
             Some(Some(text)) if text.len() > REPLY_BYTES_MAX => ChatOutcome::TooLarge,
-            Some(Some(text)) if key.is_some_and(|key| key.is_in(text)) => ChatOutcome::Malformed,
+            Some(Some(text)) if key.is_some_and(|key| key.appears_in(text)) => {
+                ChatOutcome::Malformed
+            }
             Some(Some(text)) => ChatOutcome::Reply {
                 text: text.to_owned(),
             },
@@ -195,7 +197,7 @@ fn error_detail(json: &Value) -> String {
 
 /// Returns the text after the model's reasoning, or `None` if the reasoning hasn't ended. The opening marker may be
 /// missing, because some chat templates put it in the prompt.
-fn without_reasoning(content: &str) -> Option<&str> {
+fn strip_reasoning(content: &str) -> Option<&str> {
     let mut reply = content;
     // A marker inside a complete JSON reply is only quoted.
     while !serde_json::from_str::<Value>(reply).is_ok_and(|json| json.is_object()) {
@@ -240,7 +242,7 @@ fn partial_question(reply: &str) -> Option<String> {
 }
 
 /// Returns the outermost JSON objects in a reply, each with the text that follows it.
-pub(super) fn json_objects(reply: &str) -> Vec<(Value, &str)> {
+pub(super) fn find_json_objects(reply: &str) -> Vec<(Value, &str)> {
     let (mut objects, mut rest) = (Vec::new(), reply);
     for _ in 0..OBJECT_STARTS_MAX {
         let Some(start) = rest.find('{') else { break };
@@ -257,8 +259,8 @@ pub(super) fn json_objects(reply: &str) -> Vec<(Value, &str)> {
 
 /// Returns the JSON object that is the model's final answer. Without a schema, a model may think aloud first, so an
 /// object that more text follows counts only if it is the only one and is set apart in a code fence.
-pub(super) fn final_object(reply: &str) -> Option<Value> {
-    let mut objects = json_objects(without_reasoning(reply)?);
+pub(super) fn final_json_object(reply: &str) -> Option<Value> {
+    let mut objects = find_json_objects(strip_reasoning(reply)?);
     let (object, after) = objects.pop()?;
     let is_last = after.chars().all(|c| c.is_whitespace() || "`.".contains(c));
     let is_fenced =

@@ -41,7 +41,7 @@ pub fn markdown(session: &Session) -> String {
         page += &render_evidence(one);
     }
     page += &render_requirements(session);
-    let hints = super::hints(session);
+    let hints = super::hints_received(session);
     if !hints.is_empty() {
         page += "\n## Hints that you used\n\n";
     }

@@ -171,7 +171,7 @@ impl LoadCase {
 
 /// Runs one case, and judges its result with `judge`, which returns whether it passes and why. With an `operation`, the
 /// requests of its kind use its consistency level.
-fn run_case(
+fn run_load_case(
     design: &Design,
     target: LoadTarget,
     case: LoadCase,
@@ -218,7 +218,7 @@ fn run_case(
     };
     let mut summary = "This result comes from the load model.".to_owned();
     if let Some(note) = system
-        .service_note()
+        .describe_service_load()
         .filter(|_| case == LoadCase::Peak || !passes)
     {
         summary += &format!(" {note}");
@@ -235,7 +235,7 @@ fn require_even_placement(design: &Design, finding: ClaimFinding) -> ClaimFindin
 }
 
 pub(super) fn test_throughput(design: &Design, target: LoadTarget, case: LoadCase) -> ClaimFinding {
-    let finding = run_case(design, target, case, None, |result| {
+    let finding = run_load_case(design, target, case, None, |result| {
         // A cache that is overloaded passes its requests on to the store.
         let is_overloaded = |load: &BoxLoad| {
             let settled = load.utilization.len() / SETTLED_FRACTION;
@@ -273,7 +273,7 @@ pub(super) fn test_latency(
 ) -> ClaimFinding {
     let mut finding = ClaimFinding::untested("No load run tests this requirement.".to_owned());
     for &case in cases {
-        finding = run_case(design, target, case, Some(operation), |result| {
+        finding = run_load_case(design, target, case, Some(operation), |result| {
             judge_latency(result, case, operation, limit)
         });
         if finding.status == ClaimStatus::Fell {
@@ -319,7 +319,7 @@ fn judge_latency(
 }
 
 pub(super) fn test_budget(design: &Design, target: LoadTarget, budget: f64) -> ClaimFinding {
-    run_case(design, target, LoadCase::Peak, None, |result| {
+    run_load_case(design, target, LoadCase::Peak, None, |result| {
         let cost = result.cost.total_usd;
         (
             cost <= budget,

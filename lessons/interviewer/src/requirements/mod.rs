@@ -16,7 +16,7 @@ use core::time::Duration;
 pub(crate) use file::RequirementFile;
 pub use load::LOAD_FAULT_PREFIX;
 use load::{LoadCase, LoadTarget};
-pub use twists::{RequirementTwist, reference_design, twists};
+pub use twists::{RequirementTwist, reference_design, scenario_twists};
 
 use crate::design::{Claim, Design, ServiceClaim, format_duration};
 use crate::scenario::Scenario;
@@ -77,7 +77,9 @@ impl Requirements {
             .iter()
             .take(twists)
             .filter_map(RequirementTwist::service_claim);
-        tests.extend(services.map(|claim| (claim.section(), RequirementTest::Service(claim))));
+        tests.extend(
+            services.map(|claim| (claim.service_section(), RequirementTest::Service(claim))),
+        );
         tests.extend(
             terms
                 .load_cases()
@@ -109,7 +111,7 @@ impl Requirements {
 impl RequirementTest {
     fn name(&self, target: LoadTarget) -> String {
         match self {
-            Self::Claim(claim, scope) => format!("{claim}{}", scope.suffix()),
+            Self::Claim(claim, scope) => format!("{claim}{}", scope.claim_suffix()),
             Self::Retention(Some(time)) => {
                 format!("a value is kept for {}", format_duration(*time))
             }
@@ -142,7 +144,7 @@ impl RequirementCheck {
             RequirementTest::Claim(claim @ Claim::Fast(..), scope) => {
                 // The simulator has no load, and the load model has no network partitions.
                 let unloaded =
-                    trial::search_in_scope(&design.store_only(), claim, *scope, progress);
+                    trial::search_in_scope(&design.with_store_only(), claim, *scope, progress);
                 match (unloaded.status, self.run_under_load(design)) {
                     (ClaimStatus::Held, Some(loaded)) => loaded,
                     (ClaimStatus::Untested, Some(loaded)) if loaded.status == ClaimStatus::Fell => {

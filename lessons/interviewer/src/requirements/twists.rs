@@ -133,7 +133,7 @@ impl RequirementTwist {
 }
 
 /// Returns a scenario's twists in order, each with the words in which the interviewer announces it.
-pub fn twists(scenario: &Scenario) -> impl Iterator<Item = (String, &RequirementTwist)> {
+pub fn scenario_twists(scenario: &Scenario) -> impl Iterator<Item = (String, &RequirementTwist)> {
     let mut terms = Terms::new(scenario);
     scenario.requirements.twist.iter().map(move |twist| {
         twist.apply(&mut terms);

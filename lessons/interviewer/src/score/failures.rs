@@ -9,7 +9,7 @@ use crate::transcript::Event;
 use crate::twist::is_twist;
 
 /// Returns the last run before any twist, followed by the last run after each twist.
-fn final_runs(session: &Session) -> Vec<RecordedRun<'_>> {
+fn last_run_of_each_round(session: &Session) -> Vec<RecordedRun<'_>> {
     let mut runs = measure::runs(session).into_iter();
     let mut rounds = vec![None];
     for event in session.transcript.events() {
@@ -44,20 +44,20 @@ fn meets_requirements(session: &Session, run: &RecordedRun<'_>) -> bool {
 
 /// Returns the run that decides the score: the last one that ended a round and met all requirements, or else the last
 /// one before any twist. A missed twist therefore doesn't undo a sound design.
-fn deciding_run(session: &Session) -> Option<RecordedRun<'_>> {
-    let runs = final_runs(session);
+fn run_that_decides_score(session: &Session) -> Option<RecordedRun<'_>> {
+    let runs = last_run_of_each_round(session);
     let sound = runs.iter().rfind(|run| meets_requirements(session, run));
     sound.or(runs.first()).cloned()
 }
 
-pub(super) fn is_sound(session: &Session) -> bool {
-    deciding_run(session).is_some_and(|run| meets_requirements(session, &run))
+pub(super) fn design_meets_requirements(session: &Session) -> bool {
+    run_that_decides_score(session).is_some_and(|run| meets_requirements(session, &run))
 }
 
 /// Returns whether only the simulator's limits kept it from confirming the requirements. Such a run is no evidence for
 /// a high score or a low one.
 pub(super) fn is_inconclusive(session: &Session) -> bool {
-    let Some(run) = deciding_run(session) else {
+    let Some(run) = run_that_decides_score(session) else {
         return false;
     };
     let Some(design) = run.design.and_then(|text| Design::read(text).ok()) else {
@@ -81,9 +81,9 @@ pub(super) fn score_failure_handling(
     session: &Session,
     dimension: &'static Dimension,
 ) -> Option<DimensionScore> {
-    let run = deciding_run(session).filter(|_| !is_inconclusive(session))?;
-    let mut evidence = run_evidence(session, &run);
-    let rounds = final_runs(session);
+    let run = run_that_decides_score(session).filter(|_| !is_inconclusive(session))?;
+    let mut evidence = describe_run_outcomes(session, &run);
+    let rounds = last_run_of_each_round(session);
     for (number, run) in rounds.iter().enumerate().skip(1) {
         let (held, required) = count_met_requirements(session, run);
         evidence.push(ScoreEvidence {
@@ -130,10 +130,10 @@ pub(super) fn score_failure_handling(
 }
 
 /// Describes a run's outcomes. It leaves out the unclaimed requirements that held, which the report's table lists.
-fn run_evidence(session: &Session, run: &RecordedRun<'_>) -> Vec<ScoreEvidence> {
+fn describe_run_outcomes(session: &Session, run: &RecordedRun<'_>) -> Vec<ScoreEvidence> {
     let (required, claimed) = (
         measure::requirement_outcomes(session, run),
-        measure::own_claims(run),
+        measure::design_claim_sentences(run),
     );
     let mut evidence = Vec::new();
     for claim in run.claims {

@@ -3,7 +3,7 @@
 
 use std::borrow::Cow;
 
-use kvorum_quiz::phrase::{contains_phrase, negates_phrase, normalize};
+use kvorum_quiz::phrase::{contains_phrase, negates_phrase, normalize_phrase};
 
 /// A sentence from an answer, normalized for phrase matching.
 #[deprecated(note = "answers are no longer matched against phrases")]
@@ -18,7 +18,7 @@ pub struct Sentence<'t> {
 
 impl<'t> Sentence<'t> {
     fn new(text: &'t str) -> Self {
-        let plain = normalize(text);
+        let plain = normalize_phrase(text);
         let word = |word: &str| match word.starts_with(|c: char| c.is_ascii_digit()) {
             true => "0 ".to_owned(),
             false => format!("{word} "),
@@ -40,7 +40,7 @@ impl<'t> Sentence<'t> {
             false => (&self.plain, Cow::Borrowed(phrase)),
         };
         match phrase.ends_with(' ') {
-            true => text.contains(&normalize(&phrase)),
+            true => text.contains(&normalize_phrase(&phrase)),
             false => contains_phrase(text, &phrase),
         }
     }

@@ -10,7 +10,7 @@ impl ReadAnswer {
     }
 
     /// Returns the individual values in the output. The list is empty for an error or a missing key.
-    pub(super) fn words(&self) -> Vec<&str> {
+    pub(super) fn values(&self) -> Vec<&str> {
         if self.is_refused() || self.0 == "(nothing)" {
             return Vec::new();
         }
@@ -23,9 +23,9 @@ impl ReadAnswer {
     }
 
     /// Returns the distinct items across all siblings.
-    pub(super) fn items(&self) -> Vec<&str> {
+    pub(super) fn distinct_items(&self) -> Vec<&str> {
         let mut items: Vec<&str> = Vec::new();
-        for word in self.words() {
+        for word in self.values() {
             if !items.contains(&word) {
                 items.push(word);
             }
@@ -34,12 +34,12 @@ impl ReadAnswer {
     }
 
     pub(super) fn contains(&self, item: &str) -> bool {
-        self.items().contains(&item)
+        self.distinct_items().contains(&item)
     }
 
     /// Returns a counter's value. The counter may be a number, which may have siblings, or a set of client names.
-    pub(super) fn total(&self) -> u64 {
-        let words = self.words();
+    pub(super) fn counter_total(&self) -> u64 {
+        let words = self.values();
         let numbers: Option<Vec<u64>> = words.iter().map(|word| word.parse().ok()).collect();
         match numbers {
             // The clients write only one key of a split counter, so several numbers are always siblings.
@@ -55,6 +55,6 @@ pub(super) fn is_success(told: &str) -> bool {
 }
 
 /// Returns whether the store was available for the request. A conflict counts as a valid response.
-pub(super) fn is_served(told: &str) -> bool {
+pub(super) fn store_was_available(told: &str) -> bool {
     is_success(told) || told == "error conflict"
 }

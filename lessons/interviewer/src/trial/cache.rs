@@ -8,13 +8,13 @@ use kvorum_load_model::SystemDesign;
 use super::answer::{ReadAnswer, is_success};
 use super::checks::{RunOutput, RunResult, covered_faults, plan_runs, run_check, run_titled_check};
 use super::client::WantedAnswer;
+use super::data_checks::unacknowledged_output;
 use super::finding::ClaimStatus;
-use super::kept::unacknowledged_output;
-use super::rehearsal::{Client, Rehearsal};
+use super::fixture::{Client, DesignFixture};
+use super::run_spec::RunSpec;
 use super::search::search_claim;
-use super::service_runs::stream_line;
+use super::service_runs::stream_script_line;
 use super::setup::RunNeeds;
-use super::staging::Staging;
 use crate::design::{Claim, Design, format_duration};
 use crate::fault;
 use crate::scenario::{ClientOperation, OperationKind};
@@ -50,7 +50,7 @@ const RACES: [(CacheRace, &str); 3] = [
 /// Returns whether the design has a cache that serves its reads. An item that is spread over several keys is read with a
 /// scan, which the cache doesn't serve.
 fn is_cached(design: &Design) -> bool {
-    design.system_sections().has_section("cache") && !design.spreads_item()
+    design.system_sections().has_section("cache") && !design.splits_item_across_keys()
 }
 
 /// Returns the freshness guarantee that a claim needs from the cache. A deleted item comes back if any cached read can
@@ -69,7 +69,7 @@ fn required_freshness(design: &Design, claim: &Claim) -> Option<Claim> {
 }
 
 /// Runs each race once. Returns no results if the design has no cache, or the races don't apply to the claim.
-pub(super) fn run_races(design: &Design, claim: &Claim) -> Vec<RunResult> {
+pub(super) fn run_cache_races(design: &Design, claim: &Claim) -> Vec<RunResult> {
     let (system, scenario) = (design.system_sections(), design.scenario);
     let Some(Claim::Shows {
         read,
@@ -88,9 +88,10 @@ pub(super) fn run_races(design: &Design, claim: &Claim) -> Vec<RunResult> {
         ..RunNeeds::default()
     };
     let run = |(race, title): (CacheRace, &str)| {
-        let check =
-            |scene: &mut Rehearsal<'_>| run_race(scene, &system, race, [read, write], *within);
-        run_titled_check(design, claim, title, Staging::PLAIN, needs, &check)
+        let check = |fixture: &mut DesignFixture<'_>| {
+            run_cache_race(fixture, &system, race, [read, write], *within)
+        };
+        run_titled_check(design, claim, title, RunSpec::PLAIN, needs, &check)
     };
     RACES.map(run).into()
 }
@@ -108,9 +109,9 @@ pub(super) fn run_late_fills(design: &Design, claim: &Claim) -> Vec<RunResult> {
     let mut results = Vec::new();
     for fault in covered_faults(design, claim) {
         let heading = format!("Claim: {claim}. {}", fault.title);
-        for staging in plan_runs(design, claim, fault) {
-            let check = |scene: &mut Rehearsal<'_>| run_late_fill(scene, &system, *within);
-            results.push(run_check(design, fault, staging, needs, &heading, &check));
+        for run_spec in plan_runs(design, claim, fault) {
+            let check = |fixture: &mut DesignFixture<'_>| run_late_fill(fixture, &system, *within);
+            results.push(run_check(design, fault, run_spec, needs, &heading, &check));
             if matches!(results.last(), Some(RunResult::Failed(_))) {
                 return results;
             }
@@ -130,7 +131,8 @@ pub(super) fn preserves_claim(design: &Design, claim: &Claim) -> bool {
         Claim::StaysDeleted => required_freshness(design, claim)
             .filter(is_fresh)
             .is_some_and(|it| {
-                search_claim(&design.store_only(), &it, &mut |_| {}).status == ClaimStatus::Held
+                search_claim(&design.with_store_only(), &it, &mut |_| {}).status
+                    == ClaimStatus::Held
             }),
         _ => is_fresh(claim),
     }
@@ -165,7 +167,7 @@ fn preserves_freshness(design: &Design, claim: &Claim) -> bool {
 }
 
 /// Returns the script line that creates the cache. The races use one key, so the capacity doesn't matter.
-fn cache_line(system: &SystemDesign) -> String {
+fn cache_script_line(system: &SystemDesign) -> String {
     let value = |name: &str| system.get(&format!("cache.{name}")).unwrap_or_default();
     let mut line = "cache".to_owned();
     for name in ["policy", "invalidate", "leases", "coalesce"] {
@@ -181,11 +183,11 @@ fn cache_line(system: &SystemDesign) -> String {
 /// Reads a value through the cache at the first moment from which its entry would outlive the deadline, and again at the
 /// deadline. Expiry in the store doesn't invalidate the entry.
 fn run_late_fill(
-    scene: &mut Rehearsal<'_>,
+    fixture: &mut DesignFixture<'_>,
     system: &SystemDesign,
     within: Duration,
 ) -> Result<RunOutput, ScriptError> {
-    let scenario = scene.scenario();
+    let scenario = fixture.scenario();
     let (Some(read), Some(write)) = (
         scenario.operation_of_kind(OperationKind::Read),
         scenario.first_write_operation(),
@@ -194,35 +196,35 @@ fn run_late_fill(
             "The scenario has no read or no write.".to_owned(),
         ));
     };
-    scene.inject_fault()?;
-    if !is_success(&scene.run_operation(write, Client::Near, WantedAnswer::Any)?) {
+    fixture.inject_fault()?;
+    if !is_success(&fixture.run_operation(write, Client::Near, WantedAnswer::Any)?) {
         return Ok(unacknowledged_output(write));
     }
-    let written = scene.cluster().now();
-    let wait_until = |scene: &mut Rehearsal<'_>, age: Duration| match age
-        .saturating_sub(scene.cluster().now().since(written))
+    let written = fixture.cluster().now();
+    let wait_until = |fixture: &mut DesignFixture<'_>, age: Duration| match age
+        .saturating_sub(fixture.cluster().now().since(written))
     {
         Duration::ZERO => Ok(()),
-        left => scene.wait(left),
+        left => fixture.wait(left),
     };
-    scene.inject_between_requests()?;
+    fixture.inject_between_requests()?;
     let cache_ttl = system.get("cache.ttl").and_then(fault::parse_duration);
-    let store_ttl = fault::parse_duration(scene.design.setting("ttl")).unwrap_or(within);
+    let store_ttl = fault::parse_duration(fixture.design.setting("ttl")).unwrap_or(within);
     // With a long cache TTL, any fill outlives the deadline, so wait until every replica has the value.
     let fill_age = (within + LATE_FILL_MARGIN).saturating_sub(cache_ttl.unwrap_or(Duration::MAX));
-    wait_until(scene, fill_age.max(store_ttl.min(within) / 2))?;
-    let is_gone = |printed: &str| ReadAnswer(printed.to_owned()).items().is_empty();
+    wait_until(fixture, fill_age.max(store_ttl.min(within) / 2))?;
+    let is_gone = |printed: &str| ReadAnswer(printed.to_owned()).distinct_items().is_empty();
     let mut get = String::new();
     // One client's replica may have a slower clock, so each client gets an empty cache to fill.
     for side in Client::BOTH {
-        get = format!("{} cached=yes", scene.read_request_line(read, side));
-        scene.play.run_action(&cache_line(system))?;
-        if !is_gone(&scene.play.run_request(&get)?) {
+        get = format!("{} cached=yes", fixture.read_request_line(read, side));
+        fixture.play.run_action(&cache_script_line(system))?;
+        if !is_gone(&fixture.play.run_request(&get)?) {
             break;
         }
     }
-    wait_until(scene, within)?;
-    let seen = scene.play.assert_response(&get, "(nothing)", is_gone)?;
+    wait_until(fixture, within)?;
+    let seen = fixture.play.assert_response(&get, "(nothing)", is_gone)?;
     if !is_success(&seen) {
         return Ok(RunOutput::Nothing("The last read failed.".to_owned()));
     }
@@ -236,74 +238,82 @@ fn run_late_fill(
     }))
 }
 
-fn run_race(
-    scene: &mut Rehearsal<'_>,
+fn run_cache_race(
+    fixture: &mut DesignFixture<'_>,
     system: &SystemDesign,
     race: CacheRace,
     [read, write]: [&ClientOperation; 2],
     within: Duration,
 ) -> Result<RunOutput, ScriptError> {
     if matches!(write.kind, OperationKind::Put | OperationKind::Delete) {
-        scene.write_initial_value()?;
+        fixture.write_initial_value()?;
     }
     let follows_stream = system.get("stream.invalidate") == Some("on");
     let poll = (within / STREAM_POLLS_MAX).clamp(STREAM_POLL, STREAM_POLL_MAX);
     if follows_stream {
         let poll = format_duration(poll);
-        scene.play.run_action(&stream_line(system))?;
-        scene.play.run_action(&format!(
+        fixture.play.run_action(&stream_script_line(system))?;
+        fixture.play.run_action(&format!(
             "consumer create invalidator invalidate=on poll={poll}"
         ))?;
     }
     // This allows for several round trips. The run is inconclusive if the steps still happen in another order.
-    let request_time = scene.setup.delay * 12 + Duration::from_millis(50);
+    let request_time = fixture.setup.delay * 12 + Duration::from_millis(50);
     // The slow fill has to arrive after the stream's invalidation too.
     let stream_lag = if follows_stream {
         poll * 2
     } else {
         Duration::ZERO
     };
-    let (stall, begun) = (request_time * 4 + stream_lag, scene.cluster().now());
+    let (stall, begun) = (request_time * 4 + stream_lag, fixture.cluster().now());
     let is_slow = race != CacheRace::FillThenWrite;
-    let mut get = format!("{} cached=yes", scene.read_request_line(read, Client::Far));
+    let mut get = format!(
+        "{} cached=yes",
+        fixture.read_request_line(read, Client::Far)
+    );
     let mut old = String::new();
     if is_slow {
         get += &format!(" timeout={}", format_duration(stall * 2));
-        scene.play.run_action(&format!(
+        fixture.play.run_action(&format!(
             "{} filldelay={}",
-            cache_line(system),
+            cache_script_line(system),
             format_duration(stall)
         ))?;
-        scene.play.run_action(&format!("start slow: {get}"))?;
-        scene.wait(request_time)?;
+        fixture.play.run_action(&format!("start slow: {get}"))?;
+        fixture.wait(request_time)?;
     } else {
-        scene.play.run_action(&cache_line(system))?;
-        old = scene.play.run_request(&get)?;
+        fixture.play.run_action(&cache_script_line(system))?;
+        old = fixture.play.run_request(&get)?;
     }
-    let word = scene.written_value(write, Client::Near);
-    if !is_success(&scene.run_operation_with_value(write, word, Client::Near, WantedAnswer::Any)?) {
+    let word = fixture.written_value(write, Client::Near);
+    if !is_success(&fixture.run_operation_with_value(
+        write,
+        word,
+        Client::Near,
+        WantedAnswer::Any,
+    )?) {
         return Ok(unacknowledged_output(write));
     }
-    let is_in_order = !is_slow || scene.cluster().now().since(begun) < stall;
+    let is_in_order = !is_slow || fixture.cluster().now().since(begun) < stall;
     if race == CacheRace::WriteRestartThenFill {
-        scene.play.run_action("cache restart")?;
+        fixture.play.run_action("cache restart")?;
     }
     if is_slow {
-        old = scene.play.run_request("wait slow")?;
+        old = fixture.play.run_request("wait slow")?;
     }
     if !within.is_zero() {
-        scene.wait(within)?;
+        fixture.wait(within)?;
     }
     let is_stale = |printed: &str| {
         let seen = ReadAnswer(printed.to_owned());
         !seen.is_refused()
             && match write.kind {
                 OperationKind::Delete => seen.contains(word),
-                OperationKind::Count => seen.total() == 0,
+                OperationKind::Count => seen.counter_total() == 0,
                 _ => !seen.contains(word),
             }
     };
-    if !is_in_order || !is_stale(&old) || scene.may_have_expired(write, begun) {
+    if !is_in_order || !is_stale(&old) || fixture.may_have_expired(write, begun) {
         return Ok(RunOutput::Nothing(
             "The fill didn't race with the write.".to_owned(),
         ));
@@ -313,7 +323,7 @@ fn run_race(
         OperationKind::Count => "1",
         _ => word,
     };
-    let seen = scene
+    let seen = fixture
         .play
         .assert_response(&get, expected, |printed| !is_stale(printed))?;
     if !is_success(&seen) {
@@ -336,7 +346,7 @@ fn run_race(
     Ok(RunOutput::Tested(format!(
         "The {} from client {} was acknowledged, but client {} then reads '{seen}' through the cache.{cause}",
         write.name,
-        scene.name(Client::Near),
-        scene.name(Client::Far),
+        fixture.name(Client::Near),
+        fixture.name(Client::Far),
     )))
 }

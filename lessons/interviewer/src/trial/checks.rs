@@ -6,9 +6,9 @@ use kvorum::script::ScriptError;
 use serde::Deserialize;
 
 use super::finding::ExampleRun;
-use super::rehearsal::Rehearsal;
+use super::fixture::DesignFixture;
+use super::run_spec::{FaultTiming, RunSpec};
 use super::setup::RunNeeds;
-use super::staging::{FaultTiming, Staging};
 use crate::design::{Claim, Design, DesignArchitecture};
 use crate::fault::{self, InterviewFault};
 use crate::scenario::{OperationKind, Scenario};
@@ -60,7 +60,7 @@ pub(crate) enum FaultScope {
 
 impl FaultScope {
     /// Returns the words that limit a claim to this scope, with a leading space.
-    pub(crate) fn suffix(self) -> &'static str {
+    pub(crate) fn claim_suffix(self) -> &'static str {
         match self {
             Self::Always => "",
             Self::Outages => ", even with a zone down",
@@ -129,7 +129,7 @@ pub(super) fn covered_faults(design: &Design, claim: &Claim) -> Vec<&'static Int
     let faults = faults.chain(extra.into_iter().map(fault::built_in_fault));
     let covers = |fault: &&InterviewFault| match claim {
         // A store that acknowledges from memory doesn't wait for its disk.
-        _ if fault.mentions(" slow=") && design.setting("durability") == "memory" => false,
+        _ if fault.script_contains(" slow=") && design.setting("durability") == "memory" => false,
         Claim::MinorityRefuses(_) => fault.partitions_network(),
         Claim::EvenLoad(_) | Claim::FewVersions(..) => fault.is_quiet(),
         // A long fault is simulated with slow heartbeats, which would make followers look staler than they are.
@@ -150,12 +150,12 @@ fn is_about_delete(scenario: &Scenario, claim: &Claim) -> bool {
 }
 
 /// Plans the runs for a claim under one fault.
-pub(super) fn plan_runs(design: &Design, claim: &Claim, fault: &InterviewFault) -> Vec<Staging> {
+pub(super) fn plan_runs(design: &Design, claim: &Claim, fault: &InterviewFault) -> Vec<RunSpec> {
     use FaultTiming::{AtOnce, Midway, Settled};
 
     let timings: &[FaultTiming] = match claim {
         Claim::EvenLoad(_) | Claim::FewVersions(..) => {
-            return Staging::with_distinct_seeds(LOAD_SEEDS);
+            return RunSpec::with_distinct_seeds(LOAD_SEEDS);
         }
         // A p99 describes the steady state, and not the moment of a failover.
         Claim::Fast(..) => &[Settled],
@@ -163,14 +163,14 @@ pub(super) fn plan_runs(design: &Design, claim: &Claim, fault: &InterviewFault) 
         Claim::MinorityRefuses(_) => &[Settled, AtOnce, Midway],
         _ => FaultTiming::ALL,
     };
-    let mut stagings = Staging::plan_runs(design, fault, timings);
+    let mut run_specs = RunSpec::plan_runs(design, fault, timings);
     if matches!(claim, Claim::Fast(..)) {
         // The scenario states its network delay, and a latency target is judged against that.
-        for staging in &mut stagings {
-            staging.jitter = false;
+        for run_spec in &mut run_specs {
+            run_spec.jitter = false;
         }
     }
-    stagings
+    run_specs
 }
 
 /// Tests one claim in one run.
@@ -178,9 +178,9 @@ pub(super) fn test_claim(
     design: &Design,
     claim: &Claim,
     fault: &InterviewFault,
-    staging: Staging,
+    run_spec: RunSpec,
 ) -> RunResult {
-    test_claim_with_needs(design, claim, fault, staging, RunNeeds::default())
+    test_claim_with_needs(design, claim, fault, run_spec, RunNeeds::default())
 }
 
 /// Like [`test_claim`], for a run that has `needs` besides those of the claim.
@@ -188,7 +188,7 @@ pub(super) fn test_claim_with_needs(
     design: &Design,
     claim: &Claim,
     fault: &InterviewFault,
-    staging: Staging,
+    run_spec: RunSpec,
     needs: RunNeeds,
 ) -> RunResult {
     let mut needs = RunNeeds {
@@ -215,8 +215,8 @@ pub(super) fn test_claim_with_needs(
     }
     let heading = format!("Claim: {claim}. {}", fault.title);
     let design = plain.as_ref().unwrap_or(design);
-    run_check(design, fault, staging, needs, &heading, &|scene| {
-        scene.test_claim(claim)
+    run_check(design, fault, run_spec, needs, &heading, &|fixture| {
+        fixture.test_claim(claim)
     })
 }
 
@@ -225,15 +225,15 @@ pub(super) fn run_titled_check(
     design: &Design,
     claim: &Claim,
     title: &str,
-    staging: Staging,
+    run_spec: RunSpec,
     needs: RunNeeds,
-    check: &dyn Fn(&mut Rehearsal<'_>) -> Result<RunOutput, ScriptError>,
+    check: &dyn Fn(&mut DesignFixture<'_>) -> Result<RunOutput, ScriptError>,
 ) -> RunResult {
     let heading = format!("Claim: {claim}. {title}");
     let mut result = run_check(
         design,
         fault::built_in_fault("quiet"),
-        staging,
+        run_spec,
         needs,
         &heading,
         check,
@@ -248,19 +248,19 @@ pub(super) fn run_titled_check(
 pub(crate) fn run_check(
     design: &Design,
     fault: &InterviewFault,
-    staging: Staging,
+    run_spec: RunSpec,
     needs: RunNeeds,
     heading: &str,
-    check: &dyn Fn(&mut Rehearsal<'_>) -> Result<RunOutput, ScriptError>,
+    check: &dyn Fn(&mut DesignFixture<'_>) -> Result<RunOutput, ScriptError>,
 ) -> RunResult {
     let attempt = || {
-        let mut scene = Rehearsal::for_run(design, fault, staging, needs, heading)?;
-        if !scene.can_inject_fault() {
+        let mut fixture = DesignFixture::for_run(design, fault, run_spec, needs, heading)?;
+        if !fixture.can_inject_fault() {
             let why = "The cluster has too few nodes for the failures that this claim covers.";
             return Ok(RunResult::Inconclusive(why.to_owned()));
         }
-        let (why, degraded) = match check(&mut scene)? {
-            RunOutput::Nothing(why) if scene.play.fell.is_none() => {
+        let (why, degraded) = match check(&mut fixture)? {
+            RunOutput::Nothing(why) if fixture.play.fell.is_none() => {
                 return Ok(RunResult::Inconclusive(why));
             }
             RunOutput::Tested(why) | RunOutput::Nothing(why) => (why, false),
@@ -270,9 +270,9 @@ pub(crate) fn run_check(
             fault: fault.id.clone(),
             title: fault.title.clone(),
             why,
-            script: scene.play.script(),
-            step: scene.play.fell,
-            hit: scene.fault_footprint(),
+            script: fixture.play.script(),
+            step: fixture.play.fell,
+            hit: fixture.fault_footprint(),
         };
         Ok(match run.step {
             Some(_) => RunResult::Failed(run),
@@ -282,7 +282,7 @@ pub(crate) fn run_check(
     attempt().unwrap_or_else(RunResult::Broken)
 }
 
-impl Rehearsal<'_> {
+impl DesignFixture<'_> {
     fn test_claim(&mut self, claim: &Claim) -> Result<RunOutput, ScriptError> {
         let known = self.design.scenario;
         let operation = |name: &str| {
@@ -291,7 +291,7 @@ impl Rehearsal<'_> {
                 .expect("a claim must name an operation that its scenario defines")
         };
         let has_skew = !self.fault.clock_skew().is_zero();
-        let tests_loss = self.staging.seed % 4 == 2
+        let tests_loss = self.run_spec.seed % 4 == 2
             && fault::parse_duration(self.design.setting("ttl"))
                 .is_none_or(|ttl| ttl >= LOSS_TTL_MIN);
         match claim {
@@ -303,8 +303,8 @@ impl Rehearsal<'_> {
             },
             Claim::Answered(name) => self.check_availability(operation(name), &|_, _| true),
             Claim::MajorityServed(name) => {
-                self.check_availability(operation(name), &|scene, client| {
-                    scene
+                self.check_availability(operation(name), &|fixture, client| {
+                    fixture
                         .compare_reachable_to_half(client)
                         .is_none_or(|side| side.is_gt())
                 })
@@ -343,7 +343,7 @@ impl Rehearsal<'_> {
 
     /// Returns how long a client waits before it retries a rejected request.
     pub(super) fn retry_delay(&self) -> Duration {
-        let has_settled = self.staging.timing == FaultTiming::Settled;
+        let has_settled = self.run_spec.timing == FaultTiming::Settled;
         match has_settled && self.fault.between.is_empty() {
             true => Duration::from_secs(1),
             false => self.setup.failover,

@@ -3,8 +3,8 @@
 
 use kvorum::script::ScriptError;
 
-use super::answer::{ReadAnswer, is_served, is_success};
-use super::rehearsal::{Client, Joining, Rehearsal, key_for_value, key_prefix};
+use super::answer::{ReadAnswer, is_success, store_was_available};
+use super::fixture::{Client, DesignFixture, MergeStyle, key_for_value, key_prefix};
 use super::setup::default_level_operation;
 use crate::design::DesignArchitecture;
 use crate::scenario::{ClientOperation, OperationKind};
@@ -21,13 +21,13 @@ pub(super) enum WantedAnswer {
     TokenAbove(u64),
 }
 
-impl Rehearsal<'_> {
+impl DesignFixture<'_> {
     /// Returns whether this kind of operation requires a read before the write.
     fn needs_read_first(&self, kind: OperationKind) -> bool {
         match kind {
             OperationKind::Read => false,
             OperationKind::Put => {
-                self.merge_policy() == Joining::Versions || self.design.is_agreed()
+                self.merge_policy() == MergeStyle::Versions || self.design.is_agreed()
             }
             OperationKind::Add | OperationKind::Delete if self.is_split() => false,
             OperationKind::Delete
@@ -39,13 +39,13 @@ impl Rehearsal<'_> {
                 false
             }
             OperationKind::Add | OperationKind::Delete => {
-                !matches!(self.merge_policy(), Joining::Items | Joining::Fields)
+                !matches!(self.merge_policy(), MergeStyle::Items | MergeStyle::Fields)
             }
             OperationKind::Count => matches!(
                 self.merge_policy(),
-                Joining::Versions | Joining::Latest | Joining::Register
+                MergeStyle::Versions | MergeStyle::Latest | MergeStyle::Register
             ),
-            OperationKind::Take => self.merge_policy() != Joining::Agreed,
+            OperationKind::Take => self.merge_policy() != MergeStyle::Agreed,
         }
     }
 
@@ -66,16 +66,18 @@ impl Rehearsal<'_> {
             self.name(side),
         );
         let line = format!("get {key}{via} as ${name}");
-        let printed = match want == WantedAnswer::Success && !self.can_put_beside(kind) {
-            true => self.play.assert_response(&line, "(nothing)", is_served)?,
+        let printed = match want == WantedAnswer::Success && !self.can_write_without_read(kind) {
+            true => self
+                .play
+                .assert_response(&line, "(nothing)", store_was_available)?,
             false => self.play.run_request(&line)?,
         };
         Ok(Some(ReadAnswer(printed)))
     }
 
     /// Returns whether a client can still write after its read failed, by creating a sibling.
-    fn can_put_beside(&self, kind: OperationKind) -> bool {
-        self.merge_policy() == Joining::Versions && kind != OperationKind::Take
+    fn can_write_without_read(&self, kind: OperationKind) -> bool {
+        self.merge_policy() == MergeStyle::Versions && kind != OperationKind::Take
     }
 
     /// Builds the script line for an operation. If the earlier read makes the client give up, returns the error that
@@ -94,35 +96,39 @@ impl Rehearsal<'_> {
             self.name(side),
         );
         let mut known = match store {
-            Joining::Agreed if seen.is_some() => format!(" if=version:${name}"),
+            MergeStyle::Agreed if seen.is_some() => format!(" if=version:${name}"),
             // Without a leader, a write to a register has to state a condition.
-            Joining::Agreed if self.design.is_agreed() => " if=any".to_owned(),
-            Joining::Versions | Joining::Latest if seen.is_some() => format!(" context=${name}"),
+            MergeStyle::Agreed if self.design.is_agreed() => " if=any".to_owned(),
+            MergeStyle::Versions | MergeStyle::Latest if seen.is_some() => {
+                format!(" context=${name}")
+            }
             _ => String::new(),
         };
         if let Some(seen) = seen
             && seen.is_refused()
         {
             // The read failed. If the store keeps siblings, the client can still write without a context.
-            if !self.can_put_beside(kind) {
+            if !self.can_write_without_read(kind) {
                 return Err(seen.0.clone());
             }
             known.clear();
         }
-        let there = seen.map(ReadAnswer::items).unwrap_or_default();
+        let there = seen.map(ReadAnswer::distinct_items).unwrap_or_default();
         let request = match (kind, store) {
             (OperationKind::Read, _) => return Ok(self.read_request_line(operation, side)),
-            (OperationKind::Add, Joining::Items) => format!("add {key} {word}"),
-            (OperationKind::Add, Joining::Fields) => format!("set {key} {word}:1"),
-            (OperationKind::Delete, Joining::Items) => format!("remove {key} {word}"),
-            (OperationKind::Delete, Joining::Fields) => format!("unset {key} {word}"),
+            (OperationKind::Add, MergeStyle::Items) => format!("add {key} {word}"),
+            (OperationKind::Add, MergeStyle::Fields) => format!("set {key} {word}:1"),
+            (OperationKind::Delete, MergeStyle::Items) => format!("remove {key} {word}"),
+            (OperationKind::Delete, MergeStyle::Fields) => format!("unset {key} {word}"),
             (OperationKind::Delete, _) if seen.is_none() => format!("delete {key}{known}"),
-            (OperationKind::Count, Joining::Counter | Joining::Agreed) => format!("incr {key}"),
-            (OperationKind::Count, Joining::Items) => format!("add {key} {name}"),
+            (OperationKind::Count, MergeStyle::Counter | MergeStyle::Agreed) => {
+                format!("incr {key}")
+            }
+            (OperationKind::Count, MergeStyle::Items) => format!("add {key} {name}"),
             (OperationKind::Take, _) if !there.is_empty() => {
                 return Err("error conflict".to_owned());
             }
-            (OperationKind::Take, Joining::Agreed) => match &self.scenario().data.lease {
+            (OperationKind::Take, MergeStyle::Agreed) => match &self.scenario().data.lease {
                 Some(lease) => format!("lease acquire {key} {name} ttl={lease}"),
                 None => format!("put {key} {name} if=absent"),
             },
@@ -143,7 +149,7 @@ impl Rehearsal<'_> {
                 };
                 match (value.is_empty(), store) {
                     (true, _) => format!("delete {key}{known}"),
-                    (false, Joining::Register) => format!("set {key} {value}"),
+                    (false, MergeStyle::Register) => format!("set {key} {value}"),
                     (false, _) => format!("put {key} {value}{known}"),
                 }
             }
@@ -213,11 +219,11 @@ impl Rehearsal<'_> {
         want: WantedAnswer,
     ) -> Result<String, ScriptError> {
         let seen = self.read_before_write(operation.kind, word, side, want)?;
-        self.write_after(seen.as_ref(), operation, word, side, want)
+        self.write_after_read(seen.as_ref(), operation, word, side, want)
     }
 
     /// Completes an operation whose preceding read, if it needs one, returned `seen`.
-    pub(super) fn write_after(
+    pub(super) fn write_after_read(
         &mut self,
         seen: Option<&ReadAnswer>,
         operation: &ClientOperation,
@@ -226,8 +232,8 @@ impl Rehearsal<'_> {
         want: WantedAnswer,
     ) -> Result<String, ScriptError> {
         match self.request_line(operation, word, side, seen) {
-            Ok(line) => self.send_request(&line, |scene, line| {
-                scene.send_expecting(operation.kind, line, want)
+            Ok(line) => self.send_request(&line, |fixture, line| {
+                fixture.send_expecting(operation.kind, line, want)
             }),
             Err(refused) => Ok(refused),
         }
@@ -263,7 +269,7 @@ impl Rehearsal<'_> {
                     OperationKind::Read => &self.scenario().data.first,
                     _ => "ok",
                 };
-                self.play.assert_response(line, right, is_served)
+                self.play.assert_response(line, right, store_was_available)
             }
             WantedAnswer::Conflict => self
                 .play
@@ -336,7 +342,7 @@ impl Rehearsal<'_> {
         holds: impl Fn(&ReadAnswer) -> bool,
     ) -> Result<ReadAnswer, ScriptError> {
         let level = match self.merge_policy() {
-            Joining::Agreed => "",
+            MergeStyle::Agreed => "",
             _ => " read=all",
         };
         let line = self.read_line(&format!(

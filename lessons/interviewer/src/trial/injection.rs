@@ -6,8 +6,8 @@ use kvorum::NodeId;
 use kvorum::script::ScriptError;
 
 use super::finding::FaultFootprint;
-use super::rehearsal::{Client, Rehearsal};
-use super::staging::FaultTiming;
+use super::fixture::{Client, DesignFixture};
+use super::run_spec::FaultTiming;
 use crate::design::format_duration;
 
 /// The placeholder in a fault's script for the time that the cluster gets to fail over or recover.
@@ -26,13 +26,13 @@ pub(super) struct Injection {
     links: Vec<[NodeId; 2]>,
 }
 
-impl Rehearsal<'_> {
+impl DesignFixture<'_> {
     /// Returns whether the cluster is large enough for the fault. For example, one node can't be partitioned.
     pub(super) fn can_inject_fault(&self) -> bool {
         let mut faults = self.fault.strikes.iter().filter(|line| !is_wait(line));
         let is_possible = |line: &String| {
-            self.cast.fill_placeholders(line).is_some()
-                && (self.cast.all.len() > 1 || !line.contains("{leader}"))
+            self.roles.fill_placeholders(line).is_some()
+                && (self.roles.all.len() > 1 || !line.contains("{leader}"))
         };
         self.fault.strikes.is_empty() || faults.any(is_possible)
     }
@@ -44,13 +44,13 @@ impl Rehearsal<'_> {
             Some((last, before)) if is_wait(last) => before,
             _ => strikes,
         };
-        match self.staging.timing {
+        match self.run_spec.timing {
             FaultTiming::Settled => self.run_fault_lines(strikes),
             FaultTiming::AtOnce => self.run_fault_lines(before_wait),
             FaultTiming::Midway => {
                 self.run_fault_lines(before_wait)?;
                 // Nodes time out and hold an election after about 12% to 24% of the failover time.
-                let percent = 12 + (self.staging.seed % 5) as u32 * 3;
+                let percent = 12 + (self.run_spec.seed % 5) as u32 * 3;
                 self.wait(self.setup.failover * percent / 100)
             }
             FaultTiming::AfterAnswer | FaultTiming::InFlight => {
@@ -62,7 +62,7 @@ impl Rehearsal<'_> {
 
     /// Returns whether the fault is due while the next write is in flight.
     pub(super) fn is_fault_due_in_flight(&self) -> bool {
-        self.injection.is_deferred && self.staging.timing == FaultTiming::InFlight
+        self.injection.is_deferred && self.run_spec.timing == FaultTiming::InFlight
     }
 
     /// Lets the started requests travel for up to four hops, and then injects the fault if it is due.
@@ -70,7 +70,7 @@ impl Rehearsal<'_> {
         if !self.is_fault_due_in_flight() {
             return Ok(());
         }
-        let half_hops = 1 + 2 * (self.staging.seed % 4) as u32;
+        let half_hops = 1 + 2 * (self.run_spec.seed % 4) as u32;
         self.wait(self.setup.delay * half_hops / 2)?;
         self.inject_deferred_fault()
     }
@@ -96,7 +96,7 @@ impl Rehearsal<'_> {
     pub(super) fn end_fault(&mut self) -> Result<(), ScriptError> {
         self.inject_between_requests()?;
         // A fault that struck just before the requests has to last long enough for another node to take over.
-        let was_cut_short = self.staging.timing == FaultTiming::AtOnce
+        let was_cut_short = self.run_spec.timing == FaultTiming::AtOnce
             && self.fault.strikes.last().is_some_and(|line| is_wait(line));
         if was_cut_short && self.design.architecture().has_leaders() {
             self.wait(self.setup.failover)?;
@@ -137,12 +137,12 @@ impl Rehearsal<'_> {
     /// Fills in a line's placeholders and runs it, unless one of them matches no nodes.
     pub(super) fn act_on_victim(&mut self, line: &str) -> Result<(), ScriptError> {
         let with_nodes = self
-            .cast
+            .roles
             .fill_placeholders(&line.replace("{region}", "{rack}"));
-        if let Some((line, with_nodes)) = self.cast.fill_placeholders(line).zip(with_nodes) {
+        if let Some((line, with_nodes)) = self.roles.fill_placeholders(line).zip(with_nodes) {
             self.play.run_action(&line)?;
             self.injection
-                .record_fault_line(&with_nodes, &self.cast.all);
+                .record_fault_line(&with_nodes, &self.roles.all);
             self.reconnect_clients();
         }
         Ok(())
@@ -151,8 +151,8 @@ impl Rehearsal<'_> {
     /// Moves each client whose node is down to the next running node, as a load balancer would.
     fn reconnect_clients(&mut self) {
         let contacts = self.contacts.map(|node| {
-            let later = self.cast.all.iter().filter(|other| **other >= node);
-            let mut nodes = later.chain(&self.cast.all).copied();
+            let later = self.roles.all.iter().filter(|other| **other >= node);
+            let mut nodes = later.chain(&self.roles.all).copied();
             let running = nodes.find(|node| self.cluster().is_up(*node));
             running.unwrap_or(node)
         });
@@ -164,7 +164,7 @@ impl Rehearsal<'_> {
     pub(super) fn avoid_unhealthy_node(&mut self, client: Client) {
         let hit = &self.injection.hit;
         if self.injection.cut_off.is_empty() && hit.contains(&self.contact_node(client)) {
-            let healthy = self.cast.all.iter().find(|node| !hit.contains(node));
+            let healthy = self.roles.all.iter().find(|node| !hit.contains(node));
             self.contacts[client as usize] = healthy.copied().unwrap_or(self.contact_node(client));
         }
     }
@@ -176,12 +176,12 @@ impl Rehearsal<'_> {
         let side = cut_off.contains(&self.contact_node(client));
         let reachable =
             |node: &&NodeId| cut_off.contains(node) == side && self.cluster().is_up(**node);
-        let reachable = self.cast.all.iter().filter(reachable).count();
-        (!cut_off.is_empty()).then(|| (2 * reachable).cmp(&self.cast.all.len()))
+        let reachable = self.roles.all.iter().filter(reachable).count();
+        (!cut_off.is_empty()).then(|| (2 * reachable).cmp(&self.roles.all.len()))
     }
 
     pub(super) fn fault_footprint(&self) -> FaultFootprint {
-        let layout = self.cast.layout.clone();
+        let layout = self.roles.layout.clone();
         let nodes: Vec<String> = self.injection.hit.iter().map(NodeId::to_string).collect();
         let is_hit = |zone: &String| {
             let mut members = layout.iter().filter(|it| it.zone == *zone);

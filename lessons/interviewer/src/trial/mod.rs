@@ -1,42 +1,42 @@
 //! Tests a design in the simulator by searching for a counterexample to each of its claims.
 //!
 //! ```text
-//!   search --> each fault that the claim covers (checks) --> each planned run (staging)
+//!   search --> each fault that the claim covers (checks) --> each planned run (run_spec)
 //!                                                                 |
-//!     cluster line (setup) + victims and clients (cast) + timing (injection) + requests (client)
+//!     cluster line (setup) + victims and clients (roles) + timing (injection) + requests (client)
 //!                                                                 |
-//!                                              a check in kept, served or crowd --> finding
+//!                      a check in data_checks, response_checks or hot_key_checks --> finding
 //! ```
 //!
 //! `system` then adds the runs for the parts around the store: `cache`, `retries`, `routing` and the regions.
 //! `service_search` and `service_runs` test the claims about the data services.
 //!
 //! Each run writes its script as it goes (`written_script`), and each check ends with an assertion. No outcome is
-//! hard-coded: the engine produces the responses, and `kvorum run` reproduces them from the same script. `mend` puts
+//! hard-coded: the engine produces the responses, and `kvorum run` reproduces them from the same script. `fix_search` puts
 //! variants of the design through the same runs to find a cure. The search is bounded by a number of runs, not by time,
 //! so every machine gets the same result.
 
 mod answer;
 mod cache;
-mod cast;
 mod checks;
 mod client;
-mod crowd;
-mod cure_variants;
+mod data_checks;
 mod finding;
+mod fix_search;
+mod fix_variants;
+mod fixture;
+mod hot_key_checks;
 mod injection;
-mod kept;
-mod mend;
-mod rehearsal;
+mod response_checks;
 mod retention;
 mod retries;
+mod roles;
 mod routing;
+mod run_spec;
 mod search;
-mod served;
 mod service_runs;
 mod service_search;
 mod setup;
-mod staging;
 mod system;
 mod written_script;
 
@@ -45,15 +45,15 @@ pub use finding::{
     ClaimFinding, ClaimStatus, DesignFindings, ExampleRun, FaultFootprint, FaultTally,
     SearchProgress, SimulatedNode, VerifiedCure,
 };
-use mend::CureSearch;
-pub use mend::find_cure;
-pub(super) use rehearsal::{Client, Rehearsal};
+use fix_search::FixSearch;
+pub use fix_search::find_cure;
+pub(super) use fixture::{Client, DesignFixture};
 pub(crate) use retention::test_retention;
+pub(crate) use run_spec::{ClientSpot, FaultTiming, RunSpec, victim_count};
 pub(crate) use search::search_in_scope;
 pub use search::{script_error, search_claim};
 pub(crate) use service_search::search_service_claim;
 pub(crate) use setup::RunNeeds;
-pub(crate) use staging::{ClientSpot, FaultTiming, Staging, victim_count};
 pub(crate) use system::destroy_only_region;
 
 use super::cost::Cost;
@@ -65,7 +65,7 @@ use super::scenario::Scenario;
 /// Searches for a counterexample to each claim, and for a fix (a "cure") for each claim that fails. It calls `progress`
 /// after every simulator run.
 pub fn search(design: &Design, progress: &mut dyn FnMut(SearchProgress)) -> DesignFindings {
-    search_checks(
+    test_claims_and_requirements(
         design,
         &Requirements::new(design.scenario, 0),
         false,
@@ -79,7 +79,7 @@ pub fn search_with_requirements(
     requirements: &Requirements,
     progress: &mut dyn FnMut(SearchProgress),
 ) -> DesignFindings {
-    search_checks(design, requirements, true, progress)
+    test_claims_and_requirements(design, requirements, true, progress)
 }
 
 /// Tests the claim with this index in [`Design::claim_sentences`], or returns `None` if there is no such claim.
@@ -87,19 +87,19 @@ pub fn search_with_requirements(
 /// A failed claim about a service gets a cure if one of that service's settings fixes it. The cure isn't checked against
 /// the scenario's requirements.
 #[must_use]
-pub fn search_claim_at(design: &Design, index: usize) -> Option<ClaimFinding> {
+pub fn test_claim_at_index(design: &Design, index: usize) -> Option<ClaimFinding> {
     if let Some(claim) = design.claims.get(index) {
         return Some(search_claim(design, claim, &mut |_| {}));
     }
     let claim = *design.service_claims.get(index - design.claims.len())?;
     let mut finding = search_service_claim(design, claim, &mut |_| {});
     if finding.status == ClaimStatus::Fell {
-        finding.cure = mend::find_service_setting(design, claim);
+        finding.cure = fix_search::find_service_setting(design, claim);
     }
     Some(finding)
 }
 
-fn search_checks(
+fn test_claims_and_requirements(
     design: &Design,
     requirements: &Requirements,
     reports_requirements: bool,
@@ -133,7 +133,7 @@ fn search_checks(
     for &claim in &design.service_claims {
         services.push((claim, search_service_claim(design, claim, &mut count)));
     }
-    let mut cures = CureSearch::new(design, requirements, &held);
+    let mut cures = FixSearch::new(design, requirements, &held);
     for (claim, _) in services
         .iter()
         .filter(|(_, it)| it.status == ClaimStatus::Held)
@@ -176,7 +176,10 @@ fn search_checks(
 fn add_caveat(design: &Design, claim: &Claim, finding: &mut ClaimFinding) {
     let reason = design.untested_reason(claim);
     if let Some(cure) = &mut finding.cure
-        && (reason.is_some() || system::test_parts(design, claim).next().is_some())
+        && (reason.is_some()
+            || system::test_parts_around_store(design, claim)
+                .next()
+                .is_some())
     {
         cure.text += " That result covers only the store. ";
         cure.text += reason
@@ -308,6 +311,8 @@ impl Trial {
             before: said(before, claim),
             after: said(self, claim),
         });
-        claims.chain(self.cost.compare(&before.cost)).collect()
+        claims
+            .chain(self.cost.comparison_rows(&before.cost))
+            .collect()
     }
 }

@@ -8,11 +8,11 @@ use kvorum::script::ScriptError;
 use super::answer::{ReadAnswer, is_success};
 use super::checks::{RunOutput, RunResult, run_check};
 use super::client::WantedAnswer;
+use super::data_checks::unacknowledged_output;
 use super::finding::{ClaimFinding, ClaimStatus};
-use super::kept::unacknowledged_output;
-use super::rehearsal::{Client, Rehearsal};
+use super::fixture::{Client, DesignFixture};
+use super::run_spec::RunSpec;
 use super::setup::RunNeeds;
-use super::staging::Staging;
 use crate::design::{Design, format_duration};
 use crate::fault;
 use crate::scenario::{ClientOperation, OperationKind};
@@ -44,15 +44,20 @@ pub(crate) fn test_retention(design: &Design, required: Option<Duration>) -> Cla
         wait,
         ..RunNeeds::default()
     };
-    let (design, quiet) = (design.store_only(), fault::built_in_fault("quiet"));
+    let (design, quiet) = (design.with_store_only(), fault::built_in_fault("quiet"));
     let heading = format!(
         "A value is read {} after it was written.",
         format_duration(wait)
     );
     let summary = "One run tested this.";
-    match run_check(&design, quiet, Staging::PLAIN, needs, &heading, &|scene| {
-        read_later(scene, write, wait)
-    }) {
+    match run_check(
+        &design,
+        quiet,
+        RunSpec::PLAIN,
+        needs,
+        &heading,
+        &|fixture| write_then_read_after_wait(fixture, write, wait),
+    ) {
         RunResult::Passed { run, .. } => {
             ClaimFinding::from_one_run(ClaimStatus::Held, summary, run)
         }
@@ -64,28 +69,28 @@ pub(crate) fn test_retention(design: &Design, required: Option<Duration>) -> Cla
     }
 }
 
-fn read_later(
-    scene: &mut Rehearsal<'_>,
+fn write_then_read_after_wait(
+    fixture: &mut DesignFixture<'_>,
     write: &ClientOperation,
     wait: Duration,
 ) -> Result<RunOutput, ScriptError> {
-    if !is_success(&scene.run_operation(write, Client::Near, WantedAnswer::Any)?) {
+    if !is_success(&fixture.run_operation(write, Client::Near, WantedAnswer::Any)?) {
         return Ok(unacknowledged_output(write));
     }
     let mut left = wait;
     while !left.is_zero() {
         let step = left.min(Duration::from_secs(RUN_SECONDS_MAX));
-        scene.wait(step)?;
+        fixture.wait(step)?;
         left -= step;
     }
     let word = match write.kind {
         OperationKind::Count => "1",
-        _ => scene.written_value(write, Client::Near),
+        _ => fixture.written_value(write, Client::Near),
     };
     let is_kept = |seen: &ReadAnswer| {
-        seen.contains(word) || write.kind == OperationKind::Count && seen.total() > 0
+        seen.contains(word) || write.kind == OperationKind::Count && seen.counter_total() > 0
     };
-    let seen = scene.assert_on_all_replicas(word, is_kept)?;
+    let seen = fixture.assert_on_all_replicas(word, is_kept)?;
     Ok(RunOutput::Tested(match is_kept(&seen) {
         true => format!("The value is still there after {}.", format_duration(wait)),
         false => format!(

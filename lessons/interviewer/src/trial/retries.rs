@@ -7,10 +7,10 @@ use kvorum::script::ScriptError;
 use super::answer::{ReadAnswer, is_success};
 use super::checks::{RunOutput, RunResult, run_titled_check};
 use super::client::WantedAnswer;
-use super::kept::{WRITE_GAP, unacknowledged_output};
-use super::rehearsal::{Client, Rehearsal};
+use super::data_checks::{WRITE_GAP, unacknowledged_output};
+use super::fixture::{Client, DesignFixture};
+use super::run_spec::{ClientSpot, RunSpec};
 use super::setup::RunNeeds;
-use super::staging::{ClientSpot, Staging};
 use crate::design::{Claim, Design, format_duration};
 use crate::scenario::{ClientOperation, OperationKind};
 
@@ -19,7 +19,7 @@ const TITLE: &str = "A node stalls, so a client abandons a write and retries it.
 const STALLED_REQUESTS: u32 = 4;
 
 /// Runs the race once. Returns no results if the clients don't retry, or the race can't affect the claim.
-pub(super) fn run_race(design: &Design, claim: &Claim) -> Vec<RunResult> {
+pub(super) fn run_retry_race(design: &Design, claim: &Claim) -> Vec<RunResult> {
     let scenario = design.scenario;
     let write = match claim {
         Claim::Kept(write) | Claim::Shows { write, .. } | Claim::CountsOnce(write) => {
@@ -41,36 +41,41 @@ pub(super) fn run_race(design: &Design, claim: &Claim) -> Vec<RunResult> {
         ..RunNeeds::default()
     };
     // The first client's node must not be the leader, or the retry would have to wait for an election.
-    let staging = Staging {
+    let run_spec = RunSpec {
         spots: [ClientSpot::Peer, ClientSpot::Victim],
-        ..Staging::PLAIN
+        ..RunSpec::PLAIN
     };
-    let check = |scene: &mut Rehearsal<'_>| race_retry_with_later_write(scene, claim, write, stall);
+    let check =
+        |fixture: &mut DesignFixture<'_>| race_retry_with_later_write(fixture, claim, write, stall);
     vec![run_titled_check(
-        design, claim, TITLE, staging, needs, &check,
+        design, claim, TITLE, run_spec, needs, &check,
     )]
 }
 
 fn race_retry_with_later_write(
-    scene: &mut Rehearsal<'_>,
+    fixture: &mut DesignFixture<'_>,
     claim: &Claim,
     later: &ClientOperation,
     stall: Duration,
 ) -> Result<RunOutput, ScriptError> {
     let deletes = later.kind == OperationKind::Delete;
-    let word = scene.written_value(later, Client::Far);
-    let (first, first_word) = match scene.scenario().first_write_operation().filter(|_| deletes) {
+    let word = fixture.written_value(later, Client::Far);
+    let (first, first_word) = match fixture
+        .scenario()
+        .first_write_operation()
+        .filter(|_| deletes)
+    {
         Some(write) => (write, word),
-        None => (later, scene.client_value(Client::Near)),
+        None => (later, fixture.client_value(Client::Near)),
     };
-    let begun = scene.cluster().now();
+    let begun = fixture.cluster().now();
     let pause = format!(
         "pause {} {}",
-        scene.contact_node(Client::Near),
+        fixture.contact_node(Client::Near),
         format_duration(stall)
     );
-    scene.play.run_action(&pause)?;
-    if !is_success(&scene.run_operation_with_value(
+    fixture.play.run_action(&pause)?;
+    if !is_success(&fixture.run_operation_with_value(
         first,
         first_word,
         Client::Near,
@@ -78,26 +83,30 @@ fn race_retry_with_later_write(
     )?) {
         return Ok(unacknowledged_output(first));
     }
-    scene.wait(WRITE_GAP)?;
-    let is_acknowledged =
-        is_success(&scene.run_operation_with_value(later, word, Client::Far, WantedAnswer::Any)?);
-    if !is_acknowledged || scene.cluster().now().since(begun) >= stall {
+    fixture.wait(WRITE_GAP)?;
+    let is_acknowledged = is_success(&fixture.run_operation_with_value(
+        later,
+        word,
+        Client::Far,
+        WantedAnswer::Any,
+    )?);
+    if !is_acknowledged || fixture.cluster().now().since(begun) >= stall {
         return Ok(unacknowledged_output(later));
     }
-    scene
+    fixture
         .play
         .add_comment("The node resumes, and executes the abandoned attempt.");
-    scene.wait(stall)?;
-    scene.wait_for_delivery()?;
-    if scene.may_have_expired(later, begun) {
+    fixture.wait(stall)?;
+    fixture.wait_for_delivery()?;
+    if fixture.may_have_expired(later, begun) {
         return Ok(RunOutput::Nothing(
             "The value's TTL ran out first.".to_owned(),
         ));
     }
     let holds = |seen: &ReadAnswer| match later.kind {
         OperationKind::Delete => !seen.contains(word),
-        OperationKind::Count if matches!(claim, Claim::CountsOnce(_)) => seen.total() <= 2,
-        OperationKind::Count => seen.total() >= 2,
+        OperationKind::Count if matches!(claim, Claim::CountsOnce(_)) => seen.counter_total() <= 2,
+        OperationKind::Count => seen.counter_total() >= 2,
         _ => seen.contains(word),
     };
     let expected = match later.kind {
@@ -105,7 +114,7 @@ fn race_retry_with_later_write(
         OperationKind::Count => "2",
         _ => word,
     };
-    let seen = scene.assert_on_all_replicas(expected, |seen| seen.is_refused() || holds(seen))?;
+    let seen = fixture.assert_on_all_replicas(expected, |seen| seen.is_refused() || holds(seen))?;
     if seen.is_refused() {
         return Ok(RunOutput::Nothing("The last read failed.".to_owned()));
     }
@@ -114,7 +123,7 @@ fn race_retry_with_later_write(
             "The abandoned attempt did no harm.".to_owned(),
         ));
     }
-    let advice = match scene.design.setting("retries") {
+    let advice = match fixture.design.setting("retries") {
         "token" => {
             "An idempotency key doesn't help here, because this store forgets it when the value is replaced."
         }
@@ -124,9 +133,9 @@ fn race_retry_with_later_write(
     };
     Ok(RunOutput::Tested(format!(
         "Client {}'s abandoned {} took effect after its retry and after client {}'s {}, so a read returns '{}'. {advice}",
-        scene.name(Client::Near),
+        fixture.name(Client::Near),
         first.name,
-        scene.name(Client::Far),
+        fixture.name(Client::Far),
         later.name,
         seen.0,
     )))

@@ -7,12 +7,12 @@ use core::time::Duration;
 use kvorum::script::ScriptError;
 use kvorum_load_model::SystemDesign;
 
-use super::answer::is_served;
+use super::answer::store_was_available;
 use super::checks::{RunOutput, RunResult, run_titled_check};
 use super::client::WantedAnswer;
-use super::rehearsal::{Client, Rehearsal};
+use super::fixture::{Client, DesignFixture};
+use super::run_spec::{ClientSpot, RunSpec};
 use super::setup::RunNeeds;
-use super::staging::{ClientSpot, Staging};
 use crate::design::{Claim, Design, format_duration};
 use crate::scenario::{ClientOperation, OperationKind};
 
@@ -27,7 +27,7 @@ enum RoutingFault {
 }
 
 /// Runs each fault that concerns the design's routing. Returns no results if there is none, or for other claims.
-pub(super) fn run_faults(design: &Design, claim: &Claim) -> Vec<RunResult> {
+pub(super) fn run_routing_faults(design: &Design, claim: &Claim) -> Vec<RunResult> {
     let (Claim::Answered(name) | Claim::MajorityServed(name)) = claim else {
         return Vec::new();
     };
@@ -59,65 +59,70 @@ pub(super) fn run_faults(design: &Design, claim: &Claim) -> Vec<RunResult> {
             spans_regions: fault == RoutingFault::RegionOutage,
             ..RunNeeds::default()
         };
-        let staging = Staging {
+        let run_spec = RunSpec {
             spots: [ClientSpot::Victim, ClientSpot::Peer],
-            ..Staging::PLAIN
+            ..RunSpec::PLAIN
         };
-        let check = |scene: &mut Rehearsal<'_>| run_fault(scene, &system, fault, operation);
+        let check =
+            |fixture: &mut DesignFixture<'_>| run_routing_fault(fixture, &system, fault, operation);
         Some(run_titled_check(
-            design?, claim, title, staging, needs, &check,
+            design?, claim, title, run_spec, needs, &check,
         ))
     };
     faults.into_iter().filter_map(run).collect()
 }
 
-fn run_fault(
-    scene: &mut Rehearsal<'_>,
+fn run_routing_fault(
+    fixture: &mut DesignFixture<'_>,
     system: &SystemDesign,
     fault: RoutingFault,
     operation: &ClientOperation,
 ) -> Result<RunOutput, ScriptError> {
     if operation.kind == OperationKind::Read {
-        scene.write_initial_value()?;
+        fixture.write_initial_value()?;
     }
     for (section, setting) in [("balancer", "healthcheck"), ("metadata", "refresh")] {
         if system.has_section(section) && fault != RoutingFault::RegionOutage {
             let value = system
                 .get(&format!("{section}.{setting}"))
                 .unwrap_or_default();
-            scene
+            fixture
                 .play
                 .run_action(&format!("{section} {setting}={value}"))?;
         }
     }
     if fault == RoutingFault::RegionOutage {
-        scene.act_on_victim("from {region}")?;
+        fixture.act_on_victim("from {region}")?;
     }
     // This request gives the client its partition map.
-    scene.is_routed = true;
-    scene.run_operation(operation, Client::Near, WantedAnswer::Any)?;
-    scene.act_on_victim(match fault {
+    fixture.is_routed = true;
+    fixture.run_operation(operation, Client::Near, WantedAnswer::Any)?;
+    fixture.act_on_victim(match fault {
         RoutingFault::NodeCrash => "kill {other}",
         RoutingFault::MetadataOutage => "metadata kill",
         RoutingFault::RegionOutage => "kill {region}",
     })?;
-    scene.wait(RECOVERY_MAX)?;
+    fixture.wait(RECOVERY_MAX)?;
     if fault == RoutingFault::NodeCrash {
-        scene.is_routed = false;
-        if !is_served(&scene.run_operation(operation, Client::Far, WantedAnswer::Any)?) {
+        fixture.is_routed = false;
+        if !store_was_available(&fixture.run_operation(
+            operation,
+            Client::Far,
+            WantedAnswer::Any,
+        )?) {
             let why = "The store itself rejects this request while a node is down.";
             return Ok(RunOutput::Nothing(why.to_owned()));
         }
-        scene.is_routed = true;
+        fixture.is_routed = true;
         // A client finds out that its partition map is stale from a request that fails.
         if system.has_section("metadata") {
-            scene.run_operation(operation, Client::Near, WantedAnswer::Any)?;
+            fixture.run_operation(operation, Client::Near, WantedAnswer::Any)?;
         }
     }
     // One request per node is enough for a round-robin load balancer to use them all.
-    for _ in 0..scene.cast.all.len() {
-        let result = scene.run_operation(operation, Client::Near, WantedAnswer::Success)?;
-        if !is_served(&result) {
+    for _ in 0..fixture.roles.all.len() {
+        let result = fixture.run_operation(operation, Client::Near, WantedAnswer::Success)?;
+        if !store_was_available(&result) {
             let advice = match fault {
                 RoutingFault::NodeCrash => " Check the nodes more often, or let the clients retry.",
                 RoutingFault::MetadataOutage => "",

@@ -30,8 +30,8 @@ pub(crate) fn search_in_scope(
     let mut best: Option<(usize, ExampleRun)> = None;
     let mut broken = 0;
     for fault in scope.faults(design, claim) {
-        for staging in plan_runs(design, claim, fault) {
-            let result = test_claim(design, claim, fault, staging);
+        for run_spec in plan_runs(design, claim, fault) {
+            let result = test_claim(design, claim, fault, run_spec);
             finding.runs += 1;
             progress(SearchProgress {
                 claim: finding.claim.clone(),
@@ -61,7 +61,7 @@ pub(crate) fn search_in_scope(
         _ => design.in_one_region(),
     };
     let (mut inconclusive, mut assumptions) = (None, String::new());
-    for part in system::test_parts(design, claim) {
+    for part in system::test_parts_around_store(design, claim) {
         if !part.have_passed() {
             inconclusive.get_or_insert(part.name);
         } else if !part.assumption.is_empty() {
@@ -139,10 +139,10 @@ pub(super) fn mark_refuted(mut finding: ClaimFinding, run: ExampleRun) -> ClaimF
 #[must_use]
 pub fn script_error(design: &Design, claim: &Claim) -> Option<ScriptError> {
     let store_runs = covered_faults(design, claim).into_iter().flat_map(|fault| {
-        let stagings = plan_runs(design, claim, fault).into_iter();
-        stagings.map(move |staging| test_claim(design, claim, fault, staging))
+        let run_specs = plan_runs(design, claim, fault).into_iter();
+        run_specs.map(move |run_spec| test_claim(design, claim, fault, run_spec))
     });
-    let part_runs = system::test_parts(design, claim).flat_map(|part| part.results);
+    let part_runs = system::test_parts_around_store(design, claim).flat_map(|part| part.results);
     store_runs.chain(part_runs).find_map(|result| match result {
         RunResult::Broken(error) => Some(error),
         _ => None,

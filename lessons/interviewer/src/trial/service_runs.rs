@@ -7,7 +7,7 @@ use kvorum_load_model::SystemDesign;
 
 use super::answer::is_success;
 use super::checks::RunOutput;
-use super::rehearsal::{Client, Rehearsal};
+use super::fixture::{Client, DesignFixture};
 use crate::design::{Design, ServiceClaim, format_duration};
 
 /// The time that a service gets to start, or to catch up after the faults.
@@ -106,27 +106,27 @@ impl From<ScriptError> for EarlyEnd {
 type RunStep<T = ()> = Result<T, EarlyEnd>;
 
 struct ServiceRun<'r, 'a> {
-    scene: &'r mut Rehearsal<'a>,
+    fixture: &'r mut DesignFixture<'a>,
     system: &'r SystemDesign,
     fault: ServiceFault,
     /// The key whose replicas the store's fault hits.
     key: &'static str,
 }
 
-pub(super) fn run_service(
-    scene: &mut Rehearsal<'_>,
+pub(super) fn run_service_test(
+    fixture: &mut DesignFixture<'_>,
     system: &SystemDesign,
     claim: ServiceClaim,
     fault: ServiceFault,
 ) -> Result<RunOutput, ScriptError> {
-    let key = &scene.scenario().data.key;
+    let key = &fixture.scenario().data.key;
     let mut run = ServiceRun {
-        scene,
+        fixture,
         system,
         fault,
         key,
     };
-    match run.test(claim) {
+    match run.test_claim(claim) {
         Ok(why) => Ok(RunOutput::Tested(why.to_owned())),
         Err(EarlyEnd::Refuted(why)) => Ok(RunOutput::Tested(why)),
         Err(EarlyEnd::Unavailable(line)) => Ok(RunOutput::Nothing(format!(
@@ -137,7 +137,7 @@ pub(super) fn run_service(
 }
 
 /// Returns the script line that sets the stream's retention.
-pub(super) fn stream_line(system: &SystemDesign) -> String {
+pub(super) fn stream_script_line(system: &SystemDesign) -> String {
     format!(
         "stream retention={}",
         system.get("stream.retention").unwrap_or_default()
@@ -145,17 +145,17 @@ pub(super) fn stream_line(system: &SystemDesign) -> String {
 }
 
 impl ServiceRun<'_, '_> {
-    fn test(&mut self, claim: ServiceClaim) -> RunStep<&'static str> {
-        if self.scene.design.setting("durability") == "memory" {
+    fn test_claim(&mut self, claim: ServiceClaim) -> RunStep<&'static str> {
+        if self.fixture.design.setting("durability") == "memory" {
             // A service also stores data outside the key's partition.
-            for node in self.scene.cluster().nodes() {
-                if !self.scene.replicas().contains(&node) {
-                    self.act(&format!("disk {node} lie"))?;
+            for node in self.fixture.cluster().nodes() {
+                if !self.fixture.key_replicas().contains(&node) {
+                    self.run_line(&format!("disk {node} lie"))?;
                 }
             }
         }
         if self.system.has_section("stream") {
-            self.act(&stream_line(self.system))?;
+            self.run_line(&stream_script_line(self.system))?;
         }
         match claim {
             _ if self.fault == ServiceFault::Missing => self.test_workaround(claim),
@@ -171,7 +171,7 @@ impl ServiceRun<'_, '_> {
 
     fn test_workaround(&mut self, claim: ServiceClaim) -> RunStep<&'static str> {
         let (key, [_, second, meaning]) = (self.key, describe_workaround(claim));
-        self.scene.play.add_comment(&format!(
+        self.fixture.play.add_comment(&format!(
             "The application writes twice. The key '{second}' stands for {meaning}."
         ));
         for line in [
@@ -179,12 +179,12 @@ impl ServiceRun<'_, '_> {
             format!("put {second} old"),
             format!("put {key} new"),
         ] {
-            self.require(&line)?;
+            self.run_required_request(&line)?;
         }
-        self.scene
+        self.fixture
             .play
             .add_comment("The application crashes before its second write.");
-        self.scene.wait(SETTLE_TIME)?;
+        self.fixture.wait(SETTLE_TIME)?;
         let why = format!(
             "The application writes {key}, and crashes before it updates {meaning}. Nothing finishes the job."
         );
@@ -195,29 +195,30 @@ impl ServiceRun<'_, '_> {
     fn test_transaction(&mut self) -> RunStep<&'static str> {
         let key = self.key;
         let mut others = (1..=KEY_CANDIDATES_MAX).map(|number| format!("other:{number}"));
-        let other =
-            others.find(|it| self.scene.cluster().owners(it.as_bytes()) != self.scene.replicas());
+        let other = others
+            .find(|it| self.fixture.cluster().owners(it.as_bytes()) != self.fixture.key_replicas());
         let other = other.as_deref().unwrap_or("other");
-        self.configure("coordinator recovery", "transactions.recovery")?;
-        self.require(&format!("put {key} old"))?;
-        self.require(&format!("put {other} old"))?;
-        self.scene.inject_fault()?;
+        self.run_with_design_setting("coordinator recovery", "transactions.recovery")?;
+        self.run_required_request(&format!("put {key} old"))?;
+        self.run_required_request(&format!("put {other} old"))?;
+        self.fixture.inject_fault()?;
         if let ServiceFault::CoordinatorCrash(step) = self.fault {
-            self.act(&format!("coordinator kill after={step}"))?;
+            self.run_line(&format!("coordinator kill after={step}"))?;
         }
-        let is_acknowledged = self.write(&format!("transact put {key} new, put {other} new"))?;
-        self.recover()?;
+        let is_acknowledged =
+            self.try_write(&format!("transact put {key} new, put {other} new"))?;
+        self.end_fault_and_settle()?;
         let allowed = allowed_values(&["new; new", "old; old"], is_acknowledged);
         self.assert_read(
             &format!("mget {key} {other}"),
             allowed,
             "The keys are left without a whole transaction's values.",
         )?;
-        self.expect(
+        self.run_expectation(
             "unlocked",
             "The transaction still holds its locks, so nobody can write its keys.",
         )?;
-        self.expect(
+        self.run_expectation(
             "serializable",
             "No serial order explains what the clients saw.",
         )?;
@@ -225,27 +226,27 @@ impl ServiceRun<'_, '_> {
     }
 
     fn test_stream(&mut self) -> RunStep<&'static str> {
-        self.require("consumer create downstream")?;
-        self.require(&format!("put {} old", self.key))?;
-        self.scene.inject_fault()?;
-        self.act("consumer kill downstream")?;
+        self.run_required_request("consumer create downstream")?;
+        self.run_required_request(&format!("put {} old", self.key))?;
+        self.fixture.inject_fault()?;
+        self.run_line("consumer kill downstream")?;
         let is_acknowledged = self.put_new_value()?;
         if let ServiceFault::ConsumerOutage(time) = self.fault {
-            self.scene.wait(time)?;
+            self.fixture.wait(time)?;
             let retention = self
                 .system
                 .get("stream.retention")
                 .and_then(|it| values::duration(it).ok());
             if retention.is_some_and(|it| it <= time) {
-                self.scene.play.add_comment("The retention is over. Leaders delete expired records on their next heartbeats.");
-                self.scene
-                    .wait(self.scene.setup.failover / EXPIRY_WAITS_PER_FAILOVER)?;
+                self.fixture.play.add_comment("The retention is over. Leaders delete expired records on their next heartbeats.");
+                self.fixture
+                    .wait(self.fixture.setup.failover / EXPIRY_WAITS_PER_FAILOVER)?;
             }
         }
-        self.act("consumer restart downstream")?;
-        self.recover()?;
-        self.assert_kept(is_acknowledged)?;
-        self.expect(
+        self.run_line("consumer restart downstream")?;
+        self.end_fault_and_settle()?;
+        self.assert_value_survived(is_acknowledged)?;
+        self.run_expectation(
             "stream",
             "The consumer never gets some changes, because the stream no longer has them.",
         )?;
@@ -253,11 +254,11 @@ impl ServiceRun<'_, '_> {
     }
 
     fn test_index(&mut self, must_be_fresh: bool) -> RunStep<&'static str> {
-        self.require(&format!("put {} old", self.key))?;
-        self.configure("index create byvalue scope", "index.scope")?;
-        self.scene.wait(SETTLE_TIME)?;
-        self.scene.inject_fault()?;
-        self.act_if(ServiceFault::WorkerCrash, "index kill byvalue")?;
+        self.run_required_request(&format!("put {} old", self.key))?;
+        self.run_with_design_setting("index create byvalue scope", "index.scope")?;
+        self.fixture.wait(SETTLE_TIME)?;
+        self.fixture.inject_fault()?;
+        self.run_line_if_fault(ServiceFault::WorkerCrash, "index kill byvalue")?;
         let is_acknowledged = self.put_new_value()?;
         if must_be_fresh && is_acknowledged {
             match self.assert_read(
@@ -266,15 +267,15 @@ impl ServiceRun<'_, '_> {
                 "The write was acknowledged, but the index lags behind it.",
             ) {
                 // The claim allows a query to fail during a fault.
-                Err(EarlyEnd::Unavailable(_)) if !self.scene.fault.is_quiet() => {}
+                Err(EarlyEnd::Unavailable(_)) if !self.fixture.fault.is_quiet() => {}
                 result => result?,
             }
         }
-        self.scene.end_fault()?;
-        self.act_if(ServiceFault::WorkerCrash, "index restart byvalue")?;
-        self.recover()?;
-        self.assert_kept(is_acknowledged)?;
-        self.expect(
+        self.fixture.end_fault()?;
+        self.run_line_if_fault(ServiceFault::WorkerCrash, "index restart byvalue")?;
+        self.end_fault_and_settle()?;
+        self.assert_value_survived(is_acknowledged)?;
+        self.run_expectation(
             "indexes",
             "The index still differs from the table after the failure.",
         )?;
@@ -283,99 +284,99 @@ impl ServiceRun<'_, '_> {
 
     fn test_blob(&mut self) -> RunStep<&'static str> {
         let (key, values @ [new, old]) = (self.key, ["new1new2new3", "old1old2old3"]);
-        self.configure("blobs chunk=4B grace=1s manifest", "blobs.manifest")?;
-        self.require(&format!("blob put {key} {old}"))?;
-        self.scene.inject_fault()?;
+        self.run_with_design_setting("blobs chunk=4B grace=1s manifest", "blobs.manifest")?;
+        self.run_required_request(&format!("blob put {key} {old}"))?;
+        self.fixture.inject_fault()?;
         let crash = if self.fault == ServiceFault::UploaderCrash {
             " crash=2"
         } else {
             ""
         };
-        let is_acknowledged = self.write(&format!("blob put {key} {new}{crash}"))?;
-        self.recover()?;
-        self.require("blob collect")?;
+        let is_acknowledged = self.try_write(&format!("blob put {key} {new}{crash}"))?;
+        self.end_fault_and_settle()?;
+        self.run_required_request("blob collect")?;
         let why = "A reader doesn't get the last complete upload.";
         self.assert_read(
             &format!("blob get {key}"),
             allowed_values(&values, is_acknowledged),
             why,
         )?;
-        self.expect("blobs", why)?;
+        self.run_expectation("blobs", why)?;
         Ok("The reader got one whole upload, after the orphaned chunks were collected.")
     }
 
     fn test_migration(&mut self) -> RunStep<&'static str> {
-        self.require(&format!("put {} old", self.key))?;
-        self.configure("migration start partitions=1 method", "migration.method")?;
-        self.scene.wait(SETTLE_TIME)?;
-        self.scene.inject_fault()?;
-        self.act_if(ServiceFault::TargetOutage, "target kill n1 n2 n3")?;
-        self.act_if(ServiceFault::WorkerCrash, "migration kill")?;
+        self.run_required_request(&format!("put {} old", self.key))?;
+        self.run_with_design_setting("migration start partitions=1 method", "migration.method")?;
+        self.fixture.wait(SETTLE_TIME)?;
+        self.fixture.inject_fault()?;
+        self.run_line_if_fault(ServiceFault::TargetOutage, "target kill n1 n2 n3")?;
+        self.run_line_if_fault(ServiceFault::WorkerCrash, "migration kill")?;
         let is_acknowledged = self.put_new_value()?;
-        self.recover()?;
-        self.act_if(ServiceFault::TargetOutage, "target restart n1 n2 n3")?;
-        self.act_if(ServiceFault::WorkerCrash, "migration restart")?;
-        self.scene.wait(SETTLE_TIME)?;
+        self.end_fault_and_settle()?;
+        self.run_line_if_fault(ServiceFault::TargetOutage, "target restart n1 n2 n3")?;
+        self.run_line_if_fault(ServiceFault::WorkerCrash, "migration restart")?;
+        self.fixture.wait(SETTLE_TIME)?;
         self.assert_read(
             "migration verify",
             &["(nothing)"],
             "The clusters have diverged, and the copying doesn't repair the difference.",
         )?;
-        self.require("migration cutover")?;
-        self.assert_kept(is_acknowledged)?;
-        self.require(&format!("put {} newer", self.key))?;
+        self.run_required_request("migration cutover")?;
+        self.assert_value_survived(is_acknowledged)?;
+        self.run_required_request(&format!("put {} newer", self.key))?;
         Ok("The new cluster caught up, and served reads and writes after the cutover.")
     }
 
-    fn act(&mut self, line: &str) -> RunStep {
-        Ok(self.scene.play.run_action(line)?)
+    fn run_line(&mut self, line: &str) -> RunStep {
+        Ok(self.fixture.play.run_action(line)?)
     }
 
-    fn act_if(&mut self, fault: ServiceFault, line: &str) -> RunStep {
+    fn run_line_if_fault(&mut self, fault: ServiceFault, line: &str) -> RunStep {
         if self.fault == fault {
-            self.act(line)
+            self.run_line(line)
         } else {
             Ok(())
         }
     }
 
     /// Runs a command whose last option gets the value of one of the design's settings.
-    fn configure(&mut self, command: &str, setting: &str) -> RunStep {
-        self.act(&format!(
+    fn run_with_design_setting(&mut self, command: &str, setting: &str) -> RunStep {
+        self.run_line(&format!(
             "{command}={}",
             self.system.get(setting).unwrap_or_default()
         ))
     }
 
     /// Sends a request without which the run can't go on.
-    fn require(&mut self, line: &str) -> RunStep {
-        match is_success(&self.scene.play.run_request(line)?) {
+    fn run_required_request(&mut self, line: &str) -> RunStep {
+        match is_success(&self.fixture.play.run_request(line)?) {
             true => Ok(()),
             false => Err(EarlyEnd::Unavailable(line.to_owned())),
         }
     }
 
     /// Sends the write that the faults interfere with, and returns whether it was acknowledged.
-    fn write(&mut self, line: &str) -> RunStep<bool> {
-        if !self.scene.is_fault_due_in_flight() {
-            return Ok(is_success(&self.scene.play.run_request(line)?));
+    fn try_write(&mut self, line: &str) -> RunStep<bool> {
+        if !self.fixture.is_fault_due_in_flight() {
+            return Ok(is_success(&self.fixture.play.run_request(line)?));
         }
-        let has_started = self.scene.play.start("change", line)?.is_none();
-        self.scene.inject_fault_in_flight()?;
-        Ok(has_started && is_success(&self.scene.play.run_request("wait change")?))
+        let has_started = self.fixture.play.start("change", line)?.is_none();
+        self.fixture.inject_fault_in_flight()?;
+        Ok(has_started && is_success(&self.fixture.play.run_request("wait change")?))
     }
 
     fn put_new_value(&mut self) -> RunStep<bool> {
-        self.write(&format!(
+        self.try_write(&format!(
             "put {} new{}",
             self.key,
-            self.scene.via_clause(Client::Far)
+            self.fixture.via_clause(Client::Far)
         ))
     }
 
-    fn recover(&mut self) -> RunStep {
-        self.scene.end_fault()?;
-        Ok(self.scene.wait(SETTLE_TIME)?)
+    fn end_fault_and_settle(&mut self) -> RunStep {
+        self.fixture.end_fault()?;
+        Ok(self.fixture.wait(SETTLE_TIME)?)
     }
 
     fn assert_read(&mut self, line: &str, allowed: &[&str], why: &str) -> RunStep {
@@ -383,7 +384,7 @@ impl ServiceRun<'_, '_> {
         // After a commit, only the new values are right. Otherwise, a write that failed should leave the old ones.
         let has_committed = self.fault == ServiceFault::CoordinatorCrash("first-commit");
         let expected = allowed[if has_committed { 0 } else { allowed.len() - 1 }];
-        let seen = self.scene.play.assert_response(line, expected, |seen| {
+        let seen = self.fixture.play.assert_response(line, expected, |seen| {
             allowed.contains(&seen) || is_unavailable(seen)
         })?;
         match allowed.contains(&seen.as_str()) {
@@ -395,7 +396,7 @@ impl ServiceRun<'_, '_> {
         }
     }
 
-    fn assert_kept(&mut self, is_acknowledged: bool) -> RunStep {
+    fn assert_value_survived(&mut self, is_acknowledged: bool) -> RunStep {
         let allowed = allowed_values(&["new", "old"], is_acknowledged);
         self.assert_read(
             &format!("get {}", self.key),
@@ -404,9 +405,9 @@ impl ServiceRun<'_, '_> {
         )
     }
 
-    fn expect(&mut self, check: &str, why: &str) -> RunStep {
+    fn run_expectation(&mut self, check: &str, why: &str) -> RunStep {
         match self
-            .scene
+            .fixture
             .play
             .run_expectation(&format!("expect {check}"))?
         {

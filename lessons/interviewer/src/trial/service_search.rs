@@ -2,10 +2,10 @@
 
 use super::checks::{RunResult, run_check};
 use super::finding::{ClaimFinding, ClaimStatus, SearchProgress};
+use super::run_spec::{FaultTiming, RunSpec};
 use super::search::{count_run, mark_refuted};
-use super::service_runs::{ServiceFault, run_service};
+use super::service_runs::{ServiceFault, run_service_test};
 use super::setup::RunNeeds;
-use super::staging::{FaultTiming, Staging};
 use crate::design::{Design, ServiceClaim};
 use crate::fault::{self, InterviewFault};
 
@@ -26,13 +26,13 @@ pub(crate) fn search_service_claim(
     let mut untested = design.untested_service_reason(claim);
     let mut example = None;
     for (store_fault, fault, timing) in plan_runs(design, claim) {
-        let staging = Staging {
-            seed: Staging::PLAIN.seed + u64::from(finding.runs),
+        let run_spec = RunSpec {
+            seed: RunSpec::PLAIN.seed + u64::from(finding.runs),
             timing,
-            ..Staging::PLAIN
+            ..RunSpec::PLAIN
         };
         finding.runs += 1;
-        let result = run_once(design, claim, store_fault, fault, staging);
+        let result = run_service_claim_once(design, claim, store_fault, fault, run_spec);
         progress(SearchProgress {
             claim: finding.claim.clone(),
             curing: false,
@@ -56,8 +56,8 @@ pub(crate) fn search_service_claim(
     }
     finding.summary = match untested {
         Some(reason) => reason,
-        None if !design.has_section(claim.section()) => {
-            format!("The design has no [{}] section.", claim.section())
+        None if !design.has_section(claim.service_section()) => {
+            format!("The design has no [{}] section.", claim.service_section())
         }
         None => {
             (finding.status, finding.example) = (ClaimStatus::Held, example);
@@ -76,7 +76,7 @@ fn plan_runs(
     claim: ServiceClaim,
 ) -> Vec<(&'static InterviewFault, ServiceFault, FaultTiming)> {
     let alone = |fault| (fault::built_in_fault("quiet"), fault, FaultTiming::Settled);
-    if !design.has_section(claim.section()) {
+    if !design.has_section(claim.service_section()) {
         // A free-form box may be the candidate's own version of the service.
         return Vec::from_iter(
             design
@@ -104,12 +104,12 @@ fn plan_runs(
     runs
 }
 
-fn run_once(
+fn run_service_claim_once(
     design: &Design,
     claim: ServiceClaim,
     store_fault: &InterviewFault,
     fault: ServiceFault,
-    staging: Staging,
+    run_spec: RunSpec,
 ) -> RunResult {
     let regional = design
         .with_regions_as_zones()
@@ -123,7 +123,7 @@ fn run_once(
         needs.wait = outage;
     }
     // The runs write plain values to unrelated keys, and an expired value would look like a lost one.
-    let mut store = regional.as_ref().unwrap_or(design).store_only();
+    let mut store = regional.as_ref().unwrap_or(design).with_store_only();
     for (name, value) in [
         ("ttl", ""),
         ("split", "1"),
@@ -138,8 +138,8 @@ fn run_once(
         (Some(title), false) => format!("{} {title}", store_fault.title),
     };
     let (heading, system) = (format!("Claim: {claim}. {title}"), design.system_sections());
-    let mut result = run_check(&store, store_fault, staging, needs, &heading, &|scene| {
-        run_service(scene, &system, claim, fault)
+    let mut result = run_check(&store, store_fault, run_spec, needs, &heading, &|fixture| {
+        run_service_test(fixture, &system, claim, fault)
     });
     if let RunResult::Failed(run) | RunResult::Passed { run, .. } = &mut result {
         run.title = title;

@@ -6,7 +6,7 @@ use core::time::Duration;
 use kvorum::script;
 
 use super::routing::RECOVERY_MAX;
-use super::staging::Staging;
+use super::run_spec::RunSpec;
 use crate::design::{Design, DesignArchitecture, format_duration};
 use crate::fault::{InterviewFault, LONG_WAIT, parse_duration};
 use crate::scenario::{ClientOperation, OperationKind};
@@ -61,7 +61,7 @@ impl RunSetup {
     pub(super) fn for_run(
         design: &Design,
         fault: &InterviewFault,
-        staging: &Staging,
+        run_spec: &RunSpec,
         needs: RunNeeds,
     ) -> Self {
         let data = &design.scenario.data;
@@ -103,14 +103,14 @@ impl RunSetup {
             failover += (region_failover * 11 / 10).min(RECOVERY_MAX);
         }
         let delay = parse_duration(&data.delay).unwrap_or_default();
-        match staging.jitter {
+        match run_spec.jitter {
             true => set(
                 "delay",
                 &format!("{}..{}", data.delay, format_duration(delay * 3 / 2)),
             ),
             false => set("delay", &data.delay),
         }
-        set("seed", &staging.seed.to_string());
+        set("seed", &run_spec.seed.to_string());
         Self {
             line,
             failover,
@@ -133,7 +133,7 @@ fn min_node_count(design: &Design, fault: &InterviewFault) -> u32 {
         // has no replicas.
         enough = enough.max(zones * quorum).max(copies + quorum);
     }
-    if fault.mentions("{write quorum}") {
+    if fault.script_contains("{write quorum}") {
         // The nodes outside the isolated write quorum must form a majority to elect a new primary.
         enough = enough.max(2 * quorum + 1);
     }
@@ -160,7 +160,7 @@ fn configure_replication(design: &Design, needs: RunNeeds, set: &mut dyn FnMut(&
     let architecture = design.architecture();
     if architecture.has_leaders() {
         // Only the partitions that hold the item matter. With range partitioning, its keys are all in one.
-        let most = match design.spreads_item() && !design.is_ranged() {
+        let most = match design.splits_item_across_keys() && !design.is_ranged() {
             true => PARTITIONS_MAX,
             false => 1,
         };

@@ -33,11 +33,14 @@ impl PartRuns {
 }
 
 /// Tests each part that could break the claim. The parts run lazily, so that a search can stop at a counterexample.
-pub(super) fn test_parts(design: &Design, claim: &Claim) -> impl Iterator<Item = PartRuns> {
+pub(super) fn test_parts_around_store(
+    design: &Design,
+    claim: &Claim,
+) -> impl Iterator<Item = PartRuns> {
     type Runs = fn(&Design, &Claim) -> Vec<RunResult>;
     let parts: [(Runs, _, _, _); 5] = [
         (
-            cache::run_races,
+            cache::run_cache_races,
             CACHE,
             "The cache passed an overwrite, the stale-fill race and a restart. This assumes that a write is acknowledged \
              only after it has reached the cache.",
@@ -50,7 +53,7 @@ pub(super) fn test_parts(design: &Design, claim: &Claim) -> impl Iterator<Item =
              before it fills the cache.",
             false,
         ),
-        (retries::run_race, "the clients' retries", "", true),
+        (retries::run_retry_race, "the clients' retries", "", true),
         (
             run_region_faults,
             "the regions",
@@ -58,7 +61,7 @@ pub(super) fn test_parts(design: &Design, claim: &Claim) -> impl Iterator<Item =
             false,
         ),
         (
-            routing::run_faults,
+            routing::run_routing_faults,
             "the routing",
             "Requests were routed around each failure within a minute. This assumes that a load balancer is itself \
              redundant, and that no client starts while a metadata service is down.",
@@ -93,9 +96,9 @@ fn run_region_faults(design: &Design, claim: &Claim) -> Vec<RunResult> {
         if matches!(claim, Claim::MinorityRefuses(_)) && !fault.partitions_network() {
             continue;
         }
-        for staging in plan_runs(&regional, claim, fault) {
+        for run_spec in plan_runs(&regional, claim, fault) {
             results.push(test_claim_with_needs(
-                &regional, claim, fault, staging, needs,
+                &regional, claim, fault, run_spec, needs,
             ));
             if matches!(results.last(), Some(RunResult::Failed(_))) {
                 return results;
@@ -115,14 +118,16 @@ pub(crate) fn destroy_only_region(design: &Design, claim: &Claim) -> Option<Clai
         return None;
     }
     // One zone stands for the whole region.
-    let region = design.store_only().with_setting("zones", "1")?;
+    let region = design.with_store_only().with_setting("zones", "1")?;
     let fault = fault::built_in_fault("zone-destroyed");
-    let mut stagings = plan_runs(&region, claim, fault).into_iter();
+    let mut run_specs = plan_runs(&region, claim, fault).into_iter();
     let mut run =
-        stagings.find_map(|staging| match test_claim(&region, claim, fault, staging) {
-            RunResult::Failed(run) => Some(run),
-            _ => None,
-        })?;
+        run_specs.find_map(
+            |run_spec| match test_claim(&region, claim, fault, run_spec) {
+                RunResult::Failed(run) => Some(run),
+                _ => None,
+            },
+        )?;
     "The design's only region is destroyed.".clone_into(&mut run.title);
     let summary = "In this run, one zone stands for the whole region.";
     Some(ClaimFinding::from_one_run(ClaimStatus::Fell, summary, run))

@@ -223,7 +223,7 @@ fn hints_come_in_steps_and_the_report_lists_them() {
                     .contains(&model_answer::for_phase(scenario, phase).answer)
             );
             session.end(0).unwrap();
-            assert_eq!(report::hints(&session)[1].text, hints[1]);
+            assert_eq!(report::hints_received(&session)[1].text, hints[1]);
             assert!(report::markdown(&session).contains("## Hints that you used"));
         }
     }
@@ -413,7 +413,7 @@ fn hints_are_available_while_drawing() {
         session.advance(0);
     }
     assert_eq!(session.step(0), Step::Design);
-    let hints = report::hints(&session);
+    let hints = report::hints_received(&session);
     assert_eq!(hints.len(), 4);
     assert!(hints[1].text.starts_with("Hint 1 of 3"));
     assert!(hints[3].text.contains("3 replicas in 3 zones"));

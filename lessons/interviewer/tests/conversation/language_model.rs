@@ -347,7 +347,7 @@ fn agreement_is_counted_over_the_valid_scores() {
         (2, None),
     ]);
     let values: Vec<String> = agreement
-        .figures()
+        .summary_rows()
         .into_iter()
         .map(|(_, value)| value)
         .collect();
@@ -428,7 +428,7 @@ fn event(delta: &Value, finish_reason: Option<&str>) -> String {
 /// Returns the score that a response body leads to, or the reason that there is none.
 fn score_from(body: &str) -> Result<u8, String> {
     let outcome = ChatOutcome::from_response(200, None, body.as_bytes(), None);
-    let ChatProgress::Done(reply) = ChatAttempt::default().after(outcome) else {
+    let ChatProgress::Done(reply) = ChatAttempt::default().decide_retry(outcome) else {
         panic!("a paid request was sent again");
     };
     let mut session = answered(Phase::Api, ANSWER);
@@ -526,7 +526,7 @@ fn a_preview_grows_by_words_and_shows_neither_reasoning_nor_the_key() {
             .collect();
         for byte in format!(": waiting\n\n{events}").bytes() {
             response.push(&[byte]);
-            previews.push(response.preview(key.as_ref()));
+            previews.push(response.question_preview(key.as_ref()));
         }
         previews.dedup();
         previews
@@ -567,10 +567,10 @@ fn every_retry_keeps_the_token_limit() {
         (attempt.tokens_max, attempt.wants_stream) = (77, true);
         let error = json!({ "error": message }).to_string();
         loop {
-            let body: Value = serde_json::from_str(&attempt.body(&request, "m")).unwrap();
+            let body: Value = serde_json::from_str(&attempt.request_body(&request, "m")).unwrap();
             assert!((body["max_tokens"] == 77) != (body["max_completion_tokens"] == 77));
             sent.push(body["response_format"].is_object());
-            if attempt.after(ChatOutcome::from_response(
+            if attempt.decide_retry(ChatOutcome::from_response(
                 400,
                 None,
                 error.as_bytes(),

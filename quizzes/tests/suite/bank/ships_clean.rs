@@ -2,7 +2,7 @@
 
 use kvorum_lessons::has_place;
 use kvorum_quiz::bank::Body;
-use kvorum_quiz::lint::{guessing_figures, lint, lint_prompts};
+use kvorum_quiz::lint::{lint, lint_prompts, measure_guessing_advantage};
 use kvorum_quiz::{AnswerInput, DrawnQuestion, Prompt};
 
 use super::{bank, question};
@@ -63,7 +63,7 @@ fn length_and_position_do_not_reveal_the_answers_on_lesson_pages() {
             questions.push(Vec::from_iter(options));
         }
     }
-    let figures = guessing_figures("lesson pages", &questions);
+    let figures = measure_guessing_advantage("lesson pages", &questions);
     assert!(figures.iter().all(|figure| figure.holds), "{figures:#?}");
 }
 

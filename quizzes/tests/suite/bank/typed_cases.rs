@@ -2,7 +2,7 @@
 //! same file.
 
 use jiff::civil::date;
-use kvorum_quiz::{DrawnQuestion, agrees, typed};
+use kvorum_quiz::{DrawnQuestion, prediction_matches, typed};
 use toml::Value;
 
 fn cases(name: &str) -> Vec<Vec<Value>> {
@@ -66,7 +66,7 @@ fn a_prediction_is_compared_by_its_meaning() {
     for case in cases("predictions") {
         let [printed, told] = [0, 1].map(|at| case[at].as_str().unwrap());
         assert_eq!(
-            agrees(printed, told),
+            prediction_matches(printed, told),
             case[2].as_bool().unwrap(),
             "{printed:?}: {told:?}"
         );

@@ -76,7 +76,9 @@ fn study(store: &dyn StudyStore, bank: &Bank, seed: u64, is_clock_unsteady: bool
             hints: u32::from(rng.chance(0.2)),
             elapsed_ms: rng.below(200_000),
             misconceptions: Vec::from_iter((!right).then(|| misconception.to_owned())),
-            challenge: rng.chance(0.9).then(|| Challenge::for_question(question)),
+            challenge: rng
+                .chance(0.9)
+                .then(|| Challenge::estimate_for_question(question)),
             ..Attempt::new(kind, item, lesson, at_ms)
         };
         saved.push(store.append(&answer).unwrap());

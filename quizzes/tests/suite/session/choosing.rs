@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use kvorum_quiz::choose::{Chooser, QuestionPool, horizon, recall_gain};
+use kvorum_quiz::choose::{Chooser, QuestionPool, recall_gain, recall_target_ms};
 use kvorum_quiz::learner::Learner;
 use kvorum_quiz::learner::memory::DAY_MS;
 use kvorum_quiz::{Bank, Question};
@@ -224,11 +224,19 @@ fn exams_use_only_reserved_questions_and_practice_never_does() {
 
 #[test]
 fn the_planning_horizon_is_the_interview_date_or_three_weeks() {
-    assert_eq!(horizon(Some(NEAR_MS), NOW_MS), NEAR_MS);
+    assert_eq!(recall_target_ms(Some(NEAR_MS), NOW_MS), NEAR_MS);
     let usual = NOW_MS + 21 * DAY_MS;
-    assert_eq!(horizon(None, NOW_MS), usual);
-    assert_eq!(horizon(Some(NOW_MS - DAY_MS), NOW_MS), usual, "it is over");
-    assert_eq!(horizon(Some(NOW_MS - 1), NOW_MS), NOW_MS, "it is today");
+    assert_eq!(recall_target_ms(None, NOW_MS), usual);
+    assert_eq!(
+        recall_target_ms(Some(NOW_MS - DAY_MS), NOW_MS),
+        usual,
+        "it is over"
+    );
+    assert_eq!(
+        recall_target_ms(Some(NOW_MS - 1), NOW_MS),
+        NOW_MS,
+        "it is today"
+    );
 }
 
 #[test]

@@ -110,7 +110,7 @@ impl Student {
 fn answer(question: &Question, right: bool) -> Attempt {
     Attempt {
         right,
-        challenge: Some(Challenge::for_question(question)),
+        challenge: Some(Challenge::estimate_for_question(question)),
         ..Attempt::new(AttemptKind::Quiz, question.id, question.lesson, 0)
     }
 }

@@ -18,7 +18,7 @@ impl Desk {
         let item = question.id.to_string();
         let attempt = Attempt {
             right,
-            challenge: Some(Challenge::for_question(question)),
+            challenge: Some(Challenge::estimate_for_question(question)),
             ..Attempt::new(AttemptKind::Quiz, item, question.lesson, at_ms)
         };
         self.record.append(&attempt).unwrap();

@@ -105,7 +105,7 @@ fn only_the_newest_idempotency_keys_are_retained() {
     };
     assert_eq!([knows(0), knows(1), knows(2)], [false, false, true]);
     assert!(knows(TOKENS_MAX as u64 + 1));
-    assert_eq!(cell.tokens.all().len(), TOKENS_MAX);
+    assert_eq!(cell.tokens.records().len(), TOKENS_MAX);
 }
 
 #[derive(Clone, Debug)]

@@ -94,7 +94,7 @@ impl PhiAccrual {
         seed: u64,
         now: Mono,
     ) -> Self {
-        Self::suspecting(
+        Self::with_suspicion(
             me,
             generation,
             members,
@@ -112,7 +112,7 @@ impl<S: Suspicion> PhiAccrual<S> {
     /// # Panics
     /// Panics under the same conditions as [`PhiAccrual::new`].
     #[must_use]
-    pub fn suspecting(
+    pub fn with_suspicion(
         me: NodeId,
         generation: u32,
         members: &[NodeId],
@@ -168,16 +168,16 @@ impl<S: Suspicion> PhiAccrual<S> {
     fn gossip_to_random_peer(&mut self, liveness: Liveness, out: &mut Vec<Envelope>) {
         let peers = &self.peers;
         let fits = |place: usize| peers[place].liveness == liveness;
-        if let Some(place) = self.roster.draw_one(&mut self.rng, fits) {
+        if let Some(place) = self.roster.random_peer_where(&mut self.rng, fits) {
             let to = self.roster.id(place);
-            let gossip = Gossip::Offer(self.newer_than(&[]));
+            let gossip = Gossip::Offer(self.heartbeats_newer_than(&[]));
             out.push(Envelope { to, gossip });
         }
     }
 
     /// Returns the local heartbeats that are newer than `theirs`. `theirs` is indexed by roster position, and a missing
     /// entry counts as no heartbeat.
-    fn newer_than(&self, theirs: &[LatestHeartbeat]) -> Vec<Heartbeat> {
+    fn heartbeats_newer_than(&self, theirs: &[LatestHeartbeat]) -> Vec<Heartbeat> {
         let newer = |(place, peer): (usize, &PhiPeer<S>)| {
             let known = theirs.get(place).copied().unwrap_or_default();
             (peer.newest > known).then(|| Heartbeat {
@@ -196,7 +196,7 @@ impl<S: Suspicion> PhiAccrual<S> {
                 self.theirs[place] = (heartbeat.life, heartbeat.beat);
             }
         }
-        let newer = self.newer_than(&self.theirs);
+        let newer = self.heartbeats_newer_than(&self.theirs);
         if !newer.is_empty() {
             let gossip = Gossip::Newer(newer);
             out.push(Envelope { to: from, gossip });
@@ -350,5 +350,21 @@ impl<S: Suspicion> Detector for PhiAccrual<S> {
 
     fn take_changes(&mut self) -> Vec<Change> {
         self.changes.take()
+    }
+}
+
+impl<S: Suspicion> PhiAccrual<S> {
+    /// The old name of [`Self::with_suspicion`].
+    #[deprecated(since = "0.2.0", note = "renamed to `with_suspicion`")]
+    #[must_use]
+    pub fn suspecting(
+        me: NodeId,
+        generation: u32,
+        members: &[NodeId],
+        (settings, suspicion): (PhiSettings, S::Settings),
+        seed: u64,
+        now: Mono,
+    ) -> Self {
+        Self::with_suspicion(me, generation, members, (settings, suspicion), seed, now)
     }
 }

@@ -96,7 +96,9 @@ impl Swim {
             return;
         }
         for place in 0..self.roster.len() {
-            if self.peers[place].state.liveness != Liveness::Alive && !self.updates.has(place) {
+            if self.peers[place].state.liveness != Liveness::Alive
+                && !self.updates.has_update_for_member(place)
+            {
                 self.updates.push(place, self.member_update(place));
             }
         }
@@ -118,7 +120,9 @@ impl Swim {
     fn handle_update_about_self(&mut self, state: MemberState) {
         if state <= MemberState::alive(self.incarnation) {
             // This report has already been refuted, but some node has not learned that yet, so announce it again.
-            if state.liveness != Liveness::Alive && !self.updates.has(self.roster.own_index()) {
+            if state.liveness != Liveness::Alive
+                && !self.updates.has_update_for_member(self.roster.own_index())
+            {
                 self.announce_self();
             }
             return;
@@ -127,7 +131,7 @@ impl Swim {
             self.incarnation = state.incarnation;
         } else {
             self.incarnation = state.incarnation.above();
-            self.local_health.worsen();
+            self.local_health.raise_score();
         }
         self.announce_self();
     }

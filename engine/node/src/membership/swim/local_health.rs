@@ -32,13 +32,13 @@ impl LocalHealth {
         self.score
     }
 
-    pub(super) fn worsen(&mut self) {
+    pub(super) fn raise_score(&mut self) {
         if self.health == Health::On {
             self.score = (self.score + 1).min(HEALTH_SCORE_MAX);
         }
     }
 
-    pub(super) fn improve(&mut self) {
+    pub(super) fn lower_score(&mut self) {
         self.score = self.score.saturating_sub(1);
     }
 

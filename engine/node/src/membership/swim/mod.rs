@@ -186,11 +186,11 @@ impl Swim {
         if self.settings.health == Health::Off || late < self.settings.pause_min {
             return;
         }
-        self.local_health.worsen();
+        self.local_health.raise_score();
         let span = late.saturating_add(self.settings.probe_timeout);
         for place in &self.suspects {
             if let Some(suspicion) = &mut self.peers[*place].suspicion {
-                suspicion.extend(span);
+                suspicion.extend_deadline(span);
             }
         }
         self.relays.postpone_to(now);

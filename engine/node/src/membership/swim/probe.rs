@@ -54,7 +54,7 @@ impl Swim {
     fn ping_dead_member(&mut self, out: &mut Vec<Envelope>) {
         let peers = &self.peers;
         let is_dead = |place: usize| peers[place].state.liveness == Liveness::Dead;
-        if let Some(place) = self.roster.draw_one(&mut self.rng, is_dead) {
+        if let Some(place) = self.roster.random_peer_where(&mut self.rng, is_dead) {
             let sequence = self.next_sequence();
             self.ping(self.roster.id(place), sequence, out);
         }
@@ -88,9 +88,9 @@ impl Swim {
             return;
         }
         self.probe.stage = ProbeStage::Idle;
-        self.local_health.worsen();
+        self.local_health.raise_score();
         if (self.probe.heard.count_ones() as usize) < self.probe.helpers.len() {
-            self.local_health.worsen();
+            self.local_health.raise_score();
         }
         let place = self.probe.target;
         let incarnation = self.peers[place].state.incarnation;
@@ -148,26 +148,28 @@ impl Swim {
             };
             let to = relay.asker;
             out.push(Envelope { to, gossip });
-        } else if self.answers_probe(from, sequence) {
+        } else if self.is_reply_to_current_probe(from, sequence) {
             self.probe.stage = ProbeStage::Idle;
-            self.local_health.improve();
+            self.local_health.lower_score();
         }
     }
 
-    fn answers_probe(&self, from: NodeId, sequence: u64) -> bool {
+    fn is_reply_to_current_probe(&self, from: NodeId, sequence: u64) -> bool {
         let awaited =
             !matches!(self.probe.stage, ProbeStage::Idle) && sequence == self.probe.sequence;
-        awaited && (from == self.roster.id(self.probe.target) || self.helper_index(from).is_some())
+        awaited
+            && (from == self.roster.id(self.probe.target)
+                || self.indirect_prober_index(from).is_some())
     }
 
-    fn helper_index(&self, node: NodeId) -> Option<usize> {
+    fn indirect_prober_index(&self, node: NodeId) -> Option<usize> {
         let place = self.roster.index_of(node)?;
         self.probe.helpers.iter().position(|asked| *asked == place)
     }
 
     pub(super) fn on_nack(&mut self, from: NodeId, sequence: u64) {
         if sequence == self.probe.sequence
-            && let Some(at) = self.helper_index(from)
+            && let Some(at) = self.indirect_prober_index(from)
         {
             self.probe.heard |= 1 << at;
         }
@@ -200,7 +202,7 @@ impl Swim {
         for place in included.into_iter().flatten() {
             updates.push(self.member_update(place));
         }
-        self.updates.piggyback(included, &mut updates);
+        self.updates.append_to_message(included, &mut updates);
         News {
             incarnation: self.incarnation,
             updates,

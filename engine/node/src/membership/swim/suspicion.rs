@@ -48,7 +48,7 @@ impl SuspicionTimeout {
     }
 
     /// Returns the suspicion timeout for the given number of accusers, which is at least 1.
-    pub(super) fn for_accusers(&self, accusers: usize) -> Duration {
+    pub(super) fn timeout_for_accusers(&self, accusers: usize) -> Duration {
         self.by_confirmations[accusers.clamp(1, self.accusers_max()) - 1]
     }
 }
@@ -66,7 +66,7 @@ impl Suspicion {
         Self {
             accusers: vec![accuser],
             since: now,
-            due: now.after(timeout.for_accusers(1)),
+            due: now.after(timeout.timeout_for_accusers(1)),
         }
     }
 
@@ -95,13 +95,16 @@ impl Suspicion {
             self.accusers.len() < timeout.accusers_max() && !self.accusers.contains(&accuser);
         if counts {
             self.accusers.push(accuser);
-            self.due = now.max(self.since.after(timeout.for_accusers(self.accusers.len())));
+            self.due = now.max(
+                self.since
+                    .after(timeout.timeout_for_accusers(self.accusers.len())),
+            );
         }
         counts
     }
 
     /// Extends the deadline by `span`, the time for which the local node was paused.
-    pub(super) fn extend(&mut self, span: Duration) {
+    pub(super) fn extend_deadline(&mut self, span: Duration) {
         self.since = self.since.after(span);
         self.due = self.due.after(span);
     }

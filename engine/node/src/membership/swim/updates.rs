@@ -58,13 +58,17 @@ impl Updates {
     }
 
     /// Returns `true` if an update is queued for the member at roster index `place`.
-    pub(super) fn has(&self, place: usize) -> bool {
+    pub(super) fn has_update_for_member(&self, place: usize) -> bool {
         self.waiting.iter().any(|waiting| waiting.place == place)
     }
 
     /// Appends up to [`UPDATES_PER_MESSAGE_MAX`] queued updates to `message`. It skips the members in `included`, whose
     /// state the message already contains.
-    pub(super) fn piggyback(&mut self, included: [Option<usize>; 2], message: &mut Vec<Update>) {
+    pub(super) fn append_to_message(
+        &mut self,
+        included: [Option<usize>; 2],
+        message: &mut Vec<Update>,
+    ) {
         if self.waiting.is_empty() {
             return;
         }

@@ -99,6 +99,9 @@ fn sampling_picks_eligible_peers_uniformly_without_replacement() {
     );
     roster.sample_peers(&mut rng, 3, |place| place == 2, &mut drawn);
     assert_eq!(drawn, [2], "no more than there are");
-    assert_eq!(roster.draw_one(&mut rng, |place| place == 7), Some(7));
-    assert_eq!(roster.draw_one(&mut rng, |_| false), None);
+    assert_eq!(
+        roster.random_peer_where(&mut rng, |place| place == 7),
+        Some(7)
+    );
+    assert_eq!(roster.random_peer_where(&mut rng, |_| false), None);
 }

@@ -76,7 +76,7 @@ macro_rules! enums {
                         $($(let $field = $crate::messages::wire::Wire::take(input)?;)+)?
                         Ok(Self::$variant $(($($place),+))? $({$($field),+})?)
                     })+
-                    tag => Err($crate::messages::wire::unknown_tag(stringify!($type), tag)),
+                    tag => Err($crate::messages::wire::unknown_tag_error(stringify!($type), tag)),
                 }
             }
         })+
@@ -86,6 +86,6 @@ macro_rules! enums {
 pub(crate) use {enums, structs};
 
 #[cold]
-pub(crate) fn unknown_tag(of: &str, tag: u8) -> crate::Error {
+pub(crate) fn unknown_tag_error(of: &str, tag: u8) -> crate::Error {
     crate::Error::corruption(format!("a message has the unknown tag {tag} for {of}"))
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use super::{Wire, enums, unknown_tag};
+use super::{Wire, enums, unknown_tag_error};
 use crate::base::codec::{Reader, put_signed, put_slice, put_varint};
 use crate::base::id::Nodes;
 use crate::base::limits::{MESSAGE_ITEMS_MAX, RECORD_BYTES_MAX};
@@ -40,7 +40,7 @@ forms! {
         |input| Ok(usize::try_from(input.varint()?).unwrap_or(usize::MAX));
     bool: |holds, out| out.push(u8::from(*holds)), |input| match input.byte()? {
         tag @ (0 | 1) => Ok(tag == 1),
-        tag => Err(unknown_tag("bool", tag)),
+        tag => Err(unknown_tag_error("bool", tag)),
     };
     Duration: |span, out| put_varint(out, nanos(*span)), |input| input.varint().map(Duration::from_nanos);
     Bytes: |bytes, out| put_slice(out, bytes), |input| take_slice(input).map(Bytes::copy_from_slice);

@@ -77,20 +77,20 @@ impl PartitionDirectory {
         }
     }
 
-    pub(super) fn reassign(&mut self, cx: &NodeContext, settings: &LeaderSettings) {
+    pub(super) fn reassign_partitions(&mut self, cx: &NodeContext, settings: &LeaderSettings) {
         let (members, replication) = desired_placement(cx);
-        if !self.assignment.is_for(&members, replication) {
+        if !self.assignment.was_computed_from(&members, replication) {
             self.assignment = PartitionAssignment::new(members, replication, settings);
         }
     }
 
     /// Returns the nodes that should host a partition, preferred leader first.
-    pub(super) fn assigned(&self, partition: PartitionId) -> Nodes {
-        self.assignment.nodes(partition)
+    pub(super) fn assigned_nodes(&self, partition: PartitionId) -> Nodes {
+        self.assignment.nodes_for_partition(partition)
     }
 
     /// Returns whether a leader or a range has changed since the last call.
-    pub(super) fn take_changed(&mut self) -> bool {
+    pub(super) fn take_changed_flag(&mut self) -> bool {
         core::mem::take(&mut self.changed)
     }
 
@@ -128,14 +128,14 @@ impl PartitionDirectory {
     }
 
     /// Returns the last announcement of the partition that contains `point`.
-    pub(super) fn route(&self, point: PartitionId) -> Option<&KnownRoute> {
+    pub(super) fn route_for_point(&self, point: PartitionId) -> Option<&KnownRoute> {
         let (_, known) = self.routes.range(..=point).next_back()?;
         known.route.range.covers(point).then_some(known)
     }
 
     /// Returns the leader of the partition that contains `point`, if it has announced itself recently.
     pub(super) fn leader(&self, now: Mono, point: PartitionId) -> Option<NodeId> {
-        let known = self.route(point)?;
+        let known = self.route_for_point(point)?;
         (now.since(known.heard) < self.timeout).then_some(known.leader)
     }
 
@@ -148,7 +148,7 @@ impl PartitionDirectory {
                 let Some(KnownRoute { route, heard, .. }) = self.routes.get(&partition) else {
                     return false;
                 };
-                let (assigned, config) = (self.assigned(partition), &route.config);
+                let (assigned, config) = (self.assigned_nodes(partition), &route.config);
                 let in_place = config.learners.is_empty()
                     && config.voters.len() == assigned.len()
                     && config
@@ -165,7 +165,7 @@ impl PartitionDirectory {
     }
 
     /// Returns what this node knows about a peer, or `None` if the peer has restarted since `incarnation`.
-    fn current_peer(&mut self, node: NodeId, incarnation: u32) -> Option<&mut KnownPeer> {
+    fn peer_state_if_current(&mut self, node: NodeId, incarnation: u32) -> Option<&mut KnownPeer> {
         let peer = self.peers.entry(node).or_default();
         if incarnation > peer.incarnation {
             *peer = KnownPeer {
@@ -185,7 +185,7 @@ impl PartitionDirectory {
         incarnation: u32,
     ) -> Option<bool> {
         let is_first = self
-            .current_peer(node, incarnation)?
+            .peer_state_if_current(node, incarnation)?
             .heard
             .replace(now)
             .is_none();
@@ -200,7 +200,7 @@ impl PartitionDirectory {
     }
 
     /// Numbers a new attempt to `node`, and returns that number and the node's last known incarnation.
-    pub(super) fn next_attempt(&mut self, node: NodeId) -> (u64, u32) {
+    pub(super) fn allocate_attempt_number(&mut self, node: NodeId) -> (u64, u32) {
         let peer = self.peers.entry(node).or_default();
         peer.attempts_sent += 1;
         (peer.attempts_sent, peer.incarnation)
@@ -209,7 +209,7 @@ impl PartitionDirectory {
     /// Returns whether an attempt is arriving for the first time. If a node accepted the duplicate of an attempt that it
     /// had rejected, a write could take effect after its client had received `Unavailable`.
     pub(super) fn is_new_attempt(&mut self, node: NodeId, incarnation: u32, attempt: u64) -> bool {
-        let Some(peer) = self.current_peer(node, incarnation) else {
+        let Some(peer) = self.peer_state_if_current(node, incarnation) else {
             return false;
         };
         let oldest = attempt.saturating_sub(FORWARDS_REMEMBERED as u64 - 1);

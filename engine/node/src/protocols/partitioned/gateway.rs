@@ -15,7 +15,7 @@ use super::host::ReplicaHost;
 use crate::base::id::{Nodes, RequestId, TimerId};
 use crate::base::limits::{REQUESTS_PENDING_MAX, SCAN_BYTES_MAX, SCAN_KEYS_MAX};
 use crate::base::time::{Mono, Pretty};
-use crate::context::{Client, PartitionTimer, expiry};
+use crate::context::{Client, PartitionTimer, expiry_for_write};
 use crate::crdt::Change;
 use crate::messages::{CallId, CallWork, ForwardedCall, PartitionPacket, Refusal};
 use crate::replica::KeyQuery;
@@ -140,7 +140,7 @@ impl Gateway {
                 is_scan = true;
                 read(KeyQuery::Scan { from, to, limit })
             }
-            write => self.write(io, point, write, &request)?,
+            write => self.build_write_call(io, point, write, &request)?,
         };
         let deadline = io.cx.now.mono.after(request.timeout);
         let call = OpenCall {
@@ -163,7 +163,7 @@ impl Gateway {
         for first in PartitionId::initial(partitions) {
             let mut next = Some(first);
             while let Some(point) = next {
-                let known = io.shared.directory.route(point);
+                let known = io.shared.directory.route_for_point(point);
                 next = known.and_then(|known| known.route.range.next());
                 self.open(
                     io,
@@ -195,7 +195,7 @@ impl Gateway {
         self.calls.insert(id, call);
     }
 
-    fn write(
+    fn build_write_call(
         &mut self,
         io: &PartitionIo<'_>,
         point: PartitionId,
@@ -215,10 +215,10 @@ impl Gateway {
                 )));
             }
         };
-        let ttl_ms = expiry(cx, &request.key, request.ttl)?
+        let ttl_ms = expiry_for_write(cx, &request.key, request.ttl)?
             .filter(|_| request.ttl.is_some() || request.key.first() < Some(&KEY_CALLS))
             .map(|deadline| deadline.0 - cx.now.wall.0);
-        let copies = io.shared.directory.assigned(point).len();
+        let copies = io.shared.directory.assigned_nodes(point).len();
         let replicas = match request.level {
             Level::Count(count) => count.saturating_sub(1),
             Level::Quorum | Level::LocalQuorum | Level::EachQuorum => copies / 2,
@@ -258,7 +258,7 @@ impl Gateway {
     }
 
     /// Sends every call again that was rejected, has waited too long, or has a new leader.
-    pub(super) fn retry(&mut self, io: &mut PartitionIo<'_>, host: &ReplicaHost) {
+    pub(super) fn retry_due_calls(&mut self, io: &mut PartitionIo<'_>, host: &ReplicaHost) {
         for (id, call) in &mut self.calls {
             call.send_if_due(io, host, *id);
         }
@@ -299,7 +299,12 @@ impl Gateway {
             (call.point, call.unanswered) = (next, None);
             return call.send_if_due(io, host, id);
         }
-        if self.calls.range(call_range(id.request)).nth(1).is_some() {
+        if self
+            .calls
+            .range(call_ids_for_request(id.request))
+            .nth(1)
+            .is_some()
+        {
             self.calls.remove(&id);
             return;
         }
@@ -339,7 +344,7 @@ impl Gateway {
             return self.finish(io, id.request, Err(error));
         }
         let is_for_leader = !matches!(call.work, CallWork::EventualRead(_));
-        if is_for_leader && call.destination(io, host) != Some(from) {
+        if is_for_leader && call.choose_destination(io, host) != Some(from) {
             call.send_if_due(io, host, id);
         }
     }
@@ -350,14 +355,17 @@ impl Gateway {
         host: &ReplicaHost,
         request: RequestId,
     ) {
-        if let Some((_, call)) = self.calls.range(call_range(request)).next() {
+        if let Some((_, call)) = self.calls.range(call_ids_for_request(request)).next() {
             let error = call.timeout_error(io, host);
             self.finish(io, request, Err(error));
         }
     }
 
     fn finish(&mut self, io: &mut PartitionIo<'_>, request: RequestId, result: Result<Answer>) {
-        for (_, call) in self.calls.extract_if(call_range(request), |_, _| true) {
+        for (_, call) in self
+            .calls
+            .extract_if(call_ids_for_request(request), |_, _| true)
+        {
             io.cx.cancel_timer(call.deadline);
             if let CallWork::Write(write, ..) = &call.work
                 && let Some(numbers) = self.numbers.get_mut(&call.point.root)
@@ -366,11 +374,11 @@ impl Gateway {
             }
         }
         self.scans.remove(&request);
-        io.cx.answer(Client::Here, request, result);
+        io.cx.reply_to_client(Client::Here, request, result);
     }
 }
 
-fn call_range(request: RequestId) -> core::ops::RangeInclusive<CallId> {
+fn call_ids_for_request(request: RequestId) -> core::ops::RangeInclusive<CallId> {
     let (root, offset) = (u16::MAX, u16::MAX);
     let call = |start| CallId { request, start };
     call(PartitionId::default())..=call(PartitionId { root, offset })
@@ -383,7 +391,7 @@ impl OpenCall {
     }
 
     /// Returns the node for the next attempt, or `None` if the call has to wait for an election.
-    fn destination(&self, io: &PartitionIo<'_>, host: &ReplicaHost) -> Option<NodeId> {
+    fn choose_destination(&self, io: &PartitionIo<'_>, host: &ReplicaHost) -> Option<NodeId> {
         let (cx, directory) = (&*io.cx, &io.shared.directory);
         if !matches!(self.work, CallWork::EventualRead(_)) {
             return directory.leader(cx.now.mono, self.point);
@@ -393,7 +401,7 @@ impl OpenCall {
             if host.partition_containing(self.point).is_some() {
                 return Some(cx.id);
             }
-            replicas = match directory.route(self.point) {
+            replicas = match directory.route_for_point(self.point) {
                 Some(known) => known
                     .route
                     .config
@@ -401,7 +409,7 @@ impl OpenCall {
                     .iter()
                     .map(|voter| voter.node)
                     .collect(),
-                None => directory.assigned(PartitionId {
+                None => directory.assigned_nodes(PartitionId {
                     offset: 0,
                     ..self.point
                 }),
@@ -418,7 +426,7 @@ impl OpenCall {
     }
 
     fn send_if_due(&mut self, io: &mut PartitionIo<'_>, host: &ReplicaHost, id: CallId) {
-        let Some(to) = self.destination(io, host) else {
+        let Some(to) = self.choose_destination(io, host) else {
             return;
         };
         let (now, incarnation) = (io.cx.now.mono, io.cx.actor.incarnation);
@@ -429,7 +437,7 @@ impl OpenCall {
             }
             self.silent = Some(sent.to);
         }
-        let (number, theirs) = io.shared.directory.next_attempt(to);
+        let (number, theirs) = io.shared.directory.allocate_attempt_number(to);
         self.unanswered = Some(SentAttempt {
             to,
             number,
@@ -449,7 +457,7 @@ impl OpenCall {
 
     fn timeout_error(&self, io: &PartitionIo<'_>, host: &ReplicaHost) -> Error {
         let (here, timeout) = (io.cx.id, Pretty(self.timeout));
-        let known = io.shared.directory.route(self.point);
+        let known = io.shared.directory.route_for_point(self.point);
         let partition = known.map_or(
             PartitionId {
                 offset: 0,

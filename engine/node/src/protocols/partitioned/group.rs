@@ -56,7 +56,7 @@ impl WaitingRead {
             query: self.query.clone(),
             expired: self.expired,
         };
-        io.store(task, AfterTask::Query(partition, self));
+        io.issue_storage_op(task, AfterTask::Query(partition, self));
     }
 }
 
@@ -116,7 +116,7 @@ impl HostedGroup {
             check_quorum: settings.check_quorum,
             lease_reads: settings.lease_reads,
             min_replicas: settings.min_replicas,
-            seed: io.seed(&stored.range.id.to_bytes()) ^ io.shared.loaded_at,
+            seed: io.derive_seed(&stored.range.id.to_bytes()) ^ io.shared.loaded_at,
             mutant: io.cx.settings.mutant,
         };
         Self {
@@ -163,7 +163,7 @@ impl HostedGroup {
     }
 
     /// Returns the announcement of this partition if this replica leads it.
-    pub(super) fn route(&self) -> Option<Route> {
+    pub(super) fn route_if_leader(&self) -> Option<Route> {
         let leadership = self.leadership.as_ref().filter(|_| self.is_initialized())?;
         Some(Route {
             range: self.machine.range,
@@ -175,8 +175,8 @@ impl HostedGroup {
     }
 
     /// Tells all nodes about a new leader or range now, instead of with the next heartbeat.
-    fn announce(&self, io: &mut PartitionIo<'_>) {
-        if let Some(route) = self.route() {
+    fn announce_route(&self, io: &mut PartitionIo<'_>) {
+        if let Some(route) = self.route_if_leader() {
             super::host::broadcast_routes(io, [route].into());
         }
     }
@@ -251,7 +251,7 @@ impl HostedGroup {
     }
 
     /// Executes the work that the replication algorithm has produced.
-    pub(super) fn drive(&mut self, io: &mut PartitionIo<'_>) {
+    pub(super) fn process_ready_work(&mut self, io: &mut PartitionIo<'_>) {
         let (partition, now) = (self.partition(), io.cx.now.mono);
         self.core.ready(now, &mut self.ready);
         self.handle_role_change(io);
@@ -285,7 +285,7 @@ impl HostedGroup {
         );
         if write.is_some() || take_snapshot || !self.ready.committed.is_empty() {
             if let Some(snapshot) = write.as_ref().and_then(|write| write.snapshot.as_ref()) {
-                io.cx.trace(format!(
+                io.cx.add_trace_note(format!(
                     "{partition}: installs a snapshot at index {}",
                     snapshot.last.index
                 ));
@@ -299,11 +299,11 @@ impl HostedGroup {
             let work = ReplicaWork {
                 partition,
                 write,
-                compact: self.compact(io.shared.settings.backlog, &committed),
+                compact: self.compact_log_if_needed(io.shared.settings.backlog, &committed),
                 committed,
                 take_snapshot,
             };
-            io.store(PartitionTask::Advance(Box::new(work)), step);
+            io.issue_storage_op(PartitionTask::Advance(Box::new(work)), step);
         }
         for (ticket, outcome) in self.ready.reads.drain(..) {
             let Some(leadership) = &mut self.leadership else {
@@ -335,18 +335,22 @@ impl HostedGroup {
             counted_since: io.cx.now.mono,
             ..Leadership::default()
         });
-        io.cx.trace(match (term, io.shared.settings.mode) {
+        io.cx.add_trace_note(match (term, io.shared.settings.mode) {
             (Some(term), ReplicationMode::Raft) => {
                 format!("{partition}: elected leader in term {term}")
             }
             (Some(epoch), _) => format!("{partition}: primary in epoch {epoch}"),
             (None, _) => format!("{partition}: steps down"),
         });
-        self.announce(io);
+        self.announce_route(io);
     }
 
     /// Compacts the log when it holds twice the backlog, or too many bytes. Returns the new base.
-    fn compact(&mut self, backlog: u64, committed: &[LogEntry]) -> Option<LogPosition> {
+    fn compact_log_if_needed(
+        &mut self,
+        backlog: u64,
+        committed: &[LogEntry],
+    ) -> Option<LogPosition> {
         let applied = committed.last()?.position.index;
         for entry in committed {
             if let Payload::Command(command) = &entry.payload {
@@ -380,7 +384,7 @@ impl HostedGroup {
         }
         match progress.snapshot {
             Some(Ok(snapshot)) => self.core.offer_snapshot(now, snapshot),
-            Some(Err(error)) => io.cx.trace(format!(
+            Some(Err(error)) => io.cx.add_trace_note(format!(
                 "{}: cannot send a snapshot: {error}",
                 self.partition()
             )),
@@ -423,12 +427,12 @@ impl HostedGroup {
         if before.range != self.machine.range {
             for child in &progress.children {
                 io.cx
-                    .trace(format!("{partition}: splits off {}", child.range.id));
+                    .add_trace_note(format!("{partition}: splits off {}", child.range.id));
             }
             // Send heartbeats now, because the followers create their replicas of the new partition only when they
             // learn that the split is committed.
             self.core.tick(now);
-            self.announce(io);
+            self.announce_route(io);
         }
         progress.children
     }

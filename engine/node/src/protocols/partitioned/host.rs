@@ -65,7 +65,7 @@ impl ReplicaHost {
     }
 
     /// Passes an input to a replica, if it exists, and executes the work that follows.
-    pub(super) fn update(
+    pub(super) fn update_group(
         &mut self,
         io: &mut PartitionIo<'_>,
         partition: PartitionId,
@@ -73,16 +73,16 @@ impl ReplicaHost {
     ) {
         if let Some(group) = self.groups.get_mut(&partition) {
             input(group, io);
-            group.drive(io);
+            group.process_ready_work(io);
         }
     }
 
     pub(super) fn load(&mut self, io: &mut PartitionIo<'_>) {
-        io.store(PartitionTask::Load, AfterTask::Load);
+        io.issue_storage_op(PartitionTask::Load, AfterTask::Load);
     }
 
     /// Drops all replicas after a disk error, as a crash would. The node keeps forwarding requests to other nodes.
-    fn unload(&mut self, io: &mut PartitionIo<'_>, error: Error) {
+    fn unload_all_replicas(&mut self, io: &mut PartitionIo<'_>, error: Error) {
         if self.is_loaded || self.failure.is_none() {
             io.cx.trace_disk_error(&error);
         }
@@ -103,7 +103,7 @@ impl ReplicaHost {
     fn open(&mut self, io: &mut PartitionIo<'_>, stored: StoredPartition, campaigns: bool) {
         let partition = stored.range.id;
         self.groups.insert(partition, HostedGroup::new(io, stored));
-        self.update(io, partition, |group, io| {
+        self.update_group(io, partition, |group, io| {
             if campaigns {
                 group.core.campaign(io.cx.now.mono);
             }
@@ -112,8 +112,9 @@ impl ReplicaHost {
 
     fn remove(&mut self, io: &mut PartitionIo<'_>, partition: PartitionId) {
         self.groups.remove(&partition);
-        io.cx.trace(format!("{partition}: deletes its replica"));
-        let known = io.shared.directory.route(partition);
+        io.cx
+            .add_trace_note(format!("{partition}: deletes its replica"));
+        let known = io.shared.directory.route_for_point(partition);
         let range = known.map(|known| known.route.range);
         let range = range.filter(|range| range.id == partition);
         let unsplit = PartitionRange {
@@ -121,7 +122,7 @@ impl ReplicaHost {
             depth: 0,
         };
         let task = PartitionTask::Remove(range.unwrap_or(unsplit));
-        io.store(task, AfterTask::Remove);
+        io.issue_storage_op(task, AfterTask::Remove);
     }
 
     fn deliver_early_messages(&mut self, io: &mut PartitionIo<'_>) {
@@ -133,7 +134,7 @@ impl ReplicaHost {
     pub(super) fn on_stored(&mut self, io: &mut PartitionIo<'_>, result: StoreResult) {
         let result = match result {
             StoreResult::Partition(result) => *result.0,
-            failed => return self.unload(io, failed.into_error()),
+            failed => return self.unload_all_replicas(io, failed.into_error()),
         };
         match (io.shared.steps.pop_front(), result) {
             (
@@ -145,7 +146,7 @@ impl ReplicaHost {
                     match group.filter(|group| group.id.generation == generation) {
                         Some(group) => {
                             let children = group.on_progress(io, write, progress);
-                            group.drive(io);
+                            group.process_ready_work(io);
                             (children, group.leadership.is_some())
                         }
                         None => (progress.children, false),
@@ -161,8 +162,8 @@ impl ReplicaHost {
             (Some(AfterTask::Load), TaskResult::Loaded(replicas, votes)) => {
                 (self.is_loaded, self.failover_votes) = (true, votes);
                 for stored in replicas {
-                    let is_preferred =
-                        io.shared.directory.assigned(stored.range.id).first() == Some(&io.cx.id);
+                    let is_preferred = io.shared.directory.assigned_nodes(stored.range.id).first()
+                        == Some(&io.cx.id);
                     let is_new_cluster =
                         stored.state.hard.term == 0 && io.cx.actor.incarnation == 1;
                     let is_sole_voter = stored.state.config.voters[..] == [stored.id];
@@ -198,7 +199,8 @@ impl ReplicaHost {
         let caller = read.caller;
         match found {
             QueryResult::Expired => {
-                return self.update(io, partition, |group, io| group.read_after_expiry(io, read));
+                return self
+                    .update_group(io, partition, |group, io| group.read_after_expiry(io, read));
             }
             QueryResult::Moved => caller.reject(io, Refusal::WrongNode),
             QueryResult::Found(range, result) => io.send(
@@ -235,7 +237,7 @@ impl ReplicaHost {
             .iter()
             .filter(|node| io.shared.directory.is_peer_up(io.cx, **node))
             .count();
-        let has_left = !io.cx.view.topology.hears(io.cx.id);
+        let has_left = !io.cx.view.topology.accepts_messages_from(io.cx.id);
         let mut unwanted = Vec::new();
         for (partition, group) in &mut self.groups {
             if has_left || group.core.status().diverged || is_removed(io, group) {
@@ -247,14 +249,14 @@ impl ReplicaHost {
             if group.leadership.is_some() || !io.shared.is_standby(io.cx.id) {
                 group.core.tick(now);
             }
-            group.maintain(io);
-            group.drive(io);
+            group.run_leader_maintenance(io);
+            group.process_ready_work(io);
         }
         for partition in unwanted {
             self.remove(io, partition);
         }
         for (from, envelope) in core::mem::take(&mut self.early) {
-            if self.is_loaded && !self.awaits_split(&envelope) {
+            if self.is_loaded && !self.recipient_awaits_split(&envelope) {
                 io.send(from, PartitionPacket::Gone(envelope.partition, envelope.to));
             }
         }
@@ -265,7 +267,7 @@ impl ReplicaHost {
 
     /// Returns whether a local replica will create the message's recipient when it reaches a split. If the recipient were
     /// reported as gone, its group would remove a healthy voter.
-    fn awaits_split(&self, envelope: &GroupEnvelope) -> bool {
+    fn recipient_awaits_split(&self, envelope: &GroupEnvelope) -> bool {
         let child = envelope.partition;
         let mut parents = self.groups.range(PartitionId { offset: 0, ..child }..child);
         !self.groups.contains_key(&child)
@@ -278,7 +280,9 @@ impl ReplicaHost {
     }
 
     fn routes(&self) -> Arc<[Route]> {
-        self.groups().filter_map(HostedGroup::route).collect()
+        self.groups()
+            .filter_map(HostedGroup::route_if_leader)
+            .collect()
     }
 
     pub(super) fn send_heartbeats(&self, io: &mut PartitionIo<'_>) {
@@ -303,7 +307,7 @@ impl ReplicaHost {
                     node: from,
                     generation: route.generation,
                 };
-                self.update(io, route.range.id, |group, _| {
+                self.update_group(io, route.range.id, |group, _| {
                     group.core.observe_primary(now, route.term, primary)
                 });
             }
@@ -338,7 +342,7 @@ impl ReplicaHost {
             leadership.gone.remove(&from);
         }
         group.core.step(io.cx.now.mono, from, envelope.message);
-        group.drive(io);
+        group.process_ready_work(io);
     }
 
     pub(super) fn on_call(&mut self, io: &mut PartitionIo<'_>, from: NodeId, call: ForwardedCall) {
@@ -363,7 +367,7 @@ impl ReplicaHost {
             return caller.reject(io, Refusal::WrongNode);
         };
         let CallWork::EventualRead(query) = call.work else {
-            return self.update(io, partition, |group, io| {
+            return self.update_group(io, partition, |group, io| {
                 group.serve_call(io, caller, call)
             });
         };
@@ -393,7 +397,11 @@ impl ReplicaHost {
         if self.groups.contains_key(&partition) {
             return self.offer_replica(io, leader, partition);
         }
-        let is_assigned = io.shared.directory.assigned(partition).contains(&io.cx.id);
+        let is_assigned = io
+            .shared
+            .directory
+            .assigned_nodes(partition)
+            .contains(&io.cx.id);
         if let Some(created) = self
             .created
             .checked_add(1)
@@ -404,7 +412,7 @@ impl ReplicaHost {
                 node: io.cx.id,
                 generation: u64::from(io.cx.actor.incarnation) << 32 | u64::from(created),
             };
-            io.store(
+            io.issue_storage_op(
                 PartitionTask::Create(partition, id),
                 AfterTask::Create(partition, leader),
             );
@@ -436,7 +444,7 @@ impl ReplicaHost {
         let directory = &io.shared.directory;
         let view = FailoverView {
             term: directory
-                .route(partition)
+                .route_for_point(partition)
                 .map_or(0, |known| known.route.term),
             primary_alive: directory.leader(io.cx.now.mono, partition).is_some(),
             position: self
@@ -446,7 +454,7 @@ impl ReplicaHost {
         let last = self.failover_votes.entry(partition).or_default();
         let vote = decide_failover(last, request, view);
         match vote.granted {
-            true => io.store(
+            true => io.issue_storage_op(
                 PartitionTask::SaveFailoverVote(partition, *last),
                 AfterTask::Vote(partition, from, vote),
             ),
@@ -460,10 +468,10 @@ impl ReplicaHost {
                 (io.shared.active_region, io.shared.epoch_floor) = (region, epoch_floor);
             }
             PartitionCommand::Split(range) => {
-                self.update(io, range.id, |group, io| group.split(io, range))
+                self.update_group(io, range.id, |group, io| group.propose_split(io, range))
             }
             PartitionCommand::Transfer(partition, node) => {
-                self.update(io, partition, |group, io| {
+                self.update_group(io, partition, |group, io| {
                     if let Some(successor) = group.core.config().0.on(node) {
                         // The operator repeats the command until it has taken effect.
                         let _ = group.core.transfer(io.cx.now.mono, successor);
@@ -477,7 +485,7 @@ impl ReplicaHost {
 /// Returns whether the group has removed this replica for good, so that its data can be deleted.
 fn is_removed(io: &PartitionIo<'_>, group: &HostedGroup) -> bool {
     let directory = &io.shared.directory;
-    let known = directory.route(group.partition());
+    let known = directory.route_for_point(group.partition());
     let Some(route) = known
         .map(|known| &known.route)
         .filter(|route| route.range.id == group.partition())
@@ -498,7 +506,7 @@ fn is_removed(io: &PartitionIo<'_>, group: &HostedGroup) -> bool {
         && group.leadership.is_none()
         && group.core.log().last() <= current_at
         && !directory
-            .assigned(group.partition())
+            .assigned_nodes(group.partition())
             .contains(&group.id.node)
 }
 
@@ -510,7 +518,7 @@ fn learn_route(io: &mut PartitionIo<'_>, leader: NodeId, route: &Route) {
     let directory = &mut io.shared.directory;
     directory.record_route(now, leader, route);
     if io.shared.settings.mode == ReplicationMode::Primary
-        && let Some(newer) = directory.route(partition)
+        && let Some(newer) = directory.route_for_point(partition)
         && newer.route.term > route.term
         && directory.leader(now, partition).is_none()
     {

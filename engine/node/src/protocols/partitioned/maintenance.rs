@@ -30,7 +30,7 @@ const HALF_TRAFFIC_PERCENT_MIN: u64 = 20;
 const CAUGHT_UP_LAG_MAX: u64 = 64;
 
 impl HostedGroup {
-    pub(super) fn maintain(&mut self, io: &mut PartitionIo<'_>) {
+    pub(super) fn run_leader_maintenance(&mut self, io: &mut PartitionIo<'_>) {
         if self.leadership.is_some() {
             self.expire_if_due(io);
             self.split_if_large_or_hot(io);
@@ -57,13 +57,13 @@ impl HostedGroup {
                 && lower.min(upper) * 100 >= (lower + upper) * HALF_TRAFFIC_PERCENT_MIN;
         }
         if is_large || is_hot {
-            self.split(io, self.machine.range);
+            self.propose_split(io, self.machine.range);
         }
     }
 
     /// Proposes to halve `range`. A primary can't split, because a failover could lose the split and leave two partitions
     /// that claim the same keys.
-    pub(super) fn split(&mut self, io: &PartitionIo<'_>, range: PartitionRange) {
+    pub(super) fn propose_split(&mut self, io: &PartitionIo<'_>, range: PartitionRange) {
         let applied = self.machine.applied.index;
         let Some(leadership) = self
             .leadership
@@ -97,7 +97,7 @@ impl HostedGroup {
         else {
             return;
         };
-        let assigned = io.shared.directory.assigned(partition);
+        let assigned = io.shared.directory.assigned_nodes(partition);
         let is_assigned = |member: &ReplicaId| assigned.contains(&member.node);
         let progress =
             |member: &ReplicaId| self.core.progress(now, *member).filter(|peer| peer.active);
@@ -125,7 +125,7 @@ impl HostedGroup {
             .copied()
             .find(|learner| !is_assigned(learner)));
         if let Some(member) = useless {
-            return self.change_members(io, config_without(config, member));
+            return self.change_members(io, config_without_member(config, member));
         }
 
         // Until a learner's log has the entry that adds the learner to the group, its node may mistake it for a removed
@@ -135,7 +135,7 @@ impl HostedGroup {
             is_caught_up(learner) && matched >= last_config_index(self.core.log())
         };
         if let Some(learner) = config.learners.iter().copied().find(is_ready) {
-            let mut next = config_without(config, learner);
+            let mut next = config_without_member(config, learner);
             next.voters.push(learner);
             if is_unsafe {
                 next.voters
@@ -161,7 +161,7 @@ impl HostedGroup {
             .iter()
             .filter(|voter| !is_assigned(voter) && **voter != self.id);
         if let Some(voter) = surplus.min_by_key(|voter| is_active(voter)) {
-            let next = config_without(config, *voter);
+            let next = config_without_member(config, *voter);
             if 2 * next.voters.iter().filter(|voter| is_active(voter)).count() > next.voters.len() {
                 self.change_members(io, next);
             }
@@ -205,12 +205,12 @@ impl HostedGroup {
     }
 
     /// Adds a replica that an invited node has created.
-    pub(super) fn on_offer(&mut self, io: &PartitionIo<'_>, replica: ReplicaId) {
+    pub(super) fn on_replica_offer(&mut self, io: &PartitionIo<'_>, replica: ReplicaId) {
         let (config, _) = self.core.config();
         let is_assigned = io
             .shared
             .directory
-            .assigned(self.partition())
+            .assigned_nodes(self.partition())
             .contains(&replica.node);
         if is_assigned && config.on(replica.node).is_none() {
             let mut next = config.clone();
@@ -219,7 +219,7 @@ impl HostedGroup {
         }
     }
 
-    pub(super) fn on_gone(&mut self, io: &PartitionIo<'_>, replica: ReplicaId) {
+    pub(super) fn on_replica_gone(&mut self, io: &PartitionIo<'_>, replica: ReplicaId) {
         let is_member = self.core.config().0.on(replica.node) == Some(replica);
         if let Some(leadership) = self.leadership.as_mut().filter(|_| is_member) {
             leadership.gone.entry(replica).or_insert(io.cx.now.mono);
@@ -234,7 +234,7 @@ fn last_config_index(log: &ReplicatedLog) -> u64 {
     change.map_or(log.base(), |entry| entry.position).index
 }
 
-fn config_without(config: &GroupConfig, member: ReplicaId) -> GroupConfig {
+fn config_without_member(config: &GroupConfig, member: ReplicaId) -> GroupConfig {
     let mut next = config.clone();
     next.voters.retain(|voter| *voter != member);
     next.learners.retain(|learner| *learner != member);

@@ -120,7 +120,7 @@ impl PartitionIo<'_> {
         }
     }
 
-    fn store(&mut self, task: PartitionTask, step: AfterTask) {
+    fn issue_storage_op(&mut self, task: PartitionTask, step: AfterTask) {
         let sequence = self.shared.next_sequence;
         self.shared.next_sequence += 1;
         self.shared.steps.push_back(step);
@@ -130,7 +130,7 @@ impl PartitionIo<'_> {
     }
 
     /// Derives a random seed that differs for each node, incarnation and `purpose`.
-    fn seed(&self, purpose: &[u8]) -> u64 {
+    fn derive_seed(&self, purpose: &[u8]) -> u64 {
         let actor = u64::from(self.cx.id.0) << 32 | u64::from(self.cx.actor.incarnation);
         hash64_with(
             hash64_with(self.cx.tables.seed(), &actor.to_be_bytes()),
@@ -169,7 +169,7 @@ impl Partitioned {
             host.load(io);
             host.send_heartbeats(io);
             // Nodes that ticked in step would often start elections at the same moment.
-            let phase = io.seed(b"tick") % nanos(settings.heartbeat).max(1);
+            let phase = io.derive_seed(b"tick") % nanos(settings.heartbeat).max(1);
             let first = io
                 .cx
                 .now
@@ -209,7 +209,7 @@ impl Partitioned {
         message: PartitionMessage,
     ) {
         self.run_to_completion(cx, |gateway, host, io| {
-            deliver(gateway, host, io, from, *message.0)
+            dispatch_packet(gateway, host, io, from, *message.0)
         });
     }
 
@@ -226,7 +226,7 @@ impl Partitioned {
                 let next = io.cx.now.mono.after(io.shared.settings.heartbeat);
                 io.cx.set_timer(next, PartitionTimer::Tick);
                 host.tick(io);
-                gateway.retry(io, host);
+                gateway.retry_due_calls(io, host);
             }
         });
     }
@@ -237,7 +237,9 @@ impl Partitioned {
 
     /// Recomputes which nodes should host each partition.
     pub(crate) fn on_members_changed(&mut self, cx: &NodeContext) {
-        self.shared.directory.reassign(cx, &self.shared.settings);
+        self.shared
+            .directory
+            .reassign_partitions(cx, &self.shared.settings);
     }
 
     /// Returns the number of calls in flight.
@@ -272,7 +274,7 @@ impl Partitioned {
     }
 }
 
-fn deliver(
+fn dispatch_packet(
     gateway: &mut Gateway,
     host: &mut ReplicaHost,
     io: &mut PartitionIo<'_>,
@@ -294,29 +296,33 @@ fn deliver(
         } => host.on_heartbeat(io, (from, incarnation), &routes, groups),
         PartitionPacket::Forward(call) => host.on_call(io, from, call),
         PartitionPacket::Invite(partition) => host.on_invite(io, from, partition),
-        PartitionPacket::Offer(partition, generation) => host.update(io, partition, |group, io| {
-            group.on_offer(
-                io,
-                ReplicaId {
-                    node: from,
-                    generation,
-                },
-            );
-        }),
-        PartitionPacket::Gone(partition, generation) => host.update(io, partition, |group, io| {
-            group.on_gone(
-                io,
-                ReplicaId {
-                    node: from,
-                    generation,
-                },
-            );
-        }),
+        PartitionPacket::Offer(partition, generation) => {
+            host.update_group(io, partition, |group, io| {
+                group.on_replica_offer(
+                    io,
+                    ReplicaId {
+                        node: from,
+                        generation,
+                    },
+                );
+            })
+        }
+        PartitionPacket::Gone(partition, generation) => {
+            host.update_group(io, partition, |group, io| {
+                group.on_replica_gone(
+                    io,
+                    ReplicaId {
+                        node: from,
+                        generation,
+                    },
+                );
+            })
+        }
         PartitionPacket::FailoverRequest(partition, request) => {
             host.on_failover_request(io, from, partition, &request)
         }
         PartitionPacket::FailoverVote(partition, vote) => {
-            host.update(io, partition, |group, io| {
+            host.update_group(io, partition, |group, io| {
                 group.core.on_failover_vote(io.cx.now.mono, from, vote);
             })
         }
@@ -327,9 +333,9 @@ fn deliver(
 fn drain_local_work(gateway: &mut Gateway, host: &mut ReplicaHost, io: &mut PartitionIo<'_>) {
     loop {
         if let Some(packet) = io.shared.loopback.pop_front() {
-            deliver(gateway, host, io, io.cx.id, packet);
-        } else if io.shared.directory.take_changed() {
-            gateway.retry(io, host);
+            dispatch_packet(gateway, host, io, io.cx.id, packet);
+        } else if io.shared.directory.take_changed_flag() {
+            gateway.retry_due_calls(io, host);
         } else {
             return host::send_group_heartbeats(io);
         }

@@ -63,7 +63,7 @@ pub(super) struct BackgroundWork {
 
 impl BackgroundWork {
     /// Returns the number of purges and catch-ups in progress.
-    pub(super) fn in_flight(&self) -> usize {
+    pub(super) fn in_flight_count(&self) -> usize {
         self.purging + self.catching_up
     }
 
@@ -120,7 +120,7 @@ impl RegisterProposer {
         // While this node is behind, the first replica probably is too, and two purges of one key would conflict.
         let takes_leftovers = self.background.doublings == 0;
         for (key, state) in dead {
-            let wait = match cx.owners(&key).first() == Some(&cx.id) {
+            let wait = match cx.replicas_for_key(&key).first() == Some(&cx.id) {
                 true => cx.settings.grace,
                 false if takes_leftovers => cx.settings.grace.saturating_add(leftover),
                 false => continue,
@@ -153,12 +153,12 @@ impl RegisterProposer {
         while self.background.purging < self.background.max_concurrent_purges()
             && let Some(key) = self.background.to_purge.pop_front()
         {
-            let replicas: Nodes = cx.acceptors(&key).all().collect();
+            let replicas: Nodes = cx.paxos_acceptors(&key).all().collect();
             if self.has_proposal(&key) {
                 continue;
             }
             if cx.settings.has(Mutant::EraseAtOnce) {
-                self.erase(cx, &replicas, &key, Ballot::NONE);
+                self.broadcast_erase(cx, &replicas, &key, Ballot::NONE);
             } else if !replicas.iter().any(|node| cx.is_dead(*node)) {
                 self.background.purging += 1;
                 self.start_background(cx, &key, RegisterGoal::Collect);
@@ -185,16 +185,16 @@ impl RegisterProposer {
     ) {
         let all_are_replicas = cx.other_members().all(|node| replicas.contains(&node));
         if all_are_replicas || self.background.to_erase.len() >= ERASES_DELAYED_MAX {
-            return self.erase(cx, replicas, key, ballot);
+            return self.broadcast_erase(cx, replicas, key, ballot);
         }
         self.background.to_erase.push_back((key.clone(), ballot));
         cx.set_timer(cx.now.mono.after(ERASE_DELAY), RegisterTimer::Erase);
     }
 
-    pub(super) fn erase_oldest(&mut self, cx: &mut NodeContext) {
+    pub(super) fn erase_oldest_register(&mut self, cx: &mut NodeContext) {
         if let Some((key, ballot)) = self.background.to_erase.pop_front() {
-            let replicas: Nodes = cx.acceptors(&key).all().collect();
-            self.erase(cx, &replicas, &key, ballot);
+            let replicas: Nodes = cx.paxos_acceptors(&key).all().collect();
+            self.broadcast_erase(cx, &replicas, &key, ballot);
         }
     }
 
@@ -208,7 +208,7 @@ impl RegisterProposer {
     }
 
     /// Queues registers on which two replicas differ. Anti-entropy reports those that don't fit again later.
-    pub(crate) fn catch_up(&mut self, cx: &mut NodeContext, keys: Vec<Bytes>) {
+    pub(crate) fn queue_register_catch_up(&mut self, cx: &mut NodeContext, keys: Vec<Bytes>) {
         let room = CATCH_UP_QUEUE_MAX - self.background.to_catch_up.len();
         self.background
             .to_catch_up
@@ -220,7 +220,7 @@ impl RegisterProposer {
         while self.background.catching_up < CATCH_UPS_AT_ONCE
             && let Some(key) = self.background.to_catch_up.pop_first()
         {
-            if cx.can_vote_on(&key) && !self.has_proposal(&key) {
+            if cx.can_vote_on_register(&key) && !self.has_proposal(&key) {
                 self.background.catching_up += 1;
                 self.start_background(cx, &key, RegisterGoal::CatchUp);
             }
@@ -234,7 +234,13 @@ impl RegisterProposer {
 
     /// Tells the replicas to erase a register. The caller must know that all of them have accepted its tombstone under
     /// `ballot`.
-    fn erase(&mut self, cx: &mut NodeContext, owners: &[NodeId], key: &Bytes, ballot: Ballot) {
+    fn broadcast_erase(
+        &mut self,
+        cx: &mut NodeContext,
+        owners: &[NodeId],
+        key: &Bytes,
+        ballot: Ballot,
+    ) {
         for node in owners {
             self.send(cx, *node, PaxosMessage::Erase(key.clone(), ballot));
         }

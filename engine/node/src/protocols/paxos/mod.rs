@@ -74,7 +74,7 @@ impl RegisterProposer {
     /// Handles a Paxos message from a proposer or an acceptor.
     pub(crate) fn receive(&mut self, cx: &mut NodeContext, from: NodeId, message: PaxosMessage) {
         if message.round() > BALLOT_ROUND_MAX {
-            cx.trace(format!(
+            cx.add_trace_note(format!(
                 "refused a '{}' of {from}: its ballot is beyond the last",
                 message.label()
             ));
@@ -83,20 +83,20 @@ impl RegisterProposer {
         match message {
             PaxosMessage::Prepare(number, key, ballot) => {
                 let op = RegisterOp::Prepare(key.clone(), ballot);
-                self.vote(cx, from, &key, op, PaxosStep::Promise(number, ballot));
+                self.vote_as_acceptor(cx, from, &key, op, PaxosStep::Promise(number, ballot));
             }
             PaxosMessage::Accept(number, key, ballot, next, state) => {
                 if state.value.is_none() && from != cx.id {
                     self.on_tombstone(&key, next, &state);
                 }
-                if cx.settings.has(Mutant::EagerAccept) && cx.can_vote_on(&key) {
+                if cx.settings.has(Mutant::EagerAccept) && cx.can_vote_on_register(&key) {
                     self.send(cx, from, PaxosMessage::Accepted(number, ballot));
                 }
                 let op = RegisterOp::Accept(key.clone(), ballot, next, state);
-                self.vote(cx, from, &key, op, PaxosStep::Accept(number, ballot));
+                self.vote_as_acceptor(cx, from, &key, op, PaxosStep::Accept(number, ballot));
             }
             // This node stores no copy of the register. The reader only asks which proposals it has abandoned.
-            PaxosMessage::Query(id, key) if !cx.acceptors(&key).contains(cx.id) => {
+            PaxosMessage::Query(id, key) if !cx.paxos_acceptors(&key).contains(cx.id) => {
                 let abandoned = self.abandoned_ballot_bound(cx, key_slot(&key));
                 self.send(
                     cx,
@@ -106,26 +106,28 @@ impl RegisterProposer {
             }
             PaxosMessage::Query(id, key) => {
                 let op = RegisterOp::Query(key.clone());
-                self.vote(cx, from, &key, op, PaxosStep::Query(id, key_slot(&key)));
+                self.vote_as_acceptor(cx, from, &key, op, PaxosStep::Query(id, key_slot(&key)));
             }
             PaxosMessage::Erase(key, ballot) => {
                 let op = RegisterOp::Erase(key.clone(), ballot);
-                self.vote(cx, from, &key, op, PaxosStep::Learn);
+                self.vote_as_acceptor(cx, from, &key, op, PaxosStep::Learn);
             }
             PaxosMessage::Chosen(key, ballot) => {
                 let op = RegisterOp::Chosen(key.clone(), ballot);
-                self.vote(cx, from, &key, op, PaxosStep::Learn);
+                self.vote_as_acceptor(cx, from, &key, op, PaxosStep::Learn);
             }
             PaxosMessage::Promised(number, ballot, accepted, state) => {
                 self.on_promised(cx, from, number, (ballot, accepted, state));
             }
-            PaxosMessage::Blank(number, ballot) => self.on_blank(cx, from, number, ballot),
+            PaxosMessage::Blank(number, ballot) => {
+                self.on_wiped_acceptor_reply(cx, from, number, ballot)
+            }
             PaxosMessage::Accepted(number, ballot) => self.on_accepted(cx, from, number, ballot),
             PaxosMessage::Refused(number, ballot, promised) => {
                 self.on_refused(cx, from, number, (ballot, promised));
             }
             PaxosMessage::Report(id, acceptor, abandoned) => {
-                self.on_report(
+                self.on_query_reply(
                     cx,
                     id,
                     QueryReply {
@@ -139,7 +141,7 @@ impl RegisterProposer {
         }
     }
 
-    fn vote(
+    fn vote_as_acceptor(
         &mut self,
         cx: &mut NodeContext,
         from: NodeId,
@@ -148,7 +150,7 @@ impl RegisterProposer {
         step: PaxosStep,
     ) {
         // It is safe not to reply: the proposer retransmits or reaches a majority without this acceptor.
-        if cx.can_vote_on(key) && !cx.is_overloaded() {
+        if cx.can_vote_on_register(key) && !cx.is_overloaded() {
             cx.store_in_epoch(StoreOp::Register(op), RegisterStep::Vote(from, step));
         } else if is_log_key(key)
             && cx.awaiting_readmission
@@ -186,7 +188,7 @@ impl RegisterProposer {
             RegisterTimer::QueryUnanswered(id) => self.on_query_timeout(cx, id),
             RegisterTimer::Proposal(number) => self.on_proposal_timer(cx, number),
             RegisterTimer::NextPage => self.read_next_page(cx),
-            RegisterTimer::Erase => self.erase_oldest(cx),
+            RegisterTimer::Erase => self.erase_oldest_register(cx),
         }
     }
 

@@ -142,7 +142,7 @@ pub(crate) struct RegisterProposer {
 
 impl RegisterProposer {
     /// Queues a request for its register, and starts a Paxos round if none is in progress.
-    pub(super) fn propose_for(&mut self, cx: &mut NodeContext, id: RequestId, key: &Bytes) {
+    pub(super) fn queue_for_proposal(&mut self, cx: &mut NodeContext, id: RequestId, key: &Bytes) {
         let number = match self.numbers.get(key) {
             Some(number) => *number,
             None => self.begin_proposal(cx, key),
@@ -153,7 +153,7 @@ impl RegisterProposer {
         proposal.waiting.push_back(id);
         match proposal.phase {
             ProposalPhase::Idle => self.begin_round(cx, number),
-            _ if proposal.collects => self.abort_collection(cx, number),
+            _ if proposal.collects => self.abort_garbage_collection(cx, number),
             _ => {}
         }
     }
@@ -163,7 +163,7 @@ impl RegisterProposer {
         self.next_number += 1;
         let proposal = Proposal {
             key: key.clone(),
-            acceptors: cx.acceptors(key),
+            acceptors: cx.paxos_acceptors(key),
             phase: ProposalPhase::Idle,
             current: SmallVec::new(),
             waiting: VecDeque::new(),
@@ -202,16 +202,16 @@ impl RegisterProposer {
         if idle {
             return self.end_proposal(cx, number);
         }
-        match self.take_prepared(&key) {
+        match self.take_prepared_ballot(&key) {
             Some(prepared) if !collects && self.is_usable(cx, &key, &prepared) => {
                 let state = *prepared.state;
                 self.send_accepts(cx, number, prepared.ballot, state, None);
             }
-            _ => self.prepare(cx, number),
+            _ => self.start_prepare_phase(cx, number),
         }
     }
 
-    fn prepare(&mut self, cx: &mut NodeContext, number: u64) {
+    fn start_prepare_phase(&mut self, cx: &mut NodeContext, number: u64) {
         let ballot = self.next_ballot(cx);
         let Some(proposal) = self.proposals.get_mut(&number) else {
             return;
@@ -320,14 +320,14 @@ impl RegisterProposer {
         let is_acceptor = proposal.acceptors.contains(cx.id);
         // The round makes an expiry permanent, so the value can't come back through a node with a slower clock.
         let mut state = if base.holds_expired_value(cx.now.wall) {
-            base.buried()
+            base.to_tombstone()
         } else {
             base
         };
         let (me, incarnation) = (cx.id.0, cx.actor.incarnation);
         let current = |operation| {
             let mut requests = ids.iter().filter_map(|id| self.requests.get(id));
-            requests.any(|pending| pending.operation() == Some(operation))
+            requests.any(|pending| pending.operation_id() == Some(operation))
         };
         // Drop the deduplication records of this incarnation's changes that are not in this round, because their
         // clients already have a response.
@@ -340,10 +340,10 @@ impl RegisterProposer {
         let base = state.clone();
         for id in ids {
             if let Some(pending) = self.requests.get_mut(&id) {
-                state = pending.execute(state, cx.now.wall);
+                state = pending.apply_to_state(state, cx.now.wall);
                 // A change that waited longer than its own TTL has already expired.
                 if state.holds_expired_value(cx.now.wall) {
-                    state = state.buried();
+                    state = state.to_tombstone();
                 }
                 pending.may_be_purged |= !is_acceptor && pending.sent.is_some();
             }
@@ -447,7 +447,7 @@ impl RegisterProposer {
             let all: Nodes = acceptors.all().collect();
             self.schedule_erase(cx, &all, &key, ballot);
         } else if !is_log_key(&key) {
-            self.cache_prepared(&key, prepared);
+            self.cache_prepared_ballot(&key, prepared);
         }
         for id in done {
             self.send_outcome(cx, id);
@@ -502,7 +502,7 @@ impl RegisterProposer {
 
     /// Handles a reply from an acceptor that lost its disk. The reply matters only if the proposer lost its disk too,
     /// in which case the proposer may proceed once every acceptor has replied.
-    pub(super) fn on_blank(
+    pub(super) fn on_wiped_acceptor_reply(
         &mut self,
         cx: &mut NodeContext,
         from: NodeId,
@@ -565,7 +565,7 @@ impl RegisterProposer {
         let key = proposal.key.clone();
         let (heard, refused, message) = match &proposal.phase {
             ProposalPhase::Idle => return,
-            ProposalPhase::BackingOff => return self.prepare(cx, number),
+            ProposalPhase::BackingOff => return self.start_prepare_phase(cx, number),
             ProposalPhase::Preparing {
                 ballot,
                 promises,
@@ -623,7 +623,7 @@ impl RegisterProposer {
 
     /// Aborts the garbage collection of a register because a request is queued behind it. Collection needs every
     /// replica, so a single down replica would block that request. A later scan retries the collection.
-    fn abort_collection(&mut self, cx: &mut NodeContext, number: u64) {
+    fn abort_garbage_collection(&mut self, cx: &mut NodeContext, number: u64) {
         let Some(proposal) = self.proposals.get_mut(&number) else {
             return;
         };
@@ -639,7 +639,12 @@ impl RegisterProposer {
     }
 
     /// Removes a request from its register's proposal, and ends the proposal if no other request is waiting.
-    pub(super) fn leave_proposal(&mut self, cx: &mut NodeContext, id: RequestId, key: &Bytes) {
+    pub(super) fn remove_request_from_proposal(
+        &mut self,
+        cx: &mut NodeContext,
+        id: RequestId,
+        key: &Bytes,
+    ) {
         let Some(&number) = self.numbers.get(key) else {
             return;
         };
@@ -677,7 +682,7 @@ impl RegisterProposer {
             else {
                 continue;
             };
-            let acceptors = cx.acceptors(&key);
+            let acceptors = cx.paxos_acceptors(&key);
             cx.stats.paxos_lost += 1;
             if let Some(proposal) = self.proposals.get_mut(&number) {
                 proposal.acceptors = acceptors;
@@ -688,7 +693,7 @@ impl RegisterProposer {
                     }
                 }
             }
-            self.prepare(cx, number);
+            self.start_prepare_phase(cx, number);
         }
     }
 
@@ -704,7 +709,7 @@ impl RegisterProposer {
 
     /// Makes new ballots start above `round`. The value is capped at half of the maximum round to leave room for later
     /// ballots.
-    pub(crate) fn skip_to(&mut self, round: u64) {
+    pub(crate) fn skip_past_round(&mut self, round: u64) {
         self.round = self.round.max(round.min(BALLOT_ROUND_MAX / 2));
     }
 
@@ -716,10 +721,11 @@ impl RegisterProposer {
         }
         // A node that isn't an acceptor doesn't see purges. If one rejected its proposal, the outcome would be unknown.
         let age_ms = cx.now.wall.0.saturating_sub(prepared.maybe_deleted_since.0);
-        u128::from(age_ms) < cx.settings.grace.as_millis() || cx.acceptors(key).contains(cx.id)
+        u128::from(age_ms) < cx.settings.grace.as_millis()
+            || cx.paxos_acceptors(key).contains(cx.id)
     }
 
-    fn cache_prepared(&mut self, key: &Bytes, prepared: Prepared) {
+    fn cache_prepared_ballot(&mut self, key: &Bytes, prepared: Prepared) {
         if self.prepared.insert(key.clone(), prepared).is_some() {
             return;
         }
@@ -733,7 +739,7 @@ impl RegisterProposer {
     }
 
     /// Removes and returns the cached prepared ballot for a register, along with its entry in the eviction order.
-    fn take_prepared(&mut self, key: &Bytes) -> Option<Prepared> {
+    fn take_prepared_ballot(&mut self, key: &Bytes) -> Option<Prepared> {
         let prepared = self.prepared.remove(key)?;
         // Search from the back, where frequently updated registers are.
         if let Some(place) = self.prepared_order.iter().rposition(|other| other == key) {
@@ -781,7 +787,7 @@ impl RegisterProposer {
 
     /// Returns the number of client requests in progress.
     pub(crate) fn len(&self) -> usize {
-        self.requests.len() + self.pages.len() - self.background.in_flight()
+        self.requests.len() + self.pages.len() - self.background.in_flight_count()
     }
 }
 

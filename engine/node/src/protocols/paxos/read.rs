@@ -57,12 +57,12 @@ enum ReadProgress {
 
 impl RegisterProposer {
     /// Starts the fast path of a serial read by querying the acceptors for their accepted state.
-    pub(super) fn query(&mut self, cx: &mut NodeContext, id: RequestId) {
+    pub(super) fn query_acceptors(&mut self, cx: &mut NodeContext, id: RequestId) {
         let Some(pending) = self.requests.get(&id) else {
             return;
         };
         let (key, level) = (pending.key.clone(), pending.level);
-        let acceptors = cx.acceptors(&key);
+        let acceptors = cx.paxos_acceptors(&key);
         let zone = cx.zone_of(cx.id);
         let near = |node: &NodeId| level != Level::LocalSerial || cx.zone_of(*node) == zone;
         let asked: Nodes = acceptors.all().filter(near).collect();
@@ -90,7 +90,12 @@ impl RegisterProposer {
         }
     }
 
-    pub(super) fn on_report(&mut self, cx: &mut NodeContext, id: RequestId, reply: QueryReply) {
+    pub(super) fn on_query_reply(
+        &mut self,
+        cx: &mut NodeContext,
+        id: RequestId,
+        reply: QueryReply,
+    ) {
         let Some(pending) = self.requests.get_mut(&id) else {
             return;
         };
@@ -129,7 +134,7 @@ impl RegisterProposer {
                 false => ReadProgress::Wait,
             };
         }
-        let (acceptors, now) = (cx.acceptors(&pending.key), cx.now.wall);
+        let (acceptors, now) = (cx.paxos_acceptors(&pending.key), cx.now.wall);
         let replies = || {
             pending
                 .replies
@@ -200,7 +205,7 @@ impl RegisterProposer {
             pending.asked.clear();
             pending.replies.clear();
         }
-        self.propose_for(cx, id, key);
+        self.queue_for_proposal(cx, id, key);
     }
 
     pub(super) fn on_query_timeout(&mut self, cx: &mut NodeContext, id: RequestId) {
@@ -234,7 +239,7 @@ impl RegisterProposer {
         for id in ids {
             let pending = self.requests.get(&id);
             if pending.is_some_and(|pending| !pending.asked.is_empty()) {
-                self.query(cx, id);
+                self.query_acceptors(cx, id);
             }
         }
     }
@@ -243,10 +248,10 @@ impl RegisterProposer {
     /// complete.
     pub(crate) fn read_page(&mut self, cx: &mut NodeContext, id: RequestId, page: RegisterPage) {
         self.pages.insert(id, page);
-        self.read_further(cx, id);
+        self.read_more_page_rows(cx, id);
     }
 
-    fn read_further(&mut self, cx: &mut NodeContext, id: RequestId) {
+    fn read_more_page_rows(&mut self, cx: &mut NodeContext, id: RequestId) {
         while let Some(page) = self.pages.get_mut(&id)
             && page.in_flight < READ_AT_ONCE
             && let Some(row) = page.unread.pop()
@@ -272,7 +277,7 @@ impl RegisterProposer {
             ..RegisterRequest::new(key, RegisterGoal::Read, Level::Serial, deadline, timer)
         };
         self.requests.insert(id, pending);
-        self.query(cx, id);
+        self.query_acceptors(cx, id);
     }
 
     /// Records the result of one row's serial read. Responds to the client if this was the last row or if the read
@@ -292,7 +297,7 @@ impl RegisterProposer {
                 page.page.rows[row].1 = answer.values;
                 page.in_flight -= 1;
                 if page.in_flight > 0 || !page.unread.is_empty() {
-                    return self.read_further(cx, id);
+                    return self.read_more_page_rows(cx, id);
                 }
                 let mut page = core::mem::take(&mut page.page);
                 page.rows.retain(|(_, values)| !values.is_empty());
@@ -301,7 +306,7 @@ impl RegisterProposer {
         };
         if let Some(page) = self.pages.remove(&id) {
             cx.cancel_timer(page.deadline);
-            cx.answer(Client::Here, id, answer);
+            cx.reply_to_client(Client::Here, id, answer);
         }
     }
 
@@ -316,7 +321,7 @@ impl RegisterProposer {
             page.unread.len() + page.in_flight,
             Pretty(page.span.1),
         );
-        cx.answer(Client::Here, id, Err(Error::Unavailable { detail }));
+        cx.reply_to_client(Client::Here, id, Err(Error::Unavailable { detail }));
     }
 }
 

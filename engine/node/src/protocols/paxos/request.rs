@@ -9,7 +9,7 @@ use super::proposer::RegisterProposer;
 use crate::base::id::{Nodes, RequestId, TimerId};
 use crate::base::limits::REGISTER_OPS_REMEMBERED;
 use crate::base::time::{Mono, Pretty, Wall};
-use crate::context::{Client, NodeContext, ProtocolEvent, RegisterTimer, expiry};
+use crate::context::{Client, NodeContext, ProtocolEvent, RegisterTimer, expiry_for_write};
 use crate::types::{
     Acceptor, Answer, Ballot, Condition, Edit, Level, OperationId, RegisterState, Request,
     RequestKind, format_sum,
@@ -122,7 +122,7 @@ impl RegisterRequest {
     }
 
     /// Returns the operation id if this request is a change.
-    pub(super) fn operation(&self) -> Option<OperationId> {
+    pub(super) fn operation_id(&self) -> Option<OperationId> {
         match &self.want {
             RegisterGoal::Read | RegisterGoal::Collect | RegisterGoal::CatchUp => None,
             RegisterGoal::Change { operation, .. } => Some(*operation),
@@ -131,14 +131,14 @@ impl RegisterRequest {
 
     /// Returns whether `state` contains this change, or may contain it without a record of it.
     pub(super) fn may_be_applied_in(&self, state: &RegisterState) -> bool {
-        let sent = self.sent.zip(self.operation());
+        let sent = self.sent.zip(self.operation_id());
         sent.is_some_and(|(sent, operation)| {
             state.find(operation).is_some() || state.has_evicted_since(sent)
         })
     }
 
     /// Applies this request to `state` and returns the new state. Records the result to return if that state is chosen.
-    pub(super) fn execute(&mut self, state: RegisterState, now: Wall) -> RegisterState {
+    pub(super) fn apply_to_state(&mut self, state: RegisterState, now: Wall) -> RegisterState {
         if self.decides
             && let Some(document) = &state.value
         {
@@ -183,7 +183,7 @@ impl RegisterRequest {
             }));
             return state;
         }
-        // A purge raises the version by at least this much: see `LowWaterMark::under`.
+        // A purge raises the version by at least this much: see `LowWaterMark::after_erasing`.
         let purged = |sent: u64| {
             self.may_be_purged
                 && state.version.saturating_sub(sent) >= REGISTER_OPS_REMEMBERED as u64
@@ -233,7 +233,7 @@ impl RegisterProposer {
         id: RequestId,
         request: Request,
     ) -> Result<()> {
-        let want = self.operation_for(cx, &request)?;
+        let want = self.goal_for_request(cx, &request)?;
         let key = request.key.clone();
         let (level, until) = (request.level, cx.now.mono.after(request.timeout));
         let read = matches!(want, RegisterGoal::Read);
@@ -241,15 +241,15 @@ impl RegisterProposer {
         let pending = RegisterRequest::new(&key, want, level, (until, request.timeout), timer);
         self.requests.insert(id, pending);
         if read {
-            self.query(cx, id);
+            self.query_acceptors(cx, id);
         } else {
-            self.propose_for(cx, id, &key);
+            self.queue_for_proposal(cx, id, &key);
         }
         Ok(())
     }
 
     /// Proposes a topology document to the members. The chosen document is reported through [`ProtocolEvent::Decided`].
-    pub(crate) fn start_decision(
+    pub(crate) fn propose_topology(
         &mut self,
         cx: &mut NodeContext,
         id: RequestId,
@@ -261,7 +261,7 @@ impl RegisterProposer {
         let want = RegisterGoal::Change {
             conditions: Vec::new(),
             edit: Edit::Put(document.into()),
-            operation: self.new_operation(cx),
+            operation: self.new_operation_id(cx),
             deadline: None,
             renews: false,
         };
@@ -271,7 +271,7 @@ impl RegisterProposer {
             ..RegisterRequest::new(&key, want, Level::Serial, (until, timeout), timer)
         };
         self.requests.insert(id, pending);
-        self.propose_for(cx, id, &key);
+        self.queue_for_proposal(cx, id, &key);
     }
 
     /// Starts a purge or a catch-up of a register.
@@ -289,9 +289,9 @@ impl RegisterProposer {
         let collects = pending.is_garbage_collection();
         self.requests.insert(id, pending);
         if collects {
-            self.propose_for(cx, id, key);
+            self.queue_for_proposal(cx, id, key);
         } else {
-            self.query(cx, id);
+            self.query_acceptors(cx, id);
         }
     }
 
@@ -299,7 +299,7 @@ impl RegisterProposer {
     pub(crate) fn cancel_topology_proposal(&mut self, cx: &mut NodeContext, id: RequestId) {
         if let Some(pending) = self.requests.remove(&id) {
             cx.cancel_timer(pending.timer);
-            self.leave_proposal(cx, id, &pending.key);
+            self.remove_request_from_proposal(cx, id, &pending.key);
         }
     }
 
@@ -313,7 +313,7 @@ impl RegisterProposer {
         RequestId(1 << 63 | number & u64::MAX >> 2)
     }
 
-    fn new_operation(&mut self, cx: &mut NodeContext) -> OperationId {
+    fn new_operation_id(&mut self, cx: &mut NodeContext) -> OperationId {
         self.operations += 1;
         OperationId {
             node: cx.id.0,
@@ -322,19 +322,23 @@ impl RegisterProposer {
         }
     }
 
-    fn operation_for(&mut self, cx: &mut NodeContext, request: &Request) -> Result<RegisterGoal> {
+    fn goal_for_request(
+        &mut self,
+        cx: &mut NodeContext,
+        request: &Request,
+    ) -> Result<RegisterGoal> {
         let RequestKind::Cas { conditions, edit } = &request.kind else {
             return Ok(RegisterGoal::Read);
         };
         let operation = match request.token {
             Some(token) => OperationId::from_idempotency_key(token.0),
-            None => self.new_operation(cx),
+            None => self.new_operation_id(cx),
         };
         Ok(RegisterGoal::Change {
             conditions: conditions.clone(),
             edit: edit.clone(),
             operation,
-            deadline: edit_deadline(cx, request, edit)?,
+            deadline: expiry_for_edit(cx, request, edit)?,
             renews: request.ttl.is_some(),
         })
     }
@@ -371,7 +375,7 @@ impl RegisterProposer {
                     self.on_purge_ended(cx, cx.now.mono < pending.until)
                 }
                 None if matches!(pending.want, RegisterGoal::CatchUp) => self.on_catch_up_ended(cx),
-                None => cx.answer(Client::Here, id, result),
+                None => cx.reply_to_client(Client::Here, id, result),
             }
         }
     }
@@ -397,16 +401,16 @@ impl RegisterProposer {
         if pending.sent.is_some() {
             self.record_abandoned(&key);
         }
-        self.leave_proposal(cx, id, &key);
+        self.remove_request_from_proposal(cx, id, &key);
         cx.stats.timeouts += 1;
         self.finish_request(cx, id, Err(error));
     }
 }
 
 /// Returns the expiry time to store with an edit, or `None` if the new value never expires.
-fn edit_deadline(cx: &NodeContext, request: &Request, edit: &Edit) -> Result<Option<Wall>> {
+fn expiry_for_edit(cx: &NodeContext, request: &Request, edit: &Edit) -> Result<Option<Wall>> {
     match edit {
-        Edit::Put(_) | Edit::Add(_) => expiry(cx, &request.key, request.ttl),
+        Edit::Put(_) | Edit::Add(_) => expiry_for_write(cx, &request.key, request.ttl),
         // Record the deletion time, from which garbage collection measures the grace period.
         Edit::Delete => Ok(Some(cx.now.wall)),
     }

@@ -22,14 +22,14 @@ impl TopologyProtocol<'_> {
                 }
 
                 Err(error) => {
-                    self.cx.trace(format!("topology: {error}"));
+                    self.cx.add_trace_note(format!("topology: {error}"));
                     self.on_adopt_failed(error);
                     false
                 }
             },
             TopologyStep::CleanedUp => match result.dropped() {
                 Ok(hints) => {
-                    self.on_cleaned_up(&hints);
+                    self.on_cleanup_finished(&hints);
                     true
                 }
                 Err(error) => {
@@ -42,13 +42,13 @@ impl TopologyProtocol<'_> {
 
     /// Starts adopting a decided topology document, if it is valid and newer than the current one. The node persists
     /// the document before it enters the new epoch.
-    pub(super) fn adopt(&mut self, document: Topology) {
+    pub(super) fn adopt_document(&mut self, document: Topology) {
         let newest = self.state.adopting.unwrap_or(0).max(self.cx.epoch());
         if document.epoch <= newest {
             return;
         }
         if document.epoch > TOPOLOGY_EPOCH_MAX {
-            self.cx.trace(format!(
+            self.cx.add_trace_note(format!(
                 "refused a topology of epoch {}: the last is {TOPOLOGY_EPOCH_MAX}",
                 document.epoch
             ));
@@ -57,7 +57,8 @@ impl TopologyProtocol<'_> {
         let view = match self.cx.view.of(document) {
             Ok(view) => view,
             Err(error) => {
-                self.cx.trace(format!("refused a topology: {error}"));
+                self.cx
+                    .add_trace_note(format!("refused a topology: {error}"));
                 return;
             }
         };
@@ -101,7 +102,7 @@ impl TopologyProtocol<'_> {
         let members: Vec<NodeId> = members.map(|member| member.node).collect();
         self.cx.detector.set_members(self.cx.now.mono, &members);
         self.host.on_members_changed(self.cx);
-        self.cx.trace(format!(
+        self.cx.add_trace_note(format!(
             "enters epoch {}: {}",
             self.cx.epoch(),
             match self.cx.view.topology.coming {
@@ -131,7 +132,7 @@ impl TopologyProtocol<'_> {
 
     /// Handles the completion of the cleanup of keys that this node no longer replicates, and resumes the work that was
     /// waiting for it.
-    fn on_cleaned_up(&mut self, hints: &BTreeMap<NodeId, HintCount>) {
+    fn on_cleanup_finished(&mut self, hints: &BTreeMap<NodeId, HintCount>) {
         self.cx.cleanup_pending = false;
         self.host.on_hints_counted(self.cx, hints);
         self.advance_change();

@@ -30,7 +30,7 @@ impl TopologyProtocol<'_> {
     }
 
     /// Validates an operator's topology change and proposes it to the members.
-    pub(crate) fn start_reshape(
+    pub(crate) fn start_topology_change(
         &mut self,
         id: RequestId,
         reshape: &TopologyChange,
@@ -60,7 +60,7 @@ impl TopologyProtocol<'_> {
             // A node whose join is canceled may already be a voter, or even hold a partition's only replica. It has to
             // stay until the groups have removed it.
             let mut dropped: Vec<NodeId> = topology.everybody().map(|it| it.node).collect();
-            dropped.retain(|node| !document.hears(*node));
+            dropped.retain(|node| !document.accepts_messages_from(*node));
             document.draining.extend(dropped);
             document.draining.sort_unstable();
         }
@@ -87,7 +87,8 @@ impl TopologyProtocol<'_> {
             request,
         });
         let document = document.encode();
-        self.host.propose(self.cx, request, key, document, timeout);
+        self.host
+            .propose_document(self.cx, request, key, document, timeout);
     }
 
     /// Handles the outcome of this node's topology proposal. Adopts the chosen document, which may be another node's,
@@ -104,7 +105,7 @@ impl TopologyProtocol<'_> {
             Some(Ok(document)) => {
                 // Keep the proposal, so that the operator gets a response once this node has entered the new epoch.
                 self.state.proposal = Some(proposal);
-                return self.adopt(document);
+                return self.adopt_document(document);
             }
             Some(Err(error)) => Err(error),
             None => found,
@@ -115,7 +116,7 @@ impl TopologyProtocol<'_> {
     fn reply_to_topology_change(&mut self, request: RequestId, result: Result<Answer>) {
         // Ids in the upper half of the range belong to internal proposals, which have no client to respond to.
         if request.0 < u64::MAX / 2 {
-            self.cx.answer(Client::Here, request, result);
+            self.cx.reply_to_client(Client::Here, request, result);
         }
     }
 
@@ -202,12 +203,13 @@ impl TopologyProtocol<'_> {
             _ => Some((node, None)),
         });
         let left: BTreeMap<_, _> = left.collect();
-        self.host.start_gaining(self.cx, pending.since, left);
+        self.host
+            .start_receiving_ranges(self.cx, pending.since, left);
     }
 
     /// Records that all ranges gained in the topology change that began in epoch `since` are durable, and tells the
     /// other members.
-    pub(crate) fn on_gained(&mut self, since: u64) {
+    pub(crate) fn on_gained_ranges_durable(&mut self, since: u64) {
         self.state.moved_here = since;
         let of_now = self.cx.view.topology.coming.as_ref();
         if of_now.is_some_and(|pending| pending.since == since) {
@@ -217,10 +219,10 @@ impl TopologyProtocol<'_> {
 
     fn announce_ranges_moved(&mut self, since: u64) {
         self.cx.send_to_others(TopologyMessage::Moved(since));
-        self.on_moved(self.cx.id, since);
+        self.on_peer_ranges_moved(self.cx.id, since);
     }
 
-    pub(super) fn on_moved(&mut self, from: NodeId, since: u64) {
+    pub(super) fn on_peer_ranges_moved(&mut self, from: NodeId, since: u64) {
         let pending = self.cx.view.topology.coming.as_ref();
         if pending.is_none_or(|pending| pending.since != since) {
             return;
@@ -231,7 +233,7 @@ impl TopologyProtocol<'_> {
 
     /// Returns whether every member of the new topology has received its ranges, apart from members that are marked as
     /// dead.
-    fn is_moved(&self) -> bool {
+    fn all_ranges_have_moved(&self) -> bool {
         let pending = self.cx.view.topology.coming.as_ref();
         pending.is_some_and(|pending| {
             let mut members = pending.members.iter().map(|member| member.node);
@@ -244,7 +246,7 @@ impl TopologyProtocol<'_> {
     fn propose_completion(&mut self) {
         let busy =
             self.state.proposal.is_some() || self.cx.rebuilding || self.cx.awaiting_readmission;
-        if busy || !self.is_moved() || !self.cx.view.topology.has(self.cx.id) {
+        if busy || !self.all_ranges_have_moved() || !self.cx.view.topology.has(self.cx.id) {
             return;
         }
         let members = self.cx.view.topology.members.iter();

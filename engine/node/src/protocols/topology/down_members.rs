@@ -56,7 +56,7 @@ impl TopologyProtocol<'_> {
         if down.is_empty() || busy || first != Some(&self.cx.id) {
             return;
         }
-        if !self.can_go_on_without(&down) {
+        if !self.can_complete_without(&down) {
             // The check is expensive, so reset the timers and repeat it only after another `DOWN_MEMBER_TIMEOUT`.
             self.state.down.clear();
             return;
@@ -69,7 +69,7 @@ impl TopologyProtocol<'_> {
     /// Returns whether the topology change can safely complete without the members in `down`. They must stay in the
     /// cluster and gain no ranges, no replication factor may be changing, and fewer than a quorum of any key's replicas
     /// may be down.
-    fn can_go_on_without(&self, down: &[NodeId]) -> bool {
+    fn can_complete_without(&self, down: &[NodeId]) -> bool {
         let topology = &self.cx.view.topology;
         let (Some(pending), Some(placement)) = (&topology.coming, &self.cx.view.coming) else {
             return false;

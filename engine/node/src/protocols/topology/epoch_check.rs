@@ -24,7 +24,7 @@ impl TopologyProtocol<'_> {
     ) -> Option<Message> {
         let here = self.cx.epoch();
         let skips = self.cx.settings.has(Mutant::SkipEpoch);
-        let known = self.cx.view.topology.hears(from) || epoch > here || skips;
+        let known = self.cx.view.topology.accepts_messages_from(from) || epoch > here || skips;
         if !known && !matches!(message, Message::Topology(_) | Message::Gossip(_)) {
             // The sender is no longer a member and may not know that. Drop its outdated message and send it the current
             // topology.
@@ -42,7 +42,7 @@ impl TopologyProtocol<'_> {
         }
         if epoch == here && self.cx.cleanup_pending && !message.is_of_every_epoch() {
             // Buffer the message until the cleanup of keys that this node no longer replicates has finished.
-            self.buffer(from, epoch, message);
+            self.buffer_message(from, epoch, message);
             return None;
         }
         if epoch == here || message.is_of_every_epoch() || skips {
@@ -63,18 +63,18 @@ impl TopologyProtocol<'_> {
             return None;
         }
         self.request_document(from);
-        self.buffer(from, epoch, message);
+        self.buffer_message(from, epoch, message);
         None
     }
 
     /// Buffers a message until this node can process it. Drops the message if the buffer is full.
-    fn buffer(&mut self, from: NodeId, epoch: u64, message: Message) {
+    fn buffer_message(&mut self, from: NodeId, epoch: u64, message: Message) {
         if self.state.buffered.len() < PARKED_MESSAGES_MAX {
             self.state.buffered.push_back((from, epoch, message));
         }
     }
 
-    fn may_resend(&mut self, node: NodeId) -> bool {
+    fn may_resend_to_node(&mut self, node: NodeId) -> bool {
         let last = self.state.last_sent.get(&node);
         let may = last.is_none_or(|last| self.cx.now.mono.since(*last) >= RESEND_INTERVAL);
         if may {
@@ -84,7 +84,7 @@ impl TopologyProtocol<'_> {
     }
 
     fn resend_document(&mut self, node: NodeId) {
-        if self.may_resend(node) {
+        if self.may_resend_to_node(node) {
             self.send_document(node);
         }
     }
@@ -95,7 +95,7 @@ impl TopologyProtocol<'_> {
     }
 
     fn request_document(&mut self, node: NodeId) {
-        if self.may_resend(node) {
+        if self.may_resend_to_node(node) {
             let ask = TopologyMessage::Ask(self.cx.epoch());
             self.cx.send(node, ask);
         }
@@ -120,10 +120,10 @@ impl TopologyProtocol<'_> {
                 }
             }
             TopologyMessage::Document(document) => {
-                self.adopt((*document).clone());
+                self.adopt_document((*document).clone());
             }
             TopologyMessage::Drained => self.on_drained(from),
-            TopologyMessage::Moved(since) => self.on_moved(from, since),
+            TopologyMessage::Moved(since) => self.on_peer_ranges_moved(from, since),
         }
     }
 }

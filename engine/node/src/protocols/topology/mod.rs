@@ -107,7 +107,7 @@ pub(crate) struct TopologyProtocol<'a> {
 /// The work that the topology protocol needs from the other protocols. The dispatcher implements this trait.
 pub(crate) trait TopologyHost {
     /// Proposes `document` in the Paxos register `key`. The outcome arrives as `ProtocolEvent::Decided`.
-    fn propose(
+    fn propose_document(
         &mut self,
         cx: &mut NodeContext,
         id: RequestId,
@@ -146,7 +146,7 @@ pub(crate) trait TopologyHost {
     fn partitions_have_moved(&self, cx: &NodeContext) -> bool;
 
     /// Starts streaming the ranges that this node gains in the change that began in epoch `since`.
-    fn start_gaining(
+    fn start_receiving_ranges(
         &mut self,
         cx: &mut NodeContext,
         since: u64,

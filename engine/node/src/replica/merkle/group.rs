@@ -58,8 +58,8 @@ impl Groups {
     /// Returns the index of the key's replica group. Indexes are assigned from 0 in the order in which groups are first
     /// seen.
     pub(super) fn group_index(&mut self, keys: &Keyspace, key: &[u8]) -> usize {
-        let Some((ring, segment)) = keys.segment(key) else {
-            return self.number(keys, key) as usize;
+        let Some((ring, segment)) = keys.ring_segment(key) else {
+            return self.find_or_add_group(keys, key) as usize;
         };
         let copies = keys.copies(key);
         let known = self
@@ -69,14 +69,14 @@ impl Groups {
         if known != UNKNOWN {
             return known as usize;
         }
-        let number = self.number(keys, key);
+        let number = self.find_or_add_group(keys, key);
         if let Some(segments) = self.segments.get_mut(&copies) {
             segments[segment] = number;
         }
         number as usize
     }
 
-    fn number(&mut self, keys: &Keyspace, key: &[u8]) -> u32 {
+    fn find_or_add_group(&mut self, keys: &Keyspace, key: &[u8]) -> u32 {
         let group = OwnerGroup::new(keys.owners(key));
         if let Some(number) = self.numbers.get(&group) {
             return *number;
@@ -91,7 +91,7 @@ impl Groups {
         &self.groups[number]
     }
 
-    pub(super) fn find(&self, group: &OwnerGroup) -> Option<usize> {
+    pub(super) fn index_of_group(&self, group: &OwnerGroup) -> Option<usize> {
         self.numbers.get(group).map(|number| *number as usize)
     }
 

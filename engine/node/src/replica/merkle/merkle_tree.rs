@@ -35,16 +35,16 @@ impl MerkleTree {
         let word = entry_hash(key, hash64(value));
         let before = self.words.insert(Bytes::copy_from_slice(key), word);
         if let Some(before) = before {
-            self.tree.toggle(leaf_index(key), before);
+            self.tree.xor_into_leaf(leaf_index(key), before);
         }
-        self.tree.toggle(leaf_index(key), word);
+        self.tree.xor_into_leaf(leaf_index(key), word);
     }
 
     /// Removes a key from the tree. Returns `false` if the key was not present.
     pub fn remove(&mut self, key: &[u8]) -> bool {
         let before = self.words.remove(key);
         if let Some(before) = before {
-            self.tree.toggle(leaf_index(key), before);
+            self.tree.xor_into_leaf(leaf_index(key), before);
         }
         before.is_some()
     }
@@ -79,7 +79,10 @@ impl MerkleTree {
         let (mut leaves, mut hashes) = (vec![false; FANOUT * FANOUT], 1 + FANOUT);
         for branch in branches {
             hashes += FANOUT;
-            let (mine, theirs) = (self.tree.leaves(branch), other.tree.leaves(branch));
+            let (mine, theirs) = (
+                self.tree.leaf_hashes(branch),
+                other.tree.leaf_hashes(branch),
+            );
             for leaf in (0..FANOUT).filter(|leaf| mine[*leaf] != theirs[*leaf]) {
                 leaves[branch * FANOUT + leaf] = true;
             }

@@ -62,7 +62,7 @@ impl MerkleTrees {
 
     /// Updates the key's Merkle tree after its cell's digest changed from `old` to `new`. `None` means that the key is
     /// absent.
-    pub(super) fn apply(
+    pub(super) fn apply_digest_change(
         &mut self,
         keys: &Keyspace,
         key: &[u8],
@@ -83,7 +83,7 @@ impl MerkleTrees {
             None => return,
         };
         let word = |digest: Option<u64>| digest.map_or(0, |digest| entry_hash(key, digest));
-        tree.toggle(leaf_index(key), word(old) ^ word(new));
+        tree.xor_into_leaf(leaf_index(key), word(old) ^ word(new));
     }
 
     pub(super) fn local_node(&self) -> NodeId {
@@ -98,7 +98,7 @@ impl MerkleTrees {
     /// Returns `leaves` keyed by replica group index, omitting the groups in which this node has never seen a key.
     pub(super) fn leaves_by_group_index(&self, leaves: &Leaves) -> BTreeMap<usize, LeafSet> {
         let known = leaves.iter().filter_map(|(group, set)| {
-            let number = self.groups.find(group)?;
+            let number = self.groups.index_of_group(group)?;
             Some((number, *set))
         });
         known.collect()
@@ -110,21 +110,21 @@ impl MerkleTrees {
     pub fn roots(&self) -> BTreeMap<OwnerGroup, u64> {
         let all = self.groups.groups_after(None);
         all.filter(|(group, _)| group.contains(self.here))
-            .map(|(group, number)| (group.clone(), self.root(number)))
+            .map(|(group, number)| (group.clone(), self.root_hash(number)))
             .filter(|(_, root)| *root != 0)
             .collect()
     }
 
-    fn tree(&self, number: usize) -> Option<&Tree> {
+    fn tree_at_index(&self, number: usize) -> Option<&Tree> {
         self.trees.get(number)?.as_ref()
     }
 
-    fn root(&self, number: usize) -> u64 {
-        self.tree(number).map_or(0, Tree::root)
+    fn root_hash(&self, number: usize) -> u64 {
+        self.tree_at_index(number).map_or(0, Tree::root)
     }
 
     fn tree_for_group(&self, group: &OwnerGroup) -> Option<&Tree> {
-        self.tree(self.groups.find(group)?)
+        self.tree_at_index(self.groups.index_of_group(group)?)
     }
 
     fn shared_groups_after(
@@ -146,7 +146,7 @@ impl MerkleTrees {
     ) -> TreeResult {
         let mut roots: Vec<_> = self
             .shared_groups_after(peer, after)
-            .map(|(group, number)| (group.clone(), self.root(number)))
+            .map(|(group, number)| (group.clone(), self.root_hash(number)))
             .take(groups_max.max(1) + 1)
             .collect();
         let mut upto = None;
@@ -215,7 +215,7 @@ impl MerkleTrees {
                 return TreeResult::Leaves { leaves, upto: last };
             }
             leaves.extend(differing.into_iter().map(|branch| {
-                let row = tree.map_or([0; FANOUT], |tree| tree.leaves(branch));
+                let row = tree.map_or([0; FANOUT], |tree| tree.leaf_hashes(branch));
                 (group.clone(), branch as u8, row)
             }));
             last = Some(group);
@@ -237,7 +237,7 @@ impl MerkleTrees {
                 continue;
             }
             let tree = self.tree_for_group(&group);
-            let ours = tree.map_or([0; FANOUT], |tree| tree.leaves(branch));
+            let ours = tree.map_or([0; FANOUT], |tree| tree.leaf_hashes(branch));
             for place in differing_indexes(diff, &ours, &theirs) {
                 let set = sets.entry(group.clone()).or_default();
                 set.insert((branch * FANOUT + place) as u16);
@@ -264,10 +264,10 @@ impl PartialEq for MerkleTrees {
                 .groups
                 .groups_after(None)
                 .filter_map(|(group, number)| {
-                    let tree = side.tree(number)?;
+                    let tree = side.tree_at_index(number)?;
                     let mut words = vec![tree.root()];
                     words.extend(tree.branches());
-                    (0..FANOUT).for_each(|branch| words.extend(tree.leaves(branch)));
+                    (0..FANOUT).for_each(|branch| words.extend(tree.leaf_hashes(branch)));
                     let some = words.iter().any(|word| *word != 0);
                     some.then(|| (group.clone(), words))
                 });

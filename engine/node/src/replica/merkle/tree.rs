@@ -53,7 +53,7 @@ impl Default for Tree {
 impl Tree {
     /// XORs `word` into a leaf, its branch and the root. This adds the hash if it is absent and removes it if it is
     /// present.
-    pub(super) fn toggle(&mut self, leaf: u16, word: u64) {
+    pub(super) fn xor_into_leaf(&mut self, leaf: u16, word: u64) {
         let (branch, place) = (usize::from(leaf) / FANOUT, usize::from(leaf) % FANOUT);
         self.root ^= word;
         self.branches[branch] ^= word;
@@ -68,7 +68,7 @@ impl Tree {
         self.branches
     }
 
-    pub(super) fn leaves(&self, branch: usize) -> TreeRow {
+    pub(super) fn leaf_hashes(&self, branch: usize) -> TreeRow {
         self.leaves[branch].as_deref().copied().unwrap_or_default()
     }
 }
@@ -86,7 +86,7 @@ impl LeafSet {
     }
 
     /// Adds all leaves of `other` to this set.
-    pub fn join(&mut self, other: &Self) {
+    pub fn union_with(&mut self, other: &Self) {
         for (mine, theirs) in self.0.iter_mut().zip(other.0) {
             *mine |= theirs;
         }

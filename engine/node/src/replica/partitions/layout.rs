@@ -26,8 +26,10 @@ use kvorum_replication::{GroupConfig, HardState, LogPosition, ReplicaId};
 use crate::base::codec::{Reader, put_signed, put_slice, put_varint};
 use crate::base::limits::VALUE_BYTES_MAX;
 use crate::base::time::Wall;
-use crate::types::service_call::{POINT_KEY_BYTES, fenced_tables, take_bytes};
-use crate::types::{Answer, PartitionId, PartitionRange, format_sum, put_optional, take_optional};
+use crate::types::service_call::{POINT_KEY_BYTES, fenced_tables, read_length_prefixed_bytes};
+use crate::types::{
+    Answer, PartitionId, PartitionRange, format_sum, put_optional, read_optional_varint,
+};
 use crate::{Error, NodeId, Result};
 
 pub(super) const PARTITIONS: u8 = 0xf4;
@@ -71,7 +73,7 @@ pub(super) fn log_key(partition: PartitionId, number: u64) -> Vec<u8> {
 }
 
 /// Returns the name of the index record that expires `record`. Names are keys without the slot's prefix.
-pub(super) fn deadline_name(deadline: Wall, record: &[u8]) -> Vec<u8> {
+pub(super) fn deadline_record_name(deadline: Wall, record: &[u8]) -> Vec<u8> {
     [&[DEADLINE][..], &deadline.0.to_be_bytes(), record].concat()
 }
 
@@ -223,12 +225,12 @@ impl ServiceState {
 
     fn decode(input: &mut Reader<'_>) -> Result<Self> {
         Ok(Self {
-            retention_ms: take_optional(input)?,
+            retention_ms: read_optional_varint(input)?,
             last_change: input.varint()?,
             trimmed_through: input.varint()?,
             fence: input.varint()?,
             local_indexes: (0..input.varint()?)
-                .map(|_| take_bytes(input))
+                .map(|_| read_length_prefixed_bytes(input))
                 .collect::<Result<_>>()?,
         })
     }
@@ -286,7 +288,7 @@ impl MachineHeader {
             removed_version: input.varint()?,
             keys: input.varint()?,
             bytes: input.varint()?,
-            next_deadline: take_optional(input)?.map(Wall),
+            next_deadline: read_optional_varint(input)?.map(Wall),
             sessions: BTreeMap::new(),
         };
         for _ in 0..input.varint()? {
@@ -366,7 +368,7 @@ impl ReplicaHeader {
     }
 
     /// Returns the prefix of the state machine's records.
-    pub(super) fn prefix(&self) -> [u8; SECTION_BYTES] {
+    pub(super) fn record_prefix(&self) -> [u8; SECTION_BYTES] {
         section_prefix(self.partition(), self.slot)
     }
 

@@ -11,7 +11,7 @@ use kvorum_replication::{GroupSnapshot, LogPosition, SNAPSHOT_BYTES_MAX};
 
 use super::layout::{
     DEADLINE, END, FIRST_SLOT, GatewaySession, HEADER, LOG, MachineHeader, RETRY, ReplicaHeader,
-    SECTION_BYTES, VALUE, WriteOutcome, deadline_name, record_key, section_prefix,
+    SECTION_BYTES, VALUE, WriteOutcome, deadline_record_name, record_key, section_prefix,
     split_deadline_name,
 };
 use crate::base::codec::{Reader, put_slice};
@@ -49,7 +49,7 @@ impl PartitionMachine<'_> {
     pub(super) fn flush(&mut self) -> Result<()> {
         put_header(self.batch, self.header);
         self.staged.clear();
-        write(self.store, self.batch)
+        write_and_clear_batch(self.store, self.batch)
     }
 
     pub(super) fn flush_if_large(&mut self) -> Result<()> {
@@ -62,7 +62,7 @@ impl PartitionMachine<'_> {
     pub(super) fn stored_key(&self, name: &[&[u8]]) -> Vec<u8> {
         let length: usize = name.iter().map(|part| part.len()).sum();
         let mut key = Vec::with_capacity(SECTION_BYTES + length);
-        key.extend_from_slice(&self.header.prefix());
+        key.extend_from_slice(&self.header.record_prefix());
         name.iter().for_each(|part| key.extend_from_slice(part));
         key
     }
@@ -79,7 +79,7 @@ impl PartitionMachine<'_> {
         }
     }
 
-    pub(super) fn set(&mut self, key: Vec<u8>, value: Option<Vec<u8>>) {
+    pub(super) fn put_or_delete(&mut self, key: Vec<u8>, value: Option<Vec<u8>>) {
         match &value {
             Some(value) => self.batch.put(&key, value),
             None => self.batch.delete(&key),
@@ -87,18 +87,22 @@ impl PartitionMachine<'_> {
         self.staged.insert(key, value);
     }
 
-    fn index_key(&self, deadline: Wall, key: &[u8]) -> Vec<u8> {
-        self.stored_key(&[&deadline_name(deadline, &key[SECTION_BYTES..])])
+    fn deadline_index_key(&self, deadline: Wall, key: &[u8]) -> Vec<u8> {
+        self.stored_key(&[&deadline_record_name(deadline, &key[SECTION_BYTES..])])
     }
 
-    pub(super) fn expire_at(&mut self, deadline: Wall, key: &[u8]) {
-        self.batch.put(self.index_key(deadline, key), []);
+    pub(super) fn schedule_expiry(&mut self, deadline: Wall, key: &[u8]) {
+        self.batch.put(self.deadline_index_key(deadline, key), []);
         self.header.machine.track_deadline(deadline);
     }
 
     /// Applies a client's write at most once, however often it appears in the log. Returns `None` if the key is no longer
     /// in this partition, or if the node that received the write has stopped waiting for it.
-    pub(super) fn write(&mut self, now: Wall, write: &KeyWrite) -> Result<Option<WriteOutcome>> {
+    pub(super) fn apply_write_once(
+        &mut self,
+        now: Wall,
+        write: &KeyWrite,
+    ) -> Result<Option<WriteOutcome>> {
         self.now = now;
         let (machine, origin) = (&mut self.header.machine, write.origin);
         if !machine
@@ -143,13 +147,13 @@ impl PartitionMachine<'_> {
     ) -> Result<WriteOutcome> {
         let honored = self.mutant != Some(Mutant::IgnoreToken);
         let Some(number) = write.idempotency_key.filter(|_| honored) else {
-            return self.edit(now, write);
+            return self.apply_edit(now, write);
         };
         let key = self.stored_key(&[&[RETRY], &write.key, &number.to_be_bytes()]);
         if let Some(outcome) = self.get(&key, WriteOutcome::decode)? {
             return Ok(outcome);
         }
-        let outcome = self.edit(now, write)?;
+        let outcome = self.apply_edit(now, write)?;
         if matches!(outcome, WriteOutcome::Applied(..)) {
             self.remember_outcome(key, &outcome);
         }
@@ -160,8 +164,8 @@ impl PartitionMachine<'_> {
     pub(super) fn remember_outcome(&mut self, key: Vec<u8>, outcome: &WriteOutcome) {
         let mut record = Vec::new();
         outcome.encode(&mut record);
-        self.expire_at(Wall(self.now.0.saturating_add(IDEMPOTENCY_WINDOW_MS)), &key);
-        self.set(key, Some(record));
+        self.schedule_expiry(Wall(self.now.0.saturating_add(IDEMPOTENCY_WINDOW_MS)), &key);
+        self.put_or_delete(key, Some(record));
     }
 
     /// Returns the state under a stored key. A key without a value gets the version that a new value must exceed.
@@ -169,7 +173,7 @@ impl PartitionMachine<'_> {
         let mut current = self.get(key, RegisterState::decode)?;
         // Even a failed condition reveals that the value has expired, so it must be gone for good.
         if let Some(expired) = current.take_if(|state| state.holds_expired_value(self.now)) {
-            self.replace(key.to_vec(), Some(&expired), None, None);
+            self.replace_value(key.to_vec(), Some(&expired), None, None);
         }
         Ok(current.unwrap_or_else(|| RegisterState {
             version: self.header.machine.removed_version,
@@ -177,11 +181,11 @@ impl PartitionMachine<'_> {
         }))
     }
 
-    fn edit(&mut self, now: Wall, write: &KeyWrite) -> Result<WriteOutcome> {
+    fn apply_edit(&mut self, now: Wall, write: &KeyWrite) -> Result<WriteOutcome> {
         if let [KEY_CALLS | PARTITION_CALLS, ..] = write.key[..] {
             return self.apply_call(write);
         }
-        if let Some(reason) = self.find_blocker(&write.key)? {
+        if let Some(reason) = self.find_lock_or_fence(&write.key)? {
             return Ok(WriteOutcome::Blocked(reason));
         }
         let key = self.stored_key(&[&[VALUE], &write.key]);
@@ -209,7 +213,7 @@ impl PartitionMachine<'_> {
             machine.removed_version = machine.removed_version.max(after.version);
         }
         let kept = after.value.is_some().then_some(&after);
-        self.replace(key, current, kept, None);
+        self.replace_value(key, current, kept, None);
         Ok(WriteOutcome::Applied(
             after.version,
             sum,
@@ -219,7 +223,7 @@ impl PartitionMachine<'_> {
 
     /// Stores or removes a value, and updates the deadline index and the header. A removed key needs no tombstone,
     /// because replicas converge through the log and never merge their data.
-    pub(super) fn replace(
+    pub(super) fn replace_value(
         &mut self,
         key: Vec<u8>,
         old: Option<&RegisterState>,
@@ -236,29 +240,29 @@ impl PartitionMachine<'_> {
                 machine.removed_version = machine.removed_version.max(old.version);
             }
             if let Some(deadline) = old.deadline {
-                self.batch.delete(self.index_key(deadline, &key));
+                self.batch.delete(self.deadline_index_key(deadline, &key));
             }
         }
         let record = new.map(|new| {
-            self.header.machine.count_record(name, new);
+            self.header.machine.add_record_to_totals(name, new);
             if let Some(deadline) = new.deadline {
-                self.expire_at(deadline, &key);
+                self.schedule_expiry(deadline, &key);
             }
             let mut record = Vec::with_capacity(new.value.as_ref().map_or(0, Bytes::len) + 24);
             new.encode(&mut record);
             record
         });
-        self.set(key, record);
+        self.put_or_delete(key, record);
     }
 
     /// Removes the records that have expired at `now`, oldest first. The cost depends only on how many there are.
-    pub(super) fn expire(&mut self, now: Wall, entry: LogPosition) -> Result<()> {
+    pub(super) fn expire_due_records(&mut self, now: Wall, entry: LogPosition) -> Result<()> {
         let Some(first) = self.header.machine.next_deadline else {
             return Ok(());
         };
         self.flush()?;
         (self.now, self.header.applied) = (now, entry);
-        let from = self.stored_key(&[&deadline_name(first, &[])]);
+        let from = self.stored_key(&[&deadline_record_name(first, &[])]);
         let to = self.stored_key(&[&[DEADLINE + 1]]);
         let mut index = self
             .store
@@ -279,11 +283,11 @@ impl PartitionMachine<'_> {
             let key = self.stored_key(&[name]);
             if name.first() == Some(&VALUE) {
                 let expired = self.get(&key, RegisterState::decode)?;
-                self.replace(key, expired.as_ref(), None, None);
+                self.replace_value(key, expired.as_ref(), None, None);
             } else {
-                self.note_trimmed(name);
+                self.record_trimmed_change(name);
                 self.batch.delete(indexed);
-                self.set(key, None);
+                self.put_or_delete(key, None);
             }
         }
         Ok(())
@@ -293,7 +297,7 @@ impl PartitionMachine<'_> {
     pub(super) fn snapshot(&self) -> Result<Option<GroupSnapshot>> {
         let mut data = Vec::new();
         self.header.machine.encode(&mut data);
-        let mut records = self.store.prefix(&self.header.prefix())?;
+        let mut records = self.store.prefix(&self.header.record_prefix())?;
         while let Some((key, value)) = records.next()? {
             put_slice(&mut data, &key[SECTION_BYTES..]);
             put_slice(&mut data, value);
@@ -309,7 +313,7 @@ impl PartitionMachine<'_> {
     }
 
     /// Replaces the state machine and the log with a snapshot, as of the next flush.
-    pub(super) fn install(&mut self, snapshot: GroupSnapshot) -> Result<()> {
+    pub(super) fn install_snapshot(&mut self, snapshot: GroupSnapshot) -> Result<()> {
         let mut input = Reader::new(&snapshot.data);
         let machine = MachineHeader::decode(&mut input)?;
         let partition = self.header.partition();
@@ -319,7 +323,7 @@ impl PartitionMachine<'_> {
                 machine.range.id
             )));
         }
-        let old = self.switch_slots();
+        let old = self.switch_to_unused_slot();
         while !input.rest().is_empty() {
             let key = self.stored_key(&[input.slice(RECORD_BYTES_MAX)?]);
             self.batch.put(key, input.slice(RECORD_BYTES_MAX)?);
@@ -339,8 +343,8 @@ impl PartitionMachine<'_> {
             return Ok(None);
         };
         self.flush()?;
-        let mut records = self.store.prefix(&self.header.prefix())?;
-        let old = self.switch_slots();
+        let mut records = self.store.prefix(&self.header.record_prefix())?;
+        let old = self.switch_to_unused_slot();
         let machine = &mut self.header.machine;
         (machine.keys, machine.bytes, machine.next_deadline) = (0, 0, None);
         // Both halves keep the sessions, so a write that is retried across the split still applies once.
@@ -362,11 +366,12 @@ impl PartitionMachine<'_> {
             match name.first() {
                 Some(&VALUE) => half
                     .machine
-                    .count_record(name, &RegisterState::decode(&mut Reader::new(value))?),
+                    .add_record_to_totals(name, &RegisterState::decode(&mut Reader::new(value))?),
                 Some(&DEADLINE) => half.machine.track_deadline(split_deadline_name(name)?.0),
                 _ => {}
             }
-            self.batch.put([&half.prefix(), name].concat(), value);
+            self.batch
+                .put([&half.record_prefix(), name].concat(), value);
             self.flush_batch_if_full()?;
         }
         clear(self.batch, lower.id, old..old + 1);
@@ -377,7 +382,7 @@ impl PartitionMachine<'_> {
     }
 
     /// Empties the unused slot and directs writes to it. Returns the slot that was in use.
-    fn switch_slots(&mut self) -> u8 {
+    fn switch_to_unused_slot(&mut self) -> u8 {
         let old = self.header.slot;
         let new = if old == FIRST_SLOT {
             old + 1
@@ -393,14 +398,14 @@ impl PartitionMachine<'_> {
     /// flush.
     fn flush_batch_if_full(&mut self) -> Result<()> {
         match self.batch.record_bytes() > BATCH_BYTES {
-            true => write(self.store, self.batch),
+            true => write_and_clear_batch(self.store, self.batch),
             false => Ok(()),
         }
     }
 }
 
 impl MachineHeader {
-    fn count_record(&mut self, name: &[u8], state: &RegisterState) {
+    fn add_record_to_totals(&mut self, name: &[u8], state: &RegisterState) {
         self.keys += 1;
         self.bytes += size_of_value(name, state);
     }
@@ -436,7 +441,7 @@ pub(super) fn put_header(batch: &mut WriteBatch, header: &ReplicaHeader) {
 }
 
 /// Hands the batch to the operating system and empties it.
-pub(super) fn write(store: &Store, batch: &mut WriteBatch) -> Result<()> {
+pub(super) fn write_and_clear_batch(store: &Store, batch: &mut WriteBatch) -> Result<()> {
     let written = store.write(batch, Durability::Os);
     batch.clear();
     written.map(drop)

@@ -27,7 +27,7 @@ use crate::types::{
 };
 use crate::{Error, NodeId, Result};
 use layout::{END, FAILOVER_VOTES, HEADER, ReplicaHeader, log_key};
-use machine::{PartitionMachine, clear, put_header, write};
+use machine::{PartitionMachine, clear, put_header, write_and_clear_batch};
 use read::LogBatches;
 
 pub(crate) use layout::WriteOutcome;
@@ -173,7 +173,11 @@ pub(super) struct PartitionStorage {
 
 impl PartitionStorage {
     /// Creates the replicas that `node` hosts in a new cluster.
-    pub(super) fn format(store: &Store, keys: &Keyspace, node: NodeId) -> Result<()> {
+    pub(super) fn create_initial_replicas(
+        store: &Store,
+        keys: &Keyspace,
+        node: NodeId,
+    ) -> Result<()> {
         let settings = keys.tables.leaders();
         if !settings.mode.has_leaders() {
             return Ok(());
@@ -186,7 +190,7 @@ impl PartitionStorage {
         };
         let mut batch = WriteBatch::new();
         for partition in PartitionId::initial(settings.partitions) {
-            let nodes = assignment.nodes(partition);
+            let nodes = assignment.nodes_for_partition(partition);
             if !nodes.contains(&node) {
                 continue;
             }
@@ -202,7 +206,7 @@ impl PartitionStorage {
             }
             put_header(&mut batch, &header);
         }
-        write(store, &mut batch)
+        write_and_clear_batch(store, &mut batch)
     }
 
     /// Makes all operations fail until the next [`PartitionTask::Load`].
@@ -222,7 +226,7 @@ impl PartitionStorage {
         let in_sequence =
             self.expected == Some(op.sequence) || matches!(op.task, PartitionTask::Load);
         let done = match in_sequence && !store.is_poisoned() {
-            true => self.run(store, keys, op.task),
+            true => self.run_task(store, keys, op.task),
             false => Err(Error::io("an earlier disk operation failed")),
         };
         match done {
@@ -232,14 +236,14 @@ impl PartitionStorage {
         done.map(|(result, disk)| (PartitionResult(Box::new(result)), disk))
     }
 
-    fn run(
+    fn run_task(
         &mut self,
         store: &Store,
         keys: &Keyspace,
         task: PartitionTask,
     ) -> Result<(TaskResult, Disk)> {
         let result = match task {
-            PartitionTask::Advance(work) => return self.advance(store, keys, *work),
+            PartitionTask::Advance(work) => return self.persist_and_apply(store, keys, *work),
             PartitionTask::Query {
                 partition,
                 point,
@@ -248,7 +252,7 @@ impl PartitionStorage {
             } => {
                 let header = self.open.get(&partition).map(|open| &open.header);
                 let found = match header.filter(|header| header.machine.range.covers(point)) {
-                    Some(header) => read::query(store, header, &query, expired)?,
+                    Some(header) => read::answer_client_query(store, header, &query, expired)?,
                     None => QueryResult::Moved,
                 };
                 return Ok((TaskResult::Queried(found), Disk::Clean));
@@ -263,7 +267,7 @@ impl PartitionStorage {
                     self.open
                         .insert(header.partition(), OpenPartition { header, batches });
                 }
-                TaskResult::Loaded(replicas, read::failover_votes(store)?)
+                TaskResult::Loaded(replicas, read::load_failover_votes(store)?)
             }
             PartitionTask::Create(partition, _) if self.open.contains_key(&partition) => {
                 TaskResult::Done
@@ -271,18 +275,28 @@ impl PartitionStorage {
             PartitionTask::Create(partition, id) => {
                 let header = ReplicaHeader::uninitialized(partition, id);
                 put_header(&mut self.batch, &header);
-                write(store, &mut self.batch)?;
-                TaskResult::Created(self.add(header))
+                write_and_clear_batch(store, &mut self.batch)?;
+                TaskResult::Created(self.add_partition(header))
             }
             PartitionTask::Remove(range) => {
                 let hosted: Vec<PartitionId> = self.open.keys().copied().collect();
                 let children = match self.open.remove(&range.id) {
-                    Some(open) => skip_splits(&mut self.batch, &open.header, range, &hosted),
+                    Some(open) => create_replicas_for_skipped_splits(
+                        &mut self.batch,
+                        &open.header,
+                        range,
+                        &hosted,
+                    ),
                     None => Vec::new(),
                 };
                 clear(&mut self.batch, range.id, HEADER..END);
-                write(store, &mut self.batch)?;
-                TaskResult::Removed(children.into_iter().map(|child| self.add(child)).collect())
+                write_and_clear_batch(store, &mut self.batch)?;
+                TaskResult::Removed(
+                    children
+                        .into_iter()
+                        .map(|child| self.add_partition(child))
+                        .collect(),
+                )
             }
             PartitionTask::SaveFailoverVote(partition, vote) => {
                 let mut record = Vec::new();
@@ -291,14 +305,14 @@ impl PartitionStorage {
                     [&[FAILOVER_VOTES][..], &partition.to_bytes()].concat(),
                     record,
                 );
-                write(store, &mut self.batch)?;
+                write_and_clear_batch(store, &mut self.batch)?;
                 TaskResult::Done
             }
         };
         Ok((result, Disk::Dirty))
     }
 
-    fn add(&mut self, header: ReplicaHeader) -> StoredPartition {
+    fn add_partition(&mut self, header: ReplicaHeader) -> StoredPartition {
         let stored = StoredPartition::new(&header, Vec::new());
         let batches = LogBatches::new();
         self.open
@@ -306,7 +320,7 @@ impl PartitionStorage {
         stored
     }
 
-    fn advance(
+    fn persist_and_apply(
         &mut self,
         store: &Store,
         keys: &Keyspace,
@@ -342,9 +356,10 @@ impl PartitionStorage {
             machine.header.hard = write.hard;
             if let Some(snapshot) = write.snapshot {
                 let before = machine.header.clone();
-                machine.install(snapshot)?;
+                machine.install_snapshot(snapshot)?;
                 let range = machine.header.machine.range;
-                children = skip_splits(machine.batch, &before, range, &hosted);
+                children =
+                    create_replicas_for_skipped_splits(machine.batch, &before, range, &hosted);
                 batches.clear();
             }
             append(machine.batch, partition, batches, &write.entries);
@@ -358,11 +373,11 @@ impl PartitionStorage {
                         machine.header.applied = position;
                         outcomes.extend(
                             machine
-                                .write(now, &write)?
+                                .apply_write_once(now, &write)?
                                 .map(|outcome| (position, outcome)),
                         );
                     }
-                    LogCommand::Expire(now) => machine.expire(now, position)?,
+                    LogCommand::Expire(now) => machine.expire_due_records(now, position)?,
                     LogCommand::Split(range) if range == machine.header.machine.range => {
                         // A replica that applies the split late may find that the new group has already added this node.
                         let is_new = range
@@ -382,12 +397,12 @@ impl PartitionStorage {
         }
         if let Some(base) = work.compact {
             machine.header.base = base;
-            compact(machine.batch, partition, batches, base.index);
+            compact_log(machine.batch, partition, batches, base.index);
         }
         if header_changed {
             machine.flush()?;
         } else if appended {
-            write(store, machine.batch)?;
+            write_and_clear_batch(store, machine.batch)?;
         }
         let snapshot = match work.take_snapshot {
             true => Some(machine.snapshot()?.ok_or(Error::TooLarge {
@@ -412,7 +427,10 @@ impl PartitionStorage {
         let progress = ReplicaProgress {
             summary,
             outcomes,
-            children: children.into_iter().map(|child| self.add(child)).collect(),
+            children: children
+                .into_iter()
+                .map(|child| self.add_partition(child))
+                .collect(),
             snapshot,
         };
         Ok((TaskResult::Advanced(progress), disk))
@@ -424,7 +442,7 @@ impl PartitionStorage {
 ///
 /// The new groups count this node as a member under the parent's identity, and may need its vote to elect a leader. Only
 /// the parent can create that identity, and only once, so the new replicas have no earlier votes to forget.
-fn skip_splits(
+fn create_replicas_for_skipped_splits(
     batch: &mut WriteBatch,
     parent: &ReplicaHeader,
     range: PartitionRange,
@@ -469,7 +487,12 @@ fn append(
 }
 
 /// Deletes the oldest log records, as long as they hold only entries up to `index`.
-fn compact(batch: &mut WriteBatch, partition: PartitionId, batches: &mut LogBatches, index: u64) {
+fn compact_log(
+    batch: &mut WriteBatch,
+    partition: PartitionId,
+    batches: &mut LogBatches,
+    index: u64,
+) {
     let count = batches
         .iter()
         .take_while(|(_, last)| *last <= index)

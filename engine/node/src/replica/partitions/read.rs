@@ -111,7 +111,7 @@ pub(super) fn read_log(
     }
 }
 
-pub(super) fn failover_votes(store: &Store) -> Result<BTreeMap<PartitionId, HardState>> {
+pub(super) fn load_failover_votes(store: &Store) -> Result<BTreeMap<PartitionId, HardState>> {
     let mut votes = BTreeMap::new();
     let mut records = store.prefix(&[FAILOVER_VOTES])?;
     while let Some((key, value)) = records.next()? {
@@ -122,7 +122,7 @@ pub(super) fn failover_votes(store: &Store) -> Result<BTreeMap<PartitionId, Hard
 }
 
 fn value_key(header: &ReplicaHeader, key: &[u8]) -> Vec<u8> {
-    [&header.prefix()[..], &[VALUE], key].concat()
+    [&header.record_prefix()[..], &[VALUE], key].concat()
 }
 
 pub(super) fn read_value(
@@ -136,7 +136,7 @@ pub(super) fn read_value(
 }
 
 /// Answers a client's get or scan from the state machine.
-pub(super) fn query(
+pub(super) fn answer_client_query(
     store: &Store,
     header: &ReplicaHeader,
     query: &KeyQuery,
@@ -149,7 +149,7 @@ pub(super) fn query(
     let reports = matches!(expired, ExpiredValues::Report(_));
     let answer = match query {
         KeyQuery::Get(key) if matches!(key[..], [KEY_CALLS | PARTITION_CALLS, ..]) => {
-            return super::services::query(store, header, key, has_expired);
+            return super::services::answer_service_query(store, header, key, has_expired);
         }
         KeyQuery::Get(key) => match read_value(store, header, key)? {
             Some(state) if !has_expired(&state) => Answer {

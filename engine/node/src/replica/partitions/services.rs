@@ -17,12 +17,12 @@ use super::read::read_value;
 use crate::base::codec::{Reader, put_slice, put_varint};
 use crate::base::limits::SCAN_BYTES_MAX;
 use crate::base::mutant::Mutant;
-use crate::base::text::one_line;
+use crate::base::text::format_on_one_line;
 use crate::base::time::Wall;
 use crate::storage::Store;
 use crate::types::service_call::{
     AppliedEvent, KeyChange, PARTITION_CALLS, POINT_KEY_BYTES, PartitionStatus, ServiceQuery,
-    ServiceWrite, index_list, indexed_part, revision,
+    ServiceWrite, extract_indexed_field, index_list_name, key_revision,
 };
 use crate::types::{
     Answer, Condition, Edit, KeyWrite, OperationId, Page, RegisterState, client_key, full_key,
@@ -58,7 +58,7 @@ impl Lock {
     }
 
     fn describe(&self, key: &[u8]) -> String {
-        let key = one_line(client_key(key), SHOWN_KEY_CHARS_MAX);
+        let key = format_on_one_line(client_key(key), SHOWN_KEY_CHARS_MAX);
         format!(
             "{key} is locked by transaction T{}; try again after it ends",
             self.transaction
@@ -84,7 +84,7 @@ impl PartitionMachine<'_> {
         self.header.machine.services.get_or_insert_default()
     }
 
-    fn observe(&mut self, event: impl FnOnce() -> AppliedEvent) {
+    fn record_event(&mut self, event: impl FnOnce() -> AppliedEvent) {
         if let Some(events) = &mut self.observed {
             events.push((self.header.partition(), self.header.applied.index, event()));
         }
@@ -95,7 +95,7 @@ impl PartitionMachine<'_> {
     }
 
     /// Returns why a table-prefixed key can't be written now, if a lock or a fence prevents it.
-    pub(super) fn find_blocker(&self, key: &[u8]) -> Result<Option<String>> {
+    pub(super) fn find_lock_or_fence(&self, key: &[u8]) -> Result<Option<String>> {
         match (&self.header.machine.services, key) {
             (Some(services), [table, ..]) if services.is_fenced(*table) => {
                 Ok(Some(FENCED.to_owned()))
@@ -124,15 +124,19 @@ impl PartitionMachine<'_> {
                 minimum,
             } => {
                 let edit = (!is_check).then_some(&write.edit);
-                return self.prepare(transaction, &key, conditions, edit, minimum);
+                return self.prepare_transaction_key(transaction, &key, conditions, edit, minimum);
             }
-            ServiceWrite::Commit(transaction) => self.unlock(transaction, &key, true)?,
-            ServiceWrite::Abort(transaction) => self.unlock(transaction, &key, false)?,
+            ServiceWrite::Commit(transaction) => {
+                self.unlock_transaction_key(transaction, &key, true)?
+            }
+            ServiceWrite::Abort(transaction) => {
+                self.unlock_transaction_key(transaction, &key, false)?
+            }
             ServiceWrite::Import(table, revision, deadline) => {
                 let key = full_key(table, client_key(&key));
                 let current = self.read_live(&self.stored_key(&[&[VALUE], &key]))?;
                 if current.check(conditions, self.now).is_ok() {
-                    self.import(&key, &write.edit, revision, deadline)?;
+                    self.import_value(&key, &write.edit, revision, deadline)?;
                 }
             }
             ServiceWrite::ImportRetry(token) => {
@@ -159,7 +163,7 @@ impl PartitionMachine<'_> {
                 {
                     let mut record = encode_number(revision);
                     record.push(u8::from(is_live));
-                    self.set(entry, Some(record));
+                    self.put_or_delete(entry, Some(record));
                 }
             }
             ServiceWrite::EnableStream(retention_ms) => {
@@ -169,19 +173,19 @@ impl PartitionMachine<'_> {
             ServiceWrite::Fence(number) => {
                 self.services().fence = self.services().fence.max(number)
             }
-            ServiceWrite::RaiseVersions(version) => self.raise_versions(version),
+            ServiceWrite::RaiseVersions(version) => self.raise_version_floor(version),
         }
         let depth = u64::from(self.header.machine.range.depth);
         Ok(WriteOutcome::Applied(depth, None, self.header.applied))
     }
 
-    fn raise_versions(&mut self, version: u64) {
+    fn raise_version_floor(&mut self, version: u64) {
         let machine = &mut self.header.machine;
         machine.removed_version = machine.removed_version.max(version);
     }
 
     /// Votes on one key of a transaction. A yes vote is a promise, so everything that can fail is done here.
-    fn prepare(
+    fn prepare_transaction_key(
         &mut self,
         transaction: u64,
         key: &Bytes,
@@ -190,7 +194,7 @@ impl PartitionMachine<'_> {
         minimum: Option<i64>,
     ) -> Result<WriteOutcome> {
         // A transaction never waits for a lock, so two of them can't deadlock.
-        if let Some(reason) = self.find_blocker(key)? {
+        if let Some(reason) = self.find_lock_or_fence(key)? {
             return Ok(WriteOutcome::Blocked(reason));
         }
         if transaction <= self.get_number(&self.stored_key(&[&[ABORTED], key]))? {
@@ -220,39 +224,46 @@ impl PartitionMachine<'_> {
             )));
         }
         let version = result.as_ref().unwrap_or(&before).version;
-        let read = revision(before.version, before.value.is_some());
-        self.observe(|| AppliedEvent::Prepared(transaction, key.slice(1..), read, before.value));
+        let read = key_revision(before.version, before.value.is_some());
+        self.record_event(|| {
+            AppliedEvent::Prepared(transaction, key.slice(1..), read, before.value)
+        });
         let lock = Lock {
             transaction,
             result,
         };
-        self.set(self.stored_key(&[&[LOCK], key]), Some(lock.encode()));
+        self.put_or_delete(self.stored_key(&[&[LOCK], key]), Some(lock.encode()));
         if edit.is_none() && self.mutant == Some(Mutant::UnlockEarly) {
-            self.unlock(transaction, key, false)?;
+            self.unlock_transaction_key(transaction, key, false)?;
         }
         Ok(WriteOutcome::Applied(version, sum, self.header.applied))
     }
 
-    fn unlock(&mut self, transaction: u64, key: &Bytes, commits: bool) -> Result<()> {
+    fn unlock_transaction_key(
+        &mut self,
+        transaction: u64,
+        key: &Bytes,
+        commits: bool,
+    ) -> Result<()> {
         let lock_key = self.stored_key(&[&[LOCK], key]);
         let lock = self.get(&lock_key, Lock::decode)?;
         let Some(lock) = lock.filter(|lock| lock.transaction == transaction) else {
             // A prepare that arrived after its abort would take a lock that nobody releases.
             let marker = self.stored_key(&[&[ABORTED], key]);
             if !commits && transaction > self.get_number(&marker)? {
-                self.set(marker, Some(encode_number(transaction)));
+                self.put_or_delete(marker, Some(encode_number(transaction)));
             }
             return Ok(());
         };
-        self.set(lock_key, None);
+        self.put_or_delete(lock_key, None);
         if let Some(result) = lock.result.filter(|_| commits) {
-            self.overwrite(key, &result, Some(transaction))?;
+            self.overwrite_value(key, &result, Some(transaction))?;
         }
-        self.observe(|| AppliedEvent::Unlocked(transaction, key.slice(1..), commits));
+        self.record_event(|| AppliedEvent::Unlocked(transaction, key.slice(1..), commits));
         Ok(())
     }
 
-    fn overwrite(
+    fn overwrite_value(
         &mut self,
         key: &[u8],
         state: &RegisterState,
@@ -261,9 +272,9 @@ impl PartitionMachine<'_> {
         let key = self.stored_key(&[&[VALUE], key]);
         let current = self.get(&key, RegisterState::decode)?;
         if state.value.is_none() {
-            self.raise_versions(state.version);
+            self.raise_version_floor(state.version);
         }
-        self.replace(
+        self.replace_value(
             key,
             current.as_ref(),
             state.value.is_some().then_some(state),
@@ -272,7 +283,7 @@ impl PartitionMachine<'_> {
         Ok(())
     }
 
-    fn import(
+    fn import_value(
         &mut self,
         key: &[u8],
         edit: &Edit,
@@ -286,12 +297,12 @@ impl PartitionMachine<'_> {
         if revision <= imported || imported > 0 && current.is_some_and(|it| it.version > version) {
             return Ok(());
         }
-        self.set(marker, Some(encode_number(revision)));
+        self.put_or_delete(marker, Some(encode_number(revision)));
         let value = match edit {
             Edit::Put(value) => Some(value.clone()),
             Edit::Delete | Edit::Add(_) => None,
         };
-        self.overwrite(
+        self.overwrite_value(
             key,
             &RegisterState {
                 value,
@@ -317,7 +328,8 @@ impl PartitionMachine<'_> {
         }
         for key in keys {
             let state = self.get(&key, RegisterState::decode)?;
-            if let Some(entry) = self.local_entry(&field, &key[SECTION_BYTES + 1..], state.as_ref())
+            if let Some(entry) =
+                self.local_index_entry(&field, &key[SECTION_BYTES + 1..], state.as_ref())
             {
                 self.batch.put(entry, []);
             }
@@ -326,13 +338,13 @@ impl PartitionMachine<'_> {
         Ok(())
     }
 
-    fn local_entry(
+    fn local_index_entry(
         &self,
         field: &[u8],
         key: &[u8],
         state: Option<&RegisterState>,
     ) -> Option<Vec<u8>> {
-        let list = index_list(field, indexed_part(state?.value.as_ref()?, field)?);
+        let list = index_list_name(field, extract_indexed_field(state?.value.as_ref()?, field)?);
         Some(self.stored_key(&[&list_prefix(&[&[LOCAL_ENTRY]], &list), key]))
     }
 
@@ -352,15 +364,15 @@ impl PartitionMachine<'_> {
             old: old.cloned(),
             new: new.cloned(),
         };
-        self.observe(|| AppliedEvent::Changed(Box::new(change()), transaction));
+        self.record_event(|| AppliedEvent::Changed(Box::new(change()), transaction));
         let Some(services) = &self.header.machine.services else {
             return;
         };
         for field in &services.local_indexes {
-            if let Some(entry) = self.local_entry(field, key, old) {
+            if let Some(entry) = self.local_index_entry(field, key, old) {
                 self.batch.delete(entry);
             }
-            if let Some(entry) = self.local_entry(field, key, new) {
+            if let Some(entry) = self.local_index_entry(field, key, new) {
                 self.batch.put(entry, []);
             }
         }
@@ -368,13 +380,13 @@ impl PartitionMachine<'_> {
             let sequence = services.last_change + 1;
             self.services().last_change = sequence;
             let record = self.stored_key(&[&[CHANGE], &sequence.to_be_bytes(), key]);
-            self.expire_at(Wall(self.now.0.saturating_add(retention_ms)), &record);
+            self.schedule_expiry(Wall(self.now.0.saturating_add(retention_ms)), &record);
             self.batch.put(record, change().encode());
         }
     }
 
     /// Remembers that the record with this name has expired, if it is a change, so that a slow consumer notices the gap.
-    pub(super) fn note_trimmed(&mut self, name: &[u8]) {
+    pub(super) fn record_trimmed_change(&mut self, name: &[u8]) {
         if let [CHANGE, rest @ ..] = name
             && let Some(sequence) = rest.first_chunk()
         {
@@ -386,7 +398,7 @@ impl PartitionMachine<'_> {
 
 /// Answers a service's read. A key without a value gets the partition's highest removed version, which shows a read
 /// transaction whether the key was created and deleted between its two reads.
-pub(super) fn query(
+pub(super) fn answer_service_query(
     store: &Store,
     header: &ReplicaHeader,
     key: &[u8],
@@ -415,7 +427,7 @@ pub(super) fn query(
         ));
     }
     let key = full_key(0, client_key(key));
-    if let Some(lock) = store.get(&[&header.prefix()[..], &[LOCK], &key].concat())? {
+    if let Some(lock) = store.get(&[&header.record_prefix()[..], &[LOCK], &key].concat())? {
         let detail = Lock::decode(&mut Reader::new(&lock))?.describe(&key);
         return Ok(QueryResult::Found(
             machine.range,
@@ -455,10 +467,10 @@ fn read_page(
     };
     let (mut page, mut bytes) = (Page::default(), 0);
     if let Some(name) = name {
-        let prefix = [&header.prefix()[..], &name].concat();
+        let prefix = [&header.record_prefix()[..], &name].concat();
         let (start, end) = (
             [&prefix, from].concat(),
-            [&header.prefix()[..], &[name[0] + 1]].concat(),
+            [&header.record_prefix()[..], &[name[0] + 1]].concat(),
         );
         let mut records = store.range(Bound::Included(&start), Bound::Excluded(&end))?;
         while let Some((key, value)) = records.next()?

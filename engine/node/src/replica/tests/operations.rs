@@ -228,7 +228,7 @@ fn a_hint_over_the_limit_is_rejected_until_dropping_hints_frees_space() {
 
     let mut replica = fresh();
     let large = cell(1, Some(&vec![b'v'; VALUE_BYTES_MAX]));
-    let kept = replica.hints.counts();
+    let kept = replica.hints.counts_by_target();
     assert!(kept.is_empty());
     replica
         .hints

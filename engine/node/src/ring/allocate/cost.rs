@@ -4,10 +4,10 @@
 use smallvec::SmallVec;
 
 /// The index of a load that the allocator balances. Each member has two: all of its replicas, and its primary ranges.
-pub(super) type Holding = u8;
+pub(super) type LoadIndex = u8;
 
-/// How far each [`Holding`] is from its fair size, as a fraction of that size.
-pub(super) type Deviations = [f64; Holding::MAX as usize + 1];
+/// How far each [`LoadIndex`] is from its fair size, as a fraction of that size.
+pub(super) type Deviations = [f64; LoadIndex::MAX as usize + 1];
 
 /// The cost of a new token in one segment, as a function of the current deviations and the token's offset `x`.
 ///
@@ -18,8 +18,8 @@ pub(super) type Deviations = [f64; Holding::MAX as usize + 1];
 pub(super) struct SplitCost {
     /// The cost if all deviations were zero.
     balanced: Parabola,
-    /// Each affected holding, with the `step` and `slope` of [`Parabola::add`].
-    terms: SmallVec<[(Holding, f64, f64); 6]>,
+    /// Each affected holding, with the `step` and `slope` of [`Parabola::add_deviation_change`].
+    terms: SmallVec<[(LoadIndex, f64, f64); 6]>,
 }
 
 impl SplitCost {
@@ -29,8 +29,8 @@ impl SplitCost {
     }
 
     /// Records that the new token changes the deviation of `holding` by `step + slope * x`.
-    pub(super) fn add(&mut self, holding: Holding, step: f64, slope: f64) {
-        self.balanced.add(0.0, step, slope);
+    pub(super) fn add_deviation_change(&mut self, holding: LoadIndex, step: f64, slope: f64) {
+        self.balanced.add_deviation_change(0.0, step, slope);
         self.terms.push((holding, step, slope));
     }
 
@@ -45,7 +45,7 @@ impl SplitCost {
     ) -> (u32, f64) {
         let mut cost = Parabola::default();
         for (holding, step, slope) in &self.terms {
-            cost.add(deviations[usize::from(*holding)], *step, *slope);
+            cost.add_deviation_change(deviations[usize::from(*holding)], *step, *slope);
         }
         cost.square += shape;
         cost.line -= shape * length;
@@ -87,7 +87,7 @@ struct Parabola {
 
 impl Parabola {
     /// Adds the cost of one member's deviation changing from `now` to `now + step + slope * x`.
-    fn add(&mut self, now: f64, step: f64, slope: f64) {
+    fn add_deviation_change(&mut self, now: f64, step: f64, slope: f64) {
         let start = now + step;
         self.square += slope * slope;
         self.line += 2.0 * start * slope;

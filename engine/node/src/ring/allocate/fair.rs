@@ -11,7 +11,7 @@ use super::super::sweep::ZoneRule;
 /// same cap applies to each zone. If there are fewer, every zone holds at least one replica of every key.
 ///
 /// The calculation uses only basic arithmetic, which IEEE 754 rounds identically on every machine.
-pub fn fair_copies(members: &MemberList, rule: &ZoneRule, copies: usize) -> Vec<f64> {
+pub fn fair_replica_fractions(members: &MemberList, rule: &ZoneRule, copies: usize) -> Vec<f64> {
     let list = members.as_slice();
     if list.len() <= copies {
         return vec![1.0; list.len()];

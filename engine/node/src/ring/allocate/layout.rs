@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use smallvec::SmallVec;
 
 use super::super::members::MemberList;
-use super::super::sweep::{Indices, MemberIndex, ZoneRule, to_front};
-use super::cost::{Deviations, Holding, SplitCost};
-use super::fair::fair_copies;
+use super::super::sweep::{Indices, MemberIndex, ZoneRule, move_member_to_front};
+use super::cost::{Deviations, LoadIndex, SplitCost};
+use super::fair::fair_replica_fractions;
 
 /// The length of the ring in the allocator's units. It is 2^32, because the allocator uses only the upper 32 bits of
 /// each position.
@@ -46,7 +46,7 @@ struct LayoutSegment {
     length: f64,
     /// Its preference list.
     list: SmallVec<[MetMember; 4]>,
-    /// The number of further tokens that the clockwise walk visits to build `list`. It is `None` until `refresh_from` has
+    /// The number of further tokens that the clockwise walk visits to build `list`. It is `None` until `refresh_segments_from` has
     /// run.
     reach: Option<usize>,
     /// The joining node for which `cost` is up to date. Adding or removing a nearby token resets this to `None`.
@@ -56,12 +56,12 @@ struct LayoutSegment {
 }
 
 /// The holding that counts all of a member's replicas.
-fn replica_holding(member: MemberIndex) -> Holding {
+fn replica_load_index(member: MemberIndex) -> LoadIndex {
     2 * member
 }
 
 /// The holding that counts a member's primary ranges.
-fn primary_holding(member: MemberIndex) -> Holding {
+fn primary_load_index(member: MemberIndex) -> LoadIndex {
     2 * member + 1
 }
 
@@ -82,7 +82,7 @@ pub(super) struct RingLayout {
     segments: Vec<LayoutSegment>,
     /// The index in `segments` that the last removal freed.
     vacant: Option<u32>,
-    /// The size of each [`Holding`], in units.
+    /// The size of each [`LoadIndex`], in units.
     held: Vec<f64>,
     /// The fair size of each holding, indexed like `held`.
     fair: Vec<f64>,
@@ -93,10 +93,10 @@ pub(super) struct RingLayout {
 /// The load changes that a new token causes. Each entry names a holding, a fixed change from whole segments, and a
 /// change per unit of the new token's offset within the segment it splits.
 #[derive(Default)]
-struct Effects(SmallVec<[(Holding, f64, f64); 12]>);
+struct Effects(SmallVec<[(LoadIndex, f64, f64); 12]>);
 
 impl Effects {
-    fn add(&mut self, holding: Holding, whole: f64, each_unit: f64) {
+    fn add_load_change(&mut self, holding: LoadIndex, whole: f64, each_unit: f64) {
         match self.0.iter_mut().find(|(other, ..)| *other == holding) {
             Some((_, wholes, units)) => {
                 *wholes += whole;
@@ -107,11 +107,17 @@ impl Effects {
     }
 
     /// Moves replicas from one member to another.
-    fn transfer(&mut self, from: Option<MemberIndex>, to: MemberIndex, whole: f64, each_unit: f64) {
+    fn transfer_load(
+        &mut self,
+        from: Option<MemberIndex>,
+        to: MemberIndex,
+        whole: f64,
+        each_unit: f64,
+    ) {
         if let Some(from) = from {
-            self.add(replica_holding(from), -whole, -each_unit);
+            self.add_load_change(replica_load_index(from), -whole, -each_unit);
         }
-        self.add(replica_holding(to), whole, each_unit);
+        self.add_load_change(replica_load_index(to), whole, each_unit);
     }
 }
 
@@ -130,15 +136,17 @@ enum CutEffect {
     Takes(Option<MemberIndex>),
 }
 
-/// Returns the fair size of each [`Holding`], in units.
-fn fair_holdings(members: &MemberList, rule: &ZoneRule, copies: usize) -> Vec<f64> {
+/// Returns the fair size of each [`LoadIndex`], in units.
+fn fair_loads(members: &MemberList, rule: &ZoneRule, copies: usize) -> Vec<f64> {
     let list = members.as_slice();
     assert!(
         list.len() <= 128,
         "the member count must not exceed 128, the width of the member bitmask"
     );
     let weight: u32 = list.iter().map(|member| member.weight).sum();
-    let shares = fair_copies(members, rule, copies).into_iter().zip(list);
+    let shares = fair_replica_fractions(members, rule, copies)
+        .into_iter()
+        .zip(list);
     shares
         .flat_map(|(share, member)| {
             let primaries = UNITS * f64::from(member.weight) / f64::from(weight);
@@ -167,7 +175,7 @@ impl RingLayout {
             copies: copies.min(list.len()),
             joiner,
             own: BTreeSet::new(),
-            fair: fair_holdings(members, &rule, copies),
+            fair: fair_loads(members, &rule, copies),
             rule,
             vacant: None,
             ring: (0..segments.len() as u32).collect(),
@@ -175,7 +183,7 @@ impl RingLayout {
             held: vec![0.0; 2 * list.len()],
             sampled: 0,
         };
-        layout.refresh_from(0);
+        layout.refresh_segments_from(0);
         layout
     }
 
@@ -198,7 +206,7 @@ impl RingLayout {
         self.members += 1;
         self.joiner = joiner;
         self.own.clear();
-        self.fair = fair_holdings(members, &rule, copies);
+        self.fair = fair_loads(members, &rule, copies);
         self.held.resize(self.fair.len(), 0.0);
         self.rule = rule;
         self.sampled = 0;
@@ -235,13 +243,13 @@ impl RingLayout {
     }
 
     /// Adds a segment to its owners' holdings, or subtracts it if `sign` is -1.
-    fn account_segment(&mut self, token: usize, sign: f64) {
+    fn apply_segment_to_loads(&mut self, token: usize, sign: f64) {
         let segment = &self.segments[self.ring[token] as usize];
         if let Some((primary, _)) = segment.list.first() {
-            self.held[usize::from(primary_holding(*primary))] += sign * segment.length;
+            self.held[usize::from(primary_load_index(*primary))] += sign * segment.length;
         }
         for (member, _) in &segment.list {
-            self.held[usize::from(replica_holding(*member))] += sign * segment.length;
+            self.held[usize::from(replica_load_index(*member))] += sign * segment.length;
         }
     }
 
@@ -249,7 +257,7 @@ impl RingLayout {
     ///
     /// Like [`for_each_segment`](super::super::sweep::for_each_segment), this moves backward through the ring. It stops at the first segment
     /// whose walk ends before the change, because the walks from earlier segments end no later.
-    fn refresh_from(&mut self, start: usize) {
+    fn refresh_segments_from(&mut self, start: usize) {
         let tokens = self.ring.len();
         // `order` lists the members in the order in which the current walk meets them. `next` holds the index at which
         // the walk first meets each member. Indexes are shifted so that the token `start` has the index `tokens`.
@@ -272,7 +280,7 @@ impl RingLayout {
             if reach.is_some_and(|reach| reach + 1 < back) {
                 break;
             }
-            to_front(&mut order, cut.1);
+            move_member_to_front(&mut order, cut.1);
             next[usize::from(cut.1)] = here;
             let ahead = |member: MemberIndex| next[usize::from(member)] - here;
             let looked_at =
@@ -280,7 +288,7 @@ impl RingLayout {
                     .select_replicas(order.iter().copied(), self.copies, &mut list);
             let reach = looked_at.map_or(tokens, |count| ahead(order[count - 1]));
             stale_ahead = stale_ahead.max(reach.saturating_sub(back));
-            self.account_segment(token, -1.0);
+            self.apply_segment_to_loads(token, -1.0);
             let length = self.segment_length(token);
             let segment = self.segment_mut(token);
             segment.length = length;
@@ -290,7 +298,7 @@ impl RingLayout {
                 .collect();
             segment.reach = Some(reach);
             segment.cost_for = None;
-            self.account_segment(token, 1.0);
+            self.apply_segment_to_loads(token, 1.0);
         }
         // Invalidate the cached costs ahead of the change. A segment's cost depends on every preference list whose walk
         // reaches that segment, or reached it before the change.
@@ -305,14 +313,14 @@ impl RingLayout {
     }
 
     /// The number of tokens at or before `position`.
-    fn tokens_through(&self, position: u32) -> usize {
+    fn count_tokens_through(&self, position: u32) -> usize {
         self.ring
             .partition_point(|index| self.segments[*index as usize].cut.0 <= position)
     }
 
     /// Adds a token of the joiner.
     pub(super) fn insert(&mut self, candidate: Candidate) {
-        let token = self.tokens_through(candidate.position);
+        let token = self.count_tokens_through(candidate.position);
         let index = self.vacant.take().unwrap_or_else(|| {
             self.segments.push(LayoutSegment::default());
             self.segments.len() as u32 - 1
@@ -323,31 +331,31 @@ impl RingLayout {
             ..LayoutSegment::default()
         };
         self.own.insert(candidate.position);
-        self.refresh_from((token + 1) % self.ring.len());
+        self.refresh_segments_from((token + 1) % self.ring.len());
     }
 
     /// Removes the joiner's token at `position`, and returns the segment that now contains that position.
     pub(super) fn remove(&mut self, position: u32) -> usize {
-        let token = self.tokens_through(position) - 1;
+        let token = self.count_tokens_through(position) - 1;
         assert_eq!(self.segment(token).cut, (position, self.joiner));
-        self.account_segment(token, -1.0);
+        self.apply_segment_to_loads(token, -1.0);
         self.vacant = Some(self.ring.remove(token));
         self.own.remove(&position);
         let merged = token % self.ring.len();
-        self.refresh_from(merged);
+        self.refresh_segments_from(merged);
         merged
     }
 
     /// Returns the best position in the whole ring for the joiner's next token. `part` is the fraction of its fair
     /// share that the joiner should hold with that token.
-    pub(super) fn best_position(&mut self, part: f64) -> Candidate {
+    pub(super) fn best_token_position(&mut self, part: f64) -> Candidate {
         self.best_in_segments(0..self.ring.len(), part)
             .expect("the ring must have a segment wide enough to split for a new token")
     }
 
-    /// Like [`best_position`](Self::best_position), but compares only a sample of `samples` segments, plus the segment `also` if it is
+    /// Like [`best_token_position`](Self::best_token_position), but compares only a sample of `samples` segments, plus the segment `also` if it is
     /// given. Each call takes a new sample.
-    pub(super) fn best_sampled(
+    pub(super) fn best_sampled_position(
         &mut self,
         part: f64,
         samples: u32,
@@ -359,7 +367,7 @@ impl RingLayout {
         let sample =
             (1..=samples).map(|index| ((u64::from(fraction(index)) * tokens) >> 32) as usize);
         self.best_in_segments(also.into_iter().chain(sample), part)
-            .unwrap_or_else(|| self.best_position(part))
+            .unwrap_or_else(|| self.best_token_position(part))
     }
 
     /// The best place in the given segments. The earlier segment wins a tie.
@@ -368,7 +376,7 @@ impl RingLayout {
         segments: impl Iterator<Item = usize>,
         part: f64,
     ) -> Option<Candidate> {
-        let deviations = self.deviations(part);
+        let deviations = self.deviations_from_fair_load(part);
         let mean = UNITS / self.ring.len() as f64;
         let shape = 2.0 * EVENNESS / mean / mean;
         // No holding exceeds the ring, so no summand of a cost is much larger than `scale`.
@@ -399,12 +407,16 @@ impl RingLayout {
     }
 
     /// How far each holding is from its fair size, if the joiner should hold `part` of its fair share.
-    fn deviations(&self, part: f64) -> Deviations {
+    fn deviations_from_fair_load(&self, part: f64) -> Deviations {
         let mut deviations = [0.0; _];
         for ((deviation, held), fair) in deviations.iter_mut().zip(&self.held).zip(&self.fair) {
             *deviation = (held - fair) / fair;
         }
-        for holding in [replica_holding(self.joiner), primary_holding(self.joiner)].map(usize::from)
+        for holding in [
+            replica_load_index(self.joiner),
+            primary_load_index(self.joiner),
+        ]
+        .map(usize::from)
         {
             let fair = self.fair[holding];
             deviations[holding] = (self.held[holding] - part * fair) / fair;
@@ -412,15 +424,17 @@ impl RingLayout {
         deviations
     }
 
-    /// Caches the [`effects`](Self::effects) of a new token in the segment `token`, relative to the fair shares.
+    /// Caches the [`load_changes_for_token`](Self::load_changes_for_token) of a new token in the segment `token`, relative to the fair shares.
     #[cold]
     fn update_cost(&mut self, token: usize) {
-        let effects = self.effects(token, self.joiner);
+        let effects = self.load_changes_for_token(token, self.joiner);
         let segment = &mut self.segments[self.ring[token] as usize];
         segment.cost.clear();
         for (holding, whole, each_unit) in &effects.0 {
             let fair = self.fair[usize::from(*holding)];
-            segment.cost.add(*holding, whole / fair, each_unit / fair);
+            segment
+                .cost
+                .add_deviation_change(*holding, whole / fair, each_unit / fair);
         }
         segment.cost_for = Some(self.joiner);
     }
@@ -431,28 +445,28 @@ impl RingLayout {
     /// Keys in that segment that precede the new token now reach `joiner` first. An earlier segment is affected too if
     /// its clockwise walk extends as far as `before`. Walks that start earlier also end earlier, so the backward scan
     /// stops at the first walk that falls short.
-    fn effects(&self, before: usize, joiner: MemberIndex) -> Effects {
+    fn load_changes_for_token(&self, before: usize, joiner: MemberIndex) -> Effects {
         let mut effects = Effects::default();
-        if let CutEffect::Takes(from) = self.cut_effect(before, 0, joiner) {
-            effects.transfer(from, joiner, 0.0, 1.0);
+        if let CutEffect::Takes(from) = self.preference_list_change(before, 0, joiner) {
+            effects.transfer_load(from, joiner, 0.0, 1.0);
         }
         for back in 1..self.ring.len() {
             let token = self.token_before(before, back);
             if self.segment(token).reach < Some(back) {
                 break;
             }
-            match self.cut_effect(token, back, joiner) {
+            match self.preference_list_change(token, back, joiner) {
                 CutEffect::Unreached => break,
                 CutEffect::Same => {}
                 CutEffect::Takes(from) => {
-                    effects.transfer(from, joiner, self.segment(token).length, 0.0)
+                    effects.transfer_load(from, joiner, self.segment(token).length, 0.0)
                 }
             }
         }
         let first = self.segment(before).list[0].0;
         if first != joiner {
-            effects.add(primary_holding(first), 0.0, -1.0);
-            effects.add(primary_holding(joiner), 0.0, 1.0);
+            effects.add_load_change(primary_load_index(first), 0.0, -1.0);
+            effects.add_load_change(primary_load_index(joiner), 0.0, 1.0);
         }
         effects
     }
@@ -462,7 +476,12 @@ impl RingLayout {
     ///
     /// If there are at least as many zones as replicas, the list holds the first node from each of the first zones on
     /// the walk. Otherwise it holds the first node from every zone, followed by other nodes in walk order.
-    fn cut_effect(&self, token: usize, before: usize, joiner: MemberIndex) -> CutEffect {
+    fn preference_list_change(
+        &self,
+        token: usize,
+        before: usize,
+        joiner: MemberIndex,
+    ) -> CutEffect {
         let list = self.segment(token).list.as_slice();
         let zone = self.rule.zone_of(joiner);
         let of_zone = list
@@ -549,7 +568,7 @@ mod tests {
                 if step % 3 == 1 {
                     layout.remove(own[step % own.len()]);
                 } else {
-                    let best = layout.best_position(1.0);
+                    let best = layout.best_token_position(1.0);
                     layout.insert(best);
                 }
                 let tokens = 0..layout.ring.len();
@@ -577,7 +596,7 @@ mod tests {
                 let expected = (0..layout.token_count())
                     .filter_map(|token| layout.best_in_segments(token..=token, part))
                     .reduce(|best, other| if other.gain > best.gain { other } else { best });
-                let best = layout.best_position(part);
+                let best = layout.best_token_position(part);
                 assert_eq!(best.position, expected.unwrap().position);
                 layout.insert(best);
             }
@@ -595,9 +614,9 @@ mod tests {
         };
         for tokens in [800, 8000] {
             let (_, mut layout) = layout(10, 1, tokens, 3);
-            let best = layout.best_sampled(1.0, 64, None);
+            let best = layout.best_sampled_position(1.0, 64, None);
             assert_eq!(cached(&layout), 64);
-            layout.best_position(1.0);
+            layout.best_token_position(1.0);
             layout.insert(best);
             assert!(layout.segments.len() - cached(&layout) < 20);
         }

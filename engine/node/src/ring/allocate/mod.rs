@@ -25,7 +25,7 @@ use super::sweep::MemberIndex;
 use crate::{NodeId, Result};
 use layout::RingLayout;
 
-pub(super) use fair::fair_copies;
+pub(super) use fair::fair_replica_fractions;
 
 /// The number of refinement passes after the initial placement. Each pass repositions every token of the joining node.
 const PASSES: usize = 2;
@@ -102,8 +102,8 @@ fn place_joiner_tokens(layout: &mut RingLayout, count: u32) -> Vec<Token> {
     let is_sampled = layout.token_count() + count as usize > FULL_SEARCH_TOKENS_MAX;
     let place = |layout: &mut RingLayout, part: f64, previous: Option<usize>| {
         let best = match is_sampled {
-            true => layout.best_sampled(part, SAMPLED_SEGMENTS, previous),
-            false => layout.best_position(part),
+            true => layout.best_sampled_position(part, SAMPLED_SEGMENTS, previous),
+            false => layout.best_token_position(part),
         };
         layout.insert(best);
     };

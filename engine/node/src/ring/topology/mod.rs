@@ -103,7 +103,7 @@ impl Topology {
     /// Returns `true` if messages from `node` should be accepted: it is a current member, a pending member or a
     /// draining node.
     #[must_use]
-    pub fn hears(&self, node: NodeId) -> bool {
+    pub fn accepts_messages_from(&self, node: NodeId) -> bool {
         self.knows(node) || self.draining.contains(&node)
     }
 
@@ -126,7 +126,7 @@ impl Topology {
         self.members.iter().chain(pending).copied()
     }
 
-    fn next_epoch(&self) -> Self {
+    fn with_next_epoch(&self) -> Self {
         Self {
             epoch: self.epoch + 1,
             ..self.clone()
@@ -160,7 +160,7 @@ impl Topology {
             members: pending.members,
             copies: pending.copies,
             coming: None,
-            ..self.next_epoch()
+            ..self.with_next_epoch()
         })
     }
 
@@ -168,7 +168,7 @@ impl Topology {
     /// They remain members. Returns `None` if no change is pending.
     #[must_use]
     pub fn without_waiting(&self, away: &[NodeId]) -> Option<Self> {
-        let mut next = self.next_epoch();
+        let mut next = self.with_next_epoch();
         next.coming.as_mut()?.dead.extend(away);
         Some(next)
     }
@@ -177,7 +177,7 @@ impl Topology {
     /// not draining.
     #[must_use]
     pub fn drained(&self, node: NodeId) -> Option<Self> {
-        let mut next = self.next_epoch();
+        let mut next = self.with_next_epoch();
         next.draining.retain(|other| *other != node);
         (next.draining.len() < self.draining.len()).then_some(next)
     }
@@ -185,7 +185,7 @@ impl Topology {
     /// Returns the next topology, which readmits `node` in incarnation `incarnation` after it lost its disk.
     #[must_use]
     pub fn rejoined(&self, node: NodeId, incarnation: u32) -> Self {
-        let mut next = self.next_epoch();
+        let mut next = self.with_next_epoch();
         next.lives.insert(node, incarnation);
         next
     }
@@ -196,7 +196,7 @@ impl Topology {
     /// Returns [`Error::Conflict`] if another change is in progress or there is no change to cancel, and
     /// [`Error::InvalidArgument`] if the change is invalid.
     pub fn with_change(&self, change: &TopologyChange, copies_max: usize) -> Result<Self> {
-        let mut next = self.next_epoch();
+        let mut next = self.with_next_epoch();
         if *change == TopologyChange::Cancel {
             if next.coming.take().is_none() {
                 return Err(conflict_error(
@@ -241,11 +241,13 @@ impl Topology {
     fn apply_change(&self, change: &TopologyChange, pending: &mut PendingRanges) -> Result<()> {
         match change {
             TopologyChange::Join(member) => pending.members.push(*member),
-            TopologyChange::Remove(node) if self.hears(*node) && !self.has(*node) => {
+            TopologyChange::Remove(node)
+                if self.accepts_messages_from(*node) && !self.has(*node) =>
+            {
                 pending.dead.push(*node)
             }
             TopologyChange::Leave(node) | TopologyChange::Replace(node, _)
-                if self.hears(*node) && !self.has(*node) =>
+                if self.accepts_messages_from(*node) && !self.has(*node) =>
             {
                 return Err(Error::invalid(format!(
                     "{node} is not a member, but it has yet to hand off its data: keep it running, or remove it as a \
@@ -316,7 +318,10 @@ fn conflict_error(detail: impl Into<String>) -> Error {
 ///
 /// # Errors
 /// Returns the same errors as [`Placement::with`] and [`Placement::without`].
-pub fn placed(placement: &dyn Placement, members: &[Member]) -> Result<Option<Box<dyn Placement>>> {
+pub fn derive_placement(
+    placement: &dyn Placement,
+    members: &[Member],
+) -> Result<Option<Box<dyn Placement>>> {
     let mut placed: Option<Box<dyn Placement>> = None;
     let now = |placed: &Option<Box<dyn Placement>>| {
         let placement = placed.as_deref().unwrap_or(placement);
@@ -345,3 +350,16 @@ pub fn placed(placement: &dyn Placement, members: &[Member]) -> Result<Option<Bo
     }
     Ok(placed)
 }
+
+impl Topology {
+    /// The old name of [`Self::accepts_messages_from`].
+    #[deprecated(since = "0.2.0", note = "renamed to `accepts_messages_from`")]
+    #[must_use]
+    pub fn hears(&self, node: NodeId) -> bool {
+        self.accepts_messages_from(node)
+    }
+}
+
+/// The old name of [`derive_placement`].
+#[deprecated(since = "0.2.0", note = "renamed to `derive_placement`")]
+pub use derive_placement as placed;

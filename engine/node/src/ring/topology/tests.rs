@@ -80,7 +80,7 @@ fn a_ring_updated_to_new_members_matches_one_built_from_scratch() {
     wanted.remove(1);
     wanted.push(member(9));
     wanted[0].weight = 3;
-    let placed = placed(&ring, &wanted).unwrap().unwrap();
+    let placed = derive_placement(&ring, &wanted).unwrap().unwrap();
     let made = Ring::new(wanted, 8, 7).unwrap();
     for key in 0..100_u32 {
         let key = key.to_le_bytes();

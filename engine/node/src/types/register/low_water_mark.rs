@@ -40,7 +40,7 @@ impl LowWaterMark {
     /// Returns the low-water mark that erasing this register leaves behind. The version skips ahead by
     /// `REGISTER_OPS_REMEMBERED`, so that a change that is still in flight can't be applied a second time.
     #[must_use]
-    pub fn under(promised: Ballot, state: &RegisterState) -> Self {
+    pub fn after_erasing(promised: Ballot, state: &RegisterState) -> Self {
         Self {
             ballot: promised,
             version: state.version.saturating_add(REGISTER_OPS_REMEMBERED as u64),
@@ -83,8 +83,26 @@ impl RegisterState {
 
     /// Returns this state as a tombstone, with its value removed.
     #[must_use]
-    pub fn buried(mut self) -> Self {
+    pub fn to_tombstone(mut self) -> Self {
         self.value = None;
         self
+    }
+}
+
+impl RegisterState {
+    /// The old name of [`Self::to_tombstone`].
+    #[deprecated(since = "0.2.0", note = "renamed to `to_tombstone`")]
+    #[must_use]
+    pub fn buried(self) -> Self {
+        self.to_tombstone()
+    }
+}
+
+impl LowWaterMark {
+    /// The old name of [`Self::after_erasing`].
+    #[deprecated(since = "0.2.0", note = "renamed to `after_erasing`")]
+    #[must_use]
+    pub fn under(promised: Ballot, state: &RegisterState) -> Self {
+        Self::after_erasing(promised, state)
     }
 }

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::SpacetimeOptions;
-use super::elections::{first_elections, repeated_losses};
+use super::elections::{initial_election_messages, repeatedly_lost_vote_requests};
 use crate::NodeId;
 use crate::base::time::{Mono, Pretty};
 use crate::draw::text::pluralize;
@@ -57,7 +57,7 @@ pub(super) struct DiagramContents<'a> {
 impl<'a> DiagramContents<'a> {
     pub(super) fn from_trace(trace: &'a Trace, options: &SpacetimeOptions) -> Self {
         let mut contents = Self {
-            nodes: nodes(trace),
+            nodes: nodes_in_trace(trace),
             events: Vec::new(),
             flights: BTreeMap::new(),
             down: BTreeSet::new(),
@@ -175,7 +175,7 @@ impl<'a> DiagramContents<'a> {
     }
 
     /// Returns the network partition in effect at the event with this `index`, if any.
-    pub(super) fn groups_at(&self, index: usize) -> Option<&'a [Vec<NodeId>]> {
+    pub(super) fn network_partition_at(&self, index: usize) -> Option<&'a [Vec<NodeId>]> {
         let last = self.events[..=index]
             .iter()
             .rev()
@@ -254,9 +254,9 @@ fn hidden_election_messages(
     if options.upkeep {
         return BTreeMap::new();
     }
-    let repeated = repeated_losses(trace.events()).into_iter();
+    let repeated = repeatedly_lost_vote_requests(trace.events()).into_iter();
     let repeated = repeated.map(|message| (message, "repeated vote request"));
-    let first = first_elections(trace.events()).into_iter();
+    let first = initial_election_messages(trace.events()).into_iter();
     repeated
         .chain(first.map(|message| (message, "startup message")))
         .collect()
@@ -289,7 +289,7 @@ fn needs_no_caption(event: &TraceEvent, next: Option<&TraceEvent>) -> bool {
 }
 
 /// Returns the trace's nodes, followed by any other nodes that its events mention.
-fn nodes(trace: &Trace) -> Vec<NodeId> {
+fn nodes_in_trace(trace: &Trace) -> Vec<NodeId> {
     let mut nodes = trace.nodes().to_vec();
     let mut known: BTreeSet<_> = nodes.iter().copied().collect();
     let mut note = |node: NodeId| {

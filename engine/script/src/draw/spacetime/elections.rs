@@ -12,7 +12,7 @@ const ELECTED: &str = ": elected leader in term ";
 
 /// Returns the messages with which the partitions of a new cluster elected their first leaders. Those elections all run
 /// at once, so they can't be told apart. The result is empty if there was only one, or if nothing else has happened.
-pub(super) fn first_elections(events: &[TraceEvent]) -> BTreeSet<MessageId> {
+pub(super) fn initial_election_messages(events: &[TraceEvent]) -> BTreeSet<MessageId> {
     let is_from_node = |text: &str| {
         let author = text.split_once(": ");
         author.is_some_and(|(author, _)| author.parse::<NodeId>().is_ok())
@@ -36,7 +36,7 @@ pub(super) fn first_elections(events: &[TraceEvent]) -> BTreeSet<MessageId> {
 
 /// Returns the vote requests that were lost just as the previous one between the same two nodes was. A candidate that
 /// is cut off repeats its request at every heartbeat, and the first loss already shows why it gets no answer.
-pub(super) fn repeated_losses(events: &[TraceEvent]) -> BTreeSet<MessageId> {
+pub(super) fn repeatedly_lost_vote_requests(events: &[TraceEvent]) -> BTreeSet<MessageId> {
     let lost = events.iter().filter_map(|event| match &event.what {
         EventKind::Drop { message, .. } => Some(*message),
         _ => None,

@@ -27,7 +27,7 @@ pub(super) struct LabelPlace {
 const TEXT: f64 = 11.0;
 
 impl Labels {
-    pub(super) fn reserve(&mut self, from: Point, to: Point) {
+    pub(super) fn reserve_area(&mut self, from: Point, to: Point) {
         self.rooms.push(LabelBox { from, to });
     }
 
@@ -65,13 +65,13 @@ impl Labels {
                         * self
                             .rooms
                             .iter()
-                            .filter(|other| overlap(&room, other))
+                            .filter(|other| boxes_overlap(&room, other))
                             .count() as f64;
                     cost += 1.5
                         * self
                             .lines
                             .iter()
-                            .filter(|line| crosses(line, &room))
+                            .filter(|line| line_crosses_box(line, &room))
                             .count() as f64;
                 }
                 if best.is_none_or(|(least, _)| cost < least) {
@@ -109,7 +109,7 @@ fn label_boxes(place: LabelPlace, width: f64) -> Vec<LabelBox> {
         .collect()
 }
 
-fn overlap(one: &LabelBox, other: &LabelBox) -> bool {
+fn boxes_overlap(one: &LabelBox, other: &LabelBox) -> bool {
     one.from.x < other.to.x
         && other.from.x < one.to.x
         && one.from.y < other.to.y
@@ -117,7 +117,7 @@ fn overlap(one: &LabelBox, other: &LabelBox) -> bool {
 }
 
 /// Returns true if the line passes near the center of the bounding box.
-fn crosses((from, to): &(Point, Point), room: &LabelBox) -> bool {
+fn line_crosses_box((from, to): &(Point, Point), room: &LabelBox) -> bool {
     let middle = point_at(
         (room.from.x + room.to.x) / 2.0,
         (room.from.y + room.to.y) / 2.0,
@@ -152,7 +152,7 @@ mod tests {
     #[test]
     fn a_label_avoids_an_occupied_area() {
         let mut labels = Labels::default();
-        labels.reserve(point_at(80.0, -20.0), point_at(120.0, 30.0));
+        labels.reserve_area(point_at(80.0, -20.0), point_at(120.0, 30.0));
         let place =
             labels.place_along_line(point_at(0.0, 0.0), point_at(200.0, 0.0), 30.0, &[0.5, 0.2]);
         assert!(place.middle.x < 60.0, "{place:?}");

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use super::contents::{DiagramContents, MessageFlight, full_width_caption, node_event_label};
 use crate::NodeId;
 use crate::base::time::{Mono, nanos};
-use crate::draw::text::wrap;
+use crate::draw::text::wrap_text;
 use crate::sim::trace::EventKind;
 
 /// The x coordinate of the lane for client calls and responses, to the left of the nodes.
@@ -67,7 +67,7 @@ pub(super) struct SpacetimeLayout {
 
 impl SpacetimeLayout {
     pub(super) fn new(contents: &DiagramContents<'_>) -> Self {
-        let (columns, column_step, width) = columns(&contents.nodes);
+        let (columns, column_step, width) = lay_out_node_columns(&contents.nodes);
         let mut layout = Self {
             width,
             bottom: BODY_TOP,
@@ -82,12 +82,12 @@ impl SpacetimeLayout {
     }
 
     /// Returns the x coordinate of a node's vertical line.
-    pub(super) fn x(&self, node: NodeId) -> f64 {
+    pub(super) fn node_x(&self, node: NodeId) -> f64 {
         self.columns.get(&node).copied().unwrap_or(LANE_X)
     }
 
     /// Returns the x coordinate of the right edge of captions and bands.
-    pub(super) fn right(&self) -> f64 {
+    pub(super) fn right_edge_x(&self) -> f64 {
         self.width - 20.0
     }
 
@@ -143,7 +143,7 @@ impl SpacetimeLayout {
     }
 }
 
-fn columns(nodes: &[NodeId]) -> (BTreeMap<NodeId, f64>, f64, f64) {
+fn lay_out_node_columns(nodes: &[NodeId]) -> (BTreeMap<NodeId, f64>, f64, f64) {
     let gaps = nodes.len().saturating_sub(1) as f64;
     let left = LANE_X + 44.0;
     let room = WIDTH_MIN - TIMES_WIDTH - 26.0 - left;
@@ -157,7 +157,7 @@ fn columns(nodes: &[NodeId]) -> (BTreeMap<NodeId, f64>, f64, f64) {
 
 /// Wraps a caption to fit a diagram that is `width` pixels wide.
 fn caption_lines(text: &str, width: f64) -> Vec<String> {
-    wrap(text, ((width - 56.0) / CAPTION_CHARACTER) as usize, 3)
+    wrap_text(text, ((width - 56.0) / CAPTION_CHARACTER) as usize, 3)
 }
 
 /// Returns the median latency of the messages in the diagram, in nanoseconds.

@@ -21,7 +21,7 @@ enum SpacetimeMark {
 }
 
 impl SpacetimeMark {
-    fn meaning(self) -> &'static str {
+    fn legend_text(self) -> &'static str {
         match self {
             Self::Message => "message",
             Self::Maintenance => "repair message",
@@ -39,7 +39,7 @@ impl SpacetimePainter<'_> {
         let mut y = self.layout.bottom + 23.0;
         if self.contents.events.is_empty() {
             let middle = point_at(self.layout.width / 2.0, BODY_TOP + 4.0);
-            self.svg.text(
+            self.svg.draw_text(
                 "kv-soft kv-halo",
                 middle,
                 Anchor::Middle,
@@ -52,14 +52,14 @@ impl SpacetimePainter<'_> {
             y += 26.0;
         }
         for mark in marks {
-            let text = mark.meaning();
+            let text = mark.legend_text();
             let width = 34.0 + display_width(text) as f64 * LABEL + 14.0;
             if x + width > self.layout.width - 10.0 {
                 x = 20.0;
                 y += 18.0;
             }
             self.draw_symbol(mark, point_at(x, y - 4.0));
-            self.svg.text(
+            self.svg.draw_text(
                 "kv-small kv-soft",
                 point_at(x + 34.0, y),
                 Anchor::Start,
@@ -69,7 +69,7 @@ impl SpacetimePainter<'_> {
         }
         for line in self.contents.omission_notes() {
             y += 20.0;
-            self.svg.text(
+            self.svg.draw_text(
                 "kv-small kv-soft kv-bold",
                 point_at(20.0, y),
                 Anchor::Start,
@@ -113,19 +113,19 @@ impl SpacetimePainter<'_> {
         let middle = point_at(left.x + 13.0, left.y);
         match mark {
             SpacetimeMark::Message => {
-                self.svg.line("kv-msg", left, right);
-                self.svg.arrow_head("kv-msg-tip", left, right);
+                self.svg.draw_line("kv-msg", left, right);
+                self.svg.draw_arrow_head("kv-msg-tip", left, right);
             }
             SpacetimeMark::Maintenance => {
-                self.svg.line("kv-upkeep", left, right);
-                self.svg.arrow_head("kv-upkeep-tip", left, right);
+                self.svg.draw_line("kv-upkeep", left, right);
+                self.svg.draw_arrow_head("kv-upkeep-tip", left, right);
             }
             SpacetimeMark::Lost => {
-                self.svg.line("kv-lost", left, right);
+                self.svg.draw_line("kv-lost", left, right);
                 self.draw_cross(point_at(right.x - 2.0, right.y));
             }
-            SpacetimeMark::UnderWay => self.svg.line("kv-open", left, right),
-            SpacetimeMark::Stored => self.svg.circle("kv-disk", middle, 4.5, ""),
+            SpacetimeMark::UnderWay => self.svg.draw_line("kv-open", left, right),
+            SpacetimeMark::Stored => self.svg.draw_circle("kv-disk", middle, 4.5, ""),
             SpacetimeMark::Down => self.svg.path(
                 "kv-hatch",
                 &hatching_path(middle.x, left.y - 10.0, left.y + 8.0),

@@ -34,7 +34,7 @@ impl SpacetimePainter<'_> {
             self.draw_arrow(flight, way);
         }
         for (flight, way) in &ways {
-            self.message_label(flight, way);
+            self.draw_message_label(flight, way);
         }
     }
 
@@ -46,15 +46,15 @@ impl SpacetimePainter<'_> {
     ) -> MessagePath {
         let heights = &self.layout.heights;
         let tail_y = flight.sent.map_or(BODY_TOP - 22.0, |index| heights[index]);
-        let tail = point_at(self.layout.x(flight.from), tail_y);
-        let target = self.layout.x(flight.to);
+        let tail = point_at(self.layout.node_x(flight.from), tail_y);
+        let target = self.layout.node_x(flight.to);
         let (part, end_y) = match end {
             Some((index, FlightEnd::Arrived)) => (1.0, heights[index]),
             Some((index, FlightEnd::Lost(why))) => {
                 let part = match why {
-                    Lost::Down | Lost::Full => self.last_gap(flight).max(0.9),
-                    Lost::Network => self.last_gap(flight),
-                    Lost::Partition => self.partition_crossing(flight, index),
+                    Lost::Down | Lost::Full => self.last_gap_fraction(flight).max(0.9),
+                    Lost::Network => self.last_gap_fraction(flight),
+                    Lost::Partition => self.partition_crossing_fraction(flight, index),
                 };
                 (part, heights[index].max(tail_y + FALL_LOST))
             }
@@ -73,27 +73,33 @@ impl SpacetimePainter<'_> {
 
     /// Returns the fraction of its path that a message travels before it hits the network partition in effect at event
     /// `index`.
-    fn partition_crossing(&self, flight: &MessageFlight<'_>, index: usize) -> f64 {
-        let groups = self.contents.groups_at(index).unwrap_or_default();
-        let (tail, target) = (self.layout.x(flight.from), self.layout.x(flight.to));
+    fn partition_crossing_fraction(&self, flight: &MessageFlight<'_>, index: usize) -> f64 {
+        let groups = self
+            .contents
+            .network_partition_at(index)
+            .unwrap_or_default();
+        let (tail, target) = (
+            self.layout.node_x(flight.from),
+            self.layout.node_x(flight.to),
+        );
         let nodes = &self.contents.nodes;
         let walls = nodes
             .windows(2)
             .filter(|pair| are_separated(groups, pair[0], pair[1]));
         let parts = walls.map(|pair| {
-            let x = (self.layout.x(pair[0]) + self.layout.x(pair[1])) / 2.0;
+            let x = (self.layout.node_x(pair[0]) + self.layout.node_x(pair[1])) / 2.0;
             (x - tail) / (target - tail)
         });
         let on_the_way = parts.filter(|part| (0.0..1.0).contains(part));
         on_the_way
             .min_by(f64::total_cmp)
-            .unwrap_or_else(|| self.last_gap(flight))
+            .unwrap_or_else(|| self.last_gap_fraction(flight))
     }
 
     /// Returns the fraction of a message's path that lies midway between the receiver's line and the previous node's
     /// line. The midpoint of the whole path is unsuitable because it could fall on a third node's line.
-    fn last_gap(&self, flight: &MessageFlight<'_>) -> f64 {
-        let distance = (self.layout.x(flight.to) - self.layout.x(flight.from)).abs();
+    fn last_gap_fraction(&self, flight: &MessageFlight<'_>) -> f64 {
+        let distance = (self.layout.node_x(flight.to) - self.layout.node_x(flight.from)).abs();
         1.0 - 0.5 / (distance / self.layout.column_step).max(1.0)
     }
 
@@ -111,7 +117,7 @@ impl SpacetimePainter<'_> {
             self.svg
                 .path(line, &format!("M{x},{y0}C{bow},{y0} {bow},{y1} {x},{y1}"));
         } else {
-            self.svg.line(line, way.tail, way.tip);
+            self.svg.draw_line(line, way.tail, way.tip);
         }
         match way.end {
             Some(FlightEnd::Arrived) => {
@@ -120,14 +126,14 @@ impl SpacetimePainter<'_> {
                 } else {
                     way.tail
                 };
-                self.svg.arrow_head(tip, from, way.tip);
+                self.svg.draw_arrow_head(tip, from, way.tip);
             }
             Some(FlightEnd::Lost(_)) => self.draw_cross(way.tip),
             None => {}
         }
     }
 
-    fn message_label(&mut self, flight: &MessageFlight<'_>, way: &MessagePath) {
+    fn draw_message_label(&mut self, flight: &MessageFlight<'_>, way: &MessagePath) {
         let text = match way.end {
             Some(FlightEnd::Arrived) => flight.label.to_owned(),
             Some(FlightEnd::Lost(why)) => {
@@ -145,7 +151,7 @@ impl SpacetimePainter<'_> {
             (_, MessagePurpose::Request) => "kv-small kv-halo kv-tint-msg",
         };
         let width = display_width(&text) as f64 * LABEL;
-        let stops = self.label_candidates(way);
+        let stops = self.candidate_label_positions(way);
         let tip = if flight.from == flight.to {
             point_at(way.tail.x + 40.0, way.tail.y)
         } else {
@@ -153,13 +159,13 @@ impl SpacetimePainter<'_> {
         };
         let place = self.labels.place_along_line(way.tail, tip, width, &stops);
         self.svg
-            .rotated_text(class, place.middle, Anchor::Middle, place.degrees, &text);
+            .draw_rotated_text(class, place.middle, Anchor::Middle, place.degrees, &text);
     }
 
     /// Returns the candidate positions for a message's label, as fractions of the arrow's length. The candidates lie
     /// midway between node lines: nearest the receiver first, then nearest the sender, then the rest. This puts the
     /// labels of a fan-out from one node in different columns.
-    fn label_candidates(&self, way: &MessagePath) -> Vec<f64> {
+    fn candidate_label_positions(&self, way: &MessagePath) -> Vec<f64> {
         let distance = (way.tip.x - way.tail.x).abs();
         let spans = (distance / self.layout.column_step).round().max(1.0);
         let gap = |index: f64| (index + 0.5) / spans;

@@ -97,7 +97,7 @@ impl SpacetimePainter<'_> {
 
     fn draw_partition(&mut self, from: f64, to: f64, groups: &[Vec<NodeId>]) {
         let (left, right) = (LANE_X + 14.0, self.layout.width - 68.0);
-        self.svg.rect(
+        self.svg.draw_rect(
             "kv-band",
             point_at(left, from),
             right - left,
@@ -106,13 +106,13 @@ impl SpacetimePainter<'_> {
         );
         for edge in [from, to] {
             self.svg
-                .line("kv-edge", point_at(left, edge), point_at(right, edge));
+                .draw_line("kv-edge", point_at(left, edge), point_at(right, edge));
         }
         for pair in self.contents.nodes.windows(2) {
             if are_separated(groups, pair[0], pair[1]) {
-                let x = (self.layout.x(pair[0]) + self.layout.x(pair[1])) / 2.0;
+                let x = (self.layout.node_x(pair[0]) + self.layout.node_x(pair[1])) / 2.0;
                 self.svg
-                    .line("kv-wall", point_at(x, from + 5.0), point_at(x, to - 4.0));
+                    .draw_line("kv-wall", point_at(x, from + 5.0), point_at(x, to - 4.0));
             }
         }
     }
@@ -122,29 +122,31 @@ impl SpacetimePainter<'_> {
         let bottom = self.layout.bottom;
         let top = BODY_TOP - 22.0;
         if self.has_clients() {
-            self.svg.line(
+            self.svg.draw_line(
                 "kv-client-lane",
                 point_at(LANE_X, top - 10.0),
                 point_at(LANE_X, bottom),
             );
             let name = point_at(LANE_X + 2.0, 46.0);
             self.svg
-                .text("kv-bold kv-tint-client", name, Anchor::End, "clients");
+                .draw_text("kv-bold kv-tint-client", name, Anchor::End, "clients");
         }
         for node in &self.contents.nodes {
-            let x = self.layout.x(*node);
+            let x = self.layout.node_x(*node);
             for (from, to, down) in self.lifeline_segments(*node) {
                 match down {
-                    false => self.svg.line("kv-life", point_at(x, from), point_at(x, to)),
+                    false => self
+                        .svg
+                        .draw_line("kv-life", point_at(x, from), point_at(x, to)),
                     true => self.svg.path("kv-hatch", &hatching_path(x, from, to)),
                 }
             }
             for end in [30.0, bottom] {
                 self.svg
-                    .rect("kv-box", point_at(x - 19.0, end), 38.0, 23.0, 5.0);
+                    .draw_rect("kv-box", point_at(x - 19.0, end), 38.0, 23.0, 5.0);
                 let name = point_at(x, end + 16.0);
                 self.svg
-                    .text("kv-bold", name, Anchor::Middle, &node.to_string());
+                    .draw_text("kv-bold", name, Anchor::Middle, &node.to_string());
             }
         }
     }
@@ -187,12 +189,12 @@ impl SpacetimePainter<'_> {
             .contents
             .nodes
             .iter()
-            .map(|node| self.layout.x(*node))
+            .map(|node| self.layout.node_x(*node))
             .collect();
         for pause in &self.layout.breaks {
             for x in &lines {
                 let (from, to) = (point_at(*x, pause.y - GAP), point_at(*x, pause.y + GAP));
-                self.svg.line("kv-gap", from, to);
+                self.svg.draw_line("kv-gap", from, to);
             }
             let text = format!("… {} …", Pretty(pause.span));
             let middle = match (lines.first(), lines.last()) {
@@ -205,9 +207,9 @@ impl SpacetimePainter<'_> {
             };
             let point = point_at(middle, pause.y + 4.0);
             self.svg
-                .text("kv-soft kv-halo kv-bold", point, Anchor::Middle, &text);
+                .draw_text("kv-soft kv-halo kv-bold", point, Anchor::Middle, &text);
             let half = display_width(&text) as f64 * LABEL / 2.0;
-            self.labels.reserve(
+            self.labels.reserve_area(
                 point_at(middle - half, pause.y - 8.0),
                 point_at(middle + half, pause.y + 8.0),
             );
@@ -233,10 +235,10 @@ impl SpacetimePainter<'_> {
                 _ => continue,
             };
             let y = self.layout.heights[index];
-            let (lane, line) = (point_at(LANE_X, y), point_at(self.layout.x(*node), y));
+            let (lane, line) = (point_at(LANE_X, y), point_at(self.layout.node_x(*node), y));
             let (tail, tip) = if call { (lane, line) } else { (line, lane) };
-            self.svg.line("kv-client", tail, tip);
-            self.svg.arrow_head("kv-client-tip", tail, tip);
+            self.svg.draw_line("kv-client", tail, tip);
+            self.svg.draw_arrow_head("kv-client-tip", tail, tip);
             let request = request.to_string();
             let room = CLIENT_COLUMNS - display_width(&request).min(CLIENT_COLUMNS);
             let text = fit_to_width(text, room);
@@ -246,9 +248,9 @@ impl SpacetimePainter<'_> {
                 (false, false) => "kv-mono kv-tint-client",
             };
             self.svg
-                .text(class, point_at(LANE_X - 10.0, y + 4.0), Anchor::End, &text);
+                .draw_text(class, point_at(LANE_X - 10.0, y + 4.0), Anchor::End, &text);
             let left = LANE_X - 16.0 - display_width(&text) as f64 * MONO;
-            self.svg.text(
+            self.svg.draw_text(
                 "kv-small kv-soft",
                 point_at(left, y + 4.0),
                 Anchor::End,
@@ -264,11 +266,11 @@ impl SpacetimePainter<'_> {
                 continue;
             };
             let text = fit_to_width(&text, 32);
-            let point = point_at(self.layout.x(node), self.layout.heights[index]);
+            let point = point_at(self.layout.node_x(node), self.layout.heights[index]);
             if matches!(event.what, EventKind::Kill { .. }) {
                 self.draw_cross(point);
             } else {
-                self.svg.circle("kv-skip", point, 4.5, &text);
+                self.svg.draw_circle("kv-skip", point, 4.5, &text);
             }
             // The rightmost node's label goes to the left of its line, where there is room.
             let width = display_width(&text) as f64 * LABEL;
@@ -278,14 +280,14 @@ impl SpacetimePainter<'_> {
             } else {
                 (point.x + 10.0, Anchor::Start)
             };
-            self.svg.text(
+            self.svg.draw_text(
                 "kv-small kv-halo kv-bold",
                 point_at(x, point.y + 4.0),
                 anchor,
                 &text,
             );
             let left = if last { x - width } else { x };
-            self.labels.reserve(
+            self.labels.reserve_area(
                 point_at(left, point.y - 7.0),
                 point_at(left + width, point.y + 7.0),
             );
@@ -296,16 +298,16 @@ impl SpacetimePainter<'_> {
         let (x, y) = (point.x, point.y);
         for slant in [-4.5, 4.5] {
             let (from, to) = (point_at(x - 4.5, y - slant), point_at(x + 4.5, y + slant));
-            self.svg.line("kv-cross", from, to);
+            self.svg.draw_line("kv-cross", from, to);
         }
     }
 
     fn draw_stored_markers(&mut self) {
         for (index, event) in self.contents.events.iter().enumerate() {
             if let EventKind::Stored { node, text } = &event.what {
-                let point = point_at(self.layout.x(*node), self.layout.heights[index]);
+                let point = point_at(self.layout.node_x(*node), self.layout.heights[index]);
                 let title = format!("{node} made durable: {}", fit_to_width(text, 80));
-                self.svg.circle("kv-disk", point, 4.5, &title);
+                self.svg.draw_circle("kv-disk", point, 4.5, &title);
             }
         }
     }
@@ -319,15 +321,16 @@ impl SpacetimePainter<'_> {
             };
             if note {
                 let line_y = caption.y - 2.0;
-                self.svg.line(
+                self.svg.draw_line(
                     "kv-hair",
                     point_at(20.0, line_y),
-                    point_at(self.layout.right(), line_y),
+                    point_at(self.layout.right_edge_x(), line_y),
                 );
             }
             for (line, text) in caption.lines.iter().enumerate() {
                 let y = caption.y + 14.0 + CAPTION_LINE * line as f64;
-                self.svg.text(class, point_at(x, y), Anchor::Start, text);
+                self.svg
+                    .draw_text(class, point_at(x, y), Anchor::Start, text);
             }
         }
     }
@@ -335,9 +338,9 @@ impl SpacetimePainter<'_> {
     /// Draws timestamps along the right edge, skipping those that would overlap.
     fn draw_timestamps(&mut self) {
         let mut free = BODY_TOP - 20.0;
-        let x = self.layout.right();
+        let x = self.layout.right_edge_x();
         self.svg
-            .text("kv-small kv-soft", point_at(x, 46.0), Anchor::End, "time");
+            .draw_text("kv-small kv-soft", point_at(x, 46.0), Anchor::End, "time");
         let mut shown = None;
         let is_answer =
             |index: &usize| matches!(self.contents.events[*index].what, EventKind::Answer { .. });
@@ -355,7 +358,7 @@ impl SpacetimePainter<'_> {
             if note || gives_way || y < free || shown == Some(event.at) {
                 continue;
             }
-            self.svg.text(
+            self.svg.draw_text(
                 "kv-mono kv-soft kv-halo",
                 point_at(x, y),
                 Anchor::End,

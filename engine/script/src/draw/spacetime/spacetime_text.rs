@@ -7,7 +7,7 @@ use super::contents::{
     DiagramContents, describe_loss, format_groups, full_width_caption, node_event_label,
 };
 use crate::NodeId;
-use crate::draw::text::{clock, display_width, fit_to_width, pluralize, wrap};
+use crate::draw::text::{clock, display_width, fit_to_width, pluralize, wrap_text};
 use crate::sim::trace::{EventKind, MessageId, Trace, TraceEvent};
 
 const WIDTH_MIN: usize = 40;
@@ -51,7 +51,7 @@ pub fn spacetime_text(trace: &Trace, options: &SpacetimeOptions, width: usize) -
         page.write_caption("", &line);
     }
     if let Some(lines) = options.max_lines {
-        page.keep_last(body, lines);
+        page.keep_last_lines(body, lines);
     }
     page.text
 }
@@ -82,7 +82,7 @@ impl<'a> TextPage<'a> {
         }
     }
 
-    fn column(&self, node: NodeId) -> usize {
+    fn node_column(&self, node: NodeId) -> usize {
         let place = self.contents.nodes.iter().position(|known| *known == node);
         CLOCK + 1 + self.step * place.unwrap_or(0)
     }
@@ -95,7 +95,7 @@ impl<'a> TextPage<'a> {
 
     /// Drops the earliest lines after byte offset `body` until the text fits in `lines_max` lines, and inserts a note
     /// with the number dropped.
-    fn keep_last(&mut self, body: usize, lines_max: usize) {
+    fn keep_last_lines(&mut self, body: usize, lines_max: usize) {
         let said = self.text[..body].lines().count() + 1;
         let lines: Vec<&str> = self.text[body..].lines().collect();
         let cut = (said + lines.len() - 1).saturating_sub(lines_max);
@@ -114,9 +114,9 @@ impl<'a> TextPage<'a> {
     fn write_heading(&mut self) {
         let mut cells = vec![' '; self.width];
         for node in &self.contents.nodes {
-            write(&mut cells, self.column(*node), &node.to_string());
+            write_text_at_column(&mut cells, self.node_column(*node), &node.to_string());
         }
-        write(&mut cells, CLOCK - 5, "time");
+        write_text_at_column(&mut cells, CLOCK - 5, "time");
         self.push(&cells);
         if let Some(groups) = self.contents.groups {
             self.write_caption("", &format!("partition: {}", format_groups(groups)));
@@ -126,14 +126,14 @@ impl<'a> TextPage<'a> {
     /// Returns a new row that contains the timestamp and a `│` for each node that is up.
     fn new_row(&self, clock: &str) -> Vec<char> {
         let mut cells = vec![' '; self.width];
-        write(
+        write_text_at_column(
             &mut cells,
             (CLOCK - 1).saturating_sub(display_width(clock)),
             clock,
         );
         for node in &self.contents.nodes {
             if !self.down.contains(node) {
-                cells[self.column(*node)] = '│';
+                cells[self.node_column(*node)] = '│';
             }
         }
         cells
@@ -142,16 +142,16 @@ impl<'a> TextPage<'a> {
     /// Writes a caption that spans the full width of the diagram.
     fn write_caption(&mut self, clock: &str, text: &str) {
         let room = self.width - CLOCK - 4;
-        for (index, line) in wrap(text, room, 3).iter().enumerate() {
+        for (index, line) in wrap_text(text, room, 3).iter().enumerate() {
             let mut cells = vec![' '; self.width];
             if index == 0 {
-                write(
+                write_text_at_column(
                     &mut cells,
                     (CLOCK - 1).saturating_sub(display_width(clock)),
                     clock,
                 );
             }
-            write(&mut cells, CLOCK, &format!("── {line}"));
+            write_text_at_column(&mut cells, CLOCK, &format!("── {line}"));
             self.push(&cells);
         }
     }
@@ -161,17 +161,17 @@ impl<'a> TextPage<'a> {
     fn write_label(&self, cells: &mut Vec<char>, (from, to): (usize, usize), text: &str) {
         let (left, right) = (from - CLOCK, self.width - to - 2);
         if display_width(text) <= right || right >= left {
-            write(cells, to + 2, &fit_to_width(text, right));
+            write_text_at_column(cells, to + 2, &fit_to_width(text, right));
         } else {
             let text = fit_to_width(text, left.saturating_sub(1));
-            write(cells, from - 1 - display_width(&text), &text);
+            write_text_at_column(cells, from - 1 - display_width(&text), &text);
         }
     }
 
     /// Writes a row with the symbol `mark` on the node's line and `text` next to it.
     fn write_node_row(&mut self, event: &TraceEvent, node: NodeId, mark: char, text: &str) {
         let mut cells = self.new_row(&clock(event.at));
-        let x = self.column(node);
+        let x = self.node_column(node);
         self.write_label(&mut cells, (x, x), text);
         cells[x] = mark;
         self.push(&cells);
@@ -270,7 +270,7 @@ impl<'a> TextPage<'a> {
 
     fn write_arrival(&mut self, event: &TraceEvent, message: MessageId, from: NodeId, to: NodeId) {
         let label = self.label(message);
-        let (tail, tip) = (self.column(from), self.column(to));
+        let (tail, tip) = (self.node_column(from), self.node_column(to));
         if tail == tip {
             return self.write_node_row(event, to, '◀', label);
         }
@@ -284,7 +284,7 @@ impl<'a> TextPage<'a> {
     }
 
     fn write_loss(&mut self, event: &TraceEvent, from: NodeId, to: NodeId, text: &str) {
-        let (tail, tip) = (self.column(from), self.column(to));
+        let (tail, tip) = (self.node_column(from), self.node_column(to));
         let mut cells = self.new_row(&clock(event.at));
         let middle = tail.midpoint(tip);
         if tail != tip {
@@ -298,7 +298,7 @@ impl<'a> TextPage<'a> {
 }
 
 /// Writes as much of `text` as fits into `cells`, starting at column `x`. A wide character occupies two cells.
-fn write(cells: &mut Vec<char>, x: usize, text: &str) {
+fn write_text_at_column(cells: &mut Vec<char>, x: usize, text: &str) {
     for (at, c) in (x..).zip(text.chars()) {
         let taken = display_width(c.encode_utf8(&mut [0; 4]));
         if at + taken > cells.len() {
@@ -322,6 +322,6 @@ fn draw_arrow_shaft(cells: &mut Vec<char>, tail: usize, tip: usize, label: &str)
     if room > 2 && !label.is_empty() {
         let label = format!(" {} ", fit_to_width(label, room.saturating_sub(1)));
         let start = left + 1 + (right - left - 1).saturating_sub(display_width(&label)) / 2;
-        write(cells, start, &label);
+        write_text_at_column(cells, start, &label);
     }
 }

@@ -3,7 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::base::time::clock;
-use crate::check::{Asked, Edge, Effect, History, Moment, Operation, Outcome, cas_told, shown_key};
+use crate::check::{
+    Asked, Edge, Effect, History, Moment, Operation, Outcome, describe_cas, shown_key,
+};
 use crate::draw::text::{fit_to_width, format_key};
 use crate::node::{Edit, ReplicationMode, client_key};
 
@@ -258,7 +260,7 @@ fn operation_label(operation: &Operation, with_keys: bool, mode: ReplicationMode
         Asked::Cas { conditions, edit } => {
             format!(
                 "cas{key} {}",
-                fit_to_width(&cas_told(conditions, edit), VALUE_COLUMNS)
+                fit_to_width(&describe_cas(conditions, edit), VALUE_COLUMNS)
             )
         }
         Asked::Update(change) => format!(

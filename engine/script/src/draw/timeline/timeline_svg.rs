@@ -57,13 +57,16 @@ pub fn timeline_svg(history: &History, marked: &[usize]) -> String {
         painter.draw_bar(bar);
     }
     let height = painter.draw_footer();
-    painter
-        .svg
-        .finish(width, height, &layout.title, &description(&layout))
+    painter.svg.finish(
+        width,
+        height,
+        &layout.title,
+        &screen_reader_description(&layout),
+    )
 }
 
 /// Describes every operation in plain text, for screen readers.
-fn description(layout: &TimelineLayout) -> String {
+fn screen_reader_description(layout: &TimelineLayout) -> String {
     let describe = |bar: &Bar| {
         let mark = if bar.marked { ", marked" } else { "" };
         let lane = &layout.lanes[bar.lane];
@@ -94,19 +97,19 @@ struct TimelinePainter<'a> {
 }
 
 impl TimelinePainter<'_> {
-    fn x(&self, slot: usize) -> f64 {
+    fn slot_x(&self, slot: usize) -> f64 {
         LEFT + self.slot * slot as f64
     }
 
     fn draw_grid(&mut self) {
         let title = self.layout.title.clone();
         self.svg
-            .text("kv-head", point_at(20.0, 28.0), Anchor::Start, &title);
+            .draw_text("kv-head", point_at(20.0, 28.0), Anchor::Start, &title);
         for (index, time) in self.layout.slots.iter().enumerate() {
-            let x = self.x(index);
+            let x = self.slot_x(index);
             self.svg
-                .line("kv-hair", point_at(x, TOP - 8.0), point_at(x, self.bottom));
-            self.svg.text(
+                .draw_line("kv-hair", point_at(x, TOP - 8.0), point_at(x, self.bottom));
+            self.svg.draw_text(
                 "kv-mono kv-soft",
                 point_at(x, TOP - 13.0),
                 Anchor::Start,
@@ -116,8 +119,8 @@ impl TimelinePainter<'_> {
         for (index, name) in self.layout.lanes.iter().enumerate() {
             let y = TOP + LANE * index as f64 + 10.0 + BAR / 2.0;
             let (left, right) = (point_at(LEFT, y), point_at(self.width - RIGHT, y));
-            self.svg.line("kv-hair", left, right);
-            self.svg.text(
+            self.svg.draw_line("kv-hair", left, right);
+            self.svg.draw_text(
                 "kv-bold kv-tint-client",
                 point_at(LEFT - 12.0, y + 4.0),
                 Anchor::End,
@@ -128,15 +131,15 @@ impl TimelinePainter<'_> {
 
     fn draw_bar(&mut self, bar: &Bar) {
         let y = TOP + LANE * bar.lane as f64 + 10.0;
-        let left = self.x(bar.from) + GAP;
-        let width = self.x(bar.to + 1) - GAP - left;
+        let left = self.slot_x(bar.from) + GAP;
+        let width = self.slot_x(bar.to + 1) - GAP - left;
         if bar.unknown && bar.writes {
             let middle = y + BAR / 2.0;
             let to = match self.layout.dotted_line_end(bar) {
-                Some(slot) => self.x(slot),
+                Some(slot) => self.slot_x(slot),
                 None => self.width - RIGHT,
             };
-            self.svg.line(
+            self.svg.draw_line(
                 "kv-open",
                 point_at(left + width, middle),
                 point_at(to, middle),
@@ -150,14 +153,14 @@ impl TimelinePainter<'_> {
             false => "kv-mono",
         };
         let middle = left + width / 2.0;
-        self.svg.text(
+        self.svg.draw_text(
             class,
             point_at(middle, y + BAR / 2.0 + 4.0),
             Anchor::Middle,
             &fit_to_width(&bar.label, room),
         );
         let room = ((width + 2.0 * GAP) / SMALL).max(0.0) as usize;
-        self.svg.text(
+        self.svg.draw_text(
             "kv-small kv-soft kv-halo",
             point_at(middle, y + BAR + 13.0),
             Anchor::Middle,
@@ -166,12 +169,12 @@ impl TimelinePainter<'_> {
     }
 
     fn draw_shape(&mut self, corner: Point, width: f64, height: f64, look: BarStyle) {
-        self.svg.rect("kv-box", corner, width, height, 4.0);
+        self.svg.draw_rect("kv-box", corner, width, height, 4.0);
         if look.writes {
-            self.svg.rect("kv-bar", corner, width, height, 4.0);
+            self.svg.draw_rect("kv-bar", corner, width, height, 4.0);
         }
         if look.marked {
-            self.svg.rect("kv-cross", corner, width, height, 4.0);
+            self.svg.draw_rect("kv-cross", corner, width, height, 4.0);
         }
     }
 
@@ -181,12 +184,12 @@ impl TimelinePainter<'_> {
         if self.layout.bars.is_empty() {
             let middle = point_at(self.width / 2.0, TOP + 4.0);
             self.svg
-                .text("kv-soft", middle, Anchor::Middle, "No requests were made.");
+                .draw_text("kv-soft", middle, Anchor::Middle, "No requests were made.");
             return y;
         }
         let mut x = 20.0;
         for mark in self.used_symbols() {
-            let meaning = mark.meaning();
+            let meaning = mark.legend_text();
             let width = 30.0 + display_width(meaning) as f64 * SMALL + 16.0;
             if x + width > self.width {
                 x = 20.0;
@@ -194,11 +197,12 @@ impl TimelinePainter<'_> {
             }
             match mark.bar_style() {
                 Some(look) => self.draw_shape(point_at(x, y - 10.0), 24.0, 12.0, look),
-                None => self
-                    .svg
-                    .line("kv-open", point_at(x, y - 4.0), point_at(x + 24.0, y - 4.0)),
+                None => {
+                    self.svg
+                        .draw_line("kv-open", point_at(x, y - 4.0), point_at(x + 24.0, y - 4.0))
+                }
             }
-            self.svg.text(
+            self.svg.draw_text(
                 "kv-small kv-soft",
                 point_at(x + 30.0, y),
                 Anchor::Start,
@@ -211,7 +215,7 @@ impl TimelinePainter<'_> {
         for note in notes {
             y += 18.0;
             self.svg
-                .text("kv-small kv-soft", point_at(20.0, y), Anchor::Start, &note);
+                .draw_text("kv-small kv-soft", point_at(20.0, y), Anchor::Start, &note);
         }
         y + 20.0
     }
@@ -250,7 +254,7 @@ enum TimelineMark {
 }
 
 impl TimelineMark {
-    fn meaning(self) -> &'static str {
+    fn legend_text(self) -> &'static str {
         match self {
             Self::Write => "write",
             Self::Read => "read",

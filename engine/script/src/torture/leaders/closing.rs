@@ -23,7 +23,7 @@ impl LeaderRun {
             self.run_checks(&HISTORY_CHECKS);
             self.run_checks(&["raft-safe"]);
         }
-        self.heal()?;
+        self.heal_all_faults()?;
         let service_checks = self.heal_services()?;
         self.check_liveness()?;
         self.check_services(&service_checks)?;
@@ -49,35 +49,35 @@ impl LeaderRun {
 
     fn run_checks(&mut self, checks: &[&str]) {
         for check in checks {
-            self.run_required(&format!("expect {check}"));
+            self.run_required_line(&format!("expect {check}"));
         }
     }
 
-    fn heal(&mut self) -> Result<()> {
-        self.run_required("heal");
-        self.run_required("network loss=0% duplicate=0% reorder=0%");
+    fn heal_all_faults(&mut self) -> Result<()> {
+        self.run_required_line("heal");
+        self.run_required_line("network loss=0% duplicate=0% reorder=0%");
         for reset in core::mem::take(&mut self.resets) {
-            self.run_required(&reset);
+            self.run_required_line(&reset);
         }
-        self.track_refills()?;
+        self.track_replaced_stores()?;
         let mut needs_scrub = false;
         for node in self.cluster()?.nodes() {
             let keeps_running = self.cluster()?.is_up(node) && !self.poisoned.contains(&node);
             if keeps_running && self.flipped.contains_key(&node) {
                 needs_scrub = true;
             } else if self.spoiled.contains(&node) {
-                self.run_required(&format!("wipe {node}"));
+                self.run_required_line(&format!("wipe {node}"));
             } else if self.poisoned.contains(&node) && self.cluster()?.is_up(node) {
-                self.run_required(&format!("kill {node}"));
+                self.run_required_line(&format!("kill {node}"));
             }
             if !self.cluster()?.is_up(node) {
-                self.run_required(&format!("restart {node}"));
+                self.run_required_line(&format!("restart {node}"));
             }
         }
-        self.run_required("settle");
+        self.run_required_line("settle");
         if needs_scrub {
-            self.run_required(WAIT_FOR_SCRUB);
-            self.run_required("settle");
+            self.run_required_line(WAIT_FOR_SCRUB);
+            self.run_required_line("settle");
         }
         Ok(())
     }
@@ -121,7 +121,7 @@ impl LeaderRun {
         }
         restarts
             .iter()
-            .for_each(|line| self.run_required(line.trim_end()));
+            .for_each(|line| self.run_required_line(line.trim_end()));
         Ok(checks)
     }
 
@@ -140,12 +140,12 @@ impl LeaderRun {
             }
             if attempts_left == 0
                 || self
-                    .execute("migration cutover")?
+                    .execute_line("migration cutover")?
                     .is_some_and(|it| it == "error conflict")
             {
-                self.run_required("migration cutover -> ok");
+                self.run_required_line("migration cutover -> ok");
             }
-            self.run_required("run 1s");
+            self.run_required_line("run 1s");
         }
         Ok(())
     }
@@ -153,43 +153,43 @@ impl LeaderRun {
     /// Checks that topology changes finish, that every partition and every member serves requests, and that the
     /// replicas converge.
     fn check_liveness(&mut self) -> Result<()> {
-        self.run_required(&format!("expect moved within={RECOVERY_SECONDS}s"));
-        self.run_required("expect topology");
+        self.run_required_line(&format!("expect moved within={RECOVERY_SECONDS}s"));
+        self.run_required_line("expect topology");
         let cluster = self.cluster()?;
         let settings = cluster.config().leaders;
         let partitions = cluster.partitions()?.into_iter();
-        let keys = partitions.filter_map(|it| unused_key_in(it.range, settings.partitions));
+        let keys = partitions.filter_map(|it| unused_key_in_range(it.range, settings.partitions));
         let writes: Vec<String> = keys.map(|key| format!("put {key} end")).collect();
         let reads = SHARED_KEYS.iter().map(|key| format!("get {key}"));
         let topology = cluster.topology();
         let members: Vec<NodeId> = topology.members.iter().map(|it| it.node).collect();
         for (request, via) in writes.into_iter().chain(reads).zip(members.iter().cycle()) {
-            self.retry(&format!("{request} via {via}"))?;
+            self.retry_until_success(&format!("{request} via {via}"))?;
         }
         // Followers learn of the last commit from the next heartbeat.
-        self.run_required(&format!("run {}ms", settings.heartbeat.as_millis() * 3 / 2));
-        self.run_required(&format!("expect converged within={RECOVERY_SECONDS}s"));
+        self.run_required_line(&format!("run {}ms", settings.heartbeat.as_millis() * 3 / 2));
+        self.run_required_line(&format!("expect converged within={RECOVERY_SECONDS}s"));
         Ok(())
     }
 
     /// Repeats a request until it succeeds, and reports a violation if it never does.
-    fn retry(&mut self, request: &str) -> Result<()> {
+    fn retry_until_success(&mut self, request: &str) -> Result<()> {
         let pause = format!(
             "run {}ms",
             self.cluster()?.config().leaders.heartbeat.as_millis()
         );
         for _ in 1..ATTEMPTS_MAX {
-            match self.execute(request)? {
-                Some(printed) if printed.starts_with("error ") => self.run_required(&pause),
+            match self.execute_line(request)? {
+                Some(printed) if printed.starts_with("error ") => self.run_required_line(&pause),
                 _ => return Ok(()),
             }
         }
         match request.strip_prefix("get ") {
             Some(read) => {
                 let key = read.split(' ').next().unwrap_or(read);
-                self.run_required(&format!("expect available {key}"));
+                self.run_required_line(&format!("expect available {key}"));
             }
-            None => self.run_required(&format!("{request} -> ok")),
+            None => self.run_required_line(&format!("{request} -> ok")),
         }
         Ok(())
     }
@@ -223,14 +223,14 @@ impl LeaderRun {
         if !expected.is_empty() {
             let (keys, values): (Vec<String>, Vec<String>) = expected.into_iter().unzip();
             let read = format!("mget {} timeout={RECOVERY_SECONDS}s", keys.join(" "));
-            self.run_required(&format!("{read} -> {}", values.join("; ")));
+            self.run_required_line(&format!("{read} -> {}", values.join("; ")));
         }
         Ok(())
     }
 }
 
 /// Returns a key in `range` that the scenario hasn't used.
-fn unused_key_in(range: PartitionRange, partitions: u32) -> Option<String> {
+fn unused_key_in_range(range: PartitionRange, partitions: u32) -> Option<String> {
     let mut keys = (0..u32::MAX).map(|number| format!("z{number}"));
     keys.find(|key| {
         range.covers(PartitionId::of_key(

@@ -1,9 +1,9 @@
 //! Generates the faults and the operator's commands of a leader-based scenario.
 
-use super::super::draw::random_cut;
+use super::super::draw::random_connectivity_fault;
 use super::requests::SHARED_KEYS;
 use super::runner::{SOON, WAIT_FOR_SCRUB};
-use super::settings::{LeaderFaultMix, REPLICATION_MAX, pick};
+use super::settings::{LeaderFaultMix, REPLICATION_MAX, pick_random};
 use crate::base::rng::Rng;
 use crate::node::ReplicationMode;
 use crate::replication::raft::CLOCK_DRIFT_PERCENT_MAX;
@@ -36,7 +36,7 @@ impl LeaderFaults {
     }
 
     /// Returns the members that aren't known to be down, or all members if there are none.
-    pub(super) fn gateways(&self) -> Vec<u32> {
+    pub(super) fn available_gateways(&self) -> Vec<u32> {
         let mut up = self.members.clone();
         up.retain(|node| {
             let restart = format!("restart n{node}");
@@ -49,7 +49,7 @@ impl LeaderFaults {
         }
     }
 
-    pub(super) fn undo_one(&mut self, rng: &mut Rng) -> Vec<String> {
+    pub(super) fn undo_random_fault(&mut self, rng: &mut Rng) -> Vec<String> {
         match self.active.len() {
             0 => Vec::new(),
             count => self.active.remove(rng.index(count)),
@@ -78,19 +78,19 @@ impl LeaderFaults {
     }
 
     /// Generates a random fault. The result is empty if `mix` disables the chosen kind.
-    pub(super) fn generate(
+    pub(super) fn generate_fault(
         &mut self,
         rng: &mut Rng,
         mix: &LeaderFaultMix,
         step: usize,
     ) -> Vec<String> {
-        let (mut naming, key) = (Vec::new(), pick(rng, &SHARED_KEYS));
+        let (mut naming, key) = (Vec::new(), pick_random(rng, &SHARED_KEYS));
         let node = self.pick_target(rng, format!("x{step}"), key, &mut naming);
         let Some((fault, undo)) = self.random_node_fault(rng, mix, &node) else {
             return Vec::new();
         };
         let mut lines = match self.active.len() >= mix.overlap {
-            true => self.undo_one(rng),
+            true => self.undo_random_fault(rng),
             false => Vec::new(),
         };
         let split = |text: &str| -> Vec<String> { text.lines().map(str::to_owned).collect() };
@@ -133,7 +133,10 @@ impl LeaderFaults {
             7 if mix.cut => (format!("isolate {node}"), heal),
             8 if mix.cut => (format!("partition {node} n{first} | rest"), heal),
             9 if mix.cut => (format!("oneway {from} {to}"), heal),
-            10..=11 if mix.cut => (random_cut(rng, self.machines, first, second), heal),
+            10..=11 if mix.cut => (
+                random_connectivity_fault(rng, self.machines, first, second),
+                heal,
+            ),
             12..=13 if mix.hold => (format!("hold {from} {to}"), format!("release {from} {to}")),
             14..=15 if mix.clock => {
                 lasting(format!("clock {node} {}", random_clock_fault(rng, mix)))
@@ -156,7 +159,7 @@ impl LeaderFaults {
                 format!("{disk} backup"),
                 format!("{kill}\n{disk} restore\n{restart}"),
             ),
-            23 if mix.wipe => match pick(rng, &["lie", "flip"]) {
+            23 if mix.wipe => match pick_random(rng, &["lie", "flip"]) {
                 // Several bits flip, because many bytes of a small store are unused.
                 "flip" if mix.mode == ReplicationMode::Raft => (
                     format!("{disk} flip\n").repeat(first),
@@ -181,12 +184,12 @@ impl LeaderFaults {
         mix: &LeaderFaultMix,
         step: usize,
     ) -> Vec<String> {
-        let (mut lines, key) = (Vec::new(), pick(rng, &SHARED_KEYS));
+        let (mut lines, key) = (Vec::new(), pick_random(rng, &SHARED_KEYS));
         let command = match rng.below(6) {
-            0..=3 if mix.moves => return self.change_topology(rng, mix, step),
+            0..=3 if mix.moves => return self.random_topology_change(rng, mix, step),
             0..=4 if mix.splits => format!("split {key}"),
             _ if rng.chance(0.5) => format!("transfer {key} to follower({key})"),
-            _ => format!("transfer {key} to n{}", pick(rng, &self.members)),
+            _ => format!("transfer {key} to n{}", pick_random(rng, &self.members)),
         };
         if !(mix.kill && mix.cut && rng.chance(0.4)) {
             return vec![command];
@@ -203,9 +206,14 @@ impl LeaderFaults {
         lines
     }
 
-    fn change_topology(&mut self, rng: &mut Rng, mix: &LeaderFaultMix, step: usize) -> Vec<String> {
+    fn random_topology_change(
+        &mut self,
+        rng: &mut Rng,
+        mix: &LeaderFaultMix,
+        step: usize,
+    ) -> Vec<String> {
         let mut lines = Vec::new();
-        let some = pick(rng, &self.members);
+        let some = pick_random(rng, &self.members);
         let may_grow = self.machines < mix.nodes + NEWCOMERS;
         let may_shrink = self.members.len() > MEMBERS_MIN;
         let mut declare_dead = |faults: &mut Self| {
@@ -250,9 +258,9 @@ impl LeaderFaults {
             }
         };
         let founders: Vec<u32> = (1..=mix.nodes).filter(|node| *node != some).collect();
-        let mut gateways = self.gateways();
+        let mut gateways = self.available_gateways();
         gateways.retain(|node| founders.contains(node));
-        let via = pick(
+        let via = pick_random(
             rng,
             if gateways.is_empty() {
                 &founders
@@ -288,14 +296,14 @@ impl LeaderFaults {
 
 /// Draws a jump of the wall clock, or a drift that a lease allows for.
 fn random_clock_fault(rng: &mut Rng, mix: &LeaderFaultMix) -> String {
-    let jump_ms = pick(rng, &[3 * mix.election_ms, 20_000]);
+    let jump_ms = pick_random(rng, &[3 * mix.election_ms, 20_000]);
     match rng.below(6) {
         0 => format!("+{}ms", rng.between(1, jump_ms)),
         1 => format!("-{}ms", rng.between(1, jump_ms)),
-        2 => format!("drift={}{DRIFT_PPM_MAX}ppm", pick(rng, &["", "-"])),
+        2 => format!("drift={}{DRIFT_PPM_MAX}ppm", pick_random(rng, &["", "-"])),
         3..=4 => {
             let ppm = rng.between(1, DRIFT_PPM_MAX);
-            format!("drift={}{ppm}ppm", pick(rng, &["", "-"]))
+            format!("drift={}{ppm}ppm", pick_random(rng, &["", "-"]))
         }
         _ => "fine".to_owned(),
     }

@@ -21,7 +21,7 @@ use requests::LeaderRequests;
 use services::ServiceClients;
 use settings::LeaderFaultMix;
 
-pub(super) use runner::run;
+pub(super) use runner::run_leader_scenario;
 
 /// The fraction of steps that are a targeted fragment, with and without an injected bug.
 const TARGETED_FAULT_CHANCE_WITH_BUG: f64 = 0.1;
@@ -41,20 +41,20 @@ pub(super) fn generate_scenario(
     let (mut services, setup) = has_services
         .then(|| ServiceClients::new(rng, &mut mix))
         .unzip();
-    let mut lines = vec![mix.cluster_line(rng, seed)];
+    let mut lines = vec![mix.random_cluster_line(rng, seed)];
     lines.extend(setup.into_iter().flatten());
     let (mut faults, mut requests) = (LeaderFaults::new(&mix), LeaderRequests::default());
     let hunted = plan.mutant.filter(|bug| targeted::TARGETS.contains(bug));
     let mut leases = LeaseClients::new(seed, plan, None).filter(|_| !has_services);
     for step in 0..plan.steps {
         if let Some(leases) = &mut leases {
-            lines.extend(leases.generate(&faults.gateways()));
+            lines.extend(leases.generate_requests(&faults.available_gateways()));
         }
         if let Some(services) = services
             .as_mut()
             .filter(|_| rng.chance(SERVICE_STEP_CHANCE))
         {
-            lines.extend(services.generate(rng, &mix));
+            lines.extend(services.generate_commands(rng, &mix));
         }
         let targeted_bug = match hunted {
             Some(_) => hunted.filter(|_| rng.chance(TARGETED_FAULT_CHANCE_WITH_BUG)),
@@ -69,13 +69,13 @@ pub(super) fn generate_scenario(
             continue;
         }
         match rng.below(20) {
-            0..=4 => lines.extend(faults.generate(rng, &mix, step)),
-            5..=6 => lines.extend(faults.undo_one(rng)),
+            0..=4 => lines.extend(faults.generate_fault(rng, &mix, step)),
+            5..=6 => lines.extend(faults.undo_random_fault(rng)),
             7 => lines.extend(faults.random_admin_operation(rng, &mix, step)),
             8 => lines.push(format!("run {}ms", rng.between(1, mix.heartbeat_ms))),
             9 => lines.push(format!("run {}ms", rng.between(1, 3 * mix.election_ms))),
             10..=12 if mix.churn => lines.extend(faults.random_admin_operation(rng, &mix, step)),
-            _ => lines.extend(requests.generate_burst(rng, &mix, &faults.gateways())),
+            _ => lines.extend(requests.generate_burst(rng, &mix, &faults.available_gateways())),
         }
     }
     lines

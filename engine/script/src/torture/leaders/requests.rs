@@ -4,7 +4,7 @@
 //! it is used: `k` keys get every kind of write, `c` keys are counters that are never deleted, `e` keys expire, and each
 //! `u` key is written only once.
 
-use super::settings::{LeaderFaultMix, pick};
+use super::settings::{LeaderFaultMix, pick_random};
 use crate::base::rng::Rng;
 use crate::node::ReplicationMode;
 
@@ -33,17 +33,17 @@ impl LeaderRequests {
     ) -> Vec<String> {
         let mut key = rng.index(SHARED_KEYS.len());
         let mut lines = Vec::new();
-        let count = pick(rng, &[1, 1, 2, 3, 5, 8]);
+        let count = pick_random(rng, &[1, 1, 2, 3, 5, 8]);
         for left in (0..count).rev() {
             self.number += 1;
             if rng.chance(0.2) {
                 key = rng.index(SHARED_KEYS.len());
             }
-            let via = pick(rng, gateways);
+            let via = pick_random(rng, gateways);
             let request = match rng.below(20) {
                 0 if left == 0 => {
-                    let level = pick(rng, &["", "", " read=one"]);
-                    format!("scan limit={}{level}", pick(rng, &[3, 100]))
+                    let level = pick_random(rng, &["", "", " read=one"]);
+                    format!("scan limit={}{level}", pick_random(rng, &[3, 100]))
                 }
                 0..=6 => self.random_read(rng, key),
                 7..=9 if !self.retries.is_empty() => {
@@ -64,7 +64,7 @@ impl LeaderRequests {
     }
 
     fn random_read(&self, rng: &mut Rng, key: usize) -> String {
-        let option = pick(rng, &["", "", "", " read=one", " session=s0"]);
+        let option = pick_random(rng, &["", "", "", " read=one", " session=s0"]);
         format!("get {}{option}", SHARED_KEYS[key])
     }
 
@@ -77,7 +77,7 @@ impl LeaderRequests {
         let mut write = if rng.chance(once) {
             format!("put {WRITTEN_ONCE}{number} v{number}")
         } else if name.starts_with('c') {
-            format!("incr {name} {}", pick(rng, &[1, 2, 3, 100, -7]))
+            format!("incr {name} {}", pick_random(rng, &[1, 2, 3, 100, -7]))
         } else {
             self.last_written[key] = number;
             let ttl = match name.starts_with('e') && mix.ttl {

@@ -39,7 +39,7 @@ pub(super) struct LeaderRun {
 }
 
 /// Runs the scenario `lines`, heals all faults and runs the closing checks.
-pub(in super::super) fn run(lines: &[String]) -> Result<Ran> {
+pub(in super::super) fn run_leader_scenario(lines: &[String]) -> Result<Ran> {
     let mut run = LeaderRun::start(&lines[0])?;
     for line in &lines[1..] {
         run.run_if_tolerated(line)?;
@@ -71,7 +71,7 @@ impl LeaderRun {
             has_had_faults: !cluster_line.contains(" loss=0% duplicate=0% reorder=0%"),
             has_lost_disks: false,
         };
-        run.run_required(cluster_line);
+        run.run_required_line(cluster_line);
         if let Some(message) = run.broken {
             return Err(Error::invalid(message));
         }
@@ -88,7 +88,7 @@ impl LeaderRun {
     }
 
     /// Runs a line that must succeed, unless an earlier one has failed.
-    pub(super) fn run_required(&mut self, line: &str) {
+    pub(super) fn run_required_line(&mut self, line: &str) {
         if self.is_broken() {
             return;
         }
@@ -103,7 +103,7 @@ impl LeaderRun {
     }
 
     /// Runs a line that may fail, and returns what it printed. A line that doesn't apply is left out of the script.
-    pub(super) fn execute(&mut self, line: &str) -> Result<Option<String>> {
+    pub(super) fn execute_line(&mut self, line: &str) -> Result<Option<String>> {
         if self.is_broken() {
             return Ok(None);
         }
@@ -128,13 +128,13 @@ impl LeaderRun {
         Ok(Some(step.printed))
     }
 
-    fn node(&self, word: &str) -> Option<NodeId> {
+    fn resolve_node(&self, word: &str) -> Option<NodeId> {
         self.labels.get(word).copied().or(word.parse().ok())
     }
 
     /// Runs a line of the scenario if the protocol promises to survive it, and records its faults.
     fn run_if_tolerated(&mut self, line: &str) -> Result<()> {
-        self.track_refills()?;
+        self.track_replaced_stores()?;
         let command = line.split_once(": ").map_or(line, |(_, command)| command);
         let words: Vec<&str> = command.split(' ').collect();
         let is_fault = !matches!(
@@ -146,19 +146,19 @@ impl LeaderRun {
         );
         self.has_had_faults |= is_fault;
         if let [SOON, delay, verb, node] = words[..] {
-            return self.schedule(delay, verb, node);
+            return self.schedule_node_command(delay, verb, node);
         }
-        let node = words.get(1).and_then(|word| self.node(word));
+        let node = words.get(1).and_then(|word| self.resolve_node(word));
         let node = node.filter(|node| self.cluster().is_ok_and(|it| it.nodes().contains(node)));
         let allowed = match (&words[..], node) {
             (["copies", count, ..], _) => self.may_have_copies(count.parse().unwrap_or(0))?,
             (["leave", _, "dead=yes", ..] | ["replace", ..], Some(node)) => {
-                let allowed = self.may_lose(node)?;
+                let allowed = self.can_lose_node_data(node)?;
                 self.declared_dead.extend(allowed.then_some(node));
                 allowed
             }
             (["disk", _, fault @ ("lie" | "flip")], Some(node)) => {
-                let allowed = self.may_lose(node)?;
+                let allowed = self.can_lose_node_data(node)?;
                 let cluster = self.cluster()?;
                 if *fault == "lie" || cluster.mode() != ReplicationMode::Raft {
                     self.flipped.remove(&node);
@@ -171,7 +171,8 @@ impl LeaderRun {
             }
             (["wipe", _] | ["disk", _, "restore"], Some(node)) => {
                 let is_wipe = words[0] == "wipe";
-                let allowed = (is_wipe || !self.spoiled.contains(&node)) && self.may_lose(node)?;
+                let allowed =
+                    (is_wipe || !self.spoiled.contains(&node)) && self.can_lose_node_data(node)?;
                 if allowed {
                     self.spoiled.remove(&node);
                     self.flipped.remove(&node);
@@ -193,13 +194,17 @@ impl LeaderRun {
         if !allowed {
             return Ok(());
         }
-        let is_done = self.execute(line)?.is_some_and(|printed| printed == "ok");
+        let is_done = self
+            .execute_line(line)?
+            .is_some_and(|printed| printed == "ok");
         match (&words[..], node) {
             ([what @ ("clock" | "disk"), ..], Some(node)) if is_done => {
                 self.resets.insert(format!("{what} {node} fine"));
             }
             (["link", _, other, ..], Some(node)) if is_done => {
-                let reset = self.node(other).map(|other| format!("link {node} {other}"));
+                let reset = self
+                    .resolve_node(other)
+                    .map(|other| format!("link {node} {other}"));
                 self.resets.extend(reset);
             }
             _ => {}
@@ -208,7 +213,7 @@ impl LeaderRun {
     }
 
     /// Treats each node that has set its damaged store aside like one whose disk was wiped.
-    pub(super) fn track_refills(&mut self) -> Result<()> {
+    pub(super) fn track_replaced_stores(&mut self) -> Result<()> {
         let world = self.session.cluster().ok_or(Error::Closed)?.world();
         let is_replaced = |node: &NodeId, before: &mut u64| world.stores_set_aside(*node) > *before;
         for (node, _) in self.flipped.extract_if(.., is_replaced) {
@@ -218,12 +223,15 @@ impl LeaderRun {
         Ok(())
     }
 
-    fn schedule(&mut self, delay: &str, verb: &str, node: &str) -> Result<()> {
+    fn schedule_node_command(&mut self, delay: &str, verb: &str, node: &str) -> Result<()> {
         let cluster = self.cluster()?;
         let delay_ms = delay.trim_end_matches("ms").parse::<u64>().unwrap_or(0);
         let at_ms = cluster.now().0 / 1_000_000 + delay_ms;
-        if self.node(node).is_some_and(|node| cluster.is_up(node)) {
-            self.execute(&format!("at {at_ms}ms {verb} {node}"))?;
+        if self
+            .resolve_node(node)
+            .is_some_and(|node| cluster.is_up(node))
+        {
+            self.execute_line(&format!("at {at_ms}ms {verb} {node}"))?;
         }
         Ok(())
     }
@@ -242,7 +250,7 @@ impl LeaderRun {
 
     /// Returns how many nodes can lose their data at once. Raft needs a majority of each group, and a primary needs one
     /// replica. Both need a majority of the members, which agree on the topology.
-    fn tolerated_losses(&self, copies: usize) -> Result<usize> {
+    fn tolerated_node_losses(&self, copies: usize) -> Result<usize> {
         let cluster = self.cluster()?;
         let of_group = match cluster.mode() {
             ReplicationMode::Raft => copies.saturating_sub(1) / 2,
@@ -254,17 +262,17 @@ impl LeaderRun {
         Ok(of_group.min(members.saturating_sub(1) / 2))
     }
 
-    fn may_lose(&mut self, node: NodeId) -> Result<bool> {
+    fn can_lose_node_data(&mut self, node: NodeId) -> Result<bool> {
         let mut lost = self.lost_nodes()?;
         lost.insert(node);
         let allowed = self.spoiled.contains(&node)
-            || lost.len() <= self.tolerated_losses(self.fewest_copies)?;
+            || lost.len() <= self.tolerated_node_losses(self.fewest_copies)?;
         self.has_lost_disks |= allowed;
         Ok(allowed)
     }
 
     fn may_have_copies(&mut self, copies: usize) -> Result<bool> {
-        let allowed = self.lost_nodes()?.len() <= self.tolerated_losses(copies)?;
+        let allowed = self.lost_nodes()?.len() <= self.tolerated_node_losses(copies)?;
         if allowed {
             self.fewest_copies = self.fewest_copies.min(copies);
         }

@@ -3,7 +3,7 @@
 //! Transactions use the same keys as the single-key requests, so the two contend for them. A seed has either a migration
 //! or consumers and indexes, because a cluster can't have both.
 
-use super::settings::{LeaderFaultMix, pick};
+use super::settings::{LeaderFaultMix, pick_random};
 use crate::base::mutant::Mutant;
 use crate::base::rng::Rng;
 
@@ -28,11 +28,17 @@ impl ServiceClients {
         let mut lines = vec![
             format!(
                 "coordinator recovery={}",
-                pick(rng, &["off", "on", "on takeover=1ms", "on takeover=200ms"])
+                pick_random(rng, &["off", "on", "on takeover=1ms", "on takeover=200ms"])
             ),
-            format!("blobs chunk=4 grace={}ms", pick(rng, &[0, 20, 1_000])),
+            format!(
+                "blobs chunk=4 grace={}ms",
+                pick_random(rng, &[0, 20, 1_000])
+            ),
         ];
-        let (rate, poll_ms) = (pick(rng, &[5, 30, 1_000]), pick(rng, &[100, 400, 1_000]));
+        let (rate, poll_ms) = (
+            pick_random(rng, &[5, 30, 1_000]),
+            pick_random(rng, &[100, 400, 1_000]),
+        );
         let mut setup = vec![
             "index create local scope=local".to_owned(),
             format!("index create global rate={rate} poll={poll_ms}ms"),
@@ -48,7 +54,7 @@ impl ServiceClients {
         } else {
             setup.push(format!(
                 "consumer create audit poll={poll_ms}ms checkpoint={}ms",
-                pick(rng, &[0, 1_000])
+                pick_random(rng, &[0, 1_000])
             ));
         }
         (
@@ -62,20 +68,19 @@ impl ServiceClients {
         )
     }
 
-    pub(super) fn generate(&mut self, rng: &mut Rng, mix: &LeaderFaultMix) -> Vec<String> {
+    pub(super) fn generate_commands(&mut self, rng: &mut Rng, mix: &LeaderFaultMix) -> Vec<String> {
         let mut commands = Vec::from_iter(self.setup.pop_if(|_| rng.chance(0.3)));
         commands.extend(self.random_race(rng, mix));
         let worker = if self.migrates {
             "migration {}"
         } else {
-            pick(rng, &["consumer {} audit", "index {} global"])
+            pick_random(rng, &["consumer {} audit", "index {} global"])
         };
         match rng.below(20) {
-            0..=7 => {
-                commands.extend((0..pick(rng, &[1, 1, 2, 3])).map(|_| self.random_transaction(rng)))
-            }
+            0..=7 => commands
+                .extend((0..pick_random(rng, &[1, 1, 2, 3])).map(|_| self.random_transaction(rng))),
             8..=9 => {
-                let point = pick(
+                let point = pick_random(
                     rng,
                     &[
                         "",
@@ -90,16 +95,14 @@ impl ServiceClients {
                 ]);
             }
             10..=11 => commands.push("coordinator restart".to_owned()),
-            12..=13 => {
-                commands.extend((0..pick(rng, &[1, 2, 3])).map(|_| self.random_blob_command(rng)))
-            }
-            14..=16 => {
-                commands.push(worker.replace("{}", pick(rng, &["kill", "restart", "restart"])))
-            }
+            12..=13 => commands
+                .extend((0..pick_random(rng, &[1, 2, 3])).map(|_| self.random_blob_command(rng))),
+            14..=16 => commands
+                .push(worker.replace("{}", pick_random(rng, &["kill", "restart", "restart"]))),
             17 if self.migrates => {
                 commands.push(format!(
                     "target {}",
-                    pick(
+                    pick_random(
                         rng,
                         &["kill n1", "kill n2", "restart n1 n2", "restart n1 n2"]
                     )
@@ -108,7 +111,7 @@ impl ServiceClients {
             _ if self.migrates => commands.push("migration cutover timeout=1s".to_owned()),
             _ => commands.push(format!(
                 "query {} t{}",
-                pick(rng, &["global", "local"]),
+                pick_random(rng, &["global", "local"]),
                 self.number
             )),
         }
@@ -135,7 +138,7 @@ impl ServiceClients {
         ];
         let bug = mix
             .mutant
-            .or(Some(pick(rng, &bugs)).filter(|_| rng.chance(0.1)));
+            .or(Some(pick_random(rng, &bugs)).filter(|_| rng.chance(0.1)));
         let n = self.number;
         match bug.filter(|_| rng.chance(0.5)) {
             Some(Mutant::UnlockEarly) => vec![
@@ -164,7 +167,7 @@ impl ServiceClients {
             format!("k{first}"),
             format!("k{}", (first + 1 + rng.below(2)) % 3),
         );
-        let condition = pick(rng, &["exists", "exists", "absent"]);
+        let condition = pick_random(rng, &["exists", "exists", "absent"]);
         let mut line = match rng.below(10) {
             0..=1 => return "transact get c0, get c1, get k0, get k1, get k2".to_owned(),
             2..=3 if !self.retries.is_empty() => {
@@ -179,7 +182,7 @@ impl ServiceClients {
             7 => format!("transact put {one} t{number} if={condition}, put {other} t{number}"),
             _ => format!("transact check {one} if={condition}, put {other} t{number}"),
         };
-        line += &format!(" timeout={}ms", pick(rng, &[50, 500, 2_000]));
+        line += &format!(" timeout={}ms", pick_random(rng, &[50, 500, 2_000]));
         if rng.chance(0.4) {
             line += &format!(" token={number}");
             self.retries.push(line.clone());
@@ -191,7 +194,10 @@ impl ServiceClients {
         self.number += 1;
         let value = format!("{:04}", self.number).repeat(1 + rng.index(3));
         match rng.below(10) {
-            0..=3 => format!("blob put b0 {value}{}", pick(rng, &["", "", " crash=1"])),
+            0..=3 => format!(
+                "blob put b0 {value}{}",
+                pick_random(rng, &["", "", " crash=1"])
+            ),
             4..=5 => "blob get b0".to_owned(),
             6 => "blob delete b0".to_owned(),
             _ => "blob collect".to_owned(),

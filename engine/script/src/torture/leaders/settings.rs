@@ -43,7 +43,7 @@ pub(super) struct LeaderFaultMix {
     pub(super) tokens: bool,
 }
 
-pub(super) fn pick<T: Copy>(rng: &mut Rng, choices: &[T]) -> T {
+pub(super) fn pick_random<T: Copy>(rng: &mut Rng, choices: &[T]) -> T {
     choices[rng.index(choices.len())]
 }
 
@@ -57,18 +57,18 @@ impl LeaderFaultMix {
             Some(Mutant::UnsafeMembership) => (4, 3),
             _ if is_targeted => (3, 3),
             _ => {
-                let replication = pick(rng, &[1, 2, 3, 3, 3, 3, 3, 4, REPLICATION_MAX, 5]);
+                let replication = pick_random(rng, &[1, 2, 3, 3, 3, 3, 3, 4, REPLICATION_MAX, 5]);
                 (plan.nodes, replication.min(u64::from(plan.nodes)))
             }
         };
-        let heartbeat_ms = pick(rng, &[50, 100, 100]);
+        let heartbeat_ms = pick_random(rng, &[50, 100, 100]);
         let mut replicas = || match mode == ReplicationMode::Primary && rng.chance(0.4) {
             true => rng.below(replication),
             false => 0,
         };
         let (wait, min_replicas) = (replicas(), replicas());
-        let election_ms = heartbeat_ms * pick(rng, &[3, 3, 4, 5]);
-        let overlap = pick(rng, &[1, 2, 2, 3, 5]);
+        let election_ms = heartbeat_ms * pick_random(rng, &[3, 3, 4, 5]);
+        let overlap = pick_random(rng, &[1, 2, 2, 3, 5]);
         let is_calm = plan.mutant.is_none() && rng.chance(CALM);
         let churn = rng.chance(CHURN);
         let (moves, splits) = (churn || rng.chance(0.4), rng.chance(0.6));
@@ -100,31 +100,31 @@ impl LeaderFaultMix {
         }
     }
 
-    pub(super) fn cluster_line(&self, rng: &mut Rng, seed: u64) -> String {
+    pub(super) fn random_cluster_line(&self, rng: &mut Rng, seed: u64) -> String {
         let mut line = format!(
             "cluster nodes={} zones={} replication={} mode={} partitions={} heartbeat={}ms election={}ms backlog={}",
             self.nodes,
             1 + rng.below(2),
             self.replication,
             self.mode,
-            pick(rng, &[1, 1, 2, 2, 3, 5]),
+            pick_random(rng, &[1, 1, 2, 2, 3, 5]),
             self.heartbeat_ms,
             self.election_ms,
-            pick(rng, &[1, 2, 5, 20, 1_000]),
+            pick_random(rng, &[1, 2, 5, 20, 1_000]),
         );
         line += &match self.mode {
-            ReplicationMode::Raft => self.raft_settings(rng),
+            ReplicationMode::Raft => self.random_raft_settings(rng),
             _ => format!(" wait={} minreplicas={}", self.wait, self.min_replicas),
         };
         // A small memtable makes the logs and snapshots go through flushes and compactions.
-        line += &format!(" memtable={}KiB", pick(rng, &[4, 16, 256, 256]));
+        line += &format!(" memtable={}KiB", pick_random(rng, &[4, 16, 256, 256]));
         let (loss, duplicate, reorder) = match self.network {
             true => (rng.below(10), rng.below(10), rng.below(20)),
             false => (0, 0, 0),
         };
         line += &format!(
             " detector={} gossip={}ms timeout={}ms delay=1ms..{}ms loss={loss}% duplicate={duplicate}% reorder={reorder}%",
-            pick(rng, &["swim", "swim", "phi", "off"]),
+            pick_random(rng, &["swim", "swim", "phi", "off"]),
             rng.between(200, 1_000),
             rng.between(self.heartbeat_ms, 3 * self.election_ms),
             2 + rng.below(self.heartbeat_ms / 5),
@@ -135,7 +135,7 @@ impl LeaderFaultMix {
         format!("{line} seed={seed}")
     }
 
-    fn raft_settings(&self, rng: &mut Rng) -> String {
+    fn random_raft_settings(&self, rng: &mut Rng) -> String {
         let (mut pre_vote, mut check_quorum) = (rng.chance(0.7), rng.chance(0.6));
         let mut lease_reads = rng.chance(0.4);
         match self.mutant {

@@ -64,7 +64,7 @@ fn write_at(level: Level, node: NodeId) -> PutOptions {
 }
 
 fn read_at(level: Level, node: NodeId) -> GetOptions {
-    write_at(level, node).for_read()
+    write_at(level, node).to_read_options()
 }
 
 #[test]

@@ -197,7 +197,7 @@ fn session_and_table_limits_reject_new_ones_while_existing_ones_keep_working() {
     refuses(add("one too many"), Code::Overloaded, "tables");
     let last = in_table(&format!("t{}", TABLES_MAX - 1));
     cluster.put(b"cart", b"milk", &last).unwrap();
-    let found = read(&mut cluster, b"cart", &last.for_read());
+    let found = read(&mut cluster, b"cart", &last.to_read_options());
     assert_eq!(found, values(&["milk"]));
 }
 

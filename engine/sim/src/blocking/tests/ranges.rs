@@ -164,7 +164,12 @@ fn pages_of_any_size_leave_no_gap_and_repeat_nothing() {
             .map(|(key, values)| (Bytes::copy_from_slice(key.as_bytes()), values.clone()))
             .collect();
         for limit in [1, 2, 3, 100] {
-            let (rows, count) = pages(&mut cluster, range, limit, &in_table("middle").for_read());
+            let (rows, count) = pages(
+                &mut cluster,
+                range,
+                limit,
+                &in_table("middle").to_read_options(),
+            );
             assert_eq!(rows, wanted, "{range:?} by {limit}");
             // Allow a few extra pages: tombstones count toward the page limit, and the last page may be empty.
             assert!(
@@ -220,7 +225,7 @@ fn a_scan_cursor_from_another_table_is_rejected() {
     let (mut cluster, _) = neighbours();
     let usual = GetOptions::default();
     let page = cluster.scan(b"", None, 1, None, &usual).unwrap();
-    let elsewhere = in_table("last").for_read();
+    let elsewhere = in_table("last").to_read_options();
     let next = cluster.scan(b"", None, 1, page.cursor.as_ref(), &elsewhere);
     let said = "this cursor belongs to another table";
     refuses(next, Code::InvalidArgument, said);

@@ -6,9 +6,9 @@
 use std::collections::BTreeMap;
 
 use super::RULE;
-use super::agreed::Agreed;
+use super::cas_register::CasRegister;
 use super::expiry::{self, acquires_lease};
-use super::observed::{Observation, Observed};
+use super::observed::{KeyObservations, Observation};
 use super::search::{Budget, Interval, first_non_linearizable};
 use crate::check::Violation;
 use crate::check::history::History;
@@ -17,7 +17,7 @@ use crate::check::words::describe_result;
 /// The maximum number of related operations that an explanation lists besides the offending one.
 const SHOWN_MAX: usize = 8;
 
-impl Observed<'_> {
+impl KeyObservations<'_> {
     /// Looks for two operations that directly contradict each other, which needs no search.
     pub(super) fn find_contradiction(&self, history: &History) -> Option<Violation> {
         let (first, second, why) = self
@@ -36,7 +36,7 @@ impl Observed<'_> {
             describe_result(history, second.place),
             describe_result(history, first.place)
         );
-        Some(Violation::new(RULE, words).shown_by(history, [first.place, second.place]))
+        Some(Violation::new(RULE, words).with_evidence(history, [first.place, second.place]))
     }
 
     fn find_applied_twice(&self) -> Option<Contradiction<'_>> {
@@ -102,16 +102,25 @@ impl Observed<'_> {
     }
 
     /// Builds the violation for a history that the search found not to be linearizable.
-    pub(super) fn explain(&self, history: &History, budget: &Budget) -> Violation {
-        match first_non_linearizable::<Agreed<'_>>(&self.intervals, &mut budget.clone()) {
+    pub(super) fn explain_violation(&self, history: &History, budget: &Budget) -> Violation {
+        match first_non_linearizable::<CasRegister<'_>>(&self.intervals, &mut budget.clone()) {
             None => Violation::new(RULE, "no order of the operations explains the responses"),
-            Some(odd) => expiry::explain::<Agreed<'_>>(history, &self.intervals, odd, budget)
-                .unwrap_or_else(|| self.describe_misfit(history, odd)),
+            Some(odd) => expiry::explain_expiry_violation::<CasRegister<'_>>(
+                history,
+                &self.intervals,
+                odd,
+                budget,
+            )
+            .unwrap_or_else(|| self.describe_non_linearizable(history, odd)),
         }
     }
 
     /// Describes `odd`, the operation that can't be linearized, along with the operations on adjacent versions.
-    fn describe_misfit(&self, history: &History, odd: &Interval<Observation<'_>>) -> Violation {
+    fn describe_non_linearizable(
+        &self,
+        history: &History,
+        odd: &Interval<Observation<'_>>,
+    ) -> Violation {
         let known = self.intervals.iter().filter(|one| {
             let with_version = one.place != odd.place && one.operation.version().is_some();
             with_version && one.ended < odd.ended
@@ -145,7 +154,7 @@ impl Observed<'_> {
             }
         });
         let places = shown.into_iter().chain([odd]).map(|one| one.place);
-        Violation::new(RULE, words).shown_by(history, places)
+        Violation::new(RULE, words).with_evidence(history, places)
     }
 }
 

@@ -12,7 +12,7 @@
 use std::collections::BTreeMap;
 
 use super::RULE;
-use super::search::{Budget, Interval, SearchOutcome, Specification, search};
+use super::search::{Budget, Interval, SearchOutcome, Specification, search_linearization};
 use crate::base::time::Pretty;
 use crate::check::Violation;
 use crate::check::history::{Asked, Effect, History, Operation};
@@ -51,7 +51,7 @@ impl ExpiryBounds {
 
     /// Returns the deadline of a write that took effect before any clock had passed `peak_ms`. This limits the life of
     /// a value even if its write never returned.
-    pub(super) fn deadline_by(&self, peak_ms: i64) -> Option<DeadlineRange> {
+    pub(super) fn latest_deadline(&self, peak_ms: i64) -> Option<DeadlineRange> {
         let limit_ms = self
             .ttl_ms
             .map_or(i64::MAX, |ms| peak_ms.saturating_add(ms));
@@ -80,7 +80,7 @@ pub(super) fn add_bounds<O>(history: &History, places: &[usize], intervals: &mut
         let attempts = history[one.place]
             .token
             .and_then(|token| retries.get(&token));
-        one.bounds = bounds(history, one, attempts.map_or(&[one.place], |it| it));
+        one.bounds = expiry_bounds(history, one, attempts.map_or(&[one.place], |it| it));
     }
     // The search is faster without bounds, and they don't matter if the history ends before the first deadline.
     let ended = intervals.iter().filter(|one| one.ended.is_some());
@@ -94,26 +94,26 @@ pub(super) fn add_bounds<O>(history: &History, places: &[usize], intervals: &mut
 }
 
 /// Returns the bounds of an operation. Any of its `attempts`, which share an idempotency key, may have set the deadline.
-fn bounds<O>(history: &History, one: &Interval<O>, attempts: &[usize]) -> ExpiryBounds {
+fn expiry_bounds<O>(history: &History, one: &Interval<O>, attempts: &[usize]) -> ExpiryBounds {
     let (operation, ended) = (&history[one.place], one.ended.map(|ended| ended.at));
     let called = history[attempts[0]].called.min(one.called.at);
-    let (lowest_ms, highest_ms) = history.skew.readings_ms(called, ended);
+    let (lowest_ms, highest_ms) = history.skew.clock_reading_bounds_ms(called, ended);
     let (stores, increments) = match &operation.asked {
         Asked::Cas { edit, .. } => (*edit != Edit::Delete, matches!(edit, Edit::Add(_))),
         asked => (matches!(asked, Asked::Put { .. }), false),
     };
     let is_rejected = operation.effect() == Effect::Never;
     let expires = stores && !is_rejected && attempts.iter().any(|it| history[*it].expires);
-    let ttl = history.ttl(one.place);
-    let ttl = ttl.filter(|_| attempts.iter().all(|it| history.ttl(*it) == ttl));
+    let ttl = history.write_ttl(one.place);
+    let ttl = ttl.filter(|_| attempts.iter().all(|it| history.write_ttl(*it) == ttl));
     ExpiryBounds {
         lowest_ms,
-        peak_ms: ended.map_or(i64::MAX, |ended| history.skew.peak_ms(ended)),
+        peak_ms: ended.map_or(i64::MAX, |ended| history.skew.max_clock_reading_ms(ended)),
         deadline: expires.then(|| DeadlineRange {
-            earliest_ms: ttl.map_or(i64::MIN, |ttl| lowest_ms.saturating_add(ttl.ms())),
-            latest_ms: ttl.map_or(i64::MAX, |ttl| highest_ms.saturating_add(ttl.ms())),
+            earliest_ms: ttl.map_or(i64::MIN, |ttl| lowest_ms.saturating_add(ttl.as_millis())),
+            latest_ms: ttl.map_or(i64::MAX, |ttl| highest_ms.saturating_add(ttl.as_millis())),
         }),
-        ttl_ms: ttl.map(|ttl| ttl.ms()),
+        ttl_ms: ttl.map(|ttl| ttl.as_millis()),
         keeps_deadline: increments && (!expires || ttl.is_some_and(|ttl| ttl.is_default)),
     }
 }
@@ -125,7 +125,7 @@ pub(super) fn acquires_lease(operation: &Operation) -> bool {
 }
 
 /// Explains why `odd` can't be linearized, if the reason is a value that expired early, expired late or came back.
-pub(super) fn explain<S: Specification>(
+pub(super) fn explain_expiry_violation<S: Specification>(
     history: &History,
     intervals: &[Interval<S::Operation>],
     odd: &Interval<S::Operation>,
@@ -133,7 +133,7 @@ pub(super) fn explain<S: Specification>(
 ) -> Option<Violation> {
     let mut budget = budget.clone();
     let mut passes = |relaxed: &[Interval<S::Operation>]| {
-        search::<S>(relaxed, odd.ended, &mut budget) == SearchOutcome::Order
+        search_linearization::<S>(relaxed, odd.ended, &mut budget) == SearchOutcome::Order
     };
     let writes = intervals.iter().rev().filter(|one| {
         let is_earlier = one.place != odd.place && Some(one.called) < odd.ended;
@@ -141,7 +141,7 @@ pub(super) fn explain<S: Specification>(
     });
     // Blame a write only if a different deadline for that write alone would make the history linearizable.
     for write in writes.take(SUSPECTS_MAX) {
-        let Some(ttl) = history.ttl(write.place) else {
+        let Some(ttl) = history.write_ttl(write.place) else {
             continue;
         };
         let with_deadline = |earliest_ms: i64| {
@@ -178,7 +178,7 @@ pub(super) fn explain<S: Specification>(
             describe_request(history, write.place),
             describe_end(&history[write.place]),
         );
-        return Some(Violation::new(RULE, words).shown_by(history, [write.place, odd.place]));
+        return Some(Violation::new(RULE, words).with_evidence(history, [write.place, odd.place]));
     }
     let is_miss = |one: &&Interval<S::Operation>| {
         let read = &history[one.place];
@@ -208,5 +208,5 @@ pub(super) fn explain<S: Specification>(
         describe_result(history, odd.place),
         describe_result(history, miss.place),
     );
-    Some(Violation::new(RULE, words).shown_by(history, [write.place, miss.place, odd.place]))
+    Some(Violation::new(RULE, words).with_evidence(history, [write.place, miss.place, odd.place]))
 }

@@ -11,7 +11,7 @@ use bytes::Bytes;
 
 use super::plain::{NOTHING, Plain, ReadOrWrite};
 use super::search::{
-    Budget, Interval, SearchOutcome, first_non_linearizable, history_until, search,
+    Budget, Interval, SearchOutcome, first_non_linearizable, history_until, search_linearization,
 };
 use super::{RULE, expiry};
 use crate::base::shrink::leave_out;
@@ -39,7 +39,9 @@ pub(super) fn explain_violation(
     let Some(read) = first_non_linearizable::<Plain>(accesses, &mut budget) else {
         return Violation::new(RULE, "no order of the operations explains the responses");
     };
-    if let Some(violation) = expiry::explain::<Plain>(history, accesses, read, &budget) {
+    if let Some(violation) =
+        expiry::explain_expiry_violation::<Plain>(history, accesses, read, &budget)
+    {
         return violation;
     }
     let is_read = |one: &Interval<ReadOrWrite>| one.place == read.place;
@@ -49,7 +51,8 @@ pub(super) fn explain_violation(
         let broken = |rest: &[Intervals]| {
             // A search that runs out of budget doesn't prove a violation.
             Ok::<_, Infallible>(
-                search::<Plain>(&rest.concat(), None, &mut budget) == SearchOutcome::NoOrder,
+                search_linearization::<Plain>(&rest.concat(), None, &mut budget)
+                    == SearchOutcome::NoOrder,
             )
         };
         let Ok(parts) = leave_out(parts, 1, usize::MAX, broken);
@@ -93,7 +96,7 @@ pub(super) fn explain_violation(
         read,
         others,
     }
-    .violation()
+    .to_violation()
 }
 
 struct Explanation<'a> {
@@ -104,7 +107,7 @@ struct Explanation<'a> {
 }
 
 impl Explanation<'_> {
-    fn violation(&self) -> Violation {
+    fn to_violation(&self) -> Violation {
         let read = self.operation(self.read);
         let value = self.value(self.read);
         let mut words = format!(
@@ -122,7 +125,7 @@ impl Explanation<'_> {
             _ => self.explain_stale_read(&mut words),
         }
         let places = self.others.iter().chain([self.read]).map(|one| one.place);
-        Violation::new(RULE, words).shown_by(self.history, places)
+        Violation::new(RULE, words).with_evidence(self.history, places)
     }
 
     fn operation(&self, one: &Interval<ReadOrWrite>) -> &Operation {
@@ -148,12 +151,12 @@ impl Explanation<'_> {
         let evidence =
             before.max_by_key(|one| (matches!(one.operation, ReadOrWrite::Read(_)), one.ended));
         if let Some(one) = evidence {
-            words.push_str(&format!(", although {}", self.evidence(one)));
+            words.push_str(&format!(", although {}", self.describe_evidence(one)));
         }
         let omitted = self.others.len().saturating_sub(DESCRIBED_MAX);
         for one in &self.others[omitted..] {
             if evidence.is_none_or(|evidence| evidence.place != one.place) {
-                words.push_str(&format!("; {}", self.fact(one)));
+                words.push_str(&format!("; {}", self.describe_fact(one)));
             }
         }
         let count = self.others.len() + 1;
@@ -162,7 +165,7 @@ impl Explanation<'_> {
         ));
     }
 
-    fn evidence(&self, one: &Interval<ReadOrWrite>) -> String {
+    fn describe_evidence(&self, one: &Interval<ReadOrWrite>) -> String {
         let operation = self.operation(one);
         // Describe this operation's client relative to the client of the offending get.
         let whom = match (self.operation(self.read).client, operation.client) {
@@ -188,7 +191,7 @@ impl Explanation<'_> {
         }
     }
 
-    fn fact(&self, one: &Interval<ReadOrWrite>) -> String {
+    fn describe_fact(&self, one: &Interval<ReadOrWrite>) -> String {
         let operation = self.operation(one);
         let (asked, value) = (clock(operation.called), format_value(self.value(one)));
         let ended = one.ended.and(operation.ended).map(clock);

@@ -20,9 +20,9 @@
 //! order. A lease is such a register with a TTL, and its fencing token is the version. A CRDT key is not a register
 //! and is skipped.
 //!
-//! The same [`search`](self::search) handles both kinds of register, with two specifications: [`plain`] and [`agreed`].
+//! The same [`search`](self::search) handles both kinds of register, with two specifications: [`plain`] and [`cas_register`].
 
-mod agreed;
+mod cas_register;
 mod contradiction;
 mod expiry;
 mod explain;
@@ -35,10 +35,10 @@ mod unplaced;
 
 use bytes::Bytes;
 
-use self::agreed::Agreed;
-use self::observed::Observed;
-use self::plain::{Plain, accesses};
-use self::search::{Budget, SearchOutcome, search};
+use self::cas_register::CasRegister;
+use self::observed::KeyObservations;
+use self::plain::{Plain, reads_and_writes};
+use self::search::{Budget, SearchOutcome, search_linearization};
 use super::history::{Asked, History};
 use super::words::{describe_end, describe_request, format_values, shown_key};
 use super::{Verdict, Violation, indexes_by_key};
@@ -60,7 +60,7 @@ pub enum Judgement {
 }
 
 impl Judgement {
-    fn verdict(self) -> Verdict {
+    fn to_verdict(self) -> Verdict {
         match self {
             Self::Linearizable => Ok(()),
             Self::Broken(violation) => Err(violation),
@@ -85,10 +85,10 @@ pub fn linearizable(history: &History) -> Verdict {
         }
         match check_operations(history, key, &places) {
             Judgement::NotDecided(why) if undecided.is_ok() => {
-                undecided = Judgement::NotDecided(why).verdict();
+                undecided = Judgement::NotDecided(why).to_verdict();
             }
             Judgement::NotDecided(_) | Judgement::Linearizable => {}
-            broken @ Judgement::Broken(_) => return broken.verdict(),
+            broken @ Judgement::Broken(_) => return broken.to_verdict(),
         }
     }
     undecided
@@ -99,7 +99,7 @@ pub fn linearizable(history: &History) -> Verdict {
 /// # Errors
 /// Returns a violation if they are not, or a violation with the rule [`NOT_DECIDED`] if the check was inconclusive.
 pub fn linearizable_key(history: &History, key: &Bytes) -> Verdict {
-    judge(history, key).verdict()
+    judge(history, key).to_verdict()
 }
 
 /// Checks the operations on `key` for linearizability, searching for at most
@@ -133,7 +133,7 @@ fn check_operations(history: &History, key: &Bytes, places: &[usize]) -> Judgeme
 
 /// Returns whether the key is a compare-and-set register. A SERIAL read implies that it is, because only such registers
 /// are read at SERIAL.
-fn is_agreed(history: &History, places: &[usize]) -> bool {
+fn is_cas_register(history: &History, places: &[usize]) -> bool {
     let mut operations = places.iter().map(|place| &history[*place]);
     operations.any(|one| one.level.is_serial() || matches!(one.asked, Asked::Cas { .. }))
 }
@@ -150,9 +150,9 @@ fn check_within_budget(
             shown_key(key)
         ));
     }
-    let (found, broken) = match is_agreed(history, places) {
-        true => search_versioned(history, places, &budget),
-        false => search_plain(history, places, &budget),
+    let (found, broken) = match is_cas_register(history, places) {
+        true => search_versioned_linearization(history, places, &budget),
+        false => search_plain_linearization(history, places, &budget),
     };
     match (found, broken) {
         (_, Some(violation)) => Judgement::Broken(violation),
@@ -165,21 +165,23 @@ fn check_within_budget(
     }
 }
 
-fn search_versioned(
+fn search_versioned_linearization(
     history: &History,
     places: &[usize],
     budget: &Budget,
 ) -> (SearchOutcome, Option<Violation>) {
-    let observed = Observed::from_history(history, places);
+    let observed = KeyObservations::from_history(history, places);
     if let Some(violation) = observed.find_contradiction(history) {
         return (SearchOutcome::NoOrder, Some(violation));
     }
-    let found = search::<Agreed<'_>>(&observed.intervals, None, &mut budget.clone());
-    let broken = (found == SearchOutcome::NoOrder).then(|| observed.explain(history, budget));
+    let found =
+        search_linearization::<CasRegister<'_>>(&observed.intervals, None, &mut budget.clone());
+    let broken =
+        (found == SearchOutcome::NoOrder).then(|| observed.explain_violation(history, budget));
     (found, broken)
 }
 
-fn search_plain(
+fn search_plain_linearization(
     history: &History,
     places: &[usize],
     budget: &Budget,
@@ -190,8 +192,8 @@ fn search_plain(
     });
     let siblings = siblings.min_by_key(|place| history.ended(*place));
     let last = siblings.and_then(|place| history.ended(place));
-    let accesses = accesses(history, places);
-    let found = search::<Plain>(&accesses, last, &mut budget.clone());
+    let accesses = reads_and_writes(history, places);
+    let found = search_linearization::<Plain>(&accesses, last, &mut budget.clone());
     let broken = match (found, siblings) {
         (SearchOutcome::NoOrder, _) => Some(explain::explain_violation(history, &accesses, budget)),
         // A get that returned siblings is a violation by itself, regardless of earlier operations.
@@ -211,5 +213,5 @@ fn multiple_values_violation(history: &History, place: usize) -> Violation {
         describe_request(history, place),
         describe_end(operation).replace("acknowledged", "answered")
     );
-    Violation::new(RULE, words).shown_by(history, [place])
+    Violation::new(RULE, words).with_evidence(history, [place])
 }

@@ -113,12 +113,12 @@ impl<'a> Observation<'a> {
 
 /// The observations for one key, in call order. `twice` holds two attempts that share an idempotency key but were
 /// acknowledged as different writes, if there are any.
-pub(super) struct Observed<'a> {
+pub(super) struct KeyObservations<'a> {
     pub(super) intervals: Vec<Interval<Observation<'a>>>,
     pub(super) twice: Option<(usize, usize)>,
 }
 
-impl<'a> Observed<'a> {
+impl<'a> KeyObservations<'a> {
     pub(super) fn from_history(history: &'a History, places: &[usize]) -> Self {
         let mut intervals: Vec<Interval<Observation<'a>>> = Vec::with_capacity(places.len());
         let mut twice = None;

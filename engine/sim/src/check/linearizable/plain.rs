@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 use super::expiry::{DeadlineRange, ExpiryBounds, add_bounds};
 use super::search::{Interval, Specification};
-use super::unplaced::Unplaced;
+use super::unplaced::SearchFrontier;
 use crate::check::history::{Asked, Effect, History, Moment};
 
 /// The value id that represents an empty register.
@@ -28,7 +28,7 @@ impl ReadOrWrite {
 }
 
 /// Returns one key's reads and writes in call order, omitting operations that reveal nothing about the register.
-pub(super) fn accesses(history: &History, places: &[usize]) -> Vec<Interval<ReadOrWrite>> {
+pub(super) fn reads_and_writes(history: &History, places: &[usize]) -> Vec<Interval<ReadOrWrite>> {
     let mut accesses = Vec::with_capacity(places.len());
     let mut numbers: BTreeMap<Option<&Bytes>, usize> = BTreeMap::new();
     numbers.insert(None, NOTHING);
@@ -146,23 +146,29 @@ impl Specification for Plain {
     ///
     /// A write that can expire also supplies the empty state, and its deadline distinguishes it from other writes of
     /// its value.
-    fn candidates(&self, state: &mut Self::State, unplaced: &Unplaced<ReadOrWrite>) -> Vec<usize> {
+    fn candidates(
+        &self,
+        state: &mut Self::State,
+        unplaced: &SearchFrontier<ReadOrWrite>,
+    ) -> Vec<usize> {
         let window = || {
             unplaced
                 .candidate_window()
                 .iter()
-                .map(|at| (*at, unplaced.at(*at)))
+                .map(|at| (*at, unplaced.interval_at(*at)))
         };
         let is_left = |access: ReadOrWrite, last: Option<Moment>| {
-            let is_later = last.is_some_and(|call| unplaced.is_later(call));
+            let is_later = last.is_some_and(|call| unplaced.is_too_late_to_place(call));
             is_later || window().any(|(_, one)| one.operation == access)
         };
         let is_read = |value: usize| is_left(ReadOrWrite::Read(value), self.last_read[value]);
-        let expires = |at: usize| self.expiring.contains(&unplaced.at(at).place);
+        let expires = |at: usize| self.expiring.contains(&unplaced.interval_at(at).place);
         let unknown = |value: usize| {
-            unplaced.unknown_outcomes().filter(move |at| {
-                let one = unplaced.at(*at);
-                let is_due = |deadline: DeadlineRange| deadline.earliest_ms <= unplaced.peak_ms();
+            unplaced.unknown_outcome_candidates().filter(move |at| {
+                let one = unplaced.interval_at(*at);
+                let is_due = |deadline: DeadlineRange| {
+                    deadline.earliest_ms <= unplaced.max_clock_reading_ms()
+                };
                 one.operation == ReadOrWrite::Write(value)
                     || value == NOTHING && one.bounds.deadline.is_some_and(is_due)
             })

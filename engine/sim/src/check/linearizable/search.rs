@@ -4,13 +4,13 @@
 //!
 //! Given the operations and the object's [`Specification`], the search decides whether some order explains all
 //! responses and respects real time. A read that matches the current state is placed immediately. If several writes
-//! could come next, each is tried in turn. [`Unplaced`] tracks which operations may come next.
+//! could come next, each is tried in turn. [`SearchFrontier`] tracks which operations may come next.
 
 use core::fmt;
 use std::collections::BTreeSet;
 
 use super::expiry::{DeadlineRange, ExpiryBounds};
-use super::unplaced::Unplaced;
+use super::unplaced::SearchFrontier;
 use crate::base::limits::{LINEARIZABLE_MEMO_BYTES_MAX, LINEARIZABLE_STEPS_MAX};
 use crate::check::history::Moment;
 
@@ -37,7 +37,7 @@ pub(super) trait Specification: Sized {
     fn candidates(
         &self,
         state: &mut Self::State,
-        unplaced: &Unplaced<Self::Operation>,
+        unplaced: &SearchFrontier<Self::Operation>,
     ) -> Vec<usize>;
 }
 
@@ -94,14 +94,14 @@ impl fmt::Display for Budget {
 }
 
 /// Searches for a linearization of `history`, truncated at `last` if given. Deducts the steps used from `budget`.
-pub(super) fn search<S: Specification>(
+pub(super) fn search_linearization<S: Specification>(
     history: &[Interval<S::Operation>],
     last: Option<Moment>,
     budget: &mut Budget,
 ) -> SearchOutcome {
     let history = history_until::<S>(history, last);
     let (object, mut state) = S::new(&history);
-    let mut unplaced = Unplaced::new(history);
+    let mut unplaced = SearchFrontier::new(history);
     let mut memory_left = budget.memo_bytes;
     let mut remembered = BTreeSet::new();
     let mut deadline: Option<DeadlineRange> = None;
@@ -111,12 +111,12 @@ pub(super) fn search<S: Specification>(
     let mut forks: Vec<(usize, Vec<SearchStep>)> = Vec::new();
     loop {
         while let Some((read, after)) = unplaced.candidate_window().iter().find_map(|at| {
-            let one = unplaced.at(*at);
+            let one = unplaced.interval_at(*at);
             let may_read = S::is_read(&one.operation) && one.bounds.may_observe(deadline);
             let after = may_read.then(|| object.apply(&state, &one.operation))??;
             (after == state).then_some((*at, after))
         }) {
-            unplaced.place(read);
+            unplaced.mark_placed(read);
             order.push((SearchStep::Place(read), after, deadline));
             budget.steps = budget.steps.saturating_sub(1);
         }
@@ -167,16 +167,16 @@ pub(super) fn search<S: Specification>(
             (state, deadline) = (S::after_expiry(&state).unwrap_or(state), None);
             continue;
         };
-        let one = unplaced.at(at);
+        let one = unplaced.interval_at(at);
         let keeps_deadline = one.bounds.keeps_deadline && S::after_expiry(&state).is_some();
         if !keeps_deadline && !S::is_read(&one.operation) {
             deadline = match one.ended {
                 Some(_) => one.bounds.deadline,
-                None => one.bounds.deadline_by(unplaced.peak_ms()),
+                None => one.bounds.latest_deadline(unplaced.max_clock_reading_ms()),
             };
         }
         state = object.apply(&state, &one.operation).unwrap_or(state);
-        unplaced.place(at);
+        unplaced.mark_placed(at);
     }
 }
 
@@ -185,14 +185,16 @@ fn next_steps<S: Specification>(
     object: &S,
     state: &mut S::State,
     deadline: Option<DeadlineRange>,
-    unplaced: &Unplaced<S::Operation>,
+    unplaced: &SearchFrontier<S::Operation>,
 ) -> Vec<SearchStep> {
     let mut next = object.candidates(state, unplaced);
-    next.retain(|at| unplaced.at(*at).bounds.may_observe(deadline));
+    next.retain(|at| unplaced.interval_at(*at).bounds.may_observe(deadline));
     // An expiry is more likely than a write with an unknown outcome, and it leaves that write available for later.
-    let unknown = next.iter().rposition(|at| unplaced.at(*at).ended.is_none());
+    let unknown = next
+        .iter()
+        .rposition(|at| unplaced.interval_at(*at).ended.is_none());
     let mut steps: Vec<_> = next.into_iter().map(SearchStep::Place).collect();
-    if deadline.is_some_and(|deadline| deadline.earliest_ms <= unplaced.peak_ms()) {
+    if deadline.is_some_and(|deadline| deadline.earliest_ms <= unplaced.max_clock_reading_ms()) {
         steps.insert(unknown.map_or(0, |last| last + 1), SearchStep::Expire);
     }
     steps
@@ -229,7 +231,8 @@ pub(super) fn first_non_linearizable<'a, S: Specification>(
 ) -> Option<&'a Interval<S::Operation>> {
     let mut ends: Vec<_> = history.iter().filter(|one| one.ended.is_some()).collect();
     ends.sort_by_key(|one| one.ended);
-    let first = ends
-        .partition_point(|one| search::<S>(history, one.ended, budget) != SearchOutcome::NoOrder);
+    let first = ends.partition_point(|one| {
+        search_linearization::<S>(history, one.ended, budget) != SearchOutcome::NoOrder
+    });
     ends.get(first).or(ends.last()).copied()
 }

@@ -10,7 +10,7 @@ use crate::check::history::Moment;
 
 /// The operations of a search, with a record of which ones are placed. Operations with unknown outcomes come first,
 /// followed by completed ones, and each group is in call order.
-pub(super) struct Unplaced<O> {
+pub(super) struct SearchFrontier<O> {
     operations: Vec<Interval<O>>,
     /// For each operation with an unknown outcome, the index of the previous identical operation. Identical operations
     /// are placed in call order.
@@ -24,7 +24,7 @@ pub(super) struct Unplaced<O> {
     closes: Option<Moment>,
 }
 
-impl<O: Clone + Ord> Unplaced<O> {
+impl<O: Clone + Ord> SearchFrontier<O> {
     pub(super) fn new(mut operations: Vec<Interval<O>>) -> Self {
         operations.sort_by_key(|one| (one.ended.is_some(), one.called));
         let mut last = BTreeMap::new();
@@ -46,7 +46,7 @@ impl<O: Clone + Ord> Unplaced<O> {
         unplaced
     }
 
-    pub(super) fn at(&self, index: usize) -> &Interval<O> {
+    pub(super) fn interval_at(&self, index: usize) -> &Interval<O> {
         &self.operations[index]
     }
 
@@ -57,20 +57,23 @@ impl<O: Clone + Ord> Unplaced<O> {
     }
 
     /// Returns the highest reading that any clock can have reached by the next step.
-    pub(super) fn peak_ms(&self) -> i64 {
-        let peaks = self.window.iter().map(|at| self.at(*at).bounds.peak_ms);
+    pub(super) fn max_clock_reading_ms(&self) -> i64 {
+        let peaks = self
+            .window
+            .iter()
+            .map(|at| self.interval_at(*at).bounds.peak_ms);
         peaks.min().unwrap_or(i64::MAX)
     }
 
     /// Returns whether an operation called at `called` is too late to be placed next.
-    pub(super) fn is_later(&self, called: Moment) -> bool {
+    pub(super) fn is_too_late_to_place(&self, called: Moment) -> bool {
         self.closes.is_some_and(|closes| called > closes)
     }
 
     /// Returns the operations with unknown outcomes that may be placed next. Among identical operations, only the
     /// earliest unplaced one is returned.
-    pub(super) fn unknown_outcomes(&self) -> impl Iterator<Item = usize> {
-        let called = |at: &usize| !self.is_later(self.operations[*at].called);
+    pub(super) fn unknown_outcome_candidates(&self) -> impl Iterator<Item = usize> {
+        let called = |at: &usize| !self.is_too_late_to_place(self.operations[*at].called);
         let unknown = (0..self.alike.len()).take_while(called);
         unknown.filter(|at| {
             let is_first = self.alike[*at].is_none_or(|before| self.is_placed(before));
@@ -82,7 +85,7 @@ impl<O: Clone + Ord> Unplaced<O> {
         self.placed[index / 64] >> (index % 64) & 1 == 1
     }
 
-    pub(super) fn place(&mut self, index: usize) {
+    pub(super) fn mark_placed(&mut self, index: usize) {
         self.placed[index / 64] |= 1 << (index % 64);
         self.refresh_window();
     }
@@ -107,7 +110,7 @@ impl<O: Clone + Ord> Unplaced<O> {
         self.closes = None;
         self.behind = self.first;
         while let Some(one) = self.operations.get(self.behind)
-            && !self.is_later(one.called)
+            && !self.is_too_late_to_place(one.called)
         {
             if !self.is_placed(self.behind) {
                 self.closes = self.closes.into_iter().chain(one.ended).min();

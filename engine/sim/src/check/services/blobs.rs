@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use kvorum_services::ServiceReply;
 
-use super::shown_value;
+use super::format_optional_value;
 use crate::base::hash::hash64;
 use crate::base::time::{Mono, clock};
 use crate::check::{Verdict, Violation};
@@ -113,6 +113,9 @@ impl BlobHistory {
         } else {
             "is not the latest acknowledged value"
         };
-        Some(format!("returned {}, which {reason}", shown_value(value)))
+        Some(format!(
+            "returned {}, which {reason}",
+            format_optional_value(value)
+        ))
     }
 }

@@ -94,18 +94,18 @@ pub(crate) struct ServiceHistory {
     bytes: usize,
 }
 
-fn shown_value(value: Option<&Bytes>) -> String {
+fn format_optional_value(value: Option<&Bytes>) -> String {
     value.map_or_else(|| "(nothing)".to_owned(), |value| shown(value))
 }
 
-fn change_bytes(change: &KeyChange) -> usize {
+fn change_memory_bytes(change: &KeyChange) -> usize {
     let values = [change.old_value(), change.new_value(), Some(&change.key)];
     values.into_iter().flatten().map(Bytes::len).sum()
 }
 
 impl ServiceHistory {
     /// Accounts for one more event, and returns whether it fits.
-    fn reserve(&mut self, bytes: usize) -> bool {
+    fn try_reserve_bytes(&mut self, bytes: usize) -> bool {
         self.bytes = self.bytes.saturating_add(EVENT_BYTES + bytes);
         self.bytes <= SERVICE_HISTORY_BYTES_MAX
     }
@@ -157,7 +157,11 @@ impl ServiceHistory {
     }
 
     fn record_change(&mut self, change: KeyChange, transaction: Option<u64>) {
-        let (key, revision, bytes) = (change.key.clone(), change.revision(), change_bytes(&change));
+        let (key, revision, bytes) = (
+            change.key.clone(),
+            change.revision(),
+            change_memory_bytes(&change),
+        );
         let value = change.new_value().cloned();
         let changes = self.changes.entry(key.clone()).or_default();
         match changes.binary_search_by_key(&revision, |it| it.revision) {
@@ -176,7 +180,7 @@ impl ServiceHistory {
             _ => self.forked_key = Some(key.clone()),
         }
         self.change_count += 1;
-        self.reserve(bytes);
+        self.try_reserve_bytes(bytes);
         if let Some(participant) = transaction.and_then(|it| self.participant(it, &key)) {
             participant.written = Some(value);
         }
@@ -191,7 +195,7 @@ impl ServiceHistory {
                     Some(Edit::Put(value)) => EVENT_BYTES + item.key.len() + value.len(),
                     _ => EVENT_BYTES + item.key.len(),
                 };
-                if self.reserve(items.iter().map(size).sum()) {
+                if self.try_reserve_bytes(items.iter().map(size).sum()) {
                     let to_participant = |item| Participant {
                         item,
                         read: None,
@@ -207,10 +211,10 @@ impl ServiceHistory {
                     });
                 }
             }
-            ServiceCommand::PutBlob { key, value, .. } if self.reserve(key.len()) => {
+            ServiceCommand::PutBlob { key, value, .. } if self.try_reserve_bytes(key.len()) => {
                 return self.blobs.record_write(key, Some(value), called);
             }
-            ServiceCommand::DeleteBlob(key) if self.reserve(key.len()) => {
+            ServiceCommand::DeleteBlob(key) if self.try_reserve_bytes(key.len()) => {
                 return self.blobs.record_write(key, None, called);
             }
             _ => {}
@@ -233,7 +237,7 @@ impl ServiceHistory {
             (ServiceCommand::TransactRead(keys, _), Ok(ServiceReply::Values(values))) => {
                 let size =
                     |it: &VersionedValue| EVENT_BYTES + it.value.as_ref().map_or(0, Bytes::len);
-                if self.reserve(values.iter().map(size).sum()) {
+                if self.try_reserve_bytes(values.iter().map(size).sum()) {
                     let values = keys.iter().cloned().zip(values.iter().cloned()).collect();
                     self.reads.push(ReadTransaction {
                         values,
@@ -261,14 +265,14 @@ impl ServiceHistory {
     }
 
     pub(crate) fn record_delivery(&mut self, name: &str, change: KeyChange) {
-        if self.reserve(change_bytes(&change))
+        if self.try_reserve_bytes(change_memory_bytes(&change))
             && let Some(subscription) = self.subscriptions.iter_mut().find(|it| it.name == name)
         {
             subscription.delivered.push(change);
         }
     }
 
-    pub(crate) fn delivered(&self, name: &str) -> &[KeyChange] {
+    pub(crate) fn delivered_changes(&self, name: &str) -> &[KeyChange] {
         self.subscriptions
             .iter()
             .find(|it| it.name == name)

@@ -1,7 +1,9 @@
 //! Checks that transactions are atomic and strictly serializable.
 //!
-//! Each transaction is first checked alone: it applied all of its writes or none, as its client was told, and its writes
-//! follow from what it read. Then a dependency graph orders the transactions and the single-key writes, as in Elle
+//! Each transaction is first checked alone: it applied all of its writes or none, the response to its client matches
+//! that outcome, and its writes follow from what it read.
+//!
+//! Then a dependency graph orders the transactions and the single-key writes, as in Elle
 //! (Kingsbury and Alvaro, 2020). If the graph has no cycle, any topological order is a serial execution that explains the
 //! run. The version order of each key is known, so no search is needed, and the check takes O(n log n) time.
 
@@ -10,13 +12,13 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 
 use super::graph::find_cycle;
-use super::{AppliedChange, Participant, ServiceHistory, WriteTransaction, shown_value};
+use super::{AppliedChange, Participant, ServiceHistory, WriteTransaction, format_optional_value};
 use crate::Code;
 use crate::base::limits::IDEMPOTENCY_WINDOW_MS;
 use crate::base::time::{Mono, clock};
 use crate::check::{History, Verdict, Violation, versions};
 use crate::node::contents::shown;
-use crate::node::service_call::revision;
+use crate::node::service_call::key_revision;
 use crate::node::{Condition, Edit, client_key};
 
 const ATOMIC: &str = "transactions are atomic";
@@ -63,7 +65,7 @@ impl ServiceHistory {
         let Some(cycle) = find_cycle(graph.nodes, &graph.edges) else {
             return Ok(());
         };
-        let words = Graph::build(self, requests, Some(Vec::new()))?.explain(cycle);
+        let words = Graph::build(self, requests, Some(Vec::new()))?.describe_cycle(cycle);
         Err(Violation::new(SERIALIZABLE, words))
     }
 
@@ -102,7 +104,7 @@ impl ServiceHistory {
         format!(
             "T{} ({})",
             index + 1,
-            crate::base::text::one_line(items.join(", ").as_bytes(), 80)
+            crate::base::text::format_on_one_line(items.join(", ").as_bytes(), 80)
         )
     }
 
@@ -202,7 +204,7 @@ fn expected_value(participant: &Participant) -> Option<Option<Bytes>> {
 }
 
 /// Returns the last change up to a revision, and the first one after it.
-fn around(
+fn changes_around_revision(
     changes: &[AppliedChange],
     revision: u64,
 ) -> (Option<&AppliedChange>, Option<&AppliedChange>) {
@@ -238,7 +240,7 @@ impl<'a> Graph<'a> {
         self.first_change_node() + self.history.change_count
     }
 
-    fn writer(&self, change: &AppliedChange) -> usize {
+    fn writer_node(&self, change: &AppliedChange) -> usize {
         change
             .transaction
             .map_or(self.first_change_node() + change.order, |number| {
@@ -246,7 +248,7 @@ impl<'a> Graph<'a> {
             })
     }
 
-    fn changes(&self, key: &[u8]) -> &'a [AppliedChange] {
+    fn changes_to_key(&self, key: &[u8]) -> &'a [AppliedChange] {
         self.history.changes.get(key).map_or(&[], Vec::as_slice)
     }
 
@@ -270,7 +272,7 @@ impl<'a> Graph<'a> {
         revision: u64,
         value: Option<&Bytes>,
     ) -> Verdict {
-        let (seen, next) = around(self.changes(key), revision);
+        let (seen, next) = changes_around_revision(self.changes_to_key(key), revision);
         let stored = seen
             .map(|it| it.change.new_value())
             .or(next.map(|it| it.change.old_value()));
@@ -279,15 +281,15 @@ impl<'a> Graph<'a> {
                 "{} read {}={}, which was never committed",
                 self.name(node),
                 shown(key),
-                shown_value(value)
+                format_optional_value(value)
             );
             return Err(Violation::new(SERIALIZABLE, words));
         }
         if let Some(seen) = seen {
-            self.add_edge(self.writer(seen), node, Reason::WriteRead(key));
+            self.add_edge(self.writer_node(seen), node, Reason::WriteRead(key));
         }
         if let Some(next) = next {
-            self.add_edge(node, self.writer(next), Reason::ReadWrite(key));
+            self.add_edge(node, self.writer_node(next), Reason::ReadWrite(key));
         }
         Ok(())
     }
@@ -316,7 +318,10 @@ impl<'a> Graph<'a> {
                 let written = participant.written.as_ref();
                 let left = written.unwrap_or(read).as_ref();
                 if !participant.is_locked() && left != expected.as_ref() {
-                    let (left, expected) = (shown_value(left), shown_value(expected.as_ref()));
+                    let (left, expected) = (
+                        format_optional_value(left),
+                        format_optional_value(expected.as_ref()),
+                    );
                     let words = format!(
                         "{} left {}={left} instead of {expected}",
                         self.name(node),
@@ -333,7 +338,7 @@ impl<'a> Graph<'a> {
                 self.add_read(
                     node,
                     key,
-                    revision(it.version, it.value.is_some()),
+                    key_revision(it.version, it.value.is_some()),
                     it.value.as_ref(),
                 )?;
             }
@@ -347,8 +352,8 @@ impl<'a> Graph<'a> {
             has_single_writes |= changes.iter().any(|it| it.transaction.is_none());
             for pair in changes.windows(2) {
                 self.add_edge(
-                    self.writer(&pair[0]),
-                    self.writer(&pair[1]),
+                    self.writer_node(&pair[0]),
+                    self.writer_node(&pair[1]),
                     Reason::WriteWrite(key),
                 );
             }
@@ -361,14 +366,14 @@ impl<'a> Graph<'a> {
         for write in
             writes.filter(|it| it.writes() && it.token.is_none() && it.key.first() == Some(&0))
         {
-            if let Some((version, Some(_))) = versions::state_after(write)
-                && let (Some(change), _) = around(
-                    self.changes(client_key(&write.key)),
-                    revision(version, true),
+            if let Some((version, Some(_))) = versions::state_after_operation(write)
+                && let (Some(change), _) = changes_around_revision(
+                    self.changes_to_key(client_key(&write.key)),
+                    key_revision(version, true),
                 )
                 && change.transaction.is_none()
             {
-                self.add_interval(self.writer(change), write.called, write.ended);
+                self.add_interval(self.writer_node(change), write.called, write.ended);
             }
         }
     }
@@ -404,17 +409,17 @@ impl<'a> Graph<'a> {
             .changes
             .values()
             .flatten()
-            .find(|it| self.writer(it) == node);
+            .find(|it| self.writer_node(it) == node);
         found.map_or_else(String::new, |it| {
             format!(
                 "the write {}={}",
                 shown(&it.change.key),
-                shown_value(it.change.new_value())
+                format_optional_value(it.change.new_value())
             )
         })
     }
 
-    fn explain(&self, mut cycle: Vec<usize>) -> String {
+    fn describe_cycle(&self, mut cycle: Vec<usize>) -> String {
         let source = |edge: &usize| self.edges[*edge][0] as usize;
         let reasons = self.reasons.as_deref().unwrap_or_default();
         cycle.retain(|edge| source(edge) < self.first_time_node());

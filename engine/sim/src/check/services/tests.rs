@@ -5,7 +5,7 @@ use proptest::prelude::*;
 use super::*;
 use crate::Error;
 use crate::check::History;
-use crate::node::service_call::revision;
+use crate::node::service_call::key_revision;
 use crate::node::{Answer, Condition, RegisterState};
 use crate::seeded::cases;
 
@@ -56,7 +56,7 @@ fn prepare(
         history.record_event(AppliedEvent::Prepared(
             index as u64 + 1,
             key(*number),
-            revision(*read, true),
+            key_revision(*read, true),
             Some(value(*read)),
         ));
     }

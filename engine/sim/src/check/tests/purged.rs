@@ -29,7 +29,7 @@ fn verdicts(more: Vec<Operation>, disks: &Disks, tombstones: Tombstones) -> [boo
     });
     let (history, survivors) = (history(operations), survivors(tombstones));
     [
-        sessions(&history, &KeepSiblings, &survivors).is_ok(),
+        check_session_guarantees(&history, &KeepSiblings, &survivors).is_ok(),
         overwritten_stays_gone(&history, disks, 3, &survivors).is_ok(),
         no_lost_writes(&history, disks, 3, &KeepSiblings, &survivors).is_ok(),
     ]
@@ -130,7 +130,7 @@ fn with_last_write_wins_a_delete_may_remove_an_ambiguous_write() {
             concurrent,
             ..survivors(Tombstones::Purged)
         };
-        sessions(&history(operations), &KeepLatest, &survivors).is_ok()
+        check_session_guarantees(&history(operations), &KeepLatest, &survivors).is_ok()
     };
     assert!(holds(&all, Concurrent::LatestWins));
     assert!(
@@ -214,7 +214,7 @@ fn a_purged_ambiguous_ttl_write_may_be_missing_only_from_later_write_contexts() 
             concurrent: Concurrent::LatestWins,
             ..survivors(tombstones)
         };
-        sessions(&history, &KeepSiblings, &survivors).is_ok()
+        check_session_guarantees(&history, &KeepSiblings, &survivors).is_ok()
     };
     assert!(session(milk(true), 30, Tombstones::Purged));
     assert!(!session(milk(true), 30, Tombstones::Kept), "it is there");

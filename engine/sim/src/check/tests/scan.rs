@@ -29,7 +29,7 @@ fn stands(rows: &[(&'static str, u64, &[&'static str])]) -> Stands {
 fn a_scan_must_return_each_key_once_in_order_with_its_current_values() {
     let here = stands(&[("a", 1, &["1"]), ("b", 2, &["2", "3"]), ("gone", 3, &[])]);
     let verdict_for = |rows: &[(Bytes, Vec<Bytes>)]| {
-        scanned(rows, &here, &here).map_err(|violation| violation.words)
+        check_scan_rows(rows, &here, &here).map_err(|violation| violation.words)
     };
     let (a, b) = (row("a", &["1"]), row("b", &["2", "3"]));
     assert_eq!(verdict_for(&[a.clone(), b.clone()]), Ok(()));
@@ -69,7 +69,7 @@ fn keys_that_change_during_a_scan_are_not_checked() {
         vec![row("a", &["1"])],
         vec![row("a", &["5"]), row("c", &["3"])],
     ] {
-        assert_eq!(scanned(&rows, &before, &after), Ok(()));
+        assert_eq!(check_scan_rows(&rows, &before, &after), Ok(()));
     }
 }
 
@@ -82,7 +82,7 @@ fn a_scan_must_not_return_an_uncommitted_register_value() {
             values: None,
         },
     )]);
-    assert_eq!(scanned(&[], &open, &open), Ok(()));
-    let violation = scanned(&[row("a", &["1"])], &open, &open).unwrap_err();
+    assert_eq!(check_scan_rows(&[], &open, &open), Ok(()));
+    let violation = check_scan_rows(&[row("a", &["1"])], &open, &open).unwrap_err();
     assert!(violation.words.contains("have not agreed"), "{violation}");
 }

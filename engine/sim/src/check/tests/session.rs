@@ -10,7 +10,7 @@ fn in_session(session: u32, operation: Operation) -> Operation {
 
 fn check(operations: impl IntoIterator<Item = Operation>) -> Verdict {
     let operations = operations.into_iter().map(|one| in_session(1, one));
-    sessions(&history(operations), &KeepSiblings, &Survivors::default())
+    check_session_guarantees(&history(operations), &KeepSiblings, &Survivors::default())
 }
 
 fn milk() -> Operation {
@@ -46,7 +46,7 @@ fn a_read_sees_the_writes_of_its_session() {
     let others = [in_session(1, milk()), in_session(2, stale())];
     let survivors = Survivors::default();
     assert_eq!(
-        sessions(&history(others), &KeepSiblings, &survivors),
+        check_session_guarantees(&history(others), &KeepSiblings, &survivors),
         Ok(()),
         "another session is promised nothing"
     );
@@ -111,7 +111,7 @@ fn with_last_write_wins_timestamps_order_the_writes_of_a_session() {
     let verdict_for = |second_ms| {
         let eggs = answered(put("eggs", 10, 15), Some(dot(2)), &[dot(2)]);
         let history = history([stamped(milk(), 7), stamped(eggs, second_ms)]);
-        sessions(&history, &KeepLatest, &Survivors::default())
+        check_session_guarantees(&history, &KeepLatest, &Survivors::default())
     };
     assert_eq!(verdict_for(8), Ok(()));
     assert_eq!(verdict_for(6).unwrap_err().rule, "monotonic writes");

@@ -33,7 +33,7 @@ struct OverlapGroup {
 
 impl OverlapGroup {
     /// Returns the number of level 0 runs that have an SSTable in this group.
-    fn depth(&self) -> usize {
+    fn run_count(&self) -> usize {
         let runs: BTreeSet<_> = self.zero.iter().map(|&(run, _)| run).collect();
         runs.len()
     }
@@ -54,7 +54,11 @@ impl OverlapGroup {
 
 /// Returns the compaction score of level 0, based on its run count and size. A score of 1 or more means that a
 /// compaction is due. SSTables that are already being compacted don't count.
-pub(super) fn score(options: &LeveledOptions, levels: &TableLevels, state: &PickState<'_>) -> f64 {
+pub(super) fn level_zero_score(
+    options: &LeveledOptions,
+    levels: &TableLevels,
+    state: &PickState<'_>,
+) -> f64 {
     let mut runs = 0_usize;
     let mut bytes = 0_u64;
     for run in levels.level(0) {
@@ -97,7 +101,9 @@ pub(super) fn plan_tombstone_compaction(
     let deletes = |&(run, at): &(usize, usize)| levels.level(0)[run].tables()[at].deletes > 0;
     (overlap_groups(levels, targets)?.iter())
         .filter(|group| group.zero.iter().any(deletes))
-        .find_map(|group| merge_down(sizes, levels, state, targets, group, Reason::Tombstones))
+        .find_map(|group| {
+            plan_merge_into_base_level(sizes, levels, state, targets, group, Reason::Tombstones)
+        })
 }
 
 /// Plans a trivial move into the base level for every level 0 SSTable that overlaps nothing else in either level.
@@ -155,20 +161,20 @@ pub(super) fn plan_compaction(
     reason: Reason,
 ) -> Option<CompactionPlan> {
     let mut groups = overlap_groups(levels, targets)?;
-    groups.sort_by_key(|group| (core::cmp::Reverse(group.depth()), group.zero_bytes));
+    groups.sort_by_key(|group| (core::cmp::Reverse(group.run_count()), group.zero_bytes));
     let small = groups.iter().all(|group| {
         group.zero_bytes < group.base_bytes / SMALL_SHARE
             && group.zero_bytes < options.level_base_bytes / SMALL_SHARE
     });
-    if small && let Some(plan) = merge_newest(sizes, levels, state, 2) {
+    if small && let Some(plan) = plan_intra_level_zero_merge(sizes, levels, state, 2) {
         return Some(plan);
     }
     (groups.iter())
-        .find_map(|group| merge_down(sizes, levels, state, targets, group, reason))
-        .or_else(|| merge_newest(sizes, levels, state, options.level0_runs))
+        .find_map(|group| plan_merge_into_base_level(sizes, levels, state, targets, group, reason))
+        .or_else(|| plan_intra_level_zero_merge(sizes, levels, state, options.level0_runs))
 }
 
-fn merge_down(
+fn plan_merge_into_base_level(
     sizes: OutputLimits,
     levels: &TableLevels,
     state: &PickState<'_>,
@@ -205,7 +211,7 @@ fn merge_down(
 ///
 /// Selection stops at the first run that is already being compacted or is more than twice the total size selected so
 /// far. This avoids rewriting a large run just to absorb a small one.
-fn merge_newest(
+fn plan_intra_level_zero_merge(
     sizes: OutputLimits,
     levels: &TableLevels,
     state: &PickState<'_>,

@@ -96,7 +96,7 @@ impl Leveled {
         Ok(Self { options })
     }
 
-    fn sizes(&self) -> OutputLimits {
+    fn output_limits(&self) -> OutputLimits {
         OutputLimits {
             table_bytes: self.options.table_bytes,
             overlap_tables: self.options.overlap_tables,
@@ -133,7 +133,7 @@ impl Leveled {
                     reason: Reason::ManyRuns,
                 }
             } else {
-                self.sizes().plan_merge(
+                self.output_limits().plan_merge(
                     levels,
                     runs.iter().map(|run| RunInput::whole(run)).collect(),
                     level,
@@ -153,12 +153,12 @@ impl Leveled {
         targets: &Targets,
     ) -> Vec<u8> {
         let mut scores: Vec<(f64, u8)> = Vec::new();
-        let zero = level_zero::score(&self.options, levels, state);
+        let zero = level_zero::level_zero_score(&self.options, levels, state);
         if zero >= 1.0 {
             scores.push((zero, 0));
         }
         for level in targets.base..=targets.last {
-            let score = targets.score(levels, state, level);
+            let score = targets.compaction_score(levels, state, level);
             if score > 1.0 {
                 scores.push((score, level));
             }
@@ -167,7 +167,7 @@ impl Leveled {
         scores.into_iter().map(|(_, level)| level).collect()
     }
 
-    fn plan_level(
+    fn plan_level_compaction(
         &self,
         levels: &TableLevels,
         state: &PickState<'_>,
@@ -182,7 +182,7 @@ impl Leveled {
             };
             return level_zero::plan_compaction(
                 &self.options,
-                self.sizes(),
+                self.output_limits(),
                 levels,
                 state,
                 targets,
@@ -197,7 +197,7 @@ impl Leveled {
         } else {
             Reason::LevelBytes
         };
-        downward::pick_least_overlap(self.sizes(), levels, state, level, reason)
+        downward::pick_least_overlap(self.output_limits(), levels, state, level, reason)
     }
 }
 
@@ -205,25 +205,38 @@ impl Picker for Leveled {
     fn pick(&self, levels: &TableLevels, state: &PickState<'_>) -> Option<CompactionPlan> {
         let percent = self.options.tombstone_percent;
         let targets = Targets::new(&self.options, levels);
-        expired::pick(levels, state)
+        expired::plan_expired_table_drop(levels, state)
             .or_else(|| self.plan_run_merge(levels, state))
             .or_else(|| level_zero::plan_trivial_moves(levels, state, &targets))
             .or_else(|| {
                 (self.levels_by_score(levels, state, &targets).into_iter())
-                    .find_map(|level| self.plan_level(levels, state, &targets, level))
+                    .find_map(|level| self.plan_level_compaction(levels, state, &targets, level))
             })
             .or_else(|| {
                 let is_due = level_zero::has_many_tombstones(&self.options, levels);
                 is_due.then(|| {
-                    level_zero::plan_tombstone_compaction(self.sizes(), levels, state, &targets)
+                    level_zero::plan_tombstone_compaction(
+                        self.output_limits(),
+                        levels,
+                        state,
+                        &targets,
+                    )
                 })?
             })
             .or_else(|| {
                 (1..targets.last).find_map(|level| {
-                    downward::pick_tombstone_dense(self.sizes(), levels, state, level, percent)
+                    downward::pick_tombstone_dense(
+                        self.output_limits(),
+                        levels,
+                        state,
+                        level,
+                        percent,
+                    )
                 })
             })
-            .or_else(|| dense::rewrite_bottom(levels, state, percent, self.sizes()))
+            .or_else(|| {
+                dense::plan_bottom_table_rewrite(levels, state, percent, self.output_limits())
+            })
     }
 
     fn pick_for_scans(
@@ -234,7 +247,7 @@ impl Picker for Leveled {
         if levels.runs().len() < 2 {
             return None;
         }
-        let (sizes, targets) = (self.sizes(), Targets::new(&self.options, levels));
+        let (sizes, targets) = (self.output_limits(), Targets::new(&self.options, levels));
         if !levels.level(0).is_empty() {
             return level_zero::plan_compaction(
                 &self.options,

@@ -57,7 +57,12 @@ impl Targets {
 
     /// Returns the compaction score of `level`: its size divided by its target size. SSTables that are already being
     /// compacted don't count.
-    pub(super) fn score(&self, levels: &TableLevels, state: &PickState<'_>, level: u8) -> f64 {
+    pub(super) fn compaction_score(
+        &self,
+        levels: &TableLevels,
+        state: &PickState<'_>,
+        level: u8,
+    ) -> f64 {
         let free: u64 = (levels.level(level).iter())
             .flat_map(|run| run.tables())
             .filter(|table| !state.busy.contains(&table.id))

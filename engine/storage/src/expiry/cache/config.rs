@@ -167,7 +167,7 @@ impl Default for CacheConfig {
 }
 
 impl CacheConfig {
-    pub(super) fn check(&self) -> Result<()> {
+    pub(super) fn validate(&self) -> Result<()> {
         if self.budget_bytes < ENTRY_OVERHEAD_BYTES as u64 {
             return Err(Error::invalid(format!(
                 "a budget of {} bytes is too small: each entry needs {ENTRY_OVERHEAD_BYTES} bytes in addition to \

@@ -27,9 +27,9 @@
 //! ```
 
 mod active;
+mod budget;
 mod config;
 mod entries;
-mod room;
 #[cfg(test)]
 mod tests;
 
@@ -118,7 +118,7 @@ impl ByteCache {
     /// # Errors
     /// Returns [`Error::InvalidArgument`](crate::Error::InvalidArgument) if a setting is out of range.
     pub fn new(config: CacheConfig) -> Result<Self> {
-        config.check()?;
+        config.validate()?;
         let mut rng = Rng::from_seed(config.seed);
         let policy = config.policy.build(&config, rng.fork());
         Ok(Self {
@@ -182,15 +182,15 @@ impl ByteCache {
             weight_bytes: (key.len() + value.len() + ENTRY_OVERHEAD_BYTES) as u32,
             deadline_ms,
         };
-        if !self.make_room(key, item, now_ms)? {
+        if !self.free_memory_for_item(key, item, now_ms)? {
             self.counters.refused += 1;
             return Ok(Stored::Refused);
         }
         Ok(match self.entries.find(item.key_hash, key) {
             Some(slot) => {
-                self.detach(slot);
+                self.untrack_entry(slot);
                 self.entries.replace(slot, key, value, deadline_ms);
-                self.attach(slot);
+                self.track_entry(slot);
                 if let Some(policy) = &mut self.policy {
                     policy.on_update(slot, item, now_ms);
                 }
@@ -198,7 +198,7 @@ impl ByteCache {
             }
             None => {
                 let slot = self.entries.insert(item, key, value);
-                self.attach(slot);
+                self.track_entry(slot);
                 if let Some(policy) = &mut self.policy {
                     policy.on_insert(slot, item, now_ms);
                 }

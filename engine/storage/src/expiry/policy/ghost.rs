@@ -51,12 +51,12 @@ impl Ghost {
         }
     }
 
-    fn cells(&mut self, hash: u64) -> &mut [u64; CELLS] {
+    fn bucket_cells_mut(&mut self, hash: u64) -> &mut [u64; CELLS] {
         let mask = self.buckets.len() - 1;
         &mut self.buckets[hash as usize & mask]
     }
 
-    fn age(&self, cell: u64) -> u32 {
+    fn age_in_evictions(&self, cell: u64) -> u32 {
         self.number.wrapping_sub(cell as u32)
     }
 
@@ -68,7 +68,7 @@ impl Ghost {
         };
         let number = self.number;
         let cell = fingerprint(hash) << 32 | u64::from(number);
-        let cells = self.cells(hash);
+        let cells = self.bucket_cells_mut(hash);
         let same = |old: &&mut u64| **old != EMPTY && **old >> 32 == fingerprint(hash);
         if let Some(old) = cells.iter_mut().find(same) {
             *old = cell;
@@ -84,12 +84,12 @@ impl Ghost {
     }
 
     /// Returns whether the key with this hash was evicted recently, and removes it from the ghost queue.
-    pub(super) fn take(&mut self, hash: u64) -> bool {
+    pub(super) fn remove_if_recent(&mut self, hash: u64) -> bool {
         let same = |cell: &u64| *cell != EMPTY && *cell >> 32 == fingerprint(hash);
-        let Some(at) = self.cells(hash).iter().position(same) else {
+        let Some(at) = self.bucket_cells_mut(hash).iter().position(same) else {
             return false;
         };
-        let cell = core::mem::replace(&mut self.cells(hash)[at], EMPTY);
-        self.age(cell) < self.limit
+        let cell = core::mem::replace(&mut self.bucket_cells_mut(hash)[at], EMPTY);
+        self.age_in_evictions(cell) < self.limit
     }
 }

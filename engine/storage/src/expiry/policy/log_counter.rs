@@ -76,7 +76,7 @@ pub struct Uses {
     counter: u8,
 }
 
-fn minute(now_ms: u64) -> u16 {
+fn to_wrapping_minutes(now_ms: u64) -> u16 {
     (now_ms / MINUTE_MS) as u16
 }
 
@@ -89,14 +89,14 @@ impl VictimRank for LogCounter {
 
     fn insert(&mut self, _item: Item, now_ms: u64) -> Uses {
         Uses {
-            minute: minute(now_ms),
+            minute: to_wrapping_minutes(now_ms),
             counter: COUNTER_START,
         }
     }
 
     #[inline]
     fn hit(&mut self, mark: Uses, now_ms: u64) -> Uses {
-        let now = minute(now_ms);
+        let now = to_wrapping_minutes(now_ms);
         let counter = self.decay(mark.counter, now.wrapping_sub(mark.minute));
         Uses {
             minute: now,
@@ -109,7 +109,7 @@ impl VictimRank for LogCounter {
     }
 
     fn score(&self, mark: Uses, now_ms: u64) -> u64 {
-        let minutes = minute(now_ms).wrapping_sub(mark.minute);
+        let minutes = to_wrapping_minutes(now_ms).wrapping_sub(mark.minute);
         u64::from(u8::MAX - self.decay(mark.counter, minutes))
     }
 }

@@ -17,7 +17,7 @@ impl EvictionPolicy for Lru {
     }
 
     fn on_insert(&mut self, slot: Slot, _item: Item, _now_ms: u64) {
-        self.chain.occupy(slot, ());
+        self.chain.initialize_slot(slot, ());
         self.chain.push(&mut self.uses, slot);
     }
 

@@ -97,7 +97,7 @@ pub enum Scope {
 }
 
 impl Scope {
-    fn covers(self, item: Item) -> bool {
+    fn includes_item(self, item: Item) -> bool {
         self == Self::All || item.deadline_ms != super::NEVER_MS
     }
 }

@@ -30,7 +30,7 @@ impl EvictionPolicy for Random {
     }
 
     fn on_insert(&mut self, slot: Slot, item: Item, _now_ms: u64) {
-        if self.scope.covers(item) {
+        if self.scope.includes_item(item) {
             self.members.insert(slot);
         }
     }
@@ -38,7 +38,7 @@ impl EvictionPolicy for Random {
     fn on_hit(&mut self, _slot: Slot, _now_ms: u64) {}
 
     fn on_update(&mut self, slot: Slot, item: Item, _now_ms: u64) {
-        match self.scope.covers(item) {
+        match self.scope.includes_item(item) {
             true => self.members.insert(slot),
             false => self.members.remove(slot),
         };

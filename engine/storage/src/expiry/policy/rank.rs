@@ -27,7 +27,7 @@ impl IdleTime {
         }
     }
 
-    fn clock(&self, now_ms: u64) -> u32 {
+    fn lru_clock(&self, now_ms: u64) -> u32 {
         (now_ms / self.tick_ms) as u32 & ((1 << CLOCK_BITS) - 1)
     }
 }
@@ -46,20 +46,20 @@ impl VictimRank for IdleTime {
     }
 
     fn insert(&mut self, _item: Item, now_ms: u64) -> u32 {
-        self.clock(now_ms)
+        self.lru_clock(now_ms)
     }
 
     #[inline]
     fn hit(&mut self, _mark: u32, now_ms: u64) -> u32 {
-        self.clock(now_ms)
+        self.lru_clock(now_ms)
     }
 
     fn update(&mut self, _mark: u32, _item: Item, now_ms: u64) -> u32 {
-        self.clock(now_ms)
+        self.lru_clock(now_ms)
     }
 
     fn score(&self, mark: u32, now_ms: u64) -> u64 {
-        let idle = self.clock(now_ms).wrapping_sub(mark);
+        let idle = self.lru_clock(now_ms).wrapping_sub(mark);
         u64::from(idle & ((1 << CLOCK_BITS) - 1))
     }
 }

@@ -119,7 +119,7 @@ impl EvictionPolicy for S3Fifo {
     }
 
     fn on_insert(&mut self, slot: Slot, item: Item, _now_ms: u64) {
-        self.chain.occupy(
+        self.chain.initialize_slot(
             slot,
             QueuedEntry {
                 key_hash: item.key_hash,
@@ -129,7 +129,7 @@ impl EvictionPolicy for S3Fifo {
             },
         );
         self.ghost.reserve(self.chain.slot_capacity());
-        let queue = match self.ghost.take(item.key_hash) {
+        let queue = match self.ghost.remove_if_recent(item.key_hash) {
             true => Queue::Main,
             false => Queue::Small,
         };

@@ -101,7 +101,7 @@ impl<R: VictimRank> EvictionPolicy for Sampled<R> {
     }
 
     fn on_insert(&mut self, slot: Slot, item: Item, now_ms: u64) {
-        if self.scope.covers(item) {
+        if self.scope.includes_item(item) {
             let mark = self.rank.insert(item, now_ms);
             self.add_slot(slot, mark);
         }
@@ -117,7 +117,7 @@ impl<R: VictimRank> EvictionPolicy for Sampled<R> {
     }
 
     fn on_update(&mut self, slot: Slot, item: Item, now_ms: u64) {
-        match (self.scope.covers(item), self.members.contains(slot)) {
+        match (self.scope.includes_item(item), self.members.contains(slot)) {
             (true, true) => {
                 let mark = &mut self.marks[slot as usize];
                 *mark = self.rank.update(*mark, item, now_ms);

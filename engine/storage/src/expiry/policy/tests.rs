@@ -131,11 +131,15 @@ fn the_ghost_queue_tracks_recent_keys_up_to_about_its_capacity() {
     for key in 0..5_000 {
         ghost.push(hash(key));
     }
-    let known = (4_000..5_000).filter(|key| ghost.take(hash(*key))).count();
+    let known = (4_000..5_000)
+        .filter(|key| ghost.remove_if_recent(hash(*key)))
+        .count();
     assert!(known > 900, "{known} of the last 1000 are known");
-    let known = (0..3_900).filter(|key| ghost.take(hash(*key))).count();
+    let known = (0..3_900)
+        .filter(|key| ghost.remove_if_recent(hash(*key)))
+        .count();
     assert!(known < 20, "{known} of the first 3900 are known");
-    assert!(!ghost.take(hash(4_999)), "a key is taken once");
+    assert!(!ghost.remove_if_recent(hash(4_999)), "a key is taken once");
 }
 
 /// Checks that the 8-bit counter matches the table in the Redis documentation.

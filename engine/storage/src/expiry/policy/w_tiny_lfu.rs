@@ -81,11 +81,11 @@ impl WTinyLfu {
         }
     }
 
-    fn segment(&mut self, segment: Segment) -> &mut Ranks {
+    fn segment_mut(&mut self, segment: Segment) -> &mut Ranks {
         &mut self.segments[segment as usize]
     }
 
-    fn oldest(&self, segment: Segment) -> Option<Slot> {
+    fn oldest_in_segment(&self, segment: Segment) -> Option<Slot> {
         self.segments[segment as usize].uses.oldest()
     }
 
@@ -95,7 +95,7 @@ impl WTinyLfu {
         self.segments.iter().map(|ranks| ranks.bytes).sum()
     }
 
-    fn main_bytes(&self) -> u64 {
+    fn main_cache_bytes(&self) -> u64 {
         let [_, probation, protected] = &self.segments;
         probation.bytes + protected.bytes
     }
@@ -122,9 +122,10 @@ impl WTinyLfu {
 
     /// Demotes the oldest protected entries to probation until the protected segment is within its target size.
     fn demote_protected_overflow(&mut self) {
-        while self.segment(Segment::Protected).bytes > self.segment(Segment::Protected).bytes_target
+        while self.segment_mut(Segment::Protected).bytes
+            > self.segment_mut(Segment::Protected).bytes_target
         {
-            match self.oldest(Segment::Protected) {
+            match self.oldest_in_segment(Segment::Protected) {
                 Some(slot) => self.move_to_segment(slot, Segment::Probation),
                 None => break,
             }
@@ -134,19 +135,21 @@ impl WTinyLfu {
     /// Moves entries that overflow the window into probation, without comparing frequencies, while the main cache has
     /// space.
     fn drain_window_overflow(&mut self) {
-        while self.segment(Segment::Window).bytes > self.segment(Segment::Window).bytes_target {
-            let Some(slot) = self.oldest(Segment::Window) else {
+        while self.segment_mut(Segment::Window).bytes
+            > self.segment_mut(Segment::Window).bytes_target
+        {
+            let Some(slot) = self.oldest_in_segment(Segment::Window) else {
                 break;
             };
             let weight = u64::from(self.chain.state(slot).weight_bytes);
-            if self.main_bytes() + weight > self.main_bytes_target {
+            if self.main_cache_bytes() + weight > self.main_bytes_target {
                 break;
             }
             self.move_to_segment(slot, Segment::Probation);
         }
     }
 
-    fn estimate(&self, slot: Slot) -> u8 {
+    fn estimate_frequency(&self, slot: Slot) -> u8 {
         self.sketch.estimate(self.chain.state(slot).key_hash)
     }
 }
@@ -157,7 +160,7 @@ impl EvictionPolicy for WTinyLfu {
     }
 
     fn on_insert(&mut self, slot: Slot, item: Item, _now_ms: u64) {
-        self.chain.occupy(
+        self.chain.initialize_slot(
             slot,
             SegmentEntry {
                 key_hash: item.key_hash,
@@ -190,7 +193,7 @@ impl EvictionPolicy for WTinyLfu {
         let state = self.chain.state_mut(slot);
         let before = core::mem::replace(&mut state.weight_bytes, item.weight_bytes);
         let segment = state.segment;
-        let ranks = self.segment(segment);
+        let ranks = self.segment_mut(segment);
         ranks.bytes -= u64::from(before);
         ranks.bytes += u64::from(item.weight_bytes);
         self.on_hit(slot, now_ms);
@@ -204,13 +207,13 @@ impl EvictionPolicy for WTinyLfu {
 
     fn victim(&mut self, incoming: Item, _now_ms: u64) -> Option<Slot> {
         let main = self
-            .oldest(Segment::Probation)
-            .or_else(|| self.oldest(Segment::Protected));
-        let window = self.segment(Segment::Window);
+            .oldest_in_segment(Segment::Probation)
+            .or_else(|| self.oldest_in_segment(Segment::Protected));
+        let window = self.segment_mut(Segment::Window);
         let overflows = window.bytes + u64::from(incoming.weight_bytes) > window.bytes_target;
-        match (self.oldest(Segment::Window), main) {
+        match (self.oldest_in_segment(Segment::Window), main) {
             (Some(candidate), Some(holder)) if overflows => {
-                if self.estimate(candidate) > self.estimate(holder) {
+                if self.estimate_frequency(candidate) > self.estimate_frequency(holder) {
                     self.move_to_segment(candidate, Segment::Probation);
                     Some(holder)
                 } else {
@@ -222,8 +225,9 @@ impl EvictionPolicy for WTinyLfu {
     }
 
     fn admit(&mut self, newcomer: Item, victim: Slot) -> bool {
-        let fits = u64::from(newcomer.weight_bytes) <= self.segment(Segment::Window).bytes_target;
-        if fits || self.sketch.estimate(newcomer.key_hash) > self.estimate(victim) {
+        let fits =
+            u64::from(newcomer.weight_bytes) <= self.segment_mut(Segment::Window).bytes_target;
+        if fits || self.sketch.estimate(newcomer.key_hash) > self.estimate_frequency(victim) {
             return true;
         }
         self.sketch.record(newcomer.key_hash);

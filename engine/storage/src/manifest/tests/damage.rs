@@ -29,7 +29,10 @@ fn a_bit_flip_in_any_byte_is_reported_as_corruption_or_is_harmless() {
 fn a_truncated_manifest_recovers_its_complete_edits() {
     let (disk, _, states) = grown(4);
     let bytes = file(&disk, 1);
-    let snapshot = read::read(1, &bytes).unwrap().header.snapshot_bytes as usize;
+    let snapshot = read::replay_manifest(1, &bytes)
+        .unwrap()
+        .header
+        .snapshot_bytes as usize;
     let mut held = 0;
     for length in 0..bytes.len() {
         let disk = disk_with(1, &bytes[..length]);

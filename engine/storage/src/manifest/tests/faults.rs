@@ -157,7 +157,7 @@ fn committed_edits_survive_power_loss_at_any_io_call() {
                 .after(&flush(known.levels.tables().count() as u64 + 1))
                 .unwrap();
             assert!(state == known || state == next, "point {point}");
-            if disk.strikes() == 0 {
+            if disk.injected_fault_count() == 0 {
                 assert!(outcome.is_ok() && point > 40 && state == known);
                 break;
             }
@@ -195,7 +195,7 @@ fn recovery_agrees_with_the_commit_result_after_a_failure_at_any_io_call() {
                     "point {point}"
                 );
             }
-            if disk.strikes() == 0 {
+            if disk.injected_fault_count() == 0 {
                 assert!(point > 4);
                 break;
             }

@@ -97,7 +97,7 @@ fn u32_at(bytes: &[u8], at: usize) -> Option<u32> {
 /// Returns the key's *head*: the first four bytes of `suffix`, zero-padded, as a big-endian integer. Searches compare
 /// heads before full keys.
 #[inline]
-fn key_head(suffix: &[u8]) -> u32 {
+fn first_four_bytes_as_u32(suffix: &[u8]) -> u32 {
     match suffix {
         [a, b, c, d, ..] => u32::from_be_bytes([*a, *b, *c, *d]),
         _ => {
@@ -148,7 +148,7 @@ impl Block {
     }
 
     #[inline]
-    pub(super) fn count(&self) -> usize {
+    pub(super) fn entry_count(&self) -> usize {
         self.count as usize
     }
 
@@ -159,12 +159,12 @@ impl Block {
 
     /// Returns the prefix shared by all keys in the block.
     #[inline]
-    pub(super) fn prefix(&self) -> &[u8] {
+    pub(super) fn shared_key_prefix(&self) -> &[u8] {
         &self.bytes[HEADER_BYTES..self.heads_at as usize]
     }
 
     #[inline]
-    fn heads(&self) -> &[u8] {
+    fn key_heads(&self) -> &[u8] {
         &self.bytes[self.heads_at as usize..self.starts_at as usize]
     }
 
@@ -189,22 +189,22 @@ impl Block {
     /// Prefetches the first bytes of up to `count` entries, starting at entry `index`.
     #[inline]
     pub(super) fn prefetch_entries(&self, index: usize, count: usize) {
-        for index in index..index.wrapping_add(count).min(self.count()) {
+        for index in index..index.wrapping_add(count).min(self.entry_count()) {
             let start = self.entry_offset(index).unwrap_or_default();
             prefetch(self.bytes.as_ptr().wrapping_add(start), ENTRY_AHEAD_BYTES);
         }
     }
 
-    /// Decodes entry `index`, which must be less than [`count`](Self::count).
+    /// Decodes entry `index`, which must be less than [`entry_count`](Self::entry_count).
     #[inline(always)]
     pub(super) fn decode_slot(&self, index: usize) -> Result<EntrySlot> {
-        self.slot_checked(index).ok_or_else(malformed_error)
+        self.try_decode_slot(index).ok_or_else(malformed_error)
     }
 
     // Always inline this function. Otherwise, the `EntrySlot` is returned through memory and loaded with different
     // widths than it was stored with, which stalls the CPU on every entry of a scan.
     #[inline(always)]
-    fn slot_checked(&self, index: usize) -> Option<EntrySlot> {
+    fn try_decode_slot(&self, index: usize) -> Option<EntrySlot> {
         let bytes: &[u8] = &self.bytes;
         let start = self.entry_offset(index)?;
         let end = self.entry_offset(index.wrapping_add(1))?;

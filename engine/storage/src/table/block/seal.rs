@@ -35,7 +35,7 @@ fn checksum(payload_and_form: &[u8], offset: u64) -> u32 {
 
 /// Optionally compresses the block in `out[at..]`, then appends its checksum trailer. `offset` is the block's position
 /// in the file. Returns the payload length, excluding the trailer.
-pub(in crate::table) fn seal(
+pub(in crate::table) fn compress_and_checksum(
     out: &mut Vec<u8>,
     at: usize,
     offset: u64,
@@ -119,7 +119,7 @@ pub(in crate::table) fn verify_checksum(sealed: &[u8], offset: u64) -> Result<Se
 
 /// [Verifies](verify_checksum) an on-disk block's checksum and returns its uncompressed contents. A block that was stored
 /// uncompressed isn't copied.
-pub(in crate::table) fn unseal(sealed: Bytes, offset: u64) -> Result<Bytes> {
+pub(in crate::table) fn verify_and_decompress(sealed: Bytes, offset: u64) -> Result<Bytes> {
     match verify_checksum(&sealed, offset)? {
         SealedForm::Raw(bytes) => Ok(sealed.slice(..bytes)),
         SealedForm::Lz4(block) => {

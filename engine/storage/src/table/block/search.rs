@@ -2,7 +2,10 @@
 
 use core::cmp::Ordering;
 
-use super::{Block, EntrySlot, HEAD_BYTES, key_head, malformed_error, suffix_after_head, u32_at};
+use super::{
+    Block, EntrySlot, HEAD_BYTES, first_four_bytes_as_u32, malformed_error, suffix_after_head,
+    u32_at,
+};
 use crate::Result;
 use crate::entry::Sequence;
 
@@ -30,14 +33,14 @@ enum KeySide<'a> {
 }
 
 #[inline]
-fn head_at(heads: &[u8], index: usize) -> u32 {
+fn key_head_at(heads: &[u8], index: usize) -> u32 {
     u32_at(heads, index.wrapping_mul(HEAD_BYTES)).unwrap_or(u32::MAX)
 }
 
 /// Counts the values in `heads`, an array of little-endian `u32`s, that are less than `head`. The loop is branch-free
 /// so that the compiler can vectorize it.
 #[inline]
-fn count_smaller(heads: &[u8], head: u32) -> usize {
+fn count_smaller_heads(heads: &[u8], head: u32) -> usize {
     let (heads, _) = heads.as_chunks::<HEAD_BYTES>();
     let smaller = heads.iter().fold(0_u32, |smaller, other| {
         smaller.wrapping_add(u32::from(u32::from_le_bytes(*other) < head))
@@ -48,7 +51,7 @@ fn count_smaller(heads: &[u8], head: u32) -> usize {
 impl Block {
     #[inline]
     fn compare_prefix<'a>(&self, key: &'a [u8]) -> KeySide<'a> {
-        let prefix = self.prefix();
+        let prefix = self.shared_key_prefix();
         if let Some((start, suffix)) = key.split_at_checked(prefix.len())
             && start == prefix
         {
@@ -63,27 +66,27 @@ impl Block {
     /// Returns the index range of the entries whose head (the first four key bytes after the block's shared prefix)
     /// equals `head`.
     #[inline]
-    fn head_range(&self, head: u32) -> (usize, usize) {
-        let heads = self.heads();
-        let (mut low, mut high) = (0, self.count());
+    fn entries_with_key_head(&self, head: u32) -> (usize, usize) {
+        let heads = self.key_heads();
+        let (mut low, mut high) = (0, self.entry_count());
         while high.wrapping_sub(low) > COUNTED_MAX {
             let middle = low.wrapping_add(high.wrapping_sub(low) / 2);
-            if head_at(heads, middle) < head {
+            if key_head_at(heads, middle) < head {
                 low = middle.wrapping_add(1);
             } else {
                 high = middle;
             }
         }
         let window = heads.get(low.wrapping_mul(4)..high.wrapping_mul(4));
-        low = low.wrapping_add(count_smaller(window.unwrap_or_default(), head));
-        (low, self.end_of_head(low, head))
+        low = low.wrapping_add(count_smaller_heads(window.unwrap_or_default(), head));
+        (low, self.end_of_equal_key_heads(low, head))
     }
 
     /// Returns the index of the first entry at or after `from` whose four-byte key head differs from `head`.
     #[inline]
-    fn end_of_head(&self, from: usize, head: u32) -> usize {
-        let (heads, count) = (self.heads(), self.count());
-        let is = |index: usize| index < count && head_at(heads, index) == head;
+    fn end_of_equal_key_heads(&self, from: usize, head: u32) -> usize {
+        let (heads, count) = (self.key_heads(), self.entry_count());
+        let is = |index: usize| index < count && key_head_at(heads, index) == head;
         if !is(from) {
             return from;
         }
@@ -114,7 +117,7 @@ impl Block {
     /// Returns the number of entries that sort before a search target. These are the entries with a key less than
     /// `key`, plus the versions of `key` for whose sequence number `comes_before` returns true.
     #[inline]
-    pub(in crate::table) fn rank(
+    pub(in crate::table) fn count_entries_before(
         &self,
         key: &[u8],
         comes_before: impl Fn(Sequence) -> bool,
@@ -122,9 +125,9 @@ impl Block {
         let suffix = match self.compare_prefix(key) {
             KeySide::Inside(suffix) => suffix,
             KeySide::Before => return Ok(0),
-            KeySide::After => return Ok(self.count()),
+            KeySide::After => return Ok(self.entry_count()),
         };
-        let (mut low, mut high) = self.head_range(key_head(suffix));
+        let (mut low, mut high) = self.entries_with_key_head(first_four_bytes_as_u32(suffix));
         while low < high {
             let middle = low.wrapping_add(high.wrapping_sub(low) / 2);
             let slot = self.decode_slot(middle)?;
@@ -148,14 +151,14 @@ impl Block {
         let KeySide::Inside(suffix) = self.compare_prefix(key) else {
             return Ok(BlockLookup::Absent);
         };
-        let (low, high) = self.head_range(key_head(suffix));
+        let (low, high) = self.entries_with_key_head(first_four_bytes_as_u32(suffix));
         if low == high {
             return Ok(BlockLookup::Absent);
         }
         if high.wrapping_sub(low) > 1 {
-            return self.find_among(key, suffix, snapshot);
+            return self.find_among_equal_key_heads(key, suffix, snapshot);
         }
-        let slot = self.slot_checked(low).ok_or_else(malformed_error)?;
+        let slot = self.try_decode_slot(low).ok_or_else(malformed_error)?;
         Ok(if self.compare_suffix(&slot, suffix) != Ordering::Equal {
             BlockLookup::Absent
         } else if slot.sequence > snapshot {
@@ -167,14 +170,19 @@ impl Block {
 
     /// The slow path of [`find`](Self::find), used when several entries have the same four-byte key head. This happens
     /// with multiple versions of a key, or with keys that share a long prefix.
-    fn find_among(&self, key: &[u8], suffix: &[u8], snapshot: Sequence) -> Result<BlockLookup> {
-        let rank = self.rank(key, |sequence| sequence > snapshot)?;
+    fn find_among_equal_key_heads(
+        &self,
+        key: &[u8],
+        suffix: &[u8],
+        snapshot: Sequence,
+    ) -> Result<BlockLookup> {
+        let rank = self.count_entries_before(key, |sequence| sequence > snapshot)?;
         let same = |index: usize| -> Result<Option<EntrySlot>> {
-            if index >= self.count() {
+            if index >= self.entry_count() {
                 return Ok(None);
             }
             let slot = self.decode_slot(index)?;
-            let same = slot.head == key_head(suffix)
+            let same = slot.head == first_four_bytes_as_u32(suffix)
                 && self.compare_suffix(&slot, suffix) == Ordering::Equal;
             Ok(same.then_some(slot))
         };

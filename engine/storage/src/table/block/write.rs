@@ -2,7 +2,8 @@
 //! then.
 
 use super::{
-    COUNT_MAX, FLAG_DEADLINE, FLAG_PUT, HEAD_BYTES, HEADER_BYTES, WIDE, key_head, suffix_after_head,
+    COUNT_MAX, FLAG_DEADLINE, FLAG_PUT, HEAD_BYTES, HEADER_BYTES, WIDE, first_four_bytes_as_u32,
+    suffix_after_head,
 };
 use crate::base::codec::put_varint;
 use crate::entry::{Entry, EntryKind, NEVER_MS, Sequence};
@@ -33,12 +34,12 @@ pub(in crate::table) struct BlockWriter {
 
 /// Returns the number of bytes needed to encode `sequence`, from 0 (for sequence number 0) to 7.
 #[inline]
-fn sequence_bytes(sequence: Sequence) -> usize {
+fn encoded_sequence_len(sequence: Sequence) -> usize {
     8 - sequence.leading_zeros() as usize / 8
 }
 
 #[inline]
-fn varint_bytes(number: u64) -> usize {
+fn encoded_varint_len(number: u64) -> usize {
     (70 - (number | 1).leading_zeros() as usize) / 7
 }
 
@@ -64,17 +65,17 @@ impl BlockWriter {
         self.entries.is_empty()
     }
 
-    pub(in crate::table) fn count(&self) -> usize {
+    pub(in crate::table) fn entry_count(&self) -> usize {
         self.entries.len()
     }
 
     fn non_key_bytes(entry: &Entry<'_>) -> usize {
         let deadline = match entry.deadline_ms {
             NEVER_MS => 0,
-            deadline_ms => varint_bytes(deadline_ms),
+            deadline_ms => encoded_varint_len(deadline_ms),
         };
-        1 + varint_bytes(entry.key.len() as u64)
-            + sequence_bytes(entry.sequence)
+        1 + encoded_varint_len(entry.key.len() as u64)
+            + encoded_sequence_len(entry.sequence)
             + deadline
             + entry.value.len()
     }
@@ -101,13 +102,18 @@ impl BlockWriter {
 
     /// Returns the estimated size of the encoded block, in bytes.
     pub(in crate::table) fn estimated_bytes(&self) -> usize {
-        Self::estimate_bytes(self.count(), self.shared, self.key_bytes, self.other_bytes)
+        Self::estimate_bytes(
+            self.entry_count(),
+            self.shared,
+            self.key_bytes,
+            self.other_bytes,
+        )
     }
 
     /// Adds `entry` if the block would stay within `bytes_max`, and returns whether it was added. An empty block always
     /// accepts the entry.
     #[inline]
-    pub(in crate::table) fn push_within(&mut self, entry: &Entry<'_>, bytes_max: usize) -> bool {
+    pub(in crate::table) fn push_if_fits(&mut self, entry: &Entry<'_>, bytes_max: usize) -> bool {
         let shared = self.shared_prefix_len(entry.key);
         let key_bytes = self.key_bytes + entry.key.len();
         let other_bytes = self.other_bytes + Self::non_key_bytes(entry);
@@ -151,7 +157,7 @@ impl BlockWriter {
         out.extend_from_slice(&self.first_key()[..prefix_bytes]);
         for entry in &self.entries {
             let suffix = &self.staged[entry.key_at + prefix_bytes..entry.value_at];
-            out.extend_from_slice(&key_head(suffix).to_le_bytes());
+            out.extend_from_slice(&first_four_bytes_as_u32(suffix).to_le_bytes());
         }
         let starts_at = out.len();
         let entries_at = starts_at + count * start_bytes;
@@ -165,7 +171,7 @@ impl BlockWriter {
             out[start_at..start_at + start_bytes].copy_from_slice(&start[..start_bytes]);
 
             let suffix = &self.staged[entry.key_at + prefix_bytes..entry.value_at];
-            let sequence_bytes = sequence_bytes(entry.sequence);
+            let sequence_bytes = encoded_sequence_len(entry.sequence);
             let mut flags = sequence_bytes as u8;
             if entry.kind == EntryKind::Put {
                 flags |= FLAG_PUT;

@@ -40,7 +40,7 @@ pub struct BlockedBloom {
 
 /// Advances the hash `state` and returns the next bit position to probe within a 512-bit line.
 #[inline]
-fn next_bit(state: &mut u32) -> usize {
+fn next_probe_bit(state: &mut u32) -> usize {
     *state = state.wrapping_mul(0x9e37_79b9);
     (*state >> 23) as usize
 }
@@ -81,7 +81,7 @@ impl BlockedBloom {
             let line = &mut filter.lines[line].0;
             let mut state = hash as u32;
             for _ in 0..filter.probes {
-                let bit = next_bit(&mut state);
+                let bit = next_probe_bit(&mut state);
                 line[bit / 64] |= 1 << (bit % 64);
             }
         }
@@ -103,7 +103,7 @@ impl BlockedBloom {
         let mut state = hash as u32;
         let mut all = 1;
         for _ in 0..self.probes {
-            let bit = next_bit(&mut state);
+            let bit = next_probe_bit(&mut state);
             all &= line[bit / 64] >> (bit % 64);
         }
         all & 1 == 1

@@ -49,7 +49,11 @@ pub(super) enum TableFilter {
 
 /// Builds an SSTable's filter, and returns the policy name and the encoded filter. Both are empty if there are no keys
 /// or filters are disabled.
-pub(super) fn build(choice: &FilterChoice, hashes: &[u64], bits_per_key: f64) -> (String, Vec<u8>) {
+pub(super) fn build_filter(
+    choice: &FilterChoice,
+    hashes: &[u64],
+    bits_per_key: f64,
+) -> (String, Vec<u8>) {
     if hashes.is_empty() || bits_per_key <= 0.0 || bits_per_key.is_nan() {
         return (String::new(), Vec::new());
     }

@@ -10,10 +10,10 @@ use super::model::*;
 use crate::cursor::EntryCursor;
 use crate::entry::SEQUENCE_MAX;
 use crate::seeded::cases;
-use crate::table::block::seal::{SEAL_BYTES, seal, unseal};
+use crate::table::block::seal::{SEAL_BYTES, compress_and_checksum, verify_and_decompress};
 use crate::table::block::{Block, BlockWriter};
 use crate::table::footer::{FOOTER_BYTES, Section, TableFooter};
-use crate::table::index::handle_at;
+use crate::table::index::decode_handle_at;
 use crate::table::{Compression, FillCache, TableCursor, TableReader};
 
 /// Runs scans, seeks, lookups and verification on `table`. The results are ignored, because the test only checks for
@@ -49,15 +49,15 @@ fn sealed_blocks(table: &TableReader, footer: &TableFooter) -> Vec<Section> {
         footer.properties,
     ];
     let top = table.top_index().unwrap();
-    for number in 0..top.count() {
-        let handle = handle_at(top, number, footer.filter.offset).unwrap();
+    for number in 0..top.entry_count() {
+        let handle = decode_handle_at(top, number, footer.filter.offset).unwrap();
         sections.push(Section {
             offset: handle.offset,
             bytes: u64::from(handle.bytes),
         });
-        let partition = table.partition(number).unwrap();
-        for index in 0..partition.count() {
-            let handle = handle_at(&partition, index, table.data_end).unwrap();
+        let partition = table.index_partition(number).unwrap();
+        for index in 0..partition.entry_count() {
+            let handle = decode_handle_at(&partition, index, table.data_end).unwrap();
             sections.push(Section {
                 offset: handle.offset,
                 bytes: u64::from(handle.bytes),
@@ -85,7 +85,7 @@ fn forged_bytes_with_valid_checksums_do_not_cause_a_panic() {
                 let mut forged = bytes.clone();
                 forged[start + at] = value;
                 let mut sealed = forged[start..start + len].to_vec();
-                seal(
+                compress_and_checksum(
                     &mut sealed,
                     0,
                     section.offset,
@@ -140,7 +140,7 @@ fn forged_footer_offsets_and_lengths_are_reported_as_corruption() {
 #[test]
 fn a_forged_lz4_length_is_reported_as_corruption() {
     let mut block = vec![3; 5000];
-    seal(&mut block, 0, 40, Compression::Lz4, &mut Vec::new());
+    compress_and_checksum(&mut block, 0, 40, Compression::Lz4, &mut Vec::new());
     for claim in [0, 1, 4999, 5001, 100_000, u32::MAX] {
         let mut forged = block[..block.len() - SEAL_BYTES].to_vec();
         forged[..4].copy_from_slice(&claim.to_le_bytes());
@@ -149,11 +149,19 @@ fn a_forged_lz4_length_is_reported_as_corruption() {
         hasher.update(&forged);
         hasher.update(&40_u64.to_le_bytes());
         forged.extend_from_slice(&hasher.finalize().to_le_bytes());
-        assert!(is_corruption(&unseal(Bytes::from(forged), 40)), "{claim}");
+        assert!(
+            is_corruption(&verify_and_decompress(Bytes::from(forged), 40)),
+            "{claim}"
+        );
     }
-    assert_eq!(unseal(Bytes::from(block.clone()), 40).unwrap().len(), 5000);
+    assert_eq!(
+        verify_and_decompress(Bytes::from(block.clone()), 40)
+            .unwrap()
+            .len(),
+        5000
+    );
     assert!(
-        is_corruption(&unseal(Bytes::from(block), 41)),
+        is_corruption(&verify_and_decompress(Bytes::from(block), 41)),
         "another place"
     );
 }
@@ -173,9 +181,9 @@ proptest! {
         let Ok(block) = Block::parse(Bytes::from(bytes)) else {
             return Ok(());
         };
-        for index in 0..block.count() {
+        for index in 0..block.entry_count() {
             if let Ok(slot) = block.decode_slot(index) {
-                let mut key = block.prefix().to_vec();
+                let mut key = block.shared_key_prefix().to_vec();
                 block.rebuild_key(&slot, &mut key);
                 let _ = block.find(&key, slot.sequence);
                 let _ = block.value(&slot).len() + block.shared_value(&slot).len();
@@ -187,16 +195,16 @@ proptest! {
     fn a_block_finds_each_of_its_entries(samples in samples()) {
         let mut writer = BlockWriter::default();
         for sample in &samples {
-            prop_assert!(writer.push_within(&sample.entry(), usize::MAX));
+            prop_assert!(writer.push_if_fits(&sample.entry(), usize::MAX));
         }
         let estimated = writer.estimated_bytes();
         let mut bytes = Vec::new();
         writer.finish_into(&mut bytes);
         prop_assert!(bytes.len() >= estimated);
         let block = Block::parse(Bytes::from(bytes)).unwrap();
-        prop_assert_eq!(block.count(), samples.len());
+        prop_assert_eq!(block.entry_count(), samples.len());
         for (index, sample) in samples.iter().enumerate() {
-            let rank = block.rank(&sample.key, |newer| newer > sample.sequence).unwrap();
+            let rank = block.count_entries_before(&sample.key, |newer| newer > sample.sequence).unwrap();
             prop_assert_eq!(rank, index);
         }
     }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::model::*;
 use crate::cursor::EntryCursor;
 use crate::entry::SEQUENCE_MAX;
-use crate::table::index::handle_at;
+use crate::table::index::decode_handle_at;
 use crate::table::{FillCache, TableContext, TableCursor, TableReader};
 
 const KEYS: u32 = 2000;
@@ -41,11 +41,11 @@ fn scan(table: &Arc<TableReader>, fill: FillCache) -> usize {
 /// Returns the number of data blocks whose hot slot is set, asserting that each of them is in the block cache.
 fn hot_blocks(table: &TableReader, context: &TableContext) -> usize {
     let mut hot = 0;
-    for partition in 0..table.top_index().unwrap().count() {
-        let block = table.partition(partition).unwrap();
-        for index in 0..block.count() {
+    for partition in 0..table.top_index().unwrap().entry_count() {
+        let block = table.index_partition(partition).unwrap();
+        for index in 0..block.entry_count() {
             if table.is_hot(partition, index) {
-                let handle = handle_at(&block, index, table.data_end);
+                let handle = decode_handle_at(&block, index, table.data_end);
                 assert!(context.cache.holds(ID, handle.unwrap().offset));
                 hot += 1;
             }

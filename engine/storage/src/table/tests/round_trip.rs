@@ -98,7 +98,10 @@ fn versions_of_one_key_fill_many_blocks_and_partitions() {
                 ..Setup::default()
             };
             let table = table_of(&samples, &setup);
-            assert!(table.top_index().unwrap().count() > 2, "several partitions");
+            assert!(
+                table.top_index().unwrap().entry_count() > 2,
+                "several partitions"
+            );
             table.verify(&mut |_| {}).unwrap();
             let mut cursor = TableCursor::new(table.clone(), FillCache::Yes);
             scans(&mut cursor, &samples);

@@ -11,7 +11,7 @@ use crate::base::rng::Rng;
 use crate::cache::{BlockCache, CachePolicy};
 use crate::cursor::EntryCursor;
 use crate::entry::{Entry, EntryKind, NEVER_MS, SEQUENCE_MAX};
-use crate::table::index::handle_at;
+use crate::table::index::decode_handle_at;
 use crate::table::{
     Compression, FillCache, FilterChoice, PinBudget, TableBuilder, TableCache, TableContext,
     TableCounters, TableCursor, TableHandle, TableOptions, table_file_name,
@@ -124,11 +124,11 @@ fn build(
 fn block_offsets(handle: &TableHandle) -> Vec<u64> {
     let reader = handle.reader().unwrap();
     let mut offsets = Vec::new();
-    for number in 0..reader.top_index().unwrap().count() {
-        let partition = reader.partition(number).unwrap();
-        for index in 0..partition.count() {
+    for number in 0..reader.top_index().unwrap().entry_count() {
+        let partition = reader.index_partition(number).unwrap();
+        for index in 0..partition.entry_count() {
             offsets.push(
-                handle_at(&partition, index, reader.data_end)
+                decode_handle_at(&partition, index, reader.data_end)
                     .unwrap()
                     .offset,
             );

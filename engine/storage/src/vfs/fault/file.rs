@@ -23,7 +23,7 @@ impl FaultFile {
         }
     }
 
-    fn check(&self, call: Call) -> Result<()> {
+    fn fail_if_fault_due(&self, call: Call) -> Result<()> {
         fail_if_faulted(self.shared.next_fault(call), || self.describe_call(call))
     }
 
@@ -33,7 +33,7 @@ impl FaultFile {
 
     /// Calls `write` with all of `bytes`, or with only a prefix if a fault is injected or the disk is full. `longer` is
     /// the number of bytes by which the full write would extend the file.
-    fn write(
+    fn write_with_faults(
         &mut self,
         call: Call,
         bytes: &[u8],
@@ -59,7 +59,7 @@ impl FaultFile {
 
 impl File for FaultFile {
     fn append(&mut self, bytes: &[u8]) -> Result<()> {
-        self.write(Call::Append, bytes, bytes.len(), |file, part| {
+        self.write_with_faults(Call::Append, bytes, bytes.len(), |file, part| {
             file.append(part)
         })
     }
@@ -67,7 +67,7 @@ impl File for FaultFile {
     fn write_at(&mut self, offset: u64, bytes: &[u8]) -> Result<()> {
         let inside = self.file.len()?.saturating_sub(offset);
         let longer = (bytes.len() as u64).saturating_sub(inside) as usize;
-        self.write(Call::WriteAt, bytes, longer, |file, part| {
+        self.write_with_faults(Call::WriteAt, bytes, longer, |file, part| {
             file.write_at(offset, part)
         })
     }
@@ -91,12 +91,12 @@ impl File for FaultFile {
     }
 
     fn len(&self) -> Result<u64> {
-        self.check(Call::Len)?;
+        self.fail_if_fault_due(Call::Len)?;
         self.file.len()
     }
 
     fn truncate(&mut self, len: u64) -> Result<()> {
-        self.check(Call::Truncate)?;
+        self.fail_if_fault_due(Call::Truncate)?;
         self.file.truncate(len)
     }
 

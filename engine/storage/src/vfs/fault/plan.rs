@@ -181,7 +181,7 @@ pub(super) struct Plans {
 }
 
 impl Plans {
-    pub(super) fn add(&mut self, fault: CallFault, calls: Calls, when: FaultAt) {
+    pub(super) fn add_fault(&mut self, fault: CallFault, calls: Calls, when: FaultAt) {
         let seen = 0;
         self.plans.push(FaultPlan {
             fault,
@@ -191,7 +191,7 @@ impl Plans {
         });
     }
 
-    pub(super) fn heal(&mut self) {
+    pub(super) fn clear_faults(&mut self) {
         self.plans.clear();
         self.is_down = false;
         self.room_bytes = None;
@@ -201,7 +201,7 @@ impl Plans {
         self.room_bytes = Some(bytes);
     }
 
-    pub(super) fn free_space(&mut self) {
+    pub(super) fn remove_space_limit(&mut self) {
         self.room_bytes = None;
         self.plans.retain(|plan| plan.fault != CallFault::Full);
     }
@@ -210,7 +210,7 @@ impl Plans {
         self.is_down
     }
 
-    pub(super) fn count(&self, calls: Calls) -> u64 {
+    pub(super) fn count_calls(&self, calls: Calls) -> u64 {
         let counts = Call::ALL.iter().zip(self.counts);
         let counts = counts.filter(|(call, _)| calls.contains(**call));
         counts.map(|(_, count)| count).sum()

@@ -43,7 +43,7 @@ fn every_call_is_counted_under_its_kind() {
     assert_eq!(disk.calls(Calls::All), Call::ALL.len() as u64);
     assert_eq!(disk.calls(Calls::Changing), 10);
     assert_eq!((disk.bytes_written(), disk.bytes_read()), (12, 8));
-    assert_eq!(disk.strikes(), 0);
+    assert_eq!(disk.injected_fault_count(), 0);
 }
 
 #[test]
@@ -53,7 +53,7 @@ fn a_fault_injected_at_the_nth_call_fails_only_that_call() {
         disk.fail(CallFault::Io, Calls::All, FaultAt::Nth(nth));
         assert_eq!(code(every_call(&disk)), Some(Code::Io));
         assert_eq!(disk.calls(Calls::All), nth, "the workload stops there");
-        assert_eq!(disk.strikes(), 1);
+        assert_eq!(disk.injected_fault_count(), 1);
         assert_eq!(code(disk.list()), None);
     }
     for call in Call::ALL {
@@ -136,7 +136,7 @@ fn a_space_limit_allows_writes_up_to_the_last_byte() {
     disk.open("a").unwrap();
     disk.free_space();
     file.append(b"x").unwrap();
-    assert_eq!(disk.strikes(), 3);
+    assert_eq!(disk.injected_fault_count(), 3);
 }
 
 #[test]
@@ -191,7 +191,7 @@ fn after_power_loss_every_call_fails_and_has_no_effect() {
     off.push(code(inside.open("b")));
     assert_eq!(off, [Some(Code::Io); 8]);
     assert_eq!((memory.bytes(), memory.syncs()), (6, 0));
-    assert_eq!(disk.strikes(), 8);
+    assert_eq!(disk.injected_fault_count(), 8);
     disk.heal();
     assert_eq!(disk.list().unwrap(), ["a"]);
 }

@@ -156,7 +156,7 @@ impl Unsynced {
     /// each one.
     pub(super) fn surviving_appends(self, pages: &[usize], rng: &mut Rng) -> Vec<PageLeft> {
         match self {
-            Self::Percent(percent) => random_shares(pages, percent, rng)
+            Self::Percent(percent) => choose_random_bytes_per_page(pages, percent, rng)
                 .into_iter()
                 .map(|kept| PageLeft { kept, garbled: 0 })
                 .collect(),
@@ -185,7 +185,7 @@ impl Unsynced {
     /// overwritten sectors in each page.
     pub(super) fn surviving_sectors(self, pages: &[usize], rng: &mut Rng) -> Vec<bool> {
         let kept: Vec<usize> = match self {
-            Self::Percent(percent) => random_shares(pages, percent, rng),
+            Self::Percent(percent) => choose_random_bytes_per_page(pages, percent, rng),
             Self::Random => pages
                 .iter()
                 .map(|&sectors| match rng.below(4) {
@@ -207,7 +207,7 @@ impl Unsynced {
 
 /// Selects `percent` percent of the sum of `pages`, taking from the pages in random order. Returns the amount taken
 /// from each page.
-fn random_shares(pages: &[usize], percent: u8, rng: &mut Rng) -> Vec<usize> {
+fn choose_random_bytes_per_page(pages: &[usize], percent: u8, rng: &mut Rng) -> Vec<usize> {
     let all: usize = pages.iter().sum();
     let mut left = all * usize::from(percent.min(100)) / 100;
     let mut order: Vec<usize> = (0..pages.len()).collect();
@@ -231,26 +231,26 @@ impl Inode {
     fn after_crash(self, unsynced: Unsynced, rng: &mut Rng) -> Self {
         let mut after = self;
         after.resolve_dropped_pages(|| unsynced == Unsynced::Random && rng.chance(0.5));
-        if after.has_cut() && unsynced.undoes_truncation(rng) {
+        if after.has_unsynced_truncation() && unsynced.undoes_truncation(rng) {
             after.undo_truncation();
         } else {
             let pages = after.unsynced_pages();
             let left = unsynced.surviving_appends(&pages, rng);
-            let lost = lost_at_end(&pages, &left);
+            let lost = trailing_bytes_lost(&pages, &left);
             let longer = match unsynced {
                 Unsynced::Random if rng.chance(LENGTH_SURVIVES) => rng.index(lost + 1),
                 _ => 0,
             };
-            after.resolve_appends(&left, longer, || rng.next_u64() as u8);
+            after.resolve_appends_after_crash(&left, longer, || rng.next_u64() as u8);
         }
         let survive = unsynced.surviving_sectors(&after.overwritten_pages(), rng);
-        after.resolve_overwrites(&survive);
+        after.resolve_overwrites_after_crash(&survive);
         Self::with_durable_contents(after.into_bytes())
     }
 }
 
 /// Returns the number of appended bytes that were lost after the last surviving byte.
-fn lost_at_end(pages: &[usize], left: &[PageLeft]) -> usize {
+fn trailing_bytes_lost(pages: &[usize], left: &[PageLeft]) -> usize {
     let mut lost = 0;
     for (bytes, left) in pages.iter().zip(left).rev() {
         lost += bytes - left.kept;

@@ -90,7 +90,7 @@ impl Device {
 
     /// Checks that there is space for a new directory entry. This requires at least one free byte, but doesn't consume
     /// it.
-    pub(super) fn check_room(&self, what: &str) -> Result<()> {
+    pub(super) fn check_space_for_entry(&self, what: &str) -> Result<()> {
         if self.used_bytes() < self.capacity_bytes.load(Ordering::Relaxed) {
             return Ok(());
         }

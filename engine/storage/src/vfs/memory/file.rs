@@ -39,7 +39,7 @@ impl MemoryFile {
     /// Reserves up to `wanted` bytes of disk space for `file`, and returns the number of bytes granted. An unlinked
     /// file doesn't count toward the disk's capacity.
     fn reserve_space(&self, file: &Inode, wanted: usize) -> usize {
-        if file.is_named() {
+        if file.has_hard_links() {
             self.device.reserve_space(wanted as u64) as usize
         } else {
             wanted
@@ -96,7 +96,7 @@ impl File for MemoryFile {
 
     fn truncate(&mut self, len: u64) -> Result<()> {
         self.with_inode(|file| {
-            if file.is_named() {
+            if file.has_hard_links() {
                 self.device.release_space(file.len().saturating_sub(len));
             }
             file.truncate(usize::try_from(len).unwrap_or(usize::MAX));

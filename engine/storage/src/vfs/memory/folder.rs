@@ -95,7 +95,7 @@ impl MemoryFolder {
         if self.now.files.contains_key(name) {
             return Err(Error::invalid(format!("there is a file '{name}' already")));
         }
-        device.check_room(&format!("create '{name}'"))?;
+        device.check_space_for_entry(&format!("create '{name}'"))?;
         lock(file).add_name();
         self.apply_change(NameChange::Create(name.to_owned(), Arc::clone(file)));
         Ok(())
@@ -131,7 +131,7 @@ impl MemoryFolder {
         if self.now.files.contains_key(name) {
             return Err(Error::invalid(format!("'{name}' is a file, not a folder")));
         }
-        device.check_room(&format!("create the folder '{name}'"))?;
+        device.check_space_for_entry(&format!("create the folder '{name}'"))?;
         let folder = SharedFolder::default();
         let change = NameChange::CreateFolder(name.to_owned(), Arc::clone(&folder));
         self.apply_change(change);

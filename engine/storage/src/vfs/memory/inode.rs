@@ -83,7 +83,7 @@ impl Inode {
         (self.synced + self.cut.len()) as u64
     }
 
-    pub(super) fn is_named(&self) -> bool {
+    pub(super) fn has_hard_links(&self) -> bool {
         self.names > 0
     }
 
@@ -259,7 +259,7 @@ impl Inode {
         }
     }
 
-    pub(super) fn has_cut(&self) -> bool {
+    pub(super) fn has_unsynced_truncation(&self) -> bool {
         !self.cut.is_empty()
     }
 
@@ -277,7 +277,7 @@ impl Inode {
     /// Resolves unsynced appends during a crash. `left` gives the surviving part of each of the
     /// [`unsynced_pages`](Self::unsynced_pages), and the gaps are filled with zeros. The file ends `longer` zero bytes
     /// after the last surviving byte, which models its length being persisted before its data.
-    pub(super) fn resolve_appends(
+    pub(super) fn resolve_appends_after_crash(
         &mut self,
         left: &[PageLeft],
         longer: usize,
@@ -314,7 +314,7 @@ impl Inode {
 
     /// Resolves unsynced overwrites during a crash. `survive` has one flag per overwritten sector, in sector order; a
     /// sector whose flag is false reverts to its old contents.
-    pub(super) fn resolve_overwrites(&mut self, survive: &[bool]) {
+    pub(super) fn resolve_overwrites_after_crash(&mut self, survive: &[bool]) {
         let mut survive = survive.iter();
         for (sector, kept) in core::mem::take(&mut self.overwritten) {
             if kept.dropped || !survive.next().is_some_and(|&survived| survived) {

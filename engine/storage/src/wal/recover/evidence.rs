@@ -13,7 +13,7 @@ use crate::{Error, Result};
 ///
 /// The header's watermark is not trusted for the segment's own writes, because the directory fsync after the segment's
 /// rename may have failed, so the whole file could still be lost.
-pub(super) fn synced_before(header: &SegmentHeader) -> Sequence {
+pub(super) fn proven_synced_sequence(header: &SegmentHeader) -> Sequence {
     header.durable_sequence.min(header.first_sequence - 1)
 }
 
@@ -22,7 +22,7 @@ pub(super) fn synced_before(header: &SegmentHeader) -> Sequence {
 ///
 /// Recovery only supersedes writes that it didn't know to be durable. If one of these frames proves that such a write
 /// was durable, the segments don't belong to the same WAL, and this returns a corruption error.
-pub(super) fn check_void(
+pub(super) fn check_superseded_frames(
     reader: &mut SegmentReader,
     offset: u64,
     next: Sequence,

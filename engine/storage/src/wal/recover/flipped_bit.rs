@@ -60,7 +60,7 @@ fn find_flipped_bit(id: FileId, offset: u64, bytes: &mut [u8]) -> Option<(FrameH
     let (header, start, at) = match decode(bytes, 0) {
         Some((header, start)) => {
             let payload = bytes.get(start..start + header.payload_bytes)?;
-            (header, start, start + locate_error(&header, payload)?)
+            (header, start, start + locate_flipped_bit(&header, payload)?)
         }
         None => (0..8 * bytes.len().min(FRAME_HEADER_BYTES_MAX)).find_map(|bit| {
             bytes[bit / 8] ^= 1 << (bit % 8);
@@ -69,7 +69,7 @@ fn find_flipped_bit(id: FileId, offset: u64, bytes: &mut [u8]) -> Option<(FrameH
             let (header, start) = repaired?;
             let payload = bytes.get(start..start + header.payload_bytes)?;
             header
-                .vouches_for(payload)
+                .matches_payload(payload)
                 .then_some((header, start, bit / 8))
         })?,
     };
@@ -83,7 +83,7 @@ fn find_flipped_bit(id: FileId, offset: u64, bytes: &mut [u8]) -> Option<(FrameH
 
 /// Returns the index of the byte in which one flipped bit would give `payload` the checksum in `header`. A CRC is
 /// linear, so the change in the checksum depends only on the bit's distance from the end.
-fn locate_error(header: &FrameHeader, payload: &[u8]) -> Option<usize> {
+fn locate_flipped_bit(header: &FrameHeader, payload: &[u8]) -> Option<usize> {
     let syndrome = crc32fast::hash(payload) ^ header.payload_checksum;
     let mut change = 1;
     let bit = (0..8 * payload.len()).rev().find(|_| {

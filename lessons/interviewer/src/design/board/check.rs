@@ -39,9 +39,9 @@ pub(super) fn find_problems(board: &BoardGraph) -> Vec<BoardProblem> {
             line: None,
         })
         .collect();
-    problems.extend(replica_problems(board));
-    problems.extend(partition_problems(board));
-    problems.extend(arrow_problems(board));
+    problems.extend(find_replica_problems(board));
+    problems.extend(find_partition_problems(board));
+    problems.extend(find_arrow_problems(board));
     problems
 }
 
@@ -69,7 +69,7 @@ fn ask_for_arrow(board: &BoardGraph, from: &BoardBox, to: &BoardBox) -> String {
 }
 
 /// Checks that each replica is in a zone, and stores exactly one partition.
-fn replica_problems(board: &BoardGraph) -> Vec<BoardProblem> {
+fn find_replica_problems(board: &BoardGraph) -> Vec<BoardProblem> {
     let partitions = board.boxes_of_kind(BoxKind::Partition);
     let groups: Vec<_> = partitions
         .map(|each| (each, board.replicas_of(each)))
@@ -101,7 +101,7 @@ fn replica_problems(board: &BoardGraph) -> Vec<BoardProblem> {
 
 /// Checks that all partitions have the same replication factor, and that their replicas are spread as the simulator
 /// spreads them.
-fn partition_problems(board: &BoardGraph) -> Vec<BoardProblem> {
+fn find_partition_problems(board: &BoardGraph) -> Vec<BoardProblem> {
     let partitions = || board.boxes_of_kind(BoxKind::Partition);
     let Some(largest) = partitions().max_by_key(|each| board.replicas_of(each).len()) else {
         return Vec::new();
@@ -145,7 +145,7 @@ fn partition_problems(board: &BoardGraph) -> Vec<BoardProblem> {
 }
 
 /// Checks that requests can get from every client to a partition, and that every box on the way receives some.
-fn arrow_problems(board: &BoardGraph) -> Vec<BoardProblem> {
+fn find_arrow_problems(board: &BoardGraph) -> Vec<BoardProblem> {
     let stages = REQUEST_PATH.map(|kind| board.boxes_of_kind(kind).collect::<Vec<_>>());
     let [clients, .., partitions] = &stages;
     if clients.is_empty() || partitions.is_empty() {

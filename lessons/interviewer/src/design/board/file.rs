@@ -79,7 +79,7 @@ impl BoardFile {
             mode,
         };
         // A higher replication factor can take the drawing past its limits.
-        file.drawing().validate().map_err(invalid)?;
+        file.synced_drawing().validate().map_err(invalid)?;
         Ok(file)
     }
 
@@ -126,7 +126,7 @@ impl BoardFile {
         scenario::find(&self.get("scenario")?)
     }
 
-    pub(super) fn events(&self) -> Vec<String> {
+    pub(super) fn workload_events(&self) -> Vec<String> {
         let events = self
             .document
             .get("workload")
@@ -140,7 +140,7 @@ impl BoardFile {
     }
 
     pub(super) fn set_events(&mut self, events: &[String]) {
-        if self.events() != events {
+        if self.workload_events() != events {
             let values = events.iter().map(|it| Value::from(it.as_str())).collect();
             let identity = |value: &Value| value.as_str().unwrap_or_default().to_owned();
             replace_list(
@@ -158,7 +158,7 @@ impl BoardFile {
         named.unwrap_or(DesignArchitecture::Leaderless)
     }
 
-    pub(super) fn is_ranged(&self) -> bool {
+    pub(super) fn uses_range_partitioning(&self) -> bool {
         self.get("partitioning").as_deref() == Some("range")
     }
 
@@ -169,7 +169,7 @@ impl BoardFile {
     }
 
     /// Returns the drawing, changed to agree with the settings and sections. A file without one gets a generated one.
-    pub(super) fn drawing(&self) -> BoardGraph {
+    pub(super) fn synced_drawing(&self) -> BoardGraph {
         let mut board = self
             .stored
             .clone()
@@ -190,7 +190,7 @@ impl BoardFile {
                 *count = value as usize;
             }
         }
-        board.resize(wanted);
+        board.set_zone_and_replica_counts(wanted);
         self.sync_boxes_to_sections(&mut board);
         board
     }
@@ -222,7 +222,7 @@ impl BoardFile {
 
     /// Adds a section for each box that lacks one, and removes the sections and events of the boxes that are gone.
     fn sync_sections_to_boxes(&mut self, board: &BoardGraph) {
-        let mut events = self.events();
+        let mut events = self.workload_events();
         for kind in COMPONENTS {
             let name = kind.id_and_title().0;
             if board.has_kind(kind) {
@@ -296,13 +296,13 @@ impl BoardFile {
         changes: &BTreeMap<String, Option<String>>,
     ) {
         let mut changes = changes.clone();
-        let (old, was_ranged) = (self.architecture(), self.is_ranged());
+        let (old, was_ranged) = (self.architecture(), self.uses_range_partitioning());
         for name in ["architecture", "partitioning"] {
             if let Some(value) = changes.remove(name) {
                 self.set_setting(name, value.as_deref());
             }
         }
-        let (new, is_ranged) = (self.architecture(), self.is_ranged());
+        let (new, is_ranged) = (self.architecture(), self.uses_range_partitioning());
         if (old, was_ranged) != (new, is_ranged) {
             let names = |architecture, is_ranged: bool| -> Vec<String> {
                 let rows = scenario
@@ -366,7 +366,7 @@ impl BoardFile {
         // Inactive settings are saved in `[board]`. Store the generated drawing first, because a `[board]` section
         // without boxes would be read as an empty drawing.
         if self.get(from).is_some() && !self.document.contains_key("board") {
-            self.set_drawing(&self.drawing());
+            self.set_drawing(&self.synced_drawing());
         }
         let Some((mut item, decor)) = self.take_setting(from) else {
             return;

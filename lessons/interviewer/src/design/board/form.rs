@@ -56,7 +56,7 @@ pub(super) fn form_fields(
     let coordinating = coordinator.map_or(BoxKind::Partition, |drawn| drawn.kind);
     let mut rows = setting_table(scenario, file.architecture());
     rows.retain(|row| !DRAWN.iter().any(|(name, _)| row.key == *name));
-    rows.retain(|row| !file.is_ranged() || !HASH_ONLY.contains(&row.key.as_str()));
+    rows.retain(|row| !file.uses_range_partitioning() || !HASH_ONLY.contains(&row.key.as_str()));
     let mut fields = Vec::new();
     for row in rows {
         let kind = match row.key.split('.').next().unwrap_or_default() {
@@ -85,8 +85,8 @@ pub(super) fn form_fields(
         let chosen = row.choices.iter().find(|it| it.value == value);
         let about = match (&row.fixed, chosen.filter(|it| !it.help.is_empty())) {
             (Some(_), _) => "The scenario decides this.".to_owned(),
-            (None, Some(chosen)) => sentence_case(&chosen.help),
-            (None, None) => sentence_case(&row.help),
+            (None, Some(chosen)) => to_sentence_case(&chosen.help),
+            (None, None) => to_sentence_case(&row.help),
         };
         fields.push(BoardField {
             choices: values.into_iter().map(choice).collect(),
@@ -101,7 +101,7 @@ pub(super) fn form_fields(
     fields
 }
 
-fn sentence_case(text: &str) -> String {
+fn to_sentence_case(text: &str) -> String {
     let mut characters = text.trim_end_matches('.').chars();
     characters.next().map_or_else(String::new, |first| {
         format!("{}{}.", first.to_ascii_uppercase(), characters.as_str())
@@ -184,7 +184,7 @@ pub(super) fn list_claims(scenario: &Scenario, text: &str, written: &[&str]) -> 
     let is_drawn = |claim: &&ServiceClaim| {
         design
             .as_ref()
-            .is_some_and(|it| it.has_section(claim.section()))
+            .is_some_and(|it| it.has_section(claim.service_section()))
     };
     let services = ServiceClaim::EXAMPLES
         .iter()
@@ -202,7 +202,7 @@ pub(super) fn list_claims(scenario: &Scenario, text: &str, written: &[&str]) -> 
     listed.extend(chosen.iter().cloned());
 
     let mut forms = claim_choices(scenario);
-    forms.extend(ServiceClaim::EXAMPLES.map(|it| (it.to_string(), it.about())));
+    forms.extend(ServiceClaim::EXAMPLES.map(|it| (it.to_string(), it.description())));
     let mut claims: Vec<BoardClaim> = Vec::new();
     for sentence in listed {
         if claims.iter().any(|claim| claim.sentence == sentence) {

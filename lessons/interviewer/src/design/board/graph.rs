@@ -265,7 +265,7 @@ impl BoardGraph {
 
     /// Adds and removes boxes until [`Self::zone_and_replica_counts`] returns `wanted`, and spreads the replicas evenly
     /// over the zones.
-    pub(super) fn resize(&mut self, wanted: [usize; 2]) {
+    pub(super) fn set_zone_and_replica_counts(&mut self, wanted: [usize; 2]) {
         let ([zones, replicas], drawn) = (wanted, self.zone_and_replica_counts());
         if wanted == drawn {
             return;

@@ -61,7 +61,7 @@ impl BoardShape {
             BoxKind::Note => (220, 30, usize::MAX),
             _ => (148, 17, NAME_LINES_MAX),
         };
-        let lines = wrap(&drawn.name(), columns, lines_max);
+        let lines = wrap_text(&drawn.name(), columns, lines_max);
         // During a run, a replica shows its role and its value.
         let is_replica = drawn.kind == BoxKind::Replica;
         let rows = lines.len() + if is_replica { 2 } else { details.len() };
@@ -147,7 +147,7 @@ pub(super) fn lay_out_shapes(
     center_rows(&mut free, &is_pinned);
     for mut shape in beside {
         if !is_pinned(&shape) {
-            place_beside(&mut shape, &free, wiring::caller_kind(board));
+            place_beside_caller(&mut shape, &free, wiring::caller_kind(board));
         }
         free.push(shape);
     }
@@ -168,7 +168,7 @@ pub(super) fn lay_out_shapes(
 }
 
 /// Places a box next to the one that calls it, so that the request path stays a straight line.
-fn place_beside(shape: &mut BoardShape, placed: &[BoardShape], caller: BoxKind) {
+fn place_beside_caller(shape: &mut BoardShape, placed: &[BoardShape], caller: BoxKind) {
     let earlier = placed.iter().filter(|it| it.kind == shape.kind).count() as i32;
     let (anchor, is_left) = match shape.kind {
         BoxKind::Region => (BoxKind::Partition, earlier % 2 == 1),
@@ -266,7 +266,7 @@ fn resolve_overlaps(
 }
 
 /// Wraps text at spaces, breaks words that are longer than a line, and ends with an ellipsis if the lines run out.
-fn wrap(text: &str, columns: usize, lines_max: usize) -> Vec<String> {
+fn wrap_text(text: &str, columns: usize, lines_max: usize) -> Vec<String> {
     // East Asian characters and emoji are about twice as wide as Latin letters.
     let width = |text: &str| -> usize {
         let widths = text.chars().map(|it| if it >= '\u{2e80}' { 2 } else { 1 });

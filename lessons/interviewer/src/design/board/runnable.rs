@@ -38,7 +38,7 @@ impl<'a> RunnableDesign<'a> {
         file: &BoardFile,
         catalog: &'a Catalog,
     ) -> Result<Self, Vec<BoardProblem>> {
-        let board = file.drawing();
+        let board = file.synced_drawing();
         let mut problems = Vec::from_iter(wiring::find_cycle(&board));
         problems.extend(check::find_problems(&board));
         let mut unmodeled = match problems.is_empty() {
@@ -104,7 +104,7 @@ impl<'a> RunnableDesign<'a> {
             (None, (system, Vec::new()))
         };
         system.validate().map_err(invalid)?;
-        notes.extend(system.service_note());
+        notes.extend(system.describe_service_load());
         for name in SETTINGS
             .iter()
             .map(|it| it.name)
@@ -153,7 +153,7 @@ impl<'a> RunnableDesign<'a> {
     ///
     /// # Errors
     /// Returns the errors of [`SystemDesign::run`].
-    pub fn run_load(&self) -> Result<LoadResult, DesignError> {
+    pub fn run_load_model(&self) -> Result<LoadResult, DesignError> {
         self.system.run(self.catalog)
     }
 

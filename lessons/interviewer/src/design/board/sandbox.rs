@@ -54,7 +54,7 @@ pub(super) fn handle_call(call: SandboxCall, mut request: BoardRequest) -> Resul
         }
         SandboxCall::Load => {
             let runnable = parse()?;
-            let load = runnable.run_load().map_err(|error| error.message)?;
+            let load = runnable.run_load_model().map_err(|error| error.message)?;
             json!({ "summary": load.summary(), "load": load, "notes": runnable.notes() })
         }
         SandboxCall::Claim(index) => {
@@ -63,7 +63,7 @@ pub(super) fn handle_call(call: SandboxCall, mut request: BoardRequest) -> Resul
                 .design()
                 .ok_or("a design needs a scenario to have claims")?;
             let finding =
-                trial::search_claim_at(design, index).ok_or("the design has no such claim")?;
+                trial::test_claim_at_index(design, index).ok_or("the design has no such claim")?;
             json!({ "why": finding.explanation(), "finding": finding, "count": design.claim_sentences().len() })
         }
     })
@@ -84,7 +84,7 @@ fn size_new_coordinators(text: &str, request: &BoardRequest) -> Option<String> {
         .filter(|it| it.has_kind(BoxKind::Coordinator))?;
     let file = BoardFile::parse(text, BoardMode::Sandbox)
         .ok()
-        .filter(|it| !it.drawing().has_kind(BoxKind::Coordinator))?;
+        .filter(|it| !it.synced_drawing().has_kind(BoxKind::Coordinator))?;
     let rate = typed::count(system_form::field_value(
         &form_fields(text, &file),
         "workload.rate",
@@ -107,7 +107,7 @@ fn form_fields(text: &str, file: &BoardFile) -> Vec<BoardField> {
     };
     let load = read::read_with_optional_claims(text)
         .map_or_else(|_| load::scenario_load(scenario), |it| it.load);
-    let mut fields = form::form_fields(scenario, file, &file.drawing());
+    let mut fields = form::form_fields(scenario, file, &file.synced_drawing());
     fields.extend(system_form::form_fields(file, Some(&load)));
     fields
 }
@@ -117,7 +117,7 @@ fn board_json(text: &str) -> Value {
         Ok(file) => file,
         Err(problem) => return unreadable_file_json(text, &problem),
     };
-    let (board, fields) = (file.drawing(), form_fields(text, &file));
+    let (board, fields) = (file.synced_drawing(), form_fields(text, &file));
     let problems = RunnableDesign::from_file(text, &file, Catalog::built_in())
         .err()
         .unwrap_or_default();
@@ -132,7 +132,7 @@ fn board_json(text: &str) -> Value {
         "workload": {
             "rate": typed::count(system_form::field_value(&fields, "workload.rate")).ok(),
             "seconds": duration.ok().map(|it| it.as_secs_f64()),
-            "events": file.events(),
+            "events": file.workload_events(),
         },
         "fields": fields,
     })

@@ -128,7 +128,7 @@ impl HintQueues {
     }
 
     /// Returns the number of pending hints for each target that has any.
-    pub(crate) fn counts(&self) -> impl Iterator<Item = (NodeId, u64)> + '_ {
+    pub(crate) fn counts_by_target(&self) -> impl Iterator<Item = (NodeId, u64)> + '_ {
         let queues = self.queues.iter();
         queues
             .map(|(node, queue)| (*node, queue.pending_count()))
@@ -136,7 +136,7 @@ impl HintQueues {
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.counts().next().is_none()
+        self.counts_by_target().next().is_none()
     }
 
     pub(crate) fn receive(&mut self, cx: &mut NodeContext, from: NodeId, message: HintMessage) {
@@ -163,12 +163,12 @@ impl HintQueues {
                 let (write, target) = (hint.write, hint.target);
                 let outcome = match result.kept() {
                     Ok(Some(hinted)) => {
-                        self.on_kept(cx, target, hinted);
+                        self.on_hint_durable(cx, target, hinted);
                         HintOutcome::Kept
                     }
                     Ok(None) => HintOutcome::Merged,
                     Err(error) => {
-                        self.on_not_written(cx, *hint, &error);
+                        self.on_hint_write_failed(cx, *hint, &error);
                         HintOutcome::Refused
                     }
                 };
@@ -176,7 +176,7 @@ impl HintQueues {
             }
             HintStep::KeepFor(peer, id, target) => match result.hinted() {
                 Ok(hinted) => {
-                    self.on_kept(cx, target, hinted);
+                    self.on_hint_durable(cx, target, hinted);
                     cx.send(peer, WriteMessage::Holding(id, target));
                 }
                 Err(error) => {
@@ -195,7 +195,7 @@ impl HintQueues {
             }
             // Read the next batch only if the delete succeeded. Otherwise the read would return the same batch again.
             HintStep::Skip(target) => match result.done() {
-                Ok(()) => self.replay_to(cx, target),
+                Ok(()) => self.replay_to_target(cx, target),
                 Err(error) => self.on_unreadable(cx, target, &error),
             },
             HintStep::Take(peer, batch, refused) => match result.merged() {
@@ -209,8 +209,8 @@ impl HintQueues {
     pub(crate) fn on_timer(&mut self, cx: &mut NodeContext, timer: HintTimer) {
         match timer {
             HintTimer::Scan => {
-                self.replay_pass(cx);
-                self.schedule(cx);
+                self.run_replay_pass(cx);
+                self.schedule_replay(cx);
             }
             HintTimer::Unanswered(target, batch) => {
                 if let Some(queue) = self.queues.get_mut(&target)
@@ -244,9 +244,9 @@ impl HintQueues {
         };
         if let Some(why) = refused {
             cx.stats.hints_dropped += 1;
-            return cx.trace(format!("keeps no hint for {target}: {why}"));
+            return cx.add_trace_note(format!("keeps no hint for {target}: {why}"));
         }
-        cx.repair_epoch.kept_for_later(&key, &cell);
+        cx.repair_epoch.record_cell_copy(&key, &cell);
         let hint = UnwrittenHint {
             write,
             target,
@@ -279,7 +279,7 @@ impl HintQueues {
         {
             return cx.send(from, WriteMessage::Busy(id));
         }
-        cx.repair_epoch.kept_for_later(&key, &cell);
+        cx.repair_epoch.record_cell_copy(&key, &cell);
         let op = StoreOp::Hint {
             target,
             key,
@@ -301,23 +301,23 @@ impl HintQueues {
     }
 
     /// Records that a hint is durable, and schedules its replay.
-    fn on_kept(&mut self, cx: &mut NodeContext, target: NodeId, hinted: Hinted) {
+    fn on_hint_durable(&mut self, cx: &mut NodeContext, target: NodeId, hinted: Hinted) {
         let queue = self.queues.entry(target).or_default();
         queue.count += 1;
         queue.bytes += hinted.bytes;
         queue.first_at.get_or_insert(cx.now.wall);
-        self.schedule(cx);
+        self.schedule_replay(cx);
         cx.stats.hints_stored += 1;
     }
 
     /// Handles a failed hint write. If the disk is full, keeps the hint in memory to retry later, up to a limit.
     /// Otherwise drops the hint.
-    fn on_not_written(&mut self, cx: &mut NodeContext, hint: UnwrittenHint, error: &Error) {
+    fn on_hint_write_failed(&mut self, cx: &mut NodeContext, hint: UnwrittenHint, error: &Error) {
         let queue = self.queues.entry(hint.target).or_default();
         let has_room = queue.unwritten.len() < HINTS_UNWRITTEN_MAX;
         if has_room && matches!(error, Error::DiskFull { .. }) {
             queue.unwritten.push(hint);
-            self.schedule(cx);
+            self.schedule_replay(cx);
         } else {
             report_dropped_hint(cx, error);
         }
@@ -328,10 +328,10 @@ impl HintQueues {
         if let Some(queue) = self.queues.get_mut(&target) {
             queue.reading = false;
         }
-        cx.trace(format!("hints for {target}: {error}"));
+        cx.add_trace_note(format!("hints for {target}: {error}"));
     }
 
-    pub(crate) fn schedule(&mut self, cx: &mut NodeContext) {
+    pub(crate) fn schedule_replay(&mut self, cx: &mut NodeContext) {
         // A draining member may hold the only copy of some writes, so it replays its hints even if hinted handoff is
         // disabled.
         let wanted = cx.settings.hints != Keeping::Off || cx.is_handing_off();
@@ -345,7 +345,7 @@ impl HintQueues {
 
 fn report_dropped_hint(cx: &mut NodeContext, error: &Error) {
     cx.stats.hints_dropped += 1;
-    cx.trace(format!("dropped a hint: {error}"));
+    cx.add_trace_note(format!("dropped a hint: {error}"));
 }
 
 fn write_hint(cx: &mut NodeContext, hint: UnwrittenHint) {

@@ -14,7 +14,7 @@ use crate::replica::{Hint, StoreOp};
 impl HintQueues {
     /// Runs a replay pass: retries the hint writes that failed on a full disk, then starts replay to every target that
     /// has hints.
-    pub(super) fn replay_pass(&mut self, cx: &mut NodeContext) {
+    pub(super) fn run_replay_pass(&mut self, cx: &mut NodeContext) {
         self.armed = false;
         for queue in self.queues.values_mut() {
             for hint in core::mem::take(&mut queue.unwritten) {
@@ -25,13 +25,13 @@ impl HintQueues {
                 queue.refused_upto = 0;
             }
         }
-        for (target, _) in self.counts().collect::<Vec<_>>() {
-            self.replay_to(cx, target);
+        for (target, _) in self.counts_by_target().collect::<Vec<_>>() {
+            self.replay_to_target(cx, target);
         }
     }
 
     /// Reads the next batch of hints for `target`, unless the target is down or a batch is already in flight.
-    pub(crate) fn replay_to(&mut self, cx: &mut NodeContext, target: NodeId) {
+    pub(crate) fn replay_to_target(&mut self, cx: &mut NodeContext, target: NodeId) {
         let Some(queue) = self.queues.get_mut(&target) else {
             return;
         };
@@ -61,7 +61,7 @@ impl HintQueues {
                 ..HintQueue::default()
             };
         }
-        let chosen = match cx.is_outsider() {
+        let chosen = match cx.is_outside_cluster() {
             true => Vec::new(),
             false => self.store.replay(target, &hints, cx.now.wall),
         };
@@ -77,11 +77,11 @@ impl HintQueues {
         }
         if !old.is_empty() {
             cx.stats.hints_dropped += old.len() as u64;
-            cx.trace(format!(
+            cx.add_trace_note(format!(
                 "dropped {} hints for {target}: older than the window",
                 old.len()
             ));
-            self.delete_hints(cx, target, &sizes(&old), good.is_empty());
+            self.delete_hints(cx, target, &hint_sizes(&old), good.is_empty());
         }
         let good = self.reassign_to_owners(cx, target, good);
         let bytes: u64 = good.iter().map(|hint| hint.bytes).sum();
@@ -91,9 +91,9 @@ impl HintQueues {
         }
         let number = self.batch_next;
         self.batch_next += 1;
-        let hints = sizes(&good);
+        let hints = hint_sizes(&good);
         for hint in &good {
-            cx.repair_epoch.kept_for_later(&hint.key, &hint.cell);
+            cx.repair_epoch.record_cell_copy(&hint.key, &hint.cell);
         }
         let cells = good.into_iter().map(|hint| (hint.key, hint.cell)).collect();
         let epoch = cx.repair_epoch.number();
@@ -123,7 +123,7 @@ impl HintQueues {
         if strays.is_empty() {
             return good;
         }
-        let gone = sizes(&strays);
+        let gone = hint_sizes(&strays);
         self.on_delivered(target, &gone);
         for Hint { key, cell, .. } in strays {
             for owner in cx.current_and_pending_owners(&key) {
@@ -164,7 +164,7 @@ impl HintQueues {
         cx.stats.hints_replayed += taken.len() as u64;
         self.on_delivered(target, &taken);
         self.delete_hints(cx, target, &taken, false);
-        self.replay_to(cx, target);
+        self.replay_to_target(cx, target);
     }
 
     fn on_delivered(&mut self, target: NodeId, hints: &[(u64, u64)]) {
@@ -201,7 +201,7 @@ impl HintQueues {
 }
 
 /// Returns the sequence number and the size in bytes of each hint.
-fn sizes(hints: &[Hint]) -> Vec<(u64, u64)> {
+fn hint_sizes(hints: &[Hint]) -> Vec<(u64, u64)> {
     hints.iter().map(|hint| (hint.number, hint.bytes)).collect()
 }
 
@@ -214,7 +214,7 @@ pub(super) fn apply_replayed_hints(
     cells: Vec<(Bytes, Cell)>,
 ) {
     if cells.len() > REPLAY_CELLS_MAX {
-        return cx.trace(format!("refused {} hints at once", cells.len()));
+        return cx.add_trace_note(format!("refused {} hints at once", cells.len()));
     }
     let (mut taken, mut refused) = (Vec::with_capacity(cells.len()), Vec::new());
     for (place, (key, cell)) in cells.into_iter().enumerate() {

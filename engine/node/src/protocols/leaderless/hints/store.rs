@@ -38,18 +38,18 @@ pub trait HintStore: fmt::Debug + Send {
 pub struct HintWindow(pub Duration);
 
 impl HintWindow {
-    fn is_past(self, at: Wall, now: Wall) -> bool {
+    fn has_elapsed(self, at: Wall, now: Wall) -> bool {
         u128::from(now.0.saturating_sub(at.0)) > self.0.as_millis()
     }
 }
 
 impl HintStore for HintWindow {
     fn add(&mut self, _: NodeId, _: (&[u8], &Cell), oldest: Option<Wall>, now: Wall) -> bool {
-        oldest.is_none_or(|oldest| !self.is_past(oldest, now))
+        oldest.is_none_or(|oldest| !self.has_elapsed(oldest, now))
     }
 
     fn replay(&mut self, _target: NodeId, waiting: &[Hint], now: Wall) -> Vec<usize> {
-        let is_young = |place: &usize| !self.is_past(waiting[*place].at, now);
+        let is_young = |place: &usize| !self.has_elapsed(waiting[*place].at, now);
         (0..waiting.len()).filter(is_young).collect()
     }
 

@@ -100,7 +100,7 @@ pub(crate) struct Purger {
 }
 
 impl Purger {
-    pub(crate) fn schedule(&mut self, cx: &mut NodeContext) {
+    pub(crate) fn schedule_next_pass(&mut self, cx: &mut NodeContext) {
         if cx.settings.purge == Purge::Off || cx.settings.purge_every.is_zero() {
             return;
         }
@@ -140,25 +140,25 @@ impl Purger {
         self.is_long |= next.is_some();
         self.after = next;
         if cx.settings.purge != Purge::Grace {
-            old.retain(|(key, _)| cx.owners(key).first() == Some(&cx.id));
+            old.retain(|(key, _)| cx.replicas_for_key(key).first() == Some(&cx.id));
         }
         let found_none = old.is_empty();
         self.batch.append(&mut old);
         if found_none && self.after.is_some() {
-            self.pause(cx);
+            self.pause_pass(cx);
         } else {
-            self.resume(cx);
+            self.resume_pass(cx);
         }
     }
 
-    fn pause(&mut self, cx: &mut NodeContext) {
+    fn pause_pass(&mut self, cx: &mut NodeContext) {
         self.scanning = true;
         let pause = Duration::from_millis(PURGE_PAGE_PAUSE_MS);
         cx.set_timer(cx.now.mono.after(pause), PurgeTimer::Resume);
     }
 
     /// Takes the next step of the pass: it reads a page, or purges the batch.
-    pub(crate) fn resume(&mut self, cx: &mut NodeContext) {
+    pub(crate) fn resume_pass(&mut self, cx: &mut NodeContext) {
         self.scanning = false;
         if self.after.is_some() && self.batch.len() + PURGE_KEYS_LOOKED_AT <= PURGE_KEYS_MAX {
             return self.read_page(cx);
@@ -172,20 +172,20 @@ impl Purger {
                 .other_round_until
                 .is_some_and(|until| cx.now.mono < until)
         {
-            return self.pause(cx);
+            return self.pause_pass(cx);
         }
         let batch = core::mem::take(&mut self.batch);
         if cx.settings.purge == Purge::Grace {
             self.remove(cx, batch);
             self.continue_pass(cx);
         } else {
-            self.propose(cx, batch);
+            self.start_round(cx, batch);
         }
     }
 
     fn continue_pass(&mut self, cx: &mut NodeContext) {
         if self.after.is_some() {
-            self.pause(cx);
+            self.pause_pass(cx);
         }
     }
 
@@ -207,7 +207,7 @@ impl Purger {
             }),
             PurgeStep::Compared(leader, epoch, stage) => result
                 .same()
-                .map(|same| self.vote(cx, (leader, epoch, stage), &same, work)),
+                .map(|same| self.vote_on_tombstones(cx, (leader, epoch, stage), &same, work)),
             PurgeStep::Advanced(leader, epoch) => result.done().map(|()| {
                 cx.repair_epoch.advance_to(epoch);
                 self.reply(cx, leader, PurgeMessage::Advanced(epoch));
@@ -218,7 +218,7 @@ impl Purger {
             if scanned {
                 self.batch.clear();
             }
-            cx.trace(format!("purge: {error}"));
+            cx.add_trace_note(format!("purge: {error}"));
         }
     }
 
@@ -234,7 +234,7 @@ impl Purger {
     }
 
     /// Starts a round over a batch of tombstones.
-    fn propose(&mut self, cx: &mut NodeContext, old: Vec<Tombstone>) {
+    fn start_round(&mut self, cx: &mut NodeContext, old: Vec<Tombstone>) {
         cx.stats.purge_rounds += 1;
         let epoch = self.next_epoch(cx);
         let timer = cx.set_timer(cx.now.mono.after(ROUND_TIMEOUT), PurgeTimer::Round(epoch));
@@ -361,7 +361,7 @@ impl Purger {
 
     /// Replies to a survey or confirm request. `same` says which of the tombstones are stored unchanged on the local
     /// disk.
-    fn vote(
+    fn vote_on_tombstones(
         &mut self,
         cx: &mut NodeContext,
         (leader, epoch, stage): (NodeId, u64, PurgeStage),
@@ -374,12 +374,16 @@ impl Purger {
         if (watch.leader, watch.epoch) != (leader, epoch) || watch.order.len() != same.len() {
             return;
         }
-        let busy: BTreeSet<_> = work.writes.keys().chain(work.reads.keys()).collect();
+        let busy: BTreeSet<_> = work
+            .writes
+            .pending_keys()
+            .chain(work.reads.pending_keys())
+            .collect();
         let no_hints = work.hints.is_empty();
         let can_go = |(key, same): (&Bytes, &bool)| {
             let clean = cx.repair_epoch.watched.get(key);
             let clean = clean.is_some_and(|(_, other)| !other);
-            (*same || !cx.owns(key)) && no_hints && clean && !busy.contains(key)
+            (*same || !cx.is_replica_for_key(key)) && no_hints && clean && !busy.contains(key)
         };
         let ok: Vec<bool> = watch.order.iter().zip(same).map(can_go).collect();
         let reply = match stage {
@@ -474,7 +478,7 @@ impl Purger {
     /// Removes the tombstones that are still unchanged. Also switches to a new actor id, so that later writes to these
     /// keys can't reuse a dot of a purged cell.
     fn remove(&mut self, cx: &mut NodeContext, mut tombstones: Vec<Tombstone>) {
-        tombstones.retain(|(key, _)| cx.owns(key));
+        tombstones.retain(|(key, _)| cx.is_replica_for_key(key));
         if tombstones.is_empty() {
             return;
         }

@@ -58,7 +58,7 @@ impl ReadCoordinator {
         self.pending.len()
     }
 
-    pub(crate) fn keys(&self) -> impl Iterator<Item = &Bytes> {
+    pub(crate) fn pending_keys(&self) -> impl Iterator<Item = &Bytes> {
         self.pending.values().map(PendingRead::key)
     }
 
@@ -167,18 +167,18 @@ impl ReadCoordinator {
         };
         read.sloppy_timer = None;
         let terms = (Level::Count(1), cx.zone_of(cx.id));
-        let Ok(quorums) = cx.quorums(read.key(), terms, Participants::Both) else {
+        let Ok(quorums) = cx.quorums_for_key(read.key(), terms, Participants::Both) else {
             return;
         };
         (read.quorums, read.promise) = (quorums, Promise::Sloppy);
         for _ in read.asked..read.owners.len() {
             read.contact_next_replica(cx);
         }
-        self.advance(cx, id);
+        self.resolve_if_quorum_met(cx, id);
     }
 
     /// Restarts all in-flight reads after a topology change, discarding the replies from the previous replicas.
-    pub(crate) fn restart(&mut self, cx: &mut NodeContext) {
+    pub(crate) fn restart_pending_reads(&mut self, cx: &mut NodeContext) {
         for id in self.pending.ids().collect::<Vec<_>>() {
             let Some(read) = self.pending.get_mut(&id) else {
                 continue;
@@ -250,12 +250,12 @@ impl ReadCoordinator {
             }
             None => read.replies.push((by, reply)),
         }
-        self.advance(cx, id);
+        self.resolve_if_quorum_met(cx, id);
     }
 
     /// Resolves a read once the cells of a quorum are known. If a quorum has replied but some digests don't match,
     /// fetches those cells.
-    fn advance(&mut self, cx: &mut NodeContext, id: RequestId) {
+    fn resolve_if_quorum_met(&mut self, cx: &mut NodeContext, id: RequestId) {
         let Some(read) = self.pending.get_mut(&id) else {
             return;
         };
@@ -265,7 +265,7 @@ impl ReadCoordinator {
             .quorums
             .is_met(read.replicas_with_known_data(), &[], zone_of)
         {
-            self.resolve(cx, id);
+            self.merge_and_respond(cx, id);
         } else if read.quorums.is_met(replied, &[], zone_of) {
             read.fetch_mismatched_cells(cx);
         }
@@ -273,19 +273,19 @@ impl ReadCoordinator {
 
     /// Merges the cells received so far and responds to the client. With blocking read repair, repairs the stale
     /// replicas first.
-    fn resolve(&mut self, cx: &mut NodeContext, id: RequestId) {
+    fn merge_and_respond(&mut self, cx: &mut NodeContext, id: RequestId) {
         let Some(read) = self.pending.get_mut(&id) else {
             return;
         };
         let resolve = cx.tables.resolve(read.key());
-        let mut cells = read.cells();
+        let mut cells = read.received_cells();
         let mut merged = cells.next().cloned().unwrap_or_default();
         for cell in cells {
             merged.merge(cell, resolve);
         }
         // If all replicas have replied and none has the session's version, that version was deleted and purged. This
         // doesn't hold with sloppy quorums, where a fallback node may still have it.
-        let all = !cx.settings.stands_in()
+        let all = !cx.settings.uses_fallback_nodes()
             && read.request.pinned.is_empty()
             && read.replies.len() == read.owners.len();
         let session_satisfied = all || merged.seen().includes(&read.request.floor.seen);
@@ -348,7 +348,7 @@ impl ReadCoordinator {
         if cx.settings.read_repair == ReadRepair::Async
             && let Some(read) = self.pending.get(&id)
         {
-            read.repair(cx, &merged, stale);
+            read.send_read_repair(cx, &merged, stale);
         }
         let Some(read) = self.remove_read(cx, id) else {
             return;
@@ -370,7 +370,7 @@ impl ReadCoordinator {
                 ..Answer::default()
             })
         });
-        cx.answer(Client::Here, id, answer);
+        cx.reply_to_client(Client::Here, id, answer);
     }
 
     fn remove_read(&mut self, cx: &mut NodeContext, id: RequestId) -> Option<PendingRead> {
@@ -391,7 +391,7 @@ impl ReadCoordinator {
         }
         cx.stats.timeouts += 1;
         let detail = read.timeout_message();
-        cx.answer(Client::Here, id, Err(Error::Unavailable { detail }));
+        cx.reply_to_client(Client::Here, id, Err(Error::Unavailable { detail }));
     }
 }
 

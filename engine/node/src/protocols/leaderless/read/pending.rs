@@ -49,7 +49,7 @@ pub(super) struct BlockingRepair {
 
 impl BlockingRepair {
     /// Returns whether `node` already holds the merged cell or has been sent it.
-    fn includes(&self, node: NodeId) -> bool {
+    fn includes_node(&self, node: NodeId) -> bool {
         self.fresh.contains(&node) || self.sent.contains(&node)
     }
 }
@@ -67,11 +67,11 @@ impl PendingRead {
     fn is_data_known(&self, held: &ReadReply) -> bool {
         match held {
             ReadReply::Cell(_) => true,
-            ReadReply::Digest(digest) => self.cells().any(|cell| cell.digest() == *digest),
+            ReadReply::Digest(digest) => self.received_cells().any(|cell| cell.digest() == *digest),
         }
     }
 
-    pub(super) fn cells(&self) -> impl Iterator<Item = &Cell> + Clone {
+    pub(super) fn received_cells(&self) -> impl Iterator<Item = &Cell> + Clone {
         self.replies.iter().filter_map(|(_, held)| match held {
             ReadReply::Cell(cell) => Some(cell),
             ReadReply::Digest(_) => None,
@@ -85,7 +85,9 @@ impl PendingRead {
         for (node, held) in &self.replies {
             let cell = match held {
                 ReadReply::Cell(cell) => Some(cell),
-                ReadReply::Digest(digest) => self.cells().find(|cell| cell.digest() == *digest),
+                ReadReply::Digest(digest) => {
+                    self.received_cells().find(|cell| cell.digest() == *digest)
+                }
             };
             known_cells.extend(cell.map(|cell| (*node, cell)));
         }
@@ -105,7 +107,7 @@ impl PendingRead {
             Some(blocking_repair) => self
                 .owners
                 .iter()
-                .any(|node| !blocking_repair.includes(*node)),
+                .any(|node| !blocking_repair.includes_node(*node)),
         }
     }
 
@@ -116,7 +118,9 @@ impl PendingRead {
             .into_iter()
             .partition(|owner| {
                 let zone_of = |node| cx.zone_of(node);
-                let wanted = self.quorums.would_help(*owner, &chosen, zone_of);
+                let wanted = self
+                    .quorums
+                    .would_help_reach_quorum(*owner, &chosen, zone_of);
                 if wanted {
                     chosen.push(*owner);
                 }
@@ -168,7 +172,7 @@ impl PendingRead {
             .map(|(node, _)| *node)
             .filter(|node| !self.fetched.contains(node))
             .collect();
-        if self.cells().next().is_none() {
+        if self.received_cells().next().is_none() {
             // No full cell has arrived to compare digests with, so fetch one from the first replica that sent a digest.
             differ.truncate(usize::from(self.fetched.is_empty()));
         }
@@ -218,7 +222,7 @@ impl PendingRead {
             return;
         };
         let mut owners = self.owners.iter().copied();
-        let Some(owner) = owners.find(|node| !blocking_repair.includes(*node)) else {
+        let Some(owner) = owners.find(|node| !blocking_repair.includes_node(*node)) else {
             return;
         };
         blocking_repair.sent.push(owner);
@@ -227,7 +231,7 @@ impl PendingRead {
     }
 
     /// Sends the merged cell to each stale replica as asynchronous read repair, without waiting for acknowledgments.
-    pub(super) fn repair(&self, cx: &mut NodeContext, merged: &Cell, stale: &[NodeId]) {
+    pub(super) fn send_read_repair(&self, cx: &mut NodeContext, merged: &Cell, stale: &[NodeId]) {
         let key = &self.request.key;
         let cell = match cx.settings.has(Mutant::BackwardRepair) {
             true => self.oldest_cell().unwrap_or(merged),
@@ -246,7 +250,7 @@ impl PendingRead {
 
     /// Returns the oldest cell among the replies, which the injected bug `backward-read-repair` sends as the repair.
     fn oldest_cell(&self) -> Option<&Cell> {
-        self.cells()
+        self.received_cells()
             .min_by_key(|cell| (cell.stamp(), cell.seen().len()))
     }
 

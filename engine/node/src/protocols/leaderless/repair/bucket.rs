@@ -28,7 +28,7 @@ impl Bucket {
 
     /// Returns the number of bytes that may be sent now, up to the size of one message. If this is 0, the caller must
     /// wait.
-    pub(super) fn available(&mut self, now: Mono) -> usize {
+    pub(super) fn available_bytes(&mut self, now: Mono) -> usize {
         if self.rate == 0 {
             return REPAIR_BYTES_MAX;
         }
@@ -40,7 +40,7 @@ impl Bucket {
         usize::try_from(self.level / NANOS).unwrap_or(0)
     }
 
-    pub(super) fn spend(&mut self, bytes: usize) {
+    pub(super) fn spend_bytes(&mut self, bytes: usize) {
         if self.rate != 0 {
             self.level -= bytes as i128 * NANOS;
         }

@@ -44,7 +44,11 @@ pub(super) struct DiffBudget {
 
 /// Compares two sorted pages of key digests that cover the same key range. Stops before the first difference that would
 /// exceed `room`, but always includes at least one difference unless the send budget is zero.
-pub(super) fn diff(mine: &[KeyDigest], theirs: &[KeyDigest], room: DiffBudget) -> Diff {
+pub(super) fn diff_digest_pages(
+    mine: &[KeyDigest],
+    theirs: &[KeyDigest],
+    room: DiffBudget,
+) -> Diff {
     let mut diff = Diff::default();
     let (mut give_bytes, mut want_bytes) = (0_usize, 0_usize);
     let (mut mine, mut theirs) = (mine.iter().peekable(), theirs.iter().peekable());

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use super::diff::{DiffBudget, DiffEnd, diff};
+use super::diff::{DiffBudget, DiffEnd, diff_digest_pages};
 use super::{AwaitedReply, ExchangeFound, Repair};
 use crate::NodeId;
 use crate::base::limits::{
@@ -140,7 +140,7 @@ impl Repair {
 
     /// Compares the local page of key digests with the peer's page, then requests and sends the cells that differ.
     /// `upto` is the last key that the local page covers, so the comparison stops there.
-    pub(super) fn compare(
+    pub(super) fn compare_digest_page(
         &mut self,
         cx: &mut NodeContext,
         peer: NodeId,
@@ -160,10 +160,10 @@ impl Repair {
             theirs = &theirs[..theirs.partition_point(|key| key.key <= *upto)];
         }
         let room = DiffBudget {
-            give: self.bucket.available(cx.now.mono),
+            give: self.bucket.available_bytes(cx.now.mono),
             want: REPAIR_BYTES_MAX,
         };
-        let mut diff = diff(mine, theirs, room);
+        let mut diff = diff_digest_pages(mine, theirs, room);
         // Copying a register could break a promise, so the proposer repairs it with a Paxos round instead.
         let registers: Vec<Bytes> = [&mut diff.give, &mut diff.want]
             .into_iter()

@@ -137,7 +137,7 @@ impl Repair {
         self.stats
     }
 
-    pub(crate) fn schedule(&mut self, cx: &mut NodeContext) {
+    pub(crate) fn schedule_next_round(&mut self, cx: &mut NodeContext) {
         let every = cx.settings.repair_every;
         if every.is_zero() {
             return;
@@ -165,18 +165,18 @@ impl Repair {
                 self.start_exchange(cx, peer, place);
             }
         }
-        self.schedule(cx);
+        self.schedule_next_round(cx);
     }
 
     /// Starts a full repair with every peer immediately.
-    pub(crate) fn start_with_everybody(&mut self, cx: &mut NodeContext) {
+    pub(crate) fn start_with_all_peers(&mut self, cx: &mut NodeContext) {
         for peer in cx.other_members().collect::<Vec<_>>() {
-            self.start_with(cx, peer);
+            self.start_with_peer(cx, peer);
         }
     }
 
     /// Starts a full repair with `peer` from the first replica group, replacing any running exchange with that peer.
-    pub(crate) fn start_with(&mut self, cx: &mut NodeContext, peer: NodeId) {
+    pub(crate) fn start_with_peer(&mut self, cx: &mut NodeContext, peer: NodeId) {
         self.resume.remove(&peer);
         self.start_exchange(cx, peer, ExchangePlace::default());
     }
@@ -211,12 +211,12 @@ impl Repair {
     }
 
     /// Issues a storage operation for repair, and runs `step` when it completes.
-    fn store(&mut self, cx: &mut NodeContext, op: StoreOp, step: RepairStep) {
+    fn issue_storage_op(&mut self, cx: &mut NodeContext, op: StoreOp, step: RepairStep) {
         cx.submit_storage_op(op, step);
     }
 
     fn read_tree(&mut self, cx: &mut NodeContext, op: TreeOp, step: RepairStep) {
-        self.store(cx, StoreOp::Tree(op), step);
+        self.issue_storage_op(cx, StoreOp::Tree(op), step);
     }
 
     fn send(&mut self, cx: &mut NodeContext, to: NodeId, message: RepairMessage) {
@@ -229,7 +229,7 @@ impl Repair {
         } = &message
         {
             for (key, cell) in cells {
-                cx.repair_epoch.kept_for_later(key, cell);
+                cx.repair_epoch.record_cell_copy(key, cell);
             }
         }
         let epoch = cx.repair_epoch.number();
@@ -240,7 +240,7 @@ impl Repair {
     pub(crate) fn receive(&mut self, cx: &mut NodeContext, from: NodeId, message: RepairMessage) {
         let label = message.label();
         if !is_valid(&message, cx.id, from) {
-            cx.trace(format!("refused a '{label}' of {from}"));
+            cx.add_trace_note(format!("refused a '{label}' of {from}"));
             return;
         }
         match message {
@@ -302,11 +302,13 @@ impl Repair {
                 let read = result.cells();
                 read.map(|read| self.on_cells_read(cx, peer, onward, read))
             }
-            step => result.tree().map(|found| self.on_tree(cx, step, found)),
+            step => result
+                .tree()
+                .map(|found| self.on_tree_result(cx, step, found)),
         };
         // On a storage error the exchange stalls. The repair timer starts a new one later.
         if let Err(error) = done {
-            cx.trace(format!("repair: {error}"));
+            cx.add_trace_note(format!("repair: {error}"));
         }
     }
 }

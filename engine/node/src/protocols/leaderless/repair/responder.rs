@@ -70,12 +70,12 @@ impl Repair {
         mut keys: Vec<Bytes>,
         onward: Option<NextExchangeStep>,
     ) {
-        let bytes_max = self.bucket.available(cx.now.mono);
+        let bytes_max = self.bucket.available_bytes(cx.now.mono);
         if bytes_max == 0 {
             keys.clear();
         }
         let op = StoreOp::ReadMany { keys, bytes_max };
-        self.store(cx, op, RepairStep::Give(peer, onward));
+        self.issue_storage_op(cx, op, RepairStep::Give(peer, onward));
     }
 
     pub(super) fn on_cells_read(
@@ -87,7 +87,7 @@ impl Repair {
     ) {
         let (cells, bytes) = read;
         if !cells.is_empty() {
-            self.count_sent(&cells, bytes);
+            self.record_cells_sent(&cells, bytes);
             self.send(cx, peer, RepairMessage::Cells(cells));
         }
         if let Some(onward) = onward {
@@ -95,8 +95,8 @@ impl Repair {
         }
     }
 
-    pub(super) fn count_sent(&mut self, cells: &[(Bytes, Cell)], bytes: usize) {
-        self.bucket.spend(bytes);
+    pub(super) fn record_cells_sent(&mut self, cells: &[(Bytes, Cell)], bytes: usize) {
+        self.bucket.spend_bytes(bytes);
         self.stats.cells_sent += cells.len() as u64;
         self.stats.cell_bytes_sent += bytes as u64;
     }
@@ -128,7 +128,7 @@ impl Repair {
         ask: (u32, StreamWhy, Option<Bytes>, usize),
     ) {
         let (incarnation, why, after, bytes_max) = ask;
-        let bytes_max = self.bucket.available(cx.now.mono).min(bytes_max);
+        let bytes_max = self.bucket.available_bytes(cx.now.mono).min(bytes_max);
         // A node that is still rebuilding has incomplete data, so it can't be the source for a range transfer.
         let lacking = why == StreamWhy::Gained && cx.rebuilding;
         if bytes_max == 0 || lacking {
@@ -162,7 +162,7 @@ impl Repair {
         next: Option<Bytes>,
     ) {
         let (page, bytes) = read;
-        self.bucket.spend(bytes);
+        self.bucket.spend_bytes(bytes);
         self.stats.streamed_bytes += bytes as u64;
         let next = next.map_or(StreamNext::End, |key| StreamNext::Behind(Some(key)));
         let page = RepairMessage::StreamPage {

@@ -137,7 +137,7 @@ impl Streams {
 
     /// Starts streaming the ranges that this node gains in the topology change that began in epoch `since`. `left` maps
     /// each source to the key after which its stream resumes.
-    pub(crate) fn start_gaining(
+    pub(crate) fn start_receiving_ranges(
         &mut self,
         cx: &mut NodeContext,
         since: u64,
@@ -229,7 +229,7 @@ impl Streams {
             return;
         }
         if page_checksum(&page) != expected_sum {
-            cx.trace(format!("refused a damaged page of {from}"));
+            cx.add_trace_note(format!("refused a damaged page of {from}"));
             return;
         }
         self.stir = StreamActivity::Moved;
@@ -263,22 +263,22 @@ impl Streams {
     ) {
         match step {
             StreamStep::Taken(peer, next) => match result.merged() {
-                Ok(_) => self.on_taken(cx, peer, next),
+                Ok(_) => self.on_page_durable(cx, peer, next),
                 Err(error) => {
                     // The page timer will request this page again.
                     self.taking = None;
-                    cx.trace(format!("stream: {error}"));
+                    cx.add_trace_note(format!("stream: {error}"));
                 }
             },
             StreamStep::Remembered => match result.done() {
-                Ok(()) => self.on_remembered(cx),
-                Err(error) => cx.trace(format!("repair: {error}")),
+                Ok(()) => self.on_progress_saved(cx),
+                Err(error) => cx.add_trace_note(format!("repair: {error}")),
             },
         }
     }
 
     /// Advances the cursor of `peer` once its page is durable, and requests the next page.
-    fn on_taken(&mut self, cx: &mut NodeContext, peer: NodeId, next: StreamNext) {
+    fn on_page_durable(&mut self, cx: &mut NodeContext, peer: NodeId, next: StreamNext) {
         (self.taking, self.asked) = (None, Some(peer));
         let left = &mut self.left;
         match next {
@@ -294,7 +294,7 @@ impl Streams {
 
     /// Handles the durable record of a stream's start or completion. If all peers have finished, ends the rebuild or
     /// the range transfer.
-    fn on_remembered(&mut self, cx: &mut NodeContext) {
+    fn on_progress_saved(&mut self, cx: &mut NodeContext) {
         if !self.left.is_empty() {
             return;
         }
@@ -307,7 +307,7 @@ impl Streams {
                 // If no peer knew the repair epoch, then every disk was lost, and no old data is left that could be
                 // resurrected.
                 cx.repair_epoch.assume_known();
-                cx.trace("rebuilt");
+                cx.add_trace_note("rebuilt");
                 cx.raise_event(ProtocolEvent::Rebuilt);
             }
             StreamPurpose::Gained(since) => {

@@ -6,7 +6,12 @@ use crate::messages::RepairMessage;
 use crate::replica::TreeResult;
 
 impl Repair {
-    pub(super) fn on_tree(&mut self, cx: &mut NodeContext, step: RepairStep, found: TreeResult) {
+    pub(super) fn on_tree_result(
+        &mut self,
+        cx: &mut NodeContext,
+        step: RepairStep,
+        found: TreeResult,
+    ) {
         match (step, found) {
             (RepairStep::Roots(peer, exchange), TreeResult::Roots { roots, upto }) => {
                 self.send_roots(cx, peer, exchange, roots, upto);
@@ -40,7 +45,7 @@ impl Repair {
                 RepairStep::Compare(peer, exchange, leaves, theirs),
                 TreeResult::Keys { keys, upto },
             ) => {
-                self.compare(cx, peer, exchange, leaves, (&keys, &theirs), upto);
+                self.compare_digest_page(cx, peer, exchange, leaves, (&keys, &theirs), upto);
             }
             (
                 RepairStep::Stream(peer, incarnation, after),
@@ -49,7 +54,7 @@ impl Repair {
                 self.send_stream(cx, peer, (incarnation, after), (page, bytes), next);
             }
             (step, found) => {
-                cx.trace(format!("repair: {step:?} found {found:?}"));
+                cx.add_trace_note(format!("repair: {step:?} found {found:?}"));
             }
         }
     }

@@ -110,7 +110,7 @@ impl ScanCoordinator {
     }
 
     /// Restarts all in-flight scans after a topology change, discarding the replies received so far.
-    pub(crate) fn restart(&mut self, cx: &mut NodeContext) {
+    pub(crate) fn restart_pending_scans(&mut self, cx: &mut NodeContext) {
         for id in self.pending.ids().collect::<Vec<_>>() {
             if let Some(scan) = self.pending.get_mut(&id) {
                 scan.query_all_members(cx, id);
@@ -127,10 +127,10 @@ impl ScanCoordinator {
     ) -> Option<(RequestId, RegisterPage)> {
         match message {
             ScanMessage::Ask(id, key, to, limit, left) => {
-                on_ask(cx, (from, id), (key, to, limit), left);
+                on_scan_request(cx, (from, id), (key, to, limit), left);
                 None
             }
-            ScanMessage::Part(id, part) => self.on_part(cx, id, from, part),
+            ScanMessage::Part(id, part) => self.on_replica_page(cx, id, from, part),
         }
     }
 
@@ -143,7 +143,7 @@ impl ScanCoordinator {
         result: StoreResult,
     ) -> Option<(RequestId, RegisterPage)> {
         match (step, to_scan_part(result)) {
-            (ScanStep::Here(id), Ok(part)) => return self.on_part(cx, id, cx.id, part),
+            (ScanStep::Here(id), Ok(part)) => return self.on_replica_page(cx, id, cx.id, part),
             (ScanStep::For(peer, id, until), Ok(part)) => {
                 if cx.now.mono <= until {
                     cx.send(peer, ScanMessage::Part(id, part));
@@ -154,7 +154,7 @@ impl ScanCoordinator {
         None
     }
 
-    fn on_part(
+    fn on_replica_page(
         &mut self,
         cx: &mut NodeContext,
         id: RequestId,
@@ -180,7 +180,7 @@ impl ScanCoordinator {
             found => {
                 cx.cancel_timer(scan.deadline);
                 let answer = found.map(|(page, _)| Answer::from_page(page));
-                cx.answer(Client::Here, id, answer);
+                cx.reply_to_client(Client::Here, id, answer);
                 None
             }
         }
@@ -201,7 +201,7 @@ impl ScanCoordinator {
             scan.replication - scan.quorum,
             scan.quorum,
         );
-        cx.answer(Client::Here, id, Err(Error::Unavailable { detail }));
+        cx.reply_to_client(Client::Here, id, Err(Error::Unavailable { detail }));
         true
     }
 }
@@ -217,7 +217,7 @@ impl PendingScan {
             if node != cx.id {
                 cx.send(node, ScanMessage::Ask(id, key, to, self.limit, left));
             } else if !cx.rebuilding {
-                let op = scan_op(cx, key, to, self.limit);
+                let op = build_scan_op(cx, key, to, self.limit);
                 cx.store_in_epoch(op, ScanStep::Here(id));
             }
         }
@@ -252,7 +252,7 @@ impl PendingScan {
         };
         let (mut last, mut unread, mut bytes) = (None, Vec::new(), 0);
         for (key, merged) in merged.into_iter().take(self.limit) {
-            let owners = cx.owners(&key);
+            let owners = cx.replicas_for_key(&key);
             let answered = owners.iter().filter(|owner| came.contains(owner)).count();
             let quorum = self.quorum;
             if answered < quorum.min(owners.len()) {
@@ -262,7 +262,7 @@ impl PendingScan {
                     ),
                 });
             }
-            let values = merged.values(cx, &key, &came)?;
+            let values = merged.visible_values(cx, &key, &came)?;
             if values.as_ref().is_some_and(Vec::is_empty) {
                 last = Some(key);
                 continue;
@@ -302,11 +302,16 @@ struct ScannedKey {
 impl ScannedKey {
     /// Returns the values that the client sees for this key. Returns `None` for a register if the replies from the
     /// nodes in `came` show no agreement.
-    fn values(&self, cx: &NodeContext, key: &[u8], came: &[NodeId]) -> Result<Option<Vec<Bytes>>> {
+    fn visible_values(
+        &self,
+        cx: &NodeContext,
+        key: &[u8],
+        came: &[NodeId],
+    ) -> Result<Option<Vec<Bytes>>> {
         if self.registers.is_empty() {
             return cx.visible_values(key, &self.cell).map(Some);
         }
-        let agreed = chosen_value(cx, key, &self.registers, came);
+        let agreed = chosen_register_value(cx, key, &self.registers, came);
         Ok(agreed.map(|value| value.into_iter().collect()))
     }
 
@@ -321,21 +326,21 @@ impl ScannedKey {
 
 /// Handles a coordinator's scan request by reading the range from local storage. Doesn't reply if this node is
 /// overloaded or rebuilding.
-fn on_ask(
+fn on_scan_request(
     cx: &mut NodeContext,
     (from, id): (NodeId, RequestId),
     (key, to, limit): (Bytes, Option<Bytes>, usize),
     left: Duration,
 ) {
     if !cx.is_overloaded() && !cx.rebuilding && !key.is_empty() {
-        let op = scan_op(cx, key, to, limit.clamp(1, SCAN_KEYS_MAX));
+        let op = build_scan_op(cx, key, to, limit.clamp(1, SCAN_KEYS_MAX));
         let until = cx.now.mono.after(left);
         cx.store_in_epoch(op, ScanStep::For(from, id, until));
     }
 }
 
 /// Builds the storage operation that reads the first `keys_max` cells or registers of a range.
-fn scan_op(cx: &NodeContext, from: Bytes, to: Option<Bytes>, keys_max: usize) -> StoreOp {
+fn build_scan_op(cx: &NodeContext, from: Bytes, to: Option<Bytes>, keys_max: usize) -> StoreOp {
     // Without an end key, scan up to the next table's prefix byte.
     let to = to.unwrap_or_else(|| Bytes::from(vec![from[0].saturating_add(1)]));
     match cx.tables.of(&from).is_of_registers() {
@@ -373,7 +378,7 @@ fn to_scan_part(found: StoreResult) -> Result<ScanPart> {
 
 /// Returns the register's chosen value according to the replies from the nodes in `came`. Returns `None` if those
 /// replies show no agreement, and `Some(None)` if they agree that the register has no value.
-pub(crate) fn chosen_value(
+pub(crate) fn chosen_register_value(
     cx: &NodeContext,
     key: &[u8],
     held: &[(NodeId, Box<Acceptor>)],
@@ -385,7 +390,7 @@ pub(crate) fn chosen_value(
         let ballot = of(*node).map_or(Ballot::NONE, |(_, acceptor)| acceptor.accepted);
         (*node, ballot)
     };
-    let acceptors = cx.acceptors(key);
+    let acceptors = cx.paxos_acceptors(key);
     let replied = came.iter().filter(|node| acceptors.contains(**node));
     let agreed = acceptors.agreed(replied.map(accepted))?;
     let mut holders = held.iter().map(|(_, acceptor)| acceptor);

@@ -16,7 +16,7 @@ use crate::{Error, NodeId, Result};
 impl WriteCoordinator {
     /// Records that a hint for `target` is durable on `by`, which is this node or a fallback node, and checks whether
     /// the write is complete.
-    pub(super) fn on_holding(
+    pub(super) fn on_hint_stored(
         &mut self,
         cx: &mut NodeContext,
         id: RequestId,
@@ -44,7 +44,7 @@ impl WriteCoordinator {
         (id, target, outcome): (RequestId, NodeId, HintOutcome),
     ) {
         match outcome {
-            HintOutcome::Kept => self.on_holding(cx, id, cx.id, target),
+            HintOutcome::Kept => self.on_hint_stored(cx, id, cx.id, target),
             HintOutcome::Merged => self.on_ack(cx, id, cx.id),
             HintOutcome::Refused => {
                 if let Some(write) = self.pending.get_mut(&id) {
@@ -82,7 +82,7 @@ impl WriteCoordinator {
         mut write: StampedWrite,
     ) -> Result<()> {
         let terms = (write.level, write.zone);
-        let quorums = cx.quorums(&write.key, terms, Participants::Both)?;
+        let quorums = cx.quorums_for_key(&write.key, terms, Participants::Both)?;
         let owners = quorums.participants();
         let mut cell = Cell::default();
         let mut actor = cx.actor;

@@ -62,7 +62,7 @@ pub(crate) struct Reservation {
 
 impl WriteCoordinator {
     /// Starts forwarding a write to one of the replicas in `owners`, which will coordinate it.
-    pub(crate) fn forward(
+    pub(crate) fn forward_to_replica(
         &mut self,
         cx: &mut NodeContext,
         hints: &mut HintQueues,
@@ -112,32 +112,33 @@ impl WriteCoordinator {
         let Some(forward) = waits.filter(|forward| forward.entrusted.is_none()) else {
             return;
         };
-        let result =
-            if cx.settings.stands_in_at(forward.write.level) && forward.write.pinned.is_empty() {
-                let mut write = forward.with_remaining_timeout(cx);
-                self.remove_forward(cx, id);
-                if write.stamp == Stamp::default() {
-                    write.stamp = cx.new_timestamp(&write.key);
+        let result = if cx.settings.hints_satisfy_level(forward.write.level)
+            && forward.write.pinned.is_empty()
+        {
+            let mut write = forward.with_remaining_timeout(cx);
+            self.remove_forward(cx, id);
+            if write.stamp == Stamp::default() {
+                write.stamp = cx.new_timestamp(&write.key);
+            }
+            self.start_without_replicas(cx, hints, id, write)
+        } else {
+            let mut owners = forward.owners.iter();
+            match forward.why.clone() {
+                Some(why) if owners.all(|owner| forward.declined.contains(owner)) => {
+                    self.remove_forward(cx, id);
+                    Err(why)
                 }
-                self.start_without_replicas(cx, hints, id, write)
-            } else {
-                let mut owners = forward.owners.iter();
-                match forward.why.clone() {
-                    Some(why) if owners.all(|owner| forward.declined.contains(owner)) => {
-                        self.remove_forward(cx, id);
-                        Err(why)
-                    }
-                    _ => Ok(()),
-                }
-            };
+                _ => Ok(()),
+            }
+        };
         if let Err(error) = result {
-            cx.answer(Client::Here, id, Err(error));
+            cx.reply_to_client(Client::Here, id, Err(error));
         }
     }
 
     /// Handles a request to coordinate a write. Reserves a slot and accepts if this node is a healthy replica with
     /// capacity, and otherwise doesn't reply. Accepting doesn't write anything yet.
-    pub(super) fn on_ask(
+    pub(super) fn on_coordinate_request(
         &mut self,
         cx: &mut NodeContext,
         (from, id): (NodeId, RequestId),
@@ -145,10 +146,10 @@ impl WriteCoordinator {
         has_room: bool,
     ) {
         let room = has_room && self.reserved.len() < REQUESTS_PENDING_MAX;
-        if !room || cx.rebuilding || cx.is_overloaded() || !cx.owns(key) {
+        if !room || cx.rebuilding || cx.is_overloaded() || !cx.is_replica_for_key(key) {
             return;
         }
-        let number = self.reserve(cx, from, id);
+        let number = self.reserve_forward_slot(cx, from, id);
         cx.set_timer(
             cx.now.mono.after(RESERVED_FOR),
             WriteTimer::Reserved(number),
@@ -157,12 +158,21 @@ impl WriteCoordinator {
     }
 
     /// Reserves a slot for a write that a peer will forward, and returns the reservation number.
-    pub(crate) fn reserve(&mut self, cx: &NodeContext, from: NodeId, id: RequestId) -> u64 {
+    pub(crate) fn reserve_forward_slot(
+        &mut self,
+        cx: &NodeContext,
+        from: NodeId,
+        id: RequestId,
+    ) -> u64 {
         cx.tag_with_incarnation(self.reserved.insert(Reservation { from, id }))
     }
 
     /// Removes and returns the reservation with this number, if it still exists.
-    pub(crate) fn release(&mut self, cx: &NodeContext, number: u64) -> Option<Reservation> {
+    pub(crate) fn take_reservation(
+        &mut self,
+        cx: &NodeContext,
+        number: u64,
+    ) -> Option<Reservation> {
         self.reserved.remove(cx.tag_with_incarnation(number))
     }
 
@@ -196,11 +206,11 @@ impl WriteCoordinator {
         number: u64,
         mut write: StampedWrite,
     ) {
-        let place = self.release(cx, number);
+        let place = self.take_reservation(cx, number);
         if place != Some(Reservation { from, id }) || self.pending.contains_key(&id) {
             return;
         }
-        let all = cx.owners(&write.key);
+        let all = cx.replicas_for_key(&write.key);
         write.pinned.retain(|node| all.contains(node));
         let takes_part = write.pinned.is_empty() || write.pinned.contains(&cx.id);
         if write.stamp == Stamp::default() {
@@ -221,7 +231,7 @@ impl WriteCoordinator {
             Err(Error::Unavailable { detail })
         };
         if let Err(error) = begun {
-            cx.answer(Client::Through(from), id, Err(error));
+            cx.reply_to_client(Client::Through(from), id, Err(error));
         }
     }
 
@@ -245,7 +255,7 @@ impl WriteCoordinator {
             return self.try_next_owner(cx, hints, id);
         }
         self.remove_forward(cx, id);
-        cx.answer(Client::Here, id, result);
+        cx.reply_to_client(Client::Here, id, result);
     }
 
     /// Handles a coordinating replica that declined the write without storing it. Offers the write to the remaining
@@ -292,7 +302,7 @@ impl WriteCoordinator {
             if forward.entrusted.is_some() || !forward.write.pinned.is_empty() {
                 continue;
             }
-            forward.owners = cx.owners(&forward.write.key);
+            forward.owners = cx.replicas_for_key(&forward.write.key);
             forward.owners.retain(|owner| *owner != cx.id);
             forward.asked.clear();
             if let Some(unanswered) = forward.unanswered.take() {
@@ -330,6 +340,6 @@ impl WriteCoordinator {
             },
         };
         cx.stats.timeouts += 1;
-        cx.answer(Client::Here, id, Err(error));
+        cx.reply_to_client(Client::Here, id, Err(error));
     }
 }

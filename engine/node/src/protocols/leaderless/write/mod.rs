@@ -51,7 +51,7 @@ impl WriteCoordinator {
         self.reserved.len()
     }
 
-    pub(crate) fn keys(&self) -> impl Iterator<Item = &Bytes> {
+    pub(crate) fn pending_keys(&self) -> impl Iterator<Item = &Bytes> {
         let forwarded = self.forwarded.values().map(PendingForward::key);
         self.pending
             .values()
@@ -136,9 +136,11 @@ impl WriteCoordinator {
             WriteMessage::Hold(id, epoch, target, key, cell) => {
                 hints.store_as_fallback(cx, (from, id), epoch, target, (key, cell));
             }
-            WriteMessage::Holding(id, target) => self.on_holding(cx, id, from, target),
+            WriteMessage::Holding(id, target) => self.on_hint_stored(cx, id, from, target),
             WriteMessage::Busy(id) => self.on_busy(cx, hints, id, from),
-            WriteMessage::Ask(id, key) => self.on_ask(cx, (from, id), &key, has_room),
+            WriteMessage::Ask(id, key) => {
+                self.on_coordinate_request(cx, (from, id), &key, has_room)
+            }
             WriteMessage::Accept(id, number) => self.on_accept(cx, from, id, number),
             WriteMessage::Forward(id, number, write) => {
                 self.on_forward(cx, (from, id), number, *write);
@@ -156,7 +158,7 @@ impl WriteCoordinator {
         result: StoreResult,
     ) {
         match (step, result) {
-            (WriteStep::Here(id), StoreResult::Undurable(error)) => self.fail(cx, id, error),
+            (WriteStep::Here(id), StoreResult::Undurable(error)) => self.fail_write(cx, id, error),
             (WriteStep::Here(id), result) => match result.written() {
                 Ok((wrote, cell)) => self.on_written(cx, hints, id, wrote, cell),
                 Err(error) => self.handle_local_rejection(cx, hints, id, error),
@@ -184,7 +186,7 @@ impl WriteCoordinator {
             WriteTimer::SloppyTimeout(id) => self.on_sloppy_timeout(cx, hints, id),
             WriteTimer::ForwardDeadline(id) => self.on_forward_deadline(cx, id),
             WriteTimer::Unanswered(id) => self.on_unanswered(cx, hints, id),
-            WriteTimer::Reserved(number) => drop(self.release(cx, number)),
+            WriteTimer::Reserved(number) => drop(self.take_reservation(cx, number)),
         }
     }
 
@@ -256,9 +258,9 @@ impl WriteCoordinator {
         if !write.answered && (strict || sloppy) {
             write.answered = true;
             let answer = success_response(cx, write, strict || as_strict);
-            cx.answer(write.client, id, Ok(answer));
+            cx.reply_to_client(write.client, id, Ok(answer));
         }
-        if write.answered && write.has_all() {
+        if write.answered && write.all_replicas_acked_or_hinted() {
             self.remove_write(cx, id);
         }
     }
@@ -291,7 +293,7 @@ impl WriteCoordinator {
                 Pretty(write.write.timeout)
             );
             cx.stats.timeouts += 1;
-            cx.answer(write.client, id, Err(Error::Ambiguous { detail }));
+            cx.reply_to_client(write.client, id, Err(Error::Ambiguous { detail }));
         }
         let Some(cell) = &write.cell else {
             return; // The local write is still pending, and its completion finishes this request.
@@ -307,11 +309,11 @@ impl WriteCoordinator {
 
     /// Fails a write whose local copy may or may not have reached the disk. The write must not be forwarded, because
     /// another coordinator would give it a second dot.
-    fn fail(&mut self, cx: &mut NodeContext, id: RequestId, error: Error) {
+    fn fail_write(&mut self, cx: &mut NodeContext, id: RequestId, error: Error) {
         if let Some(write) = self.remove_write(cx, id)
             && !write.answered
         {
-            cx.answer(write.client, id, Err(error));
+            cx.reply_to_client(write.client, id, Err(error));
         }
     }
 
@@ -330,7 +332,7 @@ impl WriteCoordinator {
         };
         let mut others = match write.pinned {
             true => write.write.pinned.clone(),
-            false => cx.owners(write.key()),
+            false => cx.replicas_for_key(write.key()),
         };
         others.retain(|owner| *owner != cx.id);
         let without_me = write.owners.iter().copied();
@@ -338,9 +340,9 @@ impl WriteCoordinator {
         let enough = write
             .quorums
             .is_met(without_me, &[], |node| cx.zone_of(node))
-            || cx.settings.stands_in() && !write.pinned;
-        if others.is_empty() || !enough || !is_of_disk(&error) {
-            return cx.answer(write.client, id, Err(error));
+            || cx.settings.uses_fallback_nodes() && !write.pinned;
+        if others.is_empty() || !enough || !is_local_storage_error(&error) {
+            return cx.reply_to_client(write.client, id, Err(error));
         }
         match write.client {
             Client::Through(taker) => {
@@ -352,7 +354,7 @@ impl WriteCoordinator {
                     timeout: write.until.since(cx.now.mono),
                     ..write.write
                 };
-                self.forward(cx, hints, id, write, others);
+                self.forward_to_replica(cx, hints, id, write, others);
             }
         }
     }
@@ -378,7 +380,7 @@ impl WriteCoordinator {
     /// the key and has not lost its disk since.
     pub(crate) fn on_earlier_ack(&mut self, cx: &mut NodeContext, id: RequestId, by: NodeId) {
         let write = self.pending.get(&id);
-        let owned = write.is_some_and(|write| cx.owners(write.key()).contains(&by));
+        let owned = write.is_some_and(|write| cx.replicas_for_key(write.key()).contains(&by));
         if owned && !cx.readmitted.contains(&by) {
             self.on_ack(cx, id, by);
         }
@@ -397,11 +399,11 @@ impl WriteCoordinator {
             };
             let terms = (write.write.level, write.write.zone);
             // If the new replicas can't satisfy the consistency level, keep the write's previous quorums.
-            let Ok(quorums) = cx.quorums(write.key(), terms, Participants::Both) else {
+            let Ok(quorums) = cx.quorums_for_key(write.key(), terms, Participants::Both) else {
                 continue;
             };
             if !cx.settings.has(Mutant::SkipEpoch) {
-                let owners = cx.owners(write.key());
+                let owners = cx.replicas_for_key(write.key());
                 let stands = |node: &NodeId| owners.contains(node) && !cx.readmitted.contains(node);
                 write.acks.retain(|node| !skipped_epoch && stands(node));
             }
@@ -462,7 +464,7 @@ fn success_response(cx: &NodeContext, write: &mut PendingWrite, strict: bool) ->
 
 /// Returns whether an error is caused by this node's storage and not by the request, so that another replica might
 /// succeed.
-fn is_of_disk(error: &Error) -> bool {
+fn is_local_storage_error(error: &Error) -> bool {
     matches!(
         error,
         Error::DiskFull { .. }

@@ -63,7 +63,7 @@ impl PendingWrite {
         owners.filter(|owner| !covered(owner)).collect()
     }
 
-    pub(super) fn has_all(&self) -> bool {
+    pub(super) fn all_replicas_acked_or_hinted(&self) -> bool {
         self.owners.iter().all(|owner| {
             let kept = |other: &RequestedHint| other.target == *owner && other.durable;
             self.acks.contains(owner) || self.hints.iter().any(kept)
@@ -102,7 +102,7 @@ impl PendingWrite {
                 self.send_copy(cx, owner);
             }
         }
-        if cx.settings.stands_in() {
+        if cx.settings.uses_fallback_nodes() {
             let at = cx.now.mono.after(FORWARD_TIMEOUT);
             self.sloppy_timer = Some(cx.set_timer(at, WriteTimer::SloppyTimeout(self.id)));
         }
@@ -141,8 +141,8 @@ impl PendingWrite {
         let by_me = |other: &RequestedHint| (other.keeper, other.target) == (cx.id, target);
         let tried_here = self.hints.iter().any(by_me);
         // At consistency level ANY, this node stores the hint itself and uses a fallback node only if that fails.
-        let sloppy =
-            !self.pinned && (cx.settings.stands_in() || tried_here && self.quorums.hint_suffices());
+        let sloppy = !self.pinned
+            && (cx.settings.uses_fallback_nodes() || tried_here && self.quorums.hint_suffices());
         let taken = |node: &NodeId| {
             self.owners.contains(node) || self.hints.iter().any(|other| other.keeper == *node)
         };

@@ -5,7 +5,7 @@ use core::time::Duration;
 use proptest::prelude::*;
 
 use super::super::search::{Interval, Specification};
-use super::super::unplaced::Unplaced;
+use super::super::unplaced::SearchFrontier;
 use super::registers::{ABSENT, made, perhaps, put, read, refused};
 use super::*;
 use crate::base::time::Mono;
@@ -123,7 +123,9 @@ fn clock_skew_excuses_only_its_own_size_and_only_when_it_happened() {
             [acquire("a", 1, 0), read(value, 1, (read_ms, read_ms))],
             &[100],
         );
-        history.skew.observe(Mono(skewed_ms * 1_000_000), offset_ms);
+        history
+            .skew
+            .record_offset(Mono(skewed_ms * 1_000_000), offset_ms);
         linearizable(&history).is_ok()
     };
     assert!(is_valid(70, 30, None, 70) && !is_valid(70, 29, None, 70));
@@ -160,18 +162,25 @@ impl<S: Specification> Specification for Unpruned<S> {
         S::after_expiry(state)
     }
 
-    fn candidates(&self, state: &mut S::State, unplaced: &Unplaced<S::Operation>) -> Vec<usize> {
+    fn candidates(
+        &self,
+        state: &mut S::State,
+        unplaced: &SearchFrontier<S::Operation>,
+    ) -> Vec<usize> {
         let all = unplaced
-            .unknown_outcomes()
+            .unknown_outcome_candidates()
             .chain(unplaced.candidate_window().iter().copied());
-        all.filter(|at| self.apply(state, &unplaced.at(*at).operation).is_some())
-            .collect()
+        all.filter(|at| {
+            self.apply(state, &unplaced.interval_at(*at).operation)
+                .is_some()
+        })
+        .collect()
     }
 }
 
 fn pruning_keeps_the_verdict<S: Specification>(history: &[Interval<S::Operation>]) -> bool {
-    search::<S>(history, None, &mut Budget::default())
-        == search::<Unpruned<S>>(history, None, &mut Budget::default())
+    search_linearization::<S>(history, None, &mut Budget::default())
+        == search_linearization::<Unpruned<S>>(history, None, &mut Budget::default())
 }
 
 proptest! {
@@ -184,13 +193,13 @@ proptest! {
             one.ended = one.ended.map(|ended| Mono(ended.0 * 1_000_000));
         }
         let places: Vec<_> = (0..operations.len()).collect();
-        prop_assert!(pruning_keeps_the_verdict::<Plain>(&accesses(&with_ttls(operations, &ttls), &places)));
+        prop_assert!(pruning_keeps_the_verdict::<Plain>(&reads_and_writes(&with_ttls(operations, &ttls), &places)));
     }
 
     #[test]
     fn pruning_loses_no_order_of_expiring_registers(operations in permutations::changes(), ttls in [0_u64..8, 0..8, 0..3]) {
         let places: Vec<_> = (0..operations.len()).collect();
         let history = with_ttls(operations, &ttls);
-        prop_assert!(pruning_keeps_the_verdict::<Agreed<'_>>(&Observed::from_history(&history, &places).intervals));
+        prop_assert!(pruning_keeps_the_verdict::<CasRegister<'_>>(&KeyObservations::from_history(&history, &places).intervals));
     }
 }

@@ -366,11 +366,11 @@ fn the_wal_stays_usable_after_any_failed_write_call() {
             assert!(
                 recovered.closed && found.iter().all(|(n, bytes)| bytes == batch(*n).payload())
             );
-            if disk.strikes() == 0 {
+            if disk.injected_fault_count() == 0 {
                 assert!(point > 5);
                 break;
             }
-            assert_eq!(refused, disk.strikes(), "point {point}");
+            assert_eq!(refused, disk.injected_fault_count(), "point {point}");
         }
     }
 }

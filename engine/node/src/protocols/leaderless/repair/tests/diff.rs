@@ -9,7 +9,7 @@ use proptest::prelude::*;
 use crate::base::limits::REPAIR_BYTES_MAX;
 use crate::base::time::Mono;
 use crate::protocols::leaderless::repair::bucket::Bucket;
-use crate::protocols::leaderless::repair::diff::{DiffBudget, DiffEnd, diff};
+use crate::protocols::leaderless::repair::diff::{DiffBudget, DiffEnd, diff_digest_pages};
 use crate::replica::KeyDigest;
 use crate::seeded::cases;
 
@@ -48,7 +48,7 @@ proptest! {
         let (mut give, mut want, mut above) = (Vec::new(), Vec::new(), None);
         let (mut compared, mut parts) = (0, 0);
         loop {
-            let part = diff(&named(&mine, above.as_ref()), &named(&theirs, above.as_ref()), room);
+            let part = diff_digest_pages(&named(&mine, above.as_ref()), &named(&theirs, above.as_ref()), room);
             parts += 1;
             prop_assert!(parts <= 40);
             let size = |keys: &[Bytes], page: &Page| -> usize {
@@ -80,11 +80,11 @@ fn with_no_send_budget_the_diff_stops_before_the_first_key_to_send() {
     let mine = Page::from([(1, (7, 10)), (4, (7, 10))]);
     let theirs = Page::from([(1, (7, 10)), (2, (7, 10))]);
     let room = DiffBudget { give: 0, want: 100 };
-    let part = diff(&named(&mine, None), &named(&theirs, None), room);
+    let part = diff_digest_pages(&named(&mine, None), &named(&theirs, None), room);
     let key = |number: u8| Bytes::from(vec![number]);
     assert_eq!((part.give, part.want), (vec![], vec![key(2)]));
     assert_eq!(part.end, DiffEnd::Empty(Some(key(2))));
-    let part = diff(&named(&mine, None), &[], room);
+    let part = diff_digest_pages(&named(&mine, None), &[], room);
     assert_eq!((part.end, part.compared), (DiffEnd::Empty(None), 0));
 }
 
@@ -92,22 +92,26 @@ fn with_no_send_budget_the_diff_stops_before_the_first_key_to_send() {
 fn bucket_holds_one_message_and_a_large_cell_incurs_debt() {
     let at = |ms: u64| Mono(0).after(Duration::from_millis(ms));
     let mut bucket = Bucket::new(1000);
-    assert_eq!(bucket.available(at(0)), REPAIR_BYTES_MAX);
-    assert_eq!(bucket.available(at(1_000_000)), REPAIR_BYTES_MAX);
-    bucket.spend(REPAIR_BYTES_MAX + 500);
-    assert_eq!(bucket.available(at(1_000_500)), 0);
-    assert_eq!(bucket.available(at(1_000_600)), 100);
+    assert_eq!(bucket.available_bytes(at(0)), REPAIR_BYTES_MAX);
+    assert_eq!(bucket.available_bytes(at(1_000_000)), REPAIR_BYTES_MAX);
+    bucket.spend_bytes(REPAIR_BYTES_MAX + 500);
+    assert_eq!(bucket.available_bytes(at(1_000_500)), 0);
+    assert_eq!(bucket.available_bytes(at(1_000_600)), 100);
     // The bucket doesn't refill if time stands still or goes backward.
-    assert_eq!(bucket.available(at(1_000_000)), 100);
-    assert_eq!(bucket.available(at(1_000_601)), 101);
+    assert_eq!(bucket.available_bytes(at(1_000_000)), 100);
+    assert_eq!(bucket.available_bytes(at(1_000_601)), 101);
     let mut slow = Bucket::new(3);
-    slow.spend(REPAIR_BYTES_MAX);
-    (1..=1000).for_each(|ms| assert!(slow.available(at(ms)) <= 3));
-    assert_eq!(slow.available(at(1000)), 3, "no fraction of a byte is lost");
+    slow.spend_bytes(REPAIR_BYTES_MAX);
+    (1..=1000).for_each(|ms| assert!(slow.available_bytes(at(ms)) <= 3));
+    assert_eq!(
+        slow.available_bytes(at(1000)),
+        3,
+        "no fraction of a byte is lost"
+    );
     let mut free = Bucket::new(0);
-    free.spend(usize::MAX);
-    assert_eq!(free.available(at(0)), REPAIR_BYTES_MAX);
+    free.spend_bytes(usize::MAX);
+    assert_eq!(free.available_bytes(at(0)), REPAIR_BYTES_MAX);
     let mut wild = Bucket::new(u64::MAX);
-    wild.spend(usize::MAX);
-    assert!(wild.available(Mono(u64::MAX)) > 0);
+    wild.spend_bytes(usize::MAX);
+    assert!(wild.available_bytes(Mono(u64::MAX)) > 0);
 }

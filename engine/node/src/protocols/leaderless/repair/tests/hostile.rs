@@ -168,7 +168,7 @@ proptest! {
             write(&mut cluster.side(1).replica, &key(number), 1, Some(b"milk"));
         }
         for (message, epoch, from) in messages {
-            cluster.repair(1, |repair, cx| repair.start_with(cx, NodeId(from)));
+            cluster.repair(1, |repair, cx| repair.start_with_peer(cx, NodeId(from)));
             cluster.settle();
             let input = Input::Peer(NodeId(from), 1, Message::Repair(epoch, message));
             cluster.with(NodeId(1), |node, now, out| node.handle(now, input, out));

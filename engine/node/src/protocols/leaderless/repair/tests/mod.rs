@@ -231,7 +231,7 @@ impl TestCluster {
 
     /// Runs a full anti-entropy exchange that `asker` initiates with `peer`.
     fn exchange(&mut self, asker: u32, peer: u32) {
-        self.repair(asker, |repair, cx| repair.start_with(cx, NodeId(peer)));
+        self.repair(asker, |repair, cx| repair.start_with_peer(cx, NodeId(peer)));
         self.settle();
     }
 

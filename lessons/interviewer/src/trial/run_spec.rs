@@ -1,4 +1,4 @@
-//! Plans the simulator runs that look for a counterexample to a design's claim. Each run's `Staging` sets which node
+//! Plans the simulator runs that look for a counterexample to a design's claim. Each run's `RunSpec` sets which node
 //! the fault hits, when the fault starts, which nodes the clients contact, and the random seed.
 //!
 //! There are thousands of combinations, but most are equivalent. The plan starts with the combinations in which bugs
@@ -54,7 +54,7 @@ pub(crate) enum ClientSpot {
 
 /// The choices that define one run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Staging {
+pub(crate) struct RunSpec {
     /// The simulation seed, which decides the placement of keys, the election timers and the message delays.
     pub(crate) seed: u64,
     /// The index of the node that the fault hits. The key's replicas come first, starting with the leader.
@@ -66,8 +66,8 @@ pub(crate) struct Staging {
     pub(crate) jitter: bool,
 }
 
-impl Staging {
-    /// The staging for drawings and latency measurements, in which the first client contacts the first replica.
+impl RunSpec {
+    /// The run for drawings and latency measurements, in which the first client contacts the first replica.
     pub(crate) const PLAIN: Self = Self {
         seed: FIRST_SEED,
         victim: 0,
@@ -126,7 +126,7 @@ impl Staging {
 /// zone has no replicas.
 pub(crate) fn victim_count(design: &Design, fault: &InterviewFault) -> usize {
     let (zones, copies) = (design.number("zones"), design.number("replication"));
-    match fault.mentions("{leader}") || fault.mentions("{write quorum}") {
+    match fault.script_contains("{leader}") || fault.script_contains("{write quorum}") {
         true => 1,
         false => copies as usize + usize::from(zones > copies),
     }

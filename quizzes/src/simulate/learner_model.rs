@@ -128,7 +128,7 @@ impl Mind {
         let ability = ABILITY_MEAN + ABILITY_SPREAD * sample_standard_normal(rng);
         let haste = (HASTE_SPREAD * sample_standard_normal(rng)).exp();
         let items = questions.iter().map(|question| {
-            let challenge = Challenge::for_question(question);
+            let challenge = Challenge::estimate_for_question(question);
             let mut trace = MemoryTrace {
                 guess: challenge.guess,
                 hardness: (HARDNESS_SPREAD * sample_standard_normal(rng)).exp(),
@@ -284,7 +284,7 @@ impl MemoryTrace {
                 (-days / half_life_days).exp2()
             }
             Recollection::ActR(practices) => {
-                let activation = activation(practices, at_ms) - 0.5 * self.hardness.ln();
+                let activation = memory_activation(practices, at_ms) - 0.5 * self.hardness.ln();
                 1.0 / (1.0 + ((ACTR_THRESHOLD - activation) / ACTR_NOISE).exp())
             }
         }
@@ -329,7 +329,7 @@ impl MemoryTrace {
                 };
                 let strength = match practices.is_empty() {
                     true => 0.0,
-                    false => activation(&practices, at_ms).exp(),
+                    false => memory_activation(&practices, at_ms).exp(),
                 };
                 let decay = haste * (ACTR_DECAY_SCALE * strength + ACTR_DECAY_INTERCEPT);
                 practices.push((at_ms, decay));
@@ -340,7 +340,7 @@ impl MemoryTrace {
 }
 
 /// Returns the ACT-R activation, which is the logarithm of the summed remaining strength of all practices.
-fn activation(practices: &[(i64, f64)], at_ms: i64) -> f64 {
+fn memory_activation(practices: &[(i64, f64)], at_ms: i64) -> f64 {
     let left = practices.iter().map(|&(then_ms, decay)| {
         let seconds = (at_ms - then_ms).max(1000) as f64 / 1000.0;
         let counted =

@@ -6,7 +6,7 @@ use kvorum::script::ScriptError;
 
 use super::checks::RunOutput;
 use super::client::WantedAnswer;
-use super::rehearsal::{Client, Joining, Rehearsal, key_for_value, key_prefix};
+use super::fixture::{Client, DesignFixture, MergeStyle, key_for_value, key_prefix};
 use crate::scenario::{ClientOperation, OperationKind};
 
 /// The number of writes that bots send in one trial.
@@ -21,7 +21,7 @@ const SERVERS: u64 = 3;
 /// The time between two bursts of requests to a rate limiter, which is enough for replication on a healthy network.
 const BURST_GAP: Duration = Duration::from_millis(250);
 
-impl Rehearsal<'_> {
+impl DesignFixture<'_> {
     pub(super) fn check_even_load(&mut self, times: f64) -> Result<RunOutput, ScriptError> {
         let prefix = key_prefix(self.design);
         let split = self.design.number("split").max(1);
@@ -54,11 +54,17 @@ impl Rehearsal<'_> {
         let most = (times * limit as f64) as u64;
         let mut through = 0;
         self.inject_fault()?;
-        let overwrites = matches!(self.merge_policy(), Joining::Latest | Joining::Register);
-        if self.fault.is_quiet() && overwrites && self.staging.seed.is_multiple_of(4) {
+        let overwrites = matches!(
+            self.merge_policy(),
+            MergeStyle::Latest | MergeStyle::Register
+        );
+        if self.fault.is_quiet() && overwrites && self.run_spec.seed.is_multiple_of(4) {
             through = self.admit_in_rounds(limit, most)?;
-        } else if self.fault.is_quiet() && self.staging.seed.is_multiple_of(2) {
-            let has_room = [self.has_room(Client::Near)?, self.has_room(Client::Far)?];
+        } else if self.fault.is_quiet() && self.run_spec.seed.is_multiple_of(2) {
+            let has_room = [
+                self.is_rate_limit_unused(Client::Near)?,
+                self.is_rate_limit_unused(Client::Far)?,
+            ];
             for side in Client::BOTH
                 .into_iter()
                 .filter(|side| has_room[*side as usize])
@@ -77,10 +83,10 @@ impl Rehearsal<'_> {
                     self.wait(BURST_GAP)?;
                     let is_new =
                         |node: &_| !self.contacts.contains(node) && self.cluster().is_up(*node);
-                    let third = self.cast.all.iter().copied().find(is_new);
+                    let third = self.roles.all.iter().copied().find(is_new);
                     self.contacts[0] = third.unwrap_or(self.contacts[0]);
                 }
-                if self.has_room(side)? {
+                if self.is_rate_limit_unused(side)? {
                     through += self.admit_burst(side, limit, through + limit <= most)?;
                 }
             }
@@ -100,7 +106,7 @@ impl Rehearsal<'_> {
             key_for_value(self.design, ""),
             self.contact_node(Client::Near),
         );
-        let verb = if self.merge_policy() == Joining::Register {
+        let verb = if self.merge_policy() == MergeStyle::Register {
             "set"
         } else {
             "put"
@@ -127,8 +133,8 @@ impl Rehearsal<'_> {
 
     /// Returns whether a client sees the rate limit as unused. It skips the read if increments return the total,
     /// because `admit_burst` checks that total. A client whose read fails admits no requests.
-    fn has_room(&mut self, side: Client) -> Result<bool, ScriptError> {
-        if self.merge_policy() == Joining::Agreed {
+    fn is_rate_limit_unused(&mut self, side: Client) -> Result<bool, ScriptError> {
+        if self.merge_policy() == MergeStyle::Agreed {
             return Ok(true);
         }
         let (key, via, name) = (
@@ -155,14 +161,14 @@ impl Rehearsal<'_> {
             self.name(side),
         );
         let line = match self.merge_policy() {
-            Joining::Counter | Joining::Agreed => format!("incr {key} {limit} via {via}"),
-            Joining::Register => format!("set {key} {limit} via {via}"),
+            MergeStyle::Counter | MergeStyle::Agreed => format!("incr {key} {limit} via {via}"),
+            MergeStyle::Register => format!("set {key} {limit} via {via}"),
             _ => format!("put {key} {limit} context=${name} via {via}"),
         };
         // If the increment returns a total above the limit, the client knows to reject the requests.
         let lets = |told: &str| told == "ok" || told.parse().is_ok_and(|sum: u64| sum <= limit);
-        let told = self.send_request(&line, |scene, line| {
-            scene
+        let told = self.send_request(&line, |fixture, line| {
+            fixture
                 .play
                 .assert_response(line, "error conflict", |told| is_allowed || !lets(told))
         })?;
@@ -177,7 +183,10 @@ impl Rehearsal<'_> {
         most: f64,
     ) -> Result<RunOutput, ScriptError> {
         let key = &self.scenario().data.key;
-        if matches!(self.merge_policy(), Joining::Versions | Joining::Latest) {
+        if matches!(
+            self.merge_policy(),
+            MergeStyle::Versions | MergeStyle::Latest
+        ) {
             // `load` appends a number from 0 to its prefix. With `keys=1`, stripping the key's final 0 makes it write
             // exactly this key.
             let (prefix, keys) = match self.is_split() {
@@ -200,7 +209,7 @@ impl Rehearsal<'_> {
                 self.run_concurrently(write, WantedAnswer::Any)?;
             }
         }
-        let is_one = self.merge_policy() != Joining::Versions;
+        let is_one = self.merge_policy() != MergeStyle::Versions;
         let is_split = self.is_split();
         let versions = |told: &str| match (is_one, is_split) {
             (true, _) => 1,

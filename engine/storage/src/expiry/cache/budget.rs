@@ -37,11 +37,16 @@ impl ByteCache {
 
     /// Frees enough memory for `item`, first by removing expired entries and then by evicting. Returns `false` if the
     /// admission policy rejects the new entry.
-    pub(super) fn make_room(&mut self, key: &[u8], item: Item, now_ms: u64) -> Result<bool> {
+    pub(super) fn free_memory_for_item(
+        &mut self,
+        key: &[u8],
+        item: Item,
+        now_ms: u64,
+    ) -> Result<bool> {
         let incoming = u64::from(item.weight_bytes);
         loop {
             let own = self.entries.find(item.key_hash, key);
-            let after = self.bytes - self.weight(own) + incoming;
+            let after = self.bytes - self.entry_weight_bytes(own) + incoming;
             if after <= self.budget_bytes {
                 return Ok(true);
             }
@@ -65,7 +70,7 @@ impl ByteCache {
         }
     }
 
-    fn weight(&self, slot: Option<Slot>) -> u64 {
+    fn entry_weight_bytes(&self, slot: Option<Slot>) -> u64 {
         slot.map_or(0, |slot| u64::from(self.entries.get(slot).weight_bytes()))
     }
 
@@ -73,10 +78,10 @@ impl ByteCache {
     fn evictable_bytes_except(&self, own: Option<Slot>) -> u64 {
         match self.scope {
             None => 0,
-            Some(Scope::All) => self.bytes - self.weight(own),
+            Some(Scope::All) => self.bytes - self.entry_weight_bytes(own),
             Some(Scope::Volatile) => {
                 let own = own.filter(|slot| self.entries.get(*slot).deadline_ms != NEVER_MS);
-                self.volatile_bytes - self.weight(own)
+                self.volatile_bytes - self.entry_weight_bytes(own)
             }
         }
     }
@@ -100,7 +105,7 @@ impl ByteCache {
     }
 
     /// Removes the entry in `slot` from the byte counts and the expiration tracker.
-    pub(super) fn detach(&mut self, slot: Slot) {
+    pub(super) fn untrack_entry(&mut self, slot: Slot) {
         let entry = self.entries.get(slot);
         let bytes = u64::from(entry.weight_bytes());
         self.bytes -= bytes;
@@ -111,7 +116,7 @@ impl ByteCache {
     }
 
     /// Adds the entry in `slot` to the byte counts and, if it has a TTL, to the expiration tracker.
-    pub(super) fn attach(&mut self, slot: Slot) {
+    pub(super) fn track_entry(&mut self, slot: Slot) {
         let entry = self.entries.get(slot);
         let bytes = u64::from(entry.weight_bytes());
         self.bytes += bytes;
@@ -126,7 +131,7 @@ impl ByteCache {
     }
 
     pub(super) fn remove(&mut self, slot: Slot, cause: RemovalCause) {
-        self.detach(slot);
+        self.untrack_entry(slot);
         self.entries.remove(slot);
         if let Some(policy) = &mut self.policy {
             match cause {

@@ -5,12 +5,12 @@ use core::time::Duration;
 use kvorum::base::time::Pretty;
 use kvorum::script::ScriptError;
 
-use super::answer::{is_served, is_success};
+use super::answer::{is_success, store_was_available};
 use super::checks::RunOutput;
 use super::client::WantedAnswer;
-use super::kept::unacknowledged_output;
-use super::rehearsal::{Client, Rehearsal};
-use super::staging::FaultTiming;
+use super::data_checks::unacknowledged_output;
+use super::fixture::{Client, DesignFixture};
+use super::run_spec::FaultTiming;
 use crate::design::format_duration;
 use crate::scenario::{ClientOperation, OperationKind};
 
@@ -19,7 +19,7 @@ const ACQUIRE_DELAY_MAX: Duration = Duration::from_secs(5);
 /// The idempotency key of a retried request.
 const TOKEN: u32 = 7;
 
-impl Rehearsal<'_> {
+impl DesignFixture<'_> {
     /// Checks that the clients for which `is_covered` is true get a response. A client may retry once, after the
     /// cluster has had time to fail over.
     pub(crate) fn check_availability(
@@ -40,7 +40,7 @@ impl Rehearsal<'_> {
             if !is_covered(self, side) {
                 continue;
             }
-            if is_served(&self.run_operation(operation, side, WantedAnswer::Any)?) {
+            if store_was_available(&self.run_operation(operation, side, WantedAnswer::Any)?) {
                 if matches!(observed, RunOutput::Nothing(_)) {
                     observed = RunOutput::Tested("Every request was served.".to_owned());
                 }
@@ -49,7 +49,7 @@ impl Rehearsal<'_> {
             self.wait(self.retry_delay())?;
             self.avoid_unhealthy_node(side);
             let told = self.run_operation(operation, side, WantedAnswer::Success)?;
-            if !is_served(&told) {
+            if !store_was_available(&told) {
                 let cause = match told.as_str() {
                     "error invalid-argument" => "because its zone has no replica of the key",
                     _ => "even when it was retried",
@@ -112,8 +112,8 @@ impl Rehearsal<'_> {
         let lease = self.scenario().data.lease.is_some();
         let fenced = lease && self.design.setting("fencing") == "on";
         let races = match self.fault.is_quiet() {
-            true => self.staging.seed.is_multiple_of(2),
-            false => self.staging.timing == FaultTiming::InFlight && !fenced,
+            true => self.run_spec.seed.is_multiple_of(2),
+            false => self.run_spec.timing == FaultTiming::InFlight && !fenced,
         };
         if races {
             return self.check_race_has_one_winner(take);
@@ -129,7 +129,7 @@ impl Rehearsal<'_> {
         let token = told.parse::<u64>().ok().filter(|_| fenced);
         let want = token.map_or(WantedAnswer::Conflict, WantedAnswer::TokenAbove);
         let mut again = self.run_operation(take, Client::Far, want)?;
-        if !is_served(&again) {
+        if !store_was_available(&again) {
             self.wait(self.setup.failover.min(ACQUIRE_DELAY_MAX))?;
             again = self.run_operation(take, Client::Far, want)?;
         }
@@ -175,8 +175,8 @@ impl Rehearsal<'_> {
         self.contacts[0] = self.contacts[1];
         self.run_operation(count, Client::Near, WantedAnswer::Any)?;
         self.end_fault()?;
-        let seen = self.assert_on_all_replicas("1", |seen| seen.total() <= 1)?;
-        Ok(match seen.total() {
+        let seen = self.assert_on_all_replicas("1", |seen| seen.counter_total() <= 1)?;
+        Ok(match seen.counter_total() {
             0 => RunOutput::Nothing("Neither attempt was counted.".to_owned()),
             1 => RunOutput::Tested("The request was sent twice and counted once.".to_owned()),
             more => RunOutput::Tested(format!("One {} was counted {more} times.", count.name)),

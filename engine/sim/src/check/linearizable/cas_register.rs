@@ -12,7 +12,7 @@ use bytes::Bytes;
 
 use super::observed::{ABSENT, CompareAndSet, Observation};
 use super::search::{Interval, Specification};
-use super::unplaced::Unplaced;
+use super::unplaced::SearchFrontier;
 use crate::check::history::Moment;
 use crate::node::{Condition, Edit};
 
@@ -60,7 +60,7 @@ impl VersionedValue {
         let value = match change.edit {
             Edit::Put(value) => Some(value.clone()),
             Edit::Delete => None,
-            Edit::Add(by) => Some(self.sum(*by)?),
+            Edit::Add(by) => Some(self.value_after_increment(*by)?),
         };
         Some(Self {
             open: self.open || value.is_none(),
@@ -69,7 +69,7 @@ impl VersionedValue {
         })
     }
 
-    fn sum(&self, by: i64) -> Option<Bytes> {
+    fn value_after_increment(&self, by: i64) -> Option<Bytes> {
         let number = match &self.value {
             None => 0,
             Some(value) => core::str::from_utf8(value).ok()?.parse::<i64>().ok()?,
@@ -78,7 +78,7 @@ impl VersionedValue {
     }
 
     /// Returns whether any condition of `change` could be false in this state.
-    fn may_refuse(&self, change: CompareAndSet<'_>) -> bool {
+    fn may_reject_change(&self, change: CompareAndSet<'_>) -> bool {
         change.conditions.iter().any(|condition| match condition {
             Condition::Absent | Condition::Version(0) => self.value.is_some(),
             Condition::Exists => self.value.is_none(),
@@ -101,7 +101,7 @@ struct VersionFacts<'a> {
 /// The [`Specification`] of a compare-and-set register. Each write increments the version, so the order of the
 /// operations that returned a version is fixed. The search only has to choose which writes with unknown outcomes took
 /// effect, and how far the version rose while the register had no value.
-pub(super) struct Agreed<'a> {
+pub(super) struct CasRegister<'a> {
     known: BTreeMap<u64, VersionFacts<'a>>,
     /// For each value, the highest version that is known to have held it.
     last_seen: BTreeMap<Option<&'a Bytes>, u64>,
@@ -109,9 +109,13 @@ pub(super) struct Agreed<'a> {
     expires: bool,
 }
 
-impl Agreed<'_> {
+impl CasRegister<'_> {
     /// Returns whether `state` can lead to `next`, the next version that clients observed.
-    fn can_go_on(&self, state: &VersionedValue, next: Option<(&u64, &VersionFacts<'_>)>) -> bool {
+    fn can_reach_version(
+        &self,
+        state: &VersionedValue,
+        next: Option<(&u64, &VersionFacts<'_>)>,
+    ) -> bool {
         let Some((version, next)) = next else {
             return true;
         };
@@ -129,7 +133,7 @@ impl Agreed<'_> {
     }
 }
 
-impl<'a> Specification for Agreed<'a> {
+impl<'a> Specification for CasRegister<'a> {
     type Operation = Observation<'a>;
     type State = VersionedValue;
 
@@ -191,17 +195,17 @@ impl<'a> Specification for Agreed<'a> {
                 (sum.is_none() || sum == after.value.as_ref()).then_some(after)
             }
             Observation::Unknown(change) => state.clone().after_change(change),
-            Observation::Refused(change) if state.may_refuse(change) => Some(state.clone()),
+            Observation::Refused(change) if state.may_reject_change(change) => Some(state.clone()),
             Observation::NoSum(CompareAndSet {
                 conditions,
                 edit: Edit::Add(by),
             }) => {
                 let holds = state.open
-                    || !state.may_refuse(CompareAndSet {
+                    || !state.may_reject_change(CompareAndSet {
                         conditions,
                         ..ABSENT
                     });
-                (holds && state.sum(*by).is_none()).then(|| state.clone())
+                (holds && state.value_after_increment(*by).is_none()).then(|| state.clone())
             }
             _ => None,
         }
@@ -221,22 +225,22 @@ impl<'a> Specification for Agreed<'a> {
     fn candidates(
         &self,
         state: &mut VersionedValue,
-        unplaced: &Unplaced<Observation<'a>>,
+        unplaced: &SearchFrontier<Observation<'a>>,
     ) -> Vec<usize> {
         // If the version is only a lower bound, a later read of this value may still reveal the exact version.
         let is_risen = state.open && state.value.is_some();
         let from = state.version + u64::from(!is_risen);
-        let version = |at: &usize| unplaced.at(*at).operation.version();
+        let version = |at: &usize| unplaced.interval_at(*at).operation.version();
         let now = self.known.get(&state.version).filter(|_| !is_risen);
         let read_later = now
             .and_then(|now| now.last_read)
-            .is_some_and(|call| unplaced.is_later(call));
+            .is_some_and(|call| unplaced.is_too_late_to_place(call));
         let mut window = unplaced.candidate_window().iter();
         if read_later || window.any(|at| version(at).is_some_and(|version| version < from)) {
             return Vec::new();
         }
         let next = self.known.range(from..).next();
-        let after = |at: &usize| self.apply(state, &unplaced.at(*at).operation);
+        let after = |at: &usize| self.apply(state, &unplaced.interval_at(*at).operation);
         let versioned = unplaced.candidate_window().iter().copied().filter(|at| {
             version(at).is_some() && version(at) == next.map(|next| *next.0) && after(at).is_some()
         });
@@ -247,14 +251,14 @@ impl<'a> Specification for Agreed<'a> {
         if next.is_some_and(is_told) && !state.open {
             return versioned;
         }
-        let unknown = unplaced.unknown_outcomes().filter_map(|at| {
-            let after = after(&at).filter(|after| self.can_go_on(after, next))?;
+        let unknown = unplaced.unknown_outcome_candidates().filter_map(|at| {
+            let after = after(&at).filter(|after| self.can_reach_version(after, next))?;
             // Order the candidates. Save a write whose value is observed at a later version for that version. Try
             // additions late, because they fit in many positions. Prefer recent calls, because old ones are unlikely to
             // still be in flight.
             let last_seen = self.last_seen.get(&after.value.as_ref());
             let kept = last_seen.is_some_and(|version| *version > after.version);
-            let one = unplaced.at(at);
+            let one = unplaced.interval_at(at);
             Some((
                 kept,
                 one.operation.is_unknown_addition(),

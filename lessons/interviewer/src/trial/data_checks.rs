@@ -8,8 +8,8 @@ use kvorum::script::ScriptError;
 use super::answer::{ReadAnswer, is_success};
 use super::checks::RunOutput;
 use super::client::WantedAnswer;
-use super::rehearsal::{Client, Rehearsal};
-use super::staging::{ClientSpot, FaultTiming};
+use super::fixture::{Client, DesignFixture};
+use super::run_spec::{ClientSpot, FaultTiming};
 use crate::fault::parse_duration;
 use crate::scenario::{ClientOperation, OperationKind};
 
@@ -18,13 +18,13 @@ pub(super) const WRITE_GAP: Duration = Duration::from_millis(2);
 
 const OUTLIVED: &str = "A write was acknowledged, but it is gone, because its TTL ran out.";
 
-impl Rehearsal<'_> {
+impl DesignFixture<'_> {
     /// Returns whether only one client should write in this run. The faulty node may acknowledge a write at the last
     /// moment and then lose it, and a second write would hide that loss.
     pub(super) fn has_lone_writer(&self) -> bool {
-        let timing = self.staging.timing;
+        let timing = self.run_spec.timing;
         matches!(timing, FaultTiming::AtOnce | FaultTiming::AfterAnswer)
-            && self.staging.spots[0] == ClientSpot::Victim
+            && self.run_spec.spots[0] == ClientSpot::Victim
     }
 
     /// Has one client write, then checks that the write survived the fault if it was acknowledged.
@@ -73,7 +73,7 @@ impl Rehearsal<'_> {
             .collect();
         let counts = write.kind == OperationKind::Count;
         let is_kept = |seen: &ReadAnswer| match counts {
-            true => seen.total() >= done.len() as u64,
+            true => seen.counter_total() >= done.len() as u64,
             false => words.iter().all(|word| seen.contains(word)),
         };
         let right = match counts {
@@ -178,7 +178,7 @@ impl Rehearsal<'_> {
             let shows = |seen: &ReadAnswer| match write.kind {
                 _ if seen.is_refused() => true,
                 OperationKind::Delete => !seen.contains(word),
-                OperationKind::Count => seen.total() >= count,
+                OperationKind::Count => seen.counter_total() >= count,
                 _ => seen.contains(word),
             };
             let right = match write.kind {
@@ -190,7 +190,7 @@ impl Rehearsal<'_> {
             for attempt in 0..3 {
                 match attempt {
                     0 => {}
-                    1 if self.staging.timing == FaultTiming::Settled => continue,
+                    1 if self.run_spec.timing == FaultTiming::Settled => continue,
                     1 => self.wait(self.setup.failover)?,
                     _ => self.end_fault_without_recovery()?,
                 }
@@ -231,7 +231,7 @@ impl Rehearsal<'_> {
             .operation_of_kind(OperationKind::Delete)
             .expect("a scenario with a deletion claim must define a delete operation");
         let first = known.data.first.as_str();
-        if !self.fault.clock_skew().is_zero() && self.staging.seed.is_multiple_of(2) {
+        if !self.fault.clock_skew().is_zero() && self.run_spec.seed.is_multiple_of(2) {
             return self.delete_beats_fast_clock(delete);
         }
         self.write_initial_value()?;
@@ -240,7 +240,7 @@ impl Rehearsal<'_> {
             known.operation_of_kind(OperationKind::Add),
             self.client_value(Client::Far),
         );
-        let early = match add.filter(|_| self.staging.seed.is_multiple_of(2)) {
+        let early = match add.filter(|_| self.run_spec.seed.is_multiple_of(2)) {
             Some(add) => self.read_before_write(add.kind, word, Client::Far, WantedAnswer::Any)?,
             None => None,
         };
@@ -257,7 +257,7 @@ impl Rehearsal<'_> {
         if let Some(add) = add {
             match &early {
                 Some(seen) => {
-                    self.write_after(Some(seen), add, word, Client::Far, WantedAnswer::Any)?
+                    self.write_after_read(Some(seen), add, word, Client::Far, WantedAnswer::Any)?
                 }
                 None => self.run_operation(add, Client::Far, WantedAnswer::Any)?,
             };
@@ -322,7 +322,7 @@ impl Rehearsal<'_> {
         }
         let mut observed = RunOutput::Nothing("Every read was rejected.".to_owned());
         for side in Client::BOTH {
-            let gone = |seen: &ReadAnswer| seen.items().is_empty();
+            let gone = |seen: &ReadAnswer| seen.distinct_items().is_empty();
             let seen = self.read_and_assert(read, side, "(nothing)", gone)?;
             if !gone(&seen) {
                 let why = format!("Client {} still reads '{}'.", self.name(side), seen.0);

@@ -29,8 +29,9 @@ pub(super) fn candidate_fixes(design: &Design, claim: Option<&Claim>) -> Vec<Des
     let ttls = matches!(claim, Some(Claim::Ends(_) | Claim::OneWins(_))).then_some(&("ttl", TTLS));
     for (name, values) in VALUES.iter().chain(ttls) {
         let mut settings = SETTINGS.iter();
-        if settings.any(|it| it.name == *name && it.matters_in(scenario) && design.uses_setting(it))
-        {
+        if settings.any(|it| {
+            it.name == *name && it.applies_to_scenario(scenario) && design.uses_setting(it)
+        }) {
             // Giving up durability is worth suggesting only for a latency target.
             let is_sensible =
                 |value: &&&str| **value != "memory" || matches!(claim, Some(Claim::Fast(..)));
@@ -80,7 +81,7 @@ pub(super) fn candidate_fixes(design: &Design, claim: Option<&Claim>) -> Vec<Des
     let mut models: Vec<Design> = models
         .filter_map(|it| design.with_settings_from(&it))
         .collect();
-    models.sort_by_cached_key(|model| design.edits_to(model).len());
+    models.sort_by_cached_key(|model| design.edits_to_match(model).len());
     // A design that fails several requirements may also need a reference design's number of nodes.
     let resized = design.reference_designs().flat_map(|it| {
         [
@@ -92,7 +93,7 @@ pub(super) fn candidate_fixes(design: &Design, claim: Option<&Claim>) -> Vec<Des
 
     let mut seen = vec![Vec::new()];
     let is_new = |variant: &Design| {
-        let edits = design.edits_to(variant);
+        let edits = design.edits_to_match(variant);
         let is_new = !seen.contains(&edits);
         seen.push(edits);
         is_new

@@ -6,8 +6,8 @@ use kvorum::blocking::Cluster;
 use kvorum::{NodeId, Zone};
 
 use super::finding::SimulatedNode;
+use super::run_spec::{ClientSpot, RunSpec};
 use super::setup::default_level_operation;
-use super::staging::{ClientSpot, Staging};
 use crate::design::Design;
 use crate::fault::InterviewFault;
 
@@ -25,7 +25,7 @@ use crate::fault::InterviewFault;
 /// | `{write quorum}` | the leader, with as many followers as a write waits for. `{near side}` is the rest. |
 /// | `{all}`, `{new}` | every node, and a node that hasn't joined yet |
 #[derive(Debug)]
-pub(super) struct Cast {
+pub(super) struct NodeRoles {
     /// The nodes that the first and the second client contact at the start.
     pub(super) contacts: [NodeId; 2],
     pub(super) owners: Vec<NodeId>,
@@ -37,13 +37,13 @@ pub(super) struct Cast {
     far_side: Vec<NodeId>,
 }
 
-impl Cast {
+impl NodeRoles {
     pub(super) fn for_run(
         cluster: &Cluster,
         key: &str,
         design: &Design,
         fault: &InterviewFault,
-        staging: &Staging,
+        run_spec: &RunSpec,
     ) -> Self {
         let members = cluster.placement().members();
         let all: Vec<NodeId> = members.iter().map(|member| member.node).collect();
@@ -66,17 +66,17 @@ impl Cast {
         let mut victims = owners.clone();
         victims.sort_by_key(|node| (Some(*node) != leader, Reverse(copies_beside(*node))));
         victims.extend(nodes(&|node| copies_beside(node) == 0));
-        let mut victim = victims[staging.victim % victims.len()];
+        let mut victim = victims[run_spec.victim % victims.len()];
         let rack = nodes(&|node| zone(node) == zone(victim));
-        let far_side = if fault.mentions("{some replicas}") {
-            let count = (staging.victim + 1) % owners.len();
+        let far_side = if fault.script_contains("{some replicas}") {
+            let count = (run_spec.victim + 1) % owners.len();
             let side = [&victims[..count], &bystanders].concat();
             victim = side.first().copied().unwrap_or(victim);
             side
-        } else if fault.mentions("{write quorum}") {
+        } else if fault.script_contains("{write quorum}") {
             let write = default_level_operation(design, false);
             owners[..write.map_or(1, |write| design.replicas_needed(write))].to_vec()
-        } else if rack.len() == all.len() || fault.mentions("{leader}") {
+        } else if rack.len() == all.len() || fault.script_contains("{leader}") {
             vec![victim]
         } else {
             rack.clone()
@@ -86,14 +86,14 @@ impl Cast {
             let mut nodes = first.iter().chain(&all).copied();
             nodes.find(|node| !far_side.contains(node))
         };
-        let contacts = staging.spots.map(|spot| match spot {
+        let contacts = run_spec.spots.map(|spot| match spot {
             ClientSpot::Victim => victim,
             ClientSpot::Peer => spared(&owners).unwrap_or(victim),
             ClientSpot::Bystander => spared(&bystanders).unwrap_or(victim),
             ClientSpot::Any(index) => all[index % all.len()],
         });
         let elsewhere = nodes(&|node| !rack.contains(&node));
-        let other = elsewhere.get(staging.seed as usize % elsewhere.len().max(1));
+        let other = elsewhere.get(run_spec.seed as usize % elsewhere.len().max(1));
         let layout = all.iter().map(|&node| SimulatedNode {
             node: node.to_string(),
             zone: zone(node).to_string(),

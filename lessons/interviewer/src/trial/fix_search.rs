@@ -2,20 +2,20 @@
 //! design goes through the same runs as the original.
 
 use super::checks::{FaultScope, RunResult, plan_runs, test_claim};
-use super::cure_variants::candidate_fixes;
 use super::finding::{ClaimStatus, SearchProgress, VerifiedCure};
+use super::fix_variants::candidate_fixes;
+use super::run_spec::RunSpec;
 use super::service_search::search_service_claim;
-use super::staging::Staging;
 use crate::design::{Claim, Design, ServiceClaim, SettingEdit, toml_value};
 use crate::fault::InterviewFault;
 use crate::requirements::{RequirementCheck, RequirementTest, Requirements};
 
-/// One planned run: the index of its goal, its fault and its staging.
-type PlannedRun = (usize, &'static InterviewFault, Staging);
+/// One planned run: the index of its goal, its fault and its `RunSpec`.
+type PlannedRun = (usize, &'static InterviewFault, RunSpec);
 
 /// Something that a cured design has to pass.
 #[derive(Clone)]
-struct CureGoal<'a> {
+struct FixGoal<'a> {
     name: String,
     claim: Option<(&'a Claim, FaultScope)>,
     service: Option<ServiceClaim>,
@@ -23,7 +23,7 @@ struct CureGoal<'a> {
     requirement: Option<&'a RequirementCheck>,
 }
 
-impl<'a> CureGoal<'a> {
+impl<'a> FixGoal<'a> {
     fn for_claim(claim: &'a Claim) -> Self {
         Self {
             name: claim.to_string(),
@@ -59,10 +59,10 @@ impl<'a> CureGoal<'a> {
 }
 
 /// The search for the cures of one design.
-pub(super) struct CureSearch<'a> {
+pub(super) struct FixSearch<'a> {
     design: &'a Design,
     /// The requirements, followed by the candidate's other claims that must keep holding, and then the claims to cure.
-    goals: Vec<CureGoal<'a>>,
+    goals: Vec<FixGoal<'a>>,
     required: usize,
     kept: usize,
     /// The runs that have refuted earlier variants. They are likely to refute the next one, so they go first.
@@ -89,22 +89,22 @@ pub fn find_cure(
     progress: &mut dyn FnMut(SearchProgress),
 ) -> Option<VerifiedCure> {
     let requirements = Requirements::new(design.scenario, 0);
-    CureSearch::new(design, &requirements, keep).find_fix_for_claim(claim, progress)
+    FixSearch::new(design, &requirements, keep).find_fix_for_claim(claim, progress)
 }
 
 /// Returns the change to a service's own setting with which `claim` holds, if there is one.
 pub(super) fn find_service_setting(design: &Design, claim: ServiceClaim) -> Option<VerifiedCure> {
-    let cured = design.with_service_for(claim).or_else(|| {
+    let cured = design.with_service_for_claim(claim).or_else(|| {
         design
             .with_setting("architecture", "raft")?
-            .with_service_for(claim)
+            .with_service_for_claim(claim)
     })?;
     let finding = search_service_claim(&cured, claim, &mut |_| {});
     (finding.status == ClaimStatus::Held)
         .then(|| describe(design, [&cured, &cured], finding.runs, None))
 }
 
-impl<'a> CureSearch<'a> {
+impl<'a> FixSearch<'a> {
     pub(super) fn new(
         design: &'a Design,
         requirements: &'a Requirements,
@@ -113,10 +113,10 @@ impl<'a> CureSearch<'a> {
         let mut goals: Vec<_> = requirements
             .checks()
             .iter()
-            .map(CureGoal::for_requirement)
+            .map(FixGoal::for_requirement)
             .collect();
         let required = goals.len();
-        for goal in keep.iter().map(CureGoal::for_claim) {
+        for goal in keep.iter().map(FixGoal::for_claim) {
             if goals.iter().all(|known| known.name != goal.name) {
                 goals.push(goal);
             }
@@ -137,7 +137,7 @@ impl<'a> CureSearch<'a> {
         claim: &'a Claim,
         progress: &mut dyn FnMut(SearchProgress),
     ) -> Option<VerifiedCure> {
-        let target = self.add_goal(CureGoal::for_claim(claim));
+        let target = self.add_goal(FixGoal::for_claim(claim));
         self.find_fix(target, progress)
     }
 
@@ -146,18 +146,18 @@ impl<'a> CureSearch<'a> {
         claim: ServiceClaim,
         progress: &mut dyn FnMut(SearchProgress),
     ) -> Option<VerifiedCure> {
-        let target = self.add_goal(CureGoal::for_service_claim(claim));
+        let target = self.add_goal(FixGoal::for_service_claim(claim));
         self.find_fix(target, progress)
     }
 
     /// Adds a claim that a cure should preserve. Call this before searching for any cure.
     pub(super) fn keep_service_claim(&mut self, claim: ServiceClaim) {
-        self.add_goal(CureGoal::for_service_claim(claim));
+        self.add_goal(FixGoal::for_service_claim(claim));
         self.kept = self.goals.len();
     }
 
     /// Adds a goal unless it is known, and returns its index.
-    fn add_goal(&mut self, goal: CureGoal<'a>) -> usize {
+    fn add_goal(&mut self, goal: FixGoal<'a>) -> usize {
         let known = self.goals.iter().position(|it| it.name == goal.name);
         let target = known.unwrap_or(self.goals.len());
         self.goals.extend(known.is_none().then_some(goal));
@@ -182,7 +182,7 @@ impl<'a> CureSearch<'a> {
         for service in needed.filter_map(|goal| goal.service) {
             let stores = [self.design].into_iter().chain(&variants);
             variants = stores
-                .filter_map(|it| it.with_service_for(service))
+                .filter_map(|it| it.with_service_for_claim(service))
                 .collect();
         }
         let goals = |count| {
@@ -236,10 +236,10 @@ impl<'a> CureSearch<'a> {
     ) -> Design {
         let design = self.design;
         loop {
-            let edits = design.edits_to(&cured);
+            let edits = design.edits_to_match(&cured);
             let smaller = edits.iter().find_map(|edit| {
                 let smaller = cured.with_setting_reverted(design, &edit.key)?;
-                let is_smaller = (1..edits.len()).contains(&design.edits_to(&smaller).len());
+                let is_smaller = (1..edits.len()).contains(&design.edits_to_match(&smaller).len());
                 (is_smaller && self.test_variant(&smaller, goals, progress).is_ok())
                     .then_some(smaller)
             });
@@ -277,7 +277,7 @@ impl<'a> CureSearch<'a> {
                 .copied()
                 .filter(|it| results[*it].is_none())
                 .collect();
-            match self.run_goals(variant, &open, progress) {
+            match self.test_variant_against_goals(variant, &open, progress) {
                 Ok(runs) => open
                     .iter()
                     .zip(runs)
@@ -291,7 +291,7 @@ impl<'a> CureSearch<'a> {
     }
 
     /// Returns the number of runs for each goal, or the first goal that doesn't pass.
-    fn run_goals(
+    fn test_variant_against_goals(
         &mut self,
         variant: &Design,
         goals: &[usize],
@@ -301,14 +301,14 @@ impl<'a> CureSearch<'a> {
         for &goal in goals {
             if let Some((claim, scope)) = self.goals[goal].claim {
                 for fault in scope.faults(variant, claim) {
-                    let stagings = plan_runs(variant, claim, fault).into_iter();
-                    plan.extend(stagings.map(|staging| (goal, fault, staging)));
+                    let run_specs = plan_runs(variant, claim, fault).into_iter();
+                    plan.extend(run_specs.map(|run_spec| (goal, fault, run_spec)));
                 }
             }
         }
-        let is_refuting = |(goal, fault, staging): &PlannedRun| {
+        let is_refuting = |(goal, fault, run_spec): &PlannedRun| {
             let mut known = self.refuting.iter();
-            known.any(|it| (it.0, &it.1.id, it.2) == (*goal, &fault.id, *staging))
+            known.any(|it| (it.0, &it.1.id, it.2) == (*goal, &fault.id, *run_spec))
         };
         // Go breadth-first over the faults, because most variants fail in one of a fault's first runs.
         let rank =
@@ -316,7 +316,7 @@ impl<'a> CureSearch<'a> {
         plan.sort_by_cached_key(rank);
         let likely = plan.partition_point(is_refuting);
         let mut tested = Vec::new();
-        self.run_plan(variant, &plan[..likely], &mut tested, progress)?;
+        self.execute_planned_runs(variant, &plan[..likely], &mut tested, progress)?;
         for &goal in goals {
             let finding = match self.goals[goal].service {
                 Some(claim) => Some(search_service_claim(variant, claim, &mut |_| {})),
@@ -332,7 +332,7 @@ impl<'a> CureSearch<'a> {
                 tested.extend(self.goals[goal].claim.is_none().then_some(goal));
             }
         }
-        self.run_plan(variant, &plan[likely..], &mut tested, progress)?;
+        self.execute_planned_runs(variant, &plan[likely..], &mut tested, progress)?;
         let runs = |goal: &usize| match tested.contains(goal) {
             true => Ok(plan.iter().filter(|run| run.0 == *goal).count().max(1) as u32),
             false => Err(*goal),
@@ -341,25 +341,25 @@ impl<'a> CureSearch<'a> {
     }
 
     /// Executes planned runs, and adds each goal that a run has tested to `tested`.
-    fn run_plan(
+    fn execute_planned_runs(
         &mut self,
         variant: &Design,
         plan: &[PlannedRun],
         tested: &mut Vec<usize>,
         progress: &mut dyn FnMut(SearchProgress),
     ) -> Result<(), usize> {
-        for &(goal, fault, staging) in plan {
+        for &(goal, fault, run_spec) in plan {
             let (claim, _) = self.goals[goal]
                 .claim
                 .expect("only a claim has planned runs");
-            let result = test_claim(variant, claim, fault, staging);
+            let result = test_claim(variant, claim, fault, run_spec);
             self.report_progress(goal, progress);
             match result {
                 RunResult::Passed { .. } => tested.push(goal),
                 RunResult::Inconclusive(_) => {}
                 RunResult::Broken(_) => return Err(goal),
                 RunResult::Failed(_) => {
-                    self.refuting.push((goal, fault, staging));
+                    self.refuting.push((goal, fault, run_spec));
                     return Err(goal);
                 }
             }
@@ -401,21 +401,24 @@ fn describe(
     design: &Design,
     [essential, cured]: [&Design; 2],
     runs: u32,
-    breaks: Option<&CureGoal<'_>>,
+    breaks: Option<&FixGoal<'_>>,
 ) -> VerifiedCure {
-    let (needed, mut changes) = (design.edits_to(essential), design.edits_to(cured));
+    let (needed, mut changes) = (
+        design.edits_to_match(essential),
+        design.edits_to_match(cured),
+    );
     let listed = list_changes(needed.iter());
     let others = list_changes(changes.iter().filter(|it| !needed.contains(it)));
     let mut text = match breaks {
         None => format!("The claim passes with {listed}."),
-        Some(CureGoal {
+        Some(FixGoal {
             name,
             requirement: None,
             ..
         }) => {
             format!("The claim passes with {listed}, but then \"{name}\" fails.")
         }
-        Some(CureGoal { name, .. }) => {
+        Some(FixGoal { name, .. }) => {
             changes.clear();
             format!(
                 "The claim would pass with {listed}, but then the requirement \"{name}\" fails. I found no change that \

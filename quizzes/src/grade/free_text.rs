@@ -1,9 +1,9 @@
 //! Compares a free-text prediction with a script's output by meaning. The prediction may use synonyms, list unordered
 //! values in any order, or give an approximate value for a number in a report.
 
-use crate::typed::{is_qualifier, parse_numeral, parse_small_number, same_unit, seconds};
+use crate::typed::{is_qualifier, parse_numeral, parse_small_number, seconds, units_match};
 
-/// The explanation of the numeric tolerance of [`agrees`], to show with a verdict.
+/// The explanation of the numeric tolerance of [`prediction_matches`], to show with a verdict.
 pub const TOLERANCE: &str =
     "Your answer can be off by 10%, or by 5% for a percentage. Counts up to 100 must be exact.";
 
@@ -45,46 +45,56 @@ const SYNONYMS: [(&str, &str); 7] = [
 /// Returns whether `prediction` means the same as the script output `printed`. [`TOLERANCE`] describes how numbers are
 /// compared.
 #[must_use]
-pub fn agrees(printed: &str, prediction: &str) -> bool {
-    let came: Vec<String> = split_words(text_after_arrow(printed))
+pub fn prediction_matches(printed: &str, prediction: &str) -> bool {
+    let actual: Vec<String> = split_words(text_after_arrow(printed))
         .into_iter()
         .filter(|word| word != ERROR)
         .collect();
-    let mut told = split_words(prediction);
-    let is_own = |word: &String| !came.contains(word);
+    let mut predicted = split_words(prediction);
+    let is_own = |word: &String| !actual.contains(word);
     let is_reason = |word: &String| REASONS.contains(&word.as_str()) && is_own(word);
-    told.truncate(told.iter().position(is_reason).unwrap_or(told.len()));
+    predicted.truncate(
+        predicted
+            .iter()
+            .position(is_reason)
+            .unwrap_or(predicted.len()),
+    );
     // The comparison skips words that it doesn't know, so "not 6" would otherwise match `6`.
-    if told.iter().any(|word| is_qualifier(word) && is_own(word)) {
+    if predicted
+        .iter()
+        .any(|word| is_qualifier(word) && is_own(word))
+    {
         return false;
     }
-    let mut told = strip_filler_words(&normalize_pairs(told, &came), &came);
+    let mut predicted = strip_filler_words(&normalize_pairs(predicted, &actual), &actual);
     // "It times out with error ambiguous" names one outcome twice.
-    told.dedup_by(|one, other| {
+    predicted.dedup_by(|one, other| {
         one == other
             && SYNONYMS
                 .iter()
                 .any(|(word, _)| word == one && *word != NOTHING)
     });
-    !told.iter().all(|word| is_mark(word))
-        && (same_values(&came, &told)
-            || same_values(&came, &strip_count_nouns(&told, &came))
-            || report_contains_numbers(&came, &told))
+    !predicted.iter().all(|word| is_list_separator(word))
+        && (values_match(&actual, &predicted)
+            || values_match(&actual, &strip_count_nouns(&predicted, &actual))
+            || report_contains_numbers(&actual, &predicted))
 }
 
-/// Writes the key-value pairs in the prediction `told` as the output does. If the output has `c=3`, then `c: 3`, `c:3`
+/// Writes the key-value pairs in the prediction `predicted` as the output does. If the output has `c=3`, then `c: 3`, `c:3`
 /// and `c is 3` become `c=3`. If it is a single value, the key in `cart=milk` is dropped.
-fn normalize_pairs(told: Vec<String>, came: &[String]) -> Vec<String> {
-    let keys = came.iter().filter_map(|word| Some(word.split_once('=')?.0));
+fn normalize_pairs(predicted: Vec<String>, actual: &[String]) -> Vec<String> {
+    let keys = actual
+        .iter()
+        .filter_map(|word| Some(word.split_once('=')?.0));
     let keys: Vec<&str> = keys.collect();
     let mut joined = Vec::new();
-    let mut told = told.into_iter().peekable();
-    while let Some(word) = told.next() {
+    let mut predicted = predicted.into_iter().peekable();
+    while let Some(word) = predicted.next() {
         let pair = if keys.contains(&word.as_str()) {
-            told.next_if(|next| next == "is");
-            let value = told.next_if(|next| !is_mark(next) && !next.contains('='));
+            predicted.next_if(|next| next == "is");
+            let value = predicted.next_if(|next| !is_list_separator(next) && !next.contains('='));
             value.map(|value| format!("{word}={value}"))
-        } else if keys.is_empty() && came.len() == 1 {
+        } else if keys.is_empty() && actual.len() == 1 {
             word.split_once('=').map(|(_, value)| value.to_owned())
         } else {
             let pair = word.rsplit_once(':').filter(|(key, _)| keys.contains(key));
@@ -96,27 +106,32 @@ fn normalize_pairs(told: Vec<String>, came: &[String]) -> Vec<String> {
 }
 
 /// Removes the nouns that say what a number counts, such as "hints" in `n1 keeps 3 hints for n2`.
-fn strip_count_nouns(told: &[String], came: &[String]) -> Vec<String> {
+fn strip_count_nouns(predicted: &[String], actual: &[String]) -> Vec<String> {
     let is_counted = |at: usize| {
-        let word = &told[at];
-        let follows_count = at > 0 && told[at - 1].parse::<u64>().is_ok();
+        let word = &predicted[at];
+        let follows_count = at > 0 && predicted[at - 1].parse::<u64>().is_ok();
         let is_noun = word.chars().all(char::is_alphabetic) && !is_unit(word);
-        follows_count && is_noun && !came.contains(word)
+        follows_count && is_noun && !actual.contains(word)
     };
-    let kept = (0..told.len()).filter(|at| !is_counted(*at));
-    kept.map(|at| told[at].clone()).collect()
+    let kept = (0..predicted.len()).filter(|at| !is_counted(*at));
+    kept.map(|at| predicted[at].clone()).collect()
 }
 
-/// Removes the filler words from the prediction `told`. If a list item consists only of filler words, it is kept as a
+/// Removes the filler words from the prediction `predicted`. If a list item consists only of filler words, it is kept as a
 /// value.
-fn strip_filler_words(told: &[String], came: &[String]) -> Vec<String> {
+fn strip_filler_words(predicted: &[String], actual: &[String]) -> Vec<String> {
     let is_around =
-        |word: &String| AROUND.split(' ').any(|one| one == word) && !came.contains(word);
-    let parts = told.split_inclusive(|word| is_mark(word)).map(|part| {
-        let is_value = part.iter().all(|word| is_mark(word) || is_around(word)) && part[0] != ERROR;
-        let kept = part.iter().filter(|word| is_value || !is_around(word));
-        kept.cloned().collect::<Vec<_>>()
-    });
+        |word: &String| AROUND.split(' ').any(|one| one == word) && !actual.contains(word);
+    let parts = predicted
+        .split_inclusive(|word| is_list_separator(word))
+        .map(|part| {
+            let is_value = part
+                .iter()
+                .all(|word| is_list_separator(word) || is_around(word))
+                && part[0] != ERROR;
+            let kept = part.iter().filter(|word| is_value || !is_around(word));
+            kept.cloned().collect::<Vec<_>>()
+        });
     parts.collect::<Vec<_>>().concat()
 }
 
@@ -150,7 +165,7 @@ fn split_words(text: &str) -> Vec<String> {
         if (sign.is_ascii_digit() || sign == '-')
             && starts_number
             && let Some((number, after)) = parse_numeral(rest)
-            && is_one(&rest[..rest.len() - after.len()])
+            && is_single_number(&rest[..rest.len() - after.len()])
         {
             plain.push_str(&number.to_string());
             rest = after;
@@ -187,35 +202,35 @@ fn split_words(text: &str) -> Vec<String> {
 }
 
 /// Returns whether `numeral` is a single number, such as `6,900`, rather than a list, such as `9,10`.
-fn is_one(numeral: &str) -> bool {
+fn is_single_number(numeral: &str) -> bool {
     !numeral.contains(' ') && numeral.split(',').skip(1).all(|group| group.len() >= 3)
 }
 
-fn is_mark(word: &str) -> bool {
+fn is_list_separator(word: &str) -> bool {
     matches!(word, "," | ";")
 }
 
 /// Splits the words at `,` and `;` into values, each of which may have several words.
 fn split_values(words: &[String]) -> Vec<&[String]> {
-    let parts = words.split(|word| is_mark(word));
+    let parts = words.split(|word| is_list_separator(word));
     parts.filter(|part| !part.is_empty()).collect()
 }
 
-/// Compares the actual values `came` with the predicted values `told`. Order is ignored for siblings, sets and pairs,
+/// Compares the actual values `actual` with the predicted values `predicted`. Order is ignored for siblings, sets and pairs,
 /// but matters for values separated by semicolons, because each belongs to a different key.
-fn same_values(came: &[String], told: &[String]) -> bool {
-    let (came_values, told_values) = (split_values(came), split_values(told));
+fn values_match(actual: &[String], predicted: &[String]) -> bool {
+    let (came_values, told_values) = (split_values(actual), split_values(predicted));
     let same = |one: &[String], other: &[String]| {
         one.len() == other.len()
             && one
                 .iter()
                 .zip(other)
-                .all(|(one, other)| same_word(one, other))
+                .all(|(one, other)| words_match(one, other))
     };
-    if came.iter().any(|word| word == ";") {
+    if actual.iter().any(|word| word == ";") {
         let mut pairs = came_values.iter().zip(&told_values);
         return came_values.len() == told_values.len()
-            && pairs.all(|(came, told)| same(came, &without_key(told, came.len())));
+            && pairs.all(|(actual, predicted)| same(actual, &strip_key(predicted, actual.len())));
     }
     if equal_in_any_order(&came_values, &told_values, |one, other| same(one, other)) {
         return true;
@@ -225,14 +240,14 @@ fn same_values(came: &[String], told: &[String]) -> bool {
     let flat = |values: &[&[String]]| values.concat();
     is_list
         && equal_in_any_order(&flat(&came_values), &flat(&told_values), |one, other| {
-            same_word(one, other)
+            words_match(one, other)
         })
 }
 
 /// Strips the key from a predicted value such as `bob eggs`, `bob=eggs` or `bob: eggs` by keeping the last `count`
 /// words. Keeps every word if that would drop a "no".
-fn without_key(told: &[String], count: usize) -> Vec<String> {
-    let words = told.iter().flat_map(|word| word.split(['=', ':']));
+fn strip_key(predicted: &[String], count: usize) -> Vec<String> {
+    let words = predicted.iter().flat_map(|word| word.split(['=', ':']));
     let words: Vec<String> = words.map(str::to_owned).collect();
     let key = words.len().saturating_sub(count);
     match words[..key].iter().any(|word| word == "no") {
@@ -251,11 +266,11 @@ fn equal_in_any_order<T>(some: &[T], others: &[T], same: impl Fn(&T, &T) -> bool
         })
 }
 
-fn same_word(came: &str, told: &str) -> bool {
-    came == told
-        || match (Quantity::parse(came), Quantity::parse(told)) {
-            (Some(came), Some(told)) => {
-                came.unit.is_empty() == told.unit.is_empty() && came.matches(&told)
+fn words_match(actual: &str, predicted: &str) -> bool {
+    actual == predicted
+        || match (Quantity::parse(actual), Quantity::parse(predicted)) {
+            (Some(actual), Some(predicted)) => {
+                actual.unit.is_empty() == predicted.unit.is_empty() && actual.matches(&predicted)
             }
             _ => false,
         }
@@ -281,38 +296,38 @@ impl<'w> Quantity<'w> {
     }
 
     /// Returns whether this looks like a measurement rather than a count, because it has a unit or a fractional part.
-    fn is_measured(&self) -> bool {
+    fn is_measurement(&self) -> bool {
         !self.unit.is_empty() || self.value.fract() != 0.0
     }
 
-    /// Returns whether the predicted quantity `told` matches this one within the tolerance. The prediction may omit the
+    /// Returns whether the predicted quantity `predicted` matches this one within the tolerance. The prediction may omit the
     /// unit.
-    fn matches(&self, told: &Quantity<'_>) -> bool {
-        let (came, told) = match (self.seconds(), told.seconds()) {
-            (Some(came), Some(told)) => (came, told),
-            _ if told.unit.is_empty() || same_unit(self.unit, told.unit) => {
-                (self.value, told.value)
+    fn matches(&self, predicted: &Quantity<'_>) -> bool {
+        let (actual, predicted) = match (self.seconds(), predicted.seconds()) {
+            (Some(actual), Some(predicted)) => (actual, predicted),
+            _ if predicted.unit.is_empty() || units_match(self.unit, predicted.unit) => {
+                (self.value, predicted.value)
             }
             _ => return false,
         };
         let within = match self.unit {
             "%" => SHARE_WITHIN,
-            _ if !self.is_measured() && came.abs() <= EXACT_UP_TO => 0.0,
+            _ if !self.is_measurement() && actual.abs() <= EXACT_UP_TO => 0.0,
             _ => NUMBER_WITHIN,
         };
-        (came - told).abs() <= within * came.abs()
+        (actual - predicted).abs() <= within * actual.abs()
     }
 }
 
 /// A number from a report, with the words that describe what it measures.
-struct Labelled<'w> {
+struct LabeledNumber<'w> {
     figure: Quantity<'w>,
     labels: Vec<&'w str>,
 }
 
 /// Extracts the numbers from text such as `1403 errors`, `errors 1403` or `16.4 %`. The other words in the same list
 /// item become the number's labels.
-fn extract_labeled_numbers(words: &[String]) -> Vec<Labelled<'_>> {
+fn extract_labeled_numbers(words: &[String]) -> Vec<LabeledNumber<'_>> {
     let mut found = Vec::new();
     for part in split_values(words) {
         let (mut numbers, mut labels) = (Vec::new(), Vec::new());
@@ -336,7 +351,7 @@ fn extract_labeled_numbers(words: &[String]) -> Vec<Labelled<'_>> {
                 unit: "",
             });
         }
-        found.extend(numbers.into_iter().map(|figure| Labelled {
+        found.extend(numbers.into_iter().map(|figure| LabeledNumber {
             figure,
             labels: labels.clone(),
         }));
@@ -352,40 +367,52 @@ fn is_unit(word: &str) -> bool {
 /// sentence rather than a report.
 const LABELS_MAX: usize = 2;
 
-/// Returns whether the output `came` is a numeric report that contains every number in the prediction `told`. The
+/// Returns whether the output `actual` is a numeric report that contains every number in the prediction `predicted`. The
 /// prediction doesn't have to mention all of the report's numbers.
-fn report_contains_numbers(came: &[String], told: &[String]) -> bool {
-    let (came, claims) = (extract_labeled_numbers(came), extract_labeled_numbers(told));
-    let parts = split_values(told).len();
-    let is_report = came.len() == 1
-        || came
+fn report_contains_numbers(actual: &[String], predicted: &[String]) -> bool {
+    let (actual, claims) = (
+        extract_labeled_numbers(actual),
+        extract_labeled_numbers(predicted),
+    );
+    let parts = split_values(predicted).len();
+    let is_report = actual.len() == 1
+        || actual
             .iter()
-            .any(|one| !one.labels.is_empty() || one.figure.is_measured());
-    let is_sentence = |one: &Labelled<'_>| one.labels.len() > LABELS_MAX;
+            .any(|one| !one.labels.is_empty() || one.figure.is_measurement());
+    let is_sentence = |one: &LabeledNumber<'_>| one.labels.len() > LABELS_MAX;
     is_report
-        && !came.iter().any(is_sentence)
+        && !actual.iter().any(is_sentence)
         && !claims.is_empty()
         && claims.len() >= parts
-        && claims.iter().all(|claim| is_reported(&came, claim))
+        && claims
+            .iter()
+            .all(|claim| report_contains_number(&actual, claim))
 }
 
-fn is_reported(came: &[Labelled<'_>], claim: &Labelled<'_>) -> bool {
-    let names = |figure: &Labelled<'_>| {
-        let known = |label: &&str| claim.labels.iter().any(|told| same_label(label, told));
+fn report_contains_number(actual: &[LabeledNumber<'_>], claim: &LabeledNumber<'_>) -> bool {
+    let names = |figure: &LabeledNumber<'_>| {
+        let known = |label: &&str| {
+            claim
+                .labels
+                .iter()
+                .any(|predicted| labels_match(label, predicted))
+        };
         figure.labels.iter().any(known)
     };
-    if came.iter().any(names) {
-        return came
+    if actual.iter().any(names) {
+        return actual
             .iter()
             .any(|figure| names(figure) && figure.figure.matches(&claim.figure));
     }
     let has_unit = !claim.figure.unit.is_empty();
-    came.iter().enumerate().any(|(at, figure)| {
+    actual.iter().enumerate().any(|(at, figure)| {
         let is_meant = match (has_unit, claim.labels.is_empty()) {
             (true, _) => !figure.figure.unit.is_empty(),
             // A bare number matches the report's first number or any nonzero measurement. A zero measurement, such as
             // an idle clock's, doesn't count.
-            (false, true) => at == 0 || figure.figure.is_measured() && figure.figure.value != 0.0,
+            (false, true) => {
+                at == 0 || figure.figure.is_measurement() && figure.figure.value != 0.0
+            }
             // The prediction has a label that isn't in the report, so it can only match an unlabeled number.
             (false, false) => {
                 figure.labels.is_empty()
@@ -398,10 +425,14 @@ fn is_reported(came: &[Labelled<'_>], claim: &Labelled<'_>) -> bool {
 }
 
 /// Returns whether two labels match. For example, `errors` matches `error`, and `liveness_changes` matches `changes`.
-fn same_label(one: &str, other: &str) -> bool {
+fn labels_match(one: &str, other: &str) -> bool {
     const LETTERS_MIN: usize = 3;
     let stem = |label: &str| label.trim_end_matches('s').to_owned();
     let (one, other) = (stem(one), stem(other));
     one == other
         || other.len() >= LETTERS_MIN && one.split(['_', '/']).any(|part| stem(part) == other)
 }
+
+/// The old name of [`prediction_matches`].
+#[deprecated(since = "0.2.0", note = "renamed to `prediction_matches`")]
+pub use prediction_matches as agrees;

@@ -35,7 +35,7 @@ const HELP: &str = "Finish an answer with an empty line. Type /hint for a hint, 
                     /stop to save and quit, or /end to end the interview and see the report.";
 
 /// An interview in progress, with its terminal, session state and on-disk journal.
-pub(super) struct Room<'r> {
+pub(super) struct InterviewDialog<'r> {
     pub(super) terminal: &'r mut dyn Terminal,
     pub(super) session: Session,
     pub(super) journal: Journal,
@@ -49,7 +49,7 @@ pub(super) struct Room<'r> {
 }
 
 /// One line of input.
-pub(super) enum Entered {
+pub(super) enum CandidateInput {
     /// The line, which may be empty.
     Text(String),
     /// The candidate asked to skip ahead.
@@ -78,7 +78,7 @@ pub(super) fn format_clock(ms: i64) -> String {
     format!("{sign}{}:{:02}", seconds / 60, seconds % 60)
 }
 
-impl Room<'_> {
+impl InterviewDialog<'_> {
     /// Carries out an action, then saves and shows its new transcript entries. If the action is rejected, shows why.
     pub(super) fn apply_action(
         &mut self,
@@ -123,7 +123,7 @@ impl Room<'_> {
 
     fn show_event(&mut self, event: &Event) -> Result<(), Stop> {
         match event {
-            Event::Phase { .. } => self.show_phase(),
+            Event::Phase { .. } => self.print_phase(),
             Event::Asked { say } | Event::Told { say } => self.print_interviewer_line(say),
             Event::ModelSaid { model, say, .. } => {
                 self.print_interviewer_line(&format!("{say} ({model})"))
@@ -132,7 +132,7 @@ impl Room<'_> {
                 ASIDE,
                 "Type a number to choose a topic, or go on with your answer.",
             ),
-            Event::Estimated { estimates } => self.show_estimates(estimates),
+            Event::Estimated { estimates } => self.print_estimates(estimates),
             Event::Reviewing => self.warn_if_out_of_time(),
             _ => Ok(()),
         }
@@ -221,7 +221,7 @@ impl Room<'_> {
     }
 
     /// Prints the current phase's title, time limit and goal.
-    pub(super) fn show_phase(&mut self) -> Result<(), Stop> {
+    pub(super) fn print_phase(&mut self) -> Result<(), Stop> {
         let Some(phase) = self.session.transcript.phase() else {
             return Ok(());
         };
@@ -266,7 +266,7 @@ impl Room<'_> {
         let after = loop {
             let label = if lines.is_empty() { "Your answer" } else { "" };
             let line = match self.read_indented_input(label, ahead.take()) {
-                Ok(Entered::Text(line)) => line,
+                Ok(CandidateInput::Text(line)) => line,
                 other => break other,
             };
             let offered = self.session.offered_topics();
@@ -290,12 +290,12 @@ impl Room<'_> {
                         lines.push("(said aloud)".to_owned());
                     }
                 }
-                "" => break Ok(Entered::Text(line)),
+                "" => break Ok(CandidateInput::Text(line)),
                 "/edit" => match self.edit_answer(question) {
                     Ok(text) if text.is_empty() => {}
                     Ok(text) => {
                         edited = text;
-                        break Ok(Entered::Text(line));
+                        break Ok(CandidateInput::Text(line));
                     }
                     Err(why) => {
                         self.print_styled(BAD, &format!("{why}. Type /edit to try again."))?
@@ -329,24 +329,26 @@ impl Room<'_> {
                  to shorten it.",
                 draft.path.display()
             ))?;
-            if matches!(after, Ok(Entered::Text(_) | Entered::Next)) {
+            if matches!(after, Ok(CandidateInput::Text(_) | CandidateInput::Next)) {
                 return Ok(None);
             }
-        } else if has_answer || matches!(after, Ok(Entered::Text(_))) {
+        } else if has_answer || matches!(after, Ok(CandidateInput::Text(_))) {
             self.apply_action(|session, now_ms| session.say(now_ms, answer))?;
         }
         match after? {
-            Entered::Text(_) => {
+            CandidateInput::Text(_) => {
                 let task = ModelTask::after_speech(&self.session);
                 consult_model(self, task).map(|()| None)
             }
-            Entered::Next if has_answer && matches!(self.session.step(now_ms()), Step::Mark(_)) => {
+            CandidateInput::Next
+                if has_answer && matches!(self.session.step(now_ms()), Step::Mark(_)) =>
+            {
                 Ok(None)
             }
-            Entered::Next => self.apply_action(Session::skip).map(|()| None),
-            Entered::Quit => self.end_interview(),
-            Entered::Exhausted => Ok((!has_answer).then_some(Ending::Stopped)),
-            Entered::Stopped(ending) => Ok(Some(ending)),
+            CandidateInput::Next => self.apply_action(Session::skip).map(|()| None),
+            CandidateInput::Quit => self.end_interview(),
+            CandidateInput::Exhausted => Ok((!has_answer).then_some(Ending::Stopped)),
+            CandidateInput::Stopped(ending) => Ok(Some(ending)),
         }
     }
 
@@ -374,9 +376,9 @@ impl Room<'_> {
     /// Reads one line, and handles the commands that work at every prompt, such as `/pause`. The prompt normally shows
     /// the time left in the phase. In plain (screen reader) mode, the prompt starts with `label`, and an empty `label`
     /// means no prompt.
-    pub(super) fn read_input(&mut self, label: &str) -> Result<Entered, Stop> {
+    pub(super) fn read_input(&mut self, label: &str) -> Result<CandidateInput, Stop> {
         Ok(match self.read_indented_input(label, None)? {
-            Entered::Text(line) => Entered::Text(line.trim_start().to_owned()),
+            CandidateInput::Text(line) => CandidateInput::Text(line.trim_start().to_owned()),
             other => other,
         })
     }
@@ -386,7 +388,7 @@ impl Room<'_> {
         &mut self,
         label: &str,
         mut ahead: Option<Line>,
-    ) -> Result<Entered, Stop> {
+    ) -> Result<CandidateInput, Stop> {
         loop {
             let left = format_clock(self.session.left_ms(now_ms()));
             let prompt = match self.is_plain {
@@ -409,17 +411,17 @@ impl Room<'_> {
                     continue;
                 }
                 Line::End if self.terminal.is_typed_into() => {
-                    return Ok(Entered::Stopped(Ending::Stopped));
+                    return Ok(CandidateInput::Stopped(Ending::Stopped));
                 }
-                Line::End => return Ok(Entered::Exhausted),
-                Line::Interrupted => return Ok(Entered::Stopped(Ending::Interrupted)),
+                Line::End => return Ok(CandidateInput::Exhausted),
+                Line::Interrupted => return Ok(CandidateInput::Stopped(Ending::Interrupted)),
             };
             match line.trim() {
                 // In the middle of an answer, these are text and not shortcuts.
-                "q" | "?" if label.is_empty() => return Ok(Entered::Text(line)),
-                "/stop" | "q" => return Ok(Entered::Stopped(Ending::Stopped)),
-                "/next" => return Ok(Entered::Next),
-                "/end" => return Ok(Entered::Quit),
+                "q" | "?" if label.is_empty() => return Ok(CandidateInput::Text(line)),
+                "/stop" | "q" => return Ok(CandidateInput::Stopped(Ending::Stopped)),
+                "/next" => return Ok(CandidateInput::Next),
+                "/end" => return Ok(CandidateInput::Quit),
                 "/pause" => ahead = self.pause()?,
                 "/hint" if self.session.pending().is_some() => {
                     self.submit_clarification("Can I have a hint?")?
@@ -435,7 +437,7 @@ impl Room<'_> {
                     ))?;
                 }
                 "/help" | "?" => self.print_styled(ASIDE, HELP)?,
-                _ => return Ok(Entered::Text(line.trim_end().to_owned())),
+                _ => return Ok(CandidateInput::Text(line.trim_end().to_owned())),
             }
         }
     }

@@ -7,10 +7,10 @@ use kvorum::blocking::Cluster;
 use kvorum::script::ScriptError;
 use kvorum::sim::trace::TraceKeep;
 
-use super::cast::Cast;
 use super::injection::Injection;
+use super::roles::NodeRoles;
+use super::run_spec::RunSpec;
 use super::setup::{RunNeeds, RunSetup};
-use super::staging::Staging;
 use super::written_script::WrittenScript;
 use crate::design::{Design, DesignArchitecture};
 use crate::fault::{self, InterviewFault};
@@ -29,7 +29,7 @@ impl Client {
 
 /// The conflict resolution policies, grouped by how clients have to write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Joining {
+pub(super) enum MergeStyle {
     /// A put replaces the versions that its context covers, and concurrent versions become siblings.
     Versions,
     /// The put with the latest timestamp wins, regardless of its context.
@@ -48,12 +48,12 @@ pub(super) enum Joining {
 
 /// A design's simulated cluster, its two clients, and the script of their actions.
 #[derive(Debug)]
-pub(crate) struct Rehearsal<'a> {
+pub(crate) struct DesignFixture<'a> {
     pub(super) design: &'a Design,
     pub(super) fault: &'a InterviewFault,
-    pub(super) staging: Staging,
+    pub(super) run_spec: RunSpec,
     pub(super) setup: RunSetup,
-    pub(super) cast: Cast,
+    pub(super) roles: NodeRoles,
     pub(super) injection: Injection,
     /// The node that each client contacts now.
     pub(super) contacts: [NodeId; 2],
@@ -64,7 +64,7 @@ pub(crate) struct Rehearsal<'a> {
     pub(super) is_routed: bool,
 }
 
-impl<'a> Rehearsal<'a> {
+impl<'a> DesignFixture<'a> {
     /// An upper bound on the time that a read takes, including its timeout, unless the design has a retry policy.
     const READ_TIME_MAX: Duration = Duration::from_secs(1);
 
@@ -77,44 +77,44 @@ impl<'a> Rehearsal<'a> {
         keep: TraceKeep,
     ) -> Result<Self, ScriptError> {
         let (fault, needs) = (fault::built_in_fault("quiet"), RunNeeds::default());
-        let mut setup = RunSetup::for_run(design, fault, &Staging::PLAIN, needs);
+        let mut setup = RunSetup::for_run(design, fault, &RunSpec::PLAIN, needs);
         setup.line = format!("{} {settings}", setup.line).trim_end().to_owned();
-        Self::start(design, fault, Staging::PLAIN, setup, false, heading, keep)
+        Self::start(design, fault, RunSpec::PLAIN, setup, false, heading, keep)
     }
 
     /// Creates the cluster for one run of a counterexample search.
     pub(super) fn for_run(
         design: &'a Design,
         fault: &'a InterviewFault,
-        staging: Staging,
+        run_spec: RunSpec,
         needs: RunNeeds,
         heading: &str,
     ) -> Result<Self, ScriptError> {
-        let setup = RunSetup::for_run(design, fault, &staging, needs);
-        let mut scene = Self::start(
+        let setup = RunSetup::for_run(design, fault, &run_spec, needs);
+        let mut fixture = Self::start(
             design,
             fault,
-            staging,
+            run_spec,
             setup,
             needs.deletes,
             heading,
             TraceKeep::Nothing,
         )?;
         if needs.spans_regions && design.architecture() != DesignArchitecture::Raft {
-            scene
+            fixture
                 .play
                 .add_comment("Each node stands for the whole cluster of one region.");
         }
         if let Some(policy) = design.client_policy() {
-            scene.play.run_action(&policy.script_line())?;
+            fixture.play.run_action(&policy.script_line())?;
         }
-        Ok(scene)
+        Ok(fixture)
     }
 
     fn start(
         design: &'a Design,
         fault: &'a InterviewFault,
-        staging: Staging,
+        run_spec: RunSpec,
         setup: RunSetup,
         deletes: bool,
         heading: &str,
@@ -129,32 +129,32 @@ impl<'a> Rehearsal<'a> {
         let data = &design.scenario.data;
         let key = key_for_value(design, if deletes { &data.first } else { &data.words[0] });
 
-        let cast = Cast::for_run(cluster, &key, design, fault, &staging);
-        let mut scene = Self {
+        let roles = NodeRoles::for_run(cluster, &key, design, fault, &run_spec);
+        let mut fixture = Self {
             design,
             fault,
-            staging,
+            run_spec,
             setup,
-            contacts: cast.contacts,
-            cast,
+            contacts: roles.contacts,
+            roles,
             injection: Injection::default(),
             play,
             token: None,
             is_routed: false,
         };
         if design.setting("durability") == "memory" {
-            scene.play.add_comment(
+            fixture.play.add_comment(
                 "durability = \"memory\": these disks skip fsync, as if data were in RAM.",
             );
-            let nodes = match scene.is_split() {
-                true => scene.cluster().nodes(),
-                false => scene.cast.owners.clone(),
+            let nodes = match fixture.is_split() {
+                true => fixture.cluster().nodes(),
+                false => fixture.roles.owners.clone(),
             };
             for node in nodes {
-                scene.play.run_action(&format!("disk {node} lie"))?;
+                fixture.play.run_action(&format!("disk {node} lie"))?;
             }
         }
-        Ok(scene)
+        Ok(fixture)
     }
 
     /// Returns the simulated cluster in its current state.
@@ -165,8 +165,8 @@ impl<'a> Rehearsal<'a> {
     }
 
     /// Returns the replicas of the scenario's key.
-    pub(crate) fn replicas(&self) -> &[NodeId] {
-        &self.cast.owners
+    pub(crate) fn key_replicas(&self) -> &[NodeId] {
+        &self.roles.owners
     }
 
     /// Advances simulated time by one second, so that in-flight messages arrive.
@@ -209,26 +209,26 @@ impl<'a> Rehearsal<'a> {
         Self::READ_TIME_MAX + policy.map_or(Duration::ZERO, |it| it.request_time_max())
     }
 
-    pub(super) fn merge_policy(&self) -> Joining {
+    pub(super) fn merge_policy(&self) -> MergeStyle {
         match self.design.setting("conflict") {
-            _ if self.design.architecture().has_leaders() => Joining::Agreed,
-            "lww" | "lww-wall" => Joining::Latest,
-            "orset" => Joining::Items,
-            "map" => Joining::Fields,
-            "counter" | "gcounter" => Joining::Counter,
-            "register" => Joining::Register,
-            "cas" => Joining::Agreed,
-            _ => Joining::Versions,
+            _ if self.design.architecture().has_leaders() => MergeStyle::Agreed,
+            "lww" | "lww-wall" => MergeStyle::Latest,
+            "orset" => MergeStyle::Items,
+            "map" => MergeStyle::Fields,
+            "counter" | "gcounter" => MergeStyle::Counter,
+            "register" => MergeStyle::Register,
+            "cas" => MergeStyle::Agreed,
+            _ => MergeStyle::Versions,
         }
     }
 
     pub(super) fn is_split(&self) -> bool {
-        self.design.spreads_item()
+        self.design.splits_item_across_keys()
     }
 
     /// Returns whether a lock is acquired with the `lease` command, which needs conditional writes.
     pub(super) fn uses_leases(&self) -> bool {
-        self.merge_policy() == Joining::Agreed && self.scenario().data.lease.is_some()
+        self.merge_policy() == MergeStyle::Agreed && self.scenario().data.lease.is_some()
     }
 
     /// Writes the scenario's initial value to every replica.
@@ -237,19 +237,19 @@ impl<'a> Rehearsal<'a> {
         let key = key_for_value(self.design, &first);
         let via = self.contact_node(Client::Near);
         let request = match self.merge_policy() {
-            Joining::Items => format!("add {key} {first} write=all"),
-            Joining::Fields => format!("set {key} {first}:1 write=all"),
-            Joining::Counter => format!("incr {key} write=all"),
-            Joining::Register => format!("set {key} {first} write=all"),
-            Joining::Agreed if self.design.is_agreed() => format!("put {key} {first} if=any"),
-            Joining::Agreed => format!("put {key} {first}"),
-            Joining::Versions | Joining::Latest => format!("put {key} {first} write=all"),
+            MergeStyle::Items => format!("add {key} {first} write=all"),
+            MergeStyle::Fields => format!("set {key} {first}:1 write=all"),
+            MergeStyle::Counter => format!("incr {key} write=all"),
+            MergeStyle::Register => format!("set {key} {first} write=all"),
+            MergeStyle::Agreed if self.design.is_agreed() => format!("put {key} {first} if=any"),
+            MergeStyle::Agreed => format!("put {key} {first}"),
+            MergeStyle::Versions | MergeStyle::Latest => format!("put {key} {first} write=all"),
         };
         self.play
             .run_request(&format!("{request} via {via}{}", self.own_timeout_option()))?;
         match self.merge_policy() {
             // The write may not wait for every replica, so give the other replicas time to catch up.
-            Joining::Agreed => self.wait_for_delivery(),
+            MergeStyle::Agreed => self.wait_for_delivery(),
             _ => Ok(()),
         }
     }
@@ -270,7 +270,7 @@ pub(super) fn key_prefix(design: &Design) -> String {
 /// use the same shard, as many clients would in practice.
 pub(super) fn key_for_value(design: &Design, word: &str) -> String {
     match (
-        design.spreads_item(),
+        design.splits_item_across_keys(),
         design.scenario.operation_of_kind(OperationKind::Add),
     ) {
         (true, Some(_)) => format!("{}{word}", key_prefix(design)),
