@@ -67,6 +67,8 @@ interface Scene {
   is_read_only?: boolean;
   /** Set if the scene doesn't say what each node stores. */
   hides_values?: boolean;
+  /** Set if a learner wrote the nodes. It says how a node can log a line. */
+  output_hint?: string;
 }
 
 /** A node's storage engine at one moment. If the store can't be opened, `tables` and the sizes are missing. */
@@ -165,6 +167,8 @@ interface Version {
 
 /** Its kind says which of the other fields it has. */
 interface Frame {
+  /** The fields of its state that a learner's node reports. */
+  report?: Record<string, string>;
   kind: string;
   at: number;
   id: number;
@@ -362,6 +366,7 @@ interface PlayerParts {
     place(): number;
     start(): void;
   };
+  debugPanel?(film: Film, seek: (place: number) => void): View | undefined;
   player(): { box: HTMLElement; open(script: string, ran: Ran, link?: URLSearchParams): Promise<void> };
   knobs(turned: (script: string) => void): { box: HTMLElement; show(script: string, ran: Ran, isNew: boolean): void };
   bench(script: string): { box: HTMLElement; open(script: string, link?: URLSearchParams): Promise<void> };

@@ -1,11 +1,12 @@
 //! Generates the simulation player as a single HTML file with the engine embedded.
 
-mod raft;
+mod exercise;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use kvorum_lessons::exercise::{ScriptEvents, ScriptOutcome};
 use kvorum_stage::html::escape;
 use kvorum_stage::{PAGE_SCRIPT_BYTES_MAX, recorded};
+use serde_json::{Value, json};
 
 use crate::BookError;
 use crate::source::theme_file;
@@ -103,25 +104,49 @@ pub fn recorded_player_page(title: &str, script: &str, outcome: &ScriptOutcome) 
         ScriptEvents::Traced(run) => {
             let mut ran =
                 recorded::from_trace(steps, &run.starts, &run.trace, &run.replicas, &run.messages);
-            raft::add_states(&mut ran["scenes"][0], run);
+            exercise::add_node_frames(&mut ran["scenes"][0], run);
             ran
         }
     };
     ran["script"] = script.into();
-    Some(format!(
+    let failure = outcome
+        .failure
+        .as_ref()
+        .and(steps.last())
+        .and_then(|last| last.detail.as_deref());
+    let advice = "To try something else, edit the script and run it again.";
+    Some(render_recording(title, advice, failure, ran))
+}
+
+/// Returns the page for a recorded run. If the run ended with a failure, the page explains it and opens at that moment.
+fn render_recording(title: &str, advice: &str, failure: Option<&str>, mut ran: Value) -> String {
+    let scene = &mut ran["scenes"][0];
+    let end = json!({ "kind": "failure", "at": scene["end"], "text": "The check fails here" });
+    if failure.is_some()
+        && scene["is_cut"] != true
+        && let Some(frames) = scene["frames"].as_array_mut()
+    {
+        frames.push(end);
+    }
+    let banner = failure.map(|why| format!("<p class=\"verdict-banner\">{}</p>", escape(why)));
+    format!(
         "<!DOCTYPE html>\n<html lang=\"en\"><meta charset=\"utf-8\">\n\
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
          <title>{title} - Kvorum</title>\n<style>{styles}</style>\n\
-         <main><h1>{title}</h1><p>This is a recording of your code. To try something else, edit the script and run it \
-         again.</p><div class=\"bench\" id=\"recorded\"></div></main>\n\
+         <main><h1>{title}</h1><p>This is a recording of your code. {advice}</p>{banner}\
+         <div class=\"bench\" id=\"recorded\"></div></main>\n\
          <script type=\"application/json\" id=\"recorded-run\">{ran}</script>\n\
          <script>{page}{scripts}{start}</script></html>\n",
         title = escape(title),
+        advice = escape(advice),
+        banner = banner.unwrap_or_default(),
         // The learner's messages could otherwise close the script element.
         ran = ran.to_string().replace('<', "\\u003c"),
-        styles = STYLES.map(theme_file).concat(),
+        styles = STYLES.map(theme_file).concat() + theme_file("player/debugger.css"),
         page = theme_file("page.js"),
         scripts = SCRIPTS.map(theme_file).concat(),
-        start = theme_file("player/recorded.js"),
-    ))
+        start = ["player/debugger.js", "player/recorded.js"]
+            .map(theme_file)
+            .concat(),
+    )
 }

@@ -65,3 +65,35 @@ test("the learner's Raft nodes show their roles, terms, logs and commit indexes"
     await close();
   }
 });
+
+test("a failed Raft test opens at the failure, and a log line leads to its step", async () => {
+  const code = `${solutionOf("03-replication/exercises/raft-replication")}
+handle = RaftReplication.on_message
+def forgetful(self, sender, message):
+    print(self.env.name, "<b>got</b> a message from", sender)
+    if getattr(message, "prev_log_index", 0) != 2:
+        handle(self, sender, message)
+RaftReplication.on_message = forgetful
+`;
+  const file = "3.5-raft-replication/raft_replication.py";
+  const alone = await play(file, code, "test A follower saves new entries and acknowledges them");
+  const cluster = await play(file, code, "run 3s");
+  try {
+    const { page } = alone;
+    const [lines, fields] = [page.locator(".node-output button"), page.locator(".message-fields")];
+    assert.match(await page.locator(".caption").innerText(), /The check fails here/);
+    assert.match(await page.locator(".node.role-follower").innerText(), /term 1.*log 2, commit 0/s);
+    assert.match(await fields.innerText(), /from n2 to n1\s+AppendEntries\(term=1, prev_log_index=2,/);
+    assert.equal(await lines.count(), 2);
+    await lines.first().click();
+    assert.match(await page.locator(".caption").innerText(), /n1 logs “n1 <b>got<\/b> a message from n2”/);
+    assert.equal(await lines.last().getAttribute("class"), "future");
+    assert.deepEqual([...(await violations(page)), ...alone.wrong], []);
+
+    await cluster.page.getByLabel("Filter the log lines").fill("n2");
+    const texts = await cluster.page.locator(".node-output button span").allInnerTexts();
+    assert.deepEqual([...new Set(texts.map((text) => text.split(" ")[0]))], ["n2"]);
+  } finally {
+    await Promise.all([alone.close(), cluster.close()]);
+  }
+});

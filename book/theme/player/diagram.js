@@ -40,7 +40,8 @@
     /** @param {Frame} frame */
     const caption = (frame) => {
       const { kind, node, text, place, step, at, mark } = frame;
-      if (["send", "arrive", "lose", "sight"].includes(kind) || (frame.story === "" && !node)) return [];
+      if (["send", "arrive", "lose", "sight", "output", "report"].includes(kind) || (frame.story === "" && !node))
+        return [];
       if (kind === "replica")
         return frame.headline ? label(`role ${mark ?? ""}`, `n${node}: ${frame.headline}`, x(node), y(place)) : [];
       if (kind === "store") return frame.label ? label(`role ${mark ?? ""}`, frame.label, x(node), y(place)) : [];

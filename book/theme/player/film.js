@@ -6,7 +6,7 @@
   const [FLIGHT, WAIT_MAX, TEXT, TICK] = [1.3, 2, 0.5, 0.03];
   // The room of a request's trip from the client to its coordinator, or of the response's trip back.
   const TRIP = 0.7;
-  const SILENT = ["send", "arrive", "lose", "stored", "sight", "replica", "store"];
+  const SILENT = ["send", "arrive", "lose", "stored", "sight", "replica", "store", "output", "report"];
 
   /** What is worth a look. @param {Scene} scene @param {Map<number, Step>} steps */
   const shownFrames = (scene, steps, hasRoutine) => {
@@ -81,7 +81,7 @@
     };
     for (const [index, frame] of frames.entries()) {
       // Where messages are folded, all that is seen is counts that tick.
-      const isCount = (it) => ["sight", "stored", "replica"].includes(it.kind) && !it.headline;
+      const isCount = (it) => ["sight", "stored", "replica", "output", "report"].includes(it.kind) && !it.headline;
       const ticks = index > 2 && frames.slice(index - 3, index + 1).every(isCount);
       if (ticks && frame.at > at) pass(TICK, frame.at);
       passUntil(frame.at);
@@ -122,6 +122,7 @@
     if (start?.record !== undefined && !text.startsWith("error ")) return undefined;
     if (kind === "answer") return text.startsWith("error ") ? "refused" : "acknowledged";
     if (kind === "lose") return "lost";
+    if (kind === "failure") return "failed";
     if (kind === "arrive" && start.repairs) return "repaired";
     return kind === "line" && !step.ok ? "failed" : undefined;
   };

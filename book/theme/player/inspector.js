@@ -19,6 +19,7 @@
   /** @param {Scene} scene @param {PartitionView} view */
   const ofReplica = (node, scene, view) => {
     const [replica, mode] = [view.replicas.get(node), scene.leaders?.mode];
+    if (!replica && scene.leaders?.is_exercise) return [`reports no state for ${view.partition}`];
     if (!replica) return [`has no replica of ${view.partition}, so it forwards that partition's requests`];
     const { votes, last, commit, base } = replica;
     const vote = words.vote(replica, scene) + (votes.length > 0 ? ` (${votes.map((it) => `n${it}`).join(", ")})` : "");

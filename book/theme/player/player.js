@@ -142,7 +142,8 @@
       [scenes.selectedIndex, scenes.hidden] = [wanted in ran.scenes ? wanted : 0, ran.scenes.length < 2];
       if (link) routine.checked = link.has("heartbeats");
       mount(link ? (link.get("show") ?? "") : picker.value);
-      const mark = shown.frames.find((frame) => frame.mark === "failed");
+      const mark =
+        shown.frames.find(({ kind }) => kind === "failure") ?? shown.frames.find((frame) => frame.mark === "failed");
       if (link) {
         await apply(link.getAll("change").map((it) => ({ at: Number.parseFloat(it), line: it.replace(/^\S* /, "") })));
         showing.seek(Number(link.get("place")) || 0);

@@ -56,7 +56,7 @@
       const moment = film.momentAt(place);
       const recent = moment.past.findLast((it) => Number.isInteger(it.key))?.key ?? 0;
       const key = moment.view?.key ?? (followed.value ? Number(followed.value) : recent);
-      for (const view of [own, slider, still, panel, board, store]) view?.show(moment, key, chosen);
+      for (const view of [own, slider, still, panel, board, store, debug]) view?.show(moment, key, chosen);
       killer.ariaDisabled = `${!replicas.leaderOf(moment.view)}`;
       if (before) {
         const same = before.scene.keys.findIndex((it) => keys[key] && words.key(it) === words.key(keys[key]));
@@ -111,6 +111,7 @@
     const [own, slider, still] = [stage(film, chooseAndReveal), track(film, seek, choose), diagram(film, seek, choose)];
     const panel = leaders && logs(film, picker);
     const board = film.services && window.kvorum.serviceBoard(film);
+    const debug = window.kvorum.debugPanel?.(film, seek);
     const killLeader = () => {
       const { view, at } = film.momentAt(timeline.place());
       const leader = replicas.leaderOf(view);
@@ -146,6 +147,7 @@
           ...(leaders && !film.scene.is_read_only ? [killer] : []),
           clock,
         ),
+        ...(debug ? [debug.box] : []),
         inside,
         ...(film.featured ? [] : [storeRoom]),
         element("p", { className: "kv-aside kv-controls" }, legend, " ", followed),

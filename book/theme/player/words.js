@@ -92,6 +92,8 @@
         const all = [...held, ...beliefs(frame)];
         return all.length > 0 ? `n${node} ${all.join(", ")}` : "";
       }
+      case "output":
+        return `n${node} logs “${text}”`;
       case "folded":
         return `${frame.count.toLocaleString("en")} more events are hidden`;
       default:

@@ -139,7 +139,8 @@ as for `kvorum run`. If it is a whole node, use lines like these:
 
 The other faults are `isolate n1`, `pause n1 2s` and `clock n1 +5s`. Use `heal`
 and `restart n1` to end them. The Raft exercises have no `replicas`, their
-request is `propose x1 via n1`, and `leader` names the current leader.";
+request is `propose x1 via n1`, and `leader` names the current leader. Their
+script can also be one line, `test NAME`, which repeats a single-node test.";
 
 /// The arguments that select an exercise and a programming language.
 #[derive(Clone, Debug, clap::Args)]

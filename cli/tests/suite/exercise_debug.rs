@@ -209,6 +209,38 @@ fn each_kind_of_failure_becomes_a_pytest_test_that_passes_after_the_fix() {
 }
 
 #[test]
+fn a_failed_single_node_test_of_raft_can_be_played() {
+    for (number, language, layer) in [
+        ("3.4", Language::Python, Layer::Properties),
+        ("3.5", Language::Python, Layer::Examples),
+        ("3.5", Language::Java, Layer::Properties),
+    ] {
+        let Some(desk) = Desk::new(number, language) else {
+            continue;
+        };
+        desk.save(&desk.mutant(layer));
+        let command = format!("exercise run {number} --play");
+        desk.check().ends_with(1).says(&command);
+        let run = ["exercise", "run", number, "--html", "run.html"];
+        desk.place.run(&run).ends_with(1).says("wrong result");
+        let page = std::fs::read_to_string(desk.place.path("run.html")).unwrap();
+        for shown in [r#""kind":"failure""#, r#""role":"follower""#, "(term="] {
+            assert!(page.contains(shown), "{number} lacks {shown}");
+        }
+        desk.save(desk.solution());
+        desk.place.run(&run).ends_with(0);
+        if language == Language::Python {
+            desk.run_script("test Nothing", &[])
+                .ends_with(2)
+                .complains("no single-node test");
+            desk.run_script("test Nothing\nheal", &[])
+                .ends_with(2)
+                .complains("only command");
+        }
+    }
+}
+
+#[test]
 fn a_failure_that_torture_finds_in_a_raft_cluster_becomes_a_test() {
     let Some(desk) = Desk::new("3.4", Language::Python) else {
         return;

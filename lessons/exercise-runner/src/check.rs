@@ -3,6 +3,7 @@
 
 mod directed;
 mod isolation;
+mod named_test;
 mod replay;
 mod report;
 mod shrunk;
@@ -24,7 +25,7 @@ use super::error::ExerciseError;
 use super::failure::Failure;
 use super::form::{Adapters, Done, Example, Layer, Property, Step, Wrong};
 use super::growth::check_growth;
-use super::harness::{Harness, Raised};
+use super::harness::{Harness, Raised, Reply};
 use super::language::Language;
 use super::races::{check_locks, check_races};
 use super::value::Value;
@@ -318,18 +319,7 @@ impl<'a> CheckRunner<'a> {
     }
 
     fn run_example(&mut self, example: &Example) -> Result<Option<Failure>, ExerciseError> {
-        let judge = |done: &[Done]| match done.last() {
-            Some(last)
-                if done.len() == example.steps.len()
-                    && !example.expected.is_met_by(&last.answer) =>
-            {
-                Err(Wrong::answer(
-                    example.expected.clone(),
-                    format!("This example is from the task: {}.", example.name),
-                ))
-            }
-            _ => Ok(()),
-        };
+        let judge = |done: &[Done]| judge_example(example, done);
         (self.on_progress)(example.name);
         self.record_test(example.name, Layer::Examples, 1);
         let miss = self.run_case(&example.steps, &judge)?;
@@ -386,33 +376,7 @@ impl<'a> CheckRunner<'a> {
         judge: Judge<'_>,
     ) -> Result<Option<FailedCase>, ExerciseError> {
         let replies = lock_harness(self.harness).calls(steps)?;
-        let (mut done, mut printed, mut more) = (Vec::new(), String::new(), 0);
-        for (at, (step, reply)) in steps.iter().zip(replies).enumerate() {
-            if printed.len() < PRINTED_CHARS_MAX {
-                printed.push_str(&reply.printed);
-            }
-            more += reply.more;
-            let what = match reply.answer {
-                Err(raised) => FailureCause::Raised(raised),
-                Ok(answer) => {
-                    done.push(Done {
-                        step: step.clone(),
-                        answer: answer.clone(),
-                    });
-                    match judge(&done) {
-                        Ok(()) => continue,
-                        Err(wrong) => FailureCause::Wrong(wrong, answer),
-                    }
-                }
-            };
-            return Ok(Some(FailedCase {
-                steps: steps[..=at].to_vec(),
-                what,
-                printed,
-                more,
-            }));
-        }
-        Ok(None)
+        Ok(judge_replies(steps, replies, judge))
     }
 
     /// Shrinks a failing case by removing steps and simplifying arguments for as long as it still fails.
@@ -442,6 +406,51 @@ impl<'a> CheckRunner<'a> {
         }
         Ok(smallest)
     }
+}
+
+fn judge_example(example: &Example, done: &[Done]) -> Result<(), Wrong> {
+    match done.last() {
+        Some(last)
+            if done.len() == example.steps.len() && !example.expected.is_met_by(&last.answer) =>
+        {
+            Err(Wrong::answer(
+                example.expected.clone(),
+                format!("This example is from the task: {}.", example.name),
+            ))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Validates each reply in order, and returns the first failure.
+fn judge_replies(steps: &[Step], replies: Vec<Reply>, judge: Judge<'_>) -> Option<FailedCase> {
+    let (mut done, mut printed, mut more) = (Vec::new(), String::new(), 0);
+    for (at, (step, reply)) in steps.iter().zip(replies).enumerate() {
+        if printed.len() < PRINTED_CHARS_MAX {
+            printed.push_str(&reply.printed);
+        }
+        more += reply.more;
+        let what = match reply.answer {
+            Err(raised) => FailureCause::Raised(raised),
+            Ok(answer) => {
+                done.push(Done {
+                    step: step.clone(),
+                    answer: answer.clone(),
+                });
+                match judge(&done) {
+                    Ok(()) => continue,
+                    Err(wrong) => FailureCause::Wrong(wrong, answer),
+                }
+            }
+        };
+        return Some(FailedCase {
+            steps: steps[..=at].to_vec(),
+            what,
+            printed,
+            more,
+        });
+    }
+    None
 }
 
 /// Finds a variant of `steps` that still fails after one argument is simplified or a call's last argument is dropped.

@@ -15,6 +15,7 @@ use super::error::ExerciseError;
 use super::failure::Failure;
 use super::harness::Harness;
 use super::sheet::Sheet;
+use super::whole::NodeOutputLine;
 use super::whole::raft::RaftNodeState;
 
 /// The result of running a script with the learner's code.
@@ -50,6 +51,8 @@ pub struct TracedRun {
     pub messages: Vec<String>,
     /// If the nodes run Raft, each change of a node's state, with the number of events before it and its time.
     pub raft_states: Vec<(usize, Mono, RaftNodeState)>,
+    /// The lines that the nodes printed, if the learner wrote the whole node.
+    pub output: Vec<NodeOutputLine>,
 }
 
 impl ScriptOutcome {
@@ -107,7 +110,10 @@ impl Sheet {
         let outcome = match (&self.exercise.part, &self.exercise.front) {
             (_, Some(front)) => runner.run_front_script(front, name, script),
             (Some(part), None) => runner.run_part_script(part, name, script),
-            (None, None) => runner.run_scenario_script(name, script),
+            (None, None) => match runner.run_named_test(name, script)? {
+                Some(outcome) => Ok(outcome),
+                None => runner.run_scenario_script(name, script),
+            },
         };
         outcome.map(ScriptOutcome::mark_failure)
     }

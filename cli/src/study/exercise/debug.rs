@@ -49,9 +49,10 @@ pub(super) fn print_debug_commands(
         ))?;
         terminal.suggest_command("Debug: ", &command)?;
     }
-    if failure.run.is_some() {
+    if exercise.can_play(failure) {
         terminal.suggest_command("Play:  ", &format!("kvorum exercise run {number} --play"))?;
-    } else if exercise.ordeal.is_some() {
+    }
+    if failure.run.is_none() && exercise.ordeal.is_some() {
         terminal.print_prose("This test ran one node alone. To see what the bug does to a cluster, search for a failing run that you can play.")?;
         terminal.suggest_command("Find:  ", &format!("kvorum exercise torture {number}"))?;
     }

@@ -108,6 +108,7 @@ impl CheckRunner<'_> {
                 replicas: Default::default(),
                 messages: Vec::new(),
                 raft_states: Vec::new(),
+                output: Vec::new(),
             }))),
         })
     }

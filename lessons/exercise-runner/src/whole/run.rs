@@ -72,7 +72,7 @@ pub(crate) fn run_scenario(
     then: FinalPhase,
 ) -> Result<Option<NodeScenarioFailure>, ExerciseError> {
     let mut lines = ScriptLines::default();
-    let mut world = match NodeWorld::new(lock_harness(harness), scenario, profile.judge) {
+    let mut world = match NodeWorld::new(lock_harness(harness), scenario, profile.judge, None) {
         Ok(world) => world,
         Err(halt) => return lines.into_failure(scenario, None, halt),
     };

@@ -24,6 +24,7 @@ use kvorum::sim::{Delay, MachineClock, NetworkConfig, Post, Posted};
 
 use self::clients::RequestGuarantee;
 use super::history::Asked;
+use super::output::OutputRecording;
 use super::raft::{RaftObserver, RaftRecording};
 use super::scenario::{Act, Scene};
 use crate::error::ExerciseError;
@@ -112,6 +113,8 @@ pub(super) struct NodeWorld<'a> {
     pub(super) raft: RaftObserver,
     /// Set only for a run that may be played.
     pub(super) recording: Option<RaftRecording>,
+    /// Set only for a run that may be played.
+    pub(super) output: Option<OutputRecording>,
     messages: u64,
     /// The start of the current one-second rate limit window, and the number of messages sent in it.
     lately: (Mono, u32),
@@ -125,6 +128,7 @@ impl<'a> NodeWorld<'a> {
         mut harness: MutexGuard<'a, Harness>,
         scenario: &'a Scene,
         judge: fn(&[Asked], usize) -> Result<(), String>,
+        output: Option<OutputRecording>,
     ) -> Result<Self, Halt> {
         let nodes: Vec<NodeId> = (1..=scenario.nodes).map(NodeId).collect();
         let names: Vec<String> = nodes.iter().map(ToString::to_string).collect();
@@ -150,6 +154,7 @@ impl<'a> NodeWorld<'a> {
             trace: Trace::new(nodes.clone()),
             raft: RaftObserver::default(),
             recording: None,
+            output,
             messages: 0,
             lately: (Mono(0), 0),
             printed: String::new(),

@@ -189,7 +189,10 @@ impl Workshop {
             (FailingCase::Script(lines), _) => Some(lines),
             (_, run) => run.as_ref().map(|run| &run.script),
         };
-        if let Some(lines) = lines {
+        if let Some(lines) = lines
+            .cloned()
+            .or_else(|| exercise.named_test_script(failure))
+        {
             write_if_changed(&self.failure_script(exercise), &(lines.join("\n") + "\n"))?;
         }
         let text = exercise.failure_test(language, failure, case);

@@ -5,6 +5,7 @@ use crate::check::{CheckRunner, lock_harness};
 use crate::error::ExerciseError;
 use crate::form::Layer;
 use crate::script_run::{ScriptEvents, ScriptOutcome, TracedRun, plain_step};
+use crate::whole::output::OutputRecording;
 use crate::whole::scenario::Act;
 use crate::whole::script::{ScriptVocabulary, script_line};
 use crate::whole::world::NodeWorld;
@@ -30,8 +31,9 @@ impl CheckRunner<'_> {
             .map_err(|(line, wrong)| ExerciseError::Request(format!("{name}:{line}: {wrong}")))?;
         let scenario = &script.scenario;
         let (mut lines, mut starts) = (ScriptLines::default(), Vec::new());
+        let output = Some(OutputRecording::default());
         let (mut world, mut ended) =
-            match NodeWorld::new(lock_harness(self.harness), scenario, profile.judge) {
+            match NodeWorld::new(lock_harness(self.harness), scenario, profile.judge, output) {
                 Ok(world) => (Some(world), Ok(())),
                 Err(halt) => (None, Err(halt)),
             };
@@ -76,6 +78,7 @@ impl CheckRunner<'_> {
                 replicas: scenario.owners.clone(),
                 messages,
                 raft_states: world.recording.take().unwrap_or_default().0,
+                output: world.output.take().unwrap_or_default().into_lines(),
             }))
         });
         let miss = match ended {

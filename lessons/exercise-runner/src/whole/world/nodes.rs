@@ -12,6 +12,7 @@ use crate::form::Step;
 use crate::harness::Raised;
 use crate::value::Value;
 use crate::whole::messages::with_message_summaries;
+use crate::whole::output::with_omission_note;
 use crate::whole::raft::{RaftCaption, ReportedAction};
 
 /// The maximum number of messages per simulated second, across all nodes.
@@ -170,6 +171,28 @@ impl<'a> NodeWorld<'a> {
         &mut self,
         events: Vec<Value>,
     ) -> Result<(Vec<Value>, Option<Raised>), Halt> {
+        if self.output.is_none() {
+            return self.send_batch(events);
+        }
+        // The harness captures output per call, so each event gets its own call. The output goes before its effects.
+        let mut done = Vec::new();
+        for event in events {
+            let (start, omitted) = (self.printed.len(), self.more);
+            let (effects, raised) = match self.send_batch(vec![event]) {
+                Err(Halt::Raised(raised)) => (Vec::new(), Some(raised)),
+                other => other?,
+            };
+            let printed = with_omission_note(&self.printed[start..], self.more - omitted);
+            let effects = effects.first().and_then(Value::items).unwrap_or_default();
+            done.push(Value::List([&[Value::Text(printed)], effects].concat()));
+            if raised.is_some() {
+                return Ok((done, raised));
+            }
+        }
+        Ok((done, None))
+    }
+
+    fn send_batch(&mut self, events: Vec<Value>) -> Result<(Vec<Value>, Option<Raised>), Halt> {
         if events.is_empty() {
             return Ok((Vec::new(), None));
         }
@@ -233,6 +256,9 @@ impl<'a> NodeWorld<'a> {
             if let Some(action) = raft_action(effect) {
                 self.observe_raft(at, node, action)?;
                 continue;
+            }
+            if let (Value::Text(printed), Some(output)) = (effect, &mut self.output) {
+                output.record(self.trace.events().len(), at, node, printed);
             }
             let Value::List(parts) = effect else { continue };
             validate_effect(node, parts)?;
