@@ -47,7 +47,10 @@ public final class StoreNode implements Node {
             case "get" -> item.value == null ? missing : Reply.getOk(item.value, item.version);
             case "put" -> Reply.putOk(write(item, request.value()));
             case "delete" -> item.value == null ? missing : Reply.deleteOk(write(item, null));
-            case "cas" -> Objects.equals(item.value, request.from()) ? Reply.casOk(write(item, request.to())) : Reply.error(Reply.PRECONDITION_FAILED);
+            case "cas" ->
+                Objects.equals(item.value, request.from())
+                        ? Reply.casOk(write(item, request.to()))
+                        : Reply.error(Reply.PRECONDITION_FAILED);
             default -> Reply.error(Reply.NOT_SUPPORTED);
         };
     }

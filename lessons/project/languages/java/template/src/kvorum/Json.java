@@ -125,7 +125,9 @@ public final class Json {
         } else if (type instanceof ParameterizedType generic) {
             return decodeCollection(value, generic);
         } else if (type instanceof Class<?> target) {
-            return decodeValue(value, target.isPrimitive() ? MethodType.methodType(target).wrap().returnType() : target);
+            return decodeValue(
+                    value,
+                    target.isPrimitive() ? MethodType.methodType(target).wrap().returnType() : target);
         }
         throw mismatch(value, type);
     }
@@ -214,7 +216,8 @@ public final class Json {
         }
         boolean isTagged = Arrays.stream(type.getInterfaces()).anyMatch(Class::isSealed);
         if (isTagged && accessors.containsKey("type")) {
-            throw new IllegalArgumentException("Rename the field `type` of " + type.getName() + ". JSON uses it as a tag.");
+            throw new IllegalArgumentException(
+                    "Rename the field `type` of " + type.getName() + ". JSON uses it as a tag.");
         }
         try {
             var parameters = accessors.values().stream().map(Method::getReturnType);
