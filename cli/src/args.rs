@@ -13,6 +13,7 @@ mod interview;
 mod learner;
 mod lesson;
 mod live;
+mod project;
 mod topology;
 
 use std::path::PathBuf;
@@ -42,6 +43,7 @@ pub use live::{
     BackupArgs, DataArgs, FaultArgs, MemberAction, MemberArgs, PasswordArgs, RestoreArgs,
     ServeArgs, ServeNodeArgs, TopArgs,
 };
+pub(crate) use project::{ProjectArgs, ProjectCheckArgs, ProjectCommand, ProjectProgram};
 pub use topology::{Joiner, PlanTopologyArgs};
 pub(crate) use topology::{parse_node_id, parse_weight};
 
@@ -62,7 +64,7 @@ pub const RELEASE: &str = env!("CARGO_PKG_VERSION");
 /// you press Enter.
 #[derive(Debug, Parser)]
 #[command(name = "kvorum", version, styles = STYLES, max_term_width = 80, after_help = EXIT_CODES_HELP)]
-#[command(subcommands = [DesignArgs::command()])]
+#[command(subcommands = [DesignArgs::command(), ProjectArgs::command()])]
 pub struct Args {
     /// The progress database to use [default: record.sqlite in your data folder]
     #[arg(long, global = true, help_heading = "Global options", env = "KVORUM_DB", hide_env_values = true, value_name = "FILE", value_hint = ValueHint::FilePath)]

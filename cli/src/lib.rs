@@ -64,6 +64,9 @@ pub fn run<I: IntoIterator<Item = OsString>>(args: I) -> u8 {
     let mut terminal = Terminal::standard().with_json(line.json);
     let args = &line.args;
     let ending = match (&args.command, &line.extension) {
+        (_, CommandExtension::Project(project)) => {
+            study::project::run(project, args.db.as_deref(), &mut terminal)
+        }
         (_, CommandExtension::Design(design)) => design::run(design, &mut terminal),
         (Some(Command::Estimate(inputs)), CommandExtension::Estimate(hardware)) => {
             estimate::estimate_with_hardware(inputs, hardware, &mut terminal)

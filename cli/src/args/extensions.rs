@@ -5,7 +5,7 @@ use clap::error::ErrorKind;
 use clap::{Arg, ArgAction, ArgMatches, Args as _, FromArgMatches as _, Subcommand as _};
 
 use super::{
-    Args, Command, DesignArgs, HardwareArgs, PlanActionArgs, RecordAction, RecordArgs,
+    Args, Command, DesignArgs, HardwareArgs, PlanActionArgs, ProjectArgs, RecordAction, RecordArgs,
     ServeModeArgs,
 };
 
@@ -79,6 +79,7 @@ pub(crate) enum CommandExtension {
     Design(DesignArgs),
     Estimate(HardwareArgs),
     Plan(PlanActionArgs),
+    Project(ProjectArgs),
     Serve(ServeModeArgs),
     TortureServices,
 }
@@ -95,6 +96,9 @@ impl CommandLine {
                 CommandExtension::Estimate(HardwareArgs::from_arg_matches(own)?)
             }
             Some(("plan", own)) => CommandExtension::Plan(PlanActionArgs::from_arg_matches(own)?),
+            Some((ProjectArgs::NAME, own)) => {
+                CommandExtension::Project(ProjectArgs::from_arg_matches(own)?)
+            }
             Some(("serve", own)) => CommandExtension::Serve(ServeModeArgs::from_arg_matches(own)?),
             Some(("torture", own)) if own.get_flag(SERVICES) => CommandExtension::TortureServices,
             Some(("progress", own))

@@ -8,6 +8,7 @@ pub mod learn;
 pub mod maintenance;
 pub mod plan;
 pub mod progress;
+pub(crate) mod project;
 pub mod quiz;
 pub mod read;
 pub mod record;

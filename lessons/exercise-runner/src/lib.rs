@@ -75,5 +75,5 @@ pub use playground::playground_starter;
 pub use script_run::{ScriptEvents, ScriptOutcome, TracedRun};
 pub use sheet::Sheet;
 pub use value::Value;
-pub use whole::raft::RaftNodeState;
+pub use whole::raft::{RaftNodeState, RaftSafetyCheck};
 pub use workspace::{Settings, WORKSHOP, Work, Workshop};

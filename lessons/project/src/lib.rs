@@ -1,8 +1,18 @@
 //! Runs and checks the learner's own key-value store, for `kvorum project`.
 //!
-//! A node is a [process](process) that speaks a [protocol](protocol) of JSON lines.
+//! A node is a [`process`] that speaks a [`protocol`] of JSON lines. [`check`] runs a cluster of them in a deterministic
+//! simulation, through the scenarios of one of the [`stages`]. A failure has a [`trace`], from which one node can [`replay`].
 
+pub mod check;
+pub mod cost;
+pub mod error;
 mod limits;
 pub mod process;
 pub mod protocol;
+pub mod replay;
+mod rules;
+mod scenarios;
+mod sim;
+pub mod stages;
 pub mod trace;
+pub mod workspace;

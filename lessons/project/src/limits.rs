@@ -13,3 +13,13 @@ pub(crate) const FILE_NAME_BYTES_MAX: usize = 64;
 pub(crate) const INTEGER_MAX: u64 = (1 << 53) - 1;
 /// The longest quotation of a program's output in a message.
 pub(crate) const EXCERPT_CHARS_MAX: usize = 200;
+
+pub(crate) const DISK_BYTES_MAX: usize = 16 << 20;
+/// This bounds a run's event queue and its trace.
+pub(crate) const RUN_EVENTS_MAX: u64 = 200_000;
+pub(crate) const RUN_OUTPUT_BYTES_MAX: usize = 256 << 20;
+/// The simulated time within which a cluster must do anything that a rule requires of it.
+pub(crate) const PROGRESS_MS_MAX: u64 = 10_000;
+pub(crate) const CLIENT_TIMEOUT_MS: u64 = 500;
+pub(crate) const IDLE_MESSAGES_PER_SECOND_MAX: usize = 100;
+pub(crate) const SHRINK_RUNS_MAX: usize = 80;

@@ -59,7 +59,9 @@ impl Program {
         command
     }
 
-    pub(crate) fn describe_start_error(&self, error: &io::Error) -> String {
+    /// Explains why the command didn't start, and what to install.
+    #[must_use]
+    pub fn describe_start_error(&self, error: &io::Error) -> String {
         format!(
             "Can't run `{}`: {error}. {}",
             self.arguments.join(" "),

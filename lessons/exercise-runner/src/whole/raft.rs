@@ -5,6 +5,7 @@
 
 mod action;
 mod recording;
+mod safety;
 
 use std::collections::BTreeMap;
 
@@ -13,6 +14,7 @@ use kvorum::NodeId;
 pub(crate) use action::{ReportedAction, ReportedEntry, ReportedRole, entries_text};
 pub use recording::RaftNodeState;
 pub(super) use recording::RaftRecording;
+pub use safety::RaftSafetyCheck;
 
 use super::scenario::Act;
 

@@ -1,0 +1,219 @@
+//! Runs a stage's scenarios against a program, and shrinks the first one that fails.
+
+use kvorum::base::shrink::leave_out;
+use serde::{Deserialize, Serialize};
+
+use crate::cost::{self, CostComparison};
+use crate::error::ProjectError;
+use crate::limits::SHRINK_RUNS_MAX;
+use crate::process::{NodeProcess, Program};
+use crate::protocol::node_name;
+use crate::replay::{DETERMINISM, check_determinism};
+use crate::rules::{BrokenRule, PROTOCOL};
+use crate::scenarios::{StageScenario, generate};
+use crate::sim::ProjectSim;
+use crate::sim::actions::ScenarioAction;
+use crate::stages::ProjectStage;
+use crate::trace::Trace;
+
+/// A run in which the program broke a rule.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Failure {
+    /// The number of the stage.
+    pub stage: u8,
+    /// The name of the scenario.
+    pub scenario: String,
+    /// The seed that reproduces the failure.
+    pub seed: u64,
+    /// The rule's name in the stage's text, or `Protocol` or `Determinism`.
+    pub rule: String,
+    /// The evidence.
+    pub message: String,
+    /// The run's faults, requests and results, each with its time.
+    pub actions: Vec<String>,
+    /// Every step of the run.
+    pub trace: Trace,
+}
+
+struct FinishedRun {
+    broken: Option<BrokenRule>,
+    /// The number of the scenario's actions that were started.
+    performed: usize,
+    trace: Trace,
+    timeline: Vec<String>,
+}
+
+/// Checks one program. Its processes are reused from run to run, and killed when this is dropped.
+#[derive(Debug)]
+pub struct StageChecker {
+    program: Program,
+    processes: Vec<NodeProcess>,
+    shrinks: bool,
+    /// The last stage whose passing runs were replayed. One seed per stage is enough to test for determinism.
+    replayed_stage: Option<u8>,
+}
+
+impl StageChecker {
+    /// Creates a checker, without starting any process yet.
+    #[must_use]
+    pub fn new(program: Program) -> Self {
+        Self {
+            program,
+            processes: Vec::new(),
+            shrinks: true,
+            replayed_stage: None,
+        }
+    }
+
+    /// Reports each failure as it was found, without replaying or shrinking it.
+    #[must_use]
+    pub fn without_shrinking(self) -> Self {
+        Self {
+            shrinks: false,
+            ..self
+        }
+    }
+
+    /// Runs every scenario of one stage with one seed, and returns the first failure.
+    ///
+    /// # Errors
+    /// Fails if the program can't be started.
+    pub fn check(
+        &mut self,
+        stage: &ProjectStage,
+        seed: u64,
+    ) -> Result<Option<Failure>, ProjectError> {
+        let stage = stage.number;
+        let is_first_seed = self.replayed_stage.replace(stage) != Some(stage);
+        let mut witness = is_first_seed
+            .then(|| NodeProcess::spawn(&self.program))
+            .transpose()?;
+        for scenario in generate(stage, seed) {
+            let mut run = self.run(stage, &scenario, &scenario.actions)?;
+            if let (None, Some(witness)) = (&run.broken, &mut witness) {
+                // The busiest node has usually been a leader, so it has run most of the program.
+                let names = (0..scenario.layout.node_count()).map(node_name);
+                let busiest = names.max_by_key(|name| {
+                    run.trace
+                        .steps()
+                        .filter(|step| step.event.dest == *name)
+                        .count()
+                });
+                run.broken =
+                    check_determinism(witness, &run.trace, &busiest.unwrap_or_default()).err();
+            }
+            if self.shrinks {
+                run = self.diagnose(stage, &scenario, run)?;
+            }
+            if let Some(BrokenRule { rule, message }) = run.broken {
+                let (scenario, rule) = (scenario.name.to_owned(), rule.to_owned());
+                return Ok(Some(Failure {
+                    stage,
+                    scenario,
+                    seed,
+                    rule,
+                    message,
+                    actions: run.timeline,
+                    trace: run.trace,
+                }));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Measures the program and Kvorum's engine on the same requests. The program must have passed `stage`.
+    ///
+    /// # Errors
+    /// Fails if the program can't be started, or doesn't serve the requests.
+    pub fn compare_cost(&mut self, stage: &ProjectStage) -> Result<CostComparison, ProjectError> {
+        let layout = cost::layout_for(stage.number);
+        self.start_processes(layout.node_count())?;
+        cost::compare(
+            ProjectSim::new(stage.number, &layout, &mut self.processes, 0),
+            &layout,
+        )
+    }
+
+    fn start_processes(&mut self, count: usize) -> Result<(), ProjectError> {
+        while self.processes.len() < count {
+            self.processes.push(NodeProcess::spawn(&self.program)?);
+        }
+        Ok(())
+    }
+
+    fn run(
+        &mut self,
+        stage: u8,
+        scenario: &StageScenario,
+        actions: &[ScenarioAction],
+    ) -> Result<FinishedRun, ProjectError> {
+        self.start_processes(scenario.layout.node_count())?;
+        let mut sim = ProjectSim::new(stage, &scenario.layout, &mut self.processes, scenario.seed);
+        let mut performed = 0;
+        let (first, last) = (ScenarioAction::Heal, ScenarioAction::Verify);
+        let counted = actions.iter().inspect(|_| performed += 1);
+        let broken = [&first]
+            .into_iter()
+            .chain(counted)
+            .chain([&last])
+            .find_map(|action| sim.perform(action).err());
+        let (trace, timeline) = sim.into_trace_and_timeline();
+        if broken
+            .as_ref()
+            .is_some_and(|broken| broken.rule == PROTOCOL)
+        {
+            self.processes.clear();
+        }
+        Ok(FinishedRun {
+            broken,
+            performed,
+            trace,
+            timeline,
+        })
+    }
+
+    /// Blames a failure on nondeterminism if it doesn't replay. Otherwise, finds a shorter run that breaks the same rule.
+    fn diagnose(
+        &mut self,
+        stage: u8,
+        scenario: &StageScenario,
+        mut run: FinishedRun,
+    ) -> Result<FinishedRun, ProjectError> {
+        // Repeating a hang or a flood would take minutes.
+        let rule = match run.broken.as_ref().map(|broken| broken.rule) {
+            None | Some(PROTOCOL | DETERMINISM) => return Ok(run),
+            Some(rule) => rule,
+        };
+        let mut witness = NodeProcess::spawn(&self.program)?;
+        for node in (0..scenario.layout.node_count()).map(node_name) {
+            if let Err(broken) = check_determinism(&mut witness, &run.trace, &node) {
+                return Ok(FinishedRun {
+                    broken: Some(broken),
+                    ..run
+                });
+            }
+        }
+        leave_out(
+            scenario.actions[..run.performed].to_vec(),
+            0,
+            SHRINK_RUNS_MAX,
+            |actions| {
+                // The processes are gone if a shorter run made one of them misbehave.
+                if self.processes.is_empty() {
+                    return Ok(false);
+                }
+                let shorter = self.run(stage, scenario, actions)?;
+                let fails = shorter
+                    .broken
+                    .as_ref()
+                    .is_some_and(|broken| broken.rule == rule);
+                if fails {
+                    run = shorter;
+                }
+                Ok::<_, ProjectError>(fails)
+            },
+        )?;
+        Ok(run)
+    }
+}

@@ -1,0 +1,329 @@
+//! Checks the results that clients get.
+//!
+//! The engine's linearizability checker judges every history. Until requests for a key overlap, a sequential model also
+//! predicts each result, which gives a simpler message.
+
+use core::fmt;
+use std::collections::BTreeMap;
+
+use kvorum::base::time::Mono;
+use kvorum::check::{Asked, History, Operation, Outcome, Promise, linearizable};
+use kvorum::node::{Answer, Condition, Edit, Level};
+use serde_json::{Value, json};
+
+use super::raft::node_id;
+use super::{BrokenRule, PROTOCOL, RuleResult, require};
+use crate::protocol::{code, excerpt, group_name};
+
+const SHOWN_VALUE_CHARS_MAX: usize = 32;
+
+/// What a client asks for.
+#[derive(Clone, Debug)]
+pub(crate) enum StoreRequest {
+    Get(String),
+    Put(String, String),
+    Delete(String),
+    Cas {
+        key: String,
+        from: Option<String>,
+        to: String,
+    },
+    Move {
+        shard: usize,
+        from: usize,
+        to: usize,
+        epoch: u64,
+    },
+}
+
+/// A reply that ends a request.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum StoreResult {
+    Read(String, u64),
+    Written(u64),
+    Rejected(u64),
+    Moved,
+}
+
+impl StoreRequest {
+    pub(crate) fn key(&self) -> Option<&str> {
+        match self {
+            Self::Get(key) | Self::Put(key, _) | Self::Delete(key) | Self::Cas { key, .. } => {
+                Some(key)
+            }
+            Self::Move { .. } => None,
+        }
+    }
+
+    pub(crate) fn is_read(&self) -> bool {
+        matches!(self, Self::Get(_))
+    }
+
+    pub(crate) fn to_body(&self) -> Value {
+        match self {
+            Self::Get(key) => json!({"type": "get", "key": key}),
+            Self::Put(key, value) => json!({"type": "put", "key": key, "value": value}),
+            Self::Delete(key) => json!({"type": "delete", "key": key}),
+            Self::Cas { key, from, to } => {
+                json!({"type": "cas", "key": key, "from": from, "to": to})
+            }
+            Self::Move {
+                shard,
+                from,
+                to,
+                epoch,
+            } => json!({
+                "type": "move_shard", "shard": shard, "from": group_name(*from), "to": group_name(*to), "epoch": epoch,
+            }),
+        }
+    }
+
+    /// Returns `None` if `body` isn't a result that this request can have.
+    pub(crate) fn parse_result(&self, body: &Value) -> Option<StoreResult> {
+        let version = body["version"].as_u64();
+        Some(
+            match (self, body["type"].as_str()?, body["code"].as_u64()) {
+                (Self::Get(_), "get_ok", _) => {
+                    StoreResult::Read(body["value"].as_str()?.to_owned(), version?)
+                }
+                (Self::Put(..), "put_ok", _)
+                | (Self::Delete(_), "delete_ok", _)
+                | (Self::Cas { .. }, "cas_ok", _) => StoreResult::Written(version?),
+                (Self::Get(_) | Self::Delete(_), "error", Some(code @ code::KEY_MISSING))
+                | (Self::Cas { .. }, "error", Some(code @ code::PRECONDITION_FAILED)) => {
+                    StoreResult::Rejected(code)
+                }
+                (Self::Move { .. }, "move_shard_ok", _) => StoreResult::Moved,
+                _ => return None,
+            },
+        )
+    }
+
+    pub(crate) fn describe_results(&self) -> &'static str {
+        match self {
+            Self::Get(_) => "`get_ok` with a string `value` and an integer `version`, or error 20",
+            Self::Put(..) => "`put_ok` with an integer `version`",
+            Self::Delete(_) => "`delete_ok` with an integer `version`, or error 20",
+            Self::Cas { .. } => "`cas_ok` with an integer `version`, or error 22",
+            Self::Move { .. } => "`move_shard_ok`",
+        }
+    }
+
+    fn to_asked(&self) -> Asked {
+        let put = |value: &String| Edit::Put(value.clone().into());
+        let (conditions, edit) = match self {
+            Self::Get(_) | Self::Move { .. } => return Asked::Get,
+            Self::Put(_, value) => (vec![], put(value)),
+            Self::Delete(_) => (vec![Condition::Exists], Edit::Delete),
+            Self::Cas { from: None, to, .. } => (vec![Condition::Absent], put(to)),
+            Self::Cas {
+                from: Some(from),
+                to,
+                ..
+            } => (vec![Condition::Value(from.clone().into())], put(to)),
+        };
+        Asked::Cas { conditions, edit }
+    }
+}
+
+fn quote(value: &str) -> String {
+    match value.char_indices().nth(SHOWN_VALUE_CHARS_MAX) {
+        Some((end, _)) => format!("{:?}... ({} bytes)", &value[..end], value.len()),
+        None => format!("{value:?}"),
+    }
+}
+
+impl fmt::Display for StoreRequest {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Get(key) => write!(f, "get {key:?}"),
+            Self::Put(key, value) => write!(f, "put {key:?} = {}", quote(value)),
+            Self::Delete(key) => write!(f, "delete {key:?}"),
+            Self::Cas { key, from, to } => {
+                let from = from.as_deref().map_or("null".to_owned(), quote);
+                write!(f, "cas {key:?} from {from} to {}", quote(to))
+            }
+            Self::Move {
+                shard,
+                from,
+                to,
+                epoch,
+            } => {
+                let (from, to) = (group_name(*from), group_name(*to));
+                write!(f, "move_shard {shard} from {from} to {to} in epoch {epoch}")
+            }
+        }
+    }
+}
+
+impl fmt::Display for StoreResult {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Read(value, version) => {
+                write!(f, "{} at version {version}", excerpt(&format!("{value:?}")))
+            }
+            Self::Written(version) => write!(f, "version {version}"),
+            Self::Rejected(code) => write!(f, "error {code}"),
+            Self::Moved => f.write_str("ok"),
+        }
+    }
+}
+
+#[derive(Debug, Default)]
+struct KeyModel {
+    value: Option<String>,
+    version: u64,
+    is_busy: bool,
+    has_overlapped: bool,
+    /// The number of writes that were sent and not rejected. The engine's checker lets a deleted key's version jump, so
+    /// it doesn't enforce this bound.
+    version_max: u64,
+}
+
+impl KeyModel {
+    fn execute(&mut self, request: &StoreRequest) -> StoreResult {
+        self.value = match (request, &self.value) {
+            (StoreRequest::Get(_), Some(value)) => {
+                return StoreResult::Read(value.clone(), self.version);
+            }
+            (StoreRequest::Cas { from, .. }, value) if from != value => {
+                return StoreResult::Rejected(code::PRECONDITION_FAILED);
+            }
+            (StoreRequest::Put(_, to) | StoreRequest::Cas { to, .. }, _) => Some(to.clone()),
+            (_, None) => return StoreResult::Rejected(code::KEY_MISSING),
+            (_, Some(_)) => None,
+        };
+        self.version += 1;
+        StoreResult::Written(self.version)
+    }
+}
+
+/// The requests for keys. All attempts of a request are one operation.
+#[derive(Debug)]
+pub(crate) struct ClientHistory {
+    stage: u8,
+    history: History,
+    keys: BTreeMap<String, KeyModel>,
+}
+
+fn to_mono(ms: u64) -> Mono {
+    Mono(ms * 1_000_000)
+}
+
+impl ClientHistory {
+    pub(crate) fn new(stage: u8) -> Self {
+        Self {
+            stage,
+            history: History::default(),
+            keys: BTreeMap::new(),
+        }
+    }
+
+    pub(crate) fn keys(&self) -> Vec<String> {
+        self.keys.keys().cloned().collect()
+    }
+
+    fn rule(&self) -> &'static str {
+        match self.stage {
+            1 => "Store semantics",
+            2 => "Durability",
+            _ => "Linearizability",
+        }
+    }
+
+    /// Records the start of a request. Returns its number, if it has a key.
+    pub(crate) fn open(
+        &mut self,
+        client: usize,
+        via: usize,
+        request: &StoreRequest,
+        now_ms: u64,
+    ) -> RuleResult<Option<usize>> {
+        let Some(key) = request.key() else {
+            return Ok(None);
+        };
+        let model = self.keys.entry(key.to_owned()).or_default();
+        model.has_overlapped |= model.is_busy;
+        model.is_busy = true;
+        model.version_max += u64::from(!request.is_read());
+        let opened = self.history.open(Operation {
+            client: client as u32 + 1,
+            session: None,
+            via: node_id(via),
+            // The engine's keys start with a table id.
+            key: format!("\0{key}").into(),
+            asked: request.to_asked(),
+            token: None,
+            level: Level::Serial,
+            quorum: 1,
+            expires: false,
+            promise: Promise::Strict,
+            called: to_mono(now_ms),
+            ended: None,
+            outcome: Outcome::Open,
+        });
+        opened.map(Some).map_err(|error| BrokenRule {
+            rule: PROTOCOL,
+            message: error.to_string(),
+        })
+    }
+
+    pub(crate) fn close(
+        &mut self,
+        number: usize,
+        request: &StoreRequest,
+        result: &StoreResult,
+        now_ms: u64,
+    ) -> RuleResult {
+        let rule = self.rule();
+        let model = self
+            .keys
+            .entry(request.key().unwrap_or_default().to_owned())
+            .or_default();
+        let answer = match result.clone() {
+            StoreResult::Read(value, version) => Ok(Answer {
+                values: vec![value.into()],
+                version,
+                ..Answer::default()
+            }),
+            StoreResult::Written(version) => Ok(Answer {
+                version,
+                ..Answer::default()
+            }),
+            _ if request.is_read() => Ok(Answer::default()),
+            _ => Err(kvorum::Error::Conflict {
+                detail: String::new(),
+            }),
+        };
+        model.version_max -= u64::from(answer.is_err());
+        require!(
+            answer.as_ref().map_or(0, |answer| answer.version) <= model.version_max,
+            if self.stage >= 5 {
+                "Exactly-once writes"
+            } else {
+                rule
+            },
+            "`{request}` returned {result}, but the writes that could have succeeded only reach version {}.",
+            model.version_max
+        );
+        model.is_busy = false;
+        if !model.has_overlapped {
+            let expected = model.execute(request);
+            require!(
+                *result == expected,
+                rule,
+                "`{request}` returned {result}, but after the earlier requests, it must return {expected}."
+            );
+        }
+        self.history.close(number, to_mono(now_ms), &answer);
+        Ok(())
+    }
+
+    /// Checks the whole history. A search that is inconclusive fails too.
+    pub(crate) fn check(&self) -> RuleResult {
+        linearizable(&self.history).map_err(|violation| BrokenRule {
+            rule: self.rule(),
+            message: violation.words,
+        })
+    }
+}

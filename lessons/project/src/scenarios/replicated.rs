@@ -1,0 +1,306 @@
+//! The scenarios of stages 3 to 6, which have one Raft group.
+
+use super::{ScenarioWriter, cas, delete, get, put};
+use crate::sim::NetworkQuality::{Duplicating, Faulty};
+use crate::sim::actions::ScenarioAction::*;
+use crate::sim::crash::CrashTrigger::{MissingFsync, Snapshot};
+
+const KEYS: &[&str] = &["a", "b"];
+
+pub(super) fn election(s: &mut ScenarioWriter) {
+    s.begin("A healthy group keeps its leader", 3);
+    s.add([Elect(0), ExpectStableLeader]);
+
+    s.begin("Leaders fail and return", 3);
+    s.add([
+        Elect(0),
+        Crash(0..1),
+        Elect(1),
+        Heal,
+        Elect(0),
+        Partition(0..1),
+        Elect(1),
+        Heal,
+    ]);
+    s.add([Elect(0), Crash(0..3)]);
+
+    s.begin("Two candidates in one term", 3);
+    for _ in 0..2 {
+        // Both election timers expire during the pause.
+        s.add([
+            Elect(0),
+            Run(20),
+            Crash(0..1),
+            Pause(1..3),
+            Run(5_000),
+            Heal,
+        ]);
+    }
+
+    s.begin("Voters crash", 3);
+    for _ in 0..2 {
+        s.add([Arm(0..3, MissingFsync), Elect(0), Crash(0..3), Heal]);
+    }
+
+    s.begin("Half of a group isn't a majority", 4);
+    s.add([Partition(0..2), AwaitCandidate(0), Run(300)]);
+
+    s.begin("Votes arrive twice", 5);
+    s.add([
+        Crash(2..5),
+        Network(Duplicating),
+        AwaitCandidate(0),
+        Run(30),
+        Redeliver,
+        Run(3_000),
+    ]);
+
+    s.begin("Votes arrive from an earlier term", 3);
+    s.add([
+        Elect(0),
+        Crash(0..3),
+        Restart(0..1),
+        AwaitCandidate(0),
+        Redeliver,
+    ]);
+
+    s.begin("A candidate meets one voter at a time", 5);
+    for voter in 1..5 {
+        s.add([
+            Crash(1..5),
+            AwaitCandidate(0),
+            Run(200),
+            Restart(voter..voter + 1),
+            Run(900),
+        ]);
+    }
+
+    s.add_random_scenario(&[], 6);
+}
+
+pub(super) fn replication(s: &mut ScenarioWriter) {
+    s.begin("Writes reach every node and survive a power failure", 3);
+    s.add([
+        Elect(0),
+        Call(0, put("a", "x")),
+        Call(1, cas("a", Some("x"), "y")),
+        Call(2, delete("a")),
+    ]);
+    s.add(["x", "y", "z"].map(|value| Start(0, cas("b", None, value))));
+    s.add([Verify, Redeliver, Crash(0..3)]);
+
+    s.begin("A partitioned leader's entries are replaced", 3);
+    s.add([Elect(0), Call(0, put("a", "x")), Partition(0..1)]);
+    s.add(["p", "q", "r"].map(|value| Start(0, put("a", value))));
+    s.add([Elect(1), Call(1, put("b", "y"))]);
+    // The third leader starts probing at an index where the first one has a conflicting entry.
+    s.add([
+        Crash(1..3),
+        Restart(1..3),
+        AwaitWinner(1),
+        Partition(0..0),
+        Verify,
+        Crash(0..3),
+    ]);
+
+    s.begin("A deposed leader still has waiting clients", 3);
+    s.add([Elect(0), Call(0, put("a", "x")), Partition(0..1), Elect(1)]);
+    s.add(["p", "q", "r"].map(|value| Start(0, put("a", value))));
+    s.add_puts(1, "b", 3);
+
+    for has_longer_log in [false, true] {
+        s.begin("A node with an outdated log runs for election", 3);
+        s.add([Elect(0), Call(0, put("a", "x")), Partition(0..1)]);
+        if has_longer_log {
+            s.add(["p", "q", "r", "s"].map(|value| Start(0, put("a", value))));
+        }
+        s.add([
+            Elect(1),
+            Call(1, put("a", "y")),
+            Crash(0..3),
+            Restart(0..1),
+            Run(3_000),
+        ]);
+        s.add([Pause(0..1), Run(5_000), Heal]);
+    }
+
+    s.begin("A leader inherits an uncommitted entry", 3);
+    s.add([
+        Elect(0),
+        Call(0, put("a", "x")),
+        Crash(1..3),
+        Start(0, put("a", "y")),
+        Run(50),
+    ]);
+    s.add([Crash(0..1), Restart(0..2), Elect(0), Run(300)]);
+
+    s.begin("Followers crash after they acknowledge", 3);
+    s.add([
+        Elect(0),
+        Call(0, put("a", "x")),
+        Run(50),
+        Arm(1..3, MissingFsync),
+        Call(0, put("a", "y")),
+    ]);
+    s.add([
+        Arm(0..1, MissingFsync),
+        Call(0, put("a", "z")),
+        Crash(0..3),
+        Restart(1..3),
+        Elect(1),
+    ]);
+
+    for nodes in [4, 5] {
+        s.begin("A minority can't commit", nodes);
+        s.add([
+            Elect(0),
+            Call(0, put("a", "x")),
+            Partition(0..2),
+            Start(0, put("a", "y")),
+            Run(150),
+            Redeliver,
+        ]);
+    }
+
+    s.add_random_scenario(KEYS, 6);
+}
+
+pub(super) fn reads_and_retries(s: &mut ScenarioWriter) {
+    s.begin("Reads in a healthy group", 3);
+    s.add([
+        Elect(0),
+        Call(0, put("a", "x")),
+        Call(1, get("a")),
+        ExpectUnloggedReads,
+    ]);
+
+    for is_paused in [false, true] {
+        s.begin("A read at a leader that has been replaced", 3);
+        s.add([
+            Elect(0),
+            Call(0, put("a", "x")),
+            Call(0, get("a")),
+            Partition(0..1),
+        ]);
+        s.add(is_paused.then_some(Pause(0..1)));
+        s.add([
+            Elect(1),
+            Call(1, put("a", "y")),
+            Start(0, get("a")),
+            Resume,
+            Redeliver,
+        ]);
+    }
+
+    s.begin("A read at a leader that was just elected", 3);
+    for _ in 0..4 {
+        // The lagging follower confirms the new leader before it can accept that leader's first entry.
+        s.add([Elect(0), Crash(2..3)]);
+        s.add_puts(0, "a", 2);
+        s.add([
+            Crash(0..2),
+            Restart(1..3),
+            AwaitWinner(1),
+            Call(1, get("a")),
+            Heal,
+        ]);
+    }
+
+    for fault in [Run(0), Crash(0..1), Crash(0..3)] {
+        s.begin("Replies are lost, and the clients retry", 3);
+        s.add([
+            Elect(0),
+            LoseResult(0, put("a", "x")),
+            LoseResult(0, cas("b", Some("x"), "y")),
+        ]);
+        s.add([
+            LoseResult(0, delete("a")),
+            Call(0, put("b", "x")),
+            fault,
+            Elect(1),
+        ]);
+    }
+
+    s.begin("Requests arrive twice, and late", 3);
+    s.add([Elect(0)]);
+    s.add_puts(0, "a", 3);
+    s.add([
+        Redeliver,
+        Verify,
+        Pause(1..3),
+        Start(0, put("a", "x")),
+        Run(1),
+        Redeliver,
+        Heal,
+        Network(Faulty),
+    ]);
+    s.add_traffic(3, KEYS, 10);
+
+    s.add_random_scenario(KEYS, 6);
+}
+
+pub(super) fn snapshots(s: &mut ScenarioWriter) {
+    s.begin("Nodes restart from their snapshots", 3);
+    s.add([
+        Elect(0),
+        Call(0, put("b", "x")),
+        Call(0, delete("b")),
+        LoseResult(0, put("c", "x")),
+    ]);
+    s.add([Arm(1..3, MissingFsync)]);
+    s.add_puts(0, "a", 12);
+    s.add([Crash(0..3), Verify, Call(0, put("b", "y"))]);
+
+    s.begin("A follower installs a snapshot, and then leads", 3);
+    s.add([
+        Elect(0),
+        Crash(2..3),
+        Call(0, put("b", "x")),
+        LoseResult(0, put("c", "x")),
+    ]);
+    s.add_puts(0, "a", 12);
+    // Slot 1 misses a write, so only slot 2 can win the next election.
+    s.add([
+        Restart(2..3),
+        Crash(1..2),
+        Call(0, put("a", "x")),
+        Crash(0..1),
+        Restart(1..2),
+        Elect(2),
+    ]);
+    s.add([Call(2, get("b")), Verify, Crash(0..3)]);
+
+    s.begin(
+        "A snapshot replaces conflicting entries, and arrives again",
+        3,
+    );
+    s.add([
+        Elect(0),
+        Partition(0..1),
+        Start(0, put("b", "x")),
+        Start(0, put("b", "y")),
+        Elect(1),
+    ]);
+    s.add_puts(1, "a", 12);
+    s.add([Verify, Crash(0..1), Heal]);
+    s.add_puts(1, "a", 10);
+    s.add([Redeliver]);
+
+    for _ in 0..2 {
+        s.begin("Crashes while saving a snapshot", 3);
+        for _ in 0..4 {
+            s.add([Elect(0), Arm(0..3, Snapshot)]);
+            // Overlapping writes leave uncommitted entries after the snapshot.
+            for _ in 0..4 {
+                s.add([Start(0, put("b", "x")), Run(4)]);
+                s.add_puts(0, "a", 1);
+            }
+        }
+        s.add([Crash(0..3)]);
+    }
+
+    s.begin("Compaction frees disk space", 3);
+    s.add([ExpectBoundedDisk]);
+
+    s.add_random_scenario(KEYS, 6);
+}

@@ -1,0 +1,263 @@
+//! The actions that scenarios are made of.
+//!
+//! A correct program passes *any* list of actions, because an action requires progress only if the faults at that
+//! moment allow it. So shrinking can remove any action without blaming the program for something that isn't a bug.
+
+use core::ops::Range;
+use std::collections::BTreeMap;
+
+use super::crash::CrashTrigger;
+use super::{DELAY_MS_MAX, InFlightMessage, NetworkQuality, ProjectSim, QueuedEvent};
+use crate::limits::PROGRESS_MS_MAX;
+use crate::protocol::{KVORUM, Role, node_name};
+use crate::rules::RuleResult;
+use crate::rules::history::StoreRequest;
+use crate::trace::Record;
+
+/// The most requests that run in the background, which keeps the search for a linearization short.
+const OPEN_REQUESTS_MAX: usize = 6;
+
+/// One action. It names nodes by *slot*, because a scenario can't know which node will win an election. Slot `i` starts
+/// as node `i`, and always refers to a node of the same group.
+#[derive(Clone, Debug)]
+pub(crate) enum ScenarioAction {
+    /// Lets this many milliseconds pass.
+    Run(u64),
+    /// Waits until the slot's group agrees on a leader, and swaps that node into the slot.
+    Elect(usize),
+    /// Like `Elect`, but stops at the instant when a node wins.
+    AwaitWinner(usize),
+    /// Gives the node time to become a candidate.
+    AwaitCandidate(usize),
+    Crash(Range<usize>),
+    Restart(Range<usize>),
+    /// Makes each node crash once, in the next step that matches, and restart soon after.
+    Arm(Range<usize>, CrashTrigger),
+    Pause(Range<usize>),
+    Resume,
+    /// Separates these nodes from the others, in place of any earlier partition.
+    Partition(Range<usize>),
+    Network(NetworkQuality),
+    /// Delivers late copies of earlier messages of every type.
+    Redeliver,
+    /// Ends all faults.
+    Heal,
+    /// Sends a request to a slot, and waits for its result.
+    Call(usize, StoreRequest),
+    /// Sends a request without waiting.
+    Start(usize, StoreRequest),
+    /// Like `Call`, but the result is lost, and the client retries only in `Verify`.
+    LoseResult(usize, StoreRequest),
+    /// Moves a shard to a group, and waits for that.
+    Move(usize, usize),
+    StartMove(usize, usize),
+    /// Ends all faults, waits for the cluster to recover, and reads every key.
+    Verify,
+    ExpectSmallAppends,
+    ExpectStableLeader,
+    ExpectUnloggedReads,
+    ExpectBoundedDisk,
+    ExpectPlacement(String),
+    /// Moves the shard of the first key away, and then writes to the second key, which has the same owner.
+    ExpectCleanup(String, String),
+}
+
+impl ProjectSim<'_> {
+    pub(crate) fn perform(&mut self, action: &ScenarioAction) -> RuleResult {
+        use ScenarioAction as A;
+        match action.clone() {
+            A::Run(span_ms) => self.run_for(span_ms)?,
+            A::Elect(slot) => {
+                let leader = self.expect_leader(self.layout.group_of(slot))?;
+                self.assign_leader(slot, leader);
+            }
+            A::AwaitWinner(slot) => {
+                let group = self.layout.group_of(slot);
+                self.run_until(PROGRESS_MS_MAX, |sim| {
+                    sim.quorum(group).is_empty() || sim.leader(group).is_some()
+                })?;
+                self.assign_leader(slot, self.leader(group));
+            }
+            A::AwaitCandidate(slot) => {
+                self.run_until(PROGRESS_MS_MAX / 4, |sim| {
+                    sim.state(sim.slots[slot]).role == Role::Candidate
+                })?;
+            }
+            A::Crash(mut slots) => {
+                slots.try_for_each(|slot| self.crash_node(self.slots[slot], None))?
+            }
+            A::Restart(mut slots) => {
+                slots.try_for_each(|slot| self.start_node(self.slots[slot]))?
+            }
+            A::Arm(slots, trigger) => {
+                slots.for_each(|slot| self.nodes[self.slots[slot]].trigger = Some(trigger))
+            }
+            A::Pause(slots) => slots.for_each(|slot| self.pause(self.slots[slot])),
+            A::Resume => self.resume(),
+            A::Partition(slots) => self.partition(self.slots[slots].to_vec()),
+            A::Network(quality) => self.set_network(quality),
+            A::Redeliver => self.redeliver()?,
+            A::Heal => self.heal()?,
+            A::Call(slot, request) => self.expect_result(self.slots[slot], &request, false)?,
+            A::LoseResult(slot, request) => self.expect_result(self.slots[slot], &request, true)?,
+            A::Start(slot, request) => {
+                if self
+                    .clients
+                    .iter()
+                    .filter(|client| client.open.is_some())
+                    .count()
+                    < OPEN_REQUESTS_MAX
+                {
+                    self.start_request(self.slots[slot], request, false)?;
+                }
+            }
+            A::Move(shard, to) => self.move_shard(shard, to, true)?,
+            A::StartMove(shard, to) => self.move_shard(shard, to, false)?,
+            A::Verify => self.verify()?,
+            A::ExpectSmallAppends => self.expect_small_appends()?,
+            A::ExpectStableLeader => self.expect_stable_leader()?,
+            A::ExpectUnloggedReads => self.expect_unlogged_reads()?,
+            A::ExpectBoundedDisk => self.expect_bounded_disk()?,
+            A::ExpectPlacement(key) => self.expect_placement(key)?,
+            A::ExpectCleanup(moved, kept) => self.expect_cleanup(moved, kept)?,
+        }
+        Ok(())
+    }
+
+    fn note(&mut self, text: String) {
+        self.narrate(&text);
+        self.records.push(Record::Note {
+            at_ms: self.now_ms,
+            text,
+        });
+    }
+
+    fn assign_leader(&mut self, slot: usize, leader: Option<usize>) {
+        if let Some(old) = self.slots.iter().position(|node| Some(*node) == leader) {
+            self.slots.swap(slot, old);
+            let node = self.slots[slot];
+            self.narrate(&format!(
+                "{} leads term {}",
+                node_name(node),
+                self.state(node).term
+            ));
+        }
+    }
+
+    fn pause(&mut self, node: usize) {
+        if self.nodes[node].is_up && !core::mem::replace(&mut self.nodes[node].is_paused, true) {
+            self.note(format!("{} pauses", node_name(node)));
+        }
+    }
+
+    /// Resumes the paused nodes. Each handles its messages before its overdue timers.
+    fn resume(&mut self) {
+        for node in 0..self.nodes.len() {
+            if core::mem::take(&mut self.nodes[node].is_paused) {
+                self.note(format!("{} resumes", node_name(node)));
+            }
+            for event in core::mem::take(&mut self.nodes[node].held) {
+                if let QueuedEvent::Timer(_, name) = event {
+                    self.set_timer(node, name, 1);
+                } else {
+                    self.schedule(0, event);
+                }
+            }
+        }
+    }
+
+    fn partition(&mut self, mut side: Vec<usize>) {
+        if side.is_empty() && self.nodes.iter().all(|node| !node.is_split_off) {
+            return;
+        }
+        for (index, node) in self.nodes.iter_mut().enumerate() {
+            node.is_split_off = side.contains(&index);
+        }
+        side.sort_unstable();
+        let names = Vec::from_iter(side.iter().copied().map(node_name)).join(", ");
+        self.narrate(&match side.is_empty() {
+            true => "The partition heals".to_owned(),
+            false => format!("A partition separates {names} from the other nodes"),
+        });
+        self.records.push(Record::Partition {
+            at_ms: self.now_ms,
+            side,
+        });
+    }
+
+    fn set_network(&mut self, quality: NetworkQuality) {
+        if core::mem::replace(&mut self.network, quality) != quality {
+            let behavior = match quality {
+                NetworkQuality::Reliable => "is reliable again",
+                NetworkQuality::Duplicating => "starts to duplicate messages",
+                NetworkQuality::Faulty => "starts to lose, duplicate and delay messages",
+            };
+            self.note(format!("The network {behavior}"));
+        }
+    }
+
+    pub(super) fn heal(&mut self) -> RuleResult {
+        self.partition(Vec::new());
+        self.set_network(NetworkQuality::Reliable);
+        self.resume();
+        (0..self.nodes.len()).try_for_each(|node| {
+            self.nodes[node].trigger = None;
+            self.start_node(node)
+        })
+    }
+
+    /// For each sender, receiver and type, delivers the first, the last and a random message again.
+    fn redeliver(&mut self) -> RuleResult {
+        self.note("Late copies of earlier messages arrive".to_owned());
+        let mut kinds: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for record in &self.records {
+            if let Record::Step(step) = record
+                && step.event.src != KVORUM
+                && (step.cause.is_some() || self.clients_retry())
+                && let Some(node) = self.layout.find_node(&step.event.dest)
+            {
+                kinds
+                    .entry((node, &step.event.src, step.event.body["type"].as_str()))
+                    .or_default()
+                    .push(step);
+            }
+        }
+        let mut copies = Vec::new();
+        for ((node, src, _), steps) in kinds {
+            let mut chosen = vec![0, self.rng.index(steps.len()), steps.len() - 1];
+            chosen.dedup();
+            copies.extend(chosen.into_iter().map(|at| InFlightMessage {
+                src: src.clone(),
+                node,
+                body: steps[at].event.body.clone(),
+                cause: steps[at].cause,
+            }));
+        }
+        for copy in copies {
+            let delay = self.rng.between(1, DELAY_MS_MAX);
+            self.schedule(delay, QueuedEvent::Message(copy));
+        }
+        self.run_for(5 * DELAY_MS_MAX)
+    }
+
+    pub(super) fn move_shard(&mut self, shard: usize, to: usize, waits: bool) -> RuleResult {
+        let placement = &mut self.shards[shard];
+        let (from, epoch) = (placement.owner, placement.epoch + 1);
+        if from == to || core::mem::replace(&mut placement.is_moving, true) {
+            return Ok(());
+        }
+        let (via, request) = (
+            self.contact(from),
+            StoreRequest::Move {
+                shard,
+                from,
+                to,
+                epoch,
+            },
+        );
+        match waits {
+            true => self.expect_result(via, &request, false),
+            false => self.start_request(via, request, false).map(drop),
+        }
+    }
+}
