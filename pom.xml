@@ -25,6 +25,7 @@
               <include>lessons/**/*.java</include>
               <include>tests/cross/*.java</include>
               <include>tests/live/clients/*.java</include>
+              <include>tests/project/**/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>2.103.0</version>
