@@ -10,8 +10,17 @@ use crate::store::{AttemptFilter, AttemptKind, RecordError, StudyStore};
 /// The start of a bug hunt's item id. The progress database stores a hunt as an exercise.
 const HUNT_ITEM_PREFIX: &str = "hunt-";
 pub(crate) const HUNT_COMMAND: &str = "kvorum hunt start";
+/// The start of a project stage's item id. The progress database stores a stage as an exercise too.
+const PROJECT_ITEM_PREFIX: &str = "project-";
+pub(crate) const PROJECT_COMMAND: &str = "kvorum project show";
 
-/// What the study plan and the scheduler need to know about an exercise or a bug hunt.
+/// Returns the item id under which the progress database stores a stage of the project.
+#[must_use]
+pub fn project_item(stage: u8) -> String {
+    format!("{PROJECT_ITEM_PREFIX}{stage}")
+}
+
+/// What the study plan and the scheduler need to know about an exercise, a bug hunt or a project stage.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExerciseOutline {
     /// The exercise's item id in the progress database.
@@ -36,11 +45,18 @@ pub struct ExerciseOutline {
 }
 
 impl ExerciseOutline {
+    /// Returns whether this is a stage of the project, which the plan includes only on request.
+    #[must_use]
+    pub fn is_project_stage(&self) -> bool {
+        self.id.starts_with(PROJECT_ITEM_PREFIX)
+    }
+
     /// Returns the command that starts or continues the exercise.
     #[must_use]
     pub fn command(&self) -> String {
         match self.id.starts_with(HUNT_ITEM_PREFIX) {
             true => format!("{HUNT_COMMAND} {}", self.number),
+            false if self.is_project_stage() => format!("{PROJECT_COMMAND} {}", self.number),
             false => format!("kvorum exercise watch {}", self.number),
         }
     }
@@ -64,6 +80,7 @@ pub fn offers(
         (
             !is_begun(&exercise.id),
             !exercise.is_coding_round,
+            !exercise.is_project_stage(),
             exercise.difficulty,
         )
     });
@@ -103,7 +120,12 @@ pub fn priority_topics(
             lesson: exercise.lesson,
             concepts: exercise.concepts.clone(),
             why: format!(
-                "related to exercise {}, which you found hard",
+                "related to {} {}, which you found hard",
+                if exercise.is_project_stage() {
+                    "project stage"
+                } else {
+                    "exercise"
+                },
                 exercise.number
             ),
         });

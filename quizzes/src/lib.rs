@@ -151,7 +151,8 @@ pub use lesson::{
 pub use mock::mock_completed;
 #[cfg(feature = "study")]
 pub use plan_options::{
-    bank_for_level, plans_coding_round, plans_staff_level, set_coding_round, set_staff_level,
+    bank_for_level, plans_coding_round, plans_project, plans_staff_level, set_coding_round,
+    set_project, set_staff_level,
 };
 #[cfg(feature = "study")]
 pub use progress::{

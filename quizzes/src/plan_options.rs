@@ -1,5 +1,5 @@
-//! Saves which optional parts the study plan includes: the coding round and the staff-level chapter. Each choice is an
-//! entry in the answer log, like a lesson's read mark, so every store keeps it and an export carries it.
+//! Saves which optional parts the study plan includes: the coding round, the project and the staff-level chapter. Each
+//! choice is an entry in the answer log, like a lesson's read mark, so every store keeps it and an export carries it.
 
 use std::borrow::Cow;
 
@@ -7,12 +7,13 @@ use crate::store::{AttemptFilter, RecordError, StudyStore};
 use crate::{Attempt, AttemptKind, Bank, LESSON_COUNT, STAFF_CHAPTER};
 
 const CODING_ROUND_ITEM: &str = "plan/coding-round";
+const PROJECT_ITEM: &str = "plan/project";
 const STAFF_LEVEL_ITEM: &str = "plan/staff-level";
 
 /// Returns whether `attempt` only saves one of these choices, and so isn't a study activity.
 pub(crate) fn is_plan_option(attempt: &Attempt) -> bool {
     attempt.kind == AttemptKind::Poll
-        && [CODING_ROUND_ITEM, STAFF_LEVEL_ITEM].contains(&attempt.item.as_str())
+        && [CODING_ROUND_ITEM, PROJECT_ITEM, STAFF_LEVEL_ITEM].contains(&attempt.item.as_str())
 }
 
 /// Returns whether the learner has added the coding round to the plan. It is off by default.
@@ -33,6 +34,26 @@ pub fn set_coding_round(
     at_ms: i64,
 ) -> Result<(), RecordError> {
     save_choice(store, CODING_ROUND_ITEM, is_planned, at_ms)
+}
+
+/// Returns whether the learner has added the project to the plan. It is off by default.
+///
+/// # Errors
+/// Returns [`RecordError`] if the store can't be read.
+pub fn plans_project(store: &dyn StudyStore) -> Result<bool, RecordError> {
+    is_chosen(store, PROJECT_ITEM)
+}
+
+/// Adds the project to the plan, or removes it.
+///
+/// # Errors
+/// Returns [`RecordError`] if the choice can't be saved.
+pub fn set_project(
+    store: &dyn StudyStore,
+    is_planned: bool,
+    at_ms: i64,
+) -> Result<(), RecordError> {
+    save_choice(store, PROJECT_ITEM, is_planned, at_ms)
 }
 
 /// Returns whether the learner is preparing for a staff interview. It is off by default.

@@ -211,6 +211,7 @@
         ...choices.map((it) => new Option(`${it} minutes`, `${it}`, false, it === current)),
       );
       const codingRound = element("input", { type: "checkbox", checked: summary?.coding_round ?? false });
+      const project = element("input", { type: "checkbox", checked: summary?.project ?? false });
       const staffLevel = element("input", { type: "checkbox", checked: summary?.staff_level ?? false });
       const refusal = element("div");
       const save = parts.guarded(refusal, async () => {
@@ -220,6 +221,7 @@
             date: date.value || null,
             minutes: Number(minutes.value),
             coding_round: codingRound.checked,
+            project: project.checked,
             staff_level: staffLevel.checked,
           };
           await saved(await window.kvorum.study("plan", plan));
@@ -239,6 +241,7 @@
         ),
         parts.aside("Without a date, the plan assumes that you have three weeks."),
         element("label", { className: "choice" }, codingRound, "Include exercises for the coding round"),
+        element("label", { className: "choice" }, project, "Include the project: build your own store"),
         element("label", { className: "choice" }, staffLevel, "Prepare for the staff level, with one more chapter"),
         refusal,
         parts.row(element("button", { type: "submit", className: "kv-button" }, verb)),

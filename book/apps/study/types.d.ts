@@ -30,6 +30,7 @@ interface StudySummary {
   today: string;
   minutes: number;
   coding_round: boolean;
+  project: boolean;
   staff_level: boolean;
   interview: { date: string; text: string; days: number } | null;
   blocks: PlanBlock[];

@@ -5,7 +5,7 @@
 //! |---|---|---|
 //! | `summary` | | the course completion, the interview date, today's plan and the finished lessons |
 //! | `progress` | | the summary, plus readiness by lesson, the forecast, the history and weak topics |
-//! | `plan` | `date`, `minutes`, `coding_round`, `staff_level` | the new summary; a `null` date clears it |
+//! | `plan` | `date`, `minutes`, `coding_round`, `project`, `staff_level` | the new summary; a `null` date clears it |
 //! | `read`, `finished` | `lesson` and `task` to mark as read | the finished lessons |
 //! | `next` | `mode`, `lesson`, `seed`, `asked` | the next question of a session |
 //! | `hint` | `id`, `seed` | the hint, and the section to read |

@@ -213,6 +213,9 @@ pub(crate) struct PlanActionArgs {
     /// Set and save your interview's level. `staff` adds the chapter "Staff-level follow-ups" [default: senior]
     #[arg(long, value_name = "LEVEL", value_parser = ["senior", "staff"])]
     pub level: Option<String>,
+    /// Set and save whether the plan includes the stages of `kvorum project` [default: off]
+    #[arg(long, value_name = "on|off", value_parser = ["on", "off"], hide_possible_values = true)]
+    pub project: Option<String>,
     /// Check off the first unfinished reading task of today
     #[arg(long)]
     pub done: bool,

@@ -8,7 +8,9 @@ use kvorum_quiz::plan::{
     DailyPlan, StudyBlock, check_off_reading, day_text, interview_on, render_plan,
 };
 use kvorum_quiz::record::InterviewPlan;
-use kvorum_quiz::{Clock as _, Record, SystemClock, set_coding_round, set_staff_level};
+use kvorum_quiz::{
+    Clock as _, Record, SystemClock, set_coding_round, set_project, set_staff_level,
+};
 
 use crate::args::{PlanActionArgs, PlanArgs};
 use crate::console::name::with_program_name;
@@ -48,6 +50,7 @@ pub(crate) fn plan_with_actions(
     let has_settings = named.is_some()
         || args.minutes.is_some()
         || args.coding_round.is_some()
+        || actions.project.is_some()
         || actions.level.is_some();
     let record = match has_settings || actions.done {
         true => record::open(db, terminal)?,
@@ -55,6 +58,9 @@ pub(crate) fn plan_with_actions(
     };
     if let Some(choice) = &args.coding_round {
         set_coding_round(&record, choice == "on", now_ms).map_err(record::database_error)?;
+    }
+    if let Some(choice) = &actions.project {
+        set_project(&record, choice == "on", now_ms).map_err(record::database_error)?;
     }
     if let Some(level) = &actions.level {
         set_staff_level(&record, level == "staff", now_ms).map_err(record::database_error)?;

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::mocks::{DRILL_MINUTES, INTERVIEW_MINUTES};
 use super::reading::ReadingLength;
-use crate::exercise::HUNT_COMMAND;
+use crate::exercise::{HUNT_COMMAND, PROJECT_COMMAND};
 use crate::lesson::lesson_title;
 use crate::screen_text::count_with_noun;
 
@@ -78,6 +78,12 @@ pub struct Offer {
     pub is_begun: bool,
     /// The command that starts or continues the exercise.
     pub command: String,
+}
+
+impl Offer {
+    pub(super) fn is_project_stage(&self) -> bool {
+        self.command.starts_with(PROJECT_COMMAND)
+    }
 }
 
 /// Returns the minutes needed to answer this many questions and read their feedback.
@@ -249,7 +255,11 @@ impl StudyBlock {
             ),
             false => ("solve", "building it helps you explain it"),
         };
-        let kind = if is_hunt { "bug hunt" } else { "exercise" };
+        let kind = match is_hunt {
+            true => "bug hunt",
+            false if offer.is_project_stage() => "project stage",
+            false => "exercise",
+        };
         let what = format!("{verb} {kind} {}", offer.name);
         let command = offer.command.clone();
         Self {
@@ -323,6 +333,9 @@ impl StudyBlock {
             StudyKind::Questions => format!("questions on lesson {lesson}"),
             StudyKind::Review => "review".to_owned(),
             StudyKind::Exercise if self.command.starts_with(HUNT_COMMAND) => "bug hunt".to_owned(),
+            StudyKind::Exercise if self.command.starts_with(PROJECT_COMMAND) => {
+                "project".to_owned()
+            }
             StudyKind::Exercise => {
                 let number = self.what.split("exercise ").nth(1).unwrap_or_default();
                 let number = number.split([',', ' ']).next().unwrap_or_default();

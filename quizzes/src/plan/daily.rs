@@ -14,7 +14,7 @@ use super::{
 use crate::bank::Bank;
 use crate::choose::next_placement;
 use crate::error::QuizError;
-use crate::plan_options::{bank_for_level, plans_coding_round, plans_staff_level};
+use crate::plan_options::{bank_for_level, plans_coding_round, plans_project, plans_staff_level};
 use crate::progress::{Grounds, PlannedWork, Readiness};
 use crate::store::{RecordError, StudyStore};
 use crate::typed::{day_number, utc_offset_seconds};
@@ -69,10 +69,16 @@ impl DailyPlan {
         let is_staff = plans_staff_level(store)?;
         let bank = &*bank_for_level(store, bank)?;
         let has_coding_round = plans_coding_round(store)?;
+        let has_project = plans_project(store)?;
+        let offers = offers
+            .iter()
+            .filter(|offer| has_project || !offer.is_project_stage());
+        let offers = &Vec::from_iter(offers.cloned());
         let inputs = |history: &StudyHistory| PlanInputs {
             interview_ms: upcoming_ms,
             minutes,
             has_coding_round,
+            has_project,
             is_staff,
             answers: history.answers,
         };

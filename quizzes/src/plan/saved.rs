@@ -33,6 +33,8 @@ pub(super) struct PlanInputs {
     pub has_coding_round: bool,
     #[serde(default)]
     pub is_staff: bool,
+    #[serde(default)]
+    pub has_project: bool,
     /// The number of answers that the plan is based on. Only a placement test, an import or a reset changes it.
     pub answers: usize,
 }

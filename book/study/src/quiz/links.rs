@@ -62,7 +62,10 @@ pub(super) fn linked_block(context: &StudyContext<'_>, block: &StudyBlock) -> Va
             let exercise = exercises.find(|exercise| exercise.command() == block.command);
             exercise.map_or_else(
                 || "exercises.html".to_owned(),
-                |exercise| format!("exercises.html?exercise={}", exercise.id),
+                |exercise| match exercise.is_project_stage() {
+                    true => format!("project-{}.html", exercise.number),
+                    false => format!("exercises.html?exercise={}", exercise.id),
+                },
             )
         }
         StudyKind::ModelAnswer => format!(

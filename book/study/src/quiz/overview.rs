@@ -8,7 +8,10 @@ use kvorum_quiz::plan::{
 use kvorum_quiz::store::{InterviewPlan, PLAN_MINUTES_MAX};
 use kvorum_quiz::typed::{at_utc_offset, today};
 use kvorum_quiz::{AttemptKind, Progress, exercise, finished_lessons, interview, mark_lesson_read};
-use kvorum_quiz::{plans_coding_round, plans_staff_level, set_coding_round, set_staff_level};
+use kvorum_quiz::{
+    plans_coding_round, plans_project, plans_staff_level, set_coding_round, set_project,
+    set_staff_level,
+};
 use kvorum_stage::{Declined, read};
 use serde_json::{Value, json};
 
@@ -93,6 +96,7 @@ fn compute_plan_and_progress(
         "today": today(now_ms).to_string(),
         "minutes": plan.minutes,
         "coding_round": plans_coding_round(store).map_err(store_error)?,
+        "project": plans_project(store).map_err(store_error)?,
         "staff_level": plans_staff_level(store).map_err(store_error)?,
         "interview": interview,
         "past_interview": daily.past_interview_ms.map(day_text),
@@ -187,6 +191,9 @@ pub(super) fn set_plan(context: &StudyContext<'_>, sent: &Value) -> Result<Value
     }
     if let Some(wanted) = sent.get("coding_round") {
         set_coding_round(context.store, read(wanted)?, context.now_ms).map_err(store_error)?;
+    }
+    if let Some(wanted) = sent.get("project") {
+        set_project(context.store, read(wanted)?, context.now_ms).map_err(store_error)?;
     }
     if let Some(wanted) = sent.get("staff_level") {
         set_staff_level(context.store, read(wanted)?, context.now_ms).map_err(store_error)?;
