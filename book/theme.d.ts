@@ -168,7 +168,9 @@ interface Version {
 /** Its kind says which of the other fields it has. */
 interface Frame {
   /** The fields of its state that a learner's node reports. */
-  report?: Record<string, string>;
+  report?: [name: string, value: string | number | null][];
+  /** The type and the fields of a request to a learner's store, or of its reply, on separate lines. */
+  fields?: string;
   kind: string;
   at: number;
   id: number;

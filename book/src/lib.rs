@@ -19,7 +19,7 @@ pub use diagram::WhiteboardDiagram;
 pub use error::BookError;
 pub use load_lab::LoadLab;
 pub use outline::exercise_outlines;
-pub use player::{player_page, recorded_player_page};
+pub use player::{player_page, project_player_page, recorded_player_page};
 pub use preprocess::{Arguments, Directive, directive_on, run_as_preprocessor, source_lines};
 pub use serve::{PORT_DEFAULT, ServeOptions, serve};
 pub use source::{BookSource, SOURCE_GUIDE};

@@ -3,8 +3,9 @@
 use kvorum_lessons::exercise::exercises;
 use kvorum_lessons::hunt::hunts;
 use kvorum_lessons::is_staff_practice;
+use kvorum_project::stages::STAGES;
 use kvorum_quiz::STAFF_CHAPTER;
-use kvorum_quiz::exercise::ExerciseOutline;
+use kvorum_quiz::exercise::{ExerciseOutline, project_item};
 
 /// Returns the chapter that lists and plans an exercise or a bug hunt, given its item id and its own lesson.
 pub(crate) fn practice_chapter(item: &str, lesson: u8) -> u8 {
@@ -15,7 +16,8 @@ pub(crate) fn practice_chapter(item: &str, lesson: u8) -> u8 {
     }
 }
 
-/// Returns an outline of every exercise, in course order, followed by the bug hunts of the staff-level chapter.
+/// Returns an outline of every exercise, in course order, followed by the bug hunts of the staff-level chapter and
+/// the stages of the project.
 #[must_use]
 pub fn exercise_outlines() -> Vec<ExerciseOutline> {
     let cards = exercises()
@@ -46,5 +48,16 @@ pub fn exercise_outlines() -> Vec<ExerciseOutline> {
         builds_on: Vec::new(),
         is_coding_round: false,
     });
-    outlines.chain(hunts).collect()
+    let stages = STAGES.iter().map(|stage| ExerciseOutline {
+        id: project_item(stage.number),
+        number: stage.number.to_string(),
+        title: stage.title().to_owned(),
+        lesson: stage.lesson,
+        difficulty: stage.difficulty(),
+        minutes: stage.minutes,
+        concepts: Vec::new(),
+        builds_on: (1..stage.number).map(project_item).collect(),
+        is_coding_round: false,
+    });
+    outlines.chain(hunts).chain(stages).collect()
 }

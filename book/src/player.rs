@@ -1,9 +1,11 @@
 //! Generates the simulation player as a single HTML file with the engine embedded.
 
 mod exercise;
+mod project;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use kvorum_lessons::exercise::{ScriptEvents, ScriptOutcome};
+use kvorum_project::check::Failure;
 use kvorum_stage::html::escape;
 use kvorum_stage::{PAGE_SCRIPT_BYTES_MAX, recorded};
 use serde_json::{Value, json};
@@ -114,8 +116,33 @@ pub fn recorded_player_page(title: &str, script: &str, outcome: &ScriptOutcome) 
         .as_ref()
         .and(steps.last())
         .and_then(|last| last.detail.as_deref());
-    let advice = "To try something else, edit the script and run it again.";
+    let advice = match script
+        .lines()
+        .any(|line| line.trim_start().starts_with("test "))
+    {
+        true => "It runs on n1, and the test plays the other nodes.",
+        false => "To try something else, edit the script and run it again.",
+    };
     Some(render_recording(title, advice, failure, ran))
+}
+
+/// Returns a self-contained HTML page that plays a failed check of the learner's own store.
+#[must_use]
+pub fn project_player_page(failure: &Failure) -> String {
+    let source = format!("{} (seed {})", failure.scenario, failure.seed);
+    // The player doesn't number line 0, which suits a scenario that has no script.
+    let ran = json!({
+        "script": failure.actions.join("\n"),
+        "steps": [{ "line": 0, "source": source, "printed": "", "ok": true }],
+        "scenes": [project::build_scene(&failure.trace)],
+    });
+    let title = format!("Project stage {}: {}", failure.stage, failure.rule);
+    render_recording(
+        &title,
+        "It opens at the failure, so step back to find the cause.",
+        Some(&failure.message),
+        ran,
+    )
 }
 
 /// Returns the page for a recorded run. If the run ended with a failure, the page explains it and opens at that moment.
@@ -128,7 +155,19 @@ fn render_recording(title: &str, advice: &str, failure: Option<&str>, mut ran: V
     {
         frames.push(end);
     }
-    let banner = failure.map(|why| format!("<p class=\"verdict-banner\">{}</p>", escape(why)));
+    let banner = failure.map(|why| {
+        let parts = why
+            .split('`')
+            .enumerate()
+            .map(|(index, part)| match index % 2 {
+                0 => escape(part),
+                _ => format!("<code>{}</code>", escape(part)),
+            });
+        format!(
+            "<p class=\"verdict-banner\">{}</p>",
+            String::from_iter(parts)
+        )
+    });
     format!(
         "<!DOCTYPE html>\n<html lang=\"en\"><meta charset=\"utf-8\">\n\
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\

@@ -43,7 +43,10 @@ pub use live::{
     BackupArgs, DataArgs, FaultArgs, MemberAction, MemberArgs, PasswordArgs, RestoreArgs,
     ServeArgs, ServeNodeArgs, TopArgs,
 };
-pub(crate) use project::{ProjectArgs, ProjectCheckArgs, ProjectCommand, ProjectProgram};
+pub(crate) use project::{
+    ProjectArgs, ProjectCheckArgs, ProjectCommand, ProjectNodeArgs, ProjectProgram,
+    ProjectServeArgs,
+};
 pub use topology::{Joiner, PlanTopologyArgs};
 pub(crate) use topology::{parse_node_id, parse_weight};
 

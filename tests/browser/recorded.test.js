@@ -1,7 +1,7 @@
-// The player for a run of a learner's own code, which `kvorum exercise run --html` writes.
+// The player for a run of a learner's own code, which `kvorum exercise run --html` and `kvorum project play` write.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
@@ -95,5 +95,33 @@ RaftReplication.on_message = forgetful
     assert.deepEqual([...new Set(texts.map((text) => text.split(" ")[0]))], ["n2"]);
   } finally {
     await Promise.all([alone.close(), cluster.close()]);
+  }
+});
+
+test("a failed stage of the project shows the reported roles, message fields and disk operations", async () => {
+  /** @param {string[]} words */
+  const project = (...words) =>
+    spawnSync(KVORUM, ["--db", record, "project", ...words], { cwd: folder, encoding: "utf8" });
+  project("start");
+  const store = join(folder, "kvorum-project");
+  cpSync(new URL("../../lessons/project/languages/python/reference", import.meta.url), store, { recursive: true });
+  // The library drops every fsync, and logs a line in its place.
+  const library = join(store, "kvorum_node.py");
+  writeFileSync(
+    library,
+    readFileSync(library, "utf8").replace(/( +)def fsync\(.*\n/, '$&$1$1return self.log("no fsync")\n'),
+  );
+  assert.equal(project("check", "4", "--only").status, 1);
+  project("play", "--html", "project.html");
+  const { page, wrong, close } = await open(pathToFileURL(join(folder, "project.html")).href, { offline: true });
+  try {
+    assert.match(await page.locator(".caption").innerText(), /The check fails here/);
+    await page.locator(".mark.elected").first().click();
+    assert.match(await page.locator(".node.role-leader").first().innerText(), /leader\s+term \d.*log \d+, commit/s);
+    assert.match(await page.locator(".message-fields").innerText(), /^term: \d/m);
+    assert.match(await page.locator(".node-output").innerText(), /appends \d+ bytes.*no fsync/s);
+    assert.deepEqual([...(await violations(page)), ...wrong], []);
+  } finally {
+    await close();
   }
 });

@@ -20,7 +20,12 @@
     return {
       box: section("message-fields", [heading], body),
       show({ past }, _, chosen) {
-        const latest = past.findLast(({ kind }) => ["send", "arrive", "lose"].includes(kind));
+        const latest = past.findLast(({ kind, fields }) => ["send", "arrive", "lose"].includes(kind) || fields);
+        if (latest?.fields && !chosen?.message) {
+          heading.textContent = `Latest ${latest.kind === "call" ? "request, to" : "reply, from"} n${latest.node}`;
+          body.textContent = latest.fields;
+          return;
+        }
         const message = chosen?.message ?? latest?.start ?? latest;
         const which = chosen?.message ? "Selected" : "Latest";
         heading.textContent = message ? `${which} message, from n${message.node} to n${message.to}` : "No message yet";
@@ -31,7 +36,7 @@
 
   /** A table with a row for each node and a column for each field that the nodes report. @param {Film} film @returns {View} */
   const reportView = ({ frames, scene }) => {
-    const names = [...new Set(frames.flatMap(({ report }) => Object.keys(report ?? {})))];
+    const names = frames.find(({ report }) => report)?.report?.map(([name]) => name) ?? [];
     const body = scroller("Reported state");
     const head = element("tr", {}, ...["node", ...names].map((name) => element("th", { scope: "col" }, name)));
     return {
@@ -40,9 +45,9 @@
         const rows = scene.nodes.map((node) => {
           const reports = past.filter((it) => it.report && it.node === node);
           const [now, before] = [reports.at(-1), reports.at(-2)];
-          const cells = names.map((name) => {
-            const text = now?.report?.[name] ?? "";
-            const isNew = text && now?.at === past.at(-1)?.at && text !== before?.report?.[name];
+          const cells = names.map((_, column) => {
+            const [text, earlier] = [now, before].map((it) => `${it?.report?.[column][1] ?? ""}`);
+            const isNew = text && now?.at === past.at(-1)?.at && text !== earlier;
             return element("td", {}, isNew ? element("mark", {}, text) : text);
           });
           const isDown = faults.some((it) => it.kind === "kill" && it.node === node);
@@ -77,7 +82,7 @@
           " ",
           element("b", {}, `n${line.node}`),
           " ",
-          element("span", {}, line.text),
+          element(line.phrase ? "em" : "span", {}, line.text),
         );
         return row;
       });
@@ -94,7 +99,7 @@
       draw();
     };
     return {
-      box: section("node-output", [title("Your log lines"), filter], body),
+      box: section("node-output", [title("Log lines"), filter], body),
       show(moment) {
         place = moment.place;
         draw();
@@ -105,7 +110,7 @@
   window.kvorum.debugPanel = (film, seek) => {
     if (!film.scene.output_hint) return undefined;
     const views = [outputView(film, seek)];
-    if (film.frames.some(({ kind }) => kind === "send")) views.push(messageView());
+    if (film.frames.some(({ kind, fields }) => kind === "send" || fields)) views.push(messageView());
     if (film.frames.some(({ report }) => report)) views.push(reportView(film));
     return {
       box: element("div", { className: "debugger" }, ...views.map(({ box }) => box)),

@@ -45,6 +45,7 @@
       if (kind === "replica")
         return frame.headline ? label(`role ${mark ?? ""}`, `n${node}: ${frame.headline}`, x(node), y(place)) : [];
       if (kind === "store") return frame.label ? label(`role ${mark ?? ""}`, frame.label, x(node), y(place)) : [];
+      if (kind === "failure") return label("lost", text, width / 2, y(place) + 12);
       if (kind === "stored") return [drawn("circle", { cx: x(node), cy: y(place), r: 4 })];
       if (kind === "line") {
         const rule = drawn("line", { class: "life", x1: 0, x2: width, y1: y(place) - 9, y2: y(place) - 9 });

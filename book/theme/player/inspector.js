@@ -93,7 +93,9 @@
 
   /** @param {Frame} mark */
   const ofMark = (mark) => {
+    if (mark.fields) return [title(words.says(mark, 0)), list(mark.fields.split("\n").slice(1))];
     const { line, source, printed, expected, ok, detail } = (mark.start ?? mark).step;
+    if (line === 0) return [`${words.says(mark, 0)}.`];
     if (mark.kind === "replica" || mark.kind === "store")
       return [title(`Line ${line}: `), element("code", {}, source), list([mark.text])];
     const facts = [printed && `result: ${printed}`, !ok && expected && `expected: ${expected}`, detail];

@@ -99,7 +99,8 @@
       const replicas = [...view.replicas].sort(([a], [b]) => a - b);
       const columns = columnsOf([...view.replicas.values()], origin);
       const heads = ["index", ...columns].map((it) => element("th", { scope: "col" }, it === GAP ? "…" : `${it}`));
-      title.textContent = isExercise ? "Saved logs" : `Logs of partition ${view.partition}`;
+      const saved = film.scene.leaders?.partitions.length === 1 ? "Saved logs" : `Saved logs of ${view.partition}`;
+      title.textContent = isExercise ? saved : `Logs of partition ${view.partition}`;
       scroller.ariaLabel = title.textContent;
       table.replaceChildren(
         element("thead", {}, element("tr", {}, ...heads)),

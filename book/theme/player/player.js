@@ -21,7 +21,10 @@
         ...keys.map((key) => `key ${words.key(key)}`),
         ...(leaders?.partitions ?? []).map((name) => `partition ${name}`),
       ];
-      picker.replaceChildren(new Option("most recent key", ""), ...choices.map((it) => new Option(it, it)));
+      picker.replaceChildren(
+        new Option(leaders?.is_exercise ? "latest change" : "most recent key", ""),
+        ...choices.map((it) => new Option(it, it)),
+      );
       picker.value = choices.includes(wanted) ? wanted : "";
       picker.hidden = keys.length < 2 && leaders?.partitions.length === 1;
     };

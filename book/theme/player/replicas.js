@@ -242,6 +242,7 @@
     const take = (frame) => {
       if (frame.kind === "replica") {
         turnToElection(frame);
+        if (leaders.is_exercise) unkeyed = frame.partition;
         groups.get(frame.partition)?.apply(frame);
         if (frame.partition === look().partition) return true;
         const text = `In ${frame.partition}, n${frame.node} becomes the ${leaders.mode === "raft" ? "leader" : "primary"}`;

@@ -71,7 +71,7 @@
       // A service's step stays in the caption while Raft's messages carry it out.
       const story = board && moment.past.findLast((it) => it.story && it.step === last?.step)?.story;
       if (story && !told.includes(story)) told.unshift(story);
-      line.textContent = last?.step ? `${last.step.line}  ${last.step.source}` : "";
+      line.textContent = last?.step ? `${last.step.line || "Scenario:"}  ${last.step.source}` : "";
       said.textContent = told
         .slice(0, 3)
         .map((it) => `${it}.`)

@@ -93,7 +93,7 @@
         return all.length > 0 ? `n${node} ${all.join(", ")}` : "";
       }
       case "output":
-        return `n${node} logs “${text}”`;
+        return frame.phrase ?? `n${node} logs “${text}”`;
       case "folded":
         return `${frame.count.toLocaleString("en")} more events are hidden`;
       default:

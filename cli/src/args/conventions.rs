@@ -14,7 +14,7 @@ const NOT_REPORTS: &[&str] = &[
     "exercise torture", "exercise clock", "hunt check", "hunt trace",
     // These print a document, or the user's own data.
     "read", "cheatsheet", "exercise hint", "exercise solution", "hunt hint", "hunt solution", "progress export",
-    "store dump", "store get", "completions", "man", "project show", "project hint",
+    "store dump", "store get", "completions", "man", "project show", "project hint", "project play",
     // These make a change and confirm it.
     "exercise start", "exercise reset", "hunt start", "progress import", "progress reset", "progress rebuild",
     "node add", "node remove", "node replace", "node wait", "backup", "restore", "store put", "store load",

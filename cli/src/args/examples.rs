@@ -37,6 +37,8 @@ pub(super) const EXAMPLES: &[(&str, &str, &str)] = &[
     ("project show", "Read the task of stage 3", "kvorum project show 3"),
     ("project hint", "Get a hint for stage 3", "kvorum project hint 3"),
     ("project check", "Check a program in another language", "kvorum project check 2 --command \"ruby node.rb\""),
+    ("project play", "Save your last failure as a page", "kvorum project play --html run.html"),
+    ("project serve", "Run stage 5 on five nodes", "kvorum project serve 5 --nodes 5"),
     ("project replay", "Step through n2 in a debugger", "kvorum project replay n2 --attach --command \"python3 -m pdb node.py\""),
     ("hunt", "Start the first hunt", "kvorum hunt start 1"),
     ("hunt start", "Start hunt 3", "kvorum hunt start 3"),

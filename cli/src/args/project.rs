@@ -7,6 +7,7 @@ use clap::{Parser, Subcommand, ValueHint, value_parser};
 use kvorum_project::stages::{ProjectStage, STAGES};
 use kvorum_project::workspace::{DEFAULT_FOLDER, languages};
 
+use super::DataArgs;
 use crate::exit::EXIT_CODES_HELP;
 
 /// Build your own store in eight stages, in any language
@@ -55,6 +56,15 @@ pub(crate) enum ProjectCommand {
     },
     /// Test a stage and all earlier ones in the simulator
     Check(ProjectCheckArgs),
+    /// Step through the last failure in your browser
+    Play {
+        /// The project's folder [default: the nearest project]
+        #[arg(long, value_name = "FOLDER", value_hint = ValueHint::DirPath)]
+        dir: Option<PathBuf>,
+        /// Save the player as a standalone HTML file, instead of opening it
+        #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
+        html: Option<PathBuf>,
+    },
     /// Run one node alone on its inputs from a failure
     Replay {
         /// A node of the last failure, such as n2, or a file of events
@@ -69,6 +79,47 @@ pub(crate) enum ProjectCommand {
         #[arg(long)]
         json: bool,
     },
+    /// Run your store as a live cluster that answers redis-cli
+    Serve(ProjectServeArgs),
+    /// Run one node of a live cluster
+    #[command(hide = true)]
+    ServeNode(ProjectNodeArgs),
+}
+
+#[derive(Clone, Debug, clap::Args)]
+pub(crate) struct ProjectServeArgs {
+    /// The stage that your program implements [default: the highest that you have passed]
+    #[arg(value_parser = parse_stage)]
+    pub(crate) stage: Option<&'static ProjectStage>,
+    #[command(flatten)]
+    pub(crate) program: ProjectProgram,
+    /// The number of nodes in each group [default: 1, or 3 from stage 4]
+    #[arg(long, value_name = "COUNT", value_parser = value_parser!(u8).range(1..))]
+    pub(crate) nodes: Option<u8>,
+    /// The number of Raft groups [default: 1, or 2 from stage 7]
+    #[arg(long, value_name = "COUNT", value_parser = value_parser!(u8).range(1..))]
+    pub(crate) groups: Option<u8>,
+    #[command(flatten)]
+    pub(crate) folder: DataArgs,
+    /// The port for node n1. The other nodes use the ports that follow it. Use 0 to choose free ports
+    #[arg(long, default_value_t = 7379)]
+    pub(crate) port: u16,
+    /// When the cluster is ready, print its folder and addresses as one line of JSON
+    #[arg(long)]
+    pub(crate) json: bool,
+}
+
+#[derive(Clone, Debug, clap::Args)]
+pub(crate) struct ProjectNodeArgs {
+    /// The node to run
+    pub(crate) node: String,
+    /// The cluster's data folder
+    pub(crate) data: PathBuf,
+    /// The folder in which the program runs
+    pub(crate) workdir: PathBuf,
+    /// The program and its arguments
+    #[arg(required = true)]
+    pub(crate) program: Vec<String>,
 }
 
 /// Where the learner's program is.

@@ -26,6 +26,12 @@ pub(super) struct RunningCluster {
 impl RunningCluster {
     /// Finds the cluster that is running in `data`. Fails if there is none, or if its password is missing or wrong.
     pub(super) fn find(data: &Path, password_file: Option<&Path>) -> Result<Self, Stop> {
+        super::project::reject_project_folder(data)?;
+        Self::find_any(data, password_file)
+    }
+
+    /// Like [`Self::find`], but also accepts a cluster of the learner's own nodes.
+    pub(super) fn find_any(data: &Path, password_file: Option<&Path>) -> Result<Self, Stop> {
         let folder = ClusterFolder(data.to_owned());
         if !folder.is_served() {
             return Err(Stop::Environment(format!(

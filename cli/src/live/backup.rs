@@ -26,6 +26,7 @@ pub fn backup(args: &BackupArgs, terminal: &mut Terminal) -> Result<Exit, Stop> 
         let why = "a backup can't be written to standard output; pass the name of a new file";
         return Err(Stop::Usage(why.to_owned()));
     }
+    super::project::reject_project_folder(&folder.0)?;
     if !folder.holds_cluster() {
         let data = folder.0.display();
         return Err(Stop::Environment(format!(

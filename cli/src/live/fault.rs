@@ -10,6 +10,7 @@ use kvorum_server::resp::Resp;
 use serde_json::json;
 
 use super::access::RunningCluster;
+use super::project::ProjectCluster;
 use super::roles::resolve_roles;
 use super::to_cli_error;
 use crate::args::FaultArgs;
@@ -32,7 +33,8 @@ const LOOK_EVERY: Duration = Duration::from_millis(10);
 pub fn fault(args: &FaultArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let first = [&args.fault, &args.node, &args.with].into_iter().flatten();
     let words: Vec<&str> = first.chain(&args.more).map(String::as_str).collect();
-    let cluster = RunningCluster::find(&args.folder.data, args.password.password_file.as_deref())?;
+    let cluster =
+        RunningCluster::find_any(&args.folder.data, args.password.password_file.as_deref())?;
     let RunningCluster { folder, plan, .. } = &cluster;
     let line = words.join(" ");
     if let Some(role) = line
@@ -51,6 +53,9 @@ pub fn fault(args: &FaultArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
         let why =
             "fault injection is disabled for this cluster; start it with `kvorum serve --faults`";
         return Err(Stop::Environment(why.to_owned()));
+    }
+    if ProjectCluster::read(folder)?.is_some() {
+        ProjectCluster::check_fault(&line)?;
     }
     let line = resolve_roles(&line, &cluster)?;
     let before = folder.faults(plan).map_err(to_cli_error)?;

@@ -6,6 +6,7 @@ pub mod backup;
 pub mod fault;
 pub mod members;
 pub(crate) mod mode;
+pub(crate) mod project;
 mod roles;
 mod scratch;
 pub mod serve;

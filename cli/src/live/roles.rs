@@ -9,6 +9,7 @@ use kvorum_keyspace::shard::shard_of_slot;
 use kvorum_server::cluster::LiveFaults;
 
 use super::access::{NodeReadings, RunningCluster, leader_view};
+use super::project::ProjectCluster;
 use super::to_cli_error;
 use crate::exit::Stop;
 
@@ -81,10 +82,16 @@ fn await_leader(cluster: &RunningCluster, key: &[u8]) -> Result<(NodeId, Vec<Nod
         )));
     }
     let shard = shard_of_slot(slot(key), cluster.plan.shards());
+    let project = ProjectCluster::read(&cluster.folder)?;
     let deadline = Instant::now() + ELECTION_WAIT_MAX;
     while Instant::now() < deadline {
         let faults = cluster.folder.faults(&cluster.plan).map_err(to_cli_error)?;
-        if let Some(found) = majority_leader(&cluster.read_all(TIMEOUT), &faults, shard) {
+        let readings = cluster.read_all(TIMEOUT);
+        let found = match &project {
+            Some(project) => project.find_leader(&cluster.folder, key, &readings, &faults)?,
+            None => majority_leader(&readings, &faults, shard),
+        };
+        if let Some(found) = found {
             return Ok(found);
         }
         std::thread::sleep(LOOK_EVERY);

@@ -64,6 +64,7 @@ pub fn serve(args: &ServeArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let path = temporary
         .as_ref()
         .map_or(&*args.folder.data, |it| it.path());
+    super::project::reject_project_folder(path)?;
     let folder = ClusterFolder(path.to_owned());
     let chooses_table = args.table.is_none() && !folder.holds_cluster();
     let drops_password =
@@ -168,7 +169,7 @@ fn settings_from_args(args: &ServeArgs, port: u16) -> BTreeMap<String, String> {
     given.chain(args.settings.clone()).collect()
 }
 
-fn current_program_command() -> Command {
+pub(super) fn current_program_command() -> Command {
     if let Some(python) = PYTHON.get() {
         let mut command = Command::new(python);
         // `-P` stops Python from importing a `kvorum` module from the working directory instead of the installed
@@ -181,7 +182,7 @@ fn current_program_command() -> Command {
     Command::new(file.unwrap_or_else(|| "/proc/self/exe".into()))
 }
 
-fn print_event(
+pub(super) fn print_event(
     news: &ProcessNews,
     folder: &ClusterFolder,
     plan: &LivePlan,
@@ -241,7 +242,7 @@ fn print_node_added(
 }
 
 /// Reports an event for `--json`. Standard output gets only the line that says that the cluster is ready.
-fn print_event_json(
+pub(super) fn print_event_json(
     news: &ProcessNews,
     folder: &ClusterFolder,
     plan: &LivePlan,

@@ -1,6 +1,7 @@
 //! `kvorum project`: the learner builds one key-value store in eight stages.
 
 mod check;
+mod progress;
 mod replay;
 
 use std::io::Write as _;
@@ -9,13 +10,16 @@ use std::path::Path;
 use kvorum_project::error::ProjectError;
 use kvorum_project::stages::{ProjectStage, STAGES};
 use kvorum_project::workspace::Workspace;
+use kvorum_quiz::exercise::project_item;
 use serde_json::json;
 
-use crate::args::{ProjectArgs, ProjectCommand};
+use crate::args::{ProjectArgs, ProjectCommand, ProjectServeArgs};
 use crate::console::markdown;
 use crate::console::name::{list_commands, quoted};
 use crate::console::terminal::{GOOD, Terminal, printable};
 use crate::exit::{Exit, Stop};
+use crate::experiment::play::show_page;
+use crate::live;
 use crate::study::exercise::{CourseLearner, display_path, working_directory};
 
 /// Runs a subcommand of `kvorum project`.
@@ -33,9 +37,9 @@ pub(crate) fn run(
         }
         ProjectCommand::Hint { stage, dir } => {
             let stage = named_or_next(*stage, db, terminal)?;
-            let hints = open_workspace(dir.as_deref(), None)?
-                .reveal_hint(stage)
-                .map_err(project_error)?;
+            let workspace = open_workspace(dir.as_deref(), None)?;
+            progress::record_activity(&workspace)?;
+            let hints = workspace.reveal_hint(stage).map_err(project_error)?;
             terminal.title(format_args!(
                 "Stage {}: {} of {} hints\n",
                 stage.number,
@@ -48,6 +52,11 @@ pub(crate) fn run(
             print_markdown(&String::from_iter(items), terminal)
         }
         ProjectCommand::Check(args) => check::check_stages(args, db, terminal),
+        ProjectCommand::Play { dir, html } => {
+            play_failure(dir.as_deref(), html.as_deref(), terminal)
+        }
+        ProjectCommand::Serve(args) => serve(args, db, terminal),
+        ProjectCommand::ServeNode(args) => live::project::run_node(args),
         ProjectCommand::Replay {
             inputs,
             program,
@@ -79,7 +88,7 @@ fn repeat_options(dir: Option<&Path>, command: Option<&str>) -> String {
 }
 
 fn has_passed(learner: &CourseLearner, stage: &ProjectStage) -> bool {
-    learner.has_passed(&format!("project/{}", stage.number))
+    learner.has_passed(&project_item(stage.number))
 }
 
 /// Returns `stage`, or else the first stage that the learner hasn't passed, or else the last.
@@ -107,6 +116,7 @@ fn print_markdown(text: &str, terminal: &mut Terminal) -> Result<Exit, Stop> {
 
 fn start(language: &str, dir: &Path, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let workspace = Workspace::create(dir, language).map_err(project_error)?;
+    progress::record_activity(&workspace)?;
     writeln!(
         terminal,
         "Your program starts in {}.\n",
@@ -125,6 +135,45 @@ fn start(language: &str, dir: &Path, terminal: &mut Terminal) -> Result<Exit, St
     ];
     list_commands(&next, terminal)?;
     Ok(Exit::Done)
+}
+
+fn play_failure(
+    dir: Option<&Path>,
+    html: Option<&Path>,
+    terminal: &mut Terminal,
+) -> Result<Exit, Stop> {
+    let failure = open_workspace(dir, None)?
+        .last_failure()
+        .map_err(project_error)?;
+    let path = show_page(
+        &kvorum_book::project_player_page(&failure),
+        html,
+        html.is_none(),
+    )?;
+    writeln!(terminal, "player  {path}")?;
+    Ok(Exit::Done)
+}
+
+fn serve(
+    args: &ProjectServeArgs,
+    db: Option<&Path>,
+    terminal: &mut Terminal,
+) -> Result<Exit, Stop> {
+    let workspace = open_workspace(args.program.dir.as_deref(), args.program.command.as_deref())?;
+    let stage = match args.stage {
+        Some(stage) => stage,
+        None => {
+            let learner = CourseLearner::load(db, terminal)?;
+            STAGES
+                .iter()
+                .rfind(|stage| has_passed(&learner, stage))
+                .unwrap_or(&STAGES[0])
+        }
+    };
+    let spinner = terminal.spinner("Building".to_owned());
+    let built = workspace.build();
+    spinner.finish_and_clear();
+    live::project::serve(args, stage.number, &built.map_err(project_error)?, terminal)
 }
 
 fn list_stages(as_json: bool, db: Option<&Path>, terminal: &mut Terminal) -> Result<Exit, Stop> {

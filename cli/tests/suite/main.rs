@@ -27,6 +27,7 @@ mod paging;
 mod plain_output;
 mod plan_topology;
 mod progress;
+mod project_progress;
 mod quiz_crashes;
 mod quiz_lint;
 mod quiz_terminal;

@@ -96,7 +96,9 @@ pub fn node_name(node: usize) -> String {
     format!("n{}", node + 1)
 }
 
-pub(crate) fn group_name(group: usize) -> String {
+/// Returns the name of the group with this index.
+#[must_use]
+pub fn group_name(group: usize) -> String {
     format!("g{}", group + 1)
 }
 

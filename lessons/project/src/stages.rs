@@ -39,6 +39,12 @@ pub static STAGES: [ProjectStage; 8] = [
 ];
 
 impl ProjectStage {
+    /// Returns the difficulty on the exercises' scale, from 1 to 5.
+    #[must_use]
+    pub fn difficulty(&self) -> u8 {
+        (self.number + 1).min(5)
+    }
+
     /// Returns the title, without the stage's number.
     #[must_use]
     pub fn title(&self) -> &'static str {

@@ -7,6 +7,7 @@
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
+use kvorum_exercise_runner::Work;
 use serde::Deserialize;
 
 use crate::check::Failure;
@@ -21,6 +22,7 @@ pub const DEFAULT_FOLDER: &str = "kvorum-project";
 const MANIFEST: &str = "kvorum-project.toml";
 const STATE_FOLDER: &str = ".kvorum";
 const FAILURE_FILE: &str = "failure.json";
+const WORK_FILE: &str = "work.json";
 
 /// The path and the contents of each file. The manifest is last, so an interrupted start doesn't look like a project.
 type StarterFiles = &'static [(&'static str, &'static str)];
@@ -280,6 +282,24 @@ impl Workspace {
                 path.display()
             ))
         })
+    }
+
+    /// Returns the working time that isn't in the progress database yet, and the result of the latest check.
+    #[must_use]
+    pub fn work(&self) -> Work {
+        let bytes = fs::read(self.state_file(WORK_FILE)).unwrap_or_default();
+        serde_json::from_slice(&bytes).unwrap_or_default()
+    }
+
+    /// Saves the working time and the result of the latest check.
+    ///
+    /// # Errors
+    /// Fails if the file can't be written.
+    pub fn save_work(&self, work: &Work) -> Result<(), ProjectError> {
+        write_file(
+            &self.state_file(WORK_FILE),
+            &serde_json::json!(work).to_string(),
+        )
     }
 
     fn hints_file(&self, stage: &ProjectStage) -> PathBuf {

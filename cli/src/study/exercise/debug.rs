@@ -53,7 +53,7 @@ pub(super) fn print_debug_commands(
         terminal.suggest_command("Play:  ", &format!("kvorum exercise run {number} --play"))?;
     }
     if failure.run.is_none() && exercise.ordeal.is_some() {
-        terminal.print_prose("This test ran one node alone. To see what the bug does to a cluster, search for a failing run that you can play.")?;
+        terminal.print_prose("This test ran one node alone. To see what the bug does to a cluster, search for a failing run of several nodes.")?;
         terminal.suggest_command("Find:  ", &format!("kvorum exercise torture {number}"))?;
     }
     Ok(())

@@ -9,6 +9,7 @@ use kvorum_project::error::ProjectError;
 use kvorum_project::stages::{ProjectStage, STAGES};
 use serde_json::json;
 
+use super::progress::{record_activity, record_check};
 use super::{named_or_next, open_workspace, project_error, repeat_options};
 use crate::args::{ProjectCheckArgs, ProjectProgram};
 use crate::console::numbers::count_with_noun;
@@ -73,6 +74,18 @@ pub(super) fn check_stages(
             terminal
                 .suggest_command("\nNext: ", &format!("kvorum project show {}", next.number))?;
         }
+    }
+    // This comes last, so that a problem with the database doesn't hide the result.
+    match args.only {
+        true => record_activity(&workspace)?,
+        false => record_check(
+            &workspace,
+            target,
+            args.seed.into(),
+            failure.as_ref(),
+            db,
+            terminal,
+        )?,
     }
     Ok(Exit::from_check(failure.is_none()))
 }
@@ -161,6 +174,15 @@ fn print_failure(
         failure.stage, failure.seed
     );
     terminal.suggest_command("\nRun it again: ", &again)?;
+    // With --command, the failure is saved in the current folder, which may not be the nearest project.
+    let dir = program
+        .dir
+        .as_deref()
+        .or(program.command.as_ref().map(|_| Path::new(".")));
+    terminal.suggest_command(
+        "Play the run: ",
+        &format!("kvorum project play{}", repeat_options(dir, None)),
+    )?;
     terminal.suggest_command(
         "Replay a node: ",
         &format!("kvorum project replay {node}{options}"),
