@@ -150,6 +150,46 @@ pub(super) fn replication(s: &mut ScenarioWriter) {
         Elect(1),
     ]);
 
+    s.begin("A leader steps down, but its entry still commits", 3);
+    s.add([
+        Elect(0),
+        Call(0, put("a", "x")),
+        Partition(2..3),
+        AwaitCandidate(2),
+        Crash(1..2),
+    ]);
+    s.add([
+        Start(0, put("a", "y")),
+        Run(5),
+        Partition(0..0),
+        Run(300),
+        Elect(0),
+    ]);
+
+    s.begin(
+        "A reelected leader has acknowledgments from its first term",
+        5,
+    );
+    s.add([Elect(1), Run(50), Partition(0..2)]);
+    s.add(["p", "q", "r", "s", "t", "u"].map(|value| Start(1, put("a", value))));
+    s.add([
+        Elect(2),
+        Verify,
+        Crash(0..1),
+        Crash(2..5),
+        AwaitCandidate(1),
+        Pause(1..2),
+        Run(5_000),
+    ]);
+    s.add([
+        Heal,
+        AwaitWinner(1),
+        Partition(1..3),
+        Start(1, put("a", "y")),
+        Run(150),
+        Redeliver,
+    ]);
+
     for nodes in [4, 5] {
         s.begin("A minority can't commit", nodes);
         s.add([

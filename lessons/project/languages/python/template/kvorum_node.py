@@ -19,6 +19,7 @@ OUTCOME_UNKNOWN = 13
 KEY_MISSING = 20
 PRECONDITION_FAILED = 22
 
+_PRINTED_CHARS_MAX = 1 << 20
 _encode = json.JSONEncoder(separators=(",", ":")).encode
 
 
@@ -130,6 +131,15 @@ class Handler(Protocol):
     def state(self) -> State | None: ...
 
 
+class _Printed(io.StringIO):
+    """Collects what a step prints."""
+
+    def write(self, text: str) -> int:
+        if self.tell() > _PRINTED_CHARS_MAX:
+            raise RuntimeError("One step flooded its output. Look for an endless loop.")
+        return super().write(text)
+
+
 def run(create_node: Callable[[Env], Handler]) -> None:
     """Handles the events on standard input, or those in the file that the first argument names."""
     if len(sys.argv) > 1:
@@ -138,7 +148,7 @@ def run(create_node: Callable[[Env], Handler]) -> None:
             sys.stdout.writelines(_run_steps(create_node, events, io.StringIO()))
         return
     output = sys.stdout
-    with contextlib.redirect_stdout(io.StringIO()) as printed:
+    with contextlib.redirect_stdout(_Printed()) as printed:
         try:
             for effects in _run_steps(create_node, sys.stdin.buffer, printed):
                 output.write(effects)

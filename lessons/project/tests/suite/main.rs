@@ -1,0 +1,9 @@
+//! Tests the checks with Python programs: correct ones, ones with a planted bug, and ones that misbehave as processes.
+#![expect(clippy::disallowed_methods, reason = "the programs are real files")]
+
+#[cfg(test)]
+mod misbehavior;
+#[cfg(test)]
+mod programs;
+#[cfg(test)]
+mod verdicts;
