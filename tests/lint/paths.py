@@ -25,6 +25,8 @@ RUN_TIME = {
     "book/text/architectures.md": ["compare.kv"],
     "book/text/live.md": ["n2/", "n2.old-1/"],
     "book/text/live-leaderless.md": ["n[12]/*", "n2.old-1/", "lives/", "recovery/*", "kvorum-data/*"],
+    "book/text/project.md": ["kvorum-project.toml"],
+    "lessons/project/README.md": ["kvorum-project.toml"],
     "engine/fuzz/README.md": ["artifacts/"],
     "lessons/exercise-runner/README.md": [
         "kvorum-exercises/*",

@@ -371,7 +371,7 @@ impl StateReport {
 
 /// Shortens a program's output for a message, and replaces its control characters.
 pub(crate) fn excerpt(text: &(impl ToString + ?Sized)) -> String {
-    let text = text.to_string();
+    let text = text.to_string().replace('\t', "    ");
     let mut chars = text
         .trim_end()
         .chars()

@@ -1,6 +1,6 @@
 //! Gives one node its recorded inputs again, without the rest of the cluster.
 
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::error::ProjectError;
 use crate::process::NodeProcess;
@@ -24,11 +24,15 @@ pub fn format_inputs(trace: &Trace, node: &str) -> String {
 /// Fails if a line isn't an event, or if the first event isn't `init`.
 pub fn parse_inputs(text: &str) -> Result<Vec<Event>, ProjectError> {
     let parse = |(number, line): (usize, &str)| {
-        serde_json::from_str(line)
-            .map_err(|error| ProjectError::Usage(format!("line {number} isn't an event: {error}")))
+        serde_json::from_str(line).map_err(|_| {
+            ProjectError::Usage(format!(
+                "line {number} isn't an event, which is JSON with src, dest, now_ms and body"
+            ))
+        })
     };
     let events: Vec<Event> = (1..)
         .zip(text.lines())
+        .filter(|(_, line)| !line.trim().is_empty())
         .map(parse)
         .collect::<Result<_, _>>()?;
     match events.first().is_some_and(Event::is_init) {
@@ -39,6 +43,17 @@ pub fn parse_inputs(text: &str) -> Result<Vec<Event>, ProjectError> {
     }
 }
 
+/// Formats a body as its type, followed by its other fields.
+fn describe_body(body: &Value) -> String {
+    let fields = body
+        .as_object()
+        .into_iter()
+        .flatten()
+        .filter(|(name, _)| *name != "type");
+    let fields = String::from_iter(fields.map(|(name, value)| format!(" {name}={value}")));
+    format!("{}{fields}", body["type"].as_str().unwrap_or_default())
+}
+
 /// Describes an event on one line.
 #[must_use]
 pub fn describe_event(event: &Event) -> String {
@@ -47,7 +62,7 @@ pub fn describe_event(event: &Event) -> String {
         event.now_ms,
         event.dest,
         event.src,
-        excerpt(&event.body)
+        excerpt(&describe_body(&event.body))
     )
 }
 
@@ -55,7 +70,7 @@ pub fn describe_event(event: &Event) -> String {
 #[must_use]
 pub fn describe_effect(effect: &Effect) -> String {
     excerpt(&match effect {
-        Effect::Send { dest, body } => format!("send to {dest}: {body}"),
+        Effect::Send { dest, body } => format!("send to {dest}: {}", describe_body(body)),
         Effect::SetTimer { name, after_ms } => format!("set timer {name} for {after_ms} ms"),
         Effect::CancelTimer { name } => format!("cancel timer {name}"),
         Effect::Append { file, data } => {

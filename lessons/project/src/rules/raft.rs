@@ -175,7 +175,8 @@ impl GroupMonitor {
         require!(
             old.is_vote_kept(report),
             "Persistence",
-            "A crash took {name} {}. Fsync the term and the vote in the step that changes them.",
+            "A crash took {name} {}. Fsync the term and the vote in the step that changes them, and check that \
+             recovery finds them, even after a torn write.",
             old.describe_vote_change(report)
         );
         let kept = common_prefix(&old.log, &log);
@@ -247,15 +248,17 @@ impl GroupMonitor {
                 .on_commit(id, index, command)
                 .map_err(name_property)?;
         }
-        if let Some(entries @ [.., (entry_term, _)]) = log.get(self.committed.len()..commit_index) {
+        if let [.., (entry_term, _)] = &log[old.commit_index..commit_index] {
             require!(
                 report.role != Role::Leader || *entry_term == term,
                 "Commit rule",
                 "{id} leads term {term}, and advanced its commit index to {commit_index}, an entry from term \
-                 {entry_term}. Another leader can still overwrite that entry, as Figure 8 of the Raft paper shows."
+                 {entry_term}. Counting replicas isn't safe for such an entry, as Figure 8 of the Raft paper shows."
             );
-            self.committed.extend_from_slice(entries);
         }
+        let newly_committed = log.get(self.committed.len()..commit_index);
+        self.committed
+            .extend_from_slice(newly_committed.unwrap_or_default());
         Ok(())
     }
 }

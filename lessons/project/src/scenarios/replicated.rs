@@ -202,6 +202,27 @@ pub(super) fn replication(s: &mut ScenarioWriter) {
         ]);
     }
 
+    // Mistakes about the commit index can stay hidden while one message carries the whole log.
+    s.begin("Followers are more than one batch behind", 3);
+    s.add([Elect(0), Crash(2..3)]);
+    s.add_puts(0, "a", 105);
+    s.add([
+        Crash(1..2),
+        Start(0, put("b", "x")),
+        Run(5),
+        Crash(0..1),
+        Run(20),
+        Restart(1..3),
+        Elect(1),
+    ]);
+    s.add([
+        Call(1, put("b", "y")),
+        Crash(1..3),
+        Restart(1..3),
+        Elect(1),
+        Call(1, put("b", "z")),
+    ]);
+
     s.add_random_scenario(KEYS, 6);
 }
 
@@ -216,13 +237,10 @@ pub(super) fn reads_and_retries(s: &mut ScenarioWriter) {
 
     for is_paused in [false, true] {
         s.begin("A read at a leader that has been replaced", 3);
-        s.add([
-            Elect(0),
-            Call(0, put("a", "x")),
-            Call(0, get("a")),
-            Partition(0..1),
-        ]);
+        s.add([Elect(0), Call(0, put("a", "x")), Call(0, get("a"))]);
         s.add(is_paused.then_some(Pause(0..1)));
+        // The leader's last round of heartbeats is acknowledged, but it started before the read.
+        s.add([Run(30), Partition(0..1)]);
         s.add([
             Elect(1),
             Call(1, put("a", "y")),

@@ -258,13 +258,19 @@ impl ProjectSim<'_> {
             return Ok(());
         };
         let is_lost = open.loses_result || self.clients_retry() && self.draw_network_fault();
+        let attempts = self.clients[index].attempts.len() + 1 - open.first_msg_id;
+        let retried = if attempts > 1 {
+            format!(" after {attempts} attempts")
+        } else {
+            String::new()
+        };
         let fate = if is_lost {
             ", but the reply is lost"
         } else {
             ""
         };
         self.narrate(&format!(
-            "{} answers c{}: {result}{fate}",
+            "{} answers c{}{retried}: {result}{fate}",
             node_name(node),
             index + 1
         ));

@@ -50,10 +50,10 @@ class Raft:
     # The log and its storage
 
     def offset(self, index: int) -> int:
-        return index - self.snapshot["index"] - 1
+        return index - int(self.snapshot["index"]) - 1
 
     def last_index(self) -> int:
-        return self.snapshot["index"] + len(self.log)
+        return int(self.snapshot["index"]) + len(self.log)
 
     def term_at(self, index: int) -> int:
         return self.snapshot["term"] if index == self.snapshot["index"] else self.log[self.offset(index)].term

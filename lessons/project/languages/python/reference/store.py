@@ -41,6 +41,7 @@ class Store:
             return None
         if request["type"] == "get":
             return execute(shard["data"], request)
+        reply: Body | None
         last_seq, reply = shard["sessions"].get(client, (0, None))
         if request["seq"] < last_seq:
             return None

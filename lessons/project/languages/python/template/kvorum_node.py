@@ -158,7 +158,7 @@ def run(create_node: Callable[[Env], Handler]) -> None:
 
 
 def _run_steps(create_node: Callable[[Env], Handler], lines: Iterable[bytes], printed: io.StringIO) -> Iterable[str]:
-    for line in lines:
+    for line in filter(bytes.strip, lines):
         event = json.loads(line.decode())
         source, body = event["src"], event["body"]
         is_init = source == "kvorum" and body["type"] == "init"
