@@ -96,6 +96,9 @@ fn every_planted_bug_fails_with_its_rule() {
         texts.push_str(stage.contract());
         let bugs = Vec::from_iter(bugs.iter().filter(|bug| bug.stage == stage.number));
         assert!(bugs.len() >= 5);
+        if std::env::var("STAGE").is_ok_and(|only| only.parse::<u8>().unwrap() != stage.number) {
+            continue;
+        }
         for bug in bugs {
             assert!(
                 bug.rules
