@@ -65,6 +65,9 @@ pub fn run<I: IntoIterator<Item = OsString>>(args: I) -> u8 {
     let args = &line.args;
     let ending = match (&args.command, &line.extension) {
         (_, CommandExtension::Design(design)) => design::run_design_command(design, &mut terminal),
+        (_, CommandExtension::Project(project)) => {
+            study::project::run(project, args.db.as_deref(), &mut terminal)
+        }
         (Some(Command::Estimate(inputs)), CommandExtension::Estimate(hardware)) => {
             estimate::estimate_with_hardware(inputs, hardware, &mut terminal)
         }

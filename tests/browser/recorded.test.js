@@ -1,7 +1,7 @@
-// The player for a run of a learner's own code, which `kvorum exercise run --html` writes.
+// The player for a run of a learner's own code, which `kvorum exercise run --html` and `kvorum project play` write.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
@@ -60,6 +60,66 @@ test("the learner's Raft nodes show their roles, terms, logs and commit indexes"
     assert.match(await page.locator(".node.role-leader").innerText(), /leader\s+term \d.*log 1, commit 1/s);
     assert.equal(await page.locator(".logs td.entry.safe").count(), await page.locator(".stage .node").count());
     assert.equal(await page.getByRole("button", { name: "Kill the leader" }).count(), 0);
+    assert.deepEqual([...(await violations(page)), ...wrong], []);
+  } finally {
+    await close();
+  }
+});
+
+test("a failed Raft test opens at the failure, and a log line leads to its step", async () => {
+  const code = `${solutionOf("03-replication/exercises/raft-replication")}
+handle = RaftReplication.on_message
+def forgetful(self, sender, message):
+    print(self.env.name, "<b>got</b> a message from", sender)
+    if getattr(message, "prev_log_index", 0) != 2:
+        handle(self, sender, message)
+RaftReplication.on_message = forgetful
+`;
+  const file = "3.5-raft-replication/raft_replication.py";
+  const alone = await play(file, code, "test A follower saves new entries and acknowledges them");
+  const cluster = await play(file, code, "run 3s");
+  try {
+    const { page } = alone;
+    const [lines, fields] = [page.locator(".node-output button"), page.locator(".message-fields")];
+    assert.match(await page.locator(".caption").innerText(), /The check fails here/);
+    assert.match(await page.locator(".node.role-follower").innerText(), /term 1.*log 2, commit 0/s);
+    assert.match(await fields.innerText(), /from n2 to n1\s+AppendEntries\(term=1, prev_log_index=2,/);
+    assert.equal(await lines.count(), 2);
+    await lines.first().click();
+    assert.match(await page.locator(".caption").innerText(), /n1 logs “n1 <b>got<\/b> a message from n2”/);
+    assert.equal(await lines.last().getAttribute("class"), "future");
+    assert.deepEqual([...(await violations(page)), ...alone.wrong], []);
+
+    await cluster.page.getByLabel("Filter the log lines").fill("n2");
+    const texts = await cluster.page.locator(".node-output button span").allInnerTexts();
+    assert.deepEqual([...new Set(texts.map((text) => text.split(" ")[0]))], ["n2"]);
+  } finally {
+    await Promise.all([alone.close(), cluster.close()]);
+  }
+});
+
+test("a failed stage of the project shows the reported roles, message fields and disk operations", async () => {
+  /** @param {string[]} words */
+  const project = (...words) =>
+    spawnSync(KVORUM, ["--db", record, "project", ...words], { cwd: folder, encoding: "utf8" });
+  project("start");
+  const store = join(folder, "kvorum-project");
+  cpSync(new URL("../../lessons/project/languages/python/reference", import.meta.url), store, { recursive: true });
+  // The library drops every fsync, and logs a line in its place.
+  const library = join(store, "kvorum_node.py");
+  writeFileSync(
+    library,
+    readFileSync(library, "utf8").replace(/( +)def fsync\(.*\n/, '$&$1$1return self.log("no fsync")\n'),
+  );
+  assert.equal(project("check", "4", "--only").status, 1);
+  project("play", "--html", "project.html");
+  const { page, wrong, close } = await open(pathToFileURL(join(folder, "project.html")).href, { offline: true });
+  try {
+    assert.match(await page.locator(".caption").innerText(), /The check fails here/);
+    await page.locator(".mark.elected").first().click();
+    assert.match(await page.locator(".node.role-leader").first().innerText(), /leader\s+term \d.*log \d+, commit/s);
+    assert.match(await page.locator(".message-fields").innerText(), /^term: \d/m);
+    assert.match(await page.locator(".node-output").innerText(), /appends \d+ bytes.*no fsync/s);
     assert.deepEqual([...(await violations(page)), ...wrong], []);
   } finally {
     await close();

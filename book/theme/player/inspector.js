@@ -19,6 +19,7 @@
   /** @param {Scene} scene @param {PartitionView} view */
   const ofReplica = (node, scene, view) => {
     const [replica, mode] = [view.replicas.get(node), scene.leaders?.mode];
+    if (!replica && scene.leaders?.is_exercise) return [`reports no state for ${view.partition}`];
     if (!replica) return [`has no replica of ${view.partition}, so it forwards that partition's requests`];
     const { votes, last, commit, base } = replica;
     const vote = words.vote(replica, scene) + (votes.length > 0 ? ` (${votes.map((it) => `n${it}`).join(", ")})` : "");
@@ -92,7 +93,9 @@
 
   /** @param {Frame} mark */
   const ofMark = (mark) => {
+    if (mark.fields) return [title(words.says(mark, 0)), list(mark.fields.split("\n").slice(1))];
     const { line, source, printed, expected, ok, detail } = (mark.start ?? mark).step;
+    if (line === 0) return [`${words.says(mark, 0)}.`];
     if (mark.kind === "replica" || mark.kind === "store")
       return [title(`Line ${line}: `), element("code", {}, source), list([mark.text])];
     const facts = [printed && `result: ${printed}`, !ok && expected && `expected: ${expected}`, detail];

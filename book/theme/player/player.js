@@ -21,7 +21,10 @@
         ...keys.map((key) => `key ${words.key(key)}`),
         ...(leaders?.partitions ?? []).map((name) => `partition ${name}`),
       ];
-      picker.replaceChildren(new Option("most recent key", ""), ...choices.map((it) => new Option(it, it)));
+      picker.replaceChildren(
+        new Option(leaders?.is_exercise ? "latest change" : "most recent key", ""),
+        ...choices.map((it) => new Option(it, it)),
+      );
       picker.value = choices.includes(wanted) ? wanted : "";
       picker.hidden = keys.length < 2 && leaders?.partitions.length === 1;
     };
@@ -142,7 +145,8 @@
       [scenes.selectedIndex, scenes.hidden] = [wanted in ran.scenes ? wanted : 0, ran.scenes.length < 2];
       if (link) routine.checked = link.has("heartbeats");
       mount(link ? (link.get("show") ?? "") : picker.value);
-      const mark = shown.frames.find((frame) => frame.mark === "failed");
+      const mark =
+        shown.frames.find(({ kind }) => kind === "failure") ?? shown.frames.find((frame) => frame.mark === "failed");
       if (link) {
         await apply(link.getAll("change").map((it) => ({ at: Number.parseFloat(it), line: it.replace(/^\S* /, "") })));
         showing.seek(Number(link.get("place")) || 0);

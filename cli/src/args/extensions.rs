@@ -6,7 +6,7 @@ use clap::{Arg, ArgAction, ArgMatches, Args as _, FromArgMatches as _, Subcomman
 
 use super::engine::TortureTableArgs;
 use super::{
-    Args, Command, DesignArgs, HardwareArgs, PlanActionArgs, RecordAction, RecordArgs,
+    Args, Command, DesignArgs, HardwareArgs, PlanActionArgs, ProjectArgs, RecordAction, RecordArgs,
     ServeModeArgs,
 };
 
@@ -88,6 +88,7 @@ pub(crate) enum CommandExtension {
     Estimate(HardwareArgs),
     Plan(PlanActionArgs),
     RestoreShards(Option<usize>),
+    Project(ProjectArgs),
     Serve(ServeModeArgs),
     TortureServices,
     TortureTable(TortureTableArgs),
@@ -107,6 +108,9 @@ impl CommandLine {
             Some(("plan", own)) => CommandExtension::Plan(PlanActionArgs::from_arg_matches(own)?),
             Some(("restore", own)) => {
                 CommandExtension::RestoreShards(own.get_one("shards").copied())
+            }
+            Some((ProjectArgs::NAME, own)) => {
+                CommandExtension::Project(ProjectArgs::from_arg_matches(own)?)
             }
             Some(("serve", own)) => CommandExtension::Serve(ServeModeArgs::from_arg_matches(own)?),
             Some(("torture", own)) if own.get_flag(SERVICES) => CommandExtension::TortureServices,
