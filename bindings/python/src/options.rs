@@ -26,7 +26,7 @@ pub struct WriteKeywords {
 
 impl WriteKeywords {
     /// Returns the engine's options, with `wait` converted to a write level.
-    pub fn to_engine_options(mut self, cluster: &Cluster) -> kvorum::Result<PutOptions> {
+    pub fn into_engine_options(mut self, cluster: &Cluster) -> kvorum::Result<PutOptions> {
         if let Some(replicas) = self.wait {
             self.options.write = Some(cluster.wait_level(replicas)?);
         }

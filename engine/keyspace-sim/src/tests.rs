@@ -38,7 +38,7 @@ fn every_injected_bug_fails_a_scenario_that_passes_without_it() {
         let failing = scenarios.find(|scenario| scenario.run().violated_rule.is_some());
         passes(&TableScenario {
             mutant: None,
-            ..failing.expect(mutant.name())
+            ..failing.unwrap_or_else(|| panic!("{}", mutant.name()))
         });
     }
 }

@@ -82,7 +82,7 @@ impl Cluster {
         let (key, value) = (extract_bytes("key", key)?, extract_bytes("value", value)?);
         let options = options::parse_write_options("put", options)?;
         let context = self.with_cluster(py, |cluster| {
-            Ok(cluster.put(key, value, &options.to_engine_options(cluster)?)?)
+            Ok(cluster.put(key, value, &options.into_engine_options(cluster)?)?)
         })?;
         Ok(Context { context })
     }
@@ -149,7 +149,7 @@ impl Cluster {
         let key = extract_bytes("key", key)?;
         let options = options::parse_write_options("delete", options)?;
         let context = self.with_cluster(py, |cluster| {
-            Ok(cluster.delete(key, &options.to_engine_options(cluster)?)?)
+            Ok(cluster.delete(key, &options.into_engine_options(cluster)?)?)
         })?;
         Ok(Context { context })
     }
@@ -203,7 +203,7 @@ impl Cluster {
         let by = by.map_or(Ok(1), |by| extract_i64("by", by))?;
         let (conditions, options) = options::sum("incr", options)?;
         let read = self.with_cluster(py, |cluster| {
-            Ok(cluster.increment(key, by, &conditions, &options.to_engine_options(cluster)?)?)
+            Ok(cluster.increment(key, by, &conditions, &options.into_engine_options(cluster)?)?)
         })?;
         Ok(Read::from_update(read))
     }
@@ -230,7 +230,12 @@ impl Cluster {
         let edit = Edit::Put(Bytes::copy_from_slice(value));
         let (conditions, options) = options::parse_cas_options("cas", options)?;
         let read = self.with_cluster(py, |cluster| {
-            Ok(cluster.cas(key, &conditions, edit, &options.to_engine_options(cluster)?)?)
+            Ok(cluster.cas(
+                key,
+                &conditions,
+                edit,
+                &options.into_engine_options(cluster)?,
+            )?)
         })?;
         Ok(Read::from_update(read))
     }
@@ -254,7 +259,7 @@ impl Cluster {
                 key,
                 &conditions,
                 Edit::Delete,
-                &options.to_engine_options(cluster)?,
+                &options.into_engine_options(cluster)?,
             )?)
         })?;
         Ok(Read::from_update(read))

@@ -213,7 +213,13 @@ impl Cluster {
                 );
                 (
                     cluster.with_cluster(py, |cluster| {
-                        Ok(cluster.start_put(key, value, &options.to_engine_options(cluster)?)?)
+                        Ok(
+                            cluster.start_put(
+                                key,
+                                value,
+                                &options.into_engine_options(cluster)?,
+                            )?,
+                        )
                     })?,
                     ResultKind::Context,
                 )
@@ -223,7 +229,7 @@ impl Cluster {
                 let options = options::parse_write_options("delete", options)?;
                 (
                     cluster.with_cluster(py, |cluster| {
-                        Ok(cluster.start_delete(key, &options.to_engine_options(cluster)?)?)
+                        Ok(cluster.start_delete(key, &options.into_engine_options(cluster)?)?)
                     })?,
                     ResultKind::Context,
                 )
@@ -245,7 +251,7 @@ impl Cluster {
                         key,
                         &conditions,
                         edit,
-                        &options.to_engine_options(cluster)?,
+                        &options.into_engine_options(cluster)?,
                     )?)
                 })?;
                 (sent, ResultKind::Change)
@@ -261,7 +267,7 @@ impl Cluster {
                         key,
                         by,
                         &conditions,
-                        &options.to_engine_options(cluster)?,
+                        &options.into_engine_options(cluster)?,
                     )?)
                 })?;
                 (sent, ResultKind::Change)

@@ -166,7 +166,7 @@ impl Latest {
 
     /// Decodes the optional section written by `encode_state_beyond_winners` and adds it to `self`, which must hold only the winning
     /// writes.
-    pub(super) fn decode_state_beyond_winners(
+    pub(super) fn decode_context_and_losing_writes(
         mut self,
         input: &mut Reader<'_>,
         whole: &Bytes,

@@ -101,7 +101,7 @@ impl Map {
             let written = StampedValue::decode(input, whole)?;
             winners.writes.insert(field, vec![written]);
         }
-        let fields = Latest(winners).decode_state_beyond_winners(input, whole)?;
+        let fields = Latest(winners).decode_context_and_losing_writes(input, whole)?;
         Ok(Self { fields })
     }
 }

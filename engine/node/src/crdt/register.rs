@@ -57,7 +57,7 @@ impl Register {
                 ));
             }
         }
-        let value = Latest(winner).decode_state_beyond_winners(input, whole)?;
+        let value = Latest(winner).decode_context_and_losing_writes(input, whole)?;
         Ok(Self { value })
     }
 }

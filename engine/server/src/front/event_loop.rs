@@ -148,7 +148,7 @@ impl<T: LiveTable> NodeEventLoop<T> {
         }
         let input_ended = watch_input(Arc::clone(&front.waker)).map_err(event_loop_error)?;
         let mut events = Events::with_capacity(EVENTS_PER_TURN);
-        front.read_faults(&front.folder.plan()?)?;
+        front.reload_faults(&front.folder.plan()?)?;
         self.run_once(&events)?;
         front.folder.set_pid(front.id)?;
         while !input_ended.load(Ordering::Relaxed) {

@@ -115,7 +115,7 @@ impl FrontEnd {
     }
 
     /// Rereads the faults that `kvorum fault` has injected.
-    pub(crate) fn read_faults(&self, plan: &LivePlan) -> Result<()> {
+    pub(crate) fn reload_faults(&self, plan: &LivePlan) -> Result<()> {
         let faults = self.folder.faults(plan)?;
         self.links.lock().faults.clone_from(&faults);
         self.faults.replace(faults);

@@ -145,7 +145,7 @@ pub(super) fn kvorum_command(node: &LiveNode, words: &[Bytes]) -> CommandResult 
                 .owners_of(&key, node.plan.config.replication);
             Ok(Resp::array(owners.iter().map(Resp::text)))
         }
-        ("faults", []) => Ok(node.front.read_faults(&node.plan).map(|()| Resp::OK)?),
+        ("faults", []) => Ok(node.front.reload_faults(&node.plan).map(|()| Resp::OK)?),
         _ => Err(unknown_subcommand(words)),
     }
 }

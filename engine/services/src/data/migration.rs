@@ -52,7 +52,7 @@ fn build_import_request(
         change.new.as_ref().and_then(|it| it.deadline),
     );
     let edit = change.new_value().cloned().map_or(Edit::Delete, Edit::Put);
-    target.key_call_request(&change.key, &call, conditions, edit)
+    target.build_service_write_request(&change.key, &call, conditions, edit)
 }
 
 /// Applies rows of the backfill, or records of the stream, to the new cluster.
@@ -155,7 +155,12 @@ async fn copy_remaining_state(io: &Io, target: &Io) -> Result<()> {
         for (name, outcome) in page.rows {
             if let Some((key, token)) = name.split_last_chunk() {
                 let call = ServiceWrite::ImportRetry(u64::from_be_bytes(*token));
-                imports.push(target.key_call_request(key, &call, &[], Edit::Put(outcome)));
+                imports.push(target.build_service_write_request(
+                    key,
+                    &call,
+                    &[],
+                    Edit::Put(outcome),
+                ));
             }
         }
     }

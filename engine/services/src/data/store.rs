@@ -144,7 +144,7 @@ impl Io {
         )
     }
 
-    pub(super) fn key_call_request(
+    pub(super) fn build_service_write_request(
         &self,
         key: &[u8],
         call: &ServiceWrite,

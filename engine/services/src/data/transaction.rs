@@ -162,7 +162,7 @@ impl StoredTransaction {
         };
         let calls = keys
             .iter()
-            .map(|key| io.key_call_request(key, &decision, &[], Edit::Delete));
+            .map(|key| io.build_service_write_request(key, &decision, &[], Edit::Delete));
         let (results, mut unconfirmed) = (io.send_all(calls.collect()).await, Vec::new());
         for (key, result) in keys.into_iter().zip(results) {
             if self.record.is_committed() {
@@ -243,7 +243,7 @@ pub(super) async fn run_write_transaction(
             is_check: item.edit.is_none(),
             minimum: item.minimum,
         };
-        io.key_call_request(
+        io.build_service_write_request(
             &item.key,
             &call,
             &item.conditions,

@@ -81,7 +81,7 @@ fn latest_durable_change(
 
 /// The registers whose latest acknowledged change is no longer on any disk. [`changes_kept`] accepts this only if the
 /// register may have been purged, so it can't tell whether the change was lost first.
-pub(super) fn unverifiable_registers<'a>(
+pub(super) fn lost_or_purged_registers<'a>(
     history: &'a History,
     held: &BTreeMap<Bytes, node::RegisterState>,
     replication: usize,

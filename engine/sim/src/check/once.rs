@@ -170,7 +170,7 @@ fn counter_changes(
         };
         let effect = match operation.effect() {
             Effect::Never => Effect::Never,
-            _ if operation.token.is_none() && removals.definite_removal(place).is_some() => {
+            _ if operation.token.is_none() && removals.first_durable_removal(place).is_some() => {
                 Effect::Never
             }
             _ if removals.may_have_removed(place) => Effect::Unknown,

@@ -88,7 +88,7 @@ pub fn removed_parts_stay_gone(
                 if !same || operation.effect() == Effect::Never {
                     return false;
                 }
-                match of_part.definite_removal(*place) {
+                match of_part.first_durable_removal(*place) {
                     Some(removal) => {
                         taken = Some((*place, removal));
                         false

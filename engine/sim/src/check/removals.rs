@@ -72,7 +72,7 @@ impl<'a> Removals<'a> {
     }
 
     /// Returns the first removal that definitely and durably removed the update at index `change`.
-    pub(super) fn definite_removal(&self, change: usize) -> Option<usize> {
+    pub(super) fn first_durable_removal(&self, change: usize) -> Option<usize> {
         let took =
             |place: &usize| self.is_durable(*place) && self.removal_observed_change(change, *place);
         self.places.iter().copied().find(took)

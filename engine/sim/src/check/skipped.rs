@@ -109,7 +109,7 @@ impl SkippedKeys {
         held: &BTreeMap<Bytes, RegisterState>,
     ) {
         for key in
-            kept::unverifiable_registers(table.history, held, table.replication, table.survivors)
+            kept::lost_or_purged_registers(table.history, held, table.replication, table.survivors)
         {
             self.add("registers that may have been purged", key);
         }

@@ -30,7 +30,7 @@ pub(crate) struct AppliedKeys {
     pub(crate) pending: BTreeSet<Bytes>,
 }
 
-fn cas_edit(operation: &Operation) -> Option<&Edit> {
+fn possibly_applied_cas_edit(operation: &Operation) -> Option<&Edit> {
     match &operation.asked {
         Asked::Cas { edit, .. } if operation.effect() != Effect::Never => Some(edit),
         _ => None,
@@ -39,13 +39,14 @@ fn cas_edit(operation: &Operation) -> Option<&Edit> {
 
 /// Returns whether an operation may have left its key without a value, at once or after a TTL.
 pub(super) fn may_remove_value(operation: &Operation) -> bool {
-    cas_edit(operation).is_some_and(|edit| *edit == Edit::Delete || operation.expires)
+    possibly_applied_cas_edit(operation)
+        .is_some_and(|edit| *edit == Edit::Delete || operation.expires)
 }
 
 /// Returns the version and the value that an operation wrote or read. A read that finds no value has no version.
 pub(crate) fn state_after_operation(operation: &Operation) -> Option<(u64, Option<&Bytes>)> {
     let answer = operation.answer()?;
-    let value = match cas_edit(operation) {
+    let value = match possibly_applied_cas_edit(operation) {
         Some(Edit::Put(value)) => Some(value),
         Some(Edit::Delete) => None,
         Some(Edit::Add(_)) | None => Some(answer.values.first()?),
@@ -106,7 +107,7 @@ pub(crate) fn writes_in_applied_state(history: &History, keys: &AppliedKeys) -> 
     let mut held = BTreeSet::new();
     for (key, mut places) in indexes_by_key(history) {
         let value = keys.held.get(key).and_then(|state| state.value.as_ref());
-        places.retain(|place| match cas_edit(&history[*place]) {
+        places.retain(|place| match possibly_applied_cas_edit(&history[*place]) {
             Some(Edit::Put(put)) => Some(put) == value,
             Some(Edit::Add(_)) => true,
             Some(Edit::Delete) | None => false,
@@ -116,7 +117,9 @@ pub(crate) fn writes_in_applied_state(history: &History, keys: &AppliedKeys) -> 
         };
         let is_retry =
             |place: &usize| first.token.is_some() && history[*place].token == first.token;
-        if matches!(cas_edit(first), Some(Edit::Put(_))) && places[1..].iter().all(is_retry) {
+        if matches!(possibly_applied_cas_edit(first), Some(Edit::Put(_)))
+            && places[1..].iter().all(is_retry)
+        {
             held.extend(places);
         }
     }
@@ -281,7 +284,7 @@ impl<'a> Removals<'a> {
             let (operation, ended) = (&history[place], history.ended(place));
             let state = state_after_operation(operation);
             expiring.extend(state.filter(|_| operation.expires));
-            let value = match cas_edit(operation) {
+            let value = match possibly_applied_cas_edit(operation) {
                 Some(Edit::Put(value)) => Some(value),
                 Some(Edit::Add(_)) => None,
                 Some(Edit::Delete) | None => {
@@ -345,7 +348,7 @@ pub(crate) fn check_applied_once(
         let mut retried: BTreeMap<u64, (usize, usize)> = BTreeMap::new();
         for &place in places
             .iter()
-            .filter(|place| cas_edit(&history[**place]).is_some())
+            .filter(|place| possibly_applied_cas_edit(&history[**place]).is_some())
         {
             let operation = &history[place];
             let earlier = operation.token.and_then(|token| retried.get(&token));
@@ -404,7 +407,7 @@ fn check_totals(
     }
     let (mut least, mut most) = (0, 0);
     for &place in writes {
-        let Some(Edit::Add(by)) = cas_edit(&history[place]) else {
+        let Some(Edit::Add(by)) = possibly_applied_cas_edit(&history[place]) else {
             return Ok(());
         };
         let by = i128::from(*by);

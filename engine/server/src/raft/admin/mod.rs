@@ -150,7 +150,7 @@ impl RaftAdmin {
 
     fn read_files(&mut self) -> Result<()> {
         self.plan = self.folder.plan()?;
-        self.front.read_faults(&self.plan)
+        self.front.reload_faults(&self.plan)
     }
 
     fn log_changes(&mut self, host: &ShardHost) {

@@ -60,7 +60,7 @@ pub enum Judgement {
 }
 
 impl Judgement {
-    fn to_verdict(self) -> Verdict {
+    fn into_verdict(self) -> Verdict {
         match self {
             Self::Linearizable => Ok(()),
             Self::Broken(violation) => Err(violation),
@@ -85,10 +85,10 @@ pub fn linearizable(history: &History) -> Verdict {
         }
         match check_operations(history, key, &places) {
             Judgement::NotDecided(why) if undecided.is_ok() => {
-                undecided = Judgement::NotDecided(why).to_verdict();
+                undecided = Judgement::NotDecided(why).into_verdict();
             }
             Judgement::NotDecided(_) | Judgement::Linearizable => {}
-            broken @ Judgement::Broken(_) => return broken.to_verdict(),
+            broken @ Judgement::Broken(_) => return broken.into_verdict(),
         }
     }
     undecided
@@ -99,7 +99,7 @@ pub fn linearizable(history: &History) -> Verdict {
 /// # Errors
 /// Returns a violation if they are not, or a violation with the rule [`NOT_DECIDED`] if the check was inconclusive.
 pub fn linearizable_key(history: &History, key: &Bytes) -> Verdict {
-    judge(history, key).to_verdict()
+    judge(history, key).into_verdict()
 }
 
 /// Checks the operations on `key` for linearizability, searching for at most
