@@ -464,9 +464,9 @@ fn a_failure_of_one_raft_node_suggests_torture() {
         return;
     };
     let torture = "kvorum exercise torture 3.5";
-    desk.check().ends_with(1).says(torture);
     let refused = desk.place.run(&["exercise", "run", "3.5"]);
     refused.ends_with(2).complains(torture);
+    desk.check().ends_with(1).says(torture);
 }
 
 #[test]

@@ -15,7 +15,7 @@ fn attempts(place: &Place) -> Vec<Value> {
         .lines()
         .filter(|line| line.contains(r#""item":"project-"#));
     lines
-        .map(|line| serde_json::from_str(line).unwrap())
+        .map(|line| serde_json::from_str::<Value>(line).unwrap()["attempt"].clone())
         .collect()
 }
 
