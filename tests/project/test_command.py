@@ -24,7 +24,7 @@ def in_new_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 def run(code: int, *arguments: str) -> str:
     done = subprocess.run([KVORUM, "project", *arguments], capture_output=True, text=True, check=False)
     assert done.returncode == code, done.stdout + done.stderr
-    return " ".join((done.stdout + done.stderr).split())
+    return " ".join((done.stdout if code < 2 else done.stderr).split())
 
 
 def wait_until(condition: Callable[[], bool]) -> None:
