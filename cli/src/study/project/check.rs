@@ -210,5 +210,6 @@ fn print_cost(cost: &CostComparison, terminal: &mut Terminal) -> Result<(), Stop
             yours.fsyncs, kvorum.fsyncs
         )?;
     }
-    Ok(())
+    terminal
+        .print_prose("The last column is Kvorum's own engine in Raft mode. Costs aren't graded.")
 }

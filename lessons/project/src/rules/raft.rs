@@ -175,8 +175,8 @@ impl GroupMonitor {
         require!(
             old.is_vote_kept(report),
             "Persistence",
-            "A crash took {name} {}. Fsync the term and the vote in the step that changes them, and check that \
-             recovery finds them, even after a torn write.",
+            "A crash took {name} {}. Either they weren't fsynced in the step that changed them, or recovery \
+             didn't find them, for example behind the remains of an earlier torn write.",
             old.describe_vote_change(report)
         );
         let kept = common_prefix(&old.log, &log);

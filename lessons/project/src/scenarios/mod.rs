@@ -25,7 +25,7 @@ pub(crate) struct StageScenario {
     pub(crate) seed: u64,
 }
 
-/// Returns the scenarios of a stage, simplest first.
+/// Returns the scenarios of a stage.
 pub(crate) fn generate(stage: u8, seed: u64) -> Vec<StageScenario> {
     let rng = Rng::from_seed(seed ^ (u64::from(stage) << 56));
     let mut writer = ScenarioWriter {

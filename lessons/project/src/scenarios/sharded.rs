@@ -155,4 +155,11 @@ pub(super) fn moves(s: &mut ScenarioWriter) {
         s.add_fault_round(&layout, &keys[..3]);
     }
     s.add([Redeliver]);
+
+    let (layout, [a, b, ..]) = begin(s, "A shard brings an older session of the same client", 2);
+    s.add([
+        Call(0, put(&a, "x")),
+        LoseResult(3, put(&b, "x")),
+        Move(layout.shard_of(&a), 1),
+    ]);
 }

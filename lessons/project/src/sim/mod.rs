@@ -411,10 +411,9 @@ impl<'a> ProjectSim<'a> {
         let damage = host
             .disk
             .crash(&mut self.rng, trigger == Some(CrashTrigger::MissingFsync));
-        let when = if trigger.is_some() {
-            " during a step"
-        } else {
-            ""
+        let when = match self.records.last().filter(|_| trigger.is_some()) {
+            Some(Record::Step(step)) => format!(" while handling {}", step.event.body["type"]),
+            _ => String::new(),
         };
         let separator = if damage.is_empty() { "" } else { ": " };
         self.narrate(&format!(
@@ -433,9 +432,11 @@ impl<'a> ProjectSim<'a> {
         // Only the program can read its files, and the checks need to know now which votes and entries survived. So it
         // runs a recovery whose effects are discarded. That step stays in the trace only if it fails.
         let event = self.init_event(node);
+        self.narrate(&format!("{} recovers from its files", node_name(node)));
         let effects = self.record_step(node, event, None)?;
         self.check_report(node, merge_reports(&effects), true, true)?;
         self.records.pop();
+        self.timeline.pop();
         Ok(())
     }
 }
