@@ -3,7 +3,7 @@
 use super::{ScenarioWriter, cas, delete, get, put};
 use crate::sim::NetworkQuality::{Duplicating, Faulty};
 use crate::sim::actions::ScenarioAction::*;
-use crate::sim::crash::CrashTrigger::{MissingFsync, Snapshot};
+use crate::sim::crash::CrashTrigger::{MissingFsync, Snapshot, TornWrite};
 
 const KEYS: &[&str] = &["a", "b"];
 
@@ -308,6 +308,21 @@ pub(super) fn snapshots(s: &mut ScenarioWriter) {
     s.add([Arm(1..3, MissingFsync)]);
     s.add_puts(0, "a", 12);
     s.add([Crash(0..3), Verify, Call(0, put("b", "y"))]);
+
+    s.begin("A received snapshot is torn, and then saved again", 5);
+    for _ in 0..3 {
+        s.add([Elect(0), Run(30), Crash(3..5)]);
+        s.add_puts(0, "a", 11);
+        s.add([
+            Run(30),
+            Restart(3..5),
+            Arm(3..5, TornWrite),
+            Run(200),
+            Verify,
+            Crash(3..5),
+            Heal,
+        ]);
+    }
 
     s.begin("A follower installs a snapshot, and then leads", 3);
     s.add([

@@ -96,6 +96,8 @@ pub(super) fn moves(s: &mut ScenarioWriter) {
     for to in [1, 2, 0, 1] {
         s.add([Move(layout.shard_of(&a), to)]);
         s.add_puts((3 * to + 4) % 9, &a, 1);
+        // Late copies of a few writes can't rebuild all of these after a late handoff has erased them.
+        s.add_puts(3 * to, &a, 5);
         s.add((to != 2).then_some(Redeliver));
         s.add([Call(3 * to, get(&a))]);
     }
