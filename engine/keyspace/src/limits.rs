@@ -39,7 +39,7 @@ pub const UNSPLIT_BATCH_BYTES_MAX: usize = 8 << 20;
 /// The size of a batch of changes, in bytes, at which a leader stops adding commands to it.
 pub const BATCH_BYTES_MAX: usize = 4 << 20;
 /// The maximum number of batches that a leader has proposed and not yet applied. Later commands share the next batch.
-pub const BATCHES_IN_FLIGHT_MAX: usize = 3;
+pub const BATCHES_IN_FLIGHT_MAX: usize = 2;
 /// The maximum number of a client's pipelined commands that go to the leader together.
 pub const WORK_STEPS_MAX: usize = 512;
 /// The size of the replies, in bytes, at which the leader returns the rest of a pipeline to its connection.
@@ -53,7 +53,7 @@ pub const SAVED_REPLIES_BYTES_MAX: usize = 256 << 20;
 /// The size of the data in one piece of a snapshot, in bytes. The leader serves clients between two pieces.
 pub const SNAPSHOT_PIECE_BYTES: usize = 64 << 10;
 /// The maximum number of pieces of a snapshot that have been sent and not yet stored.
-pub const SNAPSHOT_PIECES_IN_FLIGHT_MAX: usize = 8;
+pub const SNAPSHOT_PIECES_IN_FLIGHT_MAX: usize = 2;
 /// The size of the row caches of all leaders on one node, in bytes.
 pub const ROW_CACHE_BYTES_MAX: usize = 32 << 20;
 /// The number of watched keys that a leader is sure to remember. If it has forgotten one, `EXEC` aborts.
