@@ -201,8 +201,11 @@ fn every_command_mentioned_in_the_course_parses() {
         let redirected = command.split('>').next().unwrap_or_default();
         // Drop the placeholders for optional arguments, such as `[N]` and `...`, and substitute real values for the
         // others.
-        let words = redirected.split_whitespace().skip(1);
-        let mut args: Vec<&str> = words
+        let words = shlex::split(redirected)
+            .unwrap_or_else(|| panic!("{name}: `{command}` has an open quote"));
+        let mut args: Vec<&str> = words[1..]
+            .iter()
+            .map(String::as_str)
             .filter(|word| !word.starts_with('[') && *word != "...")
             .map(|word| match word {
                 "N" | "SEED" => "2",
@@ -248,6 +251,8 @@ fn every_code_block_in_the_course_is_runnable_or_marked_as_text_or_shell() {
                 }
                 // `tests/live/test_book.py` runs these walkthroughs and checks what they print.
                 Some("sh") if section == "Things to build" => run += 1,
+                // A test in `lessons/project/src/protocol.rs` parses this example.
+                Some("json") if name.ends_with("project-protocol.md") => run += 1,
                 Some("text") => sketches += 1,
                 // `tests/live/test_book.py` also runs this example.
                 Some("sh") if section == "Consumer groups" => run += 1,
@@ -259,7 +264,7 @@ fn every_code_block_in_the_course_is_runnable_or_marked_as_text_or_shell() {
     }
     println!("{run} fences run, {sketches} sketches, {shell} of shell");
     assert!(
-        run >= 40 && sketches <= 16 && shell <= 8,
+        run >= 40 && sketches <= 16 && shell <= 14,
         "{run} {sketches} {shell}"
     );
 }

@@ -248,11 +248,7 @@ impl ScenarioRun<'_> {
         self.await_recovery(
             "a shard still lacks a leader or a healthy replica",
             |Self { sim, .. }| {
-                sim.is_settled()
-                    && sim
-                        .members
-                        .iter()
-                        .all(|node| sim.host(*node).damage().is_none())
+                sim.is_settled() && sim.members.iter().all(|node| !sim.has_known_damage(*node))
             },
         )?;
         let pops = self

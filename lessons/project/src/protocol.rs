@@ -383,3 +383,18 @@ pub(crate) fn excerpt(text: &(impl ToString + ?Sized)) -> String {
         start
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::{Effect, Event};
+    use crate::stages::PROTOCOL_PAGE;
+
+    #[test]
+    fn the_example_in_the_specification_is_a_valid_step() {
+        let (_, rest) = PROTOCOL_PAGE.split_once("```json").unwrap();
+        let mut lines = rest.split_once("```").unwrap().0.trim().lines();
+        let event: Event = serde_json::from_str(lines.next().unwrap()).unwrap();
+        let is_done = lines.map(|line| Effect::parse(line, &event.dest).unwrap().is_none());
+        assert_eq!(Vec::from_iter(is_done), [false, false, false, true]);
+    }
+}

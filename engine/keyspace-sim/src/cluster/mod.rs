@@ -281,6 +281,12 @@ impl Sim {
         while let Ok(Some(_)) = self.process(node).store.scrub_step(&mut cursor, 1 << 20) {}
     }
 
+    /// Checks the store too, because the host only learns what a scrub has found in its next turn.
+    pub(crate) fn has_known_damage(&self, node: u32) -> bool {
+        let process = self.machines[&node].process.as_ref().expect(RUNNING);
+        process.host.damage().is_some() || process.store.damage().is_some()
+    }
+
     fn replace_store(&mut self, node: u32) {
         assert!(self.machine(node).has_flipped_bit, "n{node} is intact");
         self.kill(node);

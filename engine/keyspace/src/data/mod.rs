@@ -62,6 +62,7 @@ pub type Fallible<T> = Result<T, Resp>;
 pub(crate) struct LeaderData {
     pub(crate) overlay: ChangeOverlay,
     cache: RowCache,
+    pub(crate) row_cache_hits: u64,
     header: ShardHeader,
     header_changed: bool,
     /// The databases that the current command has changed, each with its previous state.
@@ -83,6 +84,7 @@ impl LeaderData {
         Self {
             overlay: ChangeOverlay::default(),
             cache: RowCache::new(cache_bytes),
+            row_cache_hits: 0,
             header,
             header_changed: false,
             header_undo: Vec::new(),
@@ -415,6 +417,7 @@ impl<'a> Keyspace<'a> {
             return Ok(changed.clone());
         }
         if let Some(value) = self.data.cache.get(key) {
+            self.data.row_cache_hits += 1;
             return Ok(Some(Bytes::copy_from_slice(value)));
         }
         if let Some((last, value)) = &self.last_read

@@ -139,6 +139,10 @@ impl ShardLeader {
         })
     }
 
+    pub(super) fn row_cache_hits(&self) -> u64 {
+        self.data.row_cache_hits
+    }
+
     pub(super) fn has_room(&self) -> bool {
         self.data.overlay.open_bytes() + self.replies.open_bytes() < BATCH_BYTES_MAX
             && self.held_bytes < HELD_REPLY_BYTES_MAX

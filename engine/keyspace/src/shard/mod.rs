@@ -188,6 +188,12 @@ impl ShardReplica {
         self.disk.state.applied
     }
 
+    /// Returns how many reads the row cache has answered in this term, or 0 on a follower.
+    #[must_use]
+    pub fn row_cache_hits(&self) -> u64 {
+        self.leader.as_ref().map_or(0, |it| it.row_cache_hits())
+    }
+
     /// Returns the index of the last entry in this replica's log.
     #[must_use]
     pub fn last_index(&self) -> u64 {

@@ -464,16 +464,19 @@ fn a_scan_returns_every_member_that_stays_while_others_come_and_go() {
     }
 }
 
-/// Returns the store operations (blocks read and keys written) and the bytes written for some commands, on average. `#`
+/// Returns the store operations (blocks and rows read, keys written) and the bytes written for some commands, on average. `#`
 /// stands for a random number below `size`, and `@` for a number that never repeats, so that every add adds something. The
 /// store is flushed before each command, because it doesn't count reads from its memtable.
 fn cost(sim: &mut Sim, rng: &mut Rng, commands: &str, size: u64) -> [u64; 2] {
     const ROUNDS: u64 = 40;
     let store = store(sim);
-    let figures = || {
+    let figures = |sim: &Sim| {
         let stats = store.stats();
         [
-            stats.cache.hits + stats.cache.misses + stats.writes,
+            stats.cache.hits
+                + stats.cache.misses
+                + stats.writes
+                + sim.host(1).replicas()[0].row_cache_hits(),
             stats.user_bytes,
         ]
     };
@@ -482,7 +485,7 @@ fn cost(sim: &mut Sim, rng: &mut Rng, commands: &str, size: u64) -> [u64; 2] {
         store.flush().unwrap();
         // Finish compaction first. Otherwise the command would do some of that work, and be charged for it.
         store.settle().unwrap();
-        let before = figures();
+        let before = figures(sim);
         let number = rng.below(size);
         let reply = ask(
             sim,
@@ -499,7 +502,7 @@ fn cost(sim: &mut Sim, rng: &mut Rng, commands: &str, size: u64) -> [u64; 2] {
             !matches!(reply, Resp::Error(_) | Resp::Nil),
             "{command}: {reply:?}"
         );
-        let after = figures();
+        let after = figures(sim);
         total = [0, 1].map(|at| total[at] + after[at] - before[at]);
     }
     assert!(total[0] > 0, "the operations of {commands} weren't counted");

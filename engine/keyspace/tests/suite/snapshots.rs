@@ -4,7 +4,7 @@ use kvorum_keyspace::resp::Resp;
 
 use crate::cluster::Sim;
 
-const KEYS: u64 = 700;
+const KEYS: u64 = 2000;
 
 fn contents(sim: &Sim, node: u32) -> Vec<u8> {
     let (mut export, mut data) = (sim.host(node).replicas()[0].export().unwrap(), Vec::new());
