@@ -14,7 +14,7 @@ use kvorum_stage::AskedLine;
 use mdbook_driver::MDBook;
 
 pub use self::pyodide::PyodidePackage;
-use crate::preprocess::{Face, KvorumPreprocessor, Tally};
+use crate::preprocess::{KvorumPreprocessor, ServingMode, Tally};
 use crate::{BookError, BookSource};
 
 /// The code editor's JavaScript bundle, which pages load on demand. It is built in `book/editor`.
@@ -58,10 +58,10 @@ pub fn build_with(
     let out_dir =
         std::path::absolute(out_dir).map_err(|wrong| BookError::from_io(out_dir, wrong))?;
     let before = place::previously_written_files(&out_dir)?;
-    let (mut files, asked, report) = render(source, &out_dir, Face::Plain)?;
+    let (mut files, asked, report) = render_with_mdbook(source, &out_dir, ServingMode::Plain)?;
     pyodide::add_to_site(&mut files, pyodide);
     plain::add_static_site_files(&mut files, &asked)?;
-    for step in place::plan_steps(&files, before, &out_dir)? {
+    for step in place::plan_file_changes(&files, before, &out_dir)? {
         step.apply(&out_dir)?;
     }
     Ok(report)
@@ -69,14 +69,15 @@ pub fn build_with(
 
 /// Builds the live book in memory. Returns its files and the lab lines that readers are asked to predict.
 pub(crate) fn build_site(source: &BookSource) -> Result<(Files, Vec<AskedLine>), BookError> {
-    render(source, Path::new(""), Face::Live).map(|(files, asked, _)| (files, asked))
+    render_with_mdbook(source, Path::new(""), ServingMode::Live)
+        .map(|(files, asked, _)| (files, asked))
 }
 
 /// Renders the book in a temporary directory, because mdBook deletes everything in its output directory.
-fn render(
+fn render_with_mdbook(
     source: &BookSource,
     out_dir: &Path,
-    face: Face,
+    face: ServingMode,
 ) -> Result<(Files, Vec<AskedLine>, BuildReport), BookError> {
     let folder = tempfile::Builder::new()
         .prefix("kvorum-site-")

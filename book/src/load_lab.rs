@@ -9,7 +9,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use kvorum_lessons::estimate::Catalog;
 use kvorum_load_model::{LoadResult, SystemDesign};
-use kvorum_stage::html::{escape, prose};
+use kvorum_stage::html::{escape, text_to_html};
 use serde::Deserialize;
 use toml::{Table, Value};
 
@@ -93,7 +93,10 @@ impl LoadLab {
             escape(title)
         );
         for (index, (run, (design, result))) in runs.iter().zip(&self.results).enumerate() {
-            let text = format!("<p class=\"load-text\">{}</p>", prose(run.text.trim()));
+            let text = format!(
+                "<p class=\"load-text\">{}</p>",
+                text_to_html(run.text.trim())
+            );
             let summary: Vec<String> = result.summary().iter().map(|line| escape(line)).collect();
             let figures = format!(
                 "{}<div class=\"load-figures\"><p>{}</p><p>These figures come from a <a href=\"load-model.html\">queueing \
@@ -105,11 +108,11 @@ impl LoadLab {
             html += &match index {
                 0 => format!(
                     "<div class=\"load-start\">{text}{figures}</div>\n<p class=\"lab-question\">{}</p>\n",
-                    prose(question)
+                    text_to_html(question)
                 ),
                 _ => format!(
                     "<details class=\"load-choice\"><summary>{}</summary>{text}{figures}</details>\n",
-                    prose(&run.choice)
+                    text_to_html(&run.choice)
                 ),
             };
         }

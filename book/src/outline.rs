@@ -5,7 +5,7 @@ use kvorum_lessons::hunt::hunts;
 use kvorum_lessons::is_staff_practice;
 use kvorum_project::stages::STAGES;
 use kvorum_quiz::STAFF_CHAPTER;
-use kvorum_quiz::exercise::{ExerciseOutline, project_item};
+use kvorum_quiz::exercise::{ExerciseOutline, project_stage_item_id};
 
 /// Returns the chapter that lists and plans an exercise or a bug hunt, given its item id and its own lesson.
 pub(crate) fn practice_chapter(item: &str, lesson: u8) -> u8 {
@@ -36,9 +36,9 @@ pub fn exercise_outlines() -> Vec<ExerciseOutline> {
     });
     let hunts = hunts()
         .iter()
-        .filter(|hunt| is_staff_practice(&hunt.item()));
+        .filter(|hunt| is_staff_practice(&hunt.item_id()));
     let hunts = hunts.map(|hunt| ExerciseOutline {
-        id: hunt.item(),
+        id: hunt.item_id(),
         number: hunt.number.to_string(),
         title: hunt.title.clone(),
         lesson: STAFF_CHAPTER,
@@ -49,14 +49,14 @@ pub fn exercise_outlines() -> Vec<ExerciseOutline> {
         is_coding_round: false,
     });
     let stages = STAGES.iter().map(|stage| ExerciseOutline {
-        id: project_item(stage.number),
+        id: project_stage_item_id(stage.number),
         number: stage.number.to_string(),
         title: stage.title().to_owned(),
         lesson: stage.lesson,
         difficulty: stage.difficulty(),
         minutes: stage.minutes,
         concepts: Vec::new(),
-        builds_on: (1..stage.number).map(project_item).collect(),
+        builds_on: (1..stage.number).map(project_stage_item_id).collect(),
         is_coding_round: false,
     });
     outlines.chain(hunts).chain(stages).collect()

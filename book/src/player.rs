@@ -74,7 +74,7 @@ pub fn player_page(title: &str, script: &str) -> Result<String, BookError> {
             script.len()
         )));
     }
-    let script = kvorum::base::text::plain(script);
+    let script = kvorum::base::text::normalize_text(script);
     // Show the script's comments, which may warn that the run used custom components that a script can't express.
     let comments: Vec<&str> = script
         .lines()
@@ -102,10 +102,15 @@ pub fn player_page(title: &str, script: &str) -> Result<String, BookError> {
 pub fn recorded_player_page(title: &str, script: &str, outcome: &ScriptOutcome) -> Option<String> {
     let steps = &outcome.steps;
     let mut ran = match outcome.events.as_ref().filter(|_| !steps.is_empty())? {
-        ScriptEvents::Recorded(cluster) => recorded::from_cluster(steps, cluster)?,
+        ScriptEvents::Recorded(cluster) => recorded::run_json_from_cluster(steps, cluster)?,
         ScriptEvents::Traced(run) => {
-            let mut ran =
-                recorded::from_trace(steps, &run.starts, &run.trace, &run.replicas, &run.messages);
+            let mut ran = recorded::run_json_from_trace(
+                steps,
+                &run.starts,
+                &run.trace,
+                &run.replicas,
+                &run.messages,
+            );
             exercise::add_node_frames(&mut ran["scenes"][0], run);
             ran
         }
@@ -134,7 +139,7 @@ pub fn project_player_page(failure: &Failure) -> String {
     let ran = json!({
         "script": failure.actions.join("\n"),
         "steps": [{ "line": 0, "source": source, "printed": "", "ok": true }],
-        "scenes": [project::build_scene(&failure.trace)],
+        "scenes": [project::build_animation(&failure.trace)],
     });
     let title = format!("Project stage {}: {}", failure.stage, failure.rule);
     render_recording(

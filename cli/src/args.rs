@@ -209,7 +209,7 @@ pub fn public_command() -> clap::Command {
 
 /// Parses a count between 1 and `most`.
 fn parse_count(text: &str, most: usize) -> Result<usize, String> {
-    to_bounded_count(typed::count(text)?, most)
+    to_bounded_count(typed::parse_count(text)?, most)
 }
 
 /// Checks that `number` is an integer between 1 and `most`, and converts it.

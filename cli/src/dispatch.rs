@@ -30,10 +30,10 @@ pub fn dispatch(args: &Args, terminal: &mut Terminal) -> Result<Exit, Stop> {
         Some(Command::PlanTopology(plan)) => topology::plan(plan, terminal),
         Some(Command::Store(store)) => store::store(store, terminal),
         Some(Command::Serve(args)) => live::serve::serve(args, terminal),
-        Some(Command::ServeNode(args)) => live::serve::node(args),
+        Some(Command::ServeNode(args)) => live::serve::serve_node(args),
         Some(Command::Top(args)) => live::top::top(args, terminal),
         Some(Command::Fault(args)) => live::fault::fault(args, terminal),
-        Some(Command::Node(args)) => live::members::change(args, terminal),
+        Some(Command::Node(args)) => live::members::change_membership(args, terminal),
         Some(Command::Backup(args)) => live::backup::backup(args, terminal),
         Some(Command::Restore(args)) => live::backup::restore(args, terminal),
         Some(Command::Quiz(quiz)) => match &quiz.command {
@@ -48,7 +48,9 @@ pub fn dispatch(args: &Args, terminal: &mut Terminal) -> Result<Exit, Stop> {
         Some(Command::Progress(progress)) => progress::progress(progress, db, terminal),
         Some(Command::Read(read)) => read::read(read, terminal),
         Some(Command::Plan(plan)) => plan::plan(plan, db, terminal),
-        Some(Command::Record(action)) => maintenance::record(action, db, terminal),
+        Some(Command::Record(action)) => {
+            maintenance::check_or_rebuild_database(action, db, terminal)
+        }
         Some(Command::Cheatsheet(sheet)) => cheatsheet::print(sheet, terminal),
         Some(Command::Estimate(inputs)) => estimate::estimate(inputs, terminal),
         Some(Command::Book(book)) => learn::book(book, terminal),

@@ -46,12 +46,12 @@ pub fn read_script(path: &Path) -> Result<String, Stop> {
 /// # Errors
 /// Returns [`Stop::Environment`] if the file can't be written.
 pub fn write_file(path: &Path, text: &str) -> Result<(), Stop> {
-    WholeFile::write(path, text).map_err(|error| unwritable(path, &error))
+    WholeFile::write(path, text).map_err(|error| unwritable_file_error(path, &error))
 }
 
 /// Builds the error for a file that can't be written.
 #[must_use]
-pub fn unwritable(path: &Path, error: &io::Error) -> Stop {
+pub fn unwritable_file_error(path: &Path, error: &io::Error) -> Stop {
     // Remove the temporary file's path from the message, because the user only knows the final path.
     let cause = error.to_string();
     let cause = cause.split(" at path ").next().unwrap_or(&cause);
@@ -67,7 +67,7 @@ pub fn unwritable(path: &Path, error: &io::Error) -> Stop {
 /// # Errors
 /// Returns any error from `write`. Returns [`Stop::Usage`] if the file exists and `existing` forbids replacing it, and
 /// [`Stop::Environment`] if the file can't be written.
-pub fn write_whole<T>(
+pub fn write_atomically<T>(
     path: &Path,
     existing: Existing,
     write: impl FnOnce(&mut File) -> Result<T, Stop>,
@@ -77,10 +77,18 @@ pub fn write_whole<T>(
             "{} already exists; choose a new file name",
             path.display()
         )),
-        _ => unwritable(path, &error),
+        _ => unwritable_file_error(path, &error),
     };
     let mut whole = WholeFile::begin(path, existing).map_err(failed)?;
     let written = write(whole.file())?;
     whole.finish().map_err(failed)?;
     Ok(written)
 }
+
+/// The old name of [`unwritable_file_error`].
+#[deprecated(since = "0.2.0", note = "renamed to `unwritable_file_error`")]
+pub use unwritable_file_error as unwritable;
+
+/// The old name of [`write_atomically`].
+#[deprecated(since = "0.2.0", note = "renamed to `write_atomically`")]
+pub use write_atomically as write_whole;

@@ -33,13 +33,15 @@ pub fn store(args: &StoreArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
             prefix,
             limit,
         } => dump::dump_store(&folder.path, prefix, *limit, terminal),
-        StoreAction::Put { folder, key, value } => fill::put(&folder.path, key, value, terminal),
-        StoreAction::Get { folder, key } => dump::get(&folder.path, key, terminal),
+        StoreAction::Put { folder, key, value } => {
+            fill::put_value(&folder.path, key, value, terminal)
+        }
+        StoreAction::Get { folder, key } => dump::print_value(&folder.path, key, terminal),
         StoreAction::Load {
             folder,
             file,
             options,
-        } => fill::load(&folder.path, file, *options, terminal),
+        } => fill::load_file(&folder.path, file, *options, terminal),
         StoreAction::Compact(folder) => maintenance::compact_store(&folder.path, terminal),
         StoreAction::Repair(folder) => maintenance::repair_store(&folder.path, terminal),
     }
@@ -76,7 +78,7 @@ fn open_writable(path: &Path) -> Result<Arc<dyn Vfs>, Stop> {
 }
 
 /// Opens an existing store. Fails instead of creating one if the folder has none.
-fn open(path: &Path, disk: Arc<dyn Vfs>) -> Result<Store, Stop> {
+fn open_existing_store(path: &Path, disk: Arc<dyn Vfs>) -> Result<Store, Stop> {
     inspect(&disk).map_err(|why| storage_error(path, &why))?;
     let options = Options {
         clock: Arc::new(SystemClock),

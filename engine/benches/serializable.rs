@@ -65,7 +65,7 @@ fn main() {
             let started = Instant::now();
             let result = cluster
                 .services()
-                .check(ServiceCheck::Serializable, Duration::ZERO);
+                .check_within(ServiceCheck::Serializable, Duration::ZERO);
             times.push(started.elapsed());
             assert_eq!(result, Ok((Ok(()), Vec::new())));
         }

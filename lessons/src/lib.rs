@@ -23,6 +23,6 @@ pub use catalogue::{
     Lab, Lesson, by_slug, chapters, cheatsheet, files, is_staff_practice, labs, lesson, lessons,
     whole_cheatsheet,
 };
-pub use paragraph::{paragraph, with_figures};
-pub use place::has_place;
+pub use paragraph::{expand_measured_directives, paragraph, with_figures};
+pub use place::{anchor_exists, has_place};
 pub use sources::source;

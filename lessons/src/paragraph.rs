@@ -23,12 +23,12 @@ const CODE_INDENT: &str = "    ";
 #[must_use]
 pub fn paragraph(anchor: &str) -> Option<String> {
     let (text, heading) = find_section(anchor)?;
-    join_leading_blocks(&section_blocks(&with_figures(text), heading))
+    join_leading_blocks(&section_blocks(&expand_measured_directives(text), heading))
 }
 
 /// Replaces each directive such as `{{#measured 16.4% lab=... }}` with the number that it quotes.
 #[must_use]
-pub fn with_figures(text: &str) -> String {
+pub fn expand_measured_directives(text: &str) -> String {
     const OPEN: &str = "{{#measured ";
     let mut out = String::with_capacity(text.len());
     let mut rest = text;
@@ -60,7 +60,7 @@ fn join_leading_blocks(blocks: &[String]) -> Option<String> {
 /// Returns the plain text blocks between `heading` and the next heading. If `heading` is `None`, returns the blocks
 /// before the first section.
 fn section_blocks(markdown: &str, heading: Option<&str>) -> Vec<String> {
-    let mut reader = Reader::default();
+    let mut reader = PlainTextExtractor::default();
     let mut title: Option<String> = None;
     let mut is_there = heading.is_none();
     for event in Parser::new_ext(markdown, Options::ENABLE_TABLES) {
@@ -85,7 +85,7 @@ fn section_blocks(markdown: &str, heading: Option<&str>) -> Vec<String> {
 
 /// Converts Markdown parser events to blocks of plain text.
 #[derive(Debug, Default)]
-struct Reader {
+struct PlainTextExtractor {
     blocks: Vec<String>,
     text: String,
     /// The bullet or number to put before the current list item.
@@ -96,7 +96,7 @@ struct Reader {
     cells: usize,
 }
 
-impl Reader {
+impl PlainTextExtractor {
     fn handle_event(&mut self, event: Event<'_>) {
         match event {
             Event::Start(Tag::CodeBlock(kind)) => {
@@ -154,6 +154,10 @@ impl Reader {
         }
     }
 }
+
+/// The old name of [`expand_measured_directives`].
+#[deprecated(since = "0.2.0", note = "renamed to `expand_measured_directives`")]
+pub use expand_measured_directives as with_figures;
 
 #[cfg(test)]
 mod tests {

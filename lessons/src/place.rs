@@ -6,7 +6,7 @@ use crate::catalogue::{chapters, lesson};
 
 /// Returns whether an anchor of the form `folder` or `folder#heading` refers to an existing lesson and heading.
 #[must_use]
-pub fn has_place(anchor: &str) -> bool {
+pub fn anchor_exists(anchor: &str) -> bool {
     find_section(anchor).is_some()
 }
 
@@ -43,11 +43,15 @@ pub(crate) fn heading_to_slug(title: &str) -> String {
     kept.replace(' ', "-")
 }
 
+/// The old name of [`anchor_exists`].
+#[deprecated(since = "0.2.0", note = "renamed to `anchor_exists`")]
+pub use anchor_exists as has_place;
+
 #[cfg(test)]
 mod tests {
     use kvorum_quiz::{Bank, Prompt, anchor_heading};
 
-    use super::has_place;
+    use super::anchor_exists;
 
     #[test]
     fn the_quiz_spells_every_heading_as_its_lesson_does() {
@@ -73,7 +77,7 @@ mod tests {
             "02-consistent-hashing#secondary-indexes",
             "11-staff-follow-ups#secondary-indexes",
         ] {
-            assert!(has_place(place), "{place}");
+            assert!(anchor_exists(place), "{place}");
         }
         for place in [
             "",
@@ -84,7 +88,7 @@ mod tests {
             "03-replication#hot-keys",
             "03-replication#secondary-indexes",
         ] {
-            assert!(!has_place(place), "{place}");
+            assert!(!anchor_exists(place), "{place}");
         }
     }
 }

@@ -65,7 +65,7 @@ impl DrawnQuestion<'_> {
             | Body::Predict {
                 reads: PrintReading::Number { scale, .. },
                 ..
-            } => typed::in_unit(line, &scale.unit)
+            } => typed::parse_in_unit(line, &scale.unit)
                 .map_err(|why| format!("{why}; {}", accepted()))
                 .and_then(|value| self.reject_bare_fraction(line, value, scale))
                 .map(AnswerInput::Number),
@@ -102,7 +102,7 @@ impl DrawnQuestion<'_> {
         }
         let key = match &self.question().body {
             Body::Numeric { answer, .. } => Some(self.evaluate_validated(answer)),
-            _ => self.number_from_script_output().ok().flatten(),
+            _ => self.run_script_for_number().ok().flatten(),
         };
         if key.is_none_or(|key| key <= 1.0 || (value - key).abs() <= scale.tolerance) {
             return Ok(value);

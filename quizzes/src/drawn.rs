@@ -132,7 +132,7 @@ impl<'a> DrawnQuestion<'a> {
 
     /// Returns the anticipated wrong answers of a numeric or prediction question, each with its misconception.
     #[must_use]
-    pub fn known_wrong(&self) -> Vec<(AnswerInput, &'a Misconception)> {
+    pub fn anticipated_wrong_answers(&self) -> Vec<(AnswerInput, &'a Misconception)> {
         let (wrong, is_print): (&'a [WrongAnswer], bool) = match &self.question.body {
             Body::Numeric { wrong, .. } => (wrong, false),
             Body::Predict { reads, wrong, .. } => (wrong, *reads == PrintReading::Text),
@@ -234,4 +234,13 @@ fn shuffled_order(body: &Body, rng: &mut Rng) -> Vec<usize> {
         order.rotate_left(1);
     }
     order
+}
+
+impl<'a> DrawnQuestion<'a> {
+    /// The old name of [`Self::anticipated_wrong_answers`].
+    #[deprecated(since = "0.2.0", note = "renamed to `anticipated_wrong_answers`")]
+    #[must_use]
+    pub fn known_wrong(&self) -> Vec<(AnswerInput, &'a Misconception)> {
+        self.anticipated_wrong_answers()
+    }
 }

@@ -16,7 +16,7 @@ pub(crate) const PROJECT_COMMAND: &str = "kvorum project show";
 
 /// Returns the item id under which the progress database stores a stage of the project.
 #[must_use]
-pub fn project_item(stage: u8) -> String {
+pub fn project_stage_item_id(stage: u8) -> String {
     format!("{PROJECT_ITEM_PREFIX}{stage}")
 }
 
@@ -65,7 +65,7 @@ impl ExerciseOutline {
 /// Returns the unfinished exercises whose prerequisites are met, for the study plan. Started exercises come first, and
 /// the rest are sorted by difficulty. With `has_coding_round`, that track comes before the other exercises. Without
 /// it, only its started exercises are included.
-pub fn offers(
+pub fn available_exercises(
     exercises: &[ExerciseOutline],
     has_coding_round: bool,
     is_passed: impl Fn(&str) -> bool,
@@ -135,3 +135,7 @@ pub fn priority_topics(
 /// The old name of [`priority_topics`].
 #[deprecated(since = "0.2.0", note = "renamed to `priority_topics`")]
 pub use priority_topics as calls;
+
+/// The old name of [`available_exercises`].
+#[deprecated(since = "0.2.0", note = "renamed to `available_exercises`")]
+pub use available_exercises as offers;

@@ -22,7 +22,7 @@ pub(crate) fn finishes_lesson(attempt: &Attempt) -> bool {
 
 /// Returns the attempt that marks a lesson as read.
 #[must_use]
-pub fn read_mark(lesson: u8, at_ms: i64) -> Attempt {
+pub fn lesson_read_attempt(lesson: u8, at_ms: i64) -> Attempt {
     let item = format!("lesson/{lesson}{READ}");
     Attempt {
         right: true,
@@ -50,7 +50,7 @@ pub fn finished_lessons(store: &dyn StudyStore) -> Result<BTreeSet<u8>, RecordEr
         ..AttemptFilter::default()
     })?;
     let polls = polls.iter().map(|poll| &poll.attempt);
-    let current = polls.filter(|poll| !rules::is_reset(&resets, poll));
+    let current = polls.filter(|poll| !rules::is_excluded_by_reset(&resets, poll));
     Ok(lessons_finished_in(current))
 }
 
@@ -61,7 +61,11 @@ pub fn finished_lessons(store: &dyn StudyStore) -> Result<BTreeSet<u8>, RecordEr
 #[cfg(feature = "study")]
 pub fn mark_lesson_read(store: &dyn StudyStore, lesson: u8, at_ms: i64) -> Result<(), RecordError> {
     if !finished_lessons(store)?.contains(&lesson) {
-        store.append(&read_mark(lesson, at_ms))?;
+        store.append(&lesson_read_attempt(lesson, at_ms))?;
     }
     Ok(())
 }
+
+/// The old name of [`lesson_read_attempt`].
+#[deprecated(since = "0.2.0", note = "renamed to `lesson_read_attempt`")]
+pub use lesson_read_attempt as read_mark;

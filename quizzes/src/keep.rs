@@ -42,7 +42,7 @@ impl Circumstances {
 /// The verdict for an answer that has been saved.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct RecordedVerdict {
-    /// The id of the saved attempt, to pass to [`mark()`] or [`regrade_as_correct()`].
+    /// The id of the saved attempt, to pass to [`save_self_assessment()`] or [`regrade_as_correct()`].
     pub attempt: i64,
     /// The grade and feedback.
     #[serde(flatten)]
@@ -55,7 +55,7 @@ pub struct RecordedVerdict {
 /// # Errors
 /// Returns [`QuizError::Grade`] if the answer can't be graded, and [`QuizError::Record`] if it can't be saved. In both
 /// cases, nothing is saved.
-pub fn answer(
+pub fn grade_and_save_answer(
     record: &dyn AnswerStore,
     asked: &DrawnQuestion<'_>,
     input: &AnswerInput,
@@ -101,13 +101,13 @@ pub fn save_dont_know_answer(
 /// # Errors
 /// Returns [`QuizError::Grade`] if a number is out of range, and [`QuizError::NoAnswer`] if `attempt` isn't a saved
 /// answer to this question. Also fails if the new grade can't be saved.
-pub fn mark(
+pub fn save_self_assessment(
     record: &dyn AnswerStore,
     asked: &DrawnQuestion<'_>,
     attempt: i64,
     had: &[usize],
 ) -> Result<AnswerVerdict, QuizError> {
-    let verdict = asked.mark(had)?;
+    let verdict = asked.grade_self_assessment(had)?;
     let kept = record.kept(attempt)?;
     let kept = kept.filter(|kept| kept.item == asked.question().id.to_string());
     record.keep(&Attempt {
@@ -146,3 +146,11 @@ fn misconception_ids(verdict: &AnswerVerdict) -> Vec<String> {
 /// The old name of [`save_dont_know_answer`].
 #[deprecated(since = "0.2.0", note = "renamed to `save_dont_know_answer`")]
 pub use save_dont_know_answer as concede;
+
+/// The old name of [`grade_and_save_answer`].
+#[deprecated(since = "0.2.0", note = "renamed to `grade_and_save_answer`")]
+pub use grade_and_save_answer as answer;
+
+/// The old name of [`save_self_assessment`].
+#[deprecated(since = "0.2.0", note = "renamed to `save_self_assessment`")]
+pub use save_self_assessment as mark;

@@ -10,14 +10,14 @@
 //!   from them.
 //! - [`StudyStore`] is what the scheduler, the plan and the progress report need from a [`Record`]. The static site
 //!   uses [`MemoryStudyStore`] instead, with the `study` feature and no default features.
-//! - [`answer()`] grades an answer, saves it, and only then returns the [`AnswerVerdict`]. Both the terminal's
+//! - [`grade_and_save_answer()`] grades an answer, saves it, and only then returns the [`AnswerVerdict`]. Both the terminal's
 //!   [`run_session`] and the book's pages use it. A session runs on any [`Terminal`], and its [`Mode`] selects
 //!   practice, review, an exam or a poll.
 //! - [`Learner`](learner::Learner) models how well each question is remembered, and the ability in each lesson.
 //! - [`Chooser`](choose::Chooser) picks the next question, and [`StudyPlan`](plan::StudyPlan) schedules each day's
 //!   work.
 //! - [`Progress`] estimates how ready the learner is.
-//! - [`vote()`] saves a poll vote, and [`predict()`] saves a prediction from a lab.
+//! - [`vote()`] saves a poll vote, and [`grade_and_save_prediction()`] saves a prediction from a lab.
 //! - [`interview`] stores the scores of mock interviews.
 //! - [`speak`] provides questions to answer aloud in a minute, with the key points of a strong answer.
 //! - [`simulate`] evaluates the question selection with simulated learners.
@@ -136,15 +136,15 @@ pub use drawn::DrawnQuestion;
 pub use error::QuizError;
 #[cfg(feature = "study")]
 pub use finished::{finished_lessons, mark_lesson_read};
-pub use finished::{lessons_finished_in, read_mark};
+pub use finished::{lesson_read_attempt, lessons_finished_in, read_mark};
 pub use formula::FormulaError;
 pub use grade::phrase;
 pub use grade::{
     AnswerVerdict, GradeError, Note, Partial, TOLERANCE, agrees, number_in, prediction_matches,
 };
 pub use keep::{
-    Circumstances, RecordedVerdict, answer, concede, mark, regrade_as_correct,
-    save_dont_know_answer,
+    Circumstances, RecordedVerdict, answer, concede, grade_and_save_answer, mark,
+    regrade_as_correct, save_dont_know_answer, save_self_assessment,
 };
 #[cfg(feature = "record")]
 pub use kvorum::live::SystemClock;
@@ -156,8 +156,8 @@ pub use lesson::{
 pub use mock::mock_completed;
 #[cfg(feature = "study")]
 pub use plan_options::{
-    bank_for_level, plans_coding_round, plans_project, plans_staff_level, set_coding_round,
-    set_project, set_staff_level,
+    bank_for_level, is_project_planned, is_staff_level_planned, plans_coding_round,
+    set_coding_round, set_project_planned, set_staff_level_planned,
 };
 #[cfg(feature = "study")]
 pub use progress::{
@@ -175,7 +175,9 @@ pub use runner::{
 #[cfg(feature = "study")]
 pub use store::{AttemptFilter, MemoryStudyStore, RecordError, StudyStore};
 pub use view::QuestionView;
-pub use vote::{LabLine, PollRound, Predicted, latest_vote, predict, vote};
+pub use vote::{
+    LabLine, PollRound, Predicted, grade_and_save_prediction, latest_vote, predict, vote,
+};
 
 /// The old name of [`regrade_as_correct`].
 #[deprecated(since = "0.2.0", note = "renamed to `regrade_as_correct`")]

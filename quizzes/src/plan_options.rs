@@ -21,7 +21,7 @@ pub(crate) fn is_plan_option(attempt: &Attempt) -> bool {
 /// # Errors
 /// Returns [`RecordError`] if the store can't be read.
 pub fn plans_coding_round(store: &dyn StudyStore) -> Result<bool, RecordError> {
-    is_chosen(store, CODING_ROUND_ITEM)
+    is_option_enabled(store, CODING_ROUND_ITEM)
 }
 
 /// Adds the coding round to the plan, or removes it.
@@ -33,47 +33,47 @@ pub fn set_coding_round(
     is_planned: bool,
     at_ms: i64,
 ) -> Result<(), RecordError> {
-    save_choice(store, CODING_ROUND_ITEM, is_planned, at_ms)
+    save_option(store, CODING_ROUND_ITEM, is_planned, at_ms)
 }
 
 /// Returns whether the learner has added the project to the plan. It is off by default.
 ///
 /// # Errors
 /// Returns [`RecordError`] if the store can't be read.
-pub fn plans_project(store: &dyn StudyStore) -> Result<bool, RecordError> {
-    is_chosen(store, PROJECT_ITEM)
+pub fn is_project_planned(store: &dyn StudyStore) -> Result<bool, RecordError> {
+    is_option_enabled(store, PROJECT_ITEM)
 }
 
 /// Adds the project to the plan, or removes it.
 ///
 /// # Errors
 /// Returns [`RecordError`] if the choice can't be saved.
-pub fn set_project(
+pub fn set_project_planned(
     store: &dyn StudyStore,
     is_planned: bool,
     at_ms: i64,
 ) -> Result<(), RecordError> {
-    save_choice(store, PROJECT_ITEM, is_planned, at_ms)
+    save_option(store, PROJECT_ITEM, is_planned, at_ms)
 }
 
 /// Returns whether the learner is preparing for a staff interview. It is off by default.
 ///
 /// # Errors
 /// Returns [`RecordError`] if the store can't be read.
-pub fn plans_staff_level(store: &dyn StudyStore) -> Result<bool, RecordError> {
-    is_chosen(store, STAFF_LEVEL_ITEM)
+pub fn is_staff_level_planned(store: &dyn StudyStore) -> Result<bool, RecordError> {
+    is_option_enabled(store, STAFF_LEVEL_ITEM)
 }
 
 /// Adds the staff-level chapter to the learner's course, or removes it. Their answers are kept either way.
 ///
 /// # Errors
 /// Returns [`RecordError`] if the choice can't be saved.
-pub fn set_staff_level(
+pub fn set_staff_level_planned(
     store: &dyn StudyStore,
     is_planned: bool,
     at_ms: i64,
 ) -> Result<(), RecordError> {
-    save_choice(store, STAFF_LEVEL_ITEM, is_planned, at_ms)
+    save_option(store, STAFF_LEVEL_ITEM, is_planned, at_ms)
 }
 
 /// Returns the part of `bank` that belongs to the learner's level.
@@ -84,7 +84,7 @@ pub fn bank_for_level<'b>(
     store: &dyn StudyStore,
     bank: &'b Bank,
 ) -> Result<Cow<'b, Bank>, RecordError> {
-    Ok(match plans_staff_level(store)? {
+    Ok(match is_staff_level_planned(store)? {
         true => Cow::Borrowed(bank),
         false => bank.without_staff_chapter(),
     })
@@ -95,14 +95,14 @@ pub(crate) fn lesson_filter(
     store: &dyn StudyStore,
     requested: Option<u8>,
 ) -> Result<impl Fn(u8) -> bool, RecordError> {
-    let is_staff = plans_staff_level(store)?;
+    let is_staff = is_staff_level_planned(store)?;
     Ok(move |lesson| match requested {
         Some(requested) => lesson == requested,
         None => is_staff || lesson != STAFF_CHAPTER,
     })
 }
 
-fn is_chosen(store: &dyn StudyStore, item: &str) -> Result<bool, RecordError> {
+fn is_option_enabled(store: &dyn StudyStore, item: &str) -> Result<bool, RecordError> {
     let choices = store.attempts(&AttemptFilter {
         kind: Some(AttemptKind::Poll),
         item: Some(item.to_owned()),
@@ -112,13 +112,13 @@ fn is_chosen(store: &dyn StudyStore, item: &str) -> Result<bool, RecordError> {
     Ok(latest.is_some_and(|choice| choice.attempt.right))
 }
 
-fn save_choice(
+fn save_option(
     store: &dyn StudyStore,
     item: &str,
     is_planned: bool,
     at_ms: i64,
 ) -> Result<(), RecordError> {
-    if is_chosen(store, item)? != is_planned {
+    if is_option_enabled(store, item)? != is_planned {
         store.append(&Attempt {
             right: is_planned,
             ..Attempt::new(AttemptKind::Poll, item, LESSON_COUNT, at_ms)

@@ -48,7 +48,7 @@ pub fn recall_answer(
     };
     let correction = grades.next_back();
     let last = correction.unwrap_or(first);
-    let line = to_input_line(&asked.options(), &first.attempt.answer);
+    let line = saved_answer_to_input_line(&asked.options(), &first.attempt.answer);
     let Some(verdict) = regrade(asked, &line, correction.map(|saved| &saved.attempt)) else {
         return Ok(None);
     };
@@ -78,12 +78,12 @@ fn regrade(
         .zip(&verdict.notes)
         .filter(|(_, note)| correction.answer.contains(&note.about));
     asked
-        .mark(&Vec::from_iter(made.map(|(point, _)| point)))
+        .grade_self_assessment(&Vec::from_iter(made.map(|(point, _)| point)))
         .ok()
 }
 
 /// Converts a saved answer, which names options by their text, to their positions. Other answers stay as they are.
-fn to_input_line(options: &[String], saved: &str) -> String {
+fn saved_answer_to_input_line(options: &[String], saved: &str) -> String {
     let mut positions = Vec::new();
     let mut rest = saved;
     while !rest.is_empty() {

@@ -42,14 +42,14 @@ impl ScreenText {
     }
 
     /// Creates a buffer for screen reader output, without colors or visual layout.
-    pub(crate) fn plain(width: usize) -> Self {
+    pub(crate) fn for_screen_reader(width: usize) -> Self {
         Self {
             is_plain: true,
             ..Self::new(width, false)
         }
     }
 
-    pub(crate) fn is_plain(&self) -> bool {
+    pub(crate) fn is_for_screen_reader(&self) -> bool {
         self.is_plain
     }
 
@@ -68,7 +68,7 @@ impl ScreenText {
     }
 
     /// Appends a blank line, except in screen reader mode.
-    pub(crate) fn push_gap(&mut self) -> &mut Self {
+    pub(crate) fn push_optional_blank_line(&mut self) -> &mut Self {
         self.push_raw(if self.is_plain { "" } else { "\n" })
     }
 

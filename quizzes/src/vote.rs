@@ -101,7 +101,7 @@ pub struct Predicted {
 ///
 /// # Errors
 /// Returns [`QuizError::Record`] if the prediction can't be saved.
-pub fn predict(
+pub fn grade_and_save_prediction(
     record: &dyn AnswerStore,
     lesson: u8,
     lab: &str,
@@ -116,7 +116,7 @@ pub fn predict(
         step,
         printed,
     }
-    .predict(record, prediction, None, circumstances)
+    .grade_and_save_prediction(record, prediction, None, circumstances)
 }
 
 /// A line of a lab script whose output the learner is asked to predict.
@@ -133,11 +133,11 @@ pub struct LabLine<'a> {
 }
 
 impl LabLine<'_> {
-    /// Like [`predict()`], but also saves `misconception` if the prediction is wrong.
+    /// Like [`grade_and_save_prediction()`], but also saves `misconception` if the prediction is wrong.
     ///
     /// # Errors
-    /// Returns the same errors as [`predict()`].
-    pub fn predict(
+    /// Returns the same errors as [`grade_and_save_prediction()`].
+    pub fn grade_and_save_prediction(
         &self,
         record: &dyn AnswerStore,
         prediction: &str,
@@ -191,5 +191,23 @@ impl LabLine<'_> {
     #[deprecated(since = "0.2.0", note = "renamed to `latest_prediction`")]
     pub fn predicted(&self, record: &dyn AnswerStore) -> Result<Option<StoredAttempt>, QuizError> {
         self.latest_prediction(record)
+    }
+}
+
+/// The old name of [`grade_and_save_prediction`].
+#[deprecated(since = "0.2.0", note = "renamed to `grade_and_save_prediction`")]
+pub use grade_and_save_prediction as predict;
+
+impl LabLine<'_> {
+    /// The old name of [`Self::grade_and_save_prediction`].
+    #[deprecated(since = "0.2.0", note = "renamed to `grade_and_save_prediction`")]
+    pub fn predict(
+        &self,
+        record: &dyn AnswerStore,
+        prediction: &str,
+        misconception: Option<&str>,
+        circumstances: &Circumstances,
+    ) -> Result<Predicted, QuizError> {
+        self.grade_and_save_prediction(record, prediction, misconception, circumstances)
     }
 }

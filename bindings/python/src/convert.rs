@@ -106,7 +106,7 @@ fn extract_duration_up_to(most: u64, name: &str, given: &Bound<'_, PyAny>) -> Py
 }
 
 /// Extracts a consistency level, given as a replica count or as a name such as 'quorum'.
-pub fn extract_level(name: &str, given: &Bound<'_, PyAny>) -> PyResult<Level> {
+pub fn extract_consistency_level(name: &str, given: &Bound<'_, PyAny>) -> PyResult<Level> {
     if given.is_instance_of::<PyString>() {
         return extract_choice(name, given, Level::NAMED);
     }

@@ -8,8 +8,8 @@ use pyo3::prelude::*;
 use pyo3::types::{PyDict, PyString};
 
 use crate::convert::{
-    extract_bool, extract_bytes, extract_duration, extract_level, extract_nodes, extract_ttl,
-    extract_unsigned, parse_name,
+    extract_bool, extract_bytes, extract_consistency_level, extract_duration, extract_nodes,
+    extract_ttl, extract_unsigned, parse_name,
 };
 use crate::errors::{invalid_argument, wrong_type_error};
 use crate::read::Context;
@@ -36,7 +36,7 @@ impl WriteKeywords {
     fn set_keyword(&mut self, method: &str, name: &str, value: &Bound<'_, PyAny>) -> PyResult<()> {
         match name {
             "wait" => self.wait = Some(extract_unsigned(name, value)?),
-            _ => put_option(&mut self.options, method, name, value)?,
+            _ => set_put_option(&mut self.options, method, name, value)?,
         }
         if self.wait.is_some() && self.options.write.is_some() {
             return Err(invalid_argument(
@@ -66,7 +66,10 @@ pub fn parse_update_options(method: &str, keywords: Keywords<'_, '_>) -> PyResul
 }
 
 /// Parses the keyword arguments of `incr()`: the `if_*` conditions, and the write options except `context`.
-pub fn sum(method: &str, keywords: Keywords<'_, '_>) -> PyResult<(Vec<Condition>, WriteKeywords)> {
+pub fn parse_incr_options(
+    method: &str,
+    keywords: Keywords<'_, '_>,
+) -> PyResult<(Vec<Condition>, WriteKeywords)> {
     let (mut conditions, mut options) = (Vec::new(), WriteKeywords::default());
     for_each_keyword(keywords, |name, value| match name {
         _ if name.starts_with("if_") => parse_condition(&mut conditions, method, name, value),
@@ -86,7 +89,7 @@ pub fn parse_cas_options(
         "write" | "to" | "session" => Err(unexpected_keyword_error(method, name)),
         _ => Ok(()),
     })?;
-    sum(method, keywords)
+    parse_incr_options(method, keywords)
 }
 
 /// Parses the keyword arguments of the lease methods, which accept only `via`, `timeout` and `table`.
@@ -98,7 +101,7 @@ pub fn parse_lease_options(method: &str, keywords: Keywords<'_, '_>) -> PyResult
     Ok(parse_write_options(method, keywords)?.options)
 }
 
-fn put_option(
+fn set_put_option(
     options: &mut PutOptions,
     method: &str,
     name: &str,
@@ -106,7 +109,7 @@ fn put_option(
 ) -> PyResult<()> {
     match name {
         "via" => options.via = Some(parse_name(name, value)?),
-        "write" => options.write = Some(extract_level(name, value)?),
+        "write" => options.write = Some(extract_consistency_level(name, value)?),
         "context" => options.context = Some(extract_context(name, value)?),
         "timeout" => options.timeout = Some(extract_duration(name, value)?),
         "table" => options.table = Some(extract_string(name, value)?),
@@ -141,12 +144,12 @@ pub fn parse_condition(
 }
 
 /// Parses the keyword arguments of `get()`, `mget()` and `scan()`. `scan()` does not accept `to` or `session`.
-pub fn read(method: &str, keywords: Keywords<'_, '_>) -> PyResult<GetOptions> {
+pub fn parse_read_options(method: &str, keywords: Keywords<'_, '_>) -> PyResult<GetOptions> {
     let mut options = GetOptions::default();
     for_each_keyword(keywords, |name, value| {
         match name {
             "via" => options.via = Some(parse_name(name, value)?),
-            "read" => options.read = Some(extract_level(name, value)?),
+            "read" => options.read = Some(extract_consistency_level(name, value)?),
             "timeout" => options.timeout = Some(extract_duration(name, value)?),
             "table" => options.table = Some(extract_string(name, value)?),
             "to" if method != "scan" => options.to = extract_nodes(name, value)?,

@@ -58,7 +58,7 @@ impl RaisedError {
     /// Returns a stop signal that polls for Ctrl-C while the cluster runs.
     pub fn stop_signal(&self) -> Stop {
         let (raised, looked) = (self.clone(), Mutex::new(None::<Instant>));
-        Stop::watched(move || {
+        Stop::with_watcher(move || {
             #[expect(clippy::disallowed_methods, reason = "signals are polled in real time")]
             let now = Instant::now();
             let mut looked = looked.lock().unwrap_or_else(PoisonError::into_inner);
@@ -232,7 +232,7 @@ fn to_python<'py>(py: Python<'py>, value: &PartValue) -> PyResult<Bound<'py, PyA
         PartValue::Record(name, fields) => parts_module(py)?
             .getattr(*name)?
             .call1(to_python_tuple(py, fields)?)?,
-        PartValue::Vector(vector) => to_python_vector(py, vector.clone())?,
+        PartValue::Vector(vector) => to_python_version_vector(py, vector.clone())?,
         PartValue::Owners(owners) => {
             let owners = owners.clone();
             let owners = move |arguments: &Bound<'_, PyTuple>, _: Option<&Bound<'_, PyDict>>| {
@@ -245,7 +245,7 @@ fn to_python<'py>(py: Python<'py>, value: &PartValue) -> PyResult<Bound<'py, PyA
     })
 }
 
-fn to_python_vector(py: Python<'_>, vector: VersionVector) -> PyResult<Bound<'_, PyAny>> {
+fn to_python_version_vector(py: Python<'_>, vector: VersionVector) -> PyResult<Bound<'_, PyAny>> {
     Ok(Bound::new(py, Vector { vector })?.into_any())
 }
 

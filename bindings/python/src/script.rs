@@ -120,7 +120,7 @@ impl Report {
                 rule: "the script's expectations hold",
                 words: lines.collect::<Vec<_>>().join("\n"),
                 seed: report.cluster.config().seed,
-                events: report.cluster.trace().last(10),
+                events: report.cluster.trace().format_last_events(10),
                 ..FailedCheck::default()
             }
         })?;

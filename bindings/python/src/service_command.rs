@@ -60,7 +60,7 @@ impl NamedArguments<'_, '_> {
         self.extract_required(name, copy_bytes)
     }
 
-    fn name(&self) -> PyResult<String> {
+    fn extract_name(&self) -> PyResult<String> {
         self.extract_required("name", |name, given| {
             given
                 .extract()
@@ -82,7 +82,7 @@ pub fn parse_command(verb: &str, arguments: &Bound<'_, PyAny>) -> PyResult<Servi
     let given = NamedArguments(arguments);
     Ok(match verb {
         "transact" => ServiceCommand::Transact {
-            items: given.extract_required("items", extract_items)?,
+            items: given.extract_required("items", extract_transaction_items)?,
             token: given.extract_optional("token", extract_unsigned)?,
             timeout: given.extract_timeout()?,
         },
@@ -93,7 +93,7 @@ pub fn parse_command(verb: &str, arguments: &Bound<'_, PyAny>) -> PyResult<Servi
                 given.extract_timeout()?,
             )
         }
-        "query" => ServiceCommand::Query(given.name()?, given.extract_bytes("value")?),
+        "query" => ServiceCommand::Query(given.extract_name()?, given.extract_bytes("value")?),
         "blob put" => ServiceCommand::PutBlob {
             key: given.extract_bytes("key")?,
             value: given.extract_bytes("value")?,
@@ -112,12 +112,12 @@ pub fn parse_command(verb: &str, arguments: &Bound<'_, PyAny>) -> PyResult<Servi
         _ => match verb.split_once(' ') {
             Some((process, "kill")) => ServiceCommand::Kill(parse_process(process, &given)?),
             Some((process, "restart")) => ServiceCommand::Restart(parse_process(process, &given)?),
-            _ => parse_settings(verb, &given)?,
+            _ => parse_configure_command(verb, &given)?,
         },
     })
 }
 
-fn parse_settings(verb: &str, given: &NamedArguments<'_, '_>) -> PyResult<ServiceCommand> {
+fn parse_configure_command(verb: &str, given: &NamedArguments<'_, '_>) -> PyResult<ServiceCommand> {
     Ok(match verb {
         "coordinator" => {
             let mut settings = CoordinatorSettings::default();
@@ -133,7 +133,7 @@ fn parse_settings(verb: &str, given: &NamedArguments<'_, '_>) -> PyResult<Servic
             given.override_if_given(&mut settings.poll, "poll", extract_duration)?;
             given.override_if_given(&mut settings.checkpoint, "checkpoint", extract_duration)?;
             given.override_if_given(&mut settings.invalidate, "invalidate", extract_bool)?;
-            ServiceCommand::CreateConsumer(given.name()?, settings)
+            ServiceCommand::CreateConsumer(given.extract_name()?, settings)
         }
         "index create" => {
             let mut settings = IndexSettings::default();
@@ -143,7 +143,7 @@ fn parse_settings(verb: &str, given: &NamedArguments<'_, '_>) -> PyResult<Servic
             given.override_if_given(&mut settings.field, "field", copy_bytes)?;
             given.override_if_given(&mut settings.poll, "poll", extract_duration)?;
             given.override_if_given(&mut settings.rate, "rate", extract_unsigned)?;
-            ServiceCommand::CreateIndex(given.name()?, settings)
+            ServiceCommand::CreateIndex(given.extract_name()?, settings)
         }
         "blobs" => {
             let mut settings = BlobSettings::default();
@@ -171,25 +171,28 @@ fn parse_settings(verb: &str, given: &NamedArguments<'_, '_>) -> PyResult<Servic
 fn parse_process(process: &str, given: &NamedArguments<'_, '_>) -> PyResult<ServiceProcess> {
     Ok(match process {
         "coordinator" => ServiceProcess::Coordinator,
-        "consumer" => ServiceProcess::Consumer(given.name()?),
-        "index" => ServiceProcess::Index(given.name()?),
+        "consumer" => ServiceProcess::Consumer(given.extract_name()?),
+        "index" => ServiceProcess::Index(given.extract_name()?),
         "migration" => ServiceProcess::Migration,
         "target" => ServiceProcess::TargetNodes(given.extract_required("node", extract_nodes)?),
         _ => return Err(invalid_argument(format!("there is no process '{process}'"))),
     })
 }
 
-fn extract_items(name: &str, given: &Bound<'_, PyAny>) -> PyResult<Vec<TransactionItem>> {
+fn extract_transaction_items(
+    name: &str,
+    given: &Bound<'_, PyAny>,
+) -> PyResult<Vec<TransactionItem>> {
     given
         .try_iter()
         .map_err(|_| wrong_type_error(name, "a list of TransactionItem", given))?
         // An iterable without a length may be endless. One item beyond the limit makes the engine reject it.
         .take(given.len().unwrap_or(TRANSACTION_KEYS_MAX + 1))
-        .map(|item| extract_item(&item?))
+        .map(|item| extract_transaction_item(&item?))
         .collect()
 }
 
-fn extract_item(given: &Bound<'_, PyAny>) -> PyResult<TransactionItem> {
+fn extract_transaction_item(given: &Bound<'_, PyAny>) -> PyResult<TransactionItem> {
     if !given.is_instance(&service_class(given.py(), "TransactionItem")?)? {
         return Err(wrong_type_error("each item", "a TransactionItem", given));
     }

@@ -9,8 +9,8 @@ use pyo3::prelude::*;
 use pyo3::types::{PyBool, PyDict, PyString};
 
 use crate::convert::{
-    extract_bool, extract_choice, extract_duration, extract_level, extract_seed, extract_ttl,
-    extract_unsigned, float, parse_name,
+    extract_bool, extract_choice, extract_consistency_level, extract_duration, extract_seed,
+    extract_ttl, extract_unsigned, float, parse_name,
 };
 use crate::errors::wrong_type_error;
 use crate::parts::{GivenParts, custom_part_name};
@@ -75,7 +75,7 @@ fn set_value(value: SettingValue<'_>, name: &str, given: &Bound<'_, PyAny>) -> P
         SettingValue::Large(value) | SettingValue::Bytes(value) => {
             *value = extract_unsigned(name, given)?
         }
-        SettingValue::Level(value) => *value = extract_level(name, given)?,
+        SettingValue::Level(value) => *value = extract_consistency_level(name, given)?,
         SettingValue::Span(value) | SettingValue::Period(value) | SettingValue::Pause(value) => {
             *value = extract_duration(name, given)?;
         }
@@ -150,7 +150,7 @@ pub fn config_to_dict<'py>(
 }
 
 /// Parses the name of a conflict resolution mode.
-pub fn parse_conflict(name: &str, value: &Bound<'_, PyAny>) -> PyResult<Conflict> {
+pub fn parse_conflict_mode(name: &str, value: &Bound<'_, PyAny>) -> PyResult<Conflict> {
     extract_choice(name, value, Conflict::NAMED)
 }
 

@@ -50,7 +50,7 @@ impl PyTrace {
         let last = last
             .map(|last| extract_unsigned("last", last))
             .transpose()?;
-        Ok(last.and_then(|last| self.trace.since_last(last)))
+        Ok(last.and_then(|last| self.trace.start_time_of_last_events(last)))
     }
 }
 

@@ -37,26 +37,28 @@ const NAMED_MAX: usize = 5;
 
 /// Maps each path to the content hashes that builds wrote there. A path can have two hashes if the latest build was
 /// interrupted.
-type Written = BTreeMap<String, BTreeSet<u64>>;
+type WrittenFileHashes = BTreeMap<String, BTreeSet<u64>>;
 
 /// A single change to the output directory.
 #[derive(Debug)]
 pub(super) enum Step<'f> {
     Write(&'f str, &'f [u8]),
     Remove(String),
-    List(Written),
+    List(WrittenFileHashes),
 }
 
 /// Returns the files that earlier builds wrote to `out_dir`, with their hashes.
 ///
 /// # Errors
 /// Returns [`BookError::Render`] if the directory is not empty and doesn't contain a built book.
-pub(super) fn previously_written_files(out_dir: &Path) -> Result<Written, BookError> {
+pub(super) fn previously_written_files(out_dir: &Path) -> Result<WrittenFileHashes, BookError> {
     let failed = |wrong| BookError::from_io(out_dir, wrong);
     match fs::read_dir(out_dir).map(|mut entries| entries.next()) {
-        Err(wrong) if wrong.kind() == io::ErrorKind::NotFound => return Ok(Written::new()),
+        Err(wrong) if wrong.kind() == io::ErrorKind::NotFound => {
+            return Ok(WrittenFileHashes::new());
+        }
         Err(wrong) => return Err(failed(wrong)),
-        Ok(None) => return Ok(Written::new()),
+        Ok(None) => return Ok(WrittenFileHashes::new()),
         Ok(Some(_)) => {}
     }
     let list = match fs::read_to_string(out_dir.join(LIST)) {
@@ -72,9 +74,9 @@ pub(super) fn previously_written_files(out_dir: &Path) -> Result<Written, BookEr
         return Ok(released);
     }
     if read_page(out_dir, INDEX).is_some_and(|page| is_mdbook_page(&page)) {
-        // This is an mdBook site without a manifest. `plan_steps` checks whether it is the same book once the new pages
+        // This is an mdBook site without a manifest. `plan_file_changes` checks whether it is the same book once the new pages
         // have been rendered.
-        return Ok(Written::new());
+        return Ok(WrittenFileHashes::new());
     }
     Err(BookError::Render(format!(
         "{} contains files that are not a built book; choose an empty folder",
@@ -115,17 +117,18 @@ fn is_same_book(files: &Files, out_dir: &Path) -> bool {
 
 /// Returns whether `out_dir` contains an unmodified HTML page of `site`. Other files don't count, because all mdBook
 /// sites share them.
-fn contains_site_page(site: &Written, out_dir: &Path) -> io::Result<bool> {
+fn contains_site_page(site: &WrittenFileHashes, out_dir: &Path) -> io::Result<bool> {
     for (path, hashes) in site.iter().filter(|(path, _)| path.ends_with(".html")) {
-        if matches!(inspect_path(out_dir, path)?, Found::File(hash) if hashes.contains(&hash)) {
+        if matches!(inspect_path(out_dir, path)?, ExistingEntry::File(hash) if hashes.contains(&hash))
+        {
             return Ok(true);
         }
     }
     Ok(false)
 }
 
-fn parse_manifest(text: &str) -> Option<Written> {
-    let mut written = Written::new();
+fn parse_manifest(text: &str) -> Option<WrittenFileHashes> {
+    let mut written = WrittenFileHashes::new();
     for line in text.strip_prefix(HEADING)?.lines().skip(1) {
         let (hash, path) = line.split_once(' ')?;
         let hash = u64::from_str_radix(hash, 16).ok()?;
@@ -134,7 +137,7 @@ fn parse_manifest(text: &str) -> Option<Written> {
     Some(written)
 }
 
-fn format_manifest(written: &Written) -> String {
+fn format_manifest(written: &WrittenFileHashes) -> String {
     let mut text = format!("{HEADING}\n");
     for (path, hashes) in written {
         for hash in hashes {
@@ -145,7 +148,7 @@ fn format_manifest(written: &Written) -> String {
 }
 
 /// The existing directory entry at the path of a site file.
-enum Found {
+enum ExistingEntry {
     Nothing,
     File(u64),
     /// A directory or a symlink, or a regular file in place of a parent directory.
@@ -153,31 +156,33 @@ enum Found {
 }
 
 #[expect(clippy::disallowed_methods, reason = "the site is stored on disk")]
-fn inspect_path(out_dir: &Path, path: &str) -> io::Result<Found> {
+fn inspect_path(out_dir: &Path, path: &str) -> io::Result<ExistingEntry> {
     let mut at = out_dir.to_path_buf();
     let mut parts = path.split('/').peekable();
     while let Some(part) = parts.next() {
         at.push(part);
         let kind = match fs::symlink_metadata(&at) {
-            Err(wrong) if wrong.kind() == io::ErrorKind::NotFound => return Ok(Found::Nothing),
+            Err(wrong) if wrong.kind() == io::ErrorKind::NotFound => {
+                return Ok(ExistingEntry::Nothing);
+            }
             other => other?.file_type(),
         };
         match parts.peek() {
             Some(_) if kind.is_dir() => {}
-            None if kind.is_file() => return Ok(Found::File(hash64(&fs::read(&at)?))),
-            _ => return Ok(Found::Other),
+            None if kind.is_file() => return Ok(ExistingEntry::File(hash64(&fs::read(&at)?))),
+            _ => return Ok(ExistingEntry::Other),
         }
     }
-    Ok(Found::Other)
+    Ok(ExistingEntry::Other)
 }
 
 /// Plans the steps that turn the current contents of `out_dir` into the new site.
 ///
 /// # Errors
 /// Returns [`BookError::Render`] if the site would overwrite files that no build wrote.
-pub(super) fn plan_steps<'f>(
+pub(super) fn plan_file_changes<'f>(
     files: &'f Files,
-    before: Written,
+    before: WrittenFileHashes,
     out_dir: &Path,
 ) -> Result<Vec<Step<'f>>, BookError> {
     let failed = |wrong| BookError::from_io(out_dir, wrong);
@@ -191,17 +196,19 @@ pub(super) fn plan_steps<'f>(
         is_earlier && read_page(out_dir, path).is_some_and(|page| is_mdbook_page(&page))
     };
     let (mut writes, mut removes, mut foreign) = (Vec::new(), Vec::new(), Vec::new());
-    let mut after = Written::new();
+    let mut after = WrittenFileHashes::new();
     for (path, bytes) in files {
         let hash = hash64(bytes);
         after.insert(path.clone(), BTreeSet::from([hash]));
         match inspect_path(out_dir, path).map_err(failed)? {
-            Found::File(there) if there == hash => {}
-            Found::File(there) if !is_ours(path, there) && !is_made(path) => {
+            ExistingEntry::File(there) if there == hash => {}
+            ExistingEntry::File(there) if !is_ours(path, there) && !is_made(path) => {
                 foreign.push(path.as_str());
             }
-            Found::Other => foreign.push(path.as_str()),
-            Found::File(_) | Found::Nothing => writes.push(Step::Write(path, bytes)),
+            ExistingEntry::Other => foreign.push(path.as_str()),
+            ExistingEntry::File(_) | ExistingEntry::Nothing => {
+                writes.push(Step::Write(path, bytes))
+            }
         }
     }
     if !foreign.is_empty() {
@@ -216,7 +223,7 @@ pub(super) fn plan_steps<'f>(
         )));
     }
     for path in before.keys().filter(|path| !files.contains_key(*path)) {
-        if matches!(inspect_path(out_dir, path).map_err(failed)?, Found::File(there) if is_ours(path, there))
+        if matches!(inspect_path(out_dir, path).map_err(failed)?, ExistingEntry::File(there) if is_ours(path, there))
         {
             removes.push(Step::Remove(path.clone()));
         }

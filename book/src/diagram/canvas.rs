@@ -76,7 +76,7 @@ impl<'a> DiagramCanvas<'a> {
             }
         }
         self.svg.push_str("</g>");
-        statement.finish()
+        statement.check_fully_consumed()
     }
 
     /// The finished panel. `description` must already be escaped.
@@ -177,7 +177,7 @@ impl<'a> DiagramCanvas<'a> {
         is_arrow: bool,
         role: &str,
     ) -> Result<(), String> {
-        let words = line.remaining_words();
+        let words = line.take_remaining_words();
         let points = words.iter().map(|word| self.resolve_point(word));
         let mut points = points.collect::<Result<Vec<Xy>, String>>()?;
         let &[first, .., last] = points.as_slice() else {

@@ -9,7 +9,7 @@ mod statement;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use kvorum_stage::html::{escape, prose};
+use kvorum_stage::html::{escape, text_to_html};
 use serde::Deserialize;
 
 use crate::Arguments;
@@ -108,7 +108,11 @@ impl WhiteboardDiagram {
         for panel in &self.panels {
             html.push_str("<div class=\"diagram-panel\">");
             if let Some(title) = &panel.title {
-                let _ = write!(html, "<p class=\"diagram-title\">{}</p>", prose(title));
+                let _ = write!(
+                    html,
+                    "<p class=\"diagram-title\">{}</p>",
+                    text_to_html(title)
+                );
             }
             let mut canvas = DiagramCanvas::new(self.steps.len());
             for (line, is_new) in self.visible_lines(&panel.draw) {
@@ -125,7 +129,7 @@ impl WhiteboardDiagram {
         };
         html.push_str(&render_list("diagram-steps", &self.steps));
         html.push_str(&render_list(additions, self.additions_so_far()));
-        let caption = prose(&self.caption);
+        let caption = text_to_html(&self.caption);
         let _ = write!(html, "</div>\n<figcaption>{caption}</figcaption></figure>");
         Ok(html)
     }
@@ -169,7 +173,8 @@ fn render_list(class: &str, items: &[String]) -> String {
     }
     // Explicit values keep the numbers right on a phone, which shows only the current step.
     let items = (1..).zip(items);
-    let items = items.map(|(number, item)| format!("<li value=\"{number}\">{}</li>", prose(item)));
+    let items =
+        items.map(|(number, item)| format!("<li value=\"{number}\">{}</li>", text_to_html(item)));
     format!(
         "<div class=\"{class}\"><ol>{}</ol></div>\n",
         items.collect::<String>()

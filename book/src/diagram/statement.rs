@@ -29,7 +29,7 @@ const ROLES: [&str; 22] = [
     "e",
 ];
 
-/// The parts of a line. Drawing takes them out one by one, and [`finish`](Self::finish) rejects what is left.
+/// The parts of a line. Drawing takes them out one by one, and [`check_fully_consumed`](Self::check_fully_consumed) rejects what is left.
 #[derive(Debug, Default)]
 pub(super) struct DrawStatement<'a> {
     words: VecDeque<&'a str>,
@@ -60,7 +60,7 @@ impl<'a> DrawStatement<'a> {
         word.ok_or_else(|| format!("{expected} is missing"))
     }
 
-    pub(super) fn remaining_words(&mut self) -> Vec<&'a str> {
+    pub(super) fn take_remaining_words(&mut self) -> Vec<&'a str> {
         self.words.drain(..).collect()
     }
 
@@ -87,7 +87,7 @@ impl<'a> DrawStatement<'a> {
         self.take_option(name).map_or(Ok(default), parse_number)
     }
 
-    pub(super) fn finish(self) -> Result<(), String> {
+    pub(super) fn check_fully_consumed(self) -> Result<(), String> {
         let unused_option = self.options.first().map(|(name, _)| name);
         match self.words.front().or(unused_option) {
             Some(unused) => Err(format!("this shape doesn't take '{unused}'")),

@@ -14,7 +14,7 @@ pub(super) fn add_node_frames(scene: &mut Value, run: &TracedRun) {
     let voters = run.trace.nodes().len();
     let states = run.raft_states.iter();
     let states =
-        states.map(|(before, at, state)| (*before, at.0, state_frame(at.0, state, voters)));
+        states.map(|(before, at, state)| (*before, at.0, raft_state_frame(at.0, state, voters)));
     let output = run.output.iter().map(|line| {
         let frame =
             json!({ "kind": "output", "at": line.at.0, "node": line.node.0, "text": line.text });
@@ -55,7 +55,7 @@ pub(super) fn add_node_frames(scene: &mut Value, run: &TracedRun) {
     }
 }
 
-fn state_frame(at_ns: u64, state: &RaftNodeState, voters: usize) -> Value {
+fn raft_state_frame(at_ns: u64, state: &RaftNodeState, voters: usize) -> Value {
     let entries = state.entries.iter();
     let entries =
         entries.map(|(index, term, text)| json!({ "index": index, "term": term, "text": text }));

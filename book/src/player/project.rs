@@ -21,7 +21,7 @@ const MILLISECOND_NS: u64 = 1_000_000;
 /// The indexes of the record and the effect that sent a message.
 type MessageOrigin = (usize, usize);
 
-struct SceneBuilder<'a> {
+struct AnimationBuilder<'a> {
     trace: &'a Trace,
     frames: Vec<Value>,
     now_ms: u64,
@@ -40,7 +40,7 @@ struct SceneBuilder<'a> {
     notable: BTreeSet<usize>,
 }
 
-pub(super) fn build_scene(trace: &Trace) -> Value {
+pub(super) fn build_animation(trace: &Trace) -> Value {
     let layout = &trace.layout;
     let mut events = 0;
     let last_skipped = trace.records.iter().rposition(|record| {
@@ -50,7 +50,7 @@ pub(super) fn build_scene(trace: &Trace) -> Value {
         }
         is_full
     });
-    let mut builder = SceneBuilder {
+    let mut builder = AnimationBuilder {
         trace,
         frames: Vec::new(),
         now_ms: 0,
@@ -70,12 +70,12 @@ pub(super) fn build_scene(trace: &Trace) -> Value {
         calls: BTreeMap::new(),
         notable: BTreeSet::new(),
     };
-    (0..layout.node_count()).for_each(|node| builder.push_replica(node));
-    builder.push(json!({ "kind": "line", "line": 0 }));
+    (0..layout.node_count()).for_each(|node| builder.push_replica_frame(node));
+    builder.push_frame(json!({ "kind": "line", "line": 0 }));
     for (index, record) in trace.records.iter().enumerate() {
         if index > 0 && index == builder.first_shown {
-            builder.push(json!({ "kind": "folded", "count": index }));
-            (0..layout.node_count()).for_each(|node| builder.push_state(node));
+            builder.push_frame(json!({ "kind": "folded", "count": index }));
+            (0..layout.node_count()).for_each(|node| builder.push_state_frames(node));
         }
         builder.add_record(index, record);
     }
@@ -96,7 +96,7 @@ pub(super) fn build_scene(trace: &Trace) -> Value {
     })
 }
 
-impl<'a> SceneBuilder<'a> {
+impl<'a> AnimationBuilder<'a> {
     fn add_record(&mut self, index: usize, record: &'a Record) {
         match record {
             Record::Step(step) => {
@@ -117,23 +117,23 @@ impl<'a> SceneBuilder<'a> {
                     node_name(*node),
                     damage.trim_end_matches('.')
                 );
-                self.push(json!({ "kind": "kill", "node": node + 1, "text": text }));
+                self.push_frame(json!({ "kind": "kill", "node": node + 1, "text": text }));
                 self.down.insert(*node);
-                self.push_replica(*node);
+                self.push_replica_frame(*node);
             }
             Record::Partition { at_ms, side } => {
                 self.now_ms = *at_ms;
                 let all = 1..=self.trace.layout.node_count();
                 let groups: (Vec<_>, Vec<_>) = all.partition(|number| side.contains(&(number - 1)));
                 let names = Vec::from_iter(side.iter().copied().map(node_name)).join(", ");
-                self.push(match side.is_empty() {
+                self.push_frame(match side.is_empty() {
                     true => json!({ "kind": "heal", "text": "The network has healed" }),
                     false => json!({ "kind": "partition", "groups": groups, "text": format!("A partition isolates {names}") }),
                 });
             }
             Record::Note { at_ms, text } => {
                 self.now_ms = *at_ms;
-                self.push(json!({ "kind": "note", "text": text.trim_end_matches('.') }));
+                self.push_frame(json!({ "kind": "note", "text": text.trim_end_matches('.') }));
             }
             _ => {}
         }
@@ -144,7 +144,7 @@ impl<'a> SceneBuilder<'a> {
             layout, records, ..
         } = self.trace;
         if step.event.is_init() && self.down.remove(&node) {
-            self.push(json!({ "kind": "restart", "node": node + 1, "text": format!("{} restarts", step.event.dest) }));
+            self.push_frame(json!({ "kind": "restart", "node": node + 1, "text": format!("{} restarts", step.event.dest) }));
         }
         let executed = step.effects.get(..step.executed).unwrap_or(&step.effects);
         let is_complete = executed.len() == step.effects.len();
@@ -165,7 +165,7 @@ impl<'a> SceneBuilder<'a> {
         }
         self.add_input(index, node, step);
         if has_changed {
-            self.push_state(node);
+            self.push_state_frames(node);
         }
         // The reply to a notable step's message matters even if it changes nothing, as a denied vote does.
         let is_routine = !self.notable.contains(&index)
@@ -178,16 +178,16 @@ impl<'a> SceneBuilder<'a> {
                     Some(to) => self.add_message((index, position), [node, to], body, is_routine),
                     None => self.add_reply(node, dest, body),
                 },
-                Effect::Log { text } => self.push(
-                    json!({ "kind": "output", "node": node + 1, "text": labels::shorten(text) }),
+                Effect::Log { text } => self.push_frame(
+                    json!({ "kind": "output", "node": node + 1, "text": labels::truncate_line(text) }),
                 ),
                 _ => labels::describe_disk_effect(effect)
                     .into_iter()
-                    .for_each(|text| self.push_activity(node, &text)),
+                    .for_each(|text| self.push_activity_frame(node, &text)),
             }
         }
         if !is_complete {
-            self.push_activity(
+            self.push_activity_frame(
                 node,
                 &format!(
                     "stops after {} of this step's {} effects",
@@ -222,22 +222,24 @@ impl<'a> SceneBuilder<'a> {
                 if is_shown {
                     self.frames[id]["is_routine"] = false.into();
                 }
-                self.push(json!({ "kind": "arrive", "id": id }));
+                self.push_frame(json!({ "kind": "arrive", "id": id }));
             }
-            Some(None) => self.push_activity(
+            Some(None) => self.push_activity_frame(
                 node,
-                &format!("receives {} from {src}", labels::summarize(body)),
+                &format!("receives {} from {src}", labels::summarize_message(body)),
             ),
-            None if step.event.is_init() => self.push_activity(node, &labels::describe_start(body)),
+            None if step.event.is_init() => {
+                self.push_activity_frame(node, &labels::describe_node_start(body))
+            }
             None if src == KVORUM && is_shown => {
-                self.push_activity(node, &format!("handles the timer {}", body["name"]))
+                self.push_activity_frame(node, &format!("handles the timer {}", body["name"]))
             }
             None if src == KVORUM => {}
             None => {
                 self.calls
                     .insert((node, src, body["msg_id"].as_u64()), index);
-                let text = format!("{} ({src})", labels::summarize(body));
-                self.push(json!({ "kind": "call", "id": index, "node": node + 1, "text": text, "fields": labels::list_fields(body) }));
+                let text = format!("{} ({src})", labels::summarize_message(body));
+                self.push_frame(json!({ "kind": "call", "id": index, "node": node + 1, "text": text, "fields": labels::format_message_fields(body) }));
             }
         }
     }
@@ -251,9 +253,9 @@ impl<'a> SceneBuilder<'a> {
     ) {
         let id = self.frames.len();
         self.sends.insert(origin, id);
-        self.push(json!({
+        self.push_frame(json!({
             "kind": "send", "id": id, "node": from + 1, "to": to + 1, "versions": [], "is_routine": is_routine,
-            "label": labels::arrow_label(body), "text": labels::list_fields(body),
+            "label": labels::arrow_label(body), "text": labels::format_message_fields(body),
         }));
         let lost_ms = self.now_ms.saturating_add(LOST_AFTER_MS);
         if !self.delivered.contains(&origin) && lost_ms < self.end_ms {
@@ -263,33 +265,35 @@ impl<'a> SceneBuilder<'a> {
     }
 
     fn add_reply(&mut self, node: usize, client: &'a str, body: &Value) {
-        let text = labels::summarize(body);
+        let text = labels::summarize_message(body);
         match self.calls.get(&(node, client, body["in_reply_to"].as_u64())) {
-            Some(id) => self.push(json!({ "kind": "answer", "id": id, "node": node + 1, "text": text, "fields": labels::list_fields(body) })),
-            None => self.push_activity(node, &format!("sends {text} to {client}")),
+            Some(id) => self.push_frame(json!({ "kind": "answer", "id": id, "node": node + 1, "text": text, "fields": labels::format_message_fields(body) })),
+            None => self.push_activity_frame(node, &format!("sends {text} to {client}")),
         }
     }
 
     /// Adds a line that Kvorum writes among the node's own log lines.
-    fn push_activity(&mut self, node: usize, text: &str) {
+    fn push_activity_frame(&mut self, node: usize, text: &str) {
         let story = format!("{} {text}", node_name(node));
-        self.push(json!({ "kind": "output", "node": node + 1, "text": text, "phrase": story }));
+        self.push_frame(
+            json!({ "kind": "output", "node": node + 1, "text": text, "phrase": story }),
+        );
     }
 
-    fn push_state(&mut self, node: usize) {
-        self.push_replica(node);
+    fn push_state_frames(&mut self, node: usize) {
+        self.push_replica_frame(node);
         // The picture follows one group at a time, so a table shows the nodes of all groups.
         if self.is_raft && self.trace.layout.groups > 1 {
             let state = &self.states[node];
-            self.push(json!({ "kind": "report", "node": node + 1, "report": [
-                ["group", group_name(self.trace.layout.group_of(node))], ["role", state.role], ["term", state.term],
+            self.push_frame(json!({ "kind": "report", "node": node + 1, "report": [
+                ["group", group_name(self.trace.layout.group_for_node(node))], ["role", state.role], ["term", state.term],
                 ["vote", state.voted_for], ["last index", last_index(state)], ["commit index", state.commit_index],
                 ["snapshot index", state.snapshot_index],
             ] }));
         }
     }
 
-    fn push_replica(&mut self, node: usize) {
+    fn push_replica_frame(&mut self, node: usize) {
         let layout = &self.trace.layout;
         let Some(state) = self.states.get(node).filter(|_| self.is_raft) else {
             return;
@@ -308,8 +312,8 @@ impl<'a> SceneBuilder<'a> {
             .voted_for
             .as_deref()
             .and_then(|name| layout.find_node(name));
-        self.push(json!({
-            "kind": "replica", "node": node + 1, "partition": group_name(layout.group_of(node)),
+        self.push_frame(json!({
+            "kind": "replica", "node": node + 1, "partition": group_name(layout.group_for_node(node)),
             "state": {
                 "role": role, "term": state.term, "vote": vote.map(|node| node + 1), "voters": layout.group_size,
                 "commit": state.commit_index, "base": state.snapshot_index, "first": first, "last": last_index(state),
@@ -318,7 +322,7 @@ impl<'a> SceneBuilder<'a> {
         }));
     }
 
-    fn push(&mut self, mut frame: Value) {
+    fn push_frame(&mut self, mut frame: Value) {
         frame["at"] = self.now_ms.saturating_mul(MILLISECOND_NS).into();
         self.frames.push(frame);
     }
@@ -349,7 +353,7 @@ mod tests {
     fn frames(records: &[Value], kind: &str) -> Vec<Value> {
         let trace =
             serde_json::from_value(json!({ "layout": Layout::new(1, 2), "records": records }));
-        let scene = build_scene(&trace.unwrap());
+        let scene = build_animation(&trace.unwrap());
         scene["frames"]
             .as_array()
             .unwrap()

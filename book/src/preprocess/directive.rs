@@ -122,7 +122,7 @@ pub(crate) struct Fence<'a> {
 
 impl<'a> Fence<'a> {
     /// Parses `line` as an opening code fence, or returns `None` if it isn't one.
-    pub(crate) fn open(line: &'a str) -> Option<Self> {
+    pub(crate) fn parse_opening(line: &'a str) -> Option<Self> {
         let text = line.trim_start_matches(' ');
         if line.len() - text.len() > 3 {
             return None;
@@ -191,11 +191,11 @@ mod tests {
 
     #[test]
     fn a_shorter_code_fence_does_not_close_a_longer_one() {
-        let fence = Fence::open("````kv lab=x").unwrap();
+        let fence = Fence::parse_opening("````kv lab=x").unwrap();
         assert_eq!(fence.info, "kv lab=x");
         assert!(!fence.is_closed_by("```"));
         assert!(fence.is_closed_by("````"));
-        assert!(Fence::open("``inline`` code").is_none());
-        assert!(Fence::open("    ```indented code").is_none());
+        assert!(Fence::parse_opening("``inline`` code").is_none());
+        assert!(Fence::parse_opening("    ```indented code").is_none());
     }
 }

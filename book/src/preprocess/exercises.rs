@@ -2,11 +2,11 @@
 //! of every lesson and of the coding round. Each entry links to its workspace on the exercises page.
 
 use kvorum_lessons::chapters;
-use kvorum_lessons::exercise::{Exercise, coding_round, exercises, tests_out};
+use kvorum_lessons::exercise::{Exercise, coding_round, exercises, placement_exercise};
 use kvorum_lessons::hunt::hunts;
 use kvorum_stage::html::escape;
 
-use super::place::Place;
+use super::place::SourceLocation;
 use crate::BookError;
 use crate::outline::practice_chapter;
 
@@ -17,7 +17,7 @@ const CODING_ROUND_INTRODUCTION: &str = "These are common key-value questions fr
     [home page](index.html), or run `kvorum plan --coding-round on`.";
 
 pub(crate) fn render_lesson_exercises(
-    place: Place<'_>,
+    place: SourceLocation<'_>,
     words: &[String],
 ) -> Result<String, BookError> {
     let lesson: u8 = match words {
@@ -37,7 +37,7 @@ pub(crate) fn render_lesson_exercises(
             first.card.number
         ),
     };
-    if let Some(hardest) = tests_out(lesson) {
+    if let Some(hardest) = placement_exercise(lesson) {
         text += &format!(
             "\n\nIf you pass exercise {} without a hint, you test out of this lesson, and its quiz questions count as \
              known.",
@@ -54,7 +54,7 @@ pub(crate) fn render_lesson_exercises(
     }
     if let Some(first) = hunts()
         .iter()
-        .find(|hunt| practice_chapter(&hunt.item(), hunt.lesson) == lesson)
+        .find(|hunt| practice_chapter(&hunt.item_id(), hunt.lesson) == lesson)
     {
         text += &format!(
             "\n\nIn a bug hunt, you get a cluster with a hidden bug and an incident report from the on-call engineer. \
@@ -110,12 +110,12 @@ fn render_exercise_entries(exercises: Vec<&Exercise>, page: &str) -> String {
 fn render_hunt_entries(lesson: u8, page: &str) -> String {
     let entries = hunts()
         .iter()
-        .filter(|hunt| practice_chapter(&hunt.item(), hunt.lesson) == lesson)
+        .filter(|hunt| practice_chapter(&hunt.item_id(), hunt.lesson) == lesson)
         .map(|hunt| {
             let label = format!("Hunt {}", hunt.number);
             render_entry(
                 page,
-                &hunt.item(),
+                &hunt.item_id(),
                 &label,
                 &hunt.title,
                 hunt.difficulty,

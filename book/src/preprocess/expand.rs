@@ -8,10 +8,10 @@ use kvorum_stage::AskedLine;
 use kvorum_stage::guesses::LabGuesses;
 
 use super::directive::{Arguments, Directive, Fence, directive_on};
-use super::lab::{self, Lab, Pictures, Runs};
+use super::lab::{self, Lab, Pictures, ScriptRunCache};
 use super::lesson_files::{LESSON_BYTES_MAX, lesson_text, read_lesson};
 use super::measured::render_measurement;
-use super::place::Place;
+use super::place::SourceLocation;
 use super::tabs::Tab;
 use super::{exercises, figures, interactive_figure, poll, quiz, reading_time, source, tabs};
 use crate::{BookError, LoadLab, WhiteboardDiagram};
@@ -78,7 +78,7 @@ pub(crate) struct Expansion {
     tally: Tally,
     /// The multiple-choice predictions, keyed by lab path.
     guesses: BTreeMap<String, LabGuesses>,
-    runs: Runs,
+    runs: ScriptRunCache,
     depth: usize,
 }
 
@@ -88,13 +88,13 @@ impl Expansion {
             lessons,
             tally: Tally::default(),
             guesses: BTreeMap::new(),
-            runs: Runs::default(),
+            runs: ScriptRunCache::default(),
             depth: 0,
         }
     }
 
     /// Loads the labs' multiple-choice predictions from `file`, if it exists.
-    pub(crate) fn read_guesses(&mut self, file: &Path) -> Result<(), BookError> {
+    pub(crate) fn load_prediction_choices(&mut self, file: &Path) -> Result<(), BookError> {
         if file.exists() {
             let text = read_text(file, LESSON_BYTES_MAX).map_err(|wrong| wrong.to_string());
             self.guesses = text
@@ -104,7 +104,7 @@ impl Expansion {
         Ok(())
     }
 
-    pub(crate) fn tally(self) -> Tally {
+    pub(crate) fn into_totals(self) -> Tally {
         self.tally
     }
 
@@ -126,8 +126,8 @@ impl Expansion {
     ) -> Result<String, BookError> {
         let mut out = String::new();
         while at < lines.len() {
-            let place = Place { file, line: at + 1 };
-            if let Some(fence) = Fence::open(lines[at]) {
+            let place = SourceLocation { file, line: at + 1 };
+            if let Some(fence) = Fence::parse_opening(lines[at]) {
                 at = self.expand_fence(place, &fence, lines, &mut out)?;
                 continue;
             }
@@ -153,7 +153,7 @@ impl Expansion {
     /// until the reader answers or skips. Returns the index of the `{{#end}}` line.
     fn expand_lab_result(
         &mut self,
-        place: Place<'_>,
+        place: SourceLocation<'_>,
         lines: &[&str],
         out: &mut String,
     ) -> Result<usize, BookError> {
@@ -169,7 +169,7 @@ impl Expansion {
 
     fn expand_directive(
         &mut self,
-        place: Place<'_>,
+        place: SourceLocation<'_>,
         directive: &Directive<'_>,
     ) -> Result<String, BookError> {
         let arguments = Arguments::parse(directive.rest).map_err(|wrong| place.error(wrong))?;
@@ -237,7 +237,7 @@ impl Expansion {
                 _ => Err(place.error("expected a lesson number, as in {{#quiz 2}}")),
             },
             "bank" => figures::render_bank_statistics(place),
-            "simulation" => Ok(figures::render_simulation()),
+            "simulation" => Ok(figures::render_quiz_simulation()),
             other => Err(place.error(format!(
                 "unknown directive '#{other}'; use an mdBook directive or one of: {}",
                 DIRECTIVES.join(", ")
@@ -246,7 +246,11 @@ impl Expansion {
     }
 
     /// Replaces each `{{#measured ...}}` in `line` with its number, after checking the number against a lab run.
-    fn expand_measurements(&mut self, place: Place<'_>, line: &str) -> Result<String, BookError> {
+    fn expand_measurements(
+        &mut self,
+        place: SourceLocation<'_>,
+        line: &str,
+    ) -> Result<String, BookError> {
         let mut out = String::new();
         let mut rest = line;
         while let Some(start) = rest.find(MEASURED) {
@@ -271,7 +275,7 @@ impl Expansion {
     /// Handles the fence that opens at `place`; returns the index of the line after it.
     fn expand_fence(
         &mut self,
-        place: Place<'_>,
+        place: SourceLocation<'_>,
         fence: &Fence<'_>,
         lines: &[&str],
         out: &mut String,
@@ -302,7 +306,7 @@ impl Expansion {
                 out.push_str("\n\n");
             }
             ("poll", _) => {
-                out.push_str(&poll::render(place, &body)?);
+                out.push_str(&poll::render_inline_poll(place, &body)?);
                 out.push_str("\n\n");
             }
             _ => lines[start..=end]
@@ -325,7 +329,7 @@ impl Expansion {
         loop {
             let next = (after..lines.len()).find(|at| !lines[*at].trim().is_empty());
             let found = next.and_then(|at| {
-                let fence = Fence::open(lines[at])?;
+                let fence = Fence::parse_opening(lines[at])?;
                 let end = (at + 1..lines.len()).find(|line| fence.is_closed_by(lines[*line]))?;
                 let arguments = fence.parse_arguments().ok()?;
                 let tab = Tab::from_fence(&arguments, &lines[at + 1..end].join("\n"))?;
@@ -339,14 +343,14 @@ impl Expansion {
                 None => break,
             }
         }
-        out.push_str(&tabs::render(&group));
+        out.push_str(&tabs::render_tab_group(&group));
         Ok(after)
     }
 
     /// Runs a lab and returns its HTML.
     fn expand_lab(
         &mut self,
-        place: Place<'_>,
+        place: SourceLocation<'_>,
         text: LabText<'_>,
         arguments: &Arguments,
     ) -> Result<String, BookError> {
@@ -379,7 +383,7 @@ impl Expansion {
     /// Returns the path and text of the file in `lessons/` that the directive's only positional argument names.
     fn read_lesson_file(
         &self,
-        place: Place<'_>,
+        place: SourceLocation<'_>,
         arguments: &Arguments,
     ) -> Result<(String, String), BookError> {
         let [path] = arguments.words.as_slice() else {

@@ -5,7 +5,7 @@ use kvorum_quiz::simulate::SimulationReport;
 use kvorum_stage::html::escape;
 use kvorum_stage::steps::figure;
 
-use super::place::Place;
+use super::place::SourceLocation;
 use super::quiz::embedded_bank;
 use crate::BookError;
 
@@ -13,7 +13,7 @@ use crate::BookError;
 const SIMULATE: &str = "kvorum quiz simulate";
 
 /// Renders the question bank's statistics as a table, omitting per-lesson rows.
-pub(crate) fn render_bank_statistics(place: Place<'_>) -> Result<String, BookError> {
+pub(crate) fn render_bank_statistics(place: SourceLocation<'_>) -> Result<String, BookError> {
     let bank = embedded_bank(place)?;
     let mut html = String::from(
         "<div class=\"table-wrapper\"><table>\n\
@@ -36,7 +36,7 @@ pub(crate) fn render_bank_statistics(place: Place<'_>) -> Result<String, BookErr
 }
 
 /// Renders the results of the quiz simulation as a chart and a table.
-pub(crate) fn render_simulation() -> String {
+pub(crate) fn render_quiz_simulation() -> String {
     let report = SimulationReport::published();
     let caption = format!(
         "The mean probability of recalling an answer on the day of the interview, over all questions and excluding \

@@ -6,14 +6,14 @@ use serde_json::{Value, json};
 
 use super::directive::Arguments;
 use super::lab;
-use super::place::Place;
+use super::place::SourceLocation;
 use crate::BookError;
 
 /// The number of steps to simulate, chosen so that the LSM tree has several levels to show.
 const TREE_STEPS: usize = 129;
 
 pub(super) fn render_interactive_figure(
-    place: Place<'_>,
+    place: SourceLocation<'_>,
     words: &[String],
 ) -> Result<String, BookError> {
     match words.join(" ").as_str() {
@@ -56,7 +56,10 @@ pub(super) fn render_interactive_figure(
     }
 }
 
-pub(super) fn render_curve(place: Place<'_>, arguments: &Arguments) -> Result<String, BookError> {
+pub(super) fn render_curve(
+    place: SourceLocation<'_>,
+    arguments: &Arguments,
+) -> Result<String, BookError> {
     arguments
         .reject_unknown_settings(&["title"])
         .map_err(|wrong| place.error(wrong))?;
@@ -77,11 +80,11 @@ pub(super) fn render_curve(place: Place<'_>, arguments: &Arguments) -> Result<St
 
 /// Makes an API call at build time and returns the figure's HTML and the full JSON response.
 fn call_figure_api(
-    place: Place<'_>,
+    place: SourceLocation<'_>,
     call: &str,
     asked: &Value,
 ) -> Result<(String, Value), BookError> {
-    let told = kvorum_stage::perform(call, asked, &Stop::default());
+    let told = kvorum_stage::handle_stateless_call(call, asked, &Stop::default());
     let told = told.map_err(|declined| place.error(declined.message))?;
     Ok((told["html"].as_str().unwrap_or_default().to_owned(), told))
 }

@@ -9,10 +9,10 @@ use std::rc::Rc;
 use kvorum::script::{self, RunOptions, ScriptError, Step};
 use kvorum_stage::AskedLine;
 use kvorum_stage::guesses::LabGuesses;
-use kvorum_stage::html::{escape, prose};
+use kvorum_stage::html::{escape, text_to_html};
 use kvorum_stage::steps::{figure, highlighted, one_line_result, steps_html};
 
-use super::place::Place;
+use super::place::SourceLocation;
 use crate::BookError;
 
 /// The prefix of a script line that only makes an assertion.
@@ -53,7 +53,7 @@ pub(crate) struct Lab<'a> {
 
 /// A lab that has run and passed all of its assertions.
 #[derive(Debug)]
-pub(crate) struct LabRan<'a> {
+pub(crate) struct CompletedLab<'a> {
     lab: Lab<'a>,
     steps: Rc<[Step]>,
     /// The space-time diagram of the run, if the lab shows one.
@@ -62,9 +62,9 @@ pub(crate) struct LabRan<'a> {
 
 /// A cache of script results, keyed by the script's text. A lab runs once, however often the book shows or quotes it.
 #[derive(Debug, Default)]
-pub(crate) struct Runs(BTreeMap<String, Rc<[Step]>>);
+pub(crate) struct ScriptRunCache(BTreeMap<String, Rc<[Step]>>);
 
-impl Runs {
+impl ScriptRunCache {
     /// Returns the steps of a script, and runs it if they aren't cached.
     pub(crate) fn run_cached(
         &mut self,
@@ -99,7 +99,7 @@ impl Runs {
 
 impl<'a> Lab<'a> {
     /// Runs the script.
-    pub(crate) fn run(self, runs: &mut Runs) -> Result<LabRan<'a>, BookError> {
+    pub(crate) fn run(self, runs: &mut ScriptRunCache) -> Result<CompletedLab<'a>, BookError> {
         let ran = match self.pictures {
             Pictures::Shown => runs
                 .run_cached(self.file, self.script)
@@ -125,7 +125,7 @@ impl<'a> Lab<'a> {
                 ),
             });
         }
-        Ok(LabRan {
+        Ok(CompletedLab {
             lab: self,
             steps,
             trace_svg,
@@ -172,7 +172,7 @@ pub(crate) fn find_labeled_step<'s>(steps: &'s [Step], label: &str) -> Option<&'
         .find(|step| step.label.as_deref() == Some(label))
 }
 
-impl LabRan<'_> {
+impl CompletedLab<'_> {
     /// Returns the script line that the reader is asked to predict, with its actual output.
     pub(crate) fn line_to_predict(&self) -> Option<AskedLine> {
         let ask = self.lab.ask?;
@@ -224,8 +224,8 @@ impl LabRan<'_> {
             Some(svg) => figure(svg, "The messages of this run. Time runs downward."),
         };
         let question = match (lab.question, lab.ask) {
-            (Some(question), _) => prose(question),
-            (None, Some(ask)) => prose(&format!("What will the line `{ask}:` print?")),
+            (Some(question), _) => text_to_html(question),
+            (None, Some(ask)) => text_to_html(&format!("What will the line `{ask}:` print?")),
             (None, None) => "What do you expect this script to print?".to_owned(),
         };
         let asked_step = lab.ask.and_then(|ask| find_labeled_step(&self.steps, ask));
@@ -275,7 +275,7 @@ pub(crate) fn add_explanation(page: &mut String, markdown: &str) -> bool {
 
 /// Runs a two-line script (`cluster` and `show ring`) and renders the resulting hash ring as a figure.
 pub(crate) fn render_ring(
-    place: Place<'_>,
+    place: SourceLocation<'_>,
     script: &str,
     title: Option<&str>,
 ) -> Result<String, BookError> {

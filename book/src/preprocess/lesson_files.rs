@@ -4,7 +4,7 @@ use std::path::{Component, Path};
 
 use kvorum::live::read_text;
 
-use super::place::Place;
+use super::place::SourceLocation;
 use crate::BookError;
 
 /// The maximum size of a lesson file, in bytes.
@@ -12,7 +12,7 @@ pub(super) const LESSON_BYTES_MAX: usize = 1 << 24;
 
 /// The text of a file in `lessons/`.
 pub(super) fn lesson_text(
-    place: Place<'_>,
+    place: SourceLocation<'_>,
     lessons: &Path,
     path: &str,
 ) -> Result<String, BookError> {
@@ -20,7 +20,7 @@ pub(super) fn lesson_text(
 }
 
 pub(super) fn read_lesson(lessons: &Path, path: &str) -> Result<String, String> {
-    if !is_inside(path) {
+    if !stays_in_base_dir(path) {
         return Err(format!("'{path}' is outside the lessons folder"));
     }
     read_text(&lessons.join(path), LESSON_BYTES_MAX)
@@ -28,7 +28,7 @@ pub(super) fn read_lesson(lessons: &Path, path: &str) -> Result<String, String> 
 }
 
 /// Returns whether `path` is relative and can't escape its base directory.
-fn is_inside(path: &str) -> bool {
+fn stays_in_base_dir(path: &str) -> bool {
     let mut parts = Path::new(path).components();
     parts.all(|part| matches!(part, Component::Normal(_)))
 }

@@ -67,7 +67,7 @@ struct SectionPage {
 impl SectionPage {
     /// Returns the page's entry in a list of links. It has the old anchors, so that an old address leads to the link, and
     /// the page's script follows it from there.
-    fn list_item(&self, note: &str) -> String {
+    fn render_list_item(&self, note: &str) -> String {
         let anchors = self.anchors.iter();
         let anchors: String = anchors
             .map(|(anchor, address)| {
@@ -106,18 +106,18 @@ impl<'a> LessonText<'a> {
             headings: parse_headings(text),
         };
         let is_lesson = lesson
-            .find_heading(ESSENTIALS)
-            .and(lesson.find_heading(DEEP_DIVES));
+            .find_section_index(ESSENTIALS)
+            .and(lesson.find_section_index(DEEP_DIVES));
         is_lesson.map(|_| lesson)
     }
 
-    fn find_heading(&self, title: &str) -> Option<usize> {
+    fn find_section_index(&self, title: &str) -> Option<usize> {
         let mut headings = self.headings.iter();
         headings.position(|heading| heading.level == 2 && heading.title == title)
     }
 
     /// Returns the indexes of the headings inside a section.
-    fn subsections(&self, section: usize) -> std::ops::Range<usize> {
+    fn subsection_indexes(&self, section: usize) -> std::ops::Range<usize> {
         let level = self.headings[section].level;
         let later = self.headings[section + 1..].iter();
         section + 1..section + 1 + later.take_while(|it| it.level > level).count()
@@ -147,15 +147,15 @@ impl<'a> LessonText<'a> {
                 let texts = self.split_into_steps(section, *level);
                 steps.extend(texts.into_iter().map(|text| (*part, text.to_owned())));
             } else if let Some((_, note)) = MOVED_SECTIONS.iter().find(|it| it.0 == title) {
-                let mut page = self.section_page(section, &heading.anchor);
+                let mut page = self.build_section_page(section, &heading.anchor);
                 page.text = format!("{}{}", self.render_breadcrumbs("more", ""), page.text);
-                links.push_str(&page.list_item(note));
+                links.push_str(&page.render_list_item(note));
                 pages.push(page);
             } else if title == DEEP_DIVES {
                 let dives = self.deep_dive_pages(section);
                 let items: String = dives
                     .iter()
-                    .map(|it| it.list_item(it.audience_level()))
+                    .map(|it| it.render_list_item(it.audience_level()))
                     .collect();
                 let introduction = self.text_between(section, section + 1);
                 last_step.push_str(&format!(
@@ -163,7 +163,8 @@ impl<'a> LessonText<'a> {
                 ));
                 pages.extend(dives);
             } else {
-                last_step.push_str(self.text_between(section, self.subsections(section).end));
+                last_step
+                    .push_str(self.text_between(section, self.subsection_indexes(section).end));
             }
         }
         for (anchor, address) in pages.iter().flat_map(|page| &page.anchors) {
@@ -187,7 +188,7 @@ impl<'a> LessonText<'a> {
 
     /// Cuts a section at each heading down to `level`. A heading without text of its own stays with the next one.
     fn split_into_steps(&self, section: usize, level: usize) -> Vec<&'a str> {
-        let inside = self.subsections(section);
+        let inside = self.subsection_indexes(section);
         let (mut steps, mut start) = (Vec::new(), section);
         for next in inside.clone() {
             let before = self.headings[next - 1].span.end..self.headings[next].span.start;
@@ -202,10 +203,12 @@ impl<'a> LessonText<'a> {
 
     /// Returns a page for each deep dive, linked to its neighbors.
     fn deep_dive_pages(&self, section: usize) -> Vec<SectionPage> {
-        let dives = self.subsections(section);
+        let dives = self.subsection_indexes(section);
         let dives = dives.filter(|dive| self.headings[*dive].level == 3);
         let mut pages: Vec<SectionPage> = dives
-            .map(|dive| self.section_page(dive, &format!("dive-{}", self.headings[dive].anchor)))
+            .map(|dive| {
+                self.build_section_page(dive, &format!("dive-{}", self.headings[dive].anchor))
+            })
             .collect();
         let count = pages.len();
         for at in 0..count {
@@ -242,9 +245,9 @@ impl<'a> LessonText<'a> {
     }
 
     /// Makes a page of a section, whose heading becomes the page's title.
-    fn section_page(&self, section: usize, name: &str) -> SectionPage {
+    fn build_section_page(&self, section: usize, name: &str) -> SectionPage {
         let stem = format!("{:02}-{name}", self.number);
-        let all = section..self.subsections(section).end;
+        let all = section..self.subsection_indexes(section).end;
         let raised_levels = self.headings[section].level - 1;
         let text: String = all
             .clone()

@@ -7,16 +7,16 @@ use kvorum_quiz::number_in;
 use kvorum_stage::html::escape;
 
 use super::directive::Arguments;
-use super::lab::{Runs, find_labeled_step};
+use super::lab::{ScriptRunCache, find_labeled_step};
 use super::lesson_files::lesson_text;
-use super::place::Place;
+use super::place::SourceLocation;
 use crate::BookError;
 
 /// Renders a quoted measurement as HTML, or returns an error if it differs from the lab's output by more than the
 /// tolerance.
 pub(crate) fn render_measurement(
-    runs: &mut Runs,
-    place: Place<'_>,
+    runs: &mut ScriptRunCache,
+    place: SourceLocation<'_>,
     lessons: &Path,
     arguments: &Arguments,
 ) -> Result<String, BookError> {
@@ -58,8 +58,8 @@ pub(crate) fn render_measurement(
 }
 
 fn lab_step_output(
-    runs: &mut Runs,
-    place: Place<'_>,
+    runs: &mut ScriptRunCache,
+    place: SourceLocation<'_>,
     lessons: &Path,
     lab: &str,
     label: &str,

@@ -68,7 +68,7 @@ pub(crate) const STATIC_MARKER: &str = "<div id=\"kvorum-static\" hidden=\"\"></
 
 /// How the built pages will be served.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Face {
+pub(crate) enum ServingMode {
     /// Static files on disk or on any web server. The engine runs in the page, and answers are stored in the browser.
     Plain,
     /// Served by `kvorum learn`, which handles the API calls and stores answers in the progress database.
@@ -78,7 +78,7 @@ pub(crate) enum Face {
 /// The `kvorum` preprocessor declared in `book.toml`.
 #[derive(Debug)]
 pub(crate) struct KvorumPreprocessor {
-    face: Face,
+    face: ServingMode,
     tally: Rc<RefCell<Tally>>,
 }
 
@@ -86,7 +86,7 @@ impl KvorumPreprocessor {
     pub(crate) const NAME: &'static str = "kvorum";
 
     /// Creates a preprocessor that stores its lab totals in `tally`.
-    pub(crate) fn new(face: Face, tally: Rc<RefCell<Tally>>) -> Self {
+    pub(crate) fn new(face: ServingMode, tally: Rc<RefCell<Tally>>) -> Self {
         Self { face, tally }
     }
 }
@@ -106,7 +106,7 @@ impl Preprocessor for KvorumPreprocessor {
             .root
             .join(lessons.unwrap_or_else(|| "../lessons".into()));
         let mut expansion = Expansion::new(lessons);
-        expansion.read_guesses(&context.root.join("predictions.toml"))?;
+        expansion.load_prediction_choices(&context.root.join("predictions.toml"))?;
         let mut outcome = Ok(());
         book.for_each_chapter_mut(|chapter| {
             if outcome.is_ok() {
@@ -116,13 +116,13 @@ impl Preprocessor for KvorumPreprocessor {
         outcome?;
         lesson_pages::split_lessons(&mut book);
         let marker = match self.face {
-            Face::Plain => STATIC_MARKER,
-            Face::Live => "<div id=\"kvorum-live\" hidden></div>",
+            ServingMode::Plain => STATIC_MARKER,
+            ServingMode::Live => "<div id=\"kvorum-live\" hidden></div>",
         };
         book.for_each_chapter_mut(|chapter| chapter.content.push_str(&format!("\n\n{marker}\n")));
         *self.tally.borrow_mut() = Tally {
             pages: book.chapters().count(),
-            ..expansion.tally()
+            ..expansion.into_totals()
         };
         Ok(book)
     }
@@ -147,7 +147,7 @@ pub fn run_as_preprocessor(
     mut stdout: impl Write,
     args: &[String],
 ) -> Result<u8, BookError> {
-    let preprocessor = KvorumPreprocessor::new(Face::Plain, Rc::default());
+    let preprocessor = KvorumPreprocessor::new(ServingMode::Plain, Rc::default());
     match args {
         [] => {
             let (context, book) = mdbook_preprocessor::parse_input(stdin)

@@ -4,12 +4,12 @@ use crate::BookError;
 
 /// A source location for error messages.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Place<'a> {
+pub(crate) struct SourceLocation<'a> {
     pub(crate) file: &'a str,
     pub(crate) line: usize,
 }
 
-impl Place<'_> {
+impl SourceLocation<'_> {
     pub(crate) fn error(&self, message: impl Into<String>) -> BookError {
         BookError::Page {
             file: self.file.into(),

@@ -8,9 +8,9 @@
 //! ```
 
 use kvorum_quiz::PollRound;
-use kvorum_stage::html::{escape, prose};
+use kvorum_stage::html::{escape, text_to_html};
 
-use super::place::Place;
+use super::place::SourceLocation;
 use super::quiz::embedded_bank;
 use crate::BookError;
 
@@ -19,7 +19,10 @@ const BEFORE: &str =
     "Keep your answer in mind. You will find out in this lesson whether it is correct.";
 
 /// Renders a vote of a lesson's poll from the question bank, for a directive such as `{{#poll 3 opening}}`.
-pub(crate) fn render_bank_poll(place: Place<'_>, words: &[String]) -> Result<String, BookError> {
+pub(crate) fn render_bank_poll(
+    place: SourceLocation<'_>,
+    words: &[String],
+) -> Result<String, BookError> {
     let [lesson, when] = words else {
         return Err(place.error("expected a lesson number and a vote, as in {{#poll 3 opening}}"));
     };
@@ -57,14 +60,14 @@ pub(crate) fn render_bank_poll(place: Place<'_>, words: &[String]) -> Result<Str
 fn poll_html(data: &str, name: &str, question: &str, answers: &[(String, String)]) -> String {
     let mut html = format!(
         "<div class=\"poll\"{data}>\n<p class=\"poll-question\">{}</p>\n",
-        prose(question.trim())
+        text_to_html(question.trim())
     );
     for (answer, reply) in answers {
         html.push_str(&format!(
             "<details name=\"{}\"><summary>{}</summary><p>{}</p></details>\n",
             escape(name),
-            prose(answer.trim()),
-            prose(reply.trim())
+            text_to_html(answer.trim()),
+            text_to_html(reply.trim())
         ));
     }
     html.push_str("</div>");
@@ -74,11 +77,14 @@ fn poll_html(data: &str, name: &str, question: &str, answers: &[(String, String)
 /// The number of answers that a poll must have.
 const ANSWERS: usize = 2;
 
-pub(crate) fn render(place: Place<'_>, body: &str) -> Result<String, BookError> {
+pub(crate) fn render_inline_poll(
+    place: SourceLocation<'_>,
+    body: &str,
+) -> Result<String, BookError> {
     let mut question = Vec::new();
     let mut answers = Vec::new();
     for (index, line) in body.lines().enumerate() {
-        let here = Place {
+        let here = SourceLocation {
             file: place.file,
             line: place.line + 1 + index,
         };

@@ -5,21 +5,24 @@ use std::sync::LazyLock;
 
 use kvorum_quiz::{AnswerVerdict, Bank, DrawnQuestion, QuestionView, anchor_heading};
 use kvorum_stage::PAGE_SEED;
-use kvorum_stage::html::{escape, prose};
+use kvorum_stage::html::{escape, text_to_html};
 use kvorum_stage::steps::highlighted;
 
-use super::place::Place;
+use super::place::SourceLocation;
 use crate::BookError;
 
 /// Returns the built-in question bank. Dozens of directives need it, so it is parsed only once.
-pub(super) fn embedded_bank(place: Place<'_>) -> Result<&'static Bank, BookError> {
+pub(super) fn embedded_bank(place: SourceLocation<'_>) -> Result<&'static Bank, BookError> {
     static BANK: LazyLock<Result<Bank, String>> =
         LazyLock::new(|| Bank::embedded().map_err(|wrong| wrong.to_string()));
     BANK.as_ref().map_err(|wrong| place.error(wrong))
 }
 
 /// Renders the quiz questions for a lesson's page as HTML.
-pub(crate) fn render_questions(place: Place<'_>, lesson: &str) -> Result<String, BookError> {
+pub(crate) fn render_questions(
+    place: SourceLocation<'_>,
+    lesson: &str,
+) -> Result<String, BookError> {
     let number: u8 = lesson.parse().map_err(|_| {
         place.error(format!(
             "'{lesson}' is not a lesson number; for example, write {{{{#quiz 2}}}}"
@@ -45,7 +48,10 @@ pub(crate) fn render_questions(place: Place<'_>, lesson: &str) -> Result<String,
 
 /// Renders misconceptions from the question bank, for a directive such as `{{#misconceptions perfect-balance
 /// vnodes-cure-hot-key}}`.
-pub(crate) fn render_misconceptions(place: Place<'_>, ids: &[String]) -> Result<String, BookError> {
+pub(crate) fn render_misconceptions(
+    place: SourceLocation<'_>,
+    ids: &[String],
+) -> Result<String, BookError> {
     let bank = embedded_bank(place)?;
     let mut html = String::from("<ul class=\"misconceptions\">\n");
     for id in ids {
@@ -57,9 +63,9 @@ pub(crate) fn render_misconceptions(place: Place<'_>, ids: &[String]) -> Result<
         html.push_str(&format!(
             "<li id=\"misconception-{}\"><strong>\u{201c}{}\u{201d}</strong> {} <em>{}</em></li>\n",
             escape(id),
-            prose(&told.name),
-            prose(&told.truth),
-            prose(&format!("Why people believe it: {}", told.tempting)),
+            text_to_html(&told.name),
+            text_to_html(&told.truth),
+            text_to_html(&format!("Why people believe it: {}", told.tempting)),
         ));
     }
     if ids.is_empty() {
@@ -110,7 +116,7 @@ fn render_question(view: &QuestionView, told: &AnswerVerdict, count: &str) -> St
         escape(&view.hint),
         escape(question_type_label(view.kind)),
         view.difficulty,
-        prose(&view.stem),
+        text_to_html(&view.stem),
     );
     if let Some(script) = &view.script {
         html.push_str(&format!(
@@ -121,7 +127,7 @@ fn render_question(view: &QuestionView, told: &AnswerVerdict, count: &str) -> St
     if !view.options.is_empty() {
         html.push_str("<ol class=\"options\">\n");
         for option in &view.options {
-            html.push_str(&format!("<li>{}</li>\n", prose(option)));
+            html.push_str(&format!("<li>{}</li>\n", text_to_html(option)));
         }
         html.push_str("</ol>\n");
     }
@@ -134,10 +140,10 @@ fn render_question(view: &QuestionView, told: &AnswerVerdict, count: &str) -> St
         "<details class=\"answer\"><summary>Answer</summary>\n<p class=\"key\">{}</p>\n<p>{}</p>\n\
          <p class=\"interview\"><strong>In an interview, say:</strong> {}</p>\n<p class=\"source\">Source: {}</p>\n\
          <p class=\"where\">Review this topic: <a href=\"{}.html{separator}{}\">{}</a></p>\n</details>\n</section>\n",
-        prose(&told.key),
-        prose(&told.explanation),
-        prose(&told.interview),
-        prose(&told.source),
+        text_to_html(&told.key),
+        text_to_html(&told.explanation),
+        text_to_html(&told.interview),
+        text_to_html(&told.source),
         escape(page),
         escape(part),
         escape(&name),

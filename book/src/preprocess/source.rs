@@ -3,7 +3,7 @@
 use kvorum_stage::html::escape;
 
 use super::directive::Arguments;
-use super::place::Place;
+use super::place::SourceLocation;
 use crate::BookError;
 
 /// The maximum number of lines in an excerpt, which keeps excerpts focused.
@@ -12,7 +12,10 @@ const LINES_MAX: usize = 16;
 const FUNCTION_LINES_MAX: usize = 48;
 
 /// Renders a `{{#source}}` directive as a code block with a caption.
-pub(crate) fn render_excerpt(place: Place<'_>, arguments: &Arguments) -> Result<String, BookError> {
+pub(crate) fn render_excerpt(
+    place: SourceLocation<'_>,
+    arguments: &Arguments,
+) -> Result<String, BookError> {
     let (lines, first) = source_lines(arguments).map_err(|wrong| place.error(wrong))?;
     let path = arguments.words.first().map_or("", String::as_str);
     Ok(format!(
@@ -37,9 +40,9 @@ pub fn source_lines(arguments: &Arguments) -> Result<(String, usize), String> {
     let (first, lines) = match arguments.setting("fn") {
         Some(name) => {
             arguments.reject_unknown_settings(&["fn"])?;
-            find_function(text, name).map_err(|problem| format!("{path}: {problem}"))?
+            find_function_line_span(text, name).map_err(|problem| format!("{path}: {problem}"))?
         }
-        None => find_text(path, text, arguments)?,
+        None => find_text_line_span(path, text, arguments)?,
     };
     let shown: Vec<&str> = text.lines().skip(first).take(lines).collect();
     let indent = shown
@@ -56,7 +59,11 @@ pub fn source_lines(arguments: &Arguments) -> Result<(String, usize), String> {
 }
 
 /// Returns the index of the first line and the number of lines that `from=` and `lines=` select.
-fn find_text(path: &str, text: &str, arguments: &Arguments) -> Result<(usize, usize), String> {
+fn find_text_line_span(
+    path: &str,
+    text: &str,
+    arguments: &Arguments,
+) -> Result<(usize, usize), String> {
     let from = arguments
         .setting("from")
         .ok_or("'from=' is missing; set it to text from the first line to show")?;
@@ -74,7 +81,7 @@ fn find_text(path: &str, text: &str, arguments: &Arguments) -> Result<(usize, us
 
 /// Returns the index of a function's first line, and its number of lines. This relies on rustfmt, which indents the
 /// closing brace like the signature.
-fn find_function(text: &str, name: &str) -> Result<(usize, usize), String> {
+fn find_function_line_span(text: &str, name: &str) -> Result<(usize, usize), String> {
     let keyword = format!("fn {name}");
     let mut signatures = text.lines().enumerate().filter(|(_, line)| {
         line.split_once(&keyword).is_some_and(|(before, after)| {
@@ -104,13 +111,13 @@ fn find_function(text: &str, name: &str) -> Result<(usize, usize), String> {
 
 #[cfg(test)]
 mod tests {
-    use super::{FUNCTION_LINES_MAX, find_function};
+    use super::{FUNCTION_LINES_MAX, find_function_line_span};
 
     #[test]
     fn a_function_is_shown_from_its_signature_to_its_closing_brace() {
         let text = "impl A {\n  // fn get()\n  fn get_all() {}\n  pub fn get<T>(\n  ) {\n    if x {\n    }\n\n  }\n}";
-        assert_eq!(find_function(text, "get"), Ok((3, 6)));
-        assert_eq!(find_function(text, "get_all"), Ok((2, 1)));
+        assert_eq!(find_function_line_span(text, "get"), Ok((3, 6)));
+        assert_eq!(find_function_line_span(text, "get_all"), Ok((2, 1)));
     }
 
     #[test]
@@ -121,7 +128,11 @@ mod tests {
             ("fn get() {}\nfn get() {}", "several functions"),
             (long.as_str(), "is longer than"),
         ] {
-            assert!(find_function(text, "get").unwrap_err().contains(expected));
+            assert!(
+                find_function_line_span(text, "get")
+                    .unwrap_err()
+                    .contains(expected)
+            );
         }
     }
 }

@@ -23,7 +23,7 @@ impl Tab {
     }
 }
 
-fn title(language: &str) -> &str {
+fn language_title(language: &str) -> &str {
     match language {
         "python" => "Python",
         "java" => "Java",
@@ -45,14 +45,14 @@ fn enclosing_code_fence(body: &str) -> String {
 }
 
 /// Renders the tabs as HTML wrapped around Markdown fences, so that mdBook highlights them like any other code.
-pub(crate) fn render(group: &[Tab]) -> String {
+pub(crate) fn render_tab_group(group: &[Tab]) -> String {
     let mut out = String::from("<div class=\"tabs\">\n");
     for tab in group {
         let fence = enclosing_code_fence(&tab.body);
         out.push_str(&format!(
             "<div class=\"tab\" data-language=\"{0}\">\n<p class=\"tab-name\">{1}</p>\n\n{fence}{0}\n{2}\n{fence}\n\n</div>\n",
             kvorum_stage::html::escape(&tab.language),
-            kvorum_stage::html::escape(title(&tab.language)),
+            kvorum_stage::html::escape(language_title(&tab.language)),
             tab.body,
         ));
     }

@@ -51,7 +51,7 @@ impl Access {
     }
 
     /// Compares every byte, so that the response time does not reveal how much of a guess was right.
-    fn has_token(&self, headers: &HeaderMap) -> bool {
+    fn has_valid_token(&self, headers: &HeaderMap) -> bool {
         let sent = headers.get(header::AUTHORIZATION);
         let sent = sent.and_then(|value| value.as_bytes().strip_prefix(b"Bearer "));
         sent.is_some_and(|sent| {
@@ -67,7 +67,7 @@ impl Access {
             // The token is not enough here, because other accounts can read it in the browser's command line.
             Account::Other => Some("only the user account that started kvorum learn can use it"),
             Account::Own if !self.require_token => None,
-            _ if self.has_token(headers) => None,
+            _ if self.has_valid_token(headers) => None,
             _ => Some(
                 "the access token is missing or out of date; open the link that kvorum learn printed, \
                  including its ?token= part, and try again",

@@ -11,7 +11,7 @@ use kvorum_quiz::{Attempt, Bank, Clock as _, QuizError, Record, SystemClock};
 use kvorum_stage::{AskedLine, Declined, Examiner};
 use serde_json::Value;
 
-use super::live::{Refusal, json_response, run_blocking};
+use super::live::{HttpError, json_response, run_blocking};
 use crate::BookError;
 
 /// The examiner that grades answers, and the progress database that stores them.
@@ -38,22 +38,22 @@ impl Answers {
         handler(&self.record.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
-    fn handle_grading_call(&self, call: &str, sent: &Value) -> Result<Value, Refusal> {
+    fn handle_grading_call(&self, call: &str, sent: &Value) -> Result<Value, HttpError> {
         Ok(self.with_database(|record| {
             self.examiner
-                .examine(call, sent, record, SystemClock.now_ms())
+                .handle_call(call, sent, record, SystemClock.now_ms())
         })?)
     }
 
     /// Appends an already graded attempt to the progress database.
-    pub(crate) fn save_attempt(&self, attempt: &Attempt) -> Result<(), Refusal> {
+    pub(crate) fn save_attempt(&self, attempt: &Attempt) -> Result<(), HttpError> {
         let record = self.record.lock().unwrap_or_else(PoisonError::into_inner);
         let kept = record.append(attempt);
         kept.map(drop).map_err(|wrong| database_error(wrong.into()))
     }
 }
 
-fn database_error(wrong: QuizError) -> Refusal {
+fn database_error(wrong: QuizError) -> HttpError {
     Declined::from(wrong).into()
 }
 

@@ -40,7 +40,7 @@ use serde_json::{Value, json};
 
 use self::check::SolutionRunner;
 use super::answer::Answers;
-use super::live::{Refusal, http_error, json_response, run_blocking, string_field};
+use super::live::{HttpError, http_error, json_response, run_blocking, string_field};
 
 /// The state of the exercise API: the learner's exercise folder and the runner for checks.
 #[derive(Debug)]
@@ -62,7 +62,7 @@ struct RequestedTask {
 }
 
 impl RequestedTask {
-    fn from_request(sent: &Value) -> Result<Self, Refusal> {
+    fn from_request(sent: &Value) -> Result<Self, HttpError> {
         let (task, language) = PageTask::from_request(sent)?;
         Ok(Self { task, language })
     }
@@ -86,7 +86,7 @@ impl RequestedTask {
     }
 
     /// Saves the settings and returns the path of the learner's file, creating it from the starter if it is missing.
-    fn ensure_started(&self, workshop: &mut Workshop) -> Result<PathBuf, ExerciseError> {
+    fn ensure_solution_file(&self, workshop: &mut Workshop) -> Result<PathBuf, ExerciseError> {
         let language = self.language_or_default(workshop);
         match self.task {
             PageTask::Exercise(exercise) => {
@@ -94,8 +94,8 @@ impl RequestedTask {
             }
             PageTask::Playground => workshop.start_playground(language),
             PageTask::Hunt(hunt) => {
-                workshop.settings.exercise = Some(hunt.item());
-                workshop.keep()?;
+                workshop.settings.exercise = Some(hunt.item_id());
+                workshop.save_settings()?;
                 let file = self.file_path(workshop);
                 // Without a version, this leaves an existing file unchanged.
                 Draft::save(&file, &self.task.starter(language), None)?;
@@ -116,12 +116,12 @@ impl Exercises {
     }
 
     /// Returns the folder that the command uses for this kind of task.
-    fn open_workspace(&self, wanted: &RequestedTask) -> Result<Workshop, Refusal> {
+    fn open_workspace(&self, wanted: &RequestedTask) -> Result<Workshop, HttpError> {
         let folder = match wanted.task {
             PageTask::Hunt(_) => HUNTS,
             _ => WORKSHOP,
         };
-        Workshop::named(folder, &self.from, SystemClock.now_ms().unsigned_abs())
+        Workshop::discover_named(folder, &self.from, SystemClock.now_ms().unsigned_abs())
             .map_err(unavailable_error)
     }
 
@@ -129,20 +129,22 @@ impl Exercises {
     fn with_folder_lock<T>(
         &self,
         wanted: &RequestedTask,
-        handler: impl FnOnce(&mut Workshop) -> Result<T, Refusal>,
-    ) -> Result<T, Refusal> {
+        handler: impl FnOnce(&mut Workshop) -> Result<T, HttpError>,
+    ) -> Result<T, HttpError> {
         let _held = self.folder.lock().unwrap_or_else(PoisonError::into_inner);
         handler(&mut self.open_workspace(wanted)?)
     }
 
-    fn open(&self, sent: &Value) -> Result<Value, Refusal> {
+    fn open_task(&self, sent: &Value) -> Result<Value, HttpError> {
         let wanted = RequestedTask::from_request(sent)?;
         let (mut told, file) = self.with_folder_lock(&wanted, |workshop| {
             let (language, now_ms) = (wanted.language_or_default(workshop), SystemClock.now_ms());
             let told = wanted.task.open(language, &mut workshop.settings, now_ms);
             Ok((
                 told,
-                wanted.ensure_started(workshop).map_err(unavailable_error)?,
+                wanted
+                    .ensure_solution_file(workshop)
+                    .map_err(unavailable_error)?,
             ))
         })?;
         let draft = read_draft(&file)?;
@@ -158,7 +160,7 @@ impl Exercises {
         short.display().to_string()
     }
 
-    fn load_task(&self, sent: &Value) -> Result<Value, Refusal> {
+    fn load_draft_if_changed(&self, sent: &Value) -> Result<Value, HttpError> {
         let wanted = RequestedTask::from_request(sent)?;
         let file = wanted.file_path(&self.open_workspace(&wanted)?);
         let there = Draft::read(&file).map_err(unavailable_error)?;
@@ -169,7 +171,7 @@ impl Exercises {
         })
     }
 
-    fn save(&self, sent: &Value) -> Result<Value, Refusal> {
+    fn save_draft(&self, sent: &Value) -> Result<Value, HttpError> {
         let wanted = RequestedTask::from_request(sent)?;
         let Some(typed) = string_field(sent, "text") else {
             return Err(http_error(
@@ -189,7 +191,7 @@ impl Exercises {
     }
 
     /// Lists the exercises and hunts that were passed, either in the browser or in a terminal.
-    fn list_passed(&self, _: &Value) -> Result<Value, Refusal> {
+    fn list_passed_tasks(&self, _: &Value) -> Result<Value, HttpError> {
         let items = self
             .answers
             .with_database(|record| record.items(AttemptKind::Exercise));
@@ -197,15 +199,15 @@ impl Exercises {
         Ok(passed_tasks(&items.map_err(unreadable)?))
     }
 
-    fn reveal_hint(&self, sent: &Value) -> Result<Value, Refusal> {
-        self.reveal_and_save(sent, PageTask::hint)
+    fn reveal_hint(&self, sent: &Value) -> Result<Value, HttpError> {
+        self.reveal_and_save(sent, PageTask::reveal_next_hint)
     }
 
-    fn reveal_solution(&self, sent: &Value) -> Result<Value, Refusal> {
+    fn reveal_solution(&self, sent: &Value) -> Result<Value, HttpError> {
         self.reveal_and_save(sent, PageTask::solution)
     }
 
-    fn update_levels(&self, sent: &Value) -> Result<Value, Refusal> {
+    fn update_levels(&self, sent: &Value) -> Result<Value, HttpError> {
         self.reveal_and_save(sent, |task, language, settings| {
             task.update_levels(sent, language, settings, SystemClock.now_ms())
         })
@@ -216,22 +218,22 @@ impl Exercises {
         &self,
         sent: &Value,
         aid: impl FnOnce(PageTask, Language, &mut Settings) -> Result<Value, Declined>,
-    ) -> Result<Value, Refusal> {
+    ) -> Result<Value, HttpError> {
         let wanted = RequestedTask::from_request(sent)?;
         self.with_folder_lock(&wanted, |workshop| {
             let language = wanted.language_or_default(workshop);
             let told = aid(wanted.task, language, &mut workshop.settings)?;
-            workshop.keep().map_err(unavailable_error)?;
+            workshop.save_settings().map_err(unavailable_error)?;
             Ok(told)
         })
     }
 
-    fn incident_diagram(&self, sent: &Value) -> Result<Value, Refusal> {
-        Ok(RequestedTask::from_request(sent)?.task.incident()?)
+    fn incident_diagram(&self, sent: &Value) -> Result<Value, HttpError> {
+        Ok(RequestedTask::from_request(sent)?.task.incident_diagram()?)
     }
 }
 
-fn read_draft(file: &Path) -> Result<Draft, Refusal> {
+fn read_draft(file: &Path) -> Result<Draft, HttpError> {
     Draft::read(file)
         .map_err(unavailable_error)?
         .ok_or_else(|| {
@@ -247,20 +249,20 @@ fn changed_file_json(there: Option<Draft>) -> Value {
     json!({ "found": { "text": text, "version": version } })
 }
 
-fn unavailable_error(error: ExerciseError) -> Refusal {
+fn unavailable_error(error: ExerciseError) -> HttpError {
     http_error(StatusCode::SERVICE_UNAVAILABLE, error.to_string())
 }
 
 /// Creates a POST route that runs a file-accessing handler on a blocking thread.
 fn post_route<S: Clone + Send + Sync + 'static>(
     exercises: &Arc<Exercises>,
-    handler: fn(&Exercises, &Value) -> Result<Value, Refusal>,
+    handler: fn(&Exercises, &Value) -> Result<Value, HttpError>,
 ) -> MethodRouter<S> {
     let answer = move |State(exercises): State<Arc<Exercises>>,
                        headers: HeaderMap,
                        bytes: Bytes| async move {
         let told = run_blocking(exercises, headers, bytes, handler).await?;
-        Ok::<Response, Refusal>(json_response(StatusCode::OK, &told))
+        Ok::<Response, HttpError>(json_response(StatusCode::OK, &told))
     };
     post(answer).with_state(Arc::clone(exercises))
 }
@@ -270,12 +272,18 @@ pub(crate) fn exercise_routes<S: Clone + Send + Sync + 'static>(
     exercises: &Arc<Exercises>,
 ) -> Router<S> {
     Router::new()
-        .route("/api/exercise/open", post_route(exercises, Exercises::open))
+        .route(
+            "/api/exercise/open",
+            post_route(exercises, Exercises::open_task),
+        )
         .route(
             "/api/exercise/look",
-            post_route(exercises, Exercises::load_task),
+            post_route(exercises, Exercises::load_draft_if_changed),
         )
-        .route("/api/exercise/save", post_route(exercises, Exercises::save))
+        .route(
+            "/api/exercise/save",
+            post_route(exercises, Exercises::save_draft),
+        )
         .route(
             "/api/exercise/solution",
             post_route(exercises, Exercises::reveal_solution),
@@ -294,7 +302,7 @@ pub(crate) fn exercise_routes<S: Clone + Send + Sync + 'static>(
         )
         .route(
             "/api/exercise/passed",
-            post_route(exercises, Exercises::list_passed),
+            post_route(exercises, Exercises::list_passed_tasks),
         )
         .route(
             "/api/exercise/doing",

@@ -19,7 +19,7 @@ use kvorum_stage::Declined;
 use serde_json::Value;
 
 use super::answer::Answers;
-use super::live::{Refusal, http_error, json_response, run_blocking};
+use super::live::{HttpError, http_error, json_response, run_blocking};
 
 /// The state of the interview API: the directory of saved interviews and the progress database.
 #[derive(Debug)]
@@ -30,7 +30,7 @@ pub(crate) struct Interviews {
     turn: Mutex<()>,
 }
 
-fn save_error(error: impl std::fmt::Display) -> Refusal {
+fn save_failed_error(error: impl std::fmt::Display) -> HttpError {
     let why = format!("could not save the interview: {error}");
     http_error(StatusCode::SERVICE_UNAVAILABLE, why)
 }
@@ -45,7 +45,7 @@ impl Interviews {
         }
     }
 
-    fn handle_call(&self, name: &str, sent: &Value) -> Result<Value, Refusal> {
+    fn handle_call(&self, name: &str, sent: &Value) -> Result<Value, HttpError> {
         let turn = calls::needs_journals(name)
             .then(|| self.turn.lock().unwrap_or_else(PoisonError::into_inner));
         let stored = turn.iter().flat_map(|_| Journal::stored(&self.root));
@@ -75,24 +75,28 @@ impl Interviews {
     }
 
     /// Stores a change. The scores are saved first, so that the call can be repeated if that fails.
-    fn save_change(&self, journal: Option<Journal>, change: &JournalChange) -> Result<(), Refusal> {
+    fn save_change(
+        &self,
+        journal: Option<Journal>,
+        change: &JournalChange,
+    ) -> Result<(), HttpError> {
         let journal = journal
             .map_or_else(|| Journal::create(&self.root, &change.id), Ok)
-            .map_err(save_error)?;
+            .map_err(save_failed_error)?;
         if !change.progress.is_empty() {
             self.answers
                 .with_database(|record| change.progress.save(record))
-                .map_err(save_error)?;
+                .map_err(save_failed_error)?;
         }
-        journal.append(&change.entries).map_err(save_error)?;
+        journal.append(&change.entries).map_err(save_failed_error)?;
         // Keep the design file current, so that the interview can continue in the terminal.
         for entry in &change.entries {
             if let Event::Designed { text } = &entry.event {
-                journal.write(DESIGN, text).map_err(save_error)?;
+                journal.write(DESIGN, text).map_err(save_failed_error)?;
             }
         }
         if let Some(report) = &change.report {
-            journal.write(REPORT, report).map_err(save_error)?;
+            journal.write(REPORT, report).map_err(save_failed_error)?;
         }
         Ok(())
     }
@@ -109,7 +113,7 @@ pub(crate) fn interview_routes<S: Clone + Send + Sync + 'static>(
             let call =
                 move |interviews: &Interviews, sent: &Value| interviews.handle_call(name, sent);
             let told = run_blocking(interviews, headers, bytes, call).await?;
-            Ok::<Response, Refusal>(json_response(StatusCode::OK, &told))
+            Ok::<Response, HttpError>(json_response(StatusCode::OK, &told))
         };
         routes.route(&format!("/api/interview/{name}"), post(answer))
     });

@@ -11,7 +11,7 @@ use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::post;
 use kvorum::base::stop::Stop;
-use kvorum_stage::{Declined, PERFORMED, perform};
+use kvorum_stage::{Declined, PERFORMED, handle_stateless_call};
 use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
@@ -45,18 +45,18 @@ pub(crate) fn json_response(status: StatusCode, value: &Value) -> Response {
 
 /// An HTTP error response, with a message that says what was wrong and how to fix it.
 #[derive(Debug)]
-pub(crate) struct Refusal {
+pub(crate) struct HttpError {
     pub(crate) status: StatusCode,
     pub(crate) message: String,
 }
 
-impl IntoResponse for Refusal {
+impl IntoResponse for HttpError {
     fn into_response(self) -> Response {
         json_response(self.status, &json!({ "error": self.message }))
     }
 }
 
-impl From<Declined> for Refusal {
+impl From<Declined> for HttpError {
     fn from(Declined { status, message }: Declined) -> Self {
         http_error(
             StatusCode::from_u16(status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR),
@@ -65,8 +65,8 @@ impl From<Declined> for Refusal {
     }
 }
 
-pub(crate) fn http_error(status: StatusCode, message: impl Into<String>) -> Refusal {
-    Refusal {
+pub(crate) fn http_error(status: StatusCode, message: impl Into<String>) -> HttpError {
+    HttpError {
         status,
         message: message.into(),
     }
@@ -74,7 +74,7 @@ pub(crate) fn http_error(status: StatusCode, message: impl Into<String>) -> Refu
 
 /// Parses a JSON request body. Requiring `application/json` blocks cross-origin requests, because that content type
 /// needs a CORS preflight, which this server never approves.
-pub(crate) fn parse_json_body(headers: &HeaderMap, bytes: &Bytes) -> Result<Value, Refusal> {
+pub(crate) fn parse_json_body(headers: &HeaderMap, bytes: &Bytes) -> Result<Value, HttpError> {
     let kind = headers
         .get(header::CONTENT_TYPE)
         .and_then(|value| value.to_str().ok());
@@ -98,8 +98,8 @@ pub(crate) async fn run_blocking<S: Send + Sync + 'static, T: Send + 'static>(
     state: Arc<S>,
     headers: HeaderMap,
     bytes: Bytes,
-    handler: impl FnOnce(&S, &Value) -> Result<T, Refusal> + Send + 'static,
-) -> Result<T, Refusal> {
+    handler: impl FnOnce(&S, &Value) -> Result<T, HttpError> + Send + 'static,
+) -> Result<T, HttpError> {
     let sent = parse_json_body(&headers, &bytes)?;
     let done = tokio::task::spawn_blocking(move || handler(&state, &sent));
     done.await.unwrap_or_else(|_| {
@@ -124,7 +124,7 @@ async fn run_call(
     State(runs): State<Arc<LiveRuns>>,
     headers: HeaderMap,
     bytes: Bytes,
-) -> Result<Response, Refusal> {
+) -> Result<Response, HttpError> {
     let body = parse_json_body(&headers, &bytes)?;
     let Ok(permit) = Arc::clone(&runs.room).try_acquire_owned() else {
         return Err(http_error(
@@ -136,8 +136,8 @@ async fn run_call(
     let stop = StopOnDrop(Stop::default());
     let stopped = stop.0.clone();
     let ran = tokio::task::spawn_blocking(move || {
-        let outcome =
-            perform(call, &body, &stopped).map(|told| json_response(StatusCode::OK, &told));
+        let outcome = handle_stateless_call(call, &body, &stopped)
+            .map(|told| json_response(StatusCode::OK, &told));
         drop(permit);
         outcome
     });

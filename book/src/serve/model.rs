@@ -15,7 +15,9 @@ use axum::routing::post;
 use kvorum_lessons::interview::model::chat::{
     ApiKey, ModelEndpoint, TIMEOUT_SECONDS_DEFAULT, TIMEOUT_SECONDS_MAX,
 };
-use kvorum_model_client::{MODEL_VARIABLE, ModelClient, URL_VARIABLE, environment_key, variable};
+use kvorum_model_client::{
+    MODEL_VARIABLE, ModelClient, URL_VARIABLE, environment_key, nonblank_env_var,
+};
 use serde_json::{Value, json};
 use tokio::sync::mpsc;
 
@@ -26,10 +28,10 @@ const QUEUED_LINES_MAX: usize = 16;
 
 /// Returns the environment's endpoint and model, which the page offers as its defaults.
 fn default_model_settings(_: &Value) -> Result<Response, String> {
-    let Some(base) = variable(URL_VARIABLE) else {
+    let Some(base) = nonblank_env_var(URL_VARIABLE) else {
         return Ok(json_response(StatusCode::OK, &json!({})));
     };
-    let model = variable(MODEL_VARIABLE);
+    let model = nonblank_env_var(MODEL_VARIABLE);
     let endpoint = ModelEndpoint::new(&base, "any");
     let endpoint = endpoint.map_err(|problem| format!("{URL_VARIABLE}: {problem}"))?;
     let key_url = environment_key()?.map(|_| endpoint.url());
@@ -42,7 +44,7 @@ fn forward_to_model(sent: &Value) -> Result<Response, String> {
     let field = |name| string_field(sent, name).unwrap_or_default();
     let endpoint = ModelEndpoint::new(field("url"), field("model"))?;
     let key = match ApiKey::new(field("key"))? {
-        None if variable(URL_VARIABLE).is_some_and(|base| endpoint.is_at(&base)) => {
+        None if nonblank_env_var(URL_VARIABLE).is_some_and(|base| endpoint.is_at(&base)) => {
             environment_key()?
         }
         key => key,

@@ -8,11 +8,11 @@ use axum::http::StatusCode;
 use axum::routing::post;
 use kvorum_quiz::{Bank, BankError, Clock as _, Prompt, SystemClock};
 use kvorum_stage::Declined;
-use kvorum_study::quiz::{IMPORT_BYTES_MAX, StudyCoach, in_page_zone};
+use kvorum_study::quiz::{IMPORT_BYTES_MAX, StudyCoach, with_request_time_zone};
 use serde_json::Value;
 
 use super::answer::Answers;
-use super::live::{Refusal, json_response, run_blocking};
+use super::live::{HttpError, json_response, run_blocking};
 
 /// The maximum size of an import request, in bytes. Quoting an export as a JSON string at most doubles its size.
 const IMPORT_BODY_BYTES_MAX: usize = 2 * IMPORT_BYTES_MAX + 1024;
@@ -25,12 +25,12 @@ static COACH: LazyLock<Result<StudyCoach, BankError>> = LazyLock::new(|| {
     ))
 });
 
-fn handle_study_call(answers: &Answers, call: &str, sent: &Value) -> Result<Value, Refusal> {
+fn handle_study_call(answers: &Answers, call: &str, sent: &Value) -> Result<Value, HttpError> {
     let coach = COACH
         .as_ref()
         .map_err(|wrong| Declined::new(Declined::BROKEN, wrong))?;
     Ok(answers.with_database(|record| {
-        in_page_zone(sent, || {
+        with_request_time_zone(sent, || {
             coach.call(call, sent, record, SystemClock.now_ms())
         })
     })?)

@@ -118,7 +118,7 @@ impl StudyCoach {
 ///
 /// # Errors
 /// Returns the error from `work`, or [`Declined`] if the offset is invalid.
-pub fn in_page_zone<T>(
+pub fn with_request_time_zone<T>(
     request: &Value,
     work: impl FnOnce() -> Result<T, Declined>,
 ) -> Result<T, Declined> {
@@ -150,3 +150,7 @@ fn validate_lesson(lesson: Option<u64>) -> Result<Option<u8>, Declined> {
 fn store_error(error: RecordError) -> Declined {
     Declined::new(Declined::BROKEN, error)
 }
+
+/// The old name of [`with_request_time_zone`].
+#[deprecated(since = "0.2.0", note = "renamed to `with_request_time_zone`")]
+pub use with_request_time_zone as in_page_zone;

@@ -1,11 +1,11 @@
 //! Tests that the interactive figures and charts match what the lessons teach, and that they reject out-of-range input.
 
 use kvorum::base::stop::Stop;
-use kvorum_stage::perform;
+use kvorum_stage::handle_stateless_call;
 use serde_json::{Value, json};
 
 fn ask(call: &str, sent: &Value) -> Value {
-    perform(call, sent, &Stop::default()).unwrap()
+    handle_stateless_call(call, sent, &Stop::default()).unwrap()
 }
 
 fn ring(each: u32, tokens: &[&[f64]]) -> Value {
@@ -115,7 +115,7 @@ fn out_of_range_input_is_rejected() {
         ),
         ("curve", json!({ "name": "x" }), "use one of: staleness"),
     ] {
-        let declined = perform(call, &sent, &Stop::default()).unwrap_err();
+        let declined = handle_stateless_call(call, &sent, &Stop::default()).unwrap_err();
         assert!(declined.message.contains(told), "{declined:?}");
     }
 }

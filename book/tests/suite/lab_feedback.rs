@@ -203,7 +203,7 @@ fn happens(evidence: Evidence, ran: &Value) -> bool {
 /// Returns the sentences of a lab's feedback that mention an event which isn't in its run.
 fn unsupported_sentences(lab: &Lab) -> Vec<String> {
     let request = json!({ "script": lab.script, "still": false });
-    let ran = kvorum_stage::perform("run", &request, &Stop::default()).unwrap();
+    let ran = kvorum_stage::handle_stateless_call("run", &request, &Stop::default()).unwrap();
     let is_unsupported = |sentence: &String| {
         EVENTS.iter().any(|(phrases, evidence)| {
             phrases.iter().any(|phrase| claims(sentence, phrase)) && !happens(*evidence, &ran)

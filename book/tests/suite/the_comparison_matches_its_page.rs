@@ -1,7 +1,7 @@
 //! Tests each claim that `text/architectures.md` makes about the results of the comparison, on several seeds.
 
 use kvorum::base::stop::Stop;
-use kvorum_stage::perform;
+use kvorum_stage::handle_stateless_call;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -28,7 +28,7 @@ fn for_each_seed(mut sent: Value, check: impl Fn([ComparedFigures; 3], &str)) {
     for seed in seeds {
         sent["seed"] = json!(seed);
         println!("{sent}");
-        let mut answer = perform("compare", &sent, &Stop::default()).unwrap();
+        let mut answer = handle_stateless_call("compare", &sent, &Stop::default()).unwrap();
         let runs = serde_json::from_value(answer["runs"].take()).unwrap();
         println!("{runs:?}");
         check(runs, answer["html"].as_str().unwrap());
@@ -144,7 +144,7 @@ fn bad_input_is_rejected_with_the_allowed_values() {
         (json!({ "consistency": "all" }), "strong or eventual"),
         (json!({ "nodes": 5 }), "unknown field"),
     ] {
-        let rejected = perform("compare", &sent, &Stop::default()).unwrap_err();
+        let rejected = handle_stateless_call("compare", &sent, &Stop::default()).unwrap_err();
         assert!(rejected.message.contains(message), "{rejected:?}");
     }
 }

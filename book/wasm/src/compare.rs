@@ -68,7 +68,7 @@ const FAULTS: [ComparedFault; 4] = [
 
 #[derive(Deserialize)]
 #[serde(default, deny_unknown_fields)]
-pub(crate) struct CompareAsked {
+pub(crate) struct CompareRequest {
     fault: String,
     seed: usize,
     /// R and W of the leaderless cluster.
@@ -80,7 +80,7 @@ pub(crate) struct CompareAsked {
     wait: usize,
 }
 
-impl Default for CompareAsked {
+impl Default for CompareRequest {
     fn default() -> Self {
         Self {
             fault: "partition".to_owned(),
@@ -105,8 +105,8 @@ struct ComparedRun {
     outcome: RunOutcome,
 }
 
-pub(crate) fn compare_modes(asked: &CompareAsked, stop: &Stop) -> Result<Value, Declined> {
-    let CompareAsked {
+pub(crate) fn compare_modes(asked: &CompareRequest, stop: &Stop) -> Result<Value, Declined> {
+    let CompareRequest {
         seed,
         read,
         write,
@@ -171,7 +171,7 @@ pub(crate) fn compare_modes(asked: &CompareAsked, stop: &Stop) -> Result<Value, 
 }
 
 /// Describes each input of the page. An input has either a list of choices or a maximum.
-fn controls_json(asked: &CompareAsked) -> Value {
+fn controls_json(asked: &CompareRequest) -> Value {
     let numbers = |least, most: usize| (least..=most).map(|it| json!([it, it])).collect::<Value>();
     let faults = FAULTS.map(|fault| [fault.name, fault.label]);
     let reads = [["strong", "strong"], ["eventual", "eventual"]];
@@ -273,7 +273,7 @@ impl ComparedRun {
                 false => String::new(),
             };
             let paths = MARKS.iter().zip(&marks).filter(|(_, at)| !at.is_empty());
-            let paths: String = paths.map(|(mark, at)| mark.path(at)).collect();
+            let paths: String = paths.map(|(mark, at)| mark.render_svg_path(at)).collect();
             format!(
                 "<span>{node}</span><svg viewBox=\"0 0 {} 24\" preserveAspectRatio=\"none\">{band}{paths}</svg>",
                 TRAFFIC_S * 1_000
@@ -330,7 +330,7 @@ impl TimelineMark {
 
     /// Draws a mark at each of the ascending `times`. A mark is as wide as the interval between two requests to the
     /// same node, and marks that touch become one rectangle.
-    fn path(&self, times: &[u128]) -> String {
+    fn render_svg_path(&self, times: &[u128]) -> String {
         let width = TRAFFIC_INTERVAL.as_millis() * NODES as u128;
         let Self { top, bottom, .. } = self;
         let runs = times.chunk_by(|one, next| *next <= one + width);

@@ -19,7 +19,7 @@ const CACHE_KEYS: u32 = 2_000;
 const CACHE_READS: usize = 10_000;
 
 #[derive(Deserialize)]
-pub(crate) struct CurveAsked {
+pub(crate) struct CurveRequest {
     name: String,
     knob: Option<usize>,
 }
@@ -44,7 +44,7 @@ const CURVES: [(&str, &str, [usize; 3], Measure); 3] = [
     ),
 ];
 
-pub(crate) fn render_curve(asked: &CurveAsked) -> Result<Value, Declined> {
+pub(crate) fn render_curve(asked: &CurveRequest) -> Result<Value, Declined> {
     let found = CURVES.iter().find(|curve| curve.0 == asked.name);
     let Some(&(_, label, [least, usual, most], measure)) = found else {
         let names = CURVES.map(|curve| curve.0).join(", ");

@@ -77,7 +77,7 @@ impl Examiner {
     ///
     /// # Errors
     /// Returns [`Declined`] if the request is invalid or the attempt can't be stored.
-    pub fn examine(
+    pub fn handle_call(
         &self,
         call: &str,
         sent: &Value,
@@ -153,7 +153,9 @@ impl Examiner {
         let shown = asked
             .find_wrong_guess(told)
             .and_then(|guess| guess.misconception.as_deref());
-        let predicted = asked.to_lab_line().predict(answers, told, shown, how)?;
+        let predicted = asked
+            .to_lab_line()
+            .grade_and_save_prediction(answers, told, shown, how)?;
         Ok(self.graded_prediction_json(asked, told, predicted.attempt, predicted.right))
     }
 
@@ -219,7 +221,9 @@ impl Examiner {
         };
         let asked = self.find_question(id)?;
         let input = asked.parse(line).map_err(Declined::impossible)?;
-        Ok(json!(kvorum_quiz::answer(answers, &asked, &input, how)?))
+        Ok(json!(kvorum_quiz::grade_and_save_answer(
+            answers, &asked, &input, how
+        )?))
     }
 
     /// Records the learner's self-assessment: either the key points that a short answer covered, or that an answer was
@@ -240,7 +244,7 @@ impl Examiner {
         };
         // Map invalid entries to 0, which is never a valid point number.
         let had: Vec<usize> = had.iter().map(|place| read(place).unwrap_or(0)).collect();
-        Ok(json!(kvorum_quiz::mark(
+        Ok(json!(kvorum_quiz::save_self_assessment(
             answers,
             &self.find_question(id)?,
             attempt,
@@ -270,5 +274,19 @@ impl From<QuizError> for Declined {
             QuizError::NoAnswer => not_found_error(wrong.to_string()),
             _ => Self::new(Self::BROKEN, format!("could not save the answer: {wrong}")),
         }
+    }
+}
+
+impl Examiner {
+    /// The old name of [`Self::handle_call`].
+    #[deprecated(since = "0.2.0", note = "renamed to `handle_call`")]
+    pub fn examine(
+        &self,
+        call: &str,
+        sent: &Value,
+        answers: &dyn AnswerStore,
+        at_ms: i64,
+    ) -> Result<Value, Declined> {
+        self.handle_call(call, sent, answers, at_ms)
     }
 }

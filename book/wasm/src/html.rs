@@ -20,7 +20,7 @@ pub fn escape(text: &str) -> String {
 }
 
 /// Escapes text as HTML and converts spans in backticks to `<code>` elements.
-pub fn prose(text: &str) -> String {
+pub fn text_to_html(text: &str) -> String {
     let mut html = String::new();
     for (index, part) in text.split('`').enumerate() {
         if index % 2 == 1 {
@@ -46,6 +46,10 @@ pub fn embed_svg(svg: &str) -> String {
         .join("\n")
 }
 
+/// The old name of [`text_to_html`].
+#[deprecated(since = "0.2.0", note = "renamed to `text_to_html`")]
+pub use text_to_html as prose;
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -60,7 +64,7 @@ mod tests {
 
     #[test]
     fn backticks_render_as_escaped_inline_code() {
-        assert_eq!(prose("a `<b>` c"), "a <code>&lt;b&gt;</code> c");
+        assert_eq!(text_to_html("a `<b>` c"), "a <code>&lt;b&gt;</code> c");
     }
 
     #[test]

@@ -36,7 +36,7 @@ use serde_json::Value;
 pub use examiner::{AskedLine, Examiner, PAGE_SEED};
 pub use run::PAGE_SCRIPT_BYTES_MAX;
 
-/// The names of the API calls that [`perform`] handles.
+/// The names of the API calls that [`handle_stateless_call`] handles.
 pub const PERFORMED: [&str; 5] = ["run", "ring", "tree", "curve", "compare"];
 
 /// The error returned by an API call.
@@ -85,7 +85,7 @@ impl From<kvorum::Error> for Declined {
 ///
 /// # Errors
 /// Returns [`Declined`] if the call is unknown, is malformed or exceeds a limit.
-pub fn perform(call: &str, sent: &Value, stop: &Stop) -> Result<Value, Declined> {
+pub fn handle_stateless_call(call: &str, sent: &Value, stop: &Stop) -> Result<Value, Declined> {
     match call {
         "run" => run::run_script(sent, stop),
         "ring" => ring::handle_ring_call(read(sent)?),
@@ -115,3 +115,7 @@ fn check_range(what: &str, value: usize, least: usize, most: usize) -> Result<()
         ))),
     }
 }
+
+/// The old name of [`handle_stateless_call`].
+#[deprecated(since = "0.2.0", note = "renamed to `handle_stateless_call`")]
+pub use handle_stateless_call as perform;

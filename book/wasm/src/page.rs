@@ -4,11 +4,13 @@
 use std::cell::RefCell;
 
 use kvorum::base::stop::Stop;
-use kvorum_quiz::{Attempt, BankExcerpt, MemoryAnswerStore, lessons_finished_in, read_mark};
+use kvorum_quiz::{
+    Attempt, BankExcerpt, MemoryAnswerStore, lesson_read_attempt, lessons_finished_in,
+};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::{AskedLine, Declined, Examiner, PERFORMED, buffer, perform, read};
+use crate::{AskedLine, Declined, Examiner, PERFORMED, buffer, handle_stateless_call, read};
 
 thread_local! {
     static EXAMINER: RefCell<Option<Examiner>> = RefCell::default();
@@ -35,7 +37,7 @@ extern "C" fn stage_call() -> usize {
 fn handle_request(asked: &Value) -> Result<Value, Declined> {
     let (call, sent) = (asked["call"].as_str().unwrap_or_default(), &asked["sent"]);
     if PERFORMED.contains(&call) {
-        return Ok(json!({ "told": perform(call, sent, &Stop::default())? }));
+        return Ok(json!({ "told": handle_stateless_call(call, sent, &Stop::default())? }));
     }
     if call == "bank" {
         let PageQuestions { bank, asked } = read(sent)?;
@@ -50,7 +52,7 @@ fn handle_request(asked: &Value) -> Result<Value, Declined> {
         let mut finished = lessons_finished_in(&kept);
         let mut added = Vec::new();
         if call == "read" {
-            let mark = read_mark(read(&sent["lesson"])?, read(&asked["now_ms"])?);
+            let mark = lesson_read_attempt(read(&sent["lesson"])?, read(&asked["now_ms"])?);
             added.extend(finished.insert(mark.lesson).then_some(mark));
         }
         return Ok(json!({ "told": { "finished": finished }, "added": added }));
@@ -61,7 +63,7 @@ fn handle_request(asked: &Value) -> Result<Value, Declined> {
         let examiner = examiner
             .as_ref()
             .ok_or_else(|| Declined::impossible("send the question bank first"))?;
-        examiner.examine(call, sent, &answers, read(&asked["now_ms"])?)
+        examiner.handle_call(call, sent, &answers, read(&asked["now_ms"])?)
     })?;
     Ok(json!({ "told": told, "added": answers.0.take()[before..] }))
 }

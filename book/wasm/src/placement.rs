@@ -23,14 +23,14 @@ pub(crate) type OperationCounts = BTreeMap<NodeId, u64>;
 pub(crate) fn count_operations(cluster: &Cluster) -> OperationCounts {
     let nodes = cluster.nodes().into_iter();
     nodes
-        .map(|node| (node, cluster.world().operations(node)))
+        .map(|node| (node, cluster.world().storage_operation_count(node)))
         .collect()
 }
 
 /// Describes the script line `source`, which has just run, if it plans a join or a leave, shows the balance, or sends
 /// requests to a hot key. `earlier` has the counts from before the line. Returns `None` for any other line, and for a
 /// line with settings that the picture can't show.
-pub(crate) fn describe(
+pub(crate) fn placement_figure_json(
     cluster: &Cluster,
     source: &str,
     earlier: &OperationCounts,
@@ -88,7 +88,7 @@ fn has_color(node: NodeId) -> bool {
 }
 
 fn ring_position(token: Token) -> u32 {
-    (token.turn() * SCALE) as u32
+    (token.ring_fraction() * SCALE) as u32
 }
 
 /// Returns a key's position on the ring and its first replica.
@@ -126,7 +126,7 @@ mod tests {
 
     fn focus(script: &str) -> Value {
         let request = json!({ "script": script, "still": false, "focus": "" });
-        crate::perform("run", &request, &Stop::default()).unwrap()["focus"].take()
+        crate::handle_stateless_call("run", &request, &Stop::default()).unwrap()["focus"].take()
     }
 
     #[test]

@@ -11,21 +11,21 @@ use kvorum::sim::trace::{EventKind, MessagePurpose, Recording, Trace};
 use serde_json::{Value, json};
 
 use crate::run::step_json;
-use crate::scene::{event_json, node_ids_json, scene_json};
+use crate::scene::{animation_json, event_json, node_ids_json};
 
 /// The maximum number of events to take from a trace. The player lays out all of them at once.
 const EVENTS_MAX: usize = 10_000;
 
 /// Returns the steps and the scene of a cluster that has recorded its run.
 #[must_use]
-pub fn from_cluster(steps: &[Step], cluster: &Cluster) -> Option<Value> {
-    Some(recorded_run_json(steps, scene_json(cluster)?))
+pub fn run_json_from_cluster(steps: &[Step], cluster: &Cluster) -> Option<Value> {
+    Some(recorded_run_json(steps, animation_json(cluster)?))
 }
 
 /// Converts a trace to the player's steps and scene. For each step, `starts` holds the number of earlier events and the
 /// step's start time. `messages` holds the contents of each message, indexed by message number.
 #[must_use]
-pub fn from_trace(
+pub fn run_json_from_trace(
     steps: &[Step],
     starts: &[(usize, Mono)],
     trace: &Trace,
@@ -89,10 +89,10 @@ fn recorded_run_json(steps: &[Step], mut scene: Value) -> Value {
     json!({ "steps": steps.iter().map(step_json).collect::<Value>(), "scenes": [scene] })
 }
 
-/// The old name of [`from_cluster`].
-#[deprecated(since = "0.2.0", note = "renamed to `from_cluster`")]
-pub use from_cluster as of_cluster;
+/// The old name of [`run_json_from_cluster`].
+#[deprecated(since = "0.2.0", note = "renamed to `run_json_from_cluster`")]
+pub use run_json_from_cluster as of_cluster;
 
-/// The old name of [`from_trace`].
-#[deprecated(since = "0.2.0", note = "renamed to `from_trace`")]
-pub use from_trace as of_trace;
+/// The old name of [`run_json_from_trace`].
+#[deprecated(since = "0.2.0", note = "renamed to `run_json_from_trace`")]
+pub use run_json_from_trace as of_trace;

@@ -27,7 +27,7 @@ const RIVALS: [PlacementKind; 4] = [
 ];
 
 #[derive(Deserialize)]
-pub(crate) struct RingAsked {
+pub(crate) struct RingRequest {
     before: DemoRing,
     after: DemoRing,
     copies: usize,
@@ -62,7 +62,7 @@ impl DemoRing {
             let missing = member.tokens.len() as u32..due;
             member
                 .tokens
-                .extend(missing.map(|index| Token::of_node(SEED, node, index).turn()));
+                .extend(missing.map(|index| Token::of_node(SEED, node, index).ring_fraction()));
             for turn in &member.tokens {
                 // Put the token's index in the low bits, so that two tokens dragged to the same spot stay distinct.
                 let position = (turn.rem_euclid(1.0) * f64::from(u32::MAX)) as u64;
@@ -84,7 +84,7 @@ impl DemoRing {
     }
 }
 
-pub(crate) fn handle_ring_call(mut asked: RingAsked) -> Result<Value, Declined> {
+pub(crate) fn handle_ring_call(mut asked: RingRequest) -> Result<Value, Declined> {
     check_range("replication factor", asked.copies, 1, NODES_MAX)?;
     let (before, after, copies) = (
         asked.before.adjust_tokens_to_weights()?,
@@ -95,7 +95,7 @@ pub(crate) fn handle_ring_call(mut asked: RingAsked) -> Result<Value, Declined> 
         let owners = after.owners(&key, copies);
         json!({
             "name": String::from_utf8_lossy(&key),
-            "turn": Token::of_key(&key).turn(),
+            "turn": Token::of_key(&key).ring_fraction(),
             "owners": owners.iter().map(|node| node.0).collect::<Value>(),
             "has_moved": before.owners(&key, 1).first() != owners.first(),
         })

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use crate::Declined;
 use crate::placement::{self, count_operations};
-use crate::scene::scene_json;
+use crate::scene::animation_json;
 use crate::steps::{focused_step_index, one_line_result, steps_html};
 
 /// The maximum size of a script run from a page, in bytes. A typical lab has a few hundred bytes.
@@ -104,7 +104,7 @@ fn run_and_record(
             Err(wrong) if is_edited => skipped_step(line, wrong),
             Err(wrong) => return Err(Declined::impossible(wrong)),
         };
-        if let Some(ended) = session.take_replaced().as_ref().and_then(scene_json) {
+        if let Some(ended) = session.take_replaced().as_ref().and_then(animation_json) {
             shown_bytes += ended.to_string().len();
             scenes.push(ended);
         }
@@ -121,13 +121,13 @@ fn run_and_record(
         if let Some(cluster) = session.cluster().filter(|_| is_focused) {
             let has_run = !step.printed.starts_with("error ");
             placement = has_run
-                .then(|| placement::describe(cluster, &step.source, &operations))
+                .then(|| placement::placement_figure_json(cluster, &step.source, &operations))
                 .flatten();
         }
         steps.push(step);
     }
     let cluster = session.into_cluster()?;
-    scenes.extend(scene_json(&cluster));
+    scenes.extend(animation_json(&cluster));
     Ok((Report { steps, cluster }, scenes, placement))
 }
 

@@ -15,7 +15,7 @@ use kvorum::sim::trace::{
 use serde_json::{Value, json};
 
 /// Returns the cluster's recording as JSON, or `None` if no script line ran on the cluster.
-pub(crate) fn scene_json(cluster: &Cluster) -> Option<Value> {
+pub(crate) fn animation_json(cluster: &Cluster) -> Option<Value> {
     let recording = cluster.trace().recording()?;
     let nodes = nodes_in_ring_order(cluster, recording);
     let mut changes = recording.replica_changes().iter().peekable();
@@ -263,7 +263,10 @@ pub(crate) fn event_json(recording: &Recording, nodes: &[NodeId], what: &EventKi
             label,
             ..
         } => {
-            let cargo = recording.cargo(*message).cloned().unwrap_or_default();
+            let cargo = recording
+                .message_contents(*message)
+                .cloned()
+                .unwrap_or_default();
             let mut told = json!({
                 "kind": "send", "id": message.0, "node": from.0, "to": to.0, "label": label,
                 "text": cargo.text, "versions": versions_json(&cargo.versions),

@@ -2,7 +2,7 @@
 
 use kvorum::script::Step;
 
-use crate::html::{embed_svg, escape, prose};
+use crate::html::{embed_svg, escape, text_to_html};
 
 /// The commands whose second word is a verb too, as in `blob put`.
 const COMPOUND_VERBS: [&str; 7] = [
@@ -20,7 +20,7 @@ pub fn figure(svg: &str, caption: &str) -> String {
     format!(
         "<figure class=\"picture\">\n{}\n<figcaption>{}</figcaption></figure>",
         embed_svg(svg),
-        prose(caption)
+        text_to_html(caption)
     )
 }
 

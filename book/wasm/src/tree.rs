@@ -31,7 +31,7 @@ const ACTION_MS: u64 = 1_000;
 const TTL_MS: u64 = 20_000;
 
 #[derive(Deserialize)]
-pub(crate) struct TreeAsked {
+pub(crate) struct TreeRequest {
     policy: TreePolicy,
     /// The number of Bloom filter bits per key, or 0 for no filter.
     bits: u8,
@@ -70,7 +70,7 @@ struct DemoLsmTree {
     past: (u64, u64),
 }
 
-pub(crate) fn handle_tree_call(asked: &TreeAsked) -> core::result::Result<Value, Declined> {
+pub(crate) fn handle_tree_call(asked: &TreeRequest) -> core::result::Result<Value, Declined> {
     if asked.deeds.len() > ACTIONS_MAX {
         return Err(Declined::impossible(format!(
             "You have reached the limit of {ACTIONS_MAX} steps. Clear the store to start again."
@@ -91,7 +91,7 @@ pub(crate) fn handle_tree_call(asked: &TreeAsked) -> core::result::Result<Value,
         Some(TreeAction::Get(key)) => Some(*key),
         _ => None,
     };
-    let (given, written) = tree.write_byte_totals();
+    let (given, written) = tree.user_and_disk_bytes_written();
     let live =
         (0..KEYS).filter_map(|key| Some(key_name(key).len() + tree.expected_value(key)?.len()));
     let ratio = |part: u64, whole: u64| (whole > 0).then(|| part as f64 / whole as f64);
@@ -105,7 +105,7 @@ pub(crate) fn handle_tree_call(asked: &TreeAsked) -> core::result::Result<Value,
 }
 
 impl TreePolicy {
-    fn compaction(self) -> Compaction {
+    fn compaction_settings(self) -> Compaction {
         let (level_base_bytes, table_bytes) = (2 * MEMTABLE_BYTES, 2 * MEMTABLE_BYTES);
         match self {
             Self::Leveled => Compaction::Leveled(LeveledOptions {
@@ -126,12 +126,12 @@ impl TreePolicy {
 }
 
 impl DemoLsmTree {
-    fn new(asked: &TreeAsked) -> Result<Self> {
+    fn new(asked: &TreeRequest) -> Result<Self> {
         let (disk, clock) = (MemoryDisk::new(), Arc::new(ManualClock::default()));
         let options = Options {
             memtable_bytes: MEMTABLE_BYTES as usize,
             block_bytes: 1 << 10,
-            compaction: asked.policy.compaction(),
+            compaction: asked.policy.compaction_settings(),
             filter_bits: match asked.bits {
                 0 => FilterBits::None,
                 bits => FilterBits::Uniform(f64::from(bits)),
@@ -173,7 +173,7 @@ impl DemoLsmTree {
                     key_name(key)
                 )
             }
-            TreeAction::Get(key) => self.get(key)?,
+            TreeAction::Get(key) => self.get_and_describe(key)?,
             TreeAction::Compact => {
                 self.store.flush()?;
                 self.store.compact(&[], None)?;
@@ -236,7 +236,7 @@ impl DemoLsmTree {
         self.store.delete(key_name(key).as_bytes()).map(drop)
     }
 
-    fn get(&self, key: u16) -> Result<String> {
+    fn get_and_describe(&self, key: u16) -> Result<String> {
         let (name, before) = (key_name(key), self.store.stats().reads);
         let found = self
             .store
@@ -252,7 +252,7 @@ impl DemoLsmTree {
     }
 
     fn crash_and_recover(&mut self) -> Result<String> {
-        self.past = self.write_byte_totals();
+        self.past = self.user_and_disk_bytes_written();
         self.disk.crash(&mut self.rng);
         self.store = Store::open(Arc::new(self.disk.clone()), self.store.options().clone())?;
         let mut right = 0;
@@ -273,7 +273,7 @@ impl DemoLsmTree {
         (*deadline_ms > self.clock.now().0).then_some(value)
     }
 
-    fn write_byte_totals(&self) -> (u64, u64) {
+    fn user_and_disk_bytes_written(&self) -> (u64, u64) {
         let stats = self.store.stats();
         let written = stats.log_bytes + stats.flush_bytes + stats.compaction_write_bytes;
         (self.past.0 + stats.user_bytes, self.past.1 + written)

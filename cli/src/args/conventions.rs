@@ -45,7 +45,7 @@ fn find_option<'c>(command: &'c Command, name: &str) -> Option<&'c Arg> {
 }
 
 /// Parses a command line as a shell would, up to any redirection.
-fn parse(line: &str) -> Result<ArgMatches, clap::Error> {
+fn parse_command_line(line: &str) -> Result<ArgMatches, clap::Error> {
     let line = line.split(" > ").next().unwrap();
     let parts = line.split('"').enumerate();
     let words = parts.flat_map(|(at, part)| match at % 2 {
@@ -57,7 +57,7 @@ fn parse(line: &str) -> Result<ArgMatches, clap::Error> {
 
 /// Returns the parsed arguments in a form that can be compared.
 fn parse_to_debug_text(line: &str) -> String {
-    let matches = parse(line).unwrap_or_else(|error| panic!("{line}: {error}"));
+    let matches = parse_command_line(line).unwrap_or_else(|error| panic!("{line}: {error}"));
     format!("{:?}", CommandLine::from_matches(&matches).unwrap())
 }
 
@@ -86,7 +86,7 @@ fn every_help_page_ends_with_an_example_and_fits_80_columns() {
 fn every_example_parses_and_is_shown_on_one_line() {
     let commands = visible_commands();
     for (path, _, line) in EXAMPLES {
-        if let Err(error) = parse(line) {
+        if let Err(error) = parse_command_line(line) {
             assert_eq!(error.kind(), ErrorKind::DisplayHelp, "{line}: {error}");
         }
         assert!(!line.contains('\''), "cmd.exe has no single quotes: {line}");
@@ -177,7 +177,7 @@ fn old_spellings_still_work_but_no_help_page_shows_them() {
             parse_to_debug_text(&format!("kvorum {new}"))
         );
     }
-    parse("kvorum serve --table raft").unwrap();
+    parse_command_line("kvorum serve --table raft").unwrap();
     for (_, command) in visible_commands() {
         for page in help_pages(&command) {
             for old in ["--copies", "kvorum record", "\n  record ", "--table raft"] {

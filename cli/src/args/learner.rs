@@ -400,7 +400,7 @@ fn parse_question_count(text: &str) -> Result<usize, String> {
 const SPEAKING_SECONDS: std::ops::RangeInclusive<f64> = 5.0..=1800.0;
 
 fn parse_speaking_time(text: &str) -> Result<Duration, String> {
-    let seconds = typed::in_unit(text, "s")?.round();
+    let seconds = typed::parse_in_unit(text, "s")?.round();
     match SPEAKING_SECONDS.contains(&seconds) {
         true => Ok(Duration::from_secs(seconds as u64)),
         false => Err(format!(
@@ -413,7 +413,7 @@ fn parse_speaking_time(text: &str) -> Result<Duration, String> {
 
 fn parse_minutes(text: &str) -> Result<u32, String> {
     let minutes = to_bounded_count(
-        typed::in_unit(text, "min")?.round(),
+        typed::parse_in_unit(text, "min")?.round(),
         PLAN_MINUTES_MAX as usize,
     )?;
     u32::try_from(minutes).map_err(|error| error.to_string())

@@ -42,7 +42,7 @@ pub(crate) enum ProjectCommand {
     /// Print a stage's task, or the node protocol
     Show {
         /// A stage from 1 to 8, or `protocol` [default: your next stage]
-        #[arg(value_name = "STAGE", value_parser = parse_page)]
+        #[arg(value_name = "STAGE", value_parser = find_page_markdown)]
         page: Option<&'static str>,
     },
     /// Reveal a stage's next hint
@@ -160,11 +160,11 @@ fn parse_stage(text: &str) -> Result<&'static ProjectStage, String> {
 }
 
 /// Returns the Markdown of the page that `text` names.
-fn parse_page(text: &str) -> Result<&'static str, String> {
+fn find_page_markdown(text: &str) -> Result<&'static str, String> {
     match text {
         "protocol" => Ok(kvorum_project::stages::PROTOCOL_PAGE),
         _ => parse_stage(text)
-            .map(ProjectStage::contract)
+            .map(ProjectStage::text_without_hints)
             .map_err(|why| why + ", or `protocol`"),
     }
 }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::{ArgGroup, ValueHint};
 use kvorum::base::limits::{TOKENS_PER_NODE_MAX, WEIGHT_MAX};
 use kvorum::{NodeId, Zone};
-use kvorum_quiz::typed::{Size, size};
+use kvorum_quiz::typed::{Size, parse_size};
 
 use super::PlacementName;
 use super::engine::{node_count_parser, replication_or_default};
@@ -49,7 +49,7 @@ pub struct PlanTopologyArgs {
     #[arg(long, default_value_t = 7)]
     pub seed: u64,
     /// The total amount of data in the cluster, including all replicas
-    #[arg(long, default_value = "100GiB", value_parser = size)]
+    #[arg(long, default_value = "100GiB", value_parser = parse_size)]
     pub bytes: Size,
     /// List every token range that moves
     #[arg(long, conflicts_with = "json")]

@@ -40,7 +40,7 @@ struct Words {
 }
 
 impl Words {
-    fn push(&mut self, text: &str, style: Style) {
+    fn push_text(&mut self, text: &str, style: Style) {
         for piece in text.split_inclusive(char::is_whitespace) {
             let word = piece.trim_end();
             if !word.is_empty() {
@@ -148,13 +148,13 @@ struct MarkdownPage {
 impl MarkdownPage {
     fn handle_event(&mut self, event: Event<'_>) {
         match event {
-            Event::Start(tag) => self.start(tag),
+            Event::Start(tag) => self.start_tag(tag),
             Event::End(tag) => self.end_tag(tag),
             Event::Text(text) => match &mut self.code {
                 Some(code) => code.push_str(&text),
-                None => self.words.push(&text, self.current_style()),
+                None => self.words.push_text(&text, self.current_style()),
             },
-            Event::Code(code) => self.words.push(&code, COMMAND),
+            Event::Code(code) => self.words.push_text(&code, COMMAND),
             Event::SoftBreak | Event::HardBreak => self.words.is_open = false,
             Event::Rule => {
                 let rule = "-".repeat(self.columns);
@@ -169,13 +169,13 @@ impl MarkdownPage {
         self.styles.last().copied().unwrap_or_default()
     }
 
-    fn start(&mut self, tag: Tag<'_>) {
+    fn start_tag(&mut self, tag: Tag<'_>) {
         match tag {
             Tag::Heading { .. } => self.styles.push(TITLE),
             Tag::Strong => self.styles.push(self.current_style().bold()),
             Tag::Emphasis => self.styles.push(self.current_style().italic()),
             Tag::List(first) => {
-                self.flush();
+                self.flush_words();
                 self.numbers.push(first);
             }
             Tag::Item => {
@@ -191,7 +191,7 @@ impl MarkdownPage {
             }
             Tag::BlockQuote(_) => self.indents.push("| ".to_owned()),
             Tag::CodeBlock(_) => {
-                self.flush();
+                self.flush_words();
                 self.code = Some(String::new());
             }
             Tag::Table(alignments) => {
@@ -232,11 +232,11 @@ impl MarkdownPage {
             }
             TagEnd::Strong | TagEnd::Emphasis => drop(self.styles.pop()),
             TagEnd::Paragraph => {
-                self.flush();
+                self.flush_words();
                 self.has_gap = true;
             }
             TagEnd::Item => {
-                self.flush();
+                self.flush_words();
                 self.indents.pop();
                 self.marker = None;
             }
@@ -273,7 +273,7 @@ impl MarkdownPage {
     }
 
     /// Wraps and writes the buffered words.
-    fn flush(&mut self) {
+    fn flush_words(&mut self) {
         let words = std::mem::take(&mut self.words);
         if words.words.is_empty() {
             return;

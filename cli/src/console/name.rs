@@ -79,7 +79,7 @@ fn replace_program_name(text: &str, name: &str) -> String {
         told.push_str(&rest[..at]);
         rest = &rest[at + WRITTEN.len()..];
         let is_renamed = lead.is_some_and(|lead| told.ends_with(lead));
-        told.push_str(match names_a_command(rest) && !is_renamed {
+        told.push_str(match starts_with_command_or_option(rest) && !is_renamed {
             true => name,
             false => WRITTEN,
         });
@@ -89,7 +89,7 @@ fn replace_program_name(text: &str, name: &str) -> String {
 
 /// Returns whether `rest`, the text after `kvorum`, starts with a subcommand or an option. If it doesn't, the word
 /// refers to the store and must not be rewritten.
-fn names_a_command(rest: &str) -> bool {
+fn starts_with_command_or_option(rest: &str) -> bool {
     let Some(rest) = rest.strip_prefix(' ') else {
         return false;
     };
@@ -102,7 +102,7 @@ fn names_a_command(rest: &str) -> bool {
 ///
 /// # Errors
 /// Fails if the output can't be written.
-pub fn list_by_help(names: &[&str], terminal: &mut Terminal) -> Result<(), Stop> {
+pub fn print_command_summaries(names: &[&str], terminal: &mut Terminal) -> Result<(), Stop> {
     let whole = Args::command();
     let about = |name: &&str| {
         let command = whole.find_subcommand(name)?;
@@ -169,6 +169,10 @@ impl<W: Write> Write for Typed<W> {
 /// The old name of [`with_program_name`].
 #[deprecated(since = "0.2.0", note = "renamed to `with_program_name`")]
 pub use with_program_name as typed;
+
+/// The old name of [`print_command_summaries`].
+#[deprecated(since = "0.2.0", note = "renamed to `print_command_summaries`")]
+pub use print_command_summaries as list_by_help;
 
 #[cfg(test)]
 mod tests {

@@ -49,7 +49,7 @@ impl<'t> Pager<'t> {
     /// # Errors
     /// Fails if the built-in pager can't set up the keyboard.
     pub fn open(terminal: &'t mut Terminal) -> Result<Self, Stop> {
-        if !terminal.is_typed_into() {
+        if !terminal.is_interactive() {
             return Ok(Self::Whole(terminal));
         }
         let named = std::env::var("PAGER").unwrap_or_default();

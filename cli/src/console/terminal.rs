@@ -74,7 +74,7 @@ impl Terminal {
 
     /// Returns whether standard output is a terminal, where pauses and progress bars are useful.
     #[must_use]
-    pub fn is_watched(&self) -> bool {
+    pub fn is_stdout_terminal(&self) -> bool {
         self.watched
     }
 
@@ -89,7 +89,7 @@ impl Terminal {
 
     /// Returns whether the session is interactive, meaning that standard input and standard output are both terminals.
     #[must_use]
-    pub fn is_typed_into(&self) -> bool {
+    pub fn is_interactive(&self) -> bool {
         io::stdin().is_terminal() && self.watched
     }
 
@@ -195,7 +195,7 @@ impl Terminal {
     }
 
     /// Prints a line on standard error, so that it doesn't mix with the command's output.
-    pub fn remark(&mut self, text: impl fmt::Display) {
+    pub fn print_to_stderr(&mut self, text: impl fmt::Display) {
         // If writing to standard error fails, there is nowhere left to report it.
         drop(writeln!(self.err, "{text}"));
     }
@@ -208,7 +208,7 @@ impl Terminal {
             false => usize::MAX,
         };
         for line in wrapped(&printable(&with_program_name(text)), columns) {
-            self.remark(line);
+            self.print_to_stderr(line);
         }
     }
 
@@ -224,7 +224,7 @@ impl Terminal {
             false => text,
         };
         let words = text.strip_prefix(ERROR).unwrap_or_default();
-        self.remark(format_args!("{BAD}{ERROR}{BAD:#}{words}"));
+        self.print_to_stderr(format_args!("{BAD}{ERROR}{BAD:#}{words}"));
     }
 
     /// Flushes standard output.
@@ -344,6 +344,28 @@ impl Terminal {
     #[deprecated(since = "0.2.0", note = "renamed to `print_error`")]
     pub fn complain(&mut self, stop: &Stop) {
         self.print_error(stop)
+    }
+}
+
+impl Terminal {
+    /// The old name of [`Self::is_stdout_terminal`].
+    #[deprecated(since = "0.2.0", note = "renamed to `is_stdout_terminal`")]
+    #[must_use]
+    pub fn is_watched(&self) -> bool {
+        self.is_stdout_terminal()
+    }
+
+    /// The old name of [`Self::is_interactive`].
+    #[deprecated(since = "0.2.0", note = "renamed to `is_interactive`")]
+    #[must_use]
+    pub fn is_typed_into(&self) -> bool {
+        self.is_interactive()
+    }
+
+    /// The old name of [`Self::print_to_stderr`].
+    #[deprecated(since = "0.2.0", note = "renamed to `print_to_stderr`")]
+    pub fn remark(&mut self, text: impl fmt::Display) {
+        self.print_to_stderr(text)
     }
 }
 

@@ -63,7 +63,7 @@ pub(crate) fn run_design_command(args: &DesignArgs, terminal: &mut Terminal) -> 
         write_file(path, &load.to_svg())?;
     }
     if !args.json {
-        print_load(&load, runnable.notes(), terminal)?;
+        print_load_result(&load, runnable.omission_notes(), terminal)?;
         print_cost(&load.cost, terminal)?;
         terminal.flush()?;
     }
@@ -85,7 +85,7 @@ pub(crate) fn run_design_command(args: &DesignArgs, terminal: &mut Terminal) -> 
         .collect();
     spinner.finish_and_clear();
     if args.json {
-        let mut results = json!({ "load": load, "summary": load.summary(), "notes": runnable.notes(), "claims": claims });
+        let mut results = json!({ "load": load, "summary": load.summary(), "notes": runnable.omission_notes(), "claims": claims });
         if requirements.is_some() {
             results["requirements"] = json!(checked);
         }
@@ -135,7 +135,11 @@ fn invalid_file_error(path: &Path, problems: &[String]) -> Stop {
     Stop::Usage(lines.collect::<Vec<_>>().join("\n"))
 }
 
-fn print_load(load: &LoadResult, notes: &[String], terminal: &mut Terminal) -> Result<(), Stop> {
+fn print_load_result(
+    load: &LoadResult,
+    notes: &[String],
+    terminal: &mut Terminal,
+) -> Result<(), Stop> {
     terminal.title("Load (a queueing model, not a measurement)")?;
     terminal.print_prose(&load.summary().join(" "))?;
     writeln!(terminal)?;

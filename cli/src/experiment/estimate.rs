@@ -44,7 +44,7 @@ pub(crate) fn estimate_with_hardware(
         Some(name) => catalog.find_hardware(name).map_err(Stop::Usage)?,
         None => catalog.default_hardware(HardwareRole::Store),
     };
-    check_role(args, hardware)?;
+    validate_hardware_role(args, hardware)?;
     let inputs = inputs_from_args(args, hardware)?;
     let sheet = estimate_on_hardware(&inputs, hardware).map_err(Stop::Usage)?;
     for (text, bytes_per_second) in [
@@ -59,7 +59,7 @@ pub(crate) fn estimate_with_hardware(
             };
             terminal.note(&format!(
                 "{text} is read as bits per second, which is {}/s.",
-                size.share(1.0)
+                size.format_fraction(1.0)
             ));
         }
     }
@@ -106,7 +106,7 @@ fn read_catalog(path: &Path) -> Result<Catalog, Stop> {
 }
 
 /// Rejects a profile that stores no data, and options that the profile would ignore.
-fn check_role(args: &EstimateArgs, hardware: &Hardware) -> Result<(), Stop> {
+fn validate_hardware_role(args: &EstimateArgs, hardware: &Hardware) -> Result<(), Stop> {
     let sets_disk_io = args.write_amp.is_some() || args.miss.is_some() || args.disk_rate.is_some();
     let problem = match hardware.role {
         HardwareRole::App => "stores no data; choose a store or cache profile",
@@ -141,11 +141,11 @@ fn describe_node(inputs: &Inputs, hardware: &Hardware) -> String {
 
 fn inputs_from_args(args: &EstimateArgs, hardware: &Hardware) -> Result<Inputs, Stop> {
     let mut inputs = Inputs::default().with_hardware(hardware);
-    let bytes = |text: &str| typed::size(text).map(|size| size.bytes);
-    let rate = |text: &str| typed::rate(text).map(|size| size.bytes);
+    let bytes = |text: &str| typed::parse_size(text).map(|size| size.bytes);
+    let rate = |text: &str| typed::parse_data_rate(text).map(|size| size.bytes);
     type Reader<'r> = &'r dyn Fn(&str) -> Result<f64, String>;
     let (count, share, bytes, rate): (Reader<'_>, Reader<'_>, Reader<'_>, Reader<'_>) =
-        (&typed::count, &typed::share, &bytes, &rate);
+        (&typed::parse_count, &typed::parse_fraction, &bytes, &rate);
     let given = [
         ("users", &args.users, count, &mut inputs.users),
         (
@@ -194,7 +194,9 @@ fn inputs_from_args(args: &EstimateArgs, hardware: &Hardware) -> Result<Inputs, 
         }
     }
     inputs.items = match &args.items {
-        Some(text) => typed::count(text).map_err(|why| Stop::Usage(format!("--items: {why}")))?,
+        Some(text) => {
+            typed::parse_count(text).map_err(|why| Stop::Usage(format!("--items: {why}")))?
+        }
         None => inputs.users,
     };
     Ok(inputs)

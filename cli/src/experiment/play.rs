@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use kvorum::base::text::plain;
+use kvorum::base::text::normalize_text;
 use kvorum::script::{Step, override_mode};
 
 use crate::args::RunArgs;
@@ -76,7 +76,7 @@ fn create_persistent_temp_file() -> Result<PathBuf, Stop> {
 /// one.
 fn script_with_seed(script: &str, steps: &[Step], seed: u64) -> String {
     let builds = |step: &Step| step.source.split_whitespace().next() == Some("cluster");
-    let mut lines: Vec<String> = plain(script).lines().map(str::to_owned).collect();
+    let mut lines: Vec<String> = normalize_text(script).lines().map(str::to_owned).collect();
     for step in steps.iter().filter(|step| builds(step)) {
         let others = step
             .source

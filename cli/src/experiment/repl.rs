@@ -40,7 +40,7 @@ pub fn cluster(
     history: Option<PathBuf>,
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
-    let typed = terminal.is_typed_into();
+    let typed = terminal.is_interactive();
     // With piped input, Ctrl-C terminates this process along with the rest of the pipeline.
     let interrupt = if typed {
         Interrupt::listen()

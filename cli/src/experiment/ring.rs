@@ -43,7 +43,7 @@ pub fn ring(args: &RingArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
         write_file(path, &draw::ring_svg(&*placement, key))?;
     }
     if args.json {
-        terminal.print_json(&to_json(args, &*placement))?;
+        terminal.print_json(&placement_json(args, &*placement))?;
         return Ok(Exit::Done);
     }
     let drawn = draw::ring_text(&*placement, key, terminal.columns());
@@ -59,7 +59,7 @@ pub fn ring(args: &RingArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     Ok(Exit::Done)
 }
 
-fn to_json(args: &RingArgs, placement: &dyn Placement) -> Value {
+fn placement_json(args: &RingArgs, placement: &dyn Placement) -> Value {
     let fractions = match placement.as_ring() {
         Some(ring) => ring.shares(),
         None => {

@@ -47,14 +47,14 @@ pub fn run(args: &RunArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     }
     let player = crate::experiment::play::write_player_if_requested(args, &text, &report.steps)?;
     if args.json {
-        print_json(terminal, &as_json(&file, args, &report))?;
+        print_json(terminal, &report_json(&file, args, &report))?;
     } else {
         show_steps(args, &file, &report, terminal)?;
         let ignored = overridden.as_ref().map_or(&[][..], ModeOverride::ignored);
         print_summary(args, &file, &report, ignored, terminal)?;
         if let Some(player) = player {
             writeln!(terminal, "player  {player}")?;
-        } else if !report.passed() && terminal.is_watched() {
+        } else if !report.passed() && terminal.is_stdout_terminal() {
             writeln!(
                 terminal,
                 "Add --play to replay the run in your browser, starting at the failed line."
@@ -112,7 +112,11 @@ fn print_summary(
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
     let file = printable(file);
-    let checks = report.steps.iter().filter(|step| is_checked(step)).count();
+    let checks = report
+        .steps
+        .iter()
+        .filter(|step| counts_as_check(step))
+        .count();
     let failed = count_failures(report);
     if checks == 0 {
         writeln!(
@@ -143,7 +147,7 @@ fn print_summary(
     Ok(())
 }
 
-fn is_checked(step: &Step) -> bool {
+fn counts_as_check(step: &Step) -> bool {
     step.expected.is_some() || is_check(step) || !step.ok
 }
 
@@ -151,7 +155,7 @@ fn count_failures(report: &Report) -> usize {
     report.steps.iter().filter(|step| !step.ok).count()
 }
 
-fn as_json(file: &str, args: &RunArgs, report: &Report) -> Value {
+fn report_json(file: &str, args: &RunArgs, report: &Report) -> Value {
     let steps: Vec<Value> = report.steps.iter().map(step_as_json).collect();
     json!({
         "file": file,

@@ -28,20 +28,20 @@ const RING: f64 = (1_u128 << 64) as f64;
 /// Returns [`Stop::Usage`] if the members don't form a valid cluster, and [`Stop::Environment`] if the SVG files can't
 /// be written.
 pub fn plan(args: &PlanTopologyArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
-    let outlook = Outlook::from_args(args)?;
+    let outlook = TopologyChangePlan::from_args(args)?;
     let pictures = match &args.svg {
         Some(path) => show::write_diagrams(&outlook, path)?,
         None => Vec::new(),
     };
     match args.json {
-        true => show::print_json(args, &outlook, terminal)?,
-        false => show::print_text(args, &outlook, &pictures, terminal)?,
+        true => show::print_plan_json(args, &outlook, terminal)?,
+        false => show::print_plan_text(args, &outlook, &pictures, terminal)?,
     }
     Ok(Exit::Done)
 }
 
 /// A planned topology change, with the placement before and after it and the required data transfers.
-struct Outlook {
+struct TopologyChangePlan {
     what: String,
     copies: usize,
     before: Arc<dyn Placement>,
@@ -49,14 +49,14 @@ struct Outlook {
     /// The fraction of all replicated data on each member before the change. `held_after` has the fractions afterward.
     held_before: BTreeMap<NodeId, f64>,
     held_after: BTreeMap<NodeId, f64>,
-    sends: Vec<Sent>,
+    sends: Vec<NodeTransfer>,
     /// The token ranges that move, or `None` if the strategy isn't a hash ring.
     ranges: Option<Vec<RangeMove>>,
     dead: Option<NodeId>,
 }
 
 /// The data that one node transfers to another.
-struct Sent {
+struct NodeTransfer {
     /// The sender, or `None` if the previous owner is dead and the remaining replicas send its data.
     from: Option<NodeId>,
     to: NodeId,
@@ -66,7 +66,7 @@ struct Sent {
     ranges: usize,
 }
 
-impl Outlook {
+impl TopologyChangePlan {
     fn from_args(args: &PlanTopologyArgs) -> Result<Self, Stop> {
         let copies = args.copies();
         if !(1..=args.nodes as usize).contains(&copies) {
@@ -224,9 +224,9 @@ fn max_load_ratio(members: &[Member], held: &BTreeMap<NodeId, f64>) -> f64 {
 
 /// The data fraction and range count of each transfer, keyed by receiver and then sender.
 #[derive(Default)]
-struct Sends(BTreeMap<(NodeId, Option<NodeId>), (f64, usize)>);
+struct TransferTotals(BTreeMap<(NodeId, Option<NodeId>), (f64, usize)>);
 
-impl Sends {
+impl TransferTotals {
     fn add_transfer(&mut self, from: NodeId, to: NodeId, dead: Option<NodeId>, share: f64) {
         let from = Some(from).filter(|_| dead != Some(from));
         let sent = self.0.entry((to, from)).or_default();
@@ -234,9 +234,9 @@ impl Sends {
         sent.1 += 1;
     }
 
-    fn into_list(self) -> Vec<Sent> {
+    fn into_list(self) -> Vec<NodeTransfer> {
         let sent = self.0.into_iter();
-        sent.map(|((to, from), (share, ranges))| Sent {
+        sent.map(|((to, from), (share, ranges))| NodeTransfer {
             from,
             to,
             share,
@@ -251,10 +251,10 @@ fn transfers_by_ranges(
     after: &Ring,
     copies: usize,
     dead: Option<NodeId>,
-) -> (Vec<Sent>, Option<Vec<RangeMove>>) {
+) -> (Vec<NodeTransfer>, Option<Vec<RangeMove>>) {
     let moves = ranges_of(before, after, copies).moves;
     let copies = copies.min(after.members().len()) as f64;
-    let mut sends = Sends::default();
+    let mut sends = TransferTotals::default();
     for sent in &moves {
         let share = sent.start.positions_to(sent.end) as f64 / RING / copies;
         sends.add_transfer(sent.from, sent.to, dead, share);
@@ -267,9 +267,9 @@ fn transfers_by_keys(
     after: &dyn Placement,
     copies: usize,
     dead: Option<NodeId>,
-) -> Vec<Sent> {
+) -> Vec<NodeTransfer> {
     let counted = movement(before, after, copies, sample_keys(KEYS));
-    let mut sends = Sends::default();
+    let mut sends = TransferTotals::default();
     for ((from, to), keys) in counted.between {
         sends.add_transfer(from, to, dead, keys as f64 / counted.replicas as f64);
     }

@@ -9,7 +9,7 @@ use std::time::Duration;
 use kvorum::script::{RunOptions, Session};
 
 use crate::args::TourArgs;
-use crate::console::name::list_by_help;
+use crate::console::name::print_command_summaries;
 use crate::console::terminal::{BAD, GOOD, Terminal};
 use crate::exit::{Exit, Stop};
 use crate::experiment::session::{show_detail, show_failure, show_step};
@@ -25,13 +25,13 @@ const AUTHOR_PREFIX: &str = "#!";
 
 /// One step of the tour: a section heading, a line of narration or a command.
 #[derive(Debug, PartialEq, Eq)]
-enum Beat<'a> {
+enum TourStep<'a> {
     Act(&'a str),
     Say(&'a str),
     Run(&'a str),
 }
 
-impl Beat<'_> {
+impl TourStep<'_> {
     /// Returns the relative length of the pause after this step.
     fn pause_weight(&self) -> u32 {
         match self {
@@ -68,16 +68,16 @@ pub fn tour(args: &TourArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let mut held = true;
     for (number, beat) in &beats {
         match beat {
-            Beat::Act(title) => {
+            TourStep::Act(title) => {
                 writeln!(terminal)?;
                 terminal.title(title)?;
             }
-            Beat::Say(text) => terminal.print_prose(text)?,
-            Beat::Run(line) => held &= execute_line(&mut session, *number, line, terminal)?,
+            TourStep::Say(text) => terminal.print_prose(text)?,
+            TourStep::Run(line) => held &= execute_line(&mut session, *number, line, terminal)?,
         }
         terminal.pause(unit * beat.pause_weight())?;
     }
-    print_farewell(held, &session, terminal)?;
+    print_closing_message(held, &session, terminal)?;
     Ok(Exit::from_check(held))
 }
 
@@ -105,7 +105,11 @@ fn execute_line(
     Ok(step.ok)
 }
 
-fn print_farewell(held: bool, session: &Session, terminal: &mut Terminal) -> Result<(), Stop> {
+fn print_closing_message(
+    held: bool,
+    session: &Session,
+    terminal: &mut Terminal,
+) -> Result<(), Stop> {
     writeln!(terminal)?;
     if held {
         writeln!(terminal, "{GOOD}Every check in the tour passed.{GOOD:#}")?;
@@ -124,7 +128,7 @@ fn print_farewell(held: bool, session: &Session, terminal: &mut Terminal) -> Res
     }
     writeln!(terminal)?;
     terminal.title("Next steps")?;
-    list_by_help(&["learn", "quiz", "cluster"], terminal)?;
+    print_command_summaries(&["learn", "quiz", "cluster"], terminal)?;
     terminal.suggest_command(
         "To get this tour as an editable script: ",
         "kvorum tour --script",
@@ -132,7 +136,7 @@ fn print_farewell(held: bool, session: &Session, terminal: &mut Terminal) -> Res
 }
 
 /// Parses the script into steps with their line numbers, skipping blank lines and comments for authors.
-fn parse_steps(script: &str) -> Vec<(usize, Beat<'_>)> {
+fn parse_steps(script: &str) -> Vec<(usize, TourStep<'_>)> {
     script
         .lines()
         .enumerate()
@@ -141,11 +145,11 @@ fn parse_steps(script: &str) -> Vec<(usize, Beat<'_>)> {
             let beat = if line.is_empty() || line.starts_with(AUTHOR_PREFIX) {
                 return None;
             } else if let Some(title) = line.strip_prefix("##") {
-                Beat::Act(title.trim())
+                TourStep::Act(title.trim())
             } else if let Some(text) = line.strip_prefix('#') {
-                Beat::Say(text.trim())
+                TourStep::Say(text.trim())
             } else {
-                Beat::Run(line)
+                TourStep::Run(line)
             };
             Some((index + 1, beat))
         })
@@ -156,15 +160,15 @@ fn parse_steps(script: &str) -> Vec<(usize, Beat<'_>)> {
 mod tests {
     use kvorum_quiz::LESSON_COUNT;
 
-    use super::{Beat, SCRIPT, parse_steps};
+    use super::{SCRIPT, TourStep, parse_steps};
 
     #[test]
     fn a_tour_script_parses_into_headings_narration_and_commands() {
         let script = "#! for authors\n## Act\n\n# said\nput a b -> ok\n";
         let expected = [
-            (2, Beat::Act("Act")),
-            (4, Beat::Say("said")),
-            (5, Beat::Run("put a b -> ok")),
+            (2, TourStep::Act("Act")),
+            (4, TourStep::Say("said")),
+            (5, TourStep::Run("put a b -> ok")),
         ];
         assert_eq!(parse_steps(script), expected);
     }

@@ -27,11 +27,14 @@ impl RunningCluster {
     /// Finds the cluster that is running in `data`. Fails if there is none, or if its password is missing or wrong.
     pub(super) fn find(data: &Path, password_file: Option<&Path>) -> Result<Self, Stop> {
         super::project::reject_project_folder(data)?;
-        Self::find_any(data, password_file)
+        Self::find_including_project(data, password_file)
     }
 
     /// Like [`Self::find`], but also accepts a cluster of the learner's own nodes.
-    pub(super) fn find_any(data: &Path, password_file: Option<&Path>) -> Result<Self, Stop> {
+    pub(super) fn find_including_project(
+        data: &Path,
+        password_file: Option<&Path>,
+    ) -> Result<Self, Stop> {
         let folder = ClusterFolder(data.to_owned());
         if !folder.is_served() {
             return Err(Stop::Environment(format!(
@@ -74,7 +77,7 @@ impl RunningCluster {
     }
 
     /// Returns a reading of each node that responds.
-    pub(super) fn read_all(&self, timeout: Duration) -> NodeReadings {
+    pub(super) fn query_all_nodes(&self, timeout: Duration) -> NodeReadings {
         let read = |node| {
             let fields = self.connect(node, timeout).ok()?.info().ok()?;
             let requests = 1 + u64::from(self.password.is_some());
@@ -115,11 +118,11 @@ pub(super) struct ShardReading<'a> {
 }
 
 impl ShardReading<'_> {
-    fn number(&self, name: &str) -> Option<u64> {
+    fn numeric_field(&self, name: &str) -> Option<u64> {
         self.fields.get(name)?.parse().ok()
     }
 
-    fn nodes(&self, name: &str) -> BTreeSet<NodeId> {
+    fn node_set_field(&self, name: &str) -> BTreeSet<NodeId> {
         let names = self
             .fields
             .get(name)
@@ -129,24 +132,27 @@ impl ShardReading<'_> {
     }
 
     pub(super) fn voters(&self) -> BTreeSet<NodeId> {
-        self.nodes("voters")
+        self.node_set_field("voters")
     }
 
     pub(super) fn learners(&self) -> BTreeSet<NodeId> {
-        self.nodes("learners")
+        self.node_set_field("learners")
     }
 
     /// Returns the number of committed entries that a node lacks, or `None` if it isn't a member.
-    pub(super) fn lag(&self, node: NodeId) -> Option<u64> {
+    pub(super) fn lag_in_entries(&self, node: NodeId) -> Option<u64> {
         match node == self.leader {
             true => Some(0),
-            false => self.number(&format!("lag_{node}")),
+            false => self.numeric_field(&format!("lag_{node}")),
         }
     }
 }
 
 /// Returns the report of a shard's leader. If two nodes claim to lead it, the one with the higher term does.
-pub(super) fn leader_view(readings: &NodeReadings, shard: usize) -> Option<ShardReading<'_>> {
+pub(super) fn shard_leader_reading(
+    readings: &NodeReadings,
+    shard: usize,
+) -> Option<ShardReading<'_>> {
     let claims = readings.iter().filter_map(|(&leader, reading)| {
         let line = reading.fields.get(&format!("shard{shard}"))?;
         let fields: BTreeMap<_, _> = line
@@ -155,5 +161,5 @@ pub(super) fn leader_view(readings: &NodeReadings, shard: usize) -> Option<Shard
             .collect();
         (*fields.get("leader")? == leader.to_string()).then_some(ShardReading { leader, fields })
     });
-    claims.max_by_key(|claim| claim.number("term"))
+    claims.max_by_key(|claim| claim.numeric_field("term"))
 }

@@ -7,7 +7,7 @@ use kvorum_server::backup::{self, BackupSummary, back_up_running, back_up_stoppe
 use kvorum_server::cluster::{ClusterFolder, SyncWhen};
 
 use super::access::RunningCluster;
-use super::{data_option, to_cli_error};
+use super::{format_data_option, to_cli_error};
 use crate::args::{BackupArgs, RestoreArgs};
 use crate::console::numbers::{bytes, count_with_noun, format_with_commas};
 use crate::console::terminal::Terminal;
@@ -50,8 +50,8 @@ pub fn backup(args: &BackupArgs, terminal: &mut Terminal) -> Result<Exit, Stop> 
     let spinner = terminal.spinner("Starting the backup".to_owned());
     let progress = |done| spinner.set_message(format!("Saved {}", bytes(done)));
     let saved = match folder.is_served() {
-        true => from_nodes(args, &progress).map(|summary| (summary, Vec::new())),
-        false => from_stores(args, &folder, &progress),
+        true => back_up_running_cluster(args, &progress).map(|summary| (summary, Vec::new())),
+        false => back_up_stopped_cluster(args, &folder, &progress),
     };
     spinner.finish_and_clear();
     let (summary, remarks) = saved?;
@@ -66,7 +66,10 @@ pub fn backup(args: &BackupArgs, terminal: &mut Terminal) -> Result<Exit, Stop> 
     Ok(Exit::Done)
 }
 
-fn from_nodes(args: &BackupArgs, progress: &dyn Fn(u64)) -> Result<BackupSummary, Stop> {
+fn back_up_running_cluster(
+    args: &BackupArgs,
+    progress: &dyn Fn(u64),
+) -> Result<BackupSummary, Stop> {
     let cluster = RunningCluster::find(&args.folder.data, args.password.password_file.as_deref())?;
     let mut failures = String::new();
     for &node in cluster.plan.members().iter().chain(cluster.plan.leaving()) {
@@ -86,7 +89,7 @@ fn from_nodes(args: &BackupArgs, progress: &dyn Fn(u64)) -> Result<BackupSummary
 }
 
 /// Backs up a stopped cluster, and says where the data came from and what may be missing.
-fn from_stores(
+fn back_up_stopped_cluster(
     args: &BackupArgs,
     folder: &ClusterFolder,
     progress: &dyn Fn(u64),
@@ -147,7 +150,7 @@ pub(crate) fn restore_with_shards(
     ))?;
     terminal.suggest_command(
         "Start it with: ",
-        &format!("kvorum serve{}", data_option(&folder)),
+        &format!("kvorum serve{}", format_data_option(&folder)),
     )?;
     Ok(Exit::Done)
 }

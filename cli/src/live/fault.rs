@@ -33,8 +33,10 @@ const LOOK_EVERY: Duration = Duration::from_millis(10);
 pub fn fault(args: &FaultArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let first = [&args.fault, &args.node, &args.with].into_iter().flatten();
     let words: Vec<&str> = first.chain(&args.more).map(String::as_str).collect();
-    let cluster =
-        RunningCluster::find_any(&args.folder.data, args.password.password_file.as_deref())?;
+    let cluster = RunningCluster::find_including_project(
+        &args.folder.data,
+        args.password.password_file.as_deref(),
+    )?;
     let RunningCluster { folder, plan, .. } = &cluster;
     let line = words.join(" ");
     if let Some(role) = line
@@ -55,16 +57,16 @@ pub fn fault(args: &FaultArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
         return Err(Stop::Environment(why.to_owned()));
     }
     if ProjectCluster::read(folder)?.is_some() {
-        ProjectCluster::check_fault(&line)?;
+        ProjectCluster::reject_unsupported_fault(&line)?;
     }
     let line = resolve_roles(&line, &cluster)?;
     let before = folder.faults(plan).map_err(to_cli_error)?;
     let mut faults = before.clone();
     if !words.is_empty() {
-        faults.strike(&line, plan).map_err(to_cli_error)?;
+        faults.apply_command(&line, plan).map_err(to_cli_error)?;
         folder.set_faults(&faults).map_err(to_cli_error)?;
         for node in faults.down.symmetric_difference(&before.down) {
-            await_supervisor(folder, &faults, *node)?;
+            await_node_start_or_stop(folder, &faults, *node)?;
         }
         for node in plan.nodes() {
             // A node that is down can be skipped, because it reads the faults file when it starts.
@@ -94,7 +96,11 @@ pub fn fault(args: &FaultArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     Ok(Exit::Done)
 }
 
-fn await_supervisor(folder: &ClusterFolder, faults: &LiveFaults, node: NodeId) -> Result<(), Stop> {
+fn await_node_start_or_stop(
+    folder: &ClusterFolder,
+    faults: &LiveFaults,
+    node: NodeId,
+) -> Result<(), Stop> {
     let until = Instant::now() + PROCESS_TIMEOUT;
     while folder.pid(node).is_some() == faults.down.contains(&node) {
         if Instant::now() > until || !folder.is_served() {

@@ -7,8 +7,8 @@ use kvorum::NodeId;
 use kvorum::base::time::Pretty;
 use kvorum_server::cluster::{LivePlan, MembershipChange};
 
-use super::access::{NodeReadings, RunningCluster, leader_view};
-use super::{data_option, to_cli_error};
+use super::access::{NodeReadings, RunningCluster, shard_leader_reading};
+use super::{format_data_option, to_cli_error};
 use crate::args::{MemberAction, MemberArgs};
 use crate::console::numbers::count_with_noun;
 use crate::console::terminal::Terminal;
@@ -24,7 +24,7 @@ const LOOK_EVERY: Duration = Duration::from_millis(50);
 ///
 /// # Errors
 /// Fails if no Raft cluster is running, if the change would leave it without a majority, or if it takes too long.
-pub fn change(args: &MemberArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
+pub fn change_membership(args: &MemberArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let mut cluster = RunningCluster::find(&args.data, args.password_file.as_deref())?;
     let mut change = MembershipChange::new(&cluster.folder).map_err(to_cli_error)?;
     cluster.plan = change.plan().clone();
@@ -44,7 +44,7 @@ pub fn change(args: &MemberArgs, terminal: &mut Terminal) -> Result<Exit, Stop> 
         change.remove(node).map_err(to_cli_error)?;
     }
     if added.is_some() || removed.is_some() {
-        check_majority(&cluster, change.plan())?;
+        require_responsive_majority(&cluster, change.plan())?;
         change.start().map_err(to_cli_error)?;
     }
     if let Some(node) = added {
@@ -79,13 +79,13 @@ pub fn change(args: &MemberArgs, terminal: &mut Terminal) -> Result<Exit, Stop> 
         }
         Ok(())
     };
-    let data = data_option(&cluster.folder);
+    let data = format_data_option(&cluster.folder);
     let advice = format!(
         "The change continues whenever the cluster runs. Check the nodes with `kvorum top{data}`, and then run \
          `kvorum node wait{data}`"
     );
     wait(
-        &|| next_step(&cluster.plan, &cluster.read_all(TIMEOUT)),
+        &|| describe_pending_step(&cluster.plan, &cluster.query_all_nodes(TIMEOUT)),
         &advice,
     )?;
     let left = change.stop_leaving_nodes().map_err(to_cli_error)?;
@@ -104,16 +104,16 @@ pub fn change(args: &MemberArgs, terminal: &mut Terminal) -> Result<Exit, Stop> 
         terminal.print_prose(&format!("Removed {node} and deleted its store."))?;
     }
     cluster.plan = change.plan().clone();
-    terminal.print_prose(&describe_tolerance(&cluster))?;
+    terminal.print_prose(&describe_fault_tolerance(&cluster))?;
     Ok(Exit::Done)
 }
 
 /// Says how many more nodes can fail, and which ones already have.
-fn describe_tolerance(cluster: &RunningCluster) -> String {
+fn describe_fault_tolerance(cluster: &RunningCluster) -> String {
     let (members, deadline) = (cluster.plan.members(), Instant::now() + SETTLE_TIME);
     let (healthy, problems) = loop {
-        let readings = cluster.read_all(TIMEOUT);
-        let (healthy, problems) = count_healthy(cluster, &readings);
+        let readings = cluster.query_all_nodes(TIMEOUT);
+        let (healthy, problems) = healthy_count_and_problems(cluster, &readings);
         if healthy == readings.len() || Instant::now() >= deadline {
             break (healthy, problems);
         }
@@ -138,19 +138,26 @@ fn describe_tolerance(cluster: &RunningCluster) -> String {
     format!(
         "{size}, but {}. {outlook}. Check the nodes with `kvorum top{}`.",
         problems.join(" and "),
-        data_option(&cluster.folder)
+        format_data_option(&cluster.folder)
     )
 }
 
 /// Returns the number of members that can acknowledge a write, and what is wrong with the others.
-fn count_healthy(cluster: &RunningCluster, readings: &NodeReadings) -> (usize, Vec<String>) {
+fn healthy_count_and_problems(
+    cluster: &RunningCluster,
+    readings: &NodeReadings,
+) -> (usize, Vec<String>) {
     let plan = &cluster.plan;
     let leaders = Vec::from_iter(
-        (0..plan.shards()).filter_map(|shard| Some(leader_view(readings, shard)?.leader)),
+        (0..plan.shards()).filter_map(|shard| Some(shard_leader_reading(readings, shard)?.leader)),
     );
     // The nodes themselves report an injected partition only after their election timeout.
     let faults = cluster.folder.faults(plan).unwrap_or_default();
-    let is_cut_off = |node| leaders.iter().any(|leader| faults.separates(node, *leader));
+    let is_cut_off = |node| {
+        leaders
+            .iter()
+            .any(|leader| faults.is_link_cut(node, *leader))
+    };
     let mut problems = Vec::from_iter(plan.members().iter().filter_map(|node| {
         let problem = match readings.get(node) {
             None => "doesn't respond",
@@ -180,12 +187,12 @@ fn count_healthy(cluster: &RunningCluster, readings: &NodeReadings) -> (usize, V
 }
 
 /// Rejects a change that the cluster couldn't carry out, because too few of its current or future nodes respond.
-fn check_majority(cluster: &RunningCluster, after: &LivePlan) -> Result<(), Stop> {
-    let readings = cluster.read_all(TIMEOUT);
+fn require_responsive_majority(cluster: &RunningCluster, after: &LivePlan) -> Result<(), Stop> {
+    let readings = cluster.query_all_nodes(TIMEOUT);
     let is_down = |node: &NodeId| cluster.plan.has(*node) && !readings.contains_key(node);
     // A node that was added but never became a voter doesn't count, so that it can always be removed again.
-    let voters =
-        leader_view(&readings, 0).map_or(cluster.plan.members().clone(), |shard| shard.voters());
+    let voters = shard_leader_reading(&readings, 0)
+        .map_or(cluster.plan.members().clone(), |shard| shard.voters());
     for (nodes, what) in [
         (&voters, "The cluster has no majority"),
         (after.members(), "This change would leave no majority"),
@@ -203,8 +210,8 @@ fn check_majority(cluster: &RunningCluster, after: &LivePlan) -> Result<(), Stop
 }
 
 /// Says what has to happen next, or returns `None` if the voters of every shard are exactly the members.
-fn next_step(plan: &LivePlan, readings: &NodeReadings) -> Option<String> {
-    let shards = (0..plan.shards()).map(|shard| leader_view(readings, shard));
+fn describe_pending_step(plan: &LivePlan, readings: &NodeReadings) -> Option<String> {
+    let shards = (0..plan.shards()).map(|shard| shard_leader_reading(readings, shard));
     let Some(shards) = shards.collect::<Option<Vec<_>>>() else {
         return Some("an election".to_owned());
     };
@@ -247,3 +254,7 @@ fn next_step(plan: &LivePlan, readings: &NodeReadings) -> Option<String> {
 fn format_node_list(nodes: impl IntoIterator<Item = NodeId>) -> String {
     Vec::from_iter(nodes.into_iter().map(|node| node.to_string())).join(", ")
 }
+
+/// The old name of [`change_membership`].
+#[deprecated(since = "0.2.0", note = "renamed to `change_membership`")]
+pub use change_membership as change;

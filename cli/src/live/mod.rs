@@ -19,7 +19,7 @@ use crate::console::name::quoted;
 use crate::exit::Stop;
 
 /// Returns the `--data` option that a suggested command needs, with a leading space, or nothing for the default folder.
-fn data_option(folder: &ClusterFolder) -> String {
+fn format_data_option(folder: &ClusterFolder) -> String {
     match &*folder.0.to_string_lossy() {
         "kvorum-data" => String::new(),
         other => format!(" --data {}", quoted(other)),

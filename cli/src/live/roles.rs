@@ -8,7 +8,7 @@ use kvorum::ring::slot;
 use kvorum_keyspace::shard::shard_of_slot;
 use kvorum_server::cluster::LiveFaults;
 
-use super::access::{NodeReadings, RunningCluster, leader_view};
+use super::access::{NodeReadings, RunningCluster, shard_leader_reading};
 use super::project::ProjectCluster;
 use super::to_cli_error;
 use crate::exit::Stop;
@@ -86,7 +86,7 @@ fn await_leader(cluster: &RunningCluster, key: &[u8]) -> Result<(NodeId, Vec<Nod
     let deadline = Instant::now() + ELECTION_WAIT_MAX;
     while Instant::now() < deadline {
         let faults = cluster.folder.faults(&cluster.plan).map_err(to_cli_error)?;
-        let readings = cluster.read_all(TIMEOUT);
+        let readings = cluster.query_all_nodes(TIMEOUT);
         let found = match &project {
             Some(project) => project.find_leader(&cluster.folder, key, &readings, &faults)?,
             None => majority_leader(&readings, &faults, shard),
@@ -110,7 +110,7 @@ fn majority_leader(
     faults: &LiveFaults,
     shard: usize,
 ) -> Option<(NodeId, Vec<NodeId>)> {
-    let view = leader_view(readings, shard)?;
+    let view = shard_leader_reading(readings, shard)?;
     let (voters, claim) = (view.voters(), format!("leader={}", view.leader));
     let running = voters
         .iter()
@@ -118,7 +118,7 @@ fn majority_leader(
         .filter(|node| readings.contains_key(node));
     let reports = running
         .clone()
-        .filter(|node| !faults.separates(*node, view.leader))
+        .filter(|node| !faults.is_link_cut(*node, view.leader))
         .filter_map(|node| readings[&node].fields.get(&format!("shard{shard}")));
     let votes = reports.filter(|report| report.split(',').any(|field| field == claim));
     (2 * votes.count() > voters.len()).then(|| {

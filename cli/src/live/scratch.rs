@@ -58,7 +58,7 @@ impl ReservedPorts {
 }
 
 /// Creates a data folder that is deleted when the returned value is dropped.
-pub(super) fn temporary_folder() -> Result<TempDir, Stop> {
+pub(super) fn create_temporary_folder() -> Result<TempDir, Stop> {
     delete_abandoned_folders();
     let created = tempfile::Builder::new().prefix(FOLDER_PREFIX).tempdir();
     created.map_err(|why| {

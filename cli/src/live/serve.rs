@@ -20,8 +20,8 @@ use kvorum_server::commands::GROUPS;
 use kvorum_server::process::run_node;
 use kvorum_server::supervisor::{ProcessNews, Supervisor};
 
-use super::scratch::{ReservedPorts, temporary_folder};
-use super::{data_option, to_cli_error};
+use super::scratch::{ReservedPorts, create_temporary_folder};
+use super::{format_data_option, to_cli_error};
 use crate::args::{ServeArgs, ServeNodeArgs};
 use crate::console::name::{list_commands, quoted};
 use crate::console::numbers::count_with_noun;
@@ -35,7 +35,7 @@ static PYTHON: OnceLock<OsString> = OnceLock::new();
 
 /// Records that this process is the Python interpreter `python` rather than the `kvorum` binary. Nodes are then started
 /// with `python -m kvorum`.
-pub fn runs_inside(python: OsString) {
+pub fn set_python_interpreter(python: OsString) {
     PYTHON.get_or_init(|| python);
 }
 
@@ -60,7 +60,7 @@ pub fn serve(args: &ServeArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
         .then(|| ReservedPorts::reserve(args.bind))
         .transpose()?;
     let port = reserved.as_ref().map_or(args.port, |ports| ports.first);
-    let temporary = args.temporary.then(temporary_folder).transpose()?;
+    let temporary = args.temporary.then(create_temporary_folder).transpose()?;
     let path = temporary
         .as_ref()
         .map_or(&*args.folder.data, |it| it.path());
@@ -110,7 +110,7 @@ pub fn serve(args: &ServeArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     });
     for why in fallback.into_iter().chain(warning) {
         match args.json {
-            true => terminal.remark(why),
+            true => terminal.print_to_stderr(why),
             false => drop(terminal.print_prose(&why)),
         }
     }
@@ -148,7 +148,7 @@ pub fn serve(args: &ServeArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
 ///
 /// # Errors
 /// Fails if the node can't start or if its disk fails.
-pub fn node(args: &ServeNodeArgs) -> Result<Exit, Stop> {
+pub fn serve_node(args: &ServeNodeArgs) -> Result<Exit, Stop> {
     run_node(&ClusterFolder(args.data.clone()), args.node).map_err(to_cli_error)?;
     Ok(Exit::Done)
 }
@@ -190,7 +190,7 @@ pub(super) fn print_event(
 ) -> Result<(), Stop> {
     match news {
         ProcessNews::AllServe => {
-            describe(folder, plan, terminal)?;
+            print_cluster_summary(folder, plan, terminal)?;
             let notices = plan.nodes().filter(|node| folder.pid(*node).is_some());
             let notices = notices.filter_map(|node| folder.recovery_notice(node));
             for text in notices.chain(folder.data_loss_warning(plan)) {
@@ -263,7 +263,7 @@ pub(super) fn print_event_json(
             }
         }
         ProcessNews::Ended(node, why, _) => terminal.note(&format!("{node} stopped: {why}")),
-        ProcessNews::Back(node) => terminal.remark(format!("{node} is back")),
+        ProcessNews::Back(node) => terminal.print_to_stderr(format!("{node} is back")),
     }
     terminal.finish()
 }
@@ -274,7 +274,11 @@ fn describe_process(folder: &ClusterFolder, node: NodeId) -> String {
         .map_or(String::new(), |pid| format!(" as process {pid}"))
 }
 
-fn describe(folder: &ClusterFolder, plan: &LivePlan, terminal: &mut Terminal) -> Result<(), Stop> {
+fn print_cluster_summary(
+    folder: &ClusterFolder,
+    plan: &LivePlan,
+    terminal: &mut Terminal,
+) -> Result<(), Stop> {
     let config = &plan.config;
     let kept = match plan.sync {
         SyncWhen::Always => "fsynced",
@@ -338,7 +342,7 @@ fn suggest_commands(
         }
         address => format!("redis-cli -h {} -p {}", address.ip(), address.port()),
     };
-    let data = data_option(folder);
+    let data = format_data_option(folder);
     let kill = match (cfg!(windows), folder.pid(first)) {
         // The usual `/F` would fail in Git Bash, which takes it for a path.
         (true, Some(pid)) => format!("taskkill -F -PID {pid}"),
@@ -415,3 +419,11 @@ fn print_commands(args: &ServeArgs, terminal: &mut Terminal) -> Result<Exit, Sto
     }
     Ok(Exit::Done)
 }
+
+/// The old name of [`set_python_interpreter`].
+#[deprecated(since = "0.2.0", note = "renamed to `set_python_interpreter`")]
+pub use set_python_interpreter as runs_inside;
+
+/// The old name of [`serve_node`].
+#[deprecated(since = "0.2.0", note = "renamed to `serve_node`")]
+pub use serve_node as node;

@@ -7,7 +7,7 @@ use kvorum::NodeId;
 use kvorum::base::time::Pretty;
 use serde_json::{Value, json};
 
-use super::access::{NodeReading, NodeReadings, RunningCluster, leader_view};
+use super::access::{NodeReading, NodeReadings, RunningCluster, shard_leader_reading};
 use crate::args::TopArgs;
 use crate::console::numbers::{bytes, format_with_commas};
 use crate::console::terminal::{Terminal, printable, wrapped};
@@ -21,7 +21,7 @@ const TIMEOUT: Duration = Duration::from_secs(1);
 struct TopColumn(&'static str, usize, &'static str, fn(u64) -> String);
 
 impl TopColumn {
-    fn format(self, value: Option<u64>) -> String {
+    fn format_cell(self, value: Option<u64>) -> String {
         value.map_or("-".to_owned(), self.3)
     }
 }
@@ -75,11 +75,11 @@ fn columns(cluster: &RunningCluster) -> &'static [TopColumn] {
 pub fn top(args: &TopArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let mut cluster =
         RunningCluster::find(&args.folder.data, args.password.password_file.as_deref())?;
-    let mut before = cluster.read_all(TIMEOUT);
+    let mut before = cluster.query_all_nodes(TIMEOUT);
     if terminal.wants_json() {
         std::thread::sleep(EVERY);
-        let all = cluster.read_all(TIMEOUT);
-        terminal.print_json(&to_json(&cluster, &all, &before))?;
+        let all = cluster.query_all_nodes(TIMEOUT);
+        terminal.print_json(&node_stats_json(&cluster, &all, &before))?;
         return Ok(Exit::Done);
     }
     if let Some(warning) = cluster.folder.data_loss_warning(&cluster.plan) {
@@ -98,7 +98,7 @@ pub fn top(args: &TopArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
         terminal.finish()?;
         std::thread::sleep(EVERY);
         cluster.plan = cluster.folder.plan().unwrap_or(cluster.plan);
-        let all = cluster.read_all(TIMEOUT);
+        let all = cluster.query_all_nodes(TIMEOUT);
         write!(terminal, "{back_up}")?;
         for node in cluster.plan.nodes() {
             let state = node_state_label(&cluster, node, all.get(&node));
@@ -106,7 +106,7 @@ pub fn top(args: &TopArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
             let cells = values
                 .iter()
                 .zip(columns)
-                .map(|(value, column)| column.format(*value));
+                .map(|(value, column)| column.format_cell(*value));
             let cells = Vec::from_iter(cells);
             writeln!(
                 terminal,
@@ -119,7 +119,7 @@ pub fn top(args: &TopArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
         for line in &below {
             writeln!(terminal, "{line}")?;
         }
-        if args.once || !terminal.is_watched() || !cluster.folder.is_served() {
+        if args.once || !terminal.is_stdout_terminal() || !cluster.folder.is_served() {
             return Ok(Exit::Done);
         }
         let lines = cluster.plan.nodes().count() + below.len();
@@ -127,7 +127,7 @@ pub fn top(args: &TopArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     }
 }
 
-fn to_json(cluster: &RunningCluster, all: &NodeReadings, before: &NodeReadings) -> Value {
+fn node_stats_json(cluster: &RunningCluster, all: &NodeReadings, before: &NodeReadings) -> Value {
     let nodes = cluster.plan.nodes().map(|node| {
         let mut object =
             json!({ "node": node.to_string(), "state": node_state_label(cluster, node, all.get(&node)) });
@@ -172,7 +172,7 @@ fn latency_lines(all: &NodeReadings, before: &NodeReadings) -> Vec<String> {
     ];
     for &node in all.keys() {
         let cells = LATENCY_COLUMNS.iter().zip(latencies(node, all, before));
-        let cells = Vec::from_iter(cells.map(|(column, value)| column.format(value)));
+        let cells = Vec::from_iter(cells.map(|(column, value)| column.format_cell(value)));
         lines.push(format_row(&node.to_string(), "", &cells, &LATENCY_COLUMNS));
     }
     lines
@@ -251,7 +251,7 @@ fn raft_values(
             .saturating_sub(before.numeric_field(name))
     };
     let lag: Option<u64> = (0..shards)
-        .map(|shard| leader_view(all, shard)?.lag(node))
+        .map(|shard| shard_leader_reading(all, shard)?.lag_in_entries(node))
         .sum();
     vec![
         Some(now.numeric_field("process_id")),

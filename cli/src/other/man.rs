@@ -21,9 +21,9 @@ pub fn man(args: &ManArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     }
     let mut page = Vec::new();
     clap_mangen::Man::new(public_command()).render(&mut page)?;
-    if !terminal.is_watched() {
+    if !terminal.is_stdout_terminal() {
         terminal.write_all(&page)?;
-    } else if !is_shown_by_man(&page) {
+    } else if !try_show_with_man(&page) {
         let text = public_command().render_long_help();
         let mut pager = Pager::open(terminal)?;
         pager.show(&text.ansi().to_string())?;
@@ -33,7 +33,7 @@ pub fn man(args: &ManArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
 }
 
 /// Pipes a page to the system's `man`. Returns `false` if `man` is missing or can't read a page from standard input.
-fn is_shown_by_man(page: &[u8]) -> bool {
+fn try_show_with_man(page: &[u8]) -> bool {
     let started = Command::new("man")
         .args(["-l", "-"])
         .stdin(Stdio::piped())

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use kvorum::Error;
 use kvorum::vfs::ScratchDisk;
 
-use super::{open, open_read_only, storage_error};
+use super::{open_existing_store, open_read_only, storage_error};
 use crate::console::interrupt::Interrupt;
 use crate::console::terminal::{Terminal, clipped};
 use crate::exit::{Exit, Stop};
@@ -21,11 +21,11 @@ pub(super) fn dump_store(
     let prefix = decode_argument("--prefix", prefix)?;
     // Opening a store writes files, such as a new WAL segment. The scratch disk keeps those writes in memory.
     let scratch = ScratchDisk::over(open_read_only(path)?);
-    let store = open(path, Arc::new(scratch))?;
+    let store = open_existing_store(path, Arc::new(scratch))?;
     let interrupt = Interrupt::listen();
     let damaged = |why: Error| storage_error(path, &why);
     let mut range = store.prefix(&prefix).map_err(damaged)?;
-    let watched = terminal.is_watched();
+    let watched = terminal.is_stdout_terminal();
     let mut out = BufWriter::new(&mut *terminal);
     let mut shown = 0;
     let mut more = false;
@@ -50,7 +50,7 @@ pub(super) fn dump_store(
     out.flush()?;
     drop(out);
     if more {
-        terminal.remark(format!(
+        terminal.print_to_stderr(format!(
             "more keys exist; the output stopped at --limit {limit}"
         ));
     }
@@ -58,12 +58,12 @@ pub(super) fn dump_store(
 }
 
 /// Prints the value of one key.
-pub(super) fn get(path: &Path, key: &str, terminal: &mut Terminal) -> Result<Exit, Stop> {
+pub(super) fn print_value(path: &Path, key: &str, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let key = decode_argument("the key", key)?;
     let scratch = ScratchDisk::over(open_read_only(path)?);
-    let store = open(path, Arc::new(scratch))?;
+    let store = open_existing_store(path, Arc::new(scratch))?;
     let Some(value) = store.get(&key).map_err(|why| storage_error(path, &why))? else {
-        terminal.remark(format!("key not found: {}", key.escape_ascii()));
+        terminal.print_to_stderr(format!("key not found: {}", key.escape_ascii()));
         return Ok(Exit::Failed);
     };
     writeln!(terminal, "{}", value.escape_ascii())?;

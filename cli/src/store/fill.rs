@@ -23,7 +23,7 @@ const BATCH_PAIRS: usize = 1_000;
 /// The maximum size of a write batch, in bytes. A larger pair gets a batch of its own.
 const BATCH_BYTES: usize = 1 << 20;
 
-pub(super) fn put(
+pub(super) fn put_value(
     path: &Path,
     key: &str,
     value: &str,
@@ -55,7 +55,7 @@ fn find_accidental_escape(text: &str) -> Option<&'static str> {
         .find(|escape| text.contains(escape))
 }
 
-pub(super) fn load(
+pub(super) fn load_file(
     path: &Path,
     file: &Path,
     options: LoadOptions,
@@ -83,7 +83,7 @@ pub(super) fn load(
     // Close the store before reporting a parse error, so that the pairs before the bad line are durable.
     store.close().map_err(|why| storage_error(path, &why))?;
     let pairs = loaded?;
-    terminal.remark(format!("{} loaded", count_with_noun(pairs, "pair")));
+    terminal.print_to_stderr(format!("{} loaded", count_with_noun(pairs, "pair")));
     Ok(Exit::Done)
 }
 
@@ -123,8 +123,12 @@ fn load_rows(
         }
         number += 1;
         let pair = match lines.next_line(LINE_BYTES_MAX) {
-            Ok(Some(line)) => parser.push(&line),
-            Ok(None) => break parser.finish().map_err(|why| (parser.line_number(), why)),
+            Ok(Some(line)) => parser.parse_line(&line),
+            Ok(None) => {
+                break parser
+                    .check_no_partial_row()
+                    .map_err(|why| (parser.line_number(), why));
+            }
             Err(why @ TextError::TooLong { .. }) => {
                 break Err((number, format!("the line is {why}")));
             }

@@ -11,8 +11,8 @@ use serde_json::json;
 
 use super::stats::{levels_json, print_level_table};
 use super::{
-    existing_store_error, open, open_read_only, open_writable, repair_hint, storage_error,
-    store_command_line,
+    existing_store_error, open_existing_store, open_read_only, open_writable, repair_hint,
+    storage_error, store_command_line,
 };
 use crate::console::interrupt::Interrupt;
 use crate::console::numbers::{bytes, count_with_noun};
@@ -88,7 +88,7 @@ fn report_damage(path: &Path, damage: &[String], terminal: &mut Terminal) -> Res
 }
 
 pub(super) fn compact_store(path: &Path, terminal: &mut Terminal) -> Result<Exit, Stop> {
-    let store = open(path, open_writable(path)?)?;
+    let store = open_existing_store(path, open_writable(path)?)?;
     let before = store.stats();
     let failed = |why: Error| storage_error(path, &why);
     let interrupt = Interrupt::listen();

@@ -33,7 +33,7 @@ const NEAR_MAX: usize = 4;
 
 /// How the learner triggers the next action. Messages suggest either a command or a key accordingly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Asking {
+enum InputMode {
     /// The learner types a shell command.
     ByCommand,
     /// The learner presses a key in `kvorum exercise watch`, where checks run automatically.
@@ -56,14 +56,14 @@ pub fn exercise(
             list::list_exercises(&filter.join(" "), &course, terminal)
         }
         ExerciseCommand::Start { exercise, lang } => {
-            start(find_exercise(exercise)?, *lang, terminal)
+            start_exercise(find_exercise(exercise)?, *lang, terminal)
         }
         ExerciseCommand::Check {
             which: Which { exercise, lang },
             seed,
         } => {
             let workshop = open_workspace()?;
-            let exercise = named_or_current(exercise.as_deref(), &workshop)?;
+            let exercise = named_or_current_exercise(exercise.as_deref(), &workshop)?;
             let (language, file) = find_solution_file(&workshop, exercise, *lang)?;
             let sheet = Sheet {
                 exercise,
@@ -79,15 +79,15 @@ pub fn exercise(
         }
         ExerciseCommand::Hint { exercise } => {
             let mut workshop = open_workspace()?;
-            let exercise = named_or_current(exercise.as_deref(), &workshop)?;
-            aid::print_next_hint(exercise, &mut workshop, Asking::ByCommand, terminal)
+            let exercise = named_or_current_exercise(exercise.as_deref(), &workshop)?;
+            aid::print_next_hint(exercise, &mut workshop, InputMode::ByCommand, terminal)
         }
         ExerciseCommand::Solution {
             which: Which { exercise, lang },
             show_me,
         } => {
             let workshop = open_workspace()?;
-            let exercise = named_or_current(exercise.as_deref(), &workshop)?;
+            let exercise = named_or_current_exercise(exercise.as_deref(), &workshop)?;
             let language = lang.unwrap_or(workshop.settings.language);
             let passed = CourseLearner::load(db, terminal)?.has_passed(&exercise.card.id);
             if !passed && !show_me {
@@ -101,12 +101,12 @@ pub fn exercise(
         }
         ExerciseCommand::Clock { exercise, stop } => {
             let workshop = open_workspace()?;
-            let exercise = named_or_current(exercise.as_deref(), &workshop)?;
+            let exercise = named_or_current_exercise(exercise.as_deref(), &workshop)?;
             levels::start_or_stop_clock(exercise, *stop, workshop, terminal)
         }
         ExerciseCommand::Reset(Which { exercise, lang }) => {
             let mut workshop = open_workspace()?;
-            let exercise = named_or_current(exercise.as_deref(), &workshop)?;
+            let exercise = named_or_current_exercise(exercise.as_deref(), &workshop)?;
             let (language, _) = find_solution_file(&workshop, exercise, *lang)?;
             let kept = workshop
                 .reset(exercise, language)
@@ -128,13 +128,13 @@ pub fn exercise(
             seeds,
         } => {
             let workshop = open_workspace()?;
-            let exercise = named_or_current(exercise.as_deref(), &workshop)?;
+            let exercise = named_or_current_exercise(exercise.as_deref(), &workshop)?;
             torture::torture_solution(exercise, *lang, *seeds, workshop, db, terminal)
         }
         ExerciseCommand::Run(args) => run::run_script(args, &open_workspace()?, terminal),
         ExerciseCommand::Attach(Which { exercise, lang }) => {
             let workshop = open_workspace()?;
-            let exercise = named_or_current(exercise.as_deref(), &workshop)?;
+            let exercise = named_or_current_exercise(exercise.as_deref(), &workshop)?;
             let (language, file) = find_solution_file(&workshop, exercise, *lang)?;
             debug::attach_to_learner_test(exercise, language, &file, terminal)
         }
@@ -147,7 +147,7 @@ pub fn exercise(
     }
 }
 
-fn start(
+fn start_exercise(
     exercise: &'static Exercise,
     language: Option<Language>,
     terminal: &mut Terminal,
@@ -166,7 +166,7 @@ fn start(
     }
     terminal.finish()?;
     // Prepare the test harness now, while the learner is reading the task.
-    if let Err(error) = Harness::prepare(language, &workshop.kept()) {
+    if let Err(error) = Harness::prepare(language, &workshop.internal_dir()) {
         terminal.note(&format!("Checks can't run yet: {error}"));
     }
     Ok(Exit::Done)
@@ -181,7 +181,7 @@ fn write_starter(
 ) -> Result<PathBuf, Stop> {
     let card = &exercise.card;
     let work = workshop.settings.work.entry(card.id.clone()).or_default();
-    work.go_on(SystemClock.now_ms());
+    work.record_activity(SystemClock.now_ms());
     let (file, is_new) = workshop
         .start(exercise, language)
         .map_err(environment_error)?;
@@ -222,7 +222,10 @@ fn find_solution_file(
 }
 
 /// Returns the exercise called `name`, or the current exercise if no name is given.
-fn named_or_current(name: Option<&str>, workshop: &Workshop) -> Result<&'static Exercise, Stop> {
+fn named_or_current_exercise(
+    name: Option<&str>,
+    workshop: &Workshop,
+) -> Result<&'static Exercise, Stop> {
     name.map_or_else(|| current_exercise(workshop), find_exercise)
 }
 
@@ -279,7 +282,7 @@ fn current_exercise(workshop: &Workshop) -> Result<&'static Exercise, Stop> {
 }
 
 fn open_workspace() -> Result<Workshop, Stop> {
-    Workshop::around(&working_directory()?, SystemClock.now_ms().unsigned_abs())
+    Workshop::discover(&working_directory()?, SystemClock.now_ms().unsigned_abs())
         .map_err(environment_error)
 }
 

@@ -8,16 +8,16 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use kvorum_lessons::exercise::Workshop;
-use kvorum_lessons::hunt::{HUNTS, Hunt, find, incident};
+use kvorum_lessons::hunt::{HUNTS, Hunt, find, run_incident_script};
 use kvorum_quiz::{Clock as _, SystemClock};
 
 use crate::args::{HuntArgs, HuntCommand};
 use crate::console::name::{list_commands, with_program_name};
 use crate::console::terminal::{Terminal, printable, wrapped};
 use crate::exit::{Exit, Stop};
-use crate::files::{Existing, unwritable, write_file, write_whole};
+use crate::files::{Existing, unwritable_file_error, write_atomically, write_file};
 use crate::study::exercise::{CourseLearner, display_path, environment_error, working_directory};
-use crate::study::quiz::{Wanted, prompt_for_reply};
+use crate::study::quiz::{PromptInputKind, prompt_for_reply};
 
 /// The width of the comments in the starter script, in columns.
 const COMMENT_COLUMNS: usize = 78;
@@ -29,51 +29,51 @@ const COMMENT_COLUMNS: usize = 78;
 /// [`Stop::Environment`] if a file can't be written.
 pub fn hunt(args: &HuntArgs, db: Option<&Path>, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let mut workshop =
-        Workshop::named(HUNTS, &working_directory()?, 0).map_err(environment_error)?;
+        Workshop::discover_named(HUNTS, &working_directory()?, 0).map_err(environment_error)?;
     match &args.command {
         None => list::list_hunts(&workshop, db, terminal),
-        Some(HuntCommand::Start { hunt }) => start(find_hunt(hunt)?, &mut workshop, terminal),
+        Some(HuntCommand::Start { hunt }) => start_hunt(find_hunt(hunt)?, &mut workshop, terminal),
         Some(HuntCommand::Check { hunt }) => check::check_script(
-            named_or_current(hunt.as_deref(), &workshop)?,
+            named_or_current_hunt(hunt.as_deref(), &workshop)?,
             workshop,
             db,
             terminal,
         ),
         Some(HuntCommand::Trace { hunt, svg }) => {
-            let hunt = named_or_current(hunt.as_deref(), &workshop)?;
+            let hunt = named_or_current_hunt(hunt.as_deref(), &workshop)?;
             show_incident_trace(hunt, svg.as_deref(), &workshop, terminal)
         }
         Some(HuntCommand::Hint { hunt }) => {
-            let hunt = named_or_current(hunt.as_deref(), &workshop)?;
+            let hunt = named_or_current_hunt(hunt.as_deref(), &workshop)?;
             print_next_hint(hunt, &mut workshop, terminal)
         }
         Some(HuntCommand::Solution { hunt, show_me }) => {
-            let hunt = named_or_current(hunt.as_deref(), &workshop)?;
+            let hunt = named_or_current_hunt(hunt.as_deref(), &workshop)?;
             if !*show_me
-                && !CourseLearner::load(db, terminal)?.has_passed(&hunt.item())
+                && !CourseLearner::load(db, terminal)?.has_passed(&hunt.item_id())
                 && !confirm_show_solution(hunt, terminal)?
             {
                 return Ok(Exit::Done);
             }
             let all = hunt.hints.len() as u32;
-            workshop.settings.hints.insert(hunt.item(), all);
-            workshop.keep().map_err(environment_error)?;
+            workshop.settings.hints.insert(hunt.item_id(), all);
+            workshop.save_settings().map_err(environment_error)?;
             write!(terminal, "{}", hunt.solution)?;
             Ok(Exit::Done)
         }
     }
 }
 
-fn start(
+fn start_hunt(
     hunt: &'static Hunt,
     workshop: &mut Workshop,
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
-    let item = hunt.item();
+    let item = hunt.item_id();
     let work = workshop.settings.work.entry(item.clone()).or_default();
-    work.go_on(SystemClock.now_ms());
+    work.record_activity(SystemClock.now_ms());
     workshop.settings.exercise = Some(item);
-    workshop.keep().map_err(environment_error)?;
+    workshop.save_settings().map_err(environment_error)?;
     let file = script_path(hunt, workshop);
     let name = display_path(&file);
     let name = printable(&name);
@@ -83,9 +83,9 @@ fn start(
     let told = if file.exists() {
         format!("{name} already exists, so it was left unchanged.")
     } else {
-        write_whole(&file, Existing::Kept, |out| {
+        write_atomically(&file, Existing::Kept, |out| {
             let written = out.write_all(starter_script(hunt).as_bytes());
-            written.map_err(|error| unwritable(&file, &error))
+            written.map_err(|error| unwritable_file_error(&file, &error))
         })?;
         format!("Your starter script is {name}. Edit it until it exposes the bug.")
     };
@@ -129,7 +129,7 @@ fn print_next_hint(
     workshop: &mut Workshop,
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
-    let hints = workshop.next_hint(&hunt.item(), &hunt.hints);
+    let hints = workshop.next_hint(&hunt.item_id(), &hunt.hints);
     let hints = hints.map_err(environment_error)?;
     for (place, hint) in (1..).zip(hints) {
         terminal.print_prose(&format!("{place}. {hint}"))?;
@@ -149,17 +149,17 @@ fn show_incident_trace(
     workshop: &Workshop,
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
-    let played = incident(hunt).map_err(|error| Stop::Usage(error.to_string()))?;
+    let played = run_incident_script(hunt).map_err(|error| Stop::Usage(error.to_string()))?;
     let beside = script_path(hunt, workshop).with_extension("svg");
     let svg = match svg {
         Some(svg) => svg,
         None => {
-            workshop.keep().map_err(environment_error)?;
+            workshop.save_settings().map_err(environment_error)?;
             &beside
         }
     };
-    write_file(svg, &played.picture())?;
-    let events = played.events(terminal.columns());
+    write_file(svg, &played.render_svg_diagram())?;
+    let events = played.render_text_diagram(terminal.columns());
     writeln!(terminal, "{}", printable(events.trim_end()))?;
     writeln!(terminal, "\nDiagram: {}", printable(&display_path(svg)))?;
     Ok(Exit::Done)
@@ -167,7 +167,7 @@ fn show_incident_trace(
 
 /// Asks a learner who hasn't found the bug to confirm that they want to see the solution.
 fn confirm_show_solution(hunt: &Hunt, terminal: &mut Terminal) -> Result<bool, Stop> {
-    if !terminal.is_typed_into() {
+    if !terminal.is_interactive() {
         return Err(Stop::Usage(format!(
             "you haven't found the bug yet; run `kvorum hunt hint {0}` for a hint, or add --show-me to see a \
              solution anyway",
@@ -175,7 +175,7 @@ fn confirm_show_solution(hunt: &Hunt, terminal: &mut Terminal) -> Result<bool, S
         )));
     }
     let question = "You haven't found the bug yet. Show a solution anyway? [y/N] ";
-    let answer = prompt_for_reply(question, Wanted::Line, terminal)?;
+    let answer = prompt_for_reply(question, PromptInputKind::Line, terminal)?;
     Ok(answer.is_some_and(|answer| answer.trim().eq_ignore_ascii_case("y")))
 }
 
@@ -185,7 +185,7 @@ fn script_path(hunt: &Hunt, workshop: &Workshop) -> PathBuf {
 }
 
 /// Returns the hunt called `name`, or the most recently started hunt if no name is given.
-fn named_or_current(name: Option<&str>, workshop: &Workshop) -> Result<&'static Hunt, Stop> {
+fn named_or_current_hunt(name: Option<&str>, workshop: &Workshop) -> Result<&'static Hunt, Stop> {
     let Some(name) = name else {
         let last = workshop.settings.exercise.as_deref();
         let last = last.and_then(|item| find(item.strip_prefix("hunt-")?));

@@ -45,7 +45,7 @@ pub fn learn(
     })
     .map_err(book_error)?;
     announced?;
-    if terminal.is_watched() {
+    if terminal.is_stdout_terminal() {
         // The terminal echoes Ctrl-C without ending its line.
         writeln!(terminal)?;
     }
@@ -75,7 +75,7 @@ fn write_pages(
     // A folder that the user named must be usable. One that was merely found doesn't stop the build.
     let pyodide = match pyodide {
         Some(named) => Ok(PyodidePackage::read(named).map_err(book_error)?),
-        None => nearest_pyodide(source),
+        None => read_nearest_pyodide(source),
     };
     let report =
         kvorum_book::build_with(source, folder, pyodide.as_ref().ok()).map_err(book_error)?;
@@ -102,7 +102,7 @@ fn write_pages(
 }
 
 /// Reads the Pyodide package that is nearest to the current folder or to the book's sources.
-fn nearest_pyodide(source: &BookSource) -> Result<PyodidePackage, String> {
+fn read_nearest_pyodide(source: &BookSource) -> Result<PyodidePackage, String> {
     let folder = PyodidePackage::locate(Path::new(".")).or_else(|| match source {
         BookSource::Folder(book) => PyodidePackage::locate(book),
         BookSource::Embedded => None,

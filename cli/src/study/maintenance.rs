@@ -13,7 +13,11 @@ use crate::study::record;
 ///
 /// # Errors
 /// Returns [`Stop::Environment`] if the database can't be used.
-pub fn record(args: &RecordArgs, db: Option<&Path>, terminal: &mut Terminal) -> Result<Exit, Stop> {
+pub fn check_or_rebuild_database(
+    args: &RecordArgs,
+    db: Option<&Path>,
+    terminal: &mut Terminal,
+) -> Result<Exit, Stop> {
     let path = record::existing_path(db)?.display().to_string();
     let shown = printable(&path);
     match args.action {
@@ -25,13 +29,13 @@ pub fn record(args: &RecordArgs, db: Option<&Path>, terminal: &mut Terminal) -> 
                 terminal.print_json(&serde_json::json!({
                     "path": path,
                     "answers": answers,
-                    "wal_missing": record.lacks_log(),
+                    "wal_missing": record.may_be_missing_wal(),
                 }))?;
                 return Ok(Exit::Done);
             }
             let answers = count_with_noun(answers, "answer");
             writeln!(terminal, "{shown}: healthy, {answers}")?;
-            if record.lacks_log() {
+            if record.may_be_missing_wal() {
                 writeln!(
                     terminal,
                     "If you copied this database while a quiz was running, its latest answers are\nmissing. They \
@@ -48,3 +52,7 @@ pub fn record(args: &RecordArgs, db: Option<&Path>, terminal: &mut Terminal) -> 
     }
     Ok(Exit::Done)
 }
+
+/// The old name of [`check_or_rebuild_database`].
+#[deprecated(since = "0.2.0", note = "renamed to `check_or_rebuild_database`")]
+pub use check_or_rebuild_database as record;

@@ -5,11 +5,11 @@ use std::path::Path;
 
 pub(crate) use kvorum_quiz::plan::MINUTES_USUAL;
 use kvorum_quiz::plan::{
-    DailyPlan, StudyBlock, check_off_reading, day_text, interview_on, render_plan,
+    DailyPlan, StudyBlock, day_text, mark_reading_task_done, parse_interview_date, render_plan,
 };
 use kvorum_quiz::record::InterviewPlan;
 use kvorum_quiz::{
-    Clock as _, Record, SystemClock, set_coding_round, set_project, set_staff_level,
+    Clock as _, Record, SystemClock, set_coding_round, set_project_planned, set_staff_level_planned,
 };
 
 use crate::args::{PlanActionArgs, PlanArgs};
@@ -42,7 +42,7 @@ pub(crate) fn plan_with_actions(
     let named = match &args.interview {
         Some(day) if day.trim().eq_ignore_ascii_case("none") => Some(NO_DATE_MS),
         Some(day) => Some(
-            interview_on(day, now_ms)
+            parse_interview_date(day, now_ms)
                 .map_err(|what| Stop::Usage(format!("--interview: {what}")))?,
         ),
         None => None,
@@ -60,10 +60,11 @@ pub(crate) fn plan_with_actions(
         set_coding_round(&record, choice == "on", now_ms).map_err(record::database_error)?;
     }
     if let Some(choice) = &actions.project {
-        set_project(&record, choice == "on", now_ms).map_err(record::database_error)?;
+        set_project_planned(&record, choice == "on", now_ms).map_err(record::database_error)?;
     }
     if let Some(level) = &actions.level {
-        set_staff_level(&record, level == "staff", now_ms).map_err(record::database_error)?;
+        set_staff_level_planned(&record, level == "staff", now_ms)
+            .map_err(record::database_error)?;
     }
     let held = record.plan().map_err(record::database_error)?;
     let interview_ms = named.or(held.map(|plan| plan.interview_ms));
@@ -82,7 +83,7 @@ pub(crate) fn plan_with_actions(
     if let Some(plan) = wanted.filter(changed) {
         record.keep_plan(&plan).map_err(record::database_error)?;
     }
-    let mut daily = daily_plan(&record, interview_ms, minutes, db, terminal)?;
+    let mut daily = compute_and_pin_daily_plan(&record, interview_ms, minutes, db, terminal)?;
     if actions.done {
         let is_open = |task: &&StudyBlock| task.is_reading() && !task.is_done;
         let task = daily.plan.today.iter().find(is_open);
@@ -90,8 +91,9 @@ pub(crate) fn plan_with_actions(
             let message = "today's plan has no reading left to check off; your answers check off the other tasks";
             return Err(Stop::Usage(message.to_owned()));
         };
-        check_off_reading(&record, task, SystemClock.now_ms()).map_err(record::database_error)?;
-        daily = daily_plan(&record, interview_ms, minutes, db, terminal)?;
+        mark_reading_task_done(&record, task, SystemClock.now_ms())
+            .map_err(record::database_error)?;
+        daily = compute_and_pin_daily_plan(&record, interview_ms, minutes, db, terminal)?;
     }
     if let Some(path) = &actions.calendar {
         write_calendar(&daily, path, terminal)?;
@@ -113,7 +115,7 @@ fn print_plan(daily: &DailyPlan, terminal: &mut Terminal) -> Result<(), Stop> {
     }
     let text = render_plan(&daily.plan, terminal.columns(), terminal.is_coloured());
     write!(terminal, "{}", with_program_name(&text))?;
-    offer_placement(daily, terminal)?;
+    offer_placement_test(daily, terminal)?;
     if !daily.has_interview_date {
         let hint = "This plan assumes that your interview is in three weeks. To set the date, run: kvorum plan \
              --interview DATE";
@@ -129,7 +131,7 @@ fn write_calendar(daily: &DailyPlan, path: &Path, terminal: &mut Terminal) -> Re
             day_text(interview_ms)
         )));
     }
-    let calendar = daily.to_calendar(None);
+    let calendar = daily.to_icalendar(None);
     if path == Path::new(STANDARD) {
         return Ok(terminal.write_all(calendar.as_bytes())?);
     }
@@ -143,7 +145,7 @@ fn write_calendar(daily: &DailyPlan, path: &Path, terminal: &mut Terminal) -> Re
 
 pub(crate) fn describe_completion(daily: &DailyPlan) -> String {
     let percent = daily.completion.percent();
-    match daily.completion.percent_today() {
+    match daily.completion.percent_gained_today() {
         0 => format!("You have completed {percent}% of the course."),
         today => format!("You have completed {percent}% of the course (+{today} today)."),
     }
@@ -161,7 +163,7 @@ pub(crate) fn ask_about_next_interview(
     terminal.suggest_command("    Keep studying: ", "kvorum plan --interview none")
 }
 
-pub(crate) fn offer_placement(daily: &DailyPlan, terminal: &mut Terminal) -> Result<(), Stop> {
+pub(crate) fn offer_placement_test(daily: &DailyPlan, terminal: &mut Terminal) -> Result<(), Stop> {
     if !daily.offers_placement {
         return Ok(());
     }
@@ -172,7 +174,7 @@ pub(crate) fn offer_placement(daily: &DailyPlan, terminal: &mut Terminal) -> Res
 }
 
 /// Returns today's plan for an interview at the timestamp `interview_ms`, and fixes its tasks for the rest of the day.
-pub(crate) fn daily_plan(
+pub(crate) fn compute_and_pin_daily_plan(
     record: &Record,
     interview_ms: Option<i64>,
     minutes: u32,
@@ -182,9 +184,9 @@ pub(crate) fn daily_plan(
     let bank = record::bank()?;
     let offers = available_exercises(db, terminal)?;
     let now_ms = SystemClock.now_ms();
-    let mut daily = DailyPlan::gather(record, &bank, interview_ms, minutes, now_ms, &offers)
+    let mut daily = DailyPlan::from_store(record, &bank, interview_ms, minutes, now_ms, &offers)
         .map_err(record::quiz_error)?;
     // A read-only database still has a plan to show.
-    drop(daily.save(record));
+    drop(daily.save_todays_tasks(record));
     Ok(daily)
 }

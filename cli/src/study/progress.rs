@@ -12,7 +12,7 @@ use crate::console::name::with_program_name;
 use crate::console::numbers::count_with_noun;
 use crate::console::terminal::{Terminal, printable};
 use crate::exit::{Exit, Stop};
-use crate::files::{Existing, STANDARD, unwritable, write_whole};
+use crate::files::{Existing, STANDARD, unwritable_file_error, write_atomically};
 use crate::study::exercise::available_exercises;
 use crate::study::record;
 
@@ -68,10 +68,10 @@ fn export_progress(
         return Ok(Exit::Done);
     };
     // Never overwrite the file, because an earlier export may be the only remaining copy of the learner's progress.
-    let lines = write_whole(file, Existing::Kept, |out| {
+    let lines = write_atomically(file, Existing::Kept, |out| {
         let lines = record.export(&mut BufWriter::new(out));
         lines.map_err(|error| match error {
-            RecordError::NotExported(error) => unwritable(file, &error),
+            RecordError::NotExported(error) => unwritable_file_error(file, &error),
             other => record::database_error(other),
         })
     })?;

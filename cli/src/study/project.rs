@@ -10,7 +10,7 @@ use std::path::Path;
 use kvorum_project::error::ProjectError;
 use kvorum_project::stages::{ProjectStage, STAGES};
 use kvorum_project::workspace::Workspace;
-use kvorum_quiz::exercise::project_item;
+use kvorum_quiz::exercise::project_stage_item_id;
 use serde_json::json;
 
 use crate::args::{ProjectArgs, ProjectCommand, ProjectServeArgs};
@@ -29,16 +29,17 @@ pub(crate) fn run(
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
     match &args.command {
-        ProjectCommand::Start { language, dir } => start(language, dir, terminal),
+        ProjectCommand::Start { language, dir } => create_project(language, dir, terminal),
         ProjectCommand::List { json } => list_stages(*json, db, terminal),
         ProjectCommand::Show { page: Some(page) } => print_markdown(page, terminal),
-        ProjectCommand::Show { page: None } => {
-            print_markdown(named_or_next(None, db, terminal)?.contract(), terminal)
-        }
+        ProjectCommand::Show { page: None } => print_markdown(
+            named_or_next_stage(None, db, terminal)?.text_without_hints(),
+            terminal,
+        ),
         ProjectCommand::Hint { stage, dir } => {
-            let stage = named_or_next(*stage, db, terminal)?;
+            let stage = named_or_next_stage(*stage, db, terminal)?;
             let workspace = open_workspace(dir.as_deref(), None)?;
-            progress::record_activity(&workspace)?;
+            progress::record_working_time(&workspace)?;
             let hints = workspace.reveal_hint(stage).map_err(project_error)?;
             terminal.title(format_args!(
                 "Stage {}: {} of {} hints\n",
@@ -81,18 +82,18 @@ pub(crate) fn open_workspace(dir: Option<&Path>, command: Option<&str>) -> Resul
 }
 
 /// Returns the options that select the same program, for a suggested command.
-fn repeat_options(dir: Option<&Path>, command: Option<&str>) -> String {
+fn format_program_options(dir: Option<&Path>, command: Option<&str>) -> String {
     let dir = dir.map(|dir| format!(" --dir {}", quoted(&dir.to_string_lossy())));
     let command = command.map(|command| format!(" --command {}", quoted(command)));
     dir.into_iter().chain(command).collect()
 }
 
 fn has_passed(learner: &CourseLearner, stage: &ProjectStage) -> bool {
-    learner.has_passed(&project_item(stage.number))
+    learner.has_passed(&project_stage_item_id(stage.number))
 }
 
 /// Returns `stage`, or else the first stage that the learner hasn't passed, or else the last.
-fn named_or_next(
+fn named_or_next_stage(
     stage: Option<&'static ProjectStage>,
     db: Option<&Path>,
     terminal: &mut Terminal,
@@ -114,9 +115,9 @@ fn print_markdown(text: &str, terminal: &mut Terminal) -> Result<Exit, Stop> {
     Ok(Exit::Done)
 }
 
-fn start(language: &str, dir: &Path, terminal: &mut Terminal) -> Result<Exit, Stop> {
+fn create_project(language: &str, dir: &Path, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let workspace = Workspace::create(dir, language).map_err(project_error)?;
-    progress::record_activity(&workspace)?;
+    progress::record_working_time(&workspace)?;
     writeln!(
         terminal,
         "Your program starts in {}.\n",
@@ -126,7 +127,7 @@ fn start(language: &str, dir: &Path, terminal: &mut Terminal) -> Result<Exit, St
         Workspace::locate(&working_directory()?).as_deref() == Some(workspace.folder());
     let check = format!(
         "kvorum project check 1{}",
-        repeat_options((!is_nearest).then_some(dir), None)
+        format_program_options((!is_nearest).then_some(dir), None)
     );
     let next = [
         ("kvorum project show protocol", "explains how a node works"),

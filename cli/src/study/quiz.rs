@@ -97,7 +97,7 @@ pub(crate) fn run_interactive<T>(
     is_by_key: bool,
     session: impl FnOnce(&mut dyn kvorum_quiz::Terminal) -> Result<T, Stop>,
 ) -> Result<T, Stop> {
-    let is_typed_into = terminal.is_typed_into();
+    let is_typed_into = terminal.is_interactive();
     if is_typed_into
         && is_by_key
         && let Some(mut keyboard) = Keyboard::open(terminal)?
@@ -106,7 +106,7 @@ pub(crate) fn run_interactive<T>(
     }
     let lines = Lines::new(io::stdin().lock(), Typed(terminal));
     let mut lines = match is_typed_into {
-        true => lines.typed(),
+        true => lines.with_interactive_input(),
         false => lines.echoing(),
     };
     session(&mut lines)
@@ -114,7 +114,7 @@ pub(crate) fn run_interactive<T>(
 
 /// Whether a prompt expects a whole line or a single key press.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Wanted {
+pub(crate) enum PromptInputKind {
     Line,
     Key,
 }
@@ -126,7 +126,7 @@ pub(crate) enum Wanted {
 /// Returns [`Stop::Interrupted`] on Ctrl-C.
 pub(crate) fn prompt_for_reply(
     prompt: &str,
-    wanted: Wanted,
+    wanted: PromptInputKind,
     terminal: &mut Terminal,
 ) -> Result<Option<String>, Stop> {
     loop {
@@ -134,8 +134,8 @@ pub(crate) fn prompt_for_reply(
             typist.forget_typed()?;
             typist.write(prompt)?;
             Ok(match wanted {
-                Wanted::Line => typist.read_line()?,
-                Wanted::Key => typist.read_key()?,
+                PromptInputKind::Line => typist.read_line()?,
+                PromptInputKind::Key => typist.read_key()?,
             })
         })?;
         return match line {

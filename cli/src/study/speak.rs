@@ -26,7 +26,7 @@ pub fn speak(args: &SpeakArgs, db: Option<&Path>, terminal: &mut Terminal) -> Re
         plain: args.plain,
         ..SessionOptions::default()
     };
-    if !terminal.is_typed_into() {
+    if !terminal.is_interactive() {
         let record = record::open_to_read(db, terminal)?;
         let sheet = speaking_sheet(&prompts, &record, &options, SystemClock.now_ms());
         write!(terminal, "{}", sheet.map_err(record::quiz_error)?)?;

@@ -6,20 +6,22 @@ use std::path::Path;
 
 use clap::Parser as _;
 use kvorum_quiz::plan::{
-    DailyPlan, StudyBlock, StudyPlan, check_off_reading, day_text, interview_on, render_today,
+    DailyPlan, StudyBlock, StudyPlan, day_text, mark_reading_task_done, parse_interview_date,
+    render_today,
 };
 use kvorum_quiz::record::InterviewPlan;
 use kvorum_quiz::{Clock as _, Record, SystemClock};
 
 use crate::args::{Args, RELEASE};
-use crate::console::name::{list_by_help, with_program_name};
+use crate::console::name::{print_command_summaries, with_program_name};
 use crate::console::terminal::{ASIDE, Terminal};
 use crate::dispatch::dispatch;
 use crate::exit::{Exit, Stop};
 use crate::study::plan::{
-    MINUTES_USUAL, ask_about_next_interview, daily_plan, describe_completion, offer_placement,
+    MINUTES_USUAL, ask_about_next_interview, compute_and_pin_daily_plan, describe_completion,
+    offer_placement_test,
 };
-use crate::study::quiz::{Wanted, prompt_for_reply};
+use crate::study::quiz::{PromptInputKind, prompt_for_reply};
 use crate::study::record;
 
 /// A one-sentence description of Kvorum.
@@ -57,7 +59,7 @@ pub fn welcome(db: Option<&Path>, terminal: &mut Terminal) -> Result<Exit, Stop>
         terminal.title("The interview")?;
         terminal.print_prose(INTERVIEW)?;
         writeln!(terminal)?;
-        if terminal.is_typed_into()
+        if terminal.is_interactive()
             && let Some(exit) = ask_for_interview_date(db, terminal)?
         {
             return Ok(exit);
@@ -90,7 +92,7 @@ pub fn welcome(db: Option<&Path>, terminal: &mut Terminal) -> Result<Exit, Stop>
     let (columns, colour) = (terminal.columns(), terminal.is_coloured());
     let text = render_today(&daily.plan, columns, colour);
     write!(terminal, "{}", with_program_name(&text))?;
-    offer_placement(&daily, terminal)?;
+    offer_placement_test(&daily, terminal)?;
     writeln!(terminal)?;
     if is_new {
         terminal
@@ -98,8 +100,8 @@ pub fn welcome(db: Option<&Path>, terminal: &mut Terminal) -> Result<Exit, Stop>
         terminal.print_prose("For a 15-second demo of a cluster: kvorum tour")?;
     }
     print_help_hint(terminal)?;
-    match terminal.is_typed_into() {
-        true => follow_plan(daily.plan, db, terminal),
+    match terminal.is_interactive() {
+        true => run_plan_steps(daily.plan, db, terminal),
         false => Ok(Exit::Done),
     }
 }
@@ -117,7 +119,7 @@ fn load_daily_plan(db: Option<&Path>, terminal: &mut Terminal) -> Result<DailyPl
     let plan = record.plan().map_err(record::database_error)?;
     let minutes = plan.map_or(MINUTES_USUAL, |plan| plan.minutes);
     let interview_ms = plan.map(|plan| plan.interview_ms);
-    daily_plan(&record, interview_ms, minutes, db, terminal)
+    compute_and_pin_daily_plan(&record, interview_ms, minutes, db, terminal)
 }
 
 /// Asks for the interview date and saves it. Returns an exit code if the learner quits instead.
@@ -129,7 +131,7 @@ fn ask_for_interview_date(
                     you don't know yet.";
     terminal.print_prose(question)?;
     loop {
-        let Some(text) = prompt_for_reply("> ", Wanted::Line, terminal)? else {
+        let Some(text) = prompt_for_reply("> ", PromptInputKind::Line, terminal)? else {
             return Ok(Some(Exit::Done));
         };
         match text.trim() {
@@ -137,7 +139,7 @@ fn ask_for_interview_date(
             "q" | "Q" => return Ok(Some(Exit::Done)),
             day => {
                 let at_ms = SystemClock.now_ms();
-                let interview_ms = match interview_on(day, at_ms) {
+                let interview_ms = match parse_interview_date(day, at_ms) {
                     Ok(interview_ms) => interview_ms,
                     Err(what) => {
                         terminal.print_prose(&what)?;
@@ -160,7 +162,7 @@ fn ask_for_interview_date(
 }
 
 /// Runs the steps of today's plan in order, waiting for Enter before each one.
-fn follow_plan(
+fn run_plan_steps(
     mut outlook: StudyPlan,
     db: Option<&Path>,
     terminal: &mut Terminal,
@@ -178,7 +180,7 @@ fn follow_plan(
         terminal.print_prose(&text)?;
         terminal.suggest_command("    ", &block.command)?;
         let prompt = "Press Enter to start, s to skip, q to quit. ";
-        let Some(key) = prompt_for_reply(prompt, Wanted::Key, terminal)? else {
+        let Some(key) = prompt_for_reply(prompt, PromptInputKind::Key, terminal)? else {
             return Ok(Exit::Done);
         };
         match key.trim() {
@@ -195,7 +197,7 @@ fn follow_plan(
             Ok(Exit::Interrupted) => return Ok(Exit::Interrupted),
             Ok(_) if block.is_reading() => {
                 let record = record::open(db, terminal)?;
-                check_off_reading(&record, &block, SystemClock.now_ms())
+                mark_reading_task_done(&record, &block, SystemClock.now_ms())
                     .map_err(record::database_error)?;
             }
             Ok(_) => {}
@@ -243,7 +245,7 @@ fn print_first_steps(terminal: &mut Terminal) -> Result<(), Stop> {
     terminal.print_prose(ABOUT)?;
     writeln!(terminal)?;
     terminal.title("First steps")?;
-    list_by_help(&["tour", "learn", "cluster", "exercise"], terminal)?;
+    print_command_summaries(&["tour", "learn", "cluster", "exercise"], terminal)?;
     writeln!(terminal)?;
     Ok(())
 }

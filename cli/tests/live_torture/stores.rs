@@ -103,7 +103,7 @@ impl TortureRun {
         let (plan, isolate) = (self.folder().plan().unwrap(), format!("isolate {isolated}"));
         let mut faults = self.folder().faults(&plan).unwrap();
         for line in ["heal", &isolate, &format!("restart {node}")] {
-            faults.strike(line, &plan).unwrap();
+            faults.apply_command(line, &plan).unwrap();
         }
         self.folder().set_faults(&faults).unwrap();
         // Repeating a fault makes the running nodes read the file.

@@ -80,7 +80,7 @@ impl Desk {
     }
 
     fn workshop(&self) -> Workshop {
-        Workshop::around(&self.place.path(""), 0).unwrap()
+        Workshop::discover(&self.place.path(""), 0).unwrap()
     }
 
     fn save(&self, code: &str) {
@@ -95,7 +95,9 @@ impl Desk {
     fn mutant(&self, layer: Layer) -> String {
         let mut mutants = self.exercise.card.mutants.iter();
         let mutant = mutants.find(|mutant| mutant.caught_by == layer).unwrap();
-        mutant.applied(self.solution(), self.language).unwrap()
+        mutant
+            .apply_to_solution(self.solution(), self.language)
+            .unwrap()
     }
 
     fn check(&self) -> Ran {
@@ -291,7 +293,11 @@ fn every_mutant_becomes_a_test_that_passes_after_the_fix() {
                 usize::MAX
             };
             for mutant in card.mutants.iter().rev().take(count) {
-                desk.reproduces(&mutant.applied(desk.solution(), desk.language).unwrap());
+                desk.reproduces(
+                    &mutant
+                        .apply_to_solution(desk.solution(), desk.language)
+                        .unwrap(),
+                );
             }
         }
     }

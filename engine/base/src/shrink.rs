@@ -15,7 +15,7 @@
 ///
 /// # Errors
 /// Returns any error that `fails` returns.
-pub fn leave_out<T: Clone, E>(
+pub fn shrink_list<T: Clone, E>(
     mut items: Vec<T>,
     kept: usize,
     tries_max: usize,
@@ -44,3 +44,7 @@ pub fn leave_out<T: Clone, E>(
         }
     }
 }
+
+/// The old name of [`shrink_list`].
+#[deprecated(since = "0.2.0", note = "renamed to `shrink_list`")]
+pub use shrink_list as leave_out;

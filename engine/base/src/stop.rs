@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use crate::{Error, Result};
 
-/// The number of events between two calls to the [watcher](Stop::watched), which is about 1 to 2 ms of real time.
+/// The number of events between two calls to the [watcher](Stop::with_watcher), which is about 1 to 2 ms of real time.
 const LOOK_EVERY: u64 = 256;
 
 /// A cancellation handle for a running cluster. It is triggered by, for example, a client disconnecting from a server,
@@ -30,7 +30,7 @@ impl Stop {
     /// Creates a handle that calls `watcher` periodically on the cluster's thread. If `watcher` returns an error, the
     /// current operation is interrupted with that error.
     #[must_use]
-    pub fn watched(watcher: impl Fn() -> Result<()> + Send + Sync + 'static) -> Self {
+    pub fn with_watcher(watcher: impl Fn() -> Result<()> + Send + Sync + 'static) -> Self {
         Self(Arc::new(Switch {
             watcher: Some(Box::new(watcher)),
             ..Switch::default()
@@ -55,7 +55,7 @@ impl Stop {
 
     /// Interrupts the current operation with `error`, without affecting later operations. If this is called several
     /// times, only the first error is reported.
-    pub fn break_off(&self, error: Error) {
+    pub fn abort_operation(&self, error: Error) {
         let mut broken_off = self.lock_abort_error();
         if !self.is_stopped() {
             *broken_off = Some(error);
@@ -66,7 +66,7 @@ impl Stop {
     /// Checks whether the current operation may continue.
     ///
     /// # Errors
-    /// Returns [`Error::Closed`] if the cluster was stopped. Returns the error passed to [`break_off`](Self::break_off)
+    /// Returns [`Error::Closed`] if the cluster was stopped. Returns the error passed to [`abort_operation`](Self::abort_operation)
     /// once, and then clears it.
     pub fn check(&self) -> Result<()> {
         if !self.is_stopped() {
@@ -92,7 +92,7 @@ impl Stop {
             && let Some(watcher) = &self.0.watcher
             && let Err(error) = watcher()
         {
-            self.break_off(error);
+            self.abort_operation(error);
         }
         self.check()
     }
@@ -109,6 +109,21 @@ impl fmt::Debug for Stop {
     }
 }
 
+impl Stop {
+    /// The old name of [`Self::with_watcher`].
+    #[deprecated(since = "0.2.0", note = "renamed to `with_watcher`")]
+    #[must_use]
+    pub fn watched(watcher: impl Fn() -> Result<()> + Send + Sync + 'static) -> Self {
+        Self::with_watcher(watcher)
+    }
+
+    /// The old name of [`Self::abort_operation`].
+    #[deprecated(since = "0.2.0", note = "renamed to `abort_operation`")]
+    pub fn break_off(&self, error: Error) {
+        self.abort_operation(error)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -117,12 +132,12 @@ mod tests {
     fn an_interruption_is_reported_once_and_a_stop_is_permanent() {
         let stop = Stop::default();
         assert_eq!(stop.check(), Ok(()));
-        stop.break_off(Error::invalid("one"));
-        stop.break_off(Error::invalid("two"));
+        stop.abort_operation(Error::invalid("one"));
+        stop.abort_operation(Error::invalid("two"));
         assert_eq!(stop.check(), Err(Error::invalid("one")));
         assert_eq!(stop.check(), Ok(()));
         stop.stop();
-        stop.break_off(Error::invalid("three"));
+        stop.abort_operation(Error::invalid("three"));
         assert_eq!(stop.check(), Err(Error::Closed));
         assert_eq!(stop.check(), Err(Error::Closed));
     }
@@ -131,7 +146,7 @@ mod tests {
     fn the_watcher_is_polled_at_a_fixed_interval() {
         let asked = Arc::new(Mutex::new(0));
         let count = Arc::clone(&asked);
-        let stop = Stop::watched(move || {
+        let stop = Stop::with_watcher(move || {
             *count.lock().unwrap_or_else(PoisonError::into_inner) += 1;
             Err(Error::invalid("enough"))
         });

@@ -9,7 +9,7 @@ pub const MARK: char = '\u{feff}';
 
 /// Strips a leading byte-order mark from `text` and converts all line endings to LF.
 #[must_use]
-pub fn plain(text: &str) -> Cow<'_, str> {
+pub fn normalize_text(text: &str) -> Cow<'_, str> {
     let text = text.strip_prefix(MARK).unwrap_or(text);
     match text.contains('\r') {
         true => Cow::Owned(text.replace("\r\n", "\n").replace('\r', "\n")),
@@ -68,3 +68,7 @@ pub fn format_on_one_line(bytes: &[u8], chars_max: usize) -> String {
     }
     line
 }
+
+/// The old name of [`normalize_text`].
+#[deprecated(since = "0.2.0", note = "renamed to `normalize_text`")]
+pub use normalize_text as plain;

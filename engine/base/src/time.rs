@@ -48,7 +48,7 @@ impl fmt::Display for Mono {
 
 /// Formats an instant with enough precision to tell nearby events apart late in a run, such as `1.25ms` or `10.0012s`.
 #[must_use]
-pub fn clock(at: Mono) -> String {
+pub fn format_instant(at: Mono) -> String {
     match at.0 {
         0 => "0".to_owned(),
         1..1_000_000_000 => Pretty(Duration::from_nanos(at.0)).to_string(),
@@ -95,3 +95,7 @@ impl fmt::Display for Pretty {
         }
     }
 }
+
+/// The old name of [`format_instant`].
+#[deprecated(since = "0.2.0", note = "renamed to `format_instant`")]
+pub use format_instant as clock;

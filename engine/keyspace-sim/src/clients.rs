@@ -9,7 +9,7 @@ use kvorum::base::hash::hash64_with;
 use kvorum::base::rng::Rng;
 use kvorum_keyspace::resp::Resp;
 
-use crate::cluster::{Connection, Sim, shown};
+use crate::cluster::{Connection, Sim, format_reply};
 
 /// The number of groups of keys. The keys of one group share a hash tag.
 pub(crate) const KEY_GROUPS: u64 = 3;
@@ -132,34 +132,34 @@ pub(crate) fn error_code(reply: &Resp) -> Option<&str> {
 }
 
 impl TableCall {
-    pub(crate) fn value(&self) -> String {
+    pub(crate) fn unique_value(&self) -> String {
         format!("{:0VALUE_BYTES$}", self.number)
     }
 
     /// Returns the last reply, unless it is missing or an error.
-    pub(crate) fn result(&self) -> Option<&Resp> {
+    pub(crate) fn successful_reply(&self) -> Option<&Resp> {
         self.replies
             .last()
             .filter(|reply| self.ended_ms != NEVER && error_code(reply).is_none())
     }
 
     /// Returns whether the client can't tell if the request took effect.
-    pub(crate) fn is_unknown(&self) -> bool {
+    pub(crate) fn is_outcome_unknown(&self) -> bool {
         self.ended_ms == NEVER || self.replies.last().and_then(error_code) == Some("AMBIGUOUS")
     }
 
     pub(crate) fn is_rejected(&self) -> bool {
-        self.result().is_none() && !self.is_unknown()
+        self.successful_reply().is_none() && !self.is_outcome_unknown()
     }
 
     /// Returns whether this request succeeded before `other` was sent.
-    pub(crate) fn precedes(&self, other: &Self) -> bool {
-        self.ended_ms <= other.called_ms && self.result().is_some()
+    pub(crate) fn succeeded_before(&self, other: &Self) -> bool {
+        self.ended_ms <= other.called_ms && self.successful_reply().is_some()
     }
 
     /// Returns the request's commands, separated by semicolons.
-    fn commands(&self) -> String {
-        let (tag, value) = (format!("{{{}}}", self.group), self.value());
+    fn command_pipeline(&self) -> String {
+        let (tag, value) = (format!("{{{}}}", self.group), self.unique_value());
         match self.op {
             TableOp::Get => format!("GET {tag}register"),
             TableOp::Set => format!("SET {tag}register {value}"),
@@ -194,7 +194,7 @@ impl TableCall {
 }
 
 /// Formats a simulated time.
-pub(crate) fn seconds(ms: u64) -> String {
+pub(crate) fn format_seconds(ms: u64) -> String {
     format!("{}.{:03}s", ms / 1000, ms % 1000)
 }
 
@@ -209,11 +209,11 @@ fn abbreviate(text: &str) -> String {
 
 impl fmt::Display for TableCall {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let commands = abbreviate(&self.commands().replace(APPEND_SCRIPT, "..."));
+        let commands = abbreviate(&self.command_pipeline().replace(APPEND_SCRIPT, "..."));
         writeln!(
             f,
             "{:>9}  n{} <- {commands}",
-            seconds(self.called_ms),
+            format_seconds(self.called_ms),
             self.node
         )?;
         if self.ended_ms == NEVER {
@@ -221,12 +221,12 @@ impl fmt::Display for TableCall {
         }
         let replies = self.replies.iter().map(|reply| match reply {
             Resp::Error(text) => text.clone(),
-            _ => abbreviate(&shown(reply)),
+            _ => abbreviate(&format_reply(reply)),
         });
         write!(
             f,
             "{:>9}  n{} -> {}",
-            seconds(self.ended_ms),
+            format_seconds(self.ended_ms),
             self.node,
             Vec::from_iter(replies).join(";")
         )
@@ -266,12 +266,12 @@ impl TableClient {
         }
     }
 
-    pub(crate) fn pending(&self) -> Option<usize> {
+    pub(crate) fn pending_call_index(&self) -> Option<usize> {
         self.pending.map(|(number, _)| number)
     }
 
     /// Reads the replies and the messages that have arrived.
-    pub(crate) fn receive(&mut self, sim: &mut Sim, calls: &mut [TableCall]) {
+    pub(crate) fn receive_replies(&mut self, sim: &mut Sim, calls: &mut [TableCall]) {
         let Some(connection) = self
             .connection
             .filter(|_| self.pending.is_some() || self.subscription.is_some())
@@ -281,10 +281,10 @@ impl TableClient {
         if sim.machines[&connection.node].is_paused {
             return;
         }
-        while let Some(reply) = sim.reply(connection) {
+        while let Some(reply) = sim.poll_reply(connection) {
             if let (Some(subscription), Resp::Array(parts)) = (self.subscription, &reply)
                 && let [kind, _, value] = &parts[..]
-                && shown(kind) == "message"
+                && format_reply(kind) == "message"
             {
                 calls[subscription].messages.push(value.clone());
                 continue;
@@ -293,14 +293,14 @@ impl TableClient {
                 panic!(
                     "n{} sent {} without a request",
                     connection.node,
-                    shown(&reply)
+                    format_reply(&reply)
                 );
             };
             let call = &mut calls[number];
             call.replies.push(reply);
             if call.replies.len() == commands {
                 call.ended_ms = sim.now_ms;
-                self.finish(sim, call);
+                self.complete_call(sim, call);
             }
         }
         if !sim.is_open(connection) {
@@ -308,7 +308,7 @@ impl TableClient {
         }
     }
 
-    fn finish(&mut self, sim: &mut Sim, call: &TableCall) {
+    fn complete_call(&mut self, sim: &mut Sim, call: &TableCall) {
         self.pending = None;
         self.next_ms = sim.now_ms + self.rng.below(2 * self.spec.every_ms + 1);
         if let Some(Resp::Error(error)) = call
@@ -323,9 +323,9 @@ impl TableClient {
             self.redirect = address.and_then(|(_, port)| port.parse().ok());
             return self.disconnect(sim);
         }
-        match (call.op, call.result()) {
+        match (call.op, call.successful_reply()) {
             (TableOp::Watch, Some(Resp::Array(values))) => {
-                let writes = shown(&values[0]).len() / VALUE_BYTES;
+                let writes = format_reply(&values[0]).len() / VALUE_BYTES;
                 self.follow_up = Some(TableOp::AppendAfter { writes });
             }
             (TableOp::Subscribe, _) => {
@@ -346,7 +346,7 @@ impl TableClient {
     }
 
     /// Returns a connection that can take a request now.
-    fn ready_connection(&mut self, sim: &mut Sim) -> Option<Connection> {
+    fn ensure_ready_connection(&mut self, sim: &mut Sim) -> Option<Connection> {
         if self.pending.is_some() {
             return None;
         }
@@ -360,7 +360,7 @@ impl TableClient {
             let node = self
                 .redirect
                 .take()
-                .unwrap_or_else(|| sim.member_from(self.spec.home));
+                .unwrap_or_else(|| sim.member_at_or_after(self.spec.home));
             self.connection = sim.machines[&node]
                 .process
                 .is_some()
@@ -371,21 +371,24 @@ impl TableClient {
     }
 
     /// Sends the client's next request, if it is due.
-    pub(crate) fn send_next(&mut self, sim: &mut Sim, calls: &mut Vec<TableCall>) {
-        if sim.now_ms >= self.next_ms && self.ready_connection(sim).is_some() {
-            let op = self.follow_up.take().unwrap_or_else(|| self.choose(calls));
-            self.send(sim, calls, op);
+    pub(crate) fn send_next_if_due(&mut self, sim: &mut Sim, calls: &mut Vec<TableCall>) {
+        if sim.now_ms >= self.next_ms && self.ensure_ready_connection(sim).is_some() {
+            let op = self
+                .follow_up
+                .take()
+                .unwrap_or_else(|| self.choose_next_op(calls));
+            self.try_send_request(sim, calls, op);
         }
     }
 
     /// Sends a request and returns its number, unless the client is busy or its node is down.
-    pub(crate) fn send(
+    pub(crate) fn try_send_request(
         &mut self,
         sim: &mut Sim,
         calls: &mut Vec<TableCall>,
         op: TableOp,
     ) -> Option<usize> {
-        let connection = self.ready_connection(sim)?;
+        let connection = self.ensure_ready_connection(sim)?;
         let call = TableCall {
             number: calls.len(),
             client: self.id,
@@ -397,14 +400,14 @@ impl TableClient {
             replies: Vec::new(),
             messages: Vec::new(),
         };
-        let commands = call.commands();
+        let commands = call.command_pipeline();
         self.pending = Some((call.number, commands.split(';').count()));
         calls.push(call);
-        sim.send(connection, &commands);
-        self.pending()
+        sim.send_commands(connection, &commands);
+        self.pending_call_index()
     }
 
-    fn choose(&mut self, calls: &[TableCall]) -> TableOp {
+    fn choose_next_op(&mut self, calls: &[TableCall]) -> TableOp {
         let rng = &mut self.rng;
         match self.spec.kind {
             ClientKind::Get => TableOp::Get,
@@ -428,7 +431,7 @@ impl TableClient {
                 let lease = known.iter().rposition(|call| {
                     matches!(call.op, TableOp::Lease { .. })
                         && call.group == self.spec.group
-                        && call.result().is_some()
+                        && call.successful_reply().is_some()
                 });
                 match lease {
                     Some(lease) if rng.chance(0.9) => TableOp::CheckLease(lease),

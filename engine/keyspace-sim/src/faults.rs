@@ -100,12 +100,12 @@ impl FaultInjector {
         }
     }
 
-    pub(crate) fn select(&self, sim: &Sim, target: FaultTarget) -> Vec<u32> {
+    pub(crate) fn select_nodes(&self, sim: &Sim, target: FaultTarget) -> Vec<u32> {
         let leader = sim.leader(self.shard);
         Vec::from_iter(match target {
             FaultTarget::Node(node) => Some(node),
             FaultTarget::Leader => leader,
-            FaultTarget::Follower => leader.map(|leader| sim.member_from(leader + 1)),
+            FaultTarget::Follower => leader.map(|leader| sim.member_at_or_after(leader + 1)),
             FaultTarget::Sender => sim.snapshot_link.map(|(from, _)| from),
             FaultTarget::Receiver => sim.snapshot_link.map(|(_, to)| to),
             FaultTarget::All => return sim.machines.keys().copied().collect(),
@@ -113,7 +113,7 @@ impl FaultInjector {
     }
 
     fn select_links(&self, sim: &Sim, from: FaultTarget, to: FaultTarget) -> Vec<(u32, u32)> {
-        let (senders, recipients) = (self.select(sim, from), self.select(sim, to));
+        let (senders, recipients) = (self.select_nodes(sim, from), self.select_nodes(sim, to));
         let links = senders
             .iter()
             .flat_map(|from| recipients.iter().map(|to| (*from, *to)));
@@ -125,8 +125,8 @@ impl FaultInjector {
         let describe = |(from, to): &(u32, u32)| format!("n{from} to n{to}");
         let (name, affected): (_, Vec<String>) = match fault {
             TableFault::Node(fault, target) => {
-                let nodes = self.select(sim, target).into_iter();
-                let affected = nodes.filter(|node| self.inject_at(sim, fault, *node));
+                let nodes = self.select_nodes(sim, target).into_iter();
+                let affected = nodes.filter(|node| self.try_inject_node_fault(sim, fault, *node));
                 (
                     fault.name(),
                     affected.map(|node| format!("n{node}")).collect(),
@@ -152,13 +152,13 @@ impl FaultInjector {
                 ("network", vec!["all links".to_owned()])
             }
             TableFault::Clock { node, skew_ms } => {
-                sim.machine(node).skew_ms = skew_ms;
+                sim.machine_mut(node).skew_ms = skew_ms;
                 ("clock", vec![format!("n{node}")])
             }
             TableFault::Add if self.is_healthy(sim) && sim.machines.len() < MACHINES_MAX => {
                 let node = sim.machines.len() as u32 + 1;
                 sim.members.insert(node);
-                sim.start(node);
+                sim.start_node(node);
                 ("add", vec![format!("n{node}")])
             }
             TableFault::Add => ("add", Vec::new()),
@@ -171,28 +171,35 @@ impl FaultInjector {
     }
 
     /// Returns whether the fault took effect.
-    pub(crate) fn inject_at(&mut self, sim: &mut Sim, fault: NodeFault, node: u32) -> bool {
-        let is_running = sim.machine(node).process.is_some();
+    pub(crate) fn try_inject_node_fault(
+        &mut self,
+        sim: &mut Sim,
+        fault: NodeFault,
+        node: u32,
+    ) -> bool {
+        let is_running = sim.machine_mut(node).process.is_some();
         let is_expendable = self.is_healthy(sim) && sim.members.contains(&node);
         match fault {
             NodeFault::Kill if is_running => sim.kill(node),
             NodeFault::Crash if is_running => sim.crash(node),
             NodeFault::Restart if !is_running => {
-                self.free_disk(sim, node);
-                sim.start(node);
+                self.restore_disk_capacity(sim, node);
+                sim.start_node(node);
             }
-            NodeFault::Pause if is_running => sim.machine(node).is_paused = true,
-            NodeFault::Resume if sim.machine(node).is_paused => sim.machine(node).is_paused = false,
+            NodeFault::Pause if is_running => sim.machine_mut(node).is_paused = true,
+            NodeFault::Resume if sim.machine_mut(node).is_paused => {
+                sim.machine_mut(node).is_paused = false
+            }
             NodeFault::Isolate => sim.isolate(node),
-            NodeFault::SlowDisk => sim.machine(node).sync_ms = SLOW_SYNC_MS,
+            NodeFault::SlowDisk => sim.machine_mut(node).sync_ms = SLOW_SYNC_MS,
             NodeFault::FullDisk if is_running => {
-                let disk = &sim.machine(node).disk;
+                let disk = &sim.machine_mut(node).disk;
                 disk.set_capacity_bytes(disk.bytes());
                 self.full_disks.insert(node);
             }
             NodeFault::FlipBit if is_expendable => {
                 let offset = sim.rng.index(1 << 30);
-                sim.flip_bit(node, |bytes| offset % bytes.len());
+                sim.flip_sstable_bit(node, |bytes| offset % bytes.len());
             }
             NodeFault::Wipe if is_expendable => sim.lose_disk(node),
             // The removal may overlap an `add`, which replaces the node.
@@ -208,10 +215,10 @@ impl FaultInjector {
     pub(crate) fn heal(&mut self, sim: &mut Sim) {
         (sim.loss, sim.delay_ms) = (0.0, 1);
         sim.cut.clear();
-        for node in self.select(sim, FaultTarget::All) {
-            self.free_disk(sim, node);
-            self.inject_at(sim, NodeFault::Restart, node);
-            let machine = sim.machine(node);
+        for node in self.select_nodes(sim, FaultTarget::All) {
+            self.restore_disk_capacity(sim, node);
+            self.try_inject_node_fault(sim, NodeFault::Restart, node);
+            let machine = sim.machine_mut(node);
             (machine.is_paused, machine.sync_ms) = (false, SYNC_MS);
             if machine.has_flipped_bit {
                 sim.scrub(node);
@@ -219,14 +226,14 @@ impl FaultInjector {
         }
     }
 
-    fn free_disk(&mut self, sim: &mut Sim, node: u32) {
+    fn restore_disk_capacity(&mut self, sim: &mut Sim, node: u32) {
         if self.full_disks.remove(&node) {
-            sim.machine(node).disk.set_capacity_bytes(u64::MAX);
+            sim.machine_mut(node).disk.set_capacity_bytes(u64::MAX);
         }
     }
 
     fn is_healthy(&self, sim: &Sim) -> bool {
-        self.are_nodes_healthy(sim) && sim.is_settled()
+        self.are_nodes_healthy(sim) && sim.has_membership_converged()
     }
 
     fn are_nodes_healthy(&self, sim: &Sim) -> bool {

@@ -79,7 +79,7 @@ impl TableScenario {
             parse_mutant(mutant.name()).map_err(Error::invalid)?;
         }
         let mut rng = Rng::from_seed(seed);
-        let shards = pick(&mut rng, &[1, 1, 1, 2, 3]);
+        let shards = pick_random(&mut rng, &[1, 1, 1, 2, 3]);
         let header = Self {
             nodes,
             shards,
@@ -87,7 +87,7 @@ impl TableScenario {
             mutant,
             lines: Vec::new(),
         }
-        .header();
+        .header_line();
         let wrong_clock = 1 + rng.below(nodes.into());
         let mut writer = ScenarioWriter {
             rng,
@@ -111,12 +111,12 @@ struct ScenarioWriter {
 
 impl ScenarioWriter {
     fn add_clients(&mut self) {
-        for workload in subset(&mut self.rng, &WORKLOADS) {
+        for workload in random_nonempty_subset(&mut self.rng, &WORKLOADS) {
             let (group, first) = (self.rng.below(KEY_GROUPS), self.rng.below(self.nodes));
             for (node, kind) in (first..).zip(workload) {
                 let every_ms = match *kind {
                     "bulk" => 2000,
-                    _ => pick(&mut self.rng, &[20, 80, 250]),
+                    _ => pick_random(&mut self.rng, &[20, 80, 250]),
                 };
                 self.lines.push(format!(
                     "client {kind} via n{} keys={group} every={every_ms}ms",
@@ -135,52 +135,54 @@ impl ScenarioWriter {
             Some(Mutant::IgnoreToken) => vec![LOST_REPLIES],
             // Availability is checked only until the first fault that isn't a failover.
             _ if self.rng.chance(0.2) => vec![FAILOVER],
-            _ => subset(&mut self.rng, &STEPS),
+            _ => random_nonempty_subset(&mut self.rng, &STEPS),
         };
-        self.add("run SPAN");
+        self.add_template_lines("run SPAN");
         for _ in 0..steps {
-            let step = pick(&mut self.rng, &enabled);
-            self.add(step);
-            self.add("run SPAN");
+            let step = pick_random(&mut self.rng, &enabled);
+            self.add_template_lines(step);
+            self.add_template_lines("run SPAN");
             if enabled.len() > 1 && self.rng.chance(0.4) {
-                self.add("heal;run SPAN");
+                self.add_template_lines("heal;run SPAN");
             }
         }
     }
 
-    fn add(&mut self, template: &str) {
+    fn add_template_lines(&mut self, template: &str) {
         for line in template.split(';') {
-            let words = Vec::from_iter(line.split(' ').map(|word| self.expand(word)));
+            let words = Vec::from_iter(line.split(' ').map(|word| self.expand_template_word(word)));
             self.lines.push(words.join(" "));
         }
     }
 
-    fn expand(&mut self, choices: &str) -> String {
+    fn expand_template_word(&mut self, choices: &str) -> String {
         let rng = &mut self.rng;
-        match pick(rng, &Vec::from_iter(choices.split('|'))) {
+        match pick_random(rng, &Vec::from_iter(choices.split('|'))) {
             "INSTANT" => format!("{}ms", rng.below(12)),
             "MOMENT" => format!("{}ms", rng.below(100)),
             "SPAN" => format!("{}ms", rng.between(100, 1000)),
             "ELECTION" => format!("{}ms", rng.between(1000, 2000)),
             "PIECES" => rng.between(1, 25).to_string(),
-            "NODE" if rng.chance(0.7) => pick(rng, &["leader", "leader", "follower"]).to_owned(),
+            "NODE" if rng.chance(0.7) => {
+                pick_random(rng, &["leader", "leader", "follower"]).to_owned()
+            }
             "NODE" => format!("n{}", 1 + rng.below(self.nodes)),
             "WRONG" => format!("n{}", self.wrong_clock),
             "SKEW" => {
-                let range_ms = pick(rng, &[2000, 60_000, 36_000_000]);
-                format!("{}{}ms", pick(rng, &['+', '-']), rng.below(range_ms))
+                let range_ms = pick_random(rng, &[2000, 60_000, 36_000_000]);
+                format!("{}{}ms", pick_random(rng, &['+', '-']), rng.below(range_ms))
             }
             word => word.to_owned(),
         }
     }
 }
 
-fn pick<T: Copy>(rng: &mut Rng, choices: &[T]) -> T {
+fn pick_random<T: Copy>(rng: &mut Rng, choices: &[T]) -> T {
     choices[rng.index(choices.len())]
 }
 
 /// Returns a random subset that isn't empty.
-fn subset<T: Copy>(rng: &mut Rng, choices: &[T]) -> Vec<T> {
+fn random_nonempty_subset<T: Copy>(rng: &mut Rng, choices: &[T]) -> Vec<T> {
     let certain = rng.index(choices.len());
     let chosen = (0..choices.len()).filter(|index| *index == certain || rng.chance(0.35));
     chosen.map(|index| choices[index]).collect()

@@ -22,7 +22,7 @@ use core::convert::Infallible;
 use std::collections::BTreeMap;
 
 use kvorum::base::mutant::Mutant;
-use kvorum::base::shrink::leave_out;
+use kvorum::base::shrink::shrink_list;
 use kvorum::check::History;
 use kvorum::script::torture::{Outcomes, Plan};
 
@@ -77,7 +77,7 @@ impl TableScenario {
     pub fn run_and_shrink(&self) -> TableReport {
         let mut report = self.run();
         if report.violated_rule.is_some() {
-            let Ok(_) = leave_out(self.lines.clone(), 0, SHRINK_RUNS_MAX, |fewer| {
+            let Ok(_) = shrink_list(self.lines.clone(), 0, SHRINK_RUNS_MAX, |fewer| {
                 let shorter = Self {
                     lines: fewer.to_vec(),
                     ..*self

@@ -9,8 +9,10 @@ use kvorum::sim::FaultCounts;
 use kvorum_keyspace::resp::Resp;
 
 use crate::TableReport;
-use crate::check::{self, RunPromises, violation};
-use crate::clients::{ClientKind, ClientSpec, NEVER, TableCall, TableClient, TableOp, seconds};
+use crate::check::{self, RunPromises, fail_with_evidence};
+use crate::clients::{
+    ClientKind, ClientSpec, NEVER, TableCall, TableClient, TableOp, format_seconds,
+};
 use crate::cluster::Sim;
 use crate::faults::{FaultInjector, FaultTarget, NodeFault};
 use crate::panics::catch_panic;
@@ -60,7 +62,7 @@ pub(crate) fn run_scenario(scenario: &TableScenario) -> TableReport {
         comments: Vec::new(),
     };
     let verdict = catch_panic(|| run.run_and_check());
-    run.report(verdict.err())
+    run.into_report(verdict.err())
 }
 
 impl ScenarioRun<'_> {
@@ -70,7 +72,7 @@ impl ScenarioRun<'_> {
         (1..=self.scenario.nodes).for_each(|node| self.sim.crash(node));
         self.injector.heal(&mut self.sim);
         for (_, step) in &self.scenario.lines {
-            let comment = self.execute(*step);
+            let comment = self.execute_step(*step);
             self.comments.push(comment);
         }
         if self.calls.len() >= CALLS_MAX {
@@ -79,21 +81,21 @@ impl ScenarioRun<'_> {
                 format!("a run can have {CALLS_MAX} requests; shorten the scenario"),
             ));
         }
-        self.recover()?;
+        self.heal_and_drain_requests()?;
         self.read_final_state()?;
         check::check_history(&self.calls, self.promises)?;
         for shard in 0..self.scenario.shards {
             self.await_recovery("the replicas haven't applied the same entries", |run| {
                 check::replicas::have_caught_up(&run.sim, shard)
             })?;
-            check::replicas::identical(&self.sim, shard)?;
+            check::replicas::check_identical(&self.sim, shard)?;
         }
         Ok(())
     }
 
     /// Runs one line, and returns its comment.
-    fn execute(&mut self, step: TableStep) -> String {
-        let started = seconds(self.sim.now_ms);
+    fn execute_step(&mut self, step: TableStep) -> String {
+        let started = format_seconds(self.sim.now_ms);
         match step {
             TableStep::Client(spec) => self.clients.push(TableClient::new(
                 self.clients.len(),
@@ -103,7 +105,7 @@ impl ScenarioRun<'_> {
             TableStep::Run { ms } => self.run_ms(ms),
             TableStep::Fill { values } => {
                 let written = (0..values).take_while(|key| {
-                    self.request(0, TableOp::Fill { key: *key }, LINE_WAIT_MS_MAX)
+                    self.retry_until_success(0, TableOp::Fill { key: *key }, LINE_WAIT_MS_MAX)
                 });
                 return format!("{started}: {} written", written.count());
             }
@@ -114,7 +116,7 @@ impl ScenarioRun<'_> {
                 });
                 return format!("{started}: {} received", self.sim.snapshot_pieces - before);
             }
-            TableStep::Failover { down_ms } => return self.fail_over(down_ms),
+            TableStep::Failover { down_ms } => return self.force_leader_failover(down_ms),
             TableStep::Fault(fault) => {
                 self.promises.available_until_ms =
                     self.promises.available_until_ms.min(self.sim.now_ms);
@@ -122,9 +124,9 @@ impl ScenarioRun<'_> {
             }
             TableStep::StartBulk => {
                 // The read finds the leader.
-                self.request(0, TableOp::Read, LINE_WAIT_MS_MAX);
-                self.clients[0].send(&mut self.sim, &mut self.calls, TableOp::Bulk);
-                return seconds(self.sim.now_ms);
+                self.retry_until_success(0, TableOp::Read, LINE_WAIT_MS_MAX);
+                self.clients[0].try_send_request(&mut self.sim, &mut self.calls, TableOp::Bulk);
+                return format_seconds(self.sim.now_ms);
             }
             TableStep::Heal => {
                 self.injector.heal(&mut self.sim);
@@ -134,10 +136,10 @@ impl ScenarioRun<'_> {
         String::new()
     }
 
-    fn fail_over(&mut self, down_ms: u64) -> String {
-        self.run_until(LINE_WAIT_MS_MAX, |run| run.sim.is_settled());
+    fn force_leader_failover(&mut self, down_ms: u64) -> String {
+        self.run_until(LINE_WAIT_MS_MAX, |run| run.sim.has_membership_converged());
         self.run_ms(FAILOVER_GAP_MS);
-        let [leader] = self.injector.select(&self.sim, FaultTarget::Leader)[..] else {
+        let [leader] = self.injector.select_nodes(&self.sim, FaultTarget::Leader)[..] else {
             return "skipped".to_owned();
         };
         // The hardest moment for a failover is when the leader has entries that it hasn't answered yet.
@@ -149,24 +151,24 @@ impl ScenarioRun<'_> {
                 .any(|replica| replica.applied() < replica.last_index())
         });
         self.run_ms(down_ms % 3);
-        let comment = format!("{}: n{leader}", seconds(self.sim.now_ms));
+        let comment = format!("{}: n{leader}", format_seconds(self.sim.now_ms));
         self.sim.kill(leader);
         *self.injector.counts.entry("failover").or_default() += 1;
         self.run_ms(down_ms);
         self.injector
-            .inject_at(&mut self.sim, NodeFault::Restart, leader);
+            .try_inject_node_fault(&mut self.sim, NodeFault::Restart, leader);
         comment
     }
 
-    fn step(&mut self) {
+    fn advance_one_ms(&mut self) {
         if self.is_load_running && self.calls.len() < CALLS_MAX {
             for client in &mut self.clients[1..] {
-                client.send_next(&mut self.sim, &mut self.calls);
+                client.send_next_if_due(&mut self.sim, &mut self.calls);
             }
         }
-        self.sim.step();
+        self.sim.advance_one_ms();
         for client in &mut self.clients {
-            client.receive(&mut self.sim, &mut self.calls);
+            client.receive_replies(&mut self.sim, &mut self.calls);
         }
         let machines = || self.sim.machines.values();
         if machines().any(|machine| machine.skew_ms < 0)
@@ -179,7 +181,7 @@ impl ScenarioRun<'_> {
     }
 
     fn run_ms(&mut self, ms: u64) {
-        (0..ms).for_each(|_| self.step());
+        (0..ms).for_each(|_| self.advance_one_ms());
     }
 
     /// Returns whether the condition came true in time.
@@ -189,21 +191,23 @@ impl ScenarioRun<'_> {
             if self.sim.now_ms >= deadline_ms {
                 return false;
             }
-            self.step();
+            self.advance_one_ms();
         }
         true
     }
 
     /// Repeats a request until it succeeds, and returns whether it did in time.
-    fn request(&mut self, group: u64, op: TableOp, timeout_ms: u64) -> bool {
+    fn retry_until_success(&mut self, group: u64, op: TableOp, timeout_ms: u64) -> bool {
         let deadline_ms = self.sim.now_ms + timeout_ms;
         while self.sim.now_ms < deadline_ms {
             let client = &mut self.clients[0];
             client.spec.group = group;
             client.spec.home = self.sim.leader(0).unwrap_or(1);
-            if let Some(number) = client.send(&mut self.sim, &mut self.calls, op) {
-                self.run_until(timeout_ms, |run| run.clients[0].pending().is_none());
-                if self.calls[number].result().is_some() {
+            if let Some(number) = client.try_send_request(&mut self.sim, &mut self.calls, op) {
+                self.run_until(timeout_ms, |run| {
+                    run.clients[0].pending_call_index().is_none()
+                });
+                if self.calls[number].successful_reply().is_some() {
                     return true;
                 }
             }
@@ -215,7 +219,7 @@ impl ScenarioRun<'_> {
     fn pending_calls(&self) -> impl Iterator<Item = &TableCall> {
         self.clients
             .iter()
-            .filter_map(|client| Some(&self.calls[client.pending()?]))
+            .filter_map(|client| Some(&self.calls[client.pending_call_index()?]))
     }
 
     fn await_recovery(&mut self, problem: &str, holds: impl Fn(&Self) -> bool) -> Verdict {
@@ -225,15 +229,15 @@ impl ScenarioRun<'_> {
         let words = format!(
             "{problem} {} seconds after the last fault{}",
             RECOVERY_MS_MAX / 1000,
-            check::replicas::describe(&self.sim)
+            check::replicas::describe_replicas(&self.sim)
         );
-        violation(LIVENESS, words, self.pending_calls())
+        fail_with_evidence(LIVENESS, words, self.pending_calls())
     }
 
     fn require_reply(&mut self, group: u64, op: TableOp) -> Verdict {
-        match self.request(group, op, RECOVERY_MS_MAX) {
+        match self.retry_until_success(group, op, RECOVERY_MS_MAX) {
             true => Ok(()),
-            false => violation(
+            false => fail_with_evidence(
                 LIVENESS,
                 "the healed cluster keeps failing a request",
                 self.calls.last(),
@@ -242,13 +246,14 @@ impl ScenarioRun<'_> {
     }
 
     /// Ends the faults and the load, and waits until every request has ended.
-    fn recover(&mut self) -> Verdict {
+    fn heal_and_drain_requests(&mut self) -> Verdict {
         self.is_load_running = false;
         self.injector.heal(&mut self.sim);
         self.await_recovery(
             "a shard still lacks a leader or a healthy replica",
             |Self { sim, .. }| {
-                sim.is_settled() && sim.members.iter().all(|node| !sim.has_known_damage(*node))
+                sim.has_membership_converged()
+                    && sim.members.iter().all(|node| !sim.has_known_damage(*node))
             },
         )?;
         let pops = self
@@ -279,7 +284,7 @@ impl ScenarioRun<'_> {
     }
 
     fn commented_script(&self) -> String {
-        let mut script = self.scenario.header() + "\n";
+        let mut script = self.scenario.header_line() + "\n";
         for (index, (text, _)) in self.scenario.lines.iter().enumerate() {
             script += &match self
                 .comments
@@ -293,7 +298,7 @@ impl ScenarioRun<'_> {
         script
     }
 
-    fn report(self, violation: Option<Violation>) -> TableReport {
+    fn into_report(self, violation: Option<Violation>) -> TableReport {
         let count = |matches: &dyn Fn(&TableCall) -> bool| {
             self.calls.iter().filter(|call| matches(call)).count() as u64
         };
@@ -304,9 +309,11 @@ impl ScenarioRun<'_> {
             violated_rule: violation.as_ref().map(|violation| violation.rule),
             outcomes: Outcomes {
                 operations: self.calls.len() as u64,
-                acknowledged: count(&|call| call.result().is_some()),
+                acknowledged: count(&|call| call.successful_reply().is_some()),
                 cas: count(&is_cas),
-                contended: count(&|call| is_cas(call) && call.result() == Some(&Resp::NilArray)),
+                contended: count(&|call| {
+                    is_cas(call) && call.successful_reply() == Some(&Resp::NilArray)
+                }),
                 moves: ["add", "remove"]
                     .iter()
                     .filter_map(|name| faults.remove(name))
@@ -324,7 +331,7 @@ impl ScenarioRun<'_> {
             faults,
             snapshot_pieces: self.sim.snapshot_pieces,
             skipped_ttl_check: !self.promises.are_ttls_accurate,
-            registers: check::registers::history(&self.calls),
+            registers: check::registers::build_register_history(&self.calls),
         }
     }
 }

@@ -67,7 +67,7 @@ impl TableScenario {
         self.seed
     }
 
-    pub(crate) fn header(&self) -> String {
+    pub(crate) fn header_line(&self) -> String {
         let mutant = self
             .mutant
             .map(|mutant| format!(" mutant={}", mutant.name()));
@@ -86,13 +86,19 @@ impl TableScenario {
         };
         let mutant = match rest {
             [] => None,
-            [mutant] => Some(parse_mutant(option(mutant, "mutant=")?)?),
+            [mutant] => Some(parse_mutant(strip_option_prefix(mutant, "mutant=")?)?),
             _ => return Err(HEADER.to_owned()),
         };
         Ok(Self {
-            nodes: number(option(nodes, "nodes=")?, 3..=FOUNDERS_MAX.into())? as u32,
-            shards: number(option(shards, "shards=")?, 1..=SHARDS_MAX as u64)? as usize,
-            seed: number(option(seed, "seed=")?, 0..=u64::MAX)?,
+            nodes: parse_number_in_range(
+                strip_option_prefix(nodes, "nodes=")?,
+                3..=FOUNDERS_MAX.into(),
+            )? as u32,
+            shards: parse_number_in_range(
+                strip_option_prefix(shards, "shards=")?,
+                1..=SHARDS_MAX as u64,
+            )? as usize,
+            seed: parse_number_in_range(strip_option_prefix(seed, "seed=")?, 0..=u64::MAX)?,
             mutant,
             lines: Vec::new(),
         })
@@ -101,20 +107,25 @@ impl TableScenario {
     fn parse_step(&self, words: &[&str]) -> ParseResult<TableStep> {
         Ok(match *words {
             ["client", kind, "via", node, keys, every] => TableStep::Client(ClientSpec {
-                kind: lookup(kind, &ClientKind::NAMES)?,
+                kind: parse_choice(kind, &ClientKind::NAMES)?,
                 home: self.parse_node(node)?,
-                group: number(option(keys, "keys=")?, 0..=KEY_GROUPS - 1)?,
-                every_ms: span_ms(option(every, "every=")?)?,
+                group: parse_number_in_range(
+                    strip_option_prefix(keys, "keys=")?,
+                    0..=KEY_GROUPS - 1,
+                )?,
+                every_ms: parse_duration_ms(strip_option_prefix(every, "every=")?)?,
             }),
-            ["run", span] => TableStep::Run { ms: span_ms(span)? },
+            ["run", span] => TableStep::Run {
+                ms: parse_duration_ms(span)?,
+            },
             ["fill", count] => TableStep::Fill {
-                values: number(count, 1..=COUNT_MAX)?,
+                values: parse_number_in_range(count, 1..=COUNT_MAX)?,
             },
             ["await-snapshot", count] => TableStep::AwaitSnapshot {
-                pieces: number(count, 1..=COUNT_MAX)?,
+                pieces: parse_number_in_range(count, 1..=COUNT_MAX)?,
             },
             ["failover", span] => TableStep::Failover {
-                down_ms: span_ms(span)?,
+                down_ms: parse_duration_ms(span)?,
             },
             ["start-bulk"] => TableStep::StartBulk,
             ["heal"] => TableStep::Heal,
@@ -125,23 +136,23 @@ impl TableScenario {
     fn parse_fault(&self, words: &[&str]) -> ParseResult<TableFault> {
         let target = |word: &str| match word.starts_with('n') {
             true => self.parse_node(word).map(FaultTarget::Node),
-            false => lookup(word, &FaultTarget::NAMES),
+            false => parse_choice(word, &FaultTarget::NAMES),
         };
         Ok(match *words {
             ["add"] => TableFault::Add,
             ["oneway", from, to] => TableFault::Oneway(target(from)?, target(to)?),
             ["disconnect", from, to] => TableFault::Disconnect(target(from)?, target(to)?),
             ["network", delay, loss] => TableFault::Network {
-                delay_ms: span_ms(option(delay, "delay=")?)?,
-                loss_percent: number(
-                    option(loss, "loss=")?
+                delay_ms: parse_duration_ms(strip_option_prefix(delay, "delay=")?)?,
+                loss_percent: parse_number_in_range(
+                    strip_option_prefix(loss, "loss=")?
                         .strip_suffix('%')
                         .ok_or("write the loss as a percentage, such as loss=5%")?,
                     0..=100,
                 )?,
             },
             ["clock", node, offset] => {
-                let ms = milliseconds(
+                let ms = parse_duration_ms_up_to(
                     offset.strip_prefix(['+', '-']).unwrap_or(offset),
                     CLOCK_SKEW_MS_MAX,
                 )? as i64;
@@ -150,7 +161,7 @@ impl TableScenario {
                     skew_ms: if offset.starts_with('-') { -ms } else { ms },
                 }
             }
-            [verb, node] => TableFault::Node(lookup(verb, &NodeFault::NAMES)?, target(node)?),
+            [verb, node] => TableFault::Node(parse_choice(verb, &NodeFault::NAMES)?, target(node)?),
             _ => {
                 return Err(format!(
                     "'{}' isn't a valid line; for examples, run kvorum torture --server --seed 1 --script",
@@ -212,7 +223,7 @@ impl FromStr for TableScenario {
 
 impl fmt::Display for TableScenario {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "{}", self.header())?;
+        writeln!(f, "{}", self.header_line())?;
         self.lines
             .iter()
             .try_for_each(|(text, _)| writeln!(f, "{text}"))
@@ -221,10 +232,11 @@ impl fmt::Display for TableScenario {
 
 pub(crate) fn parse_mutant(name: &str) -> ParseResult<Mutant> {
     let names = Vec::from_iter(MUTANTS.iter().map(|mutant| (mutant.name(), *mutant)));
-    lookup(name, &names).map_err(|why| format!("the raft table doesn't have this mutant: {why}"))
+    parse_choice(name, &names)
+        .map_err(|why| format!("the raft table doesn't have this mutant: {why}"))
 }
 
-fn lookup<T: Copy>(word: &str, names: &[(&str, T)]) -> ParseResult<T> {
+fn parse_choice<T: Copy>(word: &str, names: &[(&str, T)]) -> ParseResult<T> {
     let found = names.iter().find(|(name, _)| *name == word);
     found.map(|(_, value)| *value).ok_or_else(|| {
         let names = Vec::from_iter(names.iter().map(|(name, _)| *name));
@@ -232,12 +244,12 @@ fn lookup<T: Copy>(word: &str, names: &[(&str, T)]) -> ParseResult<T> {
     })
 }
 
-fn option<'a>(word: &'a str, prefix: &str) -> ParseResult<&'a str> {
+fn strip_option_prefix<'a>(word: &'a str, prefix: &str) -> ParseResult<&'a str> {
     word.strip_prefix(prefix)
         .ok_or_else(|| format!("expected {prefix}, but found '{word}'"))
 }
 
-fn number(word: &str, range: RangeInclusive<u64>) -> ParseResult<u64> {
+fn parse_number_in_range(word: &str, range: RangeInclusive<u64>) -> ParseResult<u64> {
     word.parse()
         .ok()
         .filter(|number| range.contains(number))
@@ -250,11 +262,11 @@ fn number(word: &str, range: RangeInclusive<u64>) -> ParseResult<u64> {
         })
 }
 
-fn span_ms(word: &str) -> ParseResult<u64> {
-    milliseconds(word, SPAN_MS_MAX)
+fn parse_duration_ms(word: &str) -> ParseResult<u64> {
+    parse_duration_ms_up_to(word, SPAN_MS_MAX)
 }
 
-fn milliseconds(word: &str, max_ms: u64) -> ParseResult<u64> {
+fn parse_duration_ms_up_to(word: &str, max_ms: u64) -> ParseResult<u64> {
     let span = duration(word)?;
     match span.as_millis() <= max_ms.into() && span.subsec_nanos().is_multiple_of(1_000_000) {
         true => Ok(span.as_millis() as u64),

@@ -52,6 +52,18 @@ fn the_documented_scenario_crashes_the_sender_of_a_snapshot() {
 }
 
 #[test]
+fn damage_at_the_end_of_a_scenario_is_repaired_before_the_replicas_are_compared() {
+    let script = "table raft nodes=3 shards=1 seed=115
+        fill 24
+        wipe leader
+        run 163ms
+        heal
+        run 1398ms
+        disk-flip leader";
+    assert_eq!(passes(&script.parse().unwrap()).faults["disk-flip"], 1);
+}
+
+#[test]
 fn a_restarted_node_that_leads_again_counts_the_subscribers_of_other_nodes() {
     let script = "table raft nodes=3 shards=2 seed=1
         client subscribe via n3 keys=0 every=1s

@@ -49,7 +49,7 @@ impl GroupConfig {
 
     /// Returns the member that `node` hosts, if there is one.
     #[must_use]
-    pub fn on(&self, node: NodeId) -> Option<ReplicaId> {
+    pub fn member_on_node(&self, node: NodeId) -> Option<ReplicaId> {
         self.members().find(|member| member.node == node)
     }
 
@@ -200,5 +200,14 @@ impl ReplicatedLog {
         while let Some(first) = self.entries.pop_front_if(|e| e.position.index <= index) {
             self.base = first.position;
         }
+    }
+}
+
+impl GroupConfig {
+    /// The old name of [`Self::member_on_node`].
+    #[deprecated(since = "0.2.0", note = "renamed to `member_on_node`")]
+    #[must_use]
+    pub fn on(&self, node: NodeId) -> Option<ReplicaId> {
+        self.member_on_node(node)
     }
 }

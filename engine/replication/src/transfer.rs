@@ -145,7 +145,7 @@ impl SnapshotSender {
     }
 
     /// Returns the last entry that the snapshot includes.
-    pub(crate) fn last(&self) -> LogPosition {
+    pub(crate) fn last_included_position(&self) -> LogPosition {
         self.snapshot.last
     }
 
@@ -172,7 +172,7 @@ impl SnapshotSender {
     }
 
     /// Moves to the chunk that the receiver asks for, if the receipt answers the chunk in flight.
-    pub(crate) fn acknowledge(&mut self, receipt: SnapshotReceipt) {
+    pub(crate) fn on_receipt(&mut self, receipt: SnapshotReceipt) {
         if receipt.checksum == self.checksum
             && receipt.offset == self.offset as u64
             && receipt.received_bytes != receipt.offset

@@ -1,7 +1,7 @@
 //! Compares the expected result after `->` with a line's output. The expectation is normalized first, because users
 //! quote values differently than the output does.
 
-use crate::syntax::{Scanner, SourcePlace, format_script_word};
+use crate::syntax::{Scanner, SourceLocation, format_script_word};
 
 /// Returns whether `expected` matches `printed`, ignoring missing or unnecessary quotes around values.
 pub(crate) fn matches_output(expected: &str, printed: &str) -> bool {
@@ -10,13 +10,13 @@ pub(crate) fn matches_output(expected: &str, printed: &str) -> bool {
         || !expected.starts_with("error ")
             && [",;", ",;|="]
                 .iter()
-                .any(|between| as_printed(expected, between) == printed)
+                .any(|between| normalize_expected_values(expected, between) == printed)
 }
 
 /// Splits `expected` at the separator characters in `between`, and reformats each value the way the output would print
 /// it.
-fn as_printed(expected: &str, between: &str) -> String {
-    let mut scanner = Scanner::new(SourcePlace { file: "", line: 0 }, expected);
+fn normalize_expected_values(expected: &str, between: &str) -> String {
+    let mut scanner = Scanner::new(SourceLocation { file: "", line: 0 }, expected);
     let (mut text, mut bare) = (String::new(), String::new());
     while let Some(c) = scanner.peek() {
         if c == '"' && bare.trim().is_empty() {
@@ -32,17 +32,17 @@ fn as_printed(expected: &str, between: &str) -> String {
             bare.push(c);
             continue;
         }
-        text.push_str(&unquote_like_output(&bare));
+        text.push_str(&format_value_like_output(&bare));
         bare.clear();
         text.push(c);
         if matches!(c, ',' | ';') {
             text.push(' ');
         }
     }
-    text + &unquote_like_output(&bare)
+    text + &format_value_like_output(&bare)
 }
 
-fn unquote_like_output(text: &str) -> String {
+fn format_value_like_output(text: &str) -> String {
     match text.trim() {
         text if text.is_empty() || text.starts_with('(') => text.to_owned(),
         text => format_script_word(text.as_bytes()),

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::blocking::{Cluster, Lease, LeaseAsked};
 use crate::command::{LeaseLine, LeaseStep};
-use crate::printed::Printed;
+use crate::printed::LineOutput;
 use crate::variables::check_capacity;
 use crate::{Error, Result};
 
@@ -30,7 +30,7 @@ impl Leases {
     }
 
     /// Sends the request for a `lease` command without waiting for the response.
-    pub(crate) fn start(&self, cluster: &mut Cluster, line: LeaseLine) -> Result<SentLease> {
+    pub(crate) fn send_request(&self, cluster: &mut Cluster, line: LeaseLine) -> Result<SentLease> {
         let options = &line.options;
         let key = (options.table.clone(), line.name, line.holder);
         let asked = match line.step {
@@ -51,14 +51,18 @@ impl Leases {
     }
 
     /// Waits for a lease request to complete. An acquire or a renewal prints its fencing token.
-    pub(crate) fn wait(&mut self, cluster: &mut Cluster, asked: SentLease) -> Result<Printed> {
+    pub(crate) fn wait_for_response(
+        &mut self,
+        cluster: &mut Cluster,
+        asked: SentLease,
+    ) -> Result<LineOutput> {
         let lease = cluster.wait_lease(asked.asked)?;
         if asked.releases {
-            return Ok(Printed::from_text("ok"));
+            return Ok(LineOutput::from_text("ok"));
         }
         let token = lease.token.to_string();
         self.0.insert(asked.key, lease);
-        Ok(Printed::from_text(token))
+        Ok(LineOutput::from_text(token))
     }
 
     fn find_lease(&self, key: &LeaseKey) -> Result<&Lease> {

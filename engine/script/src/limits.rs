@@ -9,7 +9,7 @@ use crate::{Error, Result};
 pub(crate) fn check_limits(instruction: &Instruction) -> Result<()> {
     match instruction {
         Instruction::Load(plan) => plan.validate(),
-        Instruction::Run(span) => Cluster::check_run(*span),
+        Instruction::Run(span) => Cluster::check_run_duration(*span),
         Instruction::Request(request) => match &request.action {
             Action::Put(key, value) => check_key_and_value(key, value),
             Action::Get(key) | Action::Delete(key) | Action::Update(key, _) => {

@@ -1,10 +1,10 @@
 //! Runs a script in a different replication mode than the one that its `cluster` lines choose.
 
-use crate::base::text::plain;
-use crate::blocking::{ClusterConfig, Conflict, SETTING_SPECS, check_write_mode};
+use crate::base::text::normalize_text;
+use crate::blocking::{ClusterConfig, Conflict, SETTING_SPECS, check_write_level_for_mode};
 use crate::node::ReplicationMode;
 use crate::script::{Report, RunOptions, ScriptError, run, set_cluster};
-use crate::syntax::{ScriptLine, SourcePlace, parse_line};
+use crate::syntax::{ScriptLine, SourceLocation, parse_line};
 
 /// A script whose `cluster` lines were rewritten by [`override_mode`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,9 +33,9 @@ pub fn override_mode(text: &str, mode: ReplicationMode) -> ModeOverride {
     let (mut lines, mut ignored) = (Vec::new(), Vec::new());
     let mut starts_with_cluster = None;
     let mut config = ClusterConfig::default();
-    for text in plain(text).lines() {
-        let text = &with_supported_levels(text, mode, &mut config, &mut ignored);
-        let parsed = parse_line(SourcePlace { file: "", line: 0 }, text)
+    for text in normalize_text(text).lines() {
+        let text = &strip_unsupported_write_levels(text, mode, &mut config, &mut ignored);
+        let parsed = parse_line(SourceLocation { file: "", line: 0 }, text)
             .ok()
             .flatten();
         let Some(parsed) = parsed else {
@@ -61,13 +61,13 @@ pub fn override_mode(text: &str, mode: ReplicationMode) -> ModeOverride {
 }
 
 /// Returns a line without the write levels that `mode` rejects. `config` follows the script's current cluster.
-fn with_supported_levels(
+fn strip_unsupported_write_levels(
     text: &str,
     mode: ReplicationMode,
     config: &mut ClusterConfig,
     ignored: &mut Vec<String>,
 ) -> String {
-    let Ok(Some(parsed)) = parse_line(SourcePlace { file: "", line: 0 }, text) else {
+    let Ok(Some(parsed)) = parse_line(SourceLocation { file: "", line: 0 }, text) else {
         return text.to_owned();
     };
     let is_cluster = parsed.verb.bytes == b"cluster";
@@ -86,13 +86,13 @@ fn with_supported_levels(
         if setting.value.quoted
             || name != "write"
             || set_cluster(&mut given, name, &value).is_err()
-            || check_write_mode(given.write, mode, config.zones > 1).is_ok()
+            || check_write_level_for_mode(given.write, mode, config.zones > 1).is_ok()
         {
             continue;
         }
         let span = setting.column - 1..setting.value.column - 1 + value.len();
         chars.drain(span);
-        record_ignored(format!("{name}={value}"), ignored);
+        record_ignored_setting(format!("{name}={value}"), ignored);
     }
     String::from_iter(chars)
 }
@@ -118,7 +118,7 @@ fn rewrite_cluster_line(
         let mut specs = SETTING_SPECS.iter();
         match specs.find(|spec| spec.setting.name == setting.name) {
             _ if setting.name == "mode" => {}
-            Some(spec) if !spec.applies_to(mode) => record_ignored(written, ignored),
+            Some(spec) if !spec.applies_to(mode) => record_ignored_setting(written, ignored),
             _ => words.push(written),
         }
     }
@@ -134,13 +134,13 @@ fn strip_conflict_policy(text: &str, parsed: &ScriptLine, ignored: &mut Vec<Stri
         let policy = setting.value.text();
         if Conflict::NAMED.iter().any(|(name, _)| *name == policy) && !setting.value.quoted {
             chars.drain(setting.column - 1..setting.value.column - 1 + policy.len());
-            record_ignored(format!("conflict={policy}"), ignored);
+            record_ignored_setting(format!("conflict={policy}"), ignored);
         }
     }
     String::from_iter(chars)
 }
 
-fn record_ignored(setting: String, ignored: &mut Vec<String>) {
+fn record_ignored_setting(setting: String, ignored: &mut Vec<String>) {
     if !ignored.contains(&setting) {
         ignored.push(setting);
     }

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use crate::blocking::Cluster;
 use crate::nearest::nearest;
-use crate::syntax::{Scanner, SourcePlace, format_script_word};
+use crate::syntax::{Scanner, SourceLocation, format_script_word};
 use crate::variables::check_capacity;
 use crate::{Error, NodeId, Result};
 
@@ -48,7 +48,7 @@ impl KeyRole {
         if self == Self::Owner && !cluster.mode().has_leaders() {
             return Ok(cluster.owners(key).into_iter().take(1).collect());
         }
-        require_leader(cluster, key)?;
+        require_leader_based_mode(cluster, key)?;
         Ok(match self {
             Self::Leader | Self::Owner => vec![cluster.leader(key)?],
             Self::Follower => vec![cluster.follower(key)?],
@@ -65,7 +65,7 @@ impl KeyRole {
 }
 
 /// Fails in leaderless mode, where `key` has no leader to ask about.
-pub(crate) fn require_leader(cluster: &Cluster, key: &[u8]) -> Result<()> {
+pub(crate) fn require_leader_based_mode(cluster: &Cluster, key: &[u8]) -> Result<()> {
     if cluster.mode().has_leaders() {
         return Ok(());
     }
@@ -191,7 +191,7 @@ impl NodeExpression {
         match self {
             Self::Role(KeyRole::Owner, _) if !cluster.mode().has_leaders() => Ok(false),
             Self::Role(_, key) => {
-                require_leader(cluster, key)?;
+                require_leader_based_mode(cluster, key)?;
                 Ok(cluster.partition_of(key)?.leader.is_none())
             }
             Self::Other(expressions) => any_awaits_election(expressions, cluster),
@@ -209,7 +209,7 @@ fn any_awaits_election(expressions: &[NodeExpression], cluster: &Cluster) -> Res
 
 /// Parses the bare or quoted key between a function's parentheses.
 fn parse_key(text: &str) -> core::result::Result<Vec<u8>, String> {
-    let mut scanner = Scanner::new(SourcePlace { file: "", line: 0 }, text);
+    let mut scanner = Scanner::new(SourceLocation { file: "", line: 0 }, text);
     if scanner.peek() != Some('"') {
         return match text.contains(['(', ')']) {
             true => Err(format!(
@@ -300,7 +300,7 @@ impl LineNodes {
 
     /// Parses one expression and appends its nodes to `nodes`. Two expressions often turn out to mean the same node, so
     /// only a node that is spelled out can appear twice.
-    pub(crate) fn append(
+    pub(crate) fn parse_nodes_into(
         &self,
         text: &str,
         slot: NodeSlot,
@@ -324,9 +324,9 @@ impl LineNodes {
     }
 
     /// Parses an expression that means exactly one node.
-    pub(crate) fn parse_one(&self, text: &str) -> core::result::Result<NodeId, String> {
+    pub(crate) fn parse_single_node(&self, text: &str) -> core::result::Result<NodeId, String> {
         let mut nodes = Vec::new();
-        self.append(text, NodeSlot::One, &mut nodes)?;
+        self.parse_nodes_into(text, NodeSlot::One, &mut nodes)?;
         Ok(nodes.pop().unwrap_or(UNRESOLVED))
     }
 
@@ -338,7 +338,7 @@ impl LineNodes {
     ) -> core::result::Result<Vec<NodeId>, String> {
         let mut nodes = Vec::new();
         for item in split_list(text, |c| c == separator) {
-            self.append(item, NodeSlot::List, &mut nodes)?;
+            self.parse_nodes_into(item, NodeSlot::List, &mut nodes)?;
         }
         Ok(nodes)
     }
@@ -380,7 +380,7 @@ impl LineNodes {
 
 /// Evaluates an expected result that lists nodes, without advancing time. Returns `None` if it isn't such a list, or if
 /// one of its nodes doesn't exist at the moment.
-pub(crate) fn expected_nodes(
+pub(crate) fn resolve_expected_nodes(
     expected: &str,
     labels: &NodeLabels,
     cluster: &mut Cluster,

@@ -7,7 +7,7 @@ use crate::script::Picture;
 use crate::syntax::format_script_word;
 
 /// The output of a script line, and whether the line succeeded.
-pub(crate) struct Printed {
+pub(crate) struct LineOutput {
     pub(crate) text: String,
     pub(crate) held: bool,
     pub(crate) picture: Option<Picture>,
@@ -19,7 +19,7 @@ pub(crate) struct Printed {
     pub(crate) nodes: Vec<NodeId>,
 }
 
-impl Printed {
+impl LineOutput {
     pub(crate) fn from_text(text: impl Into<String>) -> Self {
         Self {
             text: text.into(),
@@ -33,7 +33,10 @@ impl Printed {
 
     /// Builds the output for a list of nodes.
     pub(crate) fn from_nodes(nodes: Vec<NodeId>) -> Self {
-        let names = Self::from_text(join_or_nothing(nodes.iter().map(NodeId::to_string), " "));
+        let names = Self::from_text(join_or_placeholder(
+            nodes.iter().map(NodeId::to_string),
+            " ",
+        ));
         Self { nodes, ..names }
     }
 
@@ -63,7 +66,10 @@ fn format_map_entry(shown: &[u8]) -> Vec<u8> {
 }
 
 /// Joins `texts` with the separator `between`, or returns `(nothing)` if there are none.
-pub(crate) fn join_or_nothing(texts: impl IntoIterator<Item = String>, between: &str) -> String {
+pub(crate) fn join_or_placeholder(
+    texts: impl IntoIterator<Item = String>,
+    between: &str,
+) -> String {
     let texts: Vec<String> = texts.into_iter().collect();
     match texts.is_empty() {
         true => "(nothing)".to_owned(),

@@ -18,7 +18,7 @@ use crate::syntax::format_script_word;
 #[must_use]
 pub fn replay(config: &ClusterConfig, journal: &Journal) -> String {
     let entries = journal.entries();
-    let mut lines = vec![cluster_line(config)];
+    let mut lines = vec![format_cluster_line(config)];
     if journal.has_parts() {
         let words =
             "# This run used custom parts. A script cannot include them, so the replay may differ.";
@@ -43,7 +43,7 @@ pub fn replay(config: &ClusterConfig, journal: &Journal) -> String {
             }
             JournalEntry::Asked(ticket, key, kind, options) => {
                 let mut asked = names.format_request(*ticket, key, kind, options);
-                if journal.is_cached(*ticket) {
+                if journal.is_cached_read(*ticket) {
                     asked.push_str(" cached=yes");
                 }
                 // Most requests are awaited immediately, so they don't need a `start` name.
@@ -71,7 +71,7 @@ pub fn replay(config: &ClusterConfig, journal: &Journal) -> String {
 }
 
 /// Returns the `cluster` line for `config`, with the node count, the seed and every non-default setting.
-fn cluster_line(config: &ClusterConfig) -> String {
+fn format_cluster_line(config: &ClusterConfig) -> String {
     let (mut config, mut usual) = (config.clone(), ClusterConfig::default());
     let mut line = "cluster".to_owned();
     let mode = config.leaders.mode;

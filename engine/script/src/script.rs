@@ -20,7 +20,7 @@ use std::sync::Arc;
 use crate::base::limits::SCRIPT_BYTES_MAX;
 use crate::base::mutant::Mutant;
 use crate::base::stop::Stop;
-use crate::base::text::plain;
+use crate::base::text::normalize_text;
 use crate::blocking::Cluster;
 use crate::draw::{SpacetimeOptions, spacetime_svg};
 use crate::sim::OwnParts;
@@ -198,7 +198,7 @@ pub fn run(file: &str, text: &str, options: &RunOptions) -> Result<Report, Scrip
     }
     let cluster = session
         .into_cluster()
-        .map_err(|error| syntax::SourcePlace { file, line: 1 }.error(1, error.to_string()))?;
+        .map_err(|error| syntax::SourceLocation { file, line: 1 }.error(1, error.to_string()))?;
     Ok(Report { steps, cluster })
 }
 
@@ -208,8 +208,8 @@ pub fn run(file: &str, text: &str, options: &RunOptions) -> Result<Report, Scrip
 /// # Errors
 /// Returns [`ScriptError`] for the first invalid line, or if the script is larger than [`SCRIPT_BYTES_MAX`].
 pub fn check<'a>(file: &str, text: &'a str) -> Result<Cow<'a, str>, ScriptError> {
-    let place = |line| syntax::SourcePlace { file, line };
-    let text = plain(text);
+    let place = |line| syntax::SourceLocation { file, line };
+    let text = normalize_text(text);
     if text.len() > SCRIPT_BYTES_MAX {
         let message = format!(
             "the script has {} bytes, the limit is {SCRIPT_BYTES_MAX}",

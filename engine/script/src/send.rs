@@ -1,7 +1,7 @@
 //! Sends the single-key requests of a script.
 
 use crate::blocking::{Cluster, Conflict, PutOptions, Ticket};
-use crate::command::{Action, If, RequestLine};
+use crate::command::{Action, RequestLine, ScriptCondition};
 use crate::crdt::Change;
 use crate::node::{Condition, Edit};
 use crate::syntax::format_script_word;
@@ -40,7 +40,7 @@ pub(crate) fn conflict_policy(cluster: &Cluster, request: &RequestLine) -> Resul
 }
 
 /// Sends a single-key request without waiting for the response.
-pub(crate) fn send(
+pub(crate) fn send_request(
     cluster: &mut Cluster,
     variables: &Variables,
     mut request: RequestLine,
@@ -132,8 +132,10 @@ fn send_compare_and_set(
     let mut conditions = Vec::new();
     for condition in request.conditions.iter().flatten() {
         conditions.push(match condition {
-            If::Holds(condition) => condition.clone(),
-            If::VersionOf(name) => Condition::Version(variables.register_version(name)?),
+            ScriptCondition::Holds(condition) => condition.clone(),
+            ScriptCondition::VersionOf(name) => {
+                Condition::Version(variables.register_version(name)?)
+            }
         });
     }
     let mut options = request.options.clone();

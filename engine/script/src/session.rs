@@ -12,11 +12,11 @@ use crate::command::{
 };
 use crate::expected::matches_output;
 use crate::lease::{Leases, SentLease};
-use crate::nodes::{LineNodes, NAMING_VERBS, NodeLabels, expected_nodes};
-use crate::printed::{Printed, join_or_nothing};
+use crate::nodes::{LineNodes, NAMING_VERBS, NodeLabels, resolve_expected_nodes};
+use crate::printed::{LineOutput, join_or_placeholder};
 use crate::script::{NOTICE_PREFIX, RunOptions, ScriptError, Step};
-use crate::send::{OutputKind, SentRequest, conflict_policy, send};
-use crate::syntax::{ScriptLine, SourcePlace, format_script_word, parse_line};
+use crate::send::{OutputKind, SentRequest, conflict_policy, send_request};
+use crate::syntax::{ScriptLine, SourceLocation, format_script_word, parse_line};
 use crate::variables::{Variables, check_capacity};
 use crate::{Code, Error, Result};
 
@@ -133,7 +133,7 @@ impl Session {
         line_number: usize,
         text: &str,
     ) -> core::result::Result<Option<Step>, ScriptError> {
-        let place = SourcePlace {
+        let place = SourceLocation {
             file,
             line: line_number,
         };
@@ -174,7 +174,7 @@ impl Session {
         let must_succeed =
             expects || resolved.is_err() || NAMING_VERBS.contains(&line.verb.text().as_str());
         let mut result = resolved.and_then(|instruction| match line.start.clone() {
-            Some(name) => self.start(name, instruction),
+            Some(name) => self.start_named_request(name, instruction),
             None => self.execute_instruction(instruction),
         });
         if let Some(label) = node_label(&line) {
@@ -190,11 +190,11 @@ impl Session {
                 cluster.world_mut().end_recording_segment();
             }
         }
-        let printed = result.unwrap_or_else(|error| Printed {
+        let printed = result.unwrap_or_else(|error| LineOutput {
             // An `expect` check that couldn't run counts as failed, and so does a line whose node wasn't found.
             held: !must_succeed && is_expected_under_faults(error.code()),
             detail: Some(error.to_string()),
-            ..Printed::from_text(error_text(&error))
+            ..LineOutput::from_text(error_text(&error))
         });
         let ok = line.expected.as_ref().map_or(printed.held, |expected| {
             let also = printed.also.as_ref();
@@ -214,13 +214,13 @@ impl Session {
             printed: printed.text,
             expected: line.expected,
             ok,
-            detail: self.add_notices(printed.detail),
+            detail: self.append_simulator_notices(printed.detail),
             picture: printed.picture,
         }))
     }
 
     /// Appends the simulator's new notices to a step's detail, each on its own line.
-    fn add_notices(&mut self, detail: Option<String>) -> Option<String> {
+    fn append_simulator_notices(&mut self, detail: Option<String>) -> Option<String> {
         let notices = self
             .cluster
             .iter_mut()
@@ -235,7 +235,7 @@ impl Session {
     /// Looks up the line's node expressions in the cluster, and parses the line again with the nodes that they mean.
     fn resolve_node_expressions(
         &mut self,
-        place: SourcePlace<'_>,
+        place: SourceLocation<'_>,
         line: &ScriptLine,
         nodes: LineNodes,
     ) -> Result<Instruction> {
@@ -244,16 +244,17 @@ impl Session {
     }
 
     /// Returns whether `expected` is a list of node expressions that mean the nodes that the line printed.
-    fn matches_node_list(&mut self, expected: &str, printed: &Printed) -> bool {
+    fn matches_node_list(&mut self, expected: &str, printed: &LineOutput) -> bool {
         let cluster = self.cluster.as_mut().filter(|_| !printed.nodes.is_empty());
-        let nodes = cluster.and_then(|cluster| expected_nodes(expected, &self.labels, cluster));
+        let nodes =
+            cluster.and_then(|cluster| resolve_expected_nodes(expected, &self.labels, cluster));
         nodes.is_some_and(|nodes| nodes == printed.nodes)
     }
 
     /// Checks that every request name and variable that the line uses was defined by an earlier line.
     fn check_variables(
         &self,
-        place: SourcePlace<'_>,
+        place: SourceLocation<'_>,
         line: &ScriptLine,
         instruction: &Instruction,
     ) -> core::result::Result<(), ScriptError> {
@@ -299,11 +300,11 @@ impl Session {
         Ok(())
     }
 
-    fn execute_instruction(&mut self, instruction: Instruction) -> Result<Printed> {
+    fn execute_instruction(&mut self, instruction: Instruction) -> Result<LineOutput> {
         match instruction {
             Instruction::Cluster(config) => {
                 self.build_cluster(*config)?;
-                Ok(Printed::from_text("ok"))
+                Ok(LineOutput::from_text("ok"))
             }
             Instruction::Request(request) => self.run_request(*request),
             Instruction::TopologyChange(line) => {
@@ -311,28 +312,28 @@ impl Session {
                 self.wait_for_request(sent)
             }
             Instruction::Lease(line) => {
-                let sent = self.start_lease(*line)?;
+                let sent = self.send_lease_request(*line)?;
                 self.wait_for_lease(sent)
             }
             Instruction::Service(command) => {
                 let reply = self.ensure_cluster()?.services().run(*command)?;
-                Ok(Printed::from_text(format_reply(&reply)))
+                Ok(LineOutput::from_text(format_reply(&reply)))
             }
             Instruction::Wait(name) => match self.started.remove(&name).ok_or(Error::Closed)? {
                 StartedRequest::Request(sent) => self.wait_for_request(sent),
                 StartedRequest::Lease(sent) => self.wait_for_lease(sent),
                 StartedRequest::Service(ticket) => {
                     let reply = self.ensure_cluster()?.services().wait(ticket)?;
-                    Ok(Printed::from_text(format_reply(&reply)))
+                    Ok(LineOutput::from_text(format_reply(&reply)))
                 }
             },
             Instruction::Load(plan) => {
                 let report = self.ensure_cluster()?.load(&plan)?;
-                Ok(Printed::from_text(report.to_string()))
+                Ok(LineOutput::from_text(report.to_string()))
             }
             Instruction::Run(span) => {
                 self.ensure_cluster()?.run_for(span)?;
-                Ok(Printed::from_text("ok"))
+                Ok(LineOutput::from_text("ok"))
             }
             Instruction::Act(act) | Instruction::Show(act) => act(self.ensure_cluster()?),
             Instruction::Expect(expectation) => expectation.evaluate(self.ensure_cluster()?),
@@ -340,7 +341,7 @@ impl Session {
     }
 
     /// Sends a request and waits for its result.
-    fn run_request(&mut self, request: RequestLine) -> Result<Printed> {
+    fn run_request(&mut self, request: RequestLine) -> Result<LineOutput> {
         let cluster = self.ensure_cluster()?;
         let conflict = conflict_policy(cluster, &request)?;
         let read = request.options.to_read_options();
@@ -351,16 +352,16 @@ impl Session {
                 limit,
                 pages,
             } => {
-                let rows = scan(cluster, from, to.as_deref(), *limit, *pages, &read)?;
-                Ok(Printed::from_values(conflict, |write| {
+                let rows = scan_pages(cluster, from, to.as_deref(), *limit, *pages, &read)?;
+                Ok(LineOutput::from_values(conflict, |write| {
                     format_rows(&rows, write)
                 }))
             }
             Action::GetMany(keys) => {
                 let keys: Vec<&[u8]> = keys.iter().map(Vec::as_slice).collect();
                 let reads = cluster.get_many(&keys, &read)?;
-                Ok(Printed::from_values(conflict, |write| {
-                    format_results(reads.iter().map(|read| match read {
+                Ok(LineOutput::from_values(conflict, |write| {
+                    format_multi_key_results(reads.iter().map(|read| match read {
                         Ok(read) => Ok(format_values(read, write)),
                         Err(error) => Err(error),
                     }))
@@ -379,10 +380,10 @@ impl Session {
                 let writes = writes
                     .iter()
                     .map(|write| write.as_ref().map(|_| "ok".to_owned()));
-                Ok(Printed::from_text(format_results(writes)))
+                Ok(LineOutput::from_text(format_multi_key_results(writes)))
             }
             _ => {
-                let sent = self.send(request)?;
+                let sent = self.send_request(request)?;
                 self.wait_for_request(sent)
             }
         }
@@ -393,10 +394,10 @@ impl Session {
         &mut self,
         pairs: &[(Vec<u8>, Vec<u8>)],
         request: &RequestLine,
-    ) -> Result<Printed> {
+    ) -> Result<LineOutput> {
         let mut sent = Vec::with_capacity(pairs.len());
         for (key, value) in pairs {
-            sent.push(self.send(RequestLine {
+            sent.push(self.send_request(RequestLine {
                 action: Action::Put(key.clone(), value.clone()),
                 ..request.clone()
             })?);
@@ -408,10 +409,14 @@ impl Session {
         let texts = ended
             .iter()
             .map(|ended| ended.as_ref().map(|printed| printed.text.clone()));
-        Ok(Printed::from_text(format_results(texts)))
+        Ok(LineOutput::from_text(format_multi_key_results(texts)))
     }
 
-    fn start(&mut self, name: String, instruction: Instruction) -> Result<Printed> {
+    fn start_named_request(
+        &mut self,
+        name: String,
+        instruction: Instruction,
+    ) -> Result<LineOutput> {
         if self.started.contains_key(&name) {
             return Err(Error::invalid(format!(
                 "'{name}' is already in flight; wait for it first"
@@ -419,11 +424,11 @@ impl Session {
         }
         check_capacity(self.started.len(), "requests in flight")?;
         let started = match instruction {
-            Instruction::Request(request) => StartedRequest::Request(self.send(*request)?),
+            Instruction::Request(request) => StartedRequest::Request(self.send_request(*request)?),
             Instruction::TopologyChange(line) => {
                 StartedRequest::Request(self.start_topology_change(line)?)
             }
-            Instruction::Lease(line) => StartedRequest::Lease(self.start_lease(*line)?),
+            Instruction::Lease(line) => StartedRequest::Lease(self.send_lease_request(*line)?),
             Instruction::Service(command) => {
                 StartedRequest::Service(self.ensure_cluster()?.services().start(*command)?)
             }
@@ -434,7 +439,7 @@ impl Session {
             }
         };
         self.started.insert(name, started);
-        Ok(Printed::from_text("started"))
+        Ok(LineOutput::from_text("started"))
     }
 
     fn start_topology_change(&mut self, line: TopologyChangeLine) -> Result<SentRequest> {
@@ -449,24 +454,24 @@ impl Session {
         })
     }
 
-    fn start_lease(&mut self, line: LeaseLine) -> Result<SentLease> {
+    fn send_lease_request(&mut self, line: LeaseLine) -> Result<SentLease> {
         self.ensure_cluster()?;
         let cluster = self.cluster.as_mut().ok_or(Error::Closed)?;
-        self.leases.start(cluster, line)
+        self.leases.send_request(cluster, line)
     }
 
-    fn wait_for_lease(&mut self, asked: SentLease) -> Result<Printed> {
+    fn wait_for_lease(&mut self, asked: SentLease) -> Result<LineOutput> {
         let cluster = self.cluster.as_mut().ok_or(Error::Closed)?;
-        self.leases.wait(cluster, asked)
+        self.leases.wait_for_response(cluster, asked)
     }
 
-    fn send(&mut self, request: RequestLine) -> Result<SentRequest> {
+    fn send_request(&mut self, request: RequestLine) -> Result<SentRequest> {
         self.ensure_cluster()?;
         let cluster = self.cluster.as_mut().ok_or(Error::Closed)?;
-        send(cluster, &self.variables, request)
+        send_request(cluster, &self.variables, request)
     }
 
-    fn wait_for_request(&mut self, started: SentRequest) -> Result<Printed> {
+    fn wait_for_request(&mut self, started: SentRequest) -> Result<LineOutput> {
         let result = self.ensure_cluster()?.wait(started.ticket);
         if let Some(name) = started.bind {
             let response = result.as_ref().ok();
@@ -475,15 +480,16 @@ impl Session {
         }
         let read = result?;
         let has_leaders = self.ensure_cluster()?.mode().has_leaders();
-        let shown = || Printed::from_values(started.conflict, |write| format_values(&read, write));
+        let shown =
+            || LineOutput::from_values(started.conflict, |write| format_values(&read, write));
         Ok(match started.shows {
             OutputKind::Values => shown(),
             // A leaderless counter prints `ok`, so accept that too: the same script then passes in every mode.
-            OutputKind::Sum if !read.values.is_empty() => Printed {
+            OutputKind::Sum if !read.values.is_empty() => LineOutput {
                 also: has_leaders.then(|| "ok".to_owned()),
                 ..shown()
             },
-            OutputKind::Sum | OutputKind::Ok => Printed::from_text("ok"),
+            OutputKind::Sum | OutputKind::Ok => LineOutput::from_text("ok"),
         })
     }
 }
@@ -500,7 +506,7 @@ fn is_expected_under_faults(code: Code) -> bool {
 type Rows = Vec<(Bytes, Vec<Bytes>)>;
 
 /// Reads a range in pages of `limit` keys, and stops after `pages` pages.
-fn scan(
+fn scan_pages(
     cluster: &mut Cluster,
     from: &[u8],
     to: Option<&[u8]>,
@@ -531,15 +537,15 @@ fn format_rows(rows: &Rows, write: &dyn Fn(&[u8]) -> String) -> String {
         let values: Vec<String> = values.iter().map(|value| write(value)).collect();
         format!("{}={}", format_script_word(key), values.join("|"))
     };
-    join_or_nothing(rows.iter().map(row), ", ")
+    join_or_placeholder(rows.iter().map(row), ", ")
 }
 
 fn format_values(read: &Read, write: &dyn Fn(&[u8]) -> String) -> String {
-    join_or_nothing(read.values.iter().map(|value| write(value)), ", ")
+    join_or_placeholder(read.values.iter().map(|value| write(value)), ", ")
 }
 
 /// Formats the results of a multi-key request, separated by semicolons.
-fn format_results<'a>(
+fn format_multi_key_results<'a>(
     ended: impl Iterator<Item = core::result::Result<String, &'a Error>>,
 ) -> String {
     let texts = ended.map(|ended| ended.unwrap_or_else(error_text));

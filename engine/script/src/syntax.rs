@@ -61,12 +61,12 @@ enum Lexeme {
 
 /// The file name and line number of a script line, for error messages.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct SourcePlace<'a> {
+pub(crate) struct SourceLocation<'a> {
     pub(crate) file: &'a str,
     pub(crate) line: usize,
 }
 
-impl SourcePlace<'_> {
+impl SourceLocation<'_> {
     pub(crate) fn error(self, column: usize, message: impl Into<String>) -> ScriptError {
         ScriptError {
             file: self.file.to_owned(),
@@ -78,7 +78,7 @@ impl SourcePlace<'_> {
 }
 
 pub(crate) struct Scanner<'a> {
-    place: SourcePlace<'a>,
+    place: SourceLocation<'a>,
     chars: Vec<char>,
     at: usize,
     /// Whether the next positional argument may be a node, so that `leader("oat milk")` is one word.
@@ -91,7 +91,7 @@ const TEXT_VERBS: [&[u8]; 3] = [b"mget", b"mput", b"cas"];
 const KEY_CALLS: [&str; 4] = ["leader(", "follower(", "followers(", "owner("];
 
 impl<'a> Scanner<'a> {
-    pub(crate) fn new(place: SourcePlace<'a>, text: &str) -> Self {
+    pub(crate) fn new(place: SourceLocation<'a>, text: &str) -> Self {
         Self {
             place,
             chars: text.chars().collect(),
@@ -267,7 +267,7 @@ impl<'a> Scanner<'a> {
 
 /// Parses one script line. Returns `None` if the line is blank or only a comment.
 pub(crate) fn parse_line(
-    place: SourcePlace<'_>,
+    place: SourceLocation<'_>,
     text: &str,
 ) -> Result<Option<ScriptLine>, ScriptError> {
     if text.len() > SCRIPT_LINE_BYTES_MAX {

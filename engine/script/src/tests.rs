@@ -345,7 +345,10 @@ fn each_verb_accepts_exactly_its_listed_subcommands() {
 #[test]
 fn each_verb_accepts_its_listed_clauses_after_its_required_arguments() {
     for verb in VERBS {
-        let words = verb.usage.split(' ').take(1 + verb.needed());
+        let words = verb
+            .usage
+            .split(' ')
+            .take(1 + verb.required_argument_count());
         let words = words.collect::<Vec<_>>().join(" ");
         for link in verb.links {
             let line = format!("{words} {link} n1").replace("as n1", "as $c");
@@ -353,7 +356,7 @@ fn each_verb_accepts_its_listed_clauses_after_its_required_arguments() {
             assert!(report.is_ok(), "{line}: {report:?}");
         }
     }
-    let needs = |name| verbs::find_verb(name).unwrap().needed();
+    let needs = |name| verbs::find_verb(name).unwrap().required_argument_count();
     assert_eq!(["put", "get", "cluster", "plan"].map(needs), [2, 1, 0, 2]);
 }
 
@@ -364,7 +367,7 @@ proptest::proptest! {
     fn no_text_makes_the_parser_panic(text in "(put|get|cluster|start|expect|partition|kill |leader\\(|other\\(|\\)|,|-> |n1|\\||\"|\\\\|=|#|:|\\$c| |\\n|[a-z0-9.%]){0,40}") {
         // Parse the script without running it, because a random script may ask for days of virtual time.
         for (number, line) in (1..).zip(text.lines()) {
-            let place = syntax::SourcePlace { file: "fuzz.kv", line: number };
+            let place = syntax::SourceLocation { file: "fuzz.kv", line: number };
             if let Ok(Some(line)) = syntax::parse_line(place, line) {
                 let _ = command::parse_instruction(place, &line, &nodes::LineNodes::default());
             }

@@ -102,7 +102,7 @@ impl Verb {
 
     /// Returns the number of required arguments in the verb's usage line. They come before any settings, `via` or `as`.
     #[must_use]
-    pub fn needed(&self) -> usize {
+    pub fn required_argument_count(&self) -> usize {
         let needed = |word: &&str| !word.contains(['[', '=', '|']);
         self.usage.split(' ').skip(1).take_while(needed).count()
     }
@@ -413,4 +413,13 @@ pub(crate) fn find_verb(name: &str) -> Option<&'static Verb> {
 
 pub(crate) fn verb_names() -> Vec<&'static str> {
     VERBS.iter().map(|verb| verb.name).collect()
+}
+
+impl Verb {
+    /// The old name of [`Self::required_argument_count`].
+    #[deprecated(since = "0.2.0", note = "renamed to `required_argument_count`")]
+    #[must_use]
+    pub fn needed(&self) -> usize {
+        self.required_argument_count()
+    }
 }

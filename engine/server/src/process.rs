@@ -28,7 +28,7 @@ pub fn run_node(folder: &ClusterFolder, id: NodeId) -> Result<()> {
     }
 }
 
-pub(crate) fn runtime() -> Result<Runtime> {
+pub(crate) fn build_tokio_runtime() -> Result<Runtime> {
     let built = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build();

@@ -18,7 +18,7 @@ use kvorum::{Error, NodeId, Result};
 use crate::cluster::{ClusterFolder, LivePlan};
 use crate::driver::CANNOT_OPEN_STORE;
 use crate::limits::LOG_BYTES_MAX;
-use crate::process::{runtime, watch_stdin_close};
+use crate::process::{build_tokio_runtime, watch_stdin_close};
 
 const LOOK_EVERY: Duration = Duration::from_millis(25);
 /// The delay before retrying a failed start. It doubles after each further failure.
@@ -111,8 +111,8 @@ impl Supervisor {
         tell: &mut dyn FnMut(ProcessNews),
     ) -> Result<()> {
         let mut eof = self.stops_on_eof.then(watch_stdin_close).transpose()?;
-        runtime()?.block_on(async {
-            let mut asked_to_end = pin!(shutdown_signal());
+        build_tokio_runtime()?.block_on(async {
+            let mut asked_to_end = pin!(wait_for_shutdown_signal());
             let (mut has_served, mut kept_down) = (false, BTreeSet::new());
             let (mut damaged, mut settled_at) = (BTreeMap::new(), None);
             loop {
@@ -244,10 +244,10 @@ impl NodeProcess {
             (ProcessPhase::Serving(_), Some(status)) => {
                 (exit_reason(folder, id, status), restart_after)
             }
-            (_, Some(status)) => (exit_reason(folder, id, status), self.back_off()),
+            (_, Some(status)) => (exit_reason(folder, id, status), self.next_restart_delay()),
             (ProcessPhase::Down { until }, None) if until <= now => {
-                match start(folder, id, command(id)) {
-                    Err(why) => (why.to_string(), self.back_off()),
+                match spawn_node_process(folder, id, command(id)) {
+                    Err(why) => (why.to_string(), self.next_restart_delay()),
                     Ok(child) => {
                         self.phase = ProcessPhase::Starting(child);
                         return None;
@@ -268,13 +268,17 @@ impl NodeProcess {
         Some(ProcessNews::Ended(id, why, Some(pause)))
     }
 
-    fn back_off(&mut self) -> Duration {
+    fn next_restart_delay(&mut self) -> Duration {
         let next = (2 * self.retry_after).min(RETRY_MAX);
         core::mem::replace(&mut self.retry_after, next)
     }
 }
 
-fn start(folder: &ClusterFolder, id: NodeId, mut command: Command) -> io::Result<Child> {
+fn spawn_node_process(
+    folder: &ClusterFolder,
+    id: NodeId,
+    mut command: Command,
+) -> io::Result<Child> {
     folder.remove_pid_file(id);
     let log = File::options()
         .create(true)
@@ -314,7 +318,7 @@ fn rotate_log_if_large(folder: &ClusterFolder, id: NodeId) {
 }
 
 #[cfg(unix)]
-async fn shutdown_signal() -> io::Result<()> {
+async fn wait_for_shutdown_signal() -> io::Result<()> {
     use tokio::signal::unix::{SignalKind, signal};
 
     let mut terminated = signal(SignalKind::terminate())?;
@@ -325,6 +329,6 @@ async fn shutdown_signal() -> io::Result<()> {
 }
 
 #[cfg(not(unix))]
-async fn shutdown_signal() -> io::Result<()> {
+async fn wait_for_shutdown_signal() -> io::Result<()> {
     tokio::signal::ctrl_c().await
 }

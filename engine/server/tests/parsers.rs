@@ -13,7 +13,7 @@ use kvorum::blocking::ClusterConfig;
 use kvorum::causal::Cell;
 use kvorum::node::{Message, WIRE_VERSION};
 use kvorum::ring::Topology;
-use kvorum_server::driver::frame::{greeted_by, greeting, put_frame, take_frame};
+use kvorum_server::driver::frame::{greeting, parse_greeting, put_frame, take_frame};
 use kvorum_server::resp::{Protocol, RequestParser, Resp};
 
 fn seeded() -> (Rng, usize) {
@@ -143,7 +143,7 @@ fn the_handshake_accepts_a_newer_peer_that_supports_this_wire_version() {
             4..12,
             [oldest, WIRE_VERSION + 1].map(u32::to_le_bytes).concat(),
         );
-        greeted_by(&bytes.try_into().unwrap(), cluster, NodeId(here)).ok()
+        parse_greeting(&bytes.try_into().unwrap(), cluster, NodeId(here)).ok()
     };
     assert_eq!(greets(WIRE_VERSION, 7, 1), Some(NodeId(2)));
     assert_eq!(greets(WIRE_VERSION + 1, 7, 1), None);

@@ -107,6 +107,6 @@ fn reply_output(client: RequestId, result: Result<Answer>) -> ServiceOutput {
     ServiceOutput::Reply(client, Box::new(result))
 }
 
-fn on_off(is_on: bool) -> &'static str {
+fn format_on_off(is_on: bool) -> &'static str {
     if is_on { "on" } else { "off" }
 }

@@ -1,7 +1,7 @@
 //! Describes the messages between the replicas of a partition, and the services' records, in plain words for the player.
 
 use crate::base::codec::Reader;
-use crate::node::contents::shown;
+use crate::node::contents::display_bytes;
 use crate::node::service_call::{SERVICE_DATA, ServiceWrite, describe_call};
 use crate::node::{Condition, Edit, Message, PartitionId, Request, RequestKind, describe_entry};
 use crate::replication::primary::PrimaryMessage;
@@ -47,14 +47,14 @@ pub(crate) fn describe_record_write(request: &Request) -> Option<String> {
         return describe_index_write(&request.key, conditions);
     };
     let contents = match edit {
-        Edit::Put(value) if name.starts_with(b"chunk/") => shown(value),
+        Edit::Put(value) if name.starts_with(b"chunk/") => display_bytes(value),
         Edit::Put(value) if name.starts_with(b"manifest/") => {
             format!("upload {}", Reader::new(value).varint().ok()?)
         }
-        Edit::Delete => return Some(format!("delete {}", shown(name))),
+        Edit::Delete => return Some(format!("delete {}", display_bytes(name))),
         _ => return None,
     };
-    Some(format!("write {} = {contents}", shown(name)))
+    Some(format!("write {} = {contents}", display_bytes(name)))
 }
 
 fn describe_index_write(key: &[u8], conditions: &[Condition]) -> Option<String> {

@@ -74,7 +74,7 @@ impl MachineClock {
     }
 
     /// Applies `fault` to the clock at virtual time `now`.
-    pub fn strike(&mut self, now: Mono, fault: ClockFault) {
+    pub fn apply_fault(&mut self, now: Mono, fault: ClockFault) {
         self.skew_ns = self.skew_ns(now);
         self.skewed_at = now;
         match fault {
@@ -150,7 +150,7 @@ fn clamp_i64(ns: i128) -> i64 {
 }
 
 /// Describes a node whose wall clock is `skew_ms` ahead of the time that it uses.
-pub(crate) fn describe_correction(node: NodeId, skew_ms: i64) -> String {
+pub(crate) fn describe_clock_correction(node: NodeId, skew_ms: i64) -> String {
     let direction = match skew_ms {
         0 => return format!("{node} uses its own wall clock again"),
         1.. => "ahead of",
@@ -161,6 +161,14 @@ pub(crate) fn describe_correction(node: NodeId, skew_ms: i64) -> String {
         "{node} ignores its wall clock, which is {seconds}s {direction} the cluster's time (the limit is {}s)",
         HLC_AHEAD_MS_MAX / 1_000
     )
+}
+
+impl MachineClock {
+    /// The old name of [`Self::apply_fault`].
+    #[deprecated(since = "0.2.0", note = "renamed to `apply_fault`")]
+    pub fn strike(&mut self, now: Mono, fault: ClockFault) {
+        self.apply_fault(now, fault)
+    }
 }
 
 #[cfg(test)]
@@ -176,14 +184,14 @@ mod tests {
         let mut clock = MachineClock::default();
         let start = clock.wall(Mono(0)).0;
         assert_eq!(clock.wall(second(5)).0 - start, 5_000);
-        clock.strike(second(10), ClockFault::Drift { ppm: 1_000 });
+        clock.apply_fault(second(10), ClockFault::Drift { ppm: 1_000 });
         assert_eq!(clock.wall(second(10)).0 - start, 10_000);
         assert_eq!(clock.wall(second(110)).0 - start, 110_100);
-        clock.strike(second(110), ClockFault::Behind(Duration::from_secs(60)));
+        clock.apply_fault(second(110), ClockFault::Behind(Duration::from_secs(60)));
         assert_eq!(clock.wall(second(110)).0 - start, 50_100);
-        clock.strike(second(110), ClockFault::Drift { ppm: -999_999 });
+        clock.apply_fault(second(110), ClockFault::Drift { ppm: -999_999 });
         assert_eq!(clock.wall(second(120)).0 - start, 50_100);
-        clock.strike(second(120), ClockFault::Fine);
+        clock.apply_fault(second(120), ClockFault::Fine);
         assert_eq!(clock.wall(second(121)).0 - start, 121_000);
     }
 
@@ -191,13 +199,13 @@ mod tests {
     fn a_clock_saturates_instead_of_overflowing() {
         let mut clock = MachineClock::default();
         for _ in 0..3 {
-            clock.strike(Mono(1), ClockFault::Behind(Duration::MAX));
+            clock.apply_fault(Mono(1), ClockFault::Behind(Duration::MAX));
         }
         assert_eq!(clock.wall(Mono(u64::MAX)), Wall(0));
         for _ in 0..3 {
-            clock.strike(Mono(1), ClockFault::Ahead(Duration::MAX));
+            clock.apply_fault(Mono(1), ClockFault::Ahead(Duration::MAX));
         }
-        clock.strike(Mono(1), ClockFault::Drift { ppm: DRIFT_PPM_MAX });
+        clock.apply_fault(Mono(1), ClockFault::Drift { ppm: DRIFT_PPM_MAX });
         assert_eq!(
             clock.wall(Mono(u64::MAX)),
             Wall(i64::MAX as u64 / 1_000_000)

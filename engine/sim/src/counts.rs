@@ -128,7 +128,7 @@ pub struct FaultCounts([u64; FaultKind::ALL.len()]);
 impl FaultCounts {
     /// Returns the number of times that faults of this `kind` took effect.
     #[must_use]
-    pub fn of(&self, kind: FaultKind) -> u64 {
+    pub fn count(&self, kind: FaultKind) -> u64 {
         self.0[kind as usize]
     }
 
@@ -138,7 +138,7 @@ impl FaultCounts {
         FaultKind::ALL
             .iter()
             .filter(|kind| **kind != FaultKind::QueueFull)
-            .map(|kind| (kind.name(), self.of(*kind)))
+            .map(|kind| (kind.name(), self.count(*kind)))
     }
 
     pub(crate) fn add(&mut self, kind: FaultKind, count: u64) {
@@ -155,8 +155,17 @@ impl FaultCounts {
 impl AddAssign for FaultCounts {
     fn add_assign(&mut self, other: Self) {
         for kind in FaultKind::ALL {
-            self.add(kind, other.of(kind));
+            self.add(kind, other.count(kind));
         }
+    }
+}
+
+impl FaultCounts {
+    /// The old name of [`Self::count`].
+    #[deprecated(since = "0.2.0", note = "renamed to `count`")]
+    #[must_use]
+    pub fn of(&self, kind: FaultKind) -> u64 {
+        self.count(kind)
     }
 }
 
@@ -174,7 +183,7 @@ mod tests {
             let mut counts = FaultCounts::default();
             counts.increment(kind);
             counts += counts;
-            assert_eq!(counts.of(kind), 2);
+            assert_eq!(counts.count(kind), 2);
             let is_injected = usize::from(kind != FaultKind::QueueFull);
             assert_eq!(
                 counts.iter().filter(|(_, count)| *count > 0).count(),

@@ -13,13 +13,13 @@ impl World {
     /// # Errors
     /// Returns [`Error::InvalidArgument`] if a node is unknown or listed twice, or if there are fewer than two groups.
     pub fn partition(&mut self, groups: &[Vec<NodeId>]) -> Result<()> {
-        let named = self.distinct_nodes(groups.iter().flatten(), "the partition")?;
+        let named = self.require_distinct_nodes(groups.iter().flatten(), "the partition")?;
         let mut groups: Vec<Vec<NodeId>> = groups
             .iter()
             .filter(|group| !group.is_empty())
             .cloned()
             .collect();
-        let nodes = self.hosts.nodes();
+        let nodes = self.hosts.node_ids();
         let rest: Vec<NodeId> = nodes.filter(|node| !named.contains(node)).collect();
         if !rest.is_empty() {
             groups.push(rest);
@@ -40,7 +40,7 @@ impl World {
     /// # Errors
     /// Returns [`Error::InvalidArgument`] if a node is unknown or both nodes are the same.
     pub fn oneway(&mut self, from: NodeId, to: NodeId) -> Result<()> {
-        self.check_link(from, to)?;
+        self.check_link_endpoints(from, to)?;
         self.network.reach.block_one_way(from, to);
         self.trace.push(self.now, EventKind::Oneway { from, to });
         Ok(())
@@ -64,7 +64,7 @@ impl World {
     /// Returns [`Error::InvalidArgument`] if a node is unknown or listed twice, or if a group is empty.
     pub fn bridge(&mut self, node: NodeId, left: &[NodeId], right: &[NodeId]) -> Result<()> {
         let named = [&node].into_iter().chain(left).chain(right);
-        self.distinct_nodes(named, "the bridge")?;
+        self.require_distinct_nodes(named, "the bridge")?;
         if left.is_empty() || right.is_empty() {
             return Err(Error::invalid(
                 "a bridge is one node between two groups, such as n3 between n1 n2 and n4 n5",
@@ -84,7 +84,7 @@ impl World {
     /// # Errors
     /// Returns [`Error::InvalidArgument`] if a node is unknown or both nodes are the same.
     pub fn hold(&mut self, from: NodeId, to: NodeId) -> Result<()> {
-        self.check_link(from, to)?;
+        self.check_link_endpoints(from, to)?;
         self.network.holds.hold(from, to);
         self.trace.push(self.now, EventKind::Hold { from, to });
         Ok(())
@@ -95,7 +95,7 @@ impl World {
     /// # Errors
     /// Returns [`Error::InvalidArgument`] if a node is unknown or the link is not held.
     pub fn release(&mut self, from: NodeId, to: NodeId) -> Result<()> {
-        self.check_link(from, to)?;
+        self.check_link_endpoints(from, to)?;
         let Some(held) = self.network.holds.release(from, to) else {
             return Err(Error::invalid(format!(
                 "the link from {from} to {to} is not held"
@@ -138,7 +138,7 @@ impl World {
     /// Returns [`Error::InvalidArgument`], and changes nothing, if a node is unknown, both nodes are the same, or
     /// [`LinkConfig::check`] fails.
     pub fn link(&mut self, from: NodeId, to: NodeId, config: LinkConfig) -> Result<()> {
-        self.check_link(from, to)?;
+        self.check_link_endpoints(from, to)?;
         config.check()?;
         self.network.set_link(from, to, config);
         Ok(())
@@ -151,12 +151,13 @@ impl World {
         link.copied().unwrap_or_default()
     }
 
-    fn check_link(&self, from: NodeId, to: NodeId) -> Result<()> {
-        self.distinct_nodes([&from, &to], "the link").map(|_| ())
+    fn check_link_endpoints(&self, from: NodeId, to: NodeId) -> Result<()> {
+        self.require_distinct_nodes([&from, &to], "the link")
+            .map(|_| ())
     }
 
     /// Collects `nodes` into a set. Fails if a node doesn't exist or is listed twice.
-    fn distinct_nodes<'a>(
+    fn require_distinct_nodes<'a>(
         &self,
         nodes: impl IntoIterator<Item = &'a NodeId>,
         what: &str,

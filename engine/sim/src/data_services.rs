@@ -32,13 +32,13 @@ pub(crate) enum DataEvent {
 
 /// Collects what the replicas of one cluster apply, from the moment of its creation.
 #[derive(Debug)]
-pub(crate) struct Observer {
+pub(crate) struct AppliedEventCollector {
     /// The commit index that each partition had. A replica that is behind still applies the entries up to it.
     baseline: BTreeMap<PartitionId, u64>,
     events: Vec<AppliedEvent>,
 }
 
-impl Observer {
+impl AppliedEventCollector {
     pub(crate) fn new(world: &World) -> Self {
         let mut baseline = BTreeMap::new();
         for group in world.partition_groups(GroupDetail::Logs) {
@@ -147,7 +147,9 @@ pub(crate) fn on_reply(world: &mut World, tag: u64, node: Option<NodeId>, result
 pub(crate) fn execute_effects(world: &mut World, effects: Vec<ServiceEffect>) {
     for effect in effects {
         match effect {
-            ServiceEffect::Send(tag, role, request) => send(world, tag, role, *request),
+            ServiceEffect::Send(tag, role, request) => {
+                send_service_request(world, tag, role, *request)
+            }
             ServiceEffect::SetTimer(tag, delay) => {
                 schedule_service_event(world, delay, ServiceEvent::Data(DataEvent::Timer(tag)))
             }
@@ -215,7 +217,7 @@ fn choose_node(world: &World, failed: NodeId) -> Result<NodeId> {
         })
 }
 
-fn has_moved(world: &World, request: &Request) -> bool {
+fn should_route_to_target(world: &World, request: &Request) -> bool {
     matches!(request.key[..], [0 | KEY_CALLS | SERVICE_DATA, ..])
         && target_cluster_after_cutover(world).is_some()
 }
@@ -228,13 +230,13 @@ fn schedule_reply(world: &mut World, caller: ReplyTo, result: Result<Answer>) {
     );
 }
 
-fn send(world: &mut World, tag: u64, role: ClusterRole, request: Request) {
-    if role == ClusterRole::Target || has_moved(world, &request) {
+fn send_service_request(world: &mut World, tag: u64, role: ClusterRole, request: Request) {
+    if role == ClusterRole::Target || should_route_to_target(world, &request) {
         return send_to_target(world, request, ReplyTo::Data(tag, None));
     }
     let failed = data_host_mut(world).failed_nodes[0];
     match choose_node(world, failed) {
-        Ok(node) => services::submit(
+        Ok(node) => services::submit_request_for_caller(
             world,
             node,
             request,
@@ -252,7 +254,7 @@ pub(crate) fn redirect_for_migration(
     request: &Request,
     caller: ReplyTo,
 ) -> bool {
-    if has_moved(world, request) {
+    if should_route_to_target(world, request) {
         world.note("migration: the request goes to the new cluster");
         if via.is_some() {
             world.warn(
@@ -302,7 +304,7 @@ pub(crate) fn advance_target_cluster(world: &mut World) -> Result<&mut World> {
         .as_mut()
         .ok_or_else(|| Error::invalid("there is no second cluster; begin with: migration start"))?;
     if is_serving && target.services.observer.is_none() {
-        target.services.observer = Some(Observer::new(target));
+        target.services.observer = Some(AppliedEventCollector::new(target));
     }
     target.run_until(now)?;
     let events = target

@@ -24,7 +24,7 @@ impl World {
             | SimEvent::Refused { node, .. }
             | SimEvent::Request { node, .. } => Some(*node),
             SimEvent::Resume { node } => return self.resume_paused_node(*node),
-            SimEvent::CheckStore { node } => return refill::check_store(self, *node),
+            SimEvent::CheckStore { node } => return refill::scrub_or_replace_store(self, *node),
         };
         if let Some(node) = node
             && self.is_paused(node)
@@ -59,7 +59,7 @@ impl World {
         }
     }
 
-    pub(crate) fn send(&mut self, from: NodeId, to: NodeId, epoch: u64, body: Message) {
+    pub(crate) fn send_message(&mut self, from: NodeId, to: NodeId, epoch: u64, body: Message) {
         let message = MessageId(self.message_next);
         self.message_next += 1;
         if self.trace.recording().is_some() {
@@ -80,7 +80,7 @@ impl World {
                 purpose,
             },
         );
-        let flight = self.network.send(from, to);
+        let flight = self.network.sample_message_fate(from, to);
         let mut arrival = Arrival {
             message,
             from,
@@ -97,7 +97,7 @@ impl World {
             return self.lose_message(&arrival, FaultKind::QueueFull);
         }
         if let Some(copy_ns) = flight.copy_ns {
-            arrival = self.send_copy(arrival, copy_ns);
+            arrival = self.schedule_duplicate(arrival, copy_ns);
         }
         self.schedule_arrival(flight.takes_ns, arrival);
     }
@@ -139,7 +139,7 @@ impl World {
         Ok(taken)
     }
 
-    fn send_copy(&mut self, arrival: Arrival, takes_ns: u64) -> Arrival {
+    fn schedule_duplicate(&mut self, arrival: Arrival, takes_ns: u64) -> Arrival {
         let copy = Arrival {
             body: arrival.body.clone(),
             held_up_ns: 0,
@@ -184,7 +184,12 @@ impl World {
         } = arrival;
         self.unsettled -= foreground_message_count(&arrival.body);
         let order = &mut self.network.order;
-        if order.record_arrival((from, to), message, self.now, arrival.held_up_ns) {
+        if order.record_arrival_and_detect_reorder(
+            (from, to),
+            message,
+            self.now,
+            arrival.held_up_ns,
+        ) {
             self.counts.increment(FaultKind::Reorder);
         }
         if arrival.is_copy {

@@ -87,13 +87,13 @@ impl World {
         if fault == DiskFault::Restore {
             // Increment the incarnation so that even a backup from the latest incarnation is detected as stale. Nothing
             // in a backup shows what the node acknowledged after it was taken.
-            self.host_mut(node)?.next_incarnation()?;
+            self.host_mut(node)?.increment_incarnation()?;
         }
         self.trace.push(self.now, EventKind::Disk { node, fault });
         if fault == DiskFault::Restore {
             recorder::snapshot_store(self, node, StoreCause::Wipe);
         }
-        self.speed_up_batch(node);
+        self.expedite_disk_batch(node);
         refill::start_scrub(self, node);
         Ok(())
     }
@@ -113,14 +113,14 @@ impl World {
 
     /// Returns how many times a node has set a damaged store aside to refill from its peers.
     #[must_use]
-    pub fn stores_set_aside(&self, node: NodeId) -> u64 {
+    pub fn quarantined_store_count(&self, node: NodeId) -> u64 {
         self.hosts
             .get(node)
             .map_or(0, |host| host.disk.stores_set_aside)
     }
 
     /// Completes the batch in progress sooner if the node's disk has become faster since it started.
-    fn speed_up_batch(&mut self, id: NodeId) {
+    fn expedite_disk_batch(&mut self, id: NodeId) {
         let Some(host) = self.hosts.get_mut(id) else {
             return;
         };

@@ -7,9 +7,9 @@ use crate::base::id::{OpId, TimerId};
 use crate::base::mutant::Mutant;
 use crate::base::time::Mono;
 use crate::causal::{HLC_AHEAD_MS_MAX, Hlc, Stamp, StampClock};
-use crate::clock::{describe_correction, wall_offset_ms};
+use crate::clock::{describe_clock_correction, wall_offset_ms};
 use crate::event_queue::SimEvent;
-use crate::host::{Applied, DiskEffect, DiskWork, Host, HostProcess};
+use crate::host::{AppliedStorageOp, DiskEffect, DiskWork, Host, HostProcess};
 use crate::membership::{Detector, Off, PhiAccrual, PhiSettings, Swim, SwimSettings};
 use crate::node::{
     AdminCommand, Answer, Boot, Disk, Edit, HintStore, HintWindow, Input, Keyspace, Node, Outbox,
@@ -36,7 +36,7 @@ pub(crate) struct OpenedReplica {
 
 impl World {
     /// Opens the disk of a node that is down, recovers its state and starts a new incarnation on it.
-    pub(crate) fn open(&mut self, id: NodeId) -> Result<OpenedReplica> {
+    pub(crate) fn recover_replica(&mut self, id: NodeId) -> Result<OpenedReplica> {
         refill::check_wal_tail(self, id)?;
         let settings = &self.config.settings;
         let founding = match self.custom_placement(id) {
@@ -48,16 +48,16 @@ impl World {
         let forgets = settings.mutant == Some(Mutant::ReuseDot);
         let host = self.host_mut(id)?;
         let open = |host: &Host| -> Result<(Replica, Recovered, TopologyView)> {
-            let store = Arc::new(host.open()?);
+            let store = Arc::new(host.open_store()?);
             let locate = |error| match error {
                 Error::Corruption { detail } => {
-                    let damage = store.damage().unwrap_or(&detail);
+                    let damage = store.first_corruption().unwrap_or(&detail);
                     Error::corruption(format!("the disk of {id}: {damage}"))
                 }
                 other => other,
             };
             let view = match read_topology(&store).map_err(locate)? {
-                Some(topology) => founding.of(topology)?,
+                Some(topology) => founding.for_topology(topology)?,
                 None => founding.clone(),
             };
             let (replica, recovered) = Replica::open(
@@ -80,7 +80,7 @@ impl World {
             (replica, recovered, view) = open(host)?;
         }
         if !forgets || host.incarnation == 0 {
-            host.next_incarnation()?;
+            host.increment_incarnation()?;
         }
         replica.begin_incarnation(host.incarnation)?;
         if host.incarnation == 1 && recovered.content.is_none() {
@@ -105,8 +105,8 @@ impl World {
         let (incarnation, now) = (host.incarnation, host.now(now));
         let parts = Parts {
             clock: self.create_stamp_clock(id, opened.recovered.stamp),
-            detector: self.create_detector(id, incarnation, &opened.view),
-            reads: self.read_resolver(id),
+            detector: self.create_failure_detector(id, incarnation, &opened.view),
+            reads: self.custom_read_resolver(id),
             hints: self.create_hint_store(id),
             whole: self.create_custom_node(id, incarnation, &opened.view),
         };
@@ -132,14 +132,14 @@ impl World {
         refill::start_scrub(self, id);
         recorder::snapshot_store(self, id, StoreCause::Restart);
         self.execute_outputs(id, &mut out);
-        self.observe_epoch(id);
-        self.observe_replicas(id);
-        crate::routing::send_activation(self, id);
+        self.record_node_epoch(id);
+        self.report_replicas_to_monitor(id);
+        crate::routing::send_active_region(self, id);
         Ok(())
     }
 
     /// Shows the current state of a node's replicas to the monitor of the cluster's mode.
-    fn observe_replicas(&mut self, id: NodeId) {
+    fn report_replicas_to_monitor(&mut self, id: NodeId) {
         match self.leader_settings().mode {
             ReplicationMode::Raft => self.raft.check_node_changes(&self.hosts, id, self.now),
             ReplicationMode::Primary => {
@@ -184,7 +184,7 @@ impl World {
             node,
             life: incarnation,
             placement: Arc::clone(&view.owners),
-            copies: tables.of(&[]).replication,
+            copies: tables.table_for_key(&[]).replication,
             seed: self.incarnation_seed(node, incarnation),
         })
     }
@@ -195,12 +195,12 @@ impl World {
         hash64_with(self.config.seed, &of)
     }
 
-    fn read_resolver(&self, id: NodeId) -> Option<Box<dyn ResolveRead>> {
+    fn custom_read_resolver(&self, id: NodeId) -> Option<Box<dyn ResolveRead>> {
         self.config.parts.as_ref()?.resolve_read(id)
     }
 
     /// Creates the failure detector for a node's next incarnation.
-    fn create_detector(
+    fn create_failure_detector(
         &self,
         id: NodeId,
         incarnation: u32,
@@ -208,7 +208,7 @@ impl World {
     ) -> Box<dyn Detector> {
         let members: Vec<NodeId> = view
             .topology
-            .everybody()
+            .current_and_joining_members()
             .map(|member| member.node)
             .collect();
         let (period, health) = (self.config.gossip, self.config.health);
@@ -252,7 +252,7 @@ impl World {
     /// Sets the table definitions on every node, including nodes that start later.
     pub fn set_tables(&mut self, tables: &Arc<Tables>) {
         self.config.settings.tables = Arc::clone(tables);
-        let nodes: Vec<NodeId> = self.hosts.nodes().collect();
+        let nodes: Vec<NodeId> = self.hosts.node_ids().collect();
         for node in nodes {
             if let Some(process) = self.process_mut(node) {
                 process.replica.set_tables(Arc::clone(tables));
@@ -297,14 +297,14 @@ impl World {
             .cast_signed();
         if skew_ms.abs_diff(process.ignored_skew_ms) > HLC_AHEAD_MS_MAX {
             process.ignored_skew_ms = skew_ms;
-            self.add_notice(&describe_correction(id, skew_ms));
+            self.add_notice(&describe_clock_correction(id, skew_ms));
         }
         self.execute_outputs(id, &mut out);
         if entered {
-            self.observe_epoch(id);
+            self.record_node_epoch(id);
         }
         self.out = out;
-        self.observe_replicas(id);
+        self.report_replicas_to_monitor(id);
         if self.trace.recording().is_some() {
             recorder::snapshot_node(self, id);
         }
@@ -314,7 +314,7 @@ impl World {
     /// `keys_max` keys.
     #[doc(hidden)]
     pub fn begin_recording_segment(&mut self, number: usize, keys_max: usize) {
-        recorder::start(self);
+        recorder::start_recording(self);
         self.trace
             .start_recording()
             .begin_segment(self.now, number, keys_max);
@@ -332,7 +332,7 @@ impl World {
         for output in out.drain() {
             match output {
                 Output::Reply(id, result) => self.finish_request(id, result),
-                Output::Send(to, message) => self.send(from, to, epoch, message),
+                Output::Send(to, message) => self.send_message(from, to, epoch, message),
                 Output::Store(op, store_op) => self.queue_storage_op(from, op, store_op),
                 Output::Arm(timer, at) => self.set_timer(from, timer, at),
                 Output::Cancel(timer) => self.cancel_timer(from, timer),
@@ -394,10 +394,10 @@ impl World {
             return;
         }
         self.unsettled += usize::from(changes == DiskEffect::Maybe);
-        self.start_work(id);
+        self.start_batch_and_record_events(id);
     }
 
-    fn start_work(&mut self, id: NodeId) {
+    fn start_batch_and_record_events(&mut self, id: NodeId) {
         // The first call makes a replica that has just started record its events.
         crate::data_services::record_applied_events(self, id);
         self.start_disk_batch(id);
@@ -409,7 +409,7 @@ impl World {
             return;
         };
         let tracker = self.trace.recording_mut().map(|it| &mut it.stores);
-        if let Some(takes) = host.start_work(&mut self.counts, tracker) {
+        if let Some(takes) = host.start_storage_batch(&mut self.counts, tracker) {
             let done = SimEvent::Disk {
                 node: id,
                 incarnation: host.incarnation,
@@ -418,7 +418,7 @@ impl World {
             if self
                 .trace
                 .recording()
-                .is_some_and(|it| it.stores.has_pending(id))
+                .is_some_and(|it| it.stores.has_appends_since_snapshot(id))
             {
                 recorder::snapshot_store(self, id, StoreCause::Work);
             }
@@ -440,9 +440,9 @@ impl World {
         self.unsettled -= core::mem::take(&mut process.work.changes_under_way);
         let changes = batch.iter().filter(|done| done.disk == Disk::Dirty).count();
         let syncs = changes > 0 && self.config.settings.mutant != Some(Mutant::SkipFsync);
-        let sequence = process.replica.store().visible();
+        let sequence = process.replica.store().visible_sequence();
         let synced = if syncs {
-            host.sync(&mut self.counts)
+            host.sync_store(&mut self.counts)
         } else {
             Ok(())
         };
@@ -451,10 +451,10 @@ impl World {
             && !host.disk.has_lying_fsync()
             && let Some(recording) = self.trace.recording_mut()
         {
-            recording.stores.sync(id, sequence);
+            recording.stores.record_fsync(id, sequence);
         }
         if synced.is_ok()
-            && let Some(error) = host.run_maintenance(changes, &mut self.counts)
+            && let Some(error) = host.run_maintenance_if_due(changes, &mut self.counts)
         {
             self.note(&format!("{id}: upkeep of its disk: {error}"));
             refill::on_store_error(self, id, "a compaction", &error);
@@ -462,12 +462,12 @@ impl World {
         if changes > 0
             && let Some(recording) = self.trace.recording_mut()
         {
-            recording.mark_changed(id);
+            recording.mark_node_changed(id);
             recorder::snapshot_store(self, id, StoreCause::Work);
         }
-        for Applied { op, result, disk } in batch.drain(..) {
+        for AppliedStorageOp { op, result, disk } in batch.drain(..) {
             let result = match (&synced, disk) {
-                (Ok(()), Disk::Dirty) => self.observe_store_result(id, result),
+                (Ok(()), Disk::Dirty) => self.trace_store_result(id, result),
                 // The fsync failed. Even a read or a no-op write may have seen a change from this batch, which is now
                 // lost.
                 (Err(error), _) if !matches!(result, StoreResult::Failed(_)) => {
@@ -483,14 +483,14 @@ impl World {
         if let Some(process) = self.process_mut(id) {
             process.work.batch = batch;
             process.work.busy = false;
-            self.start_work(id);
+            self.start_batch_and_record_events(id);
         }
         if self.raft.has_pending_vote(id) {
-            self.observe_replicas(id);
+            self.report_replicas_to_monitor(id);
         }
     }
 
-    fn observe_store_result(&mut self, node: NodeId, result: StoreResult) -> StoreResult {
+    fn trace_store_result(&mut self, node: NodeId, result: StoreResult) -> StoreResult {
         let text = match result {
             StoreResult::Written(..) => "write",
             StoreResult::Merged { .. } => "copy",

@@ -41,7 +41,7 @@ impl Epochs {
         }
     }
 
-    fn record_entry(&mut self, node: NodeId, view: &TopologyView) {
+    fn record_epoch_entered(&mut self, node: NodeId, view: &TopologyView) {
         let epoch = view.epoch();
         match self.documents.get(&epoch) {
             Some(known) if *known != view.topology => {
@@ -54,7 +54,7 @@ impl Epochs {
             Some(_) => {}
             None => {
                 self.documents.insert(epoch, Arc::clone(&view.topology));
-                self.count_topology_change(&view.topology);
+                self.count_finished_topology_change(&view.topology);
             }
         }
         if epoch > self.newest.epoch() {
@@ -62,7 +62,7 @@ impl Epochs {
         }
     }
 
-    fn count_topology_change(&mut self, topology: &Topology) {
+    fn count_finished_topology_change(&mut self, topology: &Topology) {
         let before = self.documents.get(&(topology.epoch - 1));
         let Some(pending) = before.and_then(|before| before.coming.as_ref()) else {
             return;
@@ -95,22 +95,22 @@ impl World {
 
     /// Returns the number of topology changes that completed and the number that were canceled.
     #[must_use]
-    pub fn moves(&self) -> (u64, u64) {
+    pub fn completed_and_canceled_changes(&self) -> (u64, u64) {
         (self.epochs.moves, self.epochs.cancelled)
     }
 
     /// Describes the first case in which two nodes entered the same epoch with different topologies. Returns `None` in
     /// a correct run.
     #[must_use]
-    pub fn split_epoch(&self) -> Option<&str> {
+    pub fn topology_conflict(&self) -> Option<&str> {
         self.epochs.split.as_deref()
     }
 
-    pub(crate) fn observe_epoch(&mut self, id: NodeId) {
+    pub(crate) fn record_node_epoch(&mut self, id: NodeId) {
         let Some(view) = self.node(id).map(Node::topology_view).cloned() else {
             return;
         };
-        self.epochs.record_entry(id, &view);
+        self.epochs.record_epoch_entered(id, &view);
         if let Some(host) = self.hosts.get_mut(id) {
             host.epoch = view.epoch();
         }
@@ -142,7 +142,23 @@ impl World {
         self.hosts
             .add(Host::new(node, Rng::from_seed(seed), disk, options));
         self.trace.add_node(node);
-        let opened = self.open(node)?;
+        let opened = self.recover_replica(node)?;
         self.boot_node(node, opened)
+    }
+}
+
+impl World {
+    /// The old name of [`Self::completed_and_canceled_changes`].
+    #[deprecated(since = "0.2.0", note = "renamed to `completed_and_canceled_changes`")]
+    #[must_use]
+    pub fn moves(&self) -> (u64, u64) {
+        self.completed_and_canceled_changes()
+    }
+
+    /// The old name of [`Self::topology_conflict`].
+    #[deprecated(since = "0.2.0", note = "renamed to `topology_conflict`")]
+    #[must_use]
+    pub fn split_epoch(&self) -> Option<&str> {
+        self.topology_conflict()
     }
 }

@@ -126,7 +126,7 @@ impl<T> EventQueue<T> {
     }
 
     /// Returns the time of the next event, or `None` if the queue is empty.
-    pub(crate) fn next_time(&mut self) -> Option<Mono> {
+    pub(crate) fn next_event_time(&mut self) -> Option<Mono> {
         while let Some(Reverse((at, _, slot))) = self.entries.peek() {
             if self.dues[slot.0 as usize].is_some() {
                 return Some(*at);
@@ -232,10 +232,10 @@ mod tests {
         assert!(event_queue.dues.len() < 1_000, "{}", event_queue.dues.len());
         kept.reverse();
         for name in kept {
-            assert_eq!(event_queue.next_time(), Some(Mono(1_000_000 - name)));
+            assert_eq!(event_queue.next_event_time(), Some(Mono(1_000_000 - name)));
             let (_, due) = event_queue.pop().unwrap();
             assert_eq!(number(&due), name);
         }
-        assert!(event_queue.pop().is_none() && event_queue.next_time().is_none());
+        assert!(event_queue.pop().is_none() && event_queue.next_event_time().is_none());
     }
 }

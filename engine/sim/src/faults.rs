@@ -99,14 +99,14 @@ impl World {
         if self.host_mut(node)?.process.is_some() {
             return Err(Error::invalid(format!("{node} is already up")));
         }
-        let opened = match self.open(node) {
+        let opened = match self.recover_replica(node) {
             Ok(opened) => opened,
             Err(error) => {
                 if let Some(kind) = self.host_mut(node)?.disk.fault_causing_error(&error) {
                     self.counts.increment(kind);
                 }
                 let (Error::Corruption { detail }, true) =
-                    (&error, refill::is_monitored(self, node))
+                    (&error, refill::is_monitored_for_damage(self, node))
                 else {
                     return Err(error);
                 };
@@ -180,7 +180,7 @@ impl World {
                 "a drift of {ppm}ppm is out of range: it must be from -{DRIFT_PPM_MAX} to {DRIFT_PPM_MAX}"
             )));
         }
-        host.clock.strike(now, fault);
+        host.clock.apply_fault(now, fault);
         match fault {
             ClockFault::Ahead(_) | ClockFault::Behind(_) => {
                 self.counts.increment(FaultKind::ClockJump)
@@ -208,7 +208,7 @@ impl World {
             self.set_timer(node, timer, at);
         }
         if u64::from(ppm.unsigned_abs()) > CLOCK_DRIFT_PERCENT_MAX * PPM_PER_PERCENT {
-            self.raft.record_drift(node);
+            self.raft.record_clock_drift(node);
         }
         Ok(())
     }

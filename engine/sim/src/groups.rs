@@ -146,7 +146,7 @@ impl GroupFacts {
 }
 
 /// Returns the index of the group that covers `point`, in a list from [`World::partition_groups`].
-pub(crate) fn group_containing(groups: &[GroupFacts], point: PartitionId) -> usize {
+pub(crate) fn index_of_group_containing(groups: &[GroupFacts], point: PartitionId) -> usize {
     let following = groups.partition_point(|group| group.range.id <= point);
     following.saturating_sub(1)
 }
@@ -197,7 +197,7 @@ impl SettleDetector {
         let election = world.leader_settings().election + slow.unwrap_or_default();
         let caught_up = || {
             groups.iter().all(|group| world.has_caught_up(group))
-                && (!world.is_connected() || world.leaders_are_known())
+                && (!world.is_fully_connected() || world.are_all_leaders_known())
         };
         if world.now.since(self.progressed_at) >= election * STALLED_ELECTIONS
             || world.now.since(self.busy_at) >= election * UNSTABLE_ELECTIONS
@@ -218,7 +218,7 @@ impl World {
     }
 
     /// Rejects `what` in leaderless mode.
-    pub(crate) fn require_leaders(&self, what: &str) -> Result<()> {
+    pub(crate) fn require_leader_based_mode(&self, what: &str) -> Result<()> {
         match self.leader_settings().mode.has_leaders() {
             true => Ok(()),
             false => Err(Error::invalid(format!(
@@ -228,7 +228,7 @@ impl World {
     }
 
     /// Rejects `what` in the leader-based modes.
-    pub(crate) fn require_leaderless(&self, what: &str) -> Result<()> {
+    pub(crate) fn require_leaderless_mode(&self, what: &str) -> Result<()> {
         let mode = self.leader_settings().mode;
         match mode.has_leaders() {
             false => Ok(()),
@@ -293,24 +293,24 @@ impl World {
     }
 
     /// Returns whether every running member knows a live leader for every partition, on that partition's assigned nodes.
-    pub(crate) fn leaders_are_known(&self) -> bool {
-        let members = self.topology_view().topology.everybody();
+    pub(crate) fn are_all_leaders_known(&self) -> bool {
+        let members = self.topology_view().topology.current_and_joining_members();
         let mut running = members.filter_map(|member| self.node(member.node));
         running.all(Node::partitions_settled)
     }
 
     /// Returns whether all members are up and can reach each other.
-    fn is_connected(&self) -> bool {
-        let members = || self.topology_view().topology.everybody();
+    fn is_fully_connected(&self) -> bool {
+        let members = || self.topology_view().topology.current_and_joining_members();
         members().all(|from| members().all(|to| self.can_reach(from.node, to.node)))
     }
 
     fn can_reach(&self, from: NodeId, to: NodeId) -> bool {
-        self.is_up(from) && self.is_up(to) && self.is_linked(from, to)
+        self.is_up(from) && self.is_up(to) && self.has_two_way_link(from, to)
     }
 
     /// Returns whether the network carries messages between two nodes in both directions.
-    pub(crate) fn is_linked(&self, from: NodeId, to: NodeId) -> bool {
+    pub(crate) fn has_two_way_link(&self, from: NodeId, to: NodeId) -> bool {
         let open = |from, to| {
             self.network.reach.blocking_fault(from, to).is_none()
                 && !self.network.holds.is_held(from, to)
@@ -327,7 +327,7 @@ impl World {
         let reached = |member: &ReplicaId| self.can_reach(leader.id.node, member.node);
         let voters = &leader.config.voters;
         let key = [0];
-        let replication = self.config.settings.tables.of(&key).replication;
+        let replication = self.config.settings.tables.table_for_key(&key).replication;
         let is_current = |member: ReplicaId| {
             let replica = group.replica_on(member.node);
             voters.contains(&member)
@@ -358,14 +358,14 @@ impl World {
     /// # Errors
     /// Returns [`Error::InvalidArgument`] in leaderless mode or if the node doesn't exist, and [`Error::Corruption`] if
     /// its disk can't be read.
-    pub fn partition_key(&self, node: NodeId, key: &[u8]) -> Result<Option<RegisterState>> {
-        self.require_leaders("reading a partition")?;
+    pub fn applied_key_state(&self, node: NodeId, key: &[u8]) -> Result<Option<RegisterState>> {
+        self.require_leader_based_mode("reading a partition")?;
         let partitions = self.leader_settings().partitions;
         self.with_store(node, |store| read_partition_key(store, key, partitions))
     }
 
     /// Returns each replica on a node's disk, with its applied position and its keys.
-    pub(crate) fn partition_data(
+    pub(crate) fn stored_replica_data(
         &self,
         node: NodeId,
     ) -> Result<BTreeMap<PartitionId, ReplicaData>> {
@@ -393,4 +393,12 @@ pub(crate) struct ReplicaData {
 fn hosted_replicas(host: &Host) -> impl Iterator<Item = HostedReplica<'_>> {
     let process = host.process.iter();
     process.flat_map(|process| process.node.partition_replicas())
+}
+
+impl World {
+    /// The old name of [`Self::applied_key_state`].
+    #[deprecated(since = "0.2.0", note = "renamed to `applied_key_state`")]
+    pub fn partition_key(&self, node: NodeId, key: &[u8]) -> Result<Option<RegisterState>> {
+        self.applied_key_state(node, key)
+    }
 }

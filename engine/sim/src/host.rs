@@ -52,7 +52,7 @@ pub(crate) struct DiskWork {
     /// The operations waiting for the next batch.
     pub(crate) queue: VecDeque<(OpId, StoreOp)>,
     /// The operations in the current batch, which have been applied but not yet fsynced.
-    pub(crate) batch: Vec<Applied>,
+    pub(crate) batch: Vec<AppliedStorageOp>,
     pub(crate) busy: bool,
     /// The time that the current batch takes on a healthy disk.
     healthy_latency: Duration,
@@ -94,7 +94,7 @@ pub(crate) enum DiskEffect {
 
 /// A storage operation that has been applied, with the result to report when its batch completes.
 #[derive(Debug)]
-pub(crate) struct Applied {
+pub(crate) struct AppliedStorageOp {
     pub(crate) op: OpId,
     pub(crate) result: StoreResult,
     pub(crate) disk: Disk,
@@ -153,7 +153,7 @@ impl Host {
     }
 
     /// Opens the store on this machine's disk.
-    pub(crate) fn open(&self) -> Result<Store> {
+    pub(crate) fn open_store(&self) -> Result<Store> {
         self.open_store_on_disk(self.disk.vfs())
     }
 
@@ -174,8 +174,8 @@ impl Host {
     }
 
     /// Increments the node's incarnation number and returns the new value.
-    pub(crate) fn next_incarnation(&mut self) -> Result<u32> {
-        self.incarnation = self.disk.next_incarnation(self.incarnation)?;
+    pub(crate) fn increment_incarnation(&mut self) -> Result<u32> {
+        self.incarnation = self.disk.allocate_incarnation(self.incarnation)?;
         Ok(self.incarnation)
     }
 
@@ -219,7 +219,7 @@ impl Host {
 
     /// Applies all queued operations as one batch, and returns the simulated time until the batch completes. Returns
     /// `None` if the queue is empty or the disk is busy. If the run is recorded, `tracker` gets the new WAL records.
-    pub(crate) fn start_work(
+    pub(crate) fn start_storage_batch(
         &mut self,
         counts: &mut FaultCounts,
         mut tracker: Option<&mut StoreTracker>,
@@ -232,14 +232,17 @@ impl Host {
         work.changes_under_way = core::mem::take(&mut work.changes_queued);
         let (mut reads, mut dirty) = (0, Disk::Clean);
         for (op, store_op) in work.queue.drain(..) {
-            let before = tracker
-                .is_some()
-                .then(|| (ShownRecord::from_op(&store_op), replica.store().visible()));
+            let before = tracker.is_some().then(|| {
+                (
+                    ShownRecord::from_op(&store_op),
+                    replica.store().visible_sequence(),
+                )
+            });
             let (result, disk) = replica.execute(store_op);
             if let (Some(tracker), Some((record, sequence))) = (&mut tracker, before)
-                && replica.store().visible() > sequence
+                && replica.store().visible_sequence() > sequence
             {
-                tracker.append(self.id, record, replica.store().visible());
+                tracker.record_append(self.id, record, replica.store().visible_sequence());
             }
             if let StoreResult::Failed(error) | StoreResult::Undurable(error) = &result
                 && let Some(kind) = self.disk.fault_causing_error(error)
@@ -250,7 +253,7 @@ impl Host {
                 Disk::Clean => reads += 1,
                 Disk::Dirty => dirty = Disk::Dirty,
             }
-            work.batch.push(Applied { op, result, disk });
+            work.batch.push(AppliedStorageOp { op, result, disk });
         }
         let mut takes = DISK_READ * reads;
         let (mut calls, slow) = (reads, self.disk.extra_latency());
@@ -267,7 +270,7 @@ impl Host {
     }
 
     /// Fsyncs the store when a batch completes, which makes the batch's changes durable.
-    pub(crate) fn sync(&mut self, counts: &mut FaultCounts) -> Result<()> {
+    pub(crate) fn sync_store(&mut self, counts: &mut FaultCounts) -> Result<()> {
         let process = self.process.as_mut().ok_or(Error::Closed)?;
         if self.disk.has_lying_fsync() {
             counts.increment(FaultKind::DiskLie);
@@ -277,14 +280,14 @@ impl Host {
                 counts.increment(kind);
             }
         })?;
-        process.health.synced_sequence = process.replica.store().visible();
+        process.health.synced_sequence = process.replica.store().visible_sequence();
         Ok(())
     }
 
     /// Counts `changes` more writes, and runs flush and compaction once enough have accumulated. Returns an error only
     /// when maintenance first starts to fail. The writes themselves are already durable, so the error must not be
     /// reported as their result.
-    pub(crate) fn run_maintenance(
+    pub(crate) fn run_maintenance_if_due(
         &mut self,
         changes: usize,
         counts: &mut FaultCounts,

@@ -40,7 +40,7 @@ impl Hosts {
         self.0.iter()
     }
 
-    pub(crate) fn nodes(&self) -> impl Iterator<Item = NodeId> + '_ {
+    pub(crate) fn node_ids(&self) -> impl Iterator<Item = NodeId> + '_ {
         self.0.iter().map(|host| host.id)
     }
 }

@@ -63,7 +63,7 @@ impl Lineage {
     }
 
     /// Returns whether the log on `node`, which ends at `last`, is known not to descend from `entry`.
-    pub(crate) fn log_discards(
+    pub(crate) fn is_entry_discarded_by_log(
         &self,
         (partition, node): (PartitionId, NodeId),
         last: LogPosition,

@@ -159,7 +159,7 @@ impl MachineDisk {
     }
 
     /// Renames the store's files, so that the next start finds no store. They replace any that were set aside before.
-    pub(crate) fn set_store_aside(&mut self) -> Result<()> {
+    pub(crate) fn quarantine_store_files(&mut self) -> Result<()> {
         let disk = self.fault_free_vfs();
         let rename = |name: &str| disk.rename(name, &format!("{SET_ASIDE_PREFIX}{name}"));
         for name in disk.list()? {
@@ -215,7 +215,7 @@ impl MachineDisk {
         let (faulty, faults) = (&self.faulty, &self.faults);
         faulty.heal();
         if faults.full {
-            faulty.limit_room(0);
+            faulty.limit_free_space(0);
         }
         if faults.lies {
             faulty.fail(CallFault::Lie, Calls::All, FaultAt::From(1));
@@ -284,12 +284,12 @@ impl MachineDisk {
 
     /// Returns the next incarnation number for a node that has started `before` times in this simulation. On a
     /// caller-provided disk, the number is also persisted.
-    pub(crate) fn next_incarnation(&self, before: u32) -> Result<u32> {
+    pub(crate) fn allocate_incarnation(&self, before: u32) -> Result<u32> {
         let DiskMedium::Given(disk) = &self.kind else {
             return Ok(before + 1);
         };
         let stored = match disk.exists(INCARNATION_FILE)? {
-            true => decode(&disk.open(INCARNATION_FILE)?.read_all()?)?,
+            true => decode_incarnation(&disk.open(INCARNATION_FILE)?.read_all()?)?,
             false => 0,
         };
         let next = stored
@@ -298,7 +298,7 @@ impl MachineDisk {
             .ok_or_else(|| Error::corruption("this node was started as often as can be counted"))?;
         let mut file = disk.open(INCARNATION_DRAFT)?;
         file.truncate(0)?;
-        file.append(&encode(next))?;
+        file.append(&encode_incarnation(next))?;
         file.sync()?;
         disk.rename(INCARNATION_DRAFT, INCARNATION_FILE)?;
         disk.sync_dir()?;
@@ -306,14 +306,14 @@ impl MachineDisk {
     }
 }
 
-fn encode(incarnation: u32) -> Vec<u8> {
+fn encode_incarnation(incarnation: u32) -> Vec<u8> {
     let mut bytes = incarnation.to_le_bytes().to_vec();
     let checksum = crc32fast::hash(&bytes);
     bytes.extend(checksum.to_le_bytes());
     bytes
 }
 
-fn decode(bytes: &[u8]) -> Result<u32> {
+fn decode_incarnation(bytes: &[u8]) -> Result<u32> {
     let damaged = || {
         Error::corruption(format!(
             "the file '{INCARNATION_FILE}' is damaged: without it this node could take the name of its former \
@@ -336,20 +336,20 @@ mod tests {
     fn a_supplied_disk_persists_its_incarnation_counter_and_detects_corruption() {
         let memory = MemoryDisk::new();
         let mut disk = MachineDisk::from_disk(Arc::new(memory.clone()));
-        assert_eq!(disk.next_incarnation(0).unwrap(), 1);
-        assert_eq!(disk.next_incarnation(0).unwrap(), 2);
+        assert_eq!(disk.allocate_incarnation(0).unwrap(), 1);
+        assert_eq!(disk.allocate_incarnation(0).unwrap(), 2);
         memory.crash(&mut Rng::from_seed(1));
-        assert_eq!(disk.next_incarnation(7).unwrap(), 8);
+        assert_eq!(disk.allocate_incarnation(7).unwrap(), 8);
         memory.open("table").unwrap().append(b"gone").unwrap();
         disk.wipe().unwrap();
         assert_eq!(memory.list().unwrap(), [INCARNATION_FILE]);
-        assert_eq!(disk.next_incarnation(0).unwrap(), 9);
+        assert_eq!(disk.allocate_incarnation(0).unwrap(), 9);
         assert!(
             disk.inject_fault(DiskFault::Flip, &mut Rng::from_seed(1))
                 .unwrap()
         );
         assert!(matches!(
-            disk.next_incarnation(0),
+            disk.allocate_incarnation(0),
             Err(Error::Corruption { .. })
         ));
     }

@@ -48,7 +48,7 @@ pub struct WholeStart {
 /// returns `None`, the node uses the built-in component selected by its settings.
 ///
 /// Components can't return errors. To report a failure, the implementation [aborts the
-/// run](crate::base::stop::Stop::break_off) and returns any reasonable value until the abort takes effect.
+/// run](crate::base::stop::Stop::abort_operation) and returns any reasonable value until the abort takes effect.
 pub trait OwnParts: fmt::Debug + Send + Sync {
     /// Returns the placement that `node` uses to map keys to the cluster's initial `members`. The checkers and diagrams
     /// call this with `n0`, which is not a real node.

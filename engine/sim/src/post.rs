@@ -46,7 +46,7 @@ impl<M: Clone> Post<M> {
 
     /// Sends a message at time `at`, which must not be in the past. The message may be delivered twice.
     pub fn send(&mut self, at: Mono, from: NodeId, to: NodeId, body: M) {
-        let flight = self.network.send(from, to);
+        let flight = self.network.sample_message_fate(from, to);
         let posted = Posted {
             from,
             to,
@@ -63,7 +63,7 @@ impl<M: Clone> Post<M> {
 
     /// Schedules `body` for delivery to `node` at time `at`, bypassing network faults. Use this for timers and for a
     /// node's messages to itself.
-    pub fn remind(&mut self, at: Mono, node: NodeId, body: M) {
+    pub fn schedule_local_message(&mut self, at: Mono, node: NodeId, body: M) {
         let posted = Posted {
             from: node,
             to: node,
@@ -75,12 +75,12 @@ impl<M: Clone> Post<M> {
 
     /// Returns the time of the next delivery or loss, or `None` if nothing is in flight.
     pub fn next_at(&mut self) -> Option<Mono> {
-        self.event_queue.next_time()
+        self.event_queue.next_event_time()
     }
 
     /// Removes and returns the next message with its arrival time. The message is marked as lost if its link is
     /// partitioned by then.
-    pub fn arrive(&mut self) -> Option<(Mono, Posted<M>)> {
+    pub fn pop_next_message(&mut self) -> Option<(Mono, Posted<M>)> {
         let (at, mut posted) = self.event_queue.pop()?;
         let cut = self.network.reach.blocking_fault(posted.from, posted.to);
         posted.lost = posted.lost.or(cut.map(Lost::from));
@@ -119,6 +119,20 @@ impl<M: Clone> Post<M> {
     }
 }
 
+impl<M: Clone> Post<M> {
+    /// The old name of [`Self::schedule_local_message`].
+    #[deprecated(since = "0.2.0", note = "renamed to `schedule_local_message`")]
+    pub fn remind(&mut self, at: Mono, node: NodeId, body: M) {
+        self.schedule_local_message(at, node, body)
+    }
+
+    /// The old name of [`Self::pop_next_message`].
+    #[deprecated(since = "0.2.0", note = "renamed to `pop_next_message`")]
+    pub fn arrive(&mut self) -> Option<(Mono, Posted<M>)> {
+        self.pop_next_message()
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use core::time::Duration;
@@ -129,7 +143,7 @@ mod tests {
     const N2: NodeId = NodeId(2);
 
     fn all(post: &mut Post<u32>) -> Vec<(Mono, Posted<u32>)> {
-        core::iter::from_fn(|| post.arrive()).collect()
+        core::iter::from_fn(|| post.pop_next_message()).collect()
     }
 
     #[test]
@@ -158,7 +172,7 @@ mod tests {
     fn a_partition_drops_in_flight_messages_but_not_timers() {
         let mut post = Post::new(NetworkConfig::default(), Rng::from_seed(1)).unwrap();
         post.send(Mono(0), N1, N2, 1);
-        post.remind(Mono(0).after(Duration::from_secs(1)), N2, 2);
+        post.schedule_local_message(Mono(0).after(Duration::from_secs(1)), N2, 2);
         post.isolate(N2);
         assert!(!post.reaches(N1, N2));
         let lost: Vec<_> = all(&mut post)

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::NodeId;
 use crate::base::hash::hash64;
-use crate::base::time::{Mono, clock};
+use crate::base::time::{Mono, format_instant};
 use crate::check::{Verdict, Violation};
 use crate::hosts::Hosts;
 use crate::node::{HostedReplica, PartitionId};
@@ -30,7 +30,7 @@ const OVERLAP: &str = "overlapping majorities";
 const LEASE_SAFETY: &str = "lease safety";
 
 /// A violated property, before the partition, the time and the cause are added.
-type Checked = Result<(), (&'static str, String)>;
+type SafetyCheckResult = Result<(), (&'static str, String)>;
 
 /// What a running replica looked like after its node's previous input.
 #[derive(Debug)]
@@ -113,7 +113,7 @@ impl RaftMonitor {
         self.damaged.insert(node, "flipped a bit");
     }
 
-    pub(crate) fn record_drift(&mut self, node: NodeId) {
+    pub(crate) fn record_clock_drift(&mut self, node: NodeId) {
         self.drifted.insert(node);
     }
 
@@ -175,7 +175,7 @@ impl RaftMonitor {
         summary: &mut ReplicaSummary,
         is_new: bool,
         disk_idle: bool,
-    ) -> Checked {
+    ) -> SafetyCheckResult {
         let (status, log) = (replica.replicator.status(), replica.replicator.log());
         if is_new || status != summary.status || log.last() != summary.last {
             let group = self.groups.entry(summary.partition).or_default();
@@ -185,12 +185,12 @@ impl RaftMonitor {
             if elected {
                 group.check_election(replica.id, status.hard.term, log)?;
             }
-            group.check_change(replica, before)?;
+            group.check_replica_change(replica, before)?;
             let same_vote = before.is_some_and(|it| it.status.hard == status.hard);
             *summary = ReplicaSummary {
                 vote_pending: status.hard.vote.is_some() && (!same_vote || summary.vote_pending),
                 deposed: status.role == GroupRole::Leader
-                    && group.latest_leader().0 > status.hard.term,
+                    && group.latest_term_and_leader().0 > status.hard.term,
                 ..ReplicaSummary::from_replica(replica)
             };
             if elected {
@@ -203,7 +203,9 @@ impl RaftMonitor {
             group.record_vote(summary.id, status.hard);
         }
         match summary.deposed {
-            true => self.groups[&summary.partition].check_lease(hosts, now, summary),
+            true => {
+                self.groups[&summary.partition].check_deposed_lease_expired(hosts, now, summary)
+            }
             false => Ok(()),
         }
     }
@@ -214,14 +216,14 @@ impl RaftMonitor {
         hosts: &Hosts,
         now: Mono,
         leader: &ReplicaSummary,
-    ) -> Checked {
+    ) -> SafetyCheckResult {
         for other in self.replicas.values_mut().flatten() {
             if other.partition == leader.partition
                 && other.status.role == GroupRole::Leader
                 && other.status.hard.term < leader.status.hard.term
             {
                 other.deposed = true;
-                self.groups[&leader.partition].check_lease(hosts, now, other)?;
+                self.groups[&leader.partition].check_deposed_lease_expired(hosts, now, other)?;
             }
         }
         Ok(())
@@ -234,7 +236,10 @@ impl RaftMonitor {
         broken: (&'static str, String),
     ) {
         let (rule, what) = broken;
-        let mut words = format!("{partition} violated {rule} at {}: {what}", clock(now));
+        let mut words = format!(
+            "{partition} violated {rule} at {}: {what}",
+            format_instant(now)
+        );
         let nodes = || self.groups[&partition].furthest.keys();
         let drifted = nodes().find(|node| self.drifted.contains(node));
         let damaged = nodes().find_map(|node| self.damaged.get_key_value(node));
@@ -276,12 +281,17 @@ impl GroupRecord {
     }
 
     /// Returns the highest term that has had a leader, and that leader's node.
-    fn latest_leader(&self) -> (u64, NodeId) {
+    fn latest_term_and_leader(&self) -> (u64, NodeId) {
         let newest = self.leaders.last_key_value();
         newest.map_or((0, NodeId(0)), |(term, leader)| (*term, leader.node))
     }
 
-    fn check_election(&mut self, leader: ReplicaId, term: u64, log: &ReplicatedLog) -> Checked {
+    fn check_election(
+        &mut self,
+        leader: ReplicaId,
+        term: u64,
+        log: &ReplicatedLog,
+    ) -> SafetyCheckResult {
         let first = *self.leaders.entry(term).or_insert(leader);
         if first != leader {
             let words = format!("{first} and {leader} were both elected leader in term {term}");
@@ -293,7 +303,7 @@ impl GroupRecord {
         // By log matching, a log that has the last committed entry has all of them.
         let mut committed = self.committed.iter().rev();
         match committed.find(|(_, commit)| commit.during < term) {
-            Some((&index, commit)) if !has_entry(log, commit.term, index) => Err((
+            Some((&index, commit)) if !has_or_compacted_entry(log, commit.term, index) => Err((
                 LEADER_COMPLETENESS,
                 format!(
                     "{leader} was elected leader in term {term} without entry {index} of term {}, which {} had committed",
@@ -305,20 +315,22 @@ impl GroupRecord {
     }
 
     /// Checks a replica whose status or log differs from `before`, which is `None` if the replica has just started.
-    fn check_change(
+    fn check_replica_change(
         &mut self,
         replica: &HostedReplica<'_>,
         before: Option<&ReplicaSummary>,
-    ) -> Checked {
+    ) -> SafetyCheckResult {
         let (status, log) = (replica.replicator.status(), replica.replicator.log());
         let (node, term) = (replica.id.node, status.hard.term);
         let furthest = self.furthest.entry(node).or_default();
         *furthest = log.last().max(*furthest);
         self.check_vote(replica.id, status.hard)?;
         let leader = before.filter(|_| status.role == GroupRole::Leader);
-        let known = before.map_or(0, |it| match has_entry(log, it.last.term, it.last.index) {
-            true => it.last.index,
-            false => 0,
+        let known = before.map_or(0, |it| {
+            match has_or_compacted_entry(log, it.last.term, it.last.index) {
+                true => it.last.index,
+                false => 0,
+            }
         });
         if let Some(before) =
             leader.filter(|it| it.is_leader_in_term(term) && known != it.last.index)
@@ -332,16 +344,21 @@ impl GroupRecord {
         let mut memberships: Vec<&[ReplicaId]> = leader.iter().map(|it| &it.voters[..]).collect();
         let forgotten = self.commit_index().saturating_sub(REMEMBERED_MAX as u64);
         for entry in log.after(known.max(forgotten)) {
-            self.check_entry(node, log, entry)?;
+            self.check_log_matching(node, log, entry)?;
             if let (Payload::Config(config), Some(old)) = (&entry.payload, memberships.last()) {
-                check_overlap(node, old, &config.voters)?;
+                check_majorities_overlap(node, old, &config.voters)?;
                 memberships.push(&config.voters);
             }
         }
         if leader.is_some_and(|it| status.commit > it.status.commit.max(self.commit_index())) {
             self.check_commit_rule(node, &status, log, &memberships)?;
         }
-        self.check_committed(node, &status, log, before.map_or(0, |it| it.status.commit))
+        self.check_committed_entries_agree(
+            node,
+            &status,
+            log,
+            before.map_or(0, |it| it.status.commit),
+        )
     }
 
     fn record_vote(&mut self, voter: ReplicaId, hard: HardState) {
@@ -351,7 +368,7 @@ impl GroupRecord {
         }
     }
 
-    fn check_vote(&self, voter: ReplicaId, hard: HardState) -> Checked {
+    fn check_vote(&self, voter: ReplicaId, hard: HardState) -> SafetyCheckResult {
         if let Some((earlier, kept)) = self.votes.get(&voter.node)
             && (*earlier, kept.term) == (voter, hard.term)
             && let (Some(first), Some(second)) = (kept.vote, hard.vote)
@@ -366,7 +383,12 @@ impl GroupRecord {
 
     /// Checks that all copies of an entry have the same contents and follow an entry of the same term. By induction,
     /// the logs are then identical up to that entry.
-    fn check_entry(&mut self, node: NodeId, log: &ReplicatedLog, entry: &LogEntry) -> Checked {
+    fn check_log_matching(
+        &mut self,
+        node: NodeId,
+        log: &ReplicatedLog,
+        entry: &LogEntry,
+    ) -> SafetyCheckResult {
         let LogPosition { term, index } = entry.position;
         let previous_term = log.term_at(index - 1).unwrap_or(0);
         let digest = payload_digest(&entry.payload);
@@ -398,7 +420,7 @@ impl GroupRecord {
         status: &GroupStatus,
         log: &ReplicatedLog,
         memberships: &[&[ReplicaId]],
-    ) -> Checked {
+    ) -> SafetyCheckResult {
         let (index, term) = (status.commit, status.hard.term);
         if let Some(older) = log.term_at(index).filter(|older| *older != term) {
             let words = format!(
@@ -425,13 +447,13 @@ impl GroupRecord {
     }
 
     /// Checks that the entries that a replica has committed after index `known` are the ones that the others committed.
-    fn check_committed(
+    fn check_committed_entries_agree(
         &mut self,
         node: NodeId,
         status: &GroupStatus,
         log: &ReplicatedLog,
         known: u64,
-    ) -> Checked {
+    ) -> SafetyCheckResult {
         let forgotten = self.commit_index().saturating_sub(REMEMBERED_MAX as u64);
         for index in (known.max(forgotten) + 1).max(log.base().index)..=status.commit {
             let Some(term) = log.term_at(index) else {
@@ -469,7 +491,12 @@ impl GroupRecord {
         Ok(())
     }
 
-    fn check_lease(&self, hosts: &Hosts, now: Mono, deposed: &ReplicaSummary) -> Checked {
+    fn check_deposed_lease_expired(
+        &self,
+        hosts: &Hosts,
+        now: Mono,
+        deposed: &ReplicaSummary,
+    ) -> SafetyCheckResult {
         let holds = || {
             let host = hosts.get(deposed.id.node)?;
             let node = &host.process.as_ref()?.node;
@@ -479,7 +506,7 @@ impl GroupRecord {
         if holds() != Some(true) {
             return Ok(());
         }
-        let (term, leader) = self.latest_leader();
+        let (term, leader) = self.latest_term_and_leader();
         let words = format!(
             "{} still held its lease from term {} after {leader} was elected leader in term {term}",
             deposed.id, deposed.status.hard.term
@@ -489,11 +516,15 @@ impl GroupRecord {
 }
 
 /// Returns whether a log has the entry of `term` at `index`, or has compacted that index.
-fn has_entry(log: &ReplicatedLog, term: u64, index: u64) -> bool {
+fn has_or_compacted_entry(log: &ReplicatedLog, term: u64, index: u64) -> bool {
     index < log.base().index || log.term_at(index) == Some(term)
 }
 
-fn check_overlap(leader: NodeId, old: &[ReplicaId], new: &[ReplicaId]) -> Checked {
+fn check_majorities_overlap(
+    leader: NodeId,
+    old: &[ReplicaId],
+    new: &[ReplicaId],
+) -> SafetyCheckResult {
     let shared = old.iter().filter(|voter| new.contains(voter)).count();
     // A majority uses up the voters that only its own membership has before it needs any shared ones.
     let needs = |voters: &[ReplicaId]| (voters.len() / 2 + 1).saturating_sub(voters.len() - shared);

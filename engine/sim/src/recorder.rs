@@ -9,7 +9,7 @@ use crate::base::time::{Mono, Wall};
 use crate::captions::{describe_record_write, message_caption, message_partition};
 use crate::causal::Cell;
 use crate::membership::Liveness;
-use crate::node::contents::{CarriedState, shown};
+use crate::node::contents::{CarriedState, display_bytes};
 use crate::node::service_call::{KEY_CALLS, describe_call};
 use crate::node::{
     Message, PartitionId, Policy, RegisterState, Request, RequestKind, read_partitions,
@@ -18,11 +18,11 @@ use crate::trace::{Cargo, MessageId, NodeSight, Recording, ShownVersion, StoreCa
 use crate::world::World;
 
 /// Starts the recording. In the leader-based modes, it begins with the replicas that the cluster already has.
-pub(crate) fn start(world: &mut World) {
+pub(crate) fn start_recording(world: &mut World) {
     let (is_new, leaders) = (world.trace.recording().is_none(), *world.leader_settings());
     let recording = world.trace.start_recording();
     if is_new && leaders.mode.has_leaders() {
-        recording.follow_replicas(leaders.partitions);
+        recording.start_tracking_replicas(leaders.partitions);
         snapshot_all_nodes(world);
     }
     if is_new {
@@ -50,7 +50,7 @@ pub(crate) fn snapshot_store(world: &mut World, node: NodeId, cause: StoreCause)
         _ => world.with_store(node, |store| Ok(StoreSight::from_store(store))),
     };
     if let Some(recording) = world.trace.recording_mut() {
-        recording.record_store(world.now, node, cause, sight.ok());
+        recording.record_store_snapshot(world.now, node, cause, sight.ok());
     }
 }
 
@@ -64,11 +64,11 @@ pub(crate) fn record_request(world: &mut World, id: RequestId, request: &Request
         return;
     };
     let tracks_new_key = if request.key.first() < Some(&KEY_CALLS) {
-        recording.record_request(id, &request.key, of_key)
+        recording.try_record_request(id, &request.key, of_key)
     } else if describe_call(&request.key, None).is_some_and(|it| it.starts_with("poll ")) {
         return recording.omit_stream_poll(id);
     } else {
-        recording.record_service_call(id, &request.key, describe_record_write(request))
+        recording.try_record_service_call(id, &request.key, describe_record_write(request))
     };
     if tracks_new_key {
         snapshot_all_nodes(world);
@@ -95,10 +95,10 @@ pub(crate) fn record_message(
         true => {
             let partition = message_partition(message).map(|(partition, _)| partition);
             let is_heartbeat = matches!(message, Message::Partition(it) if it.is_heartbeat());
-            is_heartbeat && recording.should_record_heartbeat(from, to)
-                || recording.admits_leader_message(from, kind, partition, is_routine)
+            is_heartbeat && recording.try_admit_heartbeat(from, to)
+                || recording.try_admit_leader_mode_message(from, kind, partition, is_routine)
         }
-        false => recording.should_record_message(kind),
+        false => recording.try_admit_message(kind),
     };
     if !world.trace.recording_mut().is_some_and(admits) {
         return;
@@ -120,7 +120,10 @@ fn is_routine_traffic(world: &World, message: &Message) -> bool {
 
 /// Returns whether a message is part of a read while the only open requests are polls of the change stream.
 fn is_stream_poll_message(world: &World, message: &Message) -> bool {
-    let polls = world.trace.recording().and_then(Recording::open_polls);
+    let polls = world
+        .trace
+        .recording()
+        .and_then(Recording::pending_stream_polls);
     polls.is_some_and(|polls| world.outstanding.keys().all(|id| polls.contains(id)))
         && matches!(
             message.label(),
@@ -143,7 +146,7 @@ pub(crate) fn snapshot_node(world: &mut World, node: NodeId) {
         .filter(|lens| lens.recording.can_record_node_snapshot());
     let (sight, now) = (lens.and_then(|lens| lens.snapshot()), world.now);
     if let (Some(sight), Some(recording)) = (sight, world.trace.recording_mut()) {
-        recording.record_node(now, node, sight);
+        recording.record_node_snapshot(now, node, sight);
     }
     snapshot_services(world);
 }
@@ -154,7 +157,7 @@ fn snapshot_services(world: &mut World) {
     let (Some(host), Some(recording)) = (&world.services.data, recording) else {
         return;
     };
-    recording.record_locks(world.now, host.history.locks());
+    recording.record_lock_changes(world.now, host.history.locked_keys());
     let Some(target) = &host.target else {
         return;
     };
@@ -168,8 +171,8 @@ fn snapshot_services(world: &mut World) {
             .map(|replica| (replica.applied.index, replica.id.node))
             .max();
         if let Some((applied, node)) = newest {
-            let read = || target.partition_key(node, &key).ok()??.value;
-            recording.record_copy(world.now, index, applied, read);
+            let read = || target.applied_key_state(node, &key).ok()??.value;
+            recording.record_migrated_value(world.now, index, applied, read);
         }
     }
 }
@@ -199,7 +202,7 @@ fn snapshot_replicas(world: &mut World, node: NodeId) {
             .as_ref()
             .is_ok_and(|stored| stored.iter().all(|it| it.range.id != partition));
         if let Some(recording) = world.trace.recording_mut() {
-            recording.stop_replica(now, node, partition, is_gone);
+            recording.record_replica_stopped(now, node, partition, is_gone);
         }
     }
 }
@@ -252,9 +255,15 @@ impl<'w> NodeObserver<'w> {
 
     fn stored_versions(&self, key: &[u8]) -> Vec<ShownVersion> {
         let (world, node) = (self.world, self.node);
-        let held = match world.config.settings.tables.of(key).is_of_registers() {
+        let held = match world
+            .config
+            .settings
+            .tables
+            .table_for_key(key)
+            .is_of_registers()
+        {
             _ if world.leader_settings().mode.has_leaders() => {
-                world.partition_key(node, key).map(|held| {
+                world.applied_key_state(node, key).map(|held| {
                     held.map(|it| self.register_versions(&it))
                         .unwrap_or_default()
                 })
@@ -276,20 +285,20 @@ impl<'w> NodeObserver<'w> {
     }
 
     fn cell_versions(&self, key: &[u8], cell: &Cell) -> Vec<ShownVersion> {
-        let table = self.world.config.settings.tables.of(key);
+        let table = self.world.config.settings.tables.table_for_key(key);
         if matches!(table.policy, Policy::Crdt(_)) && !cell.is_empty() {
-            let values = table.shown(cell, self.wall).unwrap_or_default();
-            let values: Vec<String> = values.iter().map(|value| shown(value)).collect();
+            let values = table.visible_values(cell, self.wall).unwrap_or_default();
+            let values: Vec<String> = values.iter().map(|value| display_bytes(value)).collect();
             return vec![ShownVersion {
                 value: (!values.is_empty()).then(|| values.join(", ")),
                 name: cell.seen().to_string(),
                 deadline: None,
             }];
         }
-        let versions = cell.shown().map(|(dot, version)| {
+        let versions = cell.deduplicated_versions().map(|(dot, version)| {
             let value = version.value.as_deref().filter(|_| !version.is_delete());
             ShownVersion {
-                value: value.map(shown),
+                value: value.map(display_bytes),
                 name: dot.to_string(),
                 deadline: value
                     .and(version.deadline)
@@ -301,7 +310,7 @@ impl<'w> NodeObserver<'w> {
 
     fn register_versions(&self, state: &RegisterState) -> Vec<ShownVersion> {
         let version = (state.version > 0).then(|| ShownVersion {
-            value: state.value.as_deref().map(shown),
+            value: state.value.as_deref().map(display_bytes),
             name: state.version.to_string(),
             deadline: state.deadline.map(|wall| self.to_virtual_time(wall)),
         });

@@ -31,7 +31,7 @@ const REPLICATION_MIN: usize = 3;
 
 /// Returns whether a node's store is checked for damage. Scrubbing an in-memory disk that never had a fault can't find
 /// anything, so the simulator skips that work.
-pub(crate) fn is_monitored(world: &World, node: NodeId) -> bool {
+pub(crate) fn is_monitored_for_damage(world: &World, node: NodeId) -> bool {
     let host = world.hosts.get(node);
     host.is_some_and(|host| host.disk.may_be_damaged())
         && world.leader_settings().mode == ReplicationMode::Raft
@@ -40,11 +40,11 @@ pub(crate) fn is_monitored(world: &World, node: NodeId) -> bool {
 /// Returns an error if a stopped node's WAL ends in a flipped bit. Recovery would discard it as a torn write, and the
 /// node would vote without entries that it has acknowledged. Opening the store reports any other damage.
 pub(crate) fn check_wal_tail(world: &World, node: NodeId) -> Result<()> {
-    if !is_monitored(world, node) {
+    if !is_monitored_for_damage(world, node) {
         return Ok(());
     }
     let disk = world.find_host(node)?.disk.vfs();
-    match inspect(&disk).map(|store| store.log.check_tail(&*disk)) {
+    match inspect(&disk).map(|store| store.log.check_tail_for_flipped_bit(&*disk)) {
         Ok(Err(Error::Corruption { detail })) => {
             Err(Error::corruption(format!("the disk of {node}: {detail}")))
         }
@@ -55,12 +55,14 @@ pub(crate) fn check_wal_tail(world: &World, node: NodeId) -> Result<()> {
 /// Starts the scrub of a running node, unless it has started already.
 pub(crate) fn start_scrub(world: &mut World, node: NodeId) {
     let process = world.process_mut(node);
-    if process.is_some_and(|it| it.health.next_check.is_none()) && is_monitored(world, node) {
-        schedule_check(world, node, PASS_INTERVAL);
+    if process.is_some_and(|it| it.health.next_check.is_none())
+        && is_monitored_for_damage(world, node)
+    {
+        schedule_store_check(world, node, PASS_INTERVAL);
     }
 }
 
-fn schedule_check(world: &mut World, node: NodeId, wait: Duration) {
+fn schedule_store_check(world: &mut World, node: NodeId, wait: Duration) {
     let host = world.hosts.get_mut(node);
     if let Some(process) = host.and_then(|host| host.process.as_mut()) {
         let (queue, at) = (&mut world.event_queue, world.now.after(wait));
@@ -74,16 +76,16 @@ fn schedule_check(world: &mut World, node: NodeId, wait: Duration) {
 /// Handles an error from a running node's store. `finder` names the work that ran into it.
 pub(crate) fn on_store_error(world: &mut World, node: NodeId, finder: &str, error: &Error) {
     if let Error::Corruption { detail } = error
-        && is_monitored(world, node)
+        && is_monitored_for_damage(world, node)
         && let Some(process) = world.process_mut(node)
         && process.health.damage.is_none()
     {
-        let damage = process.replica.store().damage().unwrap_or(detail);
+        let damage = process.replica.store().first_corruption().unwrap_or(detail);
         let damage = strip_repair_advice(damage).to_owned();
         let notice = format!("{finder} finds damage on the disk of {node}: {damage}");
         process.health.damage = Some(damage);
         world.add_notice(&notice);
-        schedule_check(world, node, Duration::ZERO);
+        schedule_store_check(world, node, Duration::ZERO);
     }
 }
 
@@ -94,7 +96,7 @@ fn strip_repair_advice(damage: &str) -> &str {
 }
 
 /// Takes the next step of the scrub, or tries to replace a store that is known to be damaged.
-pub(crate) fn check_store(world: &mut World, node: NodeId) {
+pub(crate) fn scrub_or_replace_store(world: &mut World, node: NodeId) {
     let Some(host) = world.hosts.get_mut(node) else {
         return;
     };
@@ -104,11 +106,11 @@ pub(crate) fn check_store(world: &mut World, node: NodeId) {
     let health = &mut process.health;
     health.next_check = None;
     if host.paused_until.is_some() {
-        return schedule_check(world, node, RETRY_INTERVAL);
+        return schedule_store_check(world, node, RETRY_INTERVAL);
     }
     let Some(damage) = health.damage.clone() else {
-        let step = health.scrub(process.replica.store(), &host.disk.vfs());
-        schedule_check(world, node, *step.as_ref().unwrap_or(&PASS_INTERVAL));
+        let step = health.run_scrub_step(process.replica.store(), &host.disk.vfs());
+        schedule_store_check(world, node, *step.as_ref().unwrap_or(&PASS_INTERVAL));
         if let Err(error) = step {
             on_store_error(world, node, "the scrub", &error);
         }
@@ -126,7 +128,7 @@ pub(crate) fn check_store(world: &mut World, node: NodeId) {
                 world.add_notice(&loss);
             }
         }
-        return schedule_check(world, node, RETRY_INTERVAL);
+        return schedule_store_check(world, node, RETRY_INTERVAL);
     }
     let replaced = world.stop_process(node).and_then(|()| {
         world.fail_node_requests(
@@ -155,13 +157,13 @@ pub(crate) fn restart_damaged_node(world: &mut World, node: NodeId, damage: &str
 }
 
 fn replace_store(world: &mut World, node: NodeId) -> Result<()> {
-    world.host_mut(node)?.disk.set_store_aside()?;
+    world.host_mut(node)?.disk.quarantine_store_files()?;
     world.add_notice(&format!(
         "{node} sets its store aside and refills from its peers; it won't lead or vote until it has caught up"
     ));
     world.trace.push(world.now, EventKind::Wipe { node });
     recorder::snapshot_store(world, node, StoreCause::Wipe);
-    let opened = world.open(node)?;
+    let opened = world.recover_replica(node)?;
     world.trace.push(world.now, EventKind::Restart { node });
     world.boot_node(node, opened)
 }
@@ -171,7 +173,10 @@ fn find_refill_blocker(world: &World, node: NodeId) -> Option<String> {
     if world.hosts.get(node)?.disk.rejects_writes() {
         return Some("its disk rejects writes".to_owned());
     }
-    let (view, initial) = (world.topology_view(), world.config.settings.tables.of(&[0]));
+    let (view, initial) = (
+        world.topology_view(),
+        world.config.settings.tables.table_for_key(&[0]),
+    );
     let pending = view.topology.coming.iter();
     let replication = pending
         .filter_map(|pending| pending.copies.get(&0).copied())
@@ -180,7 +185,10 @@ fn find_refill_blocker(world: &World, node: NodeId) -> Option<String> {
         return Some(format!("the replication factor is below {REPLICATION_MIN}"));
     }
     let responds = |peer: NodeId| {
-        peer != node && world.is_up(peer) && !world.is_paused(peer) && world.is_linked(node, peer)
+        peer != node
+            && world.is_up(peer)
+            && !world.is_paused(peer)
+            && world.has_two_way_link(node, peer)
     };
     let mut groups = world.partition_groups(GroupDetail::Running);
     for group in &mut groups {
@@ -257,7 +265,7 @@ pub(crate) fn add_damage_to_error(world: &World, error: &mut Error) {
     if let Error::Unavailable { detail } | Error::Ambiguous { detail } = error
         && !detail.ends_with(COORDINATOR_CRASHED)
     {
-        for node in world.hosts.nodes() {
+        for node in world.hosts.node_ids() {
             if let Some(damage) = world.store_damage(node) {
                 detail.push_str(&format!(". The store of {node} is damaged: {damage}"));
             }

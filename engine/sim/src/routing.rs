@@ -34,7 +34,7 @@ impl ClusterView for WorldView<'_> {
     }
 
     fn are_linked(&self, from: NodeId, to: NodeId) -> bool {
-        self.0.is_linked(from, to)
+        self.0.has_two_way_link(from, to)
     }
 
     fn partition_map(&self) -> PartitionMap {
@@ -68,14 +68,14 @@ pub(crate) fn install_balancer(world: &mut World, balancer: LoadBalancer) {
     schedule_service_event(world, interval, check);
 }
 
-pub(crate) fn check_nodes(world: &mut World, number: u64) {
+pub(crate) fn run_balancer_health_check(world: &mut World, number: u64) {
     if number != world.services.balancer_number {
         return;
     }
     let checked = with_router(world, |router, view| {
         let balancer = router.balancer.as_mut()?;
         Some((
-            balancer.check_health(view),
+            balancer.run_health_checks(view),
             balancer.settings().health_check,
         ))
     });
@@ -86,19 +86,19 @@ pub(crate) fn check_nodes(world: &mut World, number: u64) {
 }
 
 pub(crate) fn schedule_region_check(world: &mut World) {
-    if let Some(interval) = world.services.router().regions.check_interval() {
+    if let Some(interval) = world.services.router().regions.health_check_interval() {
         schedule_service_event(world, interval, ServiceEvent::CheckRegions);
     }
 }
 
-pub(crate) fn check_regions(world: &mut World) {
-    let (now, before) = (world.now, world.services.router().regions.active());
+pub(crate) fn check_regions_and_fail_over(world: &mut World) {
+    let (now, before) = (world.now, world.services.router().regions.active_region());
     for note in with_router(world, |router, view| {
-        router.regions.check_regions(now, view)
+        router.regions.run_health_checks(now, view)
     }) {
         world.add_notice(&note);
     }
-    let active = world.services.router().regions.active();
+    let active = world.services.router().regions.active_region();
     if let Some(region) = active.filter(|_| active != before) {
         world.add_notice(&format!("{region} is promoted from standby to active"));
         activate_region(world, region);
@@ -114,12 +114,12 @@ pub(crate) fn activate_region(world: &mut World, region: RegionId) {
     // An election that is already in progress can still win the next epoch.
     world.services.activation = Some((region, epoch.unwrap_or(0) + 1));
     for node in world.nodes() {
-        send_activation(world, node);
+        send_active_region(world, node);
     }
 }
 
 /// Tells a node which region is active, unless that is still the first one.
-pub(crate) fn send_activation(world: &mut World, node: NodeId) {
+pub(crate) fn send_active_region(world: &mut World, node: NodeId) {
     if let Some((region, epoch)) = world.services.activation {
         let command = AdminCommand::Partition(PartitionCommand::Activate(region, epoch));
         world.handle_input(node, Input::Admin(command));

@@ -34,7 +34,11 @@ pub(crate) struct StoreHealth {
 impl StoreHealth {
     /// Verifies the next part of the store, and returns how long to wait before the following one. A pass reads the
     /// SSTables, and then the manifest and the WAL.
-    pub(crate) fn scrub(&mut self, store: &Store, disk: &Arc<dyn Vfs>) -> Result<Duration> {
+    pub(crate) fn run_scrub_step(
+        &mut self,
+        store: &Store,
+        disk: &Arc<dyn Vfs>,
+    ) -> Result<Duration> {
         let time_for = |bytes| Duration::from_secs(bytes) / BYTES_PER_SECOND;
         if let Some(bytes) = store.scrub_step(&mut self.cursor, STEP_BYTES)? {
             return Ok(time_for(bytes));

@@ -8,7 +8,7 @@ use kvorum_services::{
 };
 
 use crate::base::id::RequestId;
-use crate::data_services::{self, DataEvent, DataHost, Observer};
+use crate::data_services::{self, AppliedEventCollector, DataEvent, DataHost};
 use crate::event_queue::SimEvent;
 use crate::node::{Answer, LeaderSettings, RegionId, Request};
 use crate::routing::{self, RegionEpoch};
@@ -61,7 +61,7 @@ pub(crate) struct ServiceHost {
     pub(crate) balancer_number: u64,
     pub(crate) activation: Option<RegionEpoch>,
     pub(crate) data: Option<Box<DataHost>>,
-    pub(crate) observer: Option<Observer>,
+    pub(crate) observer: Option<AppliedEventCollector>,
     pub(crate) submit: Option<Submit>,
     /// The number of requests whose users have no result yet.
     pub(crate) waiting_users: usize,
@@ -119,7 +119,7 @@ impl ServiceHost {
     }
 
     /// Returns whether the data services sent a request. They poll forever, so nobody can wait for all of theirs.
-    pub(crate) fn is_data_request(&self, id: RequestId) -> bool {
+    pub(crate) fn is_data_service_request(&self, id: RequestId) -> bool {
         matches!(self.callers.get(&id), Some((ReplyTo::Data(..), _)))
     }
 
@@ -128,7 +128,7 @@ impl ServiceHost {
     }
 
     /// Returns the node that got the last attempt of a finished request, and forgets the request.
-    pub(crate) fn take_last_node(&mut self, id: RequestId) -> Option<NodeId> {
+    pub(crate) fn take_last_attempt_node(&mut self, id: RequestId) -> Option<NodeId> {
         self.last_nodes.remove(&id)
     }
 }
@@ -153,10 +153,10 @@ pub(crate) fn submit_to_services(
     node: NodeId,
     make_call: impl FnOnce(RequestId) -> ServiceCall,
 ) -> Result<RequestId> {
-    world.running()?;
+    world.check_not_stopped()?;
     let call = Box::new(make_call(RequestId(world.request_next)));
     world.check_time_limit(world.now.after(call.request.timeout))?;
-    let id = next_request_id(world);
+    let id = allocate_request_id(world);
     world.services.submit = Some(submit);
     world.services.waiting_users += 1;
     world.services.last_nodes.insert(id, node);
@@ -176,7 +176,7 @@ pub(crate) fn route_result_to_service(
     let Some((caller, delay)) = world.services.callers.remove(&id) else {
         return Some(result);
     };
-    reply_after_attempt(world, caller, delay, result);
+    schedule_attempt_reply(world, caller, delay, result);
     None
 }
 
@@ -184,11 +184,11 @@ pub(crate) fn handle_service_event(world: &mut World, event: ServiceEvent) {
     match event {
         ServiceEvent::Timer(stage, tag) => run_stage(world, stage, ServiceInput::Timer(tag)),
         ServiceEvent::Arrive(node, request, caller, delay) => {
-            submit(world, node, *request, caller, delay)
+            submit_request_for_caller(world, node, *request, caller, delay)
         }
         ServiceEvent::Reply(caller, result) => reply_to_caller(world, caller, *result),
-        ServiceEvent::CheckNodes(number) => routing::check_nodes(world, number),
-        ServiceEvent::CheckRegions => routing::check_regions(world),
+        ServiceEvent::CheckNodes(number) => routing::run_balancer_health_check(world, number),
+        ServiceEvent::CheckRegions => routing::check_regions_and_fail_over(world),
         ServiceEvent::Data(event) => data_services::handle_data_event(world, event),
     }
 }
@@ -200,7 +200,7 @@ pub(crate) fn schedule_service_event(world: &mut World, delay: Duration, event: 
         .push(at, SimEvent::Service(Box::new(event)));
 }
 
-fn next_request_id(world: &mut World) -> RequestId {
+fn allocate_request_id(world: &mut World) -> RequestId {
     world.request_next += 1;
     RequestId(world.request_next - 1)
 }
@@ -250,7 +250,7 @@ fn send_to_cache_or_node(world: &mut World, call: Box<ServiceCall>, caller: Repl
         Some(_) if call.attempt == 0 => call.region,
         _ => world.services.router().regions.serving_region(call.region),
     };
-    let id = next_request_id(world);
+    let id = allocate_request_id(world);
     world.services.callers.insert(id, (caller, Duration::ZERO));
     run_stage(
         world,
@@ -266,20 +266,20 @@ fn send_to_node(world: &mut World, call: ServiceCall, caller: ReplyTo) {
     let now = world.now;
     let node = match with_router(world, |router, view| router.choose_node(now, &call, view)) {
         Ok(node) => node,
-        Err(error) => return reply_after_attempt(world, caller, Duration::ZERO, Err(error)),
+        Err(error) => return schedule_attempt_reply(world, caller, Duration::ZERO, Err(error)),
     };
     if let Some(last) = world.services.last_nodes.get_mut(&call.origin) {
         *last = node;
     }
     let regions = world.leader_settings().regions;
     if regions.region_of(node) == call.region {
-        return submit(world, node, call.request, caller, Duration::ZERO);
+        return submit_request_for_caller(world, node, call.request, caller, Duration::ZERO);
     }
     let arrival = ServiceEvent::Arrive(node, Box::new(call.request), caller, regions.delay);
     schedule_service_event(world, regions.delay, arrival);
 }
 
-pub(crate) fn submit(
+pub(crate) fn submit_request_for_caller(
     world: &mut World,
     node: NodeId,
     request: Request,
@@ -292,12 +292,12 @@ pub(crate) fn submit(
     world.services.callers.insert(id, (caller, delay));
     if let Err(error) = submit(world, node, request) {
         world.services.callers.remove(&id);
-        reply_after_attempt(world, caller, delay, Err(error));
+        schedule_attempt_reply(world, caller, delay, Err(error));
     }
 }
 
 /// Schedules a result instead of delivering it, so that a service doesn't run in the middle of a node's outputs.
-fn reply_after_attempt(
+fn schedule_attempt_reply(
     world: &mut World,
     caller: ReplyTo,
     delay: Duration,

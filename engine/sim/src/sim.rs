@@ -28,7 +28,7 @@ pub use crate::counts::{FaultCounts, FaultKind};
 pub use crate::disks::DiskFault;
 pub(crate) use crate::faults::COORDINATOR_CRASHED;
 pub(crate) use crate::groups::{
-    GroupDetail, GroupFacts, ReplicaData, ReplicaFacts, SettleDetector, group_containing,
+    GroupDetail, GroupFacts, ReplicaData, ReplicaFacts, SettleDetector, index_of_group_containing,
 };
 pub(crate) use crate::lineage::BranchPoint;
 pub use crate::network::{Delay, LinkConfig, NetworkConfig};

@@ -8,7 +8,7 @@ use crate::base::id::RequestId;
 use crate::base::limits::{PAUSED_INPUTS_MAX, TIME_SECONDS_MAX};
 use crate::base::rng::Rng;
 use crate::base::stop::Stop;
-use crate::base::time::{Mono, clock};
+use crate::base::time::{Mono, format_instant};
 use crate::causal::Cell;
 use crate::check::{SkewRecord, Verdict};
 use crate::counts::FaultCounts;
@@ -99,7 +99,7 @@ pub struct EndedRequest {
 }
 
 #[derive(Debug)]
-pub(crate) struct Outstanding {
+pub(crate) struct OutstandingRequest {
     pub(crate) node: NodeId,
     pub(crate) writes: bool,
     render: fn(&Answer) -> String,
@@ -117,7 +117,7 @@ pub struct World {
     pub(crate) event_queue: EventQueue,
     pub(crate) message_next: u64,
     pub(crate) request_next: u64,
-    pub(crate) outstanding: BTreeMap<RequestId, Outstanding>,
+    pub(crate) outstanding: BTreeMap<RequestId, OutstandingRequest>,
     pub(crate) services: ServiceHost,
     pub(crate) ended: Vec<(RequestId, EndedRequest)>,
     /// The number of in-flight request messages plus the number of writes that are not yet durable. [`World::settle`]
@@ -201,7 +201,7 @@ impl World {
             out: Outbox::default(),
         };
         for node in nodes {
-            let opened = world.open(node)?;
+            let opened = world.recover_replica(node)?;
             world.boot_node(node, opened)?;
         }
         crate::routing::schedule_region_check(&mut world);
@@ -217,7 +217,7 @@ impl World {
     /// Returns all nodes, including those that are down.
     #[must_use]
     pub fn nodes(&self) -> Vec<NodeId> {
-        self.hosts.nodes().collect()
+        self.hosts.node_ids().collect()
     }
 
     /// Returns whether `node` is up.
@@ -231,7 +231,7 @@ impl World {
     /// Returns the number of storage operations that a node has run across all its incarnations, which measures its
     /// load.
     #[must_use]
-    pub fn operations(&self, node: NodeId) -> u64 {
+    pub fn storage_operation_count(&self, node: NodeId) -> u64 {
         self.hosts.get(node).map_or(0, |host| host.operations)
     }
 
@@ -245,7 +245,7 @@ impl World {
     #[must_use]
     pub fn pending(&self) -> usize {
         let waiting: usize = self.hosts.iter().map(|host| host.waiting.len()).sum();
-        self.event_queue.len() + self.network.holds.len() + waiting
+        self.event_queue.len() + self.network.holds.held_message_count() + waiting
     }
 
     /// Sets whether the trace stores its events from now on.
@@ -260,7 +260,7 @@ impl World {
     }
 
     /// The custom parts, if there are any.
-    pub(crate) fn own_parts(&self) -> Option<&dyn OwnParts> {
+    pub(crate) fn custom_parts(&self) -> Option<&dyn OwnParts> {
         self.config.parts.as_deref()
     }
 
@@ -286,7 +286,7 @@ impl World {
         self.add_unhashed_note(text);
         if self.notices.len() < NOTICES_MAX {
             self.notices
-                .push(format!("At {}, {text}.", clock(self.now)));
+                .push(format!("At {}, {text}.", format_instant(self.now)));
         }
     }
 
@@ -319,19 +319,19 @@ impl World {
         text: fn(&Request) -> String,
         render: fn(&Answer) -> String,
     ) -> Result<RequestId> {
-        self.running()?;
+        self.check_not_stopped()?;
         self.check_time_limit(self.now.after(request.timeout))?;
         self.check_accepts_requests(node)?;
         let id = RequestId(self.request_next);
         self.request_next += 1;
-        let outstanding = Outstanding {
+        let outstanding = OutstandingRequest {
             node,
             writes: request.kind.writes(),
             render,
         };
         self.outstanding.insert(id, outstanding);
         recorder::record_request(self, id, &request);
-        let text = match self.trace.keeps() {
+        let text = match self.trace.will_keep_next_event() {
             true => text(&request),
             false => String::new(),
         };
@@ -375,7 +375,7 @@ impl World {
     /// Advances virtual time to the next event and processes it. Returns false if no event is scheduled.
     ///
     /// # Errors
-    /// Returns the same errors as [`World::running`], without processing an event.
+    /// Returns the same errors as [`World::check_not_stopped`], without processing an event.
     pub fn step(&mut self) -> Result<bool> {
         self.steps += 1;
         self.config.stop.check_at(self.steps)?;
@@ -390,7 +390,7 @@ impl World {
 
     /// Returns the time of the next scheduled event, if any.
     pub(crate) fn next_event_time(&mut self) -> Option<Mono> {
-        self.event_queue.next_time()
+        self.event_queue.next_event_time()
     }
 
     pub(crate) fn is_settled(&self) -> bool {
@@ -400,7 +400,7 @@ impl World {
     pub(crate) fn has_open_requests(&self) -> bool {
         self.outstanding
             .keys()
-            .any(|id| !self.services.is_data_request(*id))
+            .any(|id| !self.services.is_data_service_request(*id))
             || self.services.waiting_users > 0
     }
 
@@ -419,7 +419,7 @@ impl World {
     /// # Errors
     /// Returns [`Error::Closed`] if it was stopped. If the run was aborted by an error, returns that error once, as
     /// [`Stop::check`] does.
-    pub fn running(&self) -> Result<()> {
+    pub fn check_not_stopped(&self) -> Result<()> {
         self.config.stop.check()
     }
 
@@ -430,7 +430,11 @@ impl World {
     /// without processing any event, if `until` exceeds [`TIME_SECONDS_MAX`].
     pub fn run_until(&mut self, until: Mono) -> Result<()> {
         self.check_time_limit(until)?;
-        while self.event_queue.next_time().is_some_and(|at| at <= until) {
+        while self
+            .event_queue
+            .next_event_time()
+            .is_some_and(|at| at <= until)
+        {
             self.step()?;
         }
         self.now = self.now.max(until);
@@ -488,7 +492,7 @@ impl World {
     /// Returns [`Error::InvalidArgument`] if the node doesn't exist or the cluster isn't leaderless, or
     /// [`Error::Corruption`] if its disk can't be read.
     pub fn cells(&self, node: NodeId) -> Result<Vec<(bytes::Bytes, Cell)>> {
-        self.require_leaderless("reading version vectors")?;
+        self.require_leaderless_mode("reading version vectors")?;
         let host = self.find_host(node)?;
         Ok(match &host.process {
             Some(process) => process.replica.cells()?,
@@ -501,7 +505,7 @@ impl World {
     /// # Errors
     /// Returns the same errors as [`World::cells`].
     pub fn cell(&self, node: NodeId, key: &[u8]) -> Result<Cell> {
-        self.require_leaderless("reading version vectors")?;
+        self.require_leaderless_mode("reading version vectors")?;
         let host = self.find_host(node)?;
         match &host.process {
             Some(process) => process.replica.cell(key),
@@ -514,7 +518,7 @@ impl World {
     /// # Errors
     /// Returns the same errors as [`World::cells`].
     pub fn acceptors(&self, node: NodeId) -> Result<Vec<(bytes::Bytes, Acceptor)>> {
-        self.require_leaderless("reading Paxos state")?;
+        self.require_leaderless_mode("reading Paxos state")?;
         let host = self.find_host(node)?;
         match &host.process {
             Some(process) => scan_acceptors(process.replica.store()),
@@ -527,7 +531,7 @@ impl World {
     /// # Errors
     /// Returns the same errors as [`World::cells`].
     pub fn acceptor(&self, node: NodeId, key: &[u8]) -> Result<Acceptor> {
-        self.require_leaderless("reading Paxos state")?;
+        self.require_leaderless_mode("reading Paxos state")?;
         let host = self.find_host(node)?;
         match &host.process {
             Some(process) => read_acceptor(
@@ -573,7 +577,7 @@ impl World {
     /// Returns [`Error::InvalidArgument`] if the node doesn't exist or the cluster isn't leaderless, or
     /// [`Error::Unavailable`] if the node is down.
     pub fn tree_roots(&self, node: NodeId) -> Result<Vec<(Vec<NodeId>, u64)>> {
-        self.require_leaderless("reading Merkle trees")?;
+        self.require_leaderless_mode("reading Merkle trees")?;
         let process = self
             .find_host(node)?
             .process
@@ -606,7 +610,7 @@ impl World {
         // A request that already failed because its node crashed must not complete a second time.
         if let Some(request) = self.outstanding.remove(&id) {
             let text = match &result {
-                _ if !self.trace.keeps() => String::new(),
+                _ if !self.trace.will_keep_next_event() => String::new(),
                 Ok(answer) => (request.render)(answer),
                 Err(error) => format!("error {}", error.code().name()),
             };
@@ -646,8 +650,23 @@ pub(crate) fn not_settled_error() -> Error {
 
 fn unknown_node_error(node: NodeId, hosts: &Hosts) -> Error {
     let last = hosts
-        .nodes()
+        .node_ids()
         .last()
         .map_or_else(|| "none".to_owned(), |last| last.to_string());
     Error::invalid(format!("there is no {node}: the nodes are n1 to {last}"))
+}
+
+impl World {
+    /// The old name of [`Self::storage_operation_count`].
+    #[deprecated(since = "0.2.0", note = "renamed to `storage_operation_count`")]
+    #[must_use]
+    pub fn operations(&self, node: NodeId) -> u64 {
+        self.storage_operation_count(node)
+    }
+
+    /// The old name of [`Self::check_not_stopped`].
+    #[deprecated(since = "0.2.0", note = "renamed to `check_not_stopped`")]
+    pub fn running(&self) -> Result<()> {
+        self.check_not_stopped()
+    }
 }

@@ -22,7 +22,7 @@ pub(crate) struct FileFormat {
 const FIXED_BYTES: usize = 8 + 4 + 8 + 4;
 
 /// Returns the size, in bytes, of a file header with `numbers` additional `u64` fields.
-pub(crate) const fn header_bytes(numbers: usize) -> usize {
+pub(crate) const fn header_size_bytes(numbers: usize) -> usize {
     FIXED_BYTES + 8 * numbers
 }
 
@@ -47,7 +47,11 @@ pub(crate) fn checksum_seed(id: FileId, offset: u64) -> u32 {
 
 impl FileFormat {
     /// Encodes the header of file `id`, with `numbers` as its format-specific fields.
-    pub(crate) fn encode<const BYTES: usize>(&self, id: FileId, numbers: &[u64]) -> [u8; BYTES] {
+    pub(crate) fn encode_header<const BYTES: usize>(
+        &self,
+        id: FileId,
+        numbers: &[u64],
+    ) -> [u8; BYTES] {
         let mut bytes = [0; BYTES];
         bytes[..8].copy_from_slice(self.magic);
         bytes[8..12].copy_from_slice(&self.versions.end().to_le_bytes());
@@ -67,12 +71,12 @@ impl FileFormat {
     /// # Errors
     /// - [`Corruption`](Error::Corruption) if the header is invalid.
     /// - [`InvalidArgument`](Error::InvalidArgument) if the file has an unsupported format version.
-    pub(crate) fn decode<const N: usize>(
+    pub(crate) fn decode_header<const N: usize>(
         &self,
         id: FileId,
         file: &[u8],
     ) -> Result<(u32, [u64; N])> {
-        let (kind, bytes) = (self.kind, header_bytes(N));
+        let (kind, bytes) = (self.kind, header_size_bytes(N));
         let Some((header, _)) = file.split_at_checked(bytes) else {
             return Err(Error::corruption(format!(
                 "the file is truncated: it has {} bytes, but a {kind} header needs {bytes}",

@@ -22,7 +22,7 @@ use crate::wal::{
 use crate::{Error, Result};
 
 /// The batches replayed from a WAL, each as its first sequence number and its encoded payload.
-type Replayed = Vec<(Sequence, Vec<u8>)>;
+type ReplayedBatches = Vec<(Sequence, Vec<u8>)>;
 
 /// Fuzzes WAL recovery. The first input byte selects how the rest is used: as a segment file, as a batch payload, or as
 /// a list of length-prefixed payloads to wrap in frames with valid checksums.
@@ -37,14 +37,14 @@ pub fn log(input: &[u8]) {
     match mode % 3 {
         0 => check_wal_segment_recovery(rest, flushed_sequence),
         1 => check_batch_round_trip(rest),
-        _ => check_wal_segment_recovery(&build_segment(rest), flushed_sequence),
+        _ => check_wal_segment_recovery(&build_wal_segment(rest), flushed_sequence),
     }
 }
 
 /// Stores `bytes`, which may be corrupt, as WAL segment 1, and checks that recovery handles it consistently.
 fn check_wal_segment_recovery(bytes: &[u8], flushed_sequence: Sequence) {
     let disk = MemoryDisk::new();
-    put_file(&disk, &log_file_name(1), bytes);
+    write_and_sync_file(&disk, &log_file_name(1), bytes);
     let before = disk
         .open(&log_file_name(1))
         .and_then(|file| file.read_all());
@@ -76,14 +76,14 @@ fn check_wal_segment_recovery(bytes: &[u8], flushed_sequence: Sequence) {
     );
     assert_eq!(resumed.last_sequence, recovered.last_sequence);
     assert_eq!(resumed.torn, None);
-    check_rewrite(&batches);
+    check_wal_round_trip(&batches);
 }
 
 fn replay_wal(
     disk: &MemoryDisk,
     flushed_sequence: Sequence,
     on_damage: OnDamage,
-) -> (Replayed, Result<RecoveredLog>) {
+) -> (ReplayedBatches, Result<RecoveredLog>) {
     let mut batches = Vec::new();
     let recovery = Recovery {
         flushed_sequence,
@@ -98,7 +98,7 @@ fn replay_wal(
 }
 
 /// Writes `batches` to a new WAL, and asserts that replaying it returns the same batches.
-fn check_rewrite(batches: &Replayed) {
+fn check_wal_round_trip(batches: &ReplayedBatches) {
     let Some((first_sequence, _)) = batches.first() else {
         return;
     };
@@ -124,7 +124,7 @@ fn check_rewrite(batches: &Replayed) {
 
 /// Builds WAL segment 1 from the length-prefixed payloads in `input`. The frames have valid checksums even if their
 /// payloads are malformed.
-fn build_segment(input: &[u8]) -> Vec<u8> {
+fn build_wal_segment(input: &[u8]) -> Vec<u8> {
     let header = SegmentHeader {
         id: 1,
         first_sequence: 1,
@@ -180,13 +180,13 @@ pub fn manifest(input: &[u8]) {
     };
     let disk = MemoryDisk::new();
     if mode % 2 == 0 {
-        put_file(&disk, &manifest_file_name(1), rest);
+        write_and_sync_file(&disk, &manifest_file_name(1), rest);
         let inspected = Manifest::inspect(&disk);
         match (inspected, Manifest::open(Arc::new(disk.clone()))) {
             (Err(error), Err(_)) => assert_expected_error_kind(&error),
             (Ok(state), Ok((_, opened))) => {
                 assert_eq!(state, opened);
-                check_state(&disk);
+                check_manifest_consistency(&disk);
             }
             (inspected, opened) => {
                 panic!("manifest inspect and open disagree: {inspected:?} versus {opened:?}")
@@ -199,17 +199,17 @@ pub fn manifest(input: &[u8]) {
         let created = Manifest::create(Arc::new(disk.clone()));
         let (mut manifest, state) =
             created.expect("creating a manifest on an empty disk must succeed");
-        let fits = state.after(&edit);
+        let fits = state.with_edit_applied(&edit);
         assert_eq!(manifest.commit(&edit).is_ok(), fits.is_ok());
         assert_eq!(manifest.state(), &fits.unwrap_or(state));
         drop(manifest);
-        check_state(&disk);
+        check_manifest_consistency(&disk);
     }
 }
 
 /// Asserts that the manifest on `disk` yields the same state when opened and when inspected, and that it accepts a new
 /// edit.
-fn check_state(disk: &MemoryDisk) {
+fn check_manifest_consistency(disk: &MemoryDisk) {
     let opened = Manifest::open(Arc::new(disk.clone()));
     let (mut manifest, state) = opened.expect("a valid manifest must reopen");
     assert_eq!(Manifest::inspect(disk).as_ref(), Ok(&state));
@@ -235,9 +235,9 @@ pub fn table(input: &[u8]) {
     let disk = MemoryDisk::new();
     let name = table_file_name(1);
     if mode % 2 == 0 {
-        put_file(&disk, &name, rest);
+        write_and_sync_file(&disk, &name, rest);
         match open_table(&disk, &name) {
-            Ok(reader) => read_table(&reader),
+            Ok(reader) => exercise_table_reads(&reader),
             Err(error) => assert_expected_error_kind(&error),
         }
         return;
@@ -293,7 +293,7 @@ fn open_table(disk: &MemoryDisk, name: &str) -> Result<Arc<TableReader>> {
 }
 
 /// Exercises verification, scans in both directions and point lookups on an open SSTable, whose blocks may be corrupt.
-fn read_table(reader: &Arc<TableReader>) {
+fn exercise_table_reads(reader: &Arc<TableReader>) {
     let verified = reader.verify(&mut |_| {});
     let mut cursor = TableCursor::new(Arc::clone(reader), FillCache::Yes);
     let mut keys = Vec::new();
@@ -331,7 +331,7 @@ fn assert_expected_error_kind(error: &Error) {
     );
 }
 
-fn put_file(disk: &MemoryDisk, name: &str, bytes: &[u8]) {
+fn write_and_sync_file(disk: &MemoryDisk, name: &str, bytes: &[u8]) {
     let put = disk.open(name).and_then(|mut file| {
         file.append(bytes)?;
         file.sync()

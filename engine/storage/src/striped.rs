@@ -16,7 +16,7 @@ static STRIPE_NEXT: AtomicUsize = AtomicUsize::new(0);
 
 /// Returns the calling thread's stripe index, assigning one round-robin on first use.
 #[inline]
-pub(crate) fn thread_stripe() -> usize {
+pub(crate) fn thread_stripe_index() -> usize {
     let mut stripe = STRIPE.get();
     if stripe >= STRIPES {
         stripe = STRIPE_NEXT.fetch_add(1, Ordering::Relaxed) % STRIPES;
@@ -46,7 +46,7 @@ impl<const N: usize> Default for StripedCounts<N> {
 impl<const N: usize> StripedCounts<N> {
     #[inline]
     pub(crate) fn add(&self, count: usize, more: u64) {
-        self.0[thread_stripe()].0[count].fetch_add(more, Ordering::Relaxed);
+        self.0[thread_stripe_index()].0[count].fetch_add(more, Ordering::Relaxed);
     }
 
     /// Returns the total of the counter with index `count` across all stripes. Concurrent increments may or may not be

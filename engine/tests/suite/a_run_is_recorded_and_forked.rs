@@ -147,7 +147,8 @@ fn the_svg_shows_reply_times_omits_checks_and_marks_drops_between_lifelines() {
     ));
     let svg = spacetime_svg(report.cluster.trace(), &SpacetimeOptions::default());
     assert!(
-        svg.contains(&kvorum::base::time::clock(report.cluster.now())) && !svg.contains("expect")
+        svg.contains(&kvorum::base::time::format_instant(report.cluster.now()))
+            && !svg.contains("expect")
     );
     let lefts = |class: &str| -> Vec<f64> {
         let start = format!("<line class=\"{class}\" x1=\"");

@@ -88,7 +88,7 @@ fn the_conformance_scripts_cover_every_command_and_subcommand() {
             })
         };
         assert!(
-            lines.all(|line| line.len() > verb.needed() || fits_later_form(line)),
+            lines.all(|line| line.len() > verb.required_argument_count() || fits_later_form(line)),
             "{}",
             verb.name
         );

@@ -41,7 +41,7 @@ fn stores_set_aside(session: &Session) -> u64 {
     world
         .nodes()
         .into_iter()
-        .map(|node| world.stores_set_aside(node))
+        .map(|node| world.quarantined_store_count(node))
         .sum()
 }
 

@@ -503,14 +503,14 @@ fn joins_leaves_and_replacements_move_the_replicas() {
             nodes.dedup();
             nodes
         };
-        let join = cluster.joining(NodeId(6), None, None).unwrap();
+        let join = cluster.prepare_join(NodeId(6), None, None).unwrap();
         assert_eq!(change(&mut cluster, join), [1, 2, 3, 4, 5, 6]);
         assert_eq!(
             change(&mut cluster, TopologyChange::Leave(NodeId(1))),
             [2, 3, 4, 5, 6]
         );
         cluster.kill(NodeId(2)).unwrap();
-        let replace = cluster.replacing(NodeId(2), NodeId(7)).unwrap();
+        let replace = cluster.prepare_replacement(NodeId(2), NodeId(7)).unwrap();
         assert_eq!(change(&mut cluster, replace), [3, 4, 5, 6, 7]);
         assert_filled(&mut cluster, 30);
         assert_healthy(&mut cluster);
@@ -832,7 +832,7 @@ fn replacing_two_voters_in_one_step_is_reported() {
     let mut cluster = start_with(Raft, |config| {
         (config.mutant, config.leaders.partitions) = (Some(Mutant::UnsafeMembership), 8);
     });
-    let join = cluster.joining(NodeId(6), None, None).unwrap();
+    let join = cluster.prepare_join(NodeId(6), None, None).unwrap();
     cluster.change_topology(&join, None).unwrap();
     cluster.run_for(ms(5_000)).unwrap();
     assert_eq!(
@@ -939,7 +939,7 @@ fn calls_for_another_mode_are_rejected() {
             cluster.tree_roots(n1).err(),
             cluster.balance(10).err(),
             cluster
-                .estimate_movement(&TopologyChange::Leave(n1), PlacementKind::Ring, 10)
+                .estimate_data_movement(&TopologyChange::Leave(n1), PlacementKind::Ring, 10)
                 .err(),
             cluster.world().cells(n1).err(),
             cluster.add_table("carts", Conflict::Lww, None, None).err(),

@@ -230,7 +230,7 @@ fn calls_from_rust_are_replayed() {
     cluster.put(b"k", b"1", &PutOptions::default()).unwrap();
     cluster.regions().wipe(RegionId(1)).unwrap();
     cluster.regions().promote(RegionId(2)).unwrap();
-    cluster.regions().send_from(RegionId(2)).unwrap();
+    cluster.regions().set_client_region(RegionId(2)).unwrap();
     cluster.run_for(Duration::from_secs(2)).unwrap();
     cluster.put(b"k", b"2", &PutOptions::default()).unwrap();
     let report = cluster.regions().report().unwrap();

@@ -278,7 +278,7 @@ fn power_loss_during_recovery_loses_no_additional_data() {
             // `check` wrote one more batch, of two operations.
             let sequence = tracker.state(wanted).sequence + 2;
             assert_eq!(
-                store.visible(),
+                store.visible_sequence(),
                 sequence,
                 "the second cut takes what the first one left"
             );

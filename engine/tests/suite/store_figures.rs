@@ -9,7 +9,7 @@ use kvorum::base::rng::Rng;
 use kvorum::storage::compact::{
     FifoOptions, LazyLeveledOptions, LeveledOptions, SizeTieredOptions,
 };
-use kvorum::storage::table::filter::expected_rate;
+use kvorum::storage::table::filter::expected_false_positive_rate;
 use kvorum::storage::table::{Compression, TableCounts};
 use kvorum::storage::{
     Compaction, Durability, FilterBits, Options, Step, Store, StoreStats, WriteBatch,
@@ -92,7 +92,7 @@ fn read_absent(store: &Store) -> TableCounts {
 #[test]
 fn bloom_filters_skip_99_percent_of_sstable_searches_for_absent_keys() {
     let bits = 10.0;
-    let rate = expected_rate(bits);
+    let rate = expected_false_positive_rate(bits);
     let classic = (1.0 - (-7.0 / bits).exp()).powi(7);
     println!("{ABSENT} absent keys among {ENTRIES}; {bits} bits a key");
     println!("runs  without filters  with filters  expected  plain Bloom filter");
@@ -145,7 +145,7 @@ fn a_present_key_costs_one_search_plus_false_positives_in_newer_runs() {
     let searches = counts.searches as f64 / ABSENT as f64;
     // On average, half of the other seven runs are newer than the run that holds the key, and each can give a false
     // positive.
-    let expected = 1.0 + 3.5 * expected_rate(10.0);
+    let expected = 1.0 + 3.5 * expected_false_positive_rate(10.0);
     println!("{searches:.4} searches a read over 8 runs, expected {expected:.4}");
     assert!((searches - expected).abs() < 0.01);
 }

@@ -399,7 +399,7 @@ fn a_write_awaiting_fsync_and_later_writes_stay_invisible_until_it_completes() {
     let gate = Gate::before(&disk);
     let store = Store::open(Arc::new(disk), Options::small()).unwrap();
     store.put(b"old", b"v").unwrap();
-    let before = store.visible();
+    let before = store.visible_sequence();
     gate.close();
     thread::scope(|scope| {
         let _open = Opens(&gate);
@@ -414,7 +414,7 @@ fn a_write_awaiting_fsync_and_later_writes_stay_invisible_until_it_completes() {
         until(|| store.stats().writes == 3);
         thread::sleep(Duration::from_millis(20));
         assert!(!first.is_finished() && !second.is_finished());
-        assert_eq!(store.visible(), before);
+        assert_eq!(store.visible_sequence(), before);
         assert_eq!(store.get(b"promised"), Ok(None));
         gate.open();
         assert_eq!(
@@ -443,13 +443,13 @@ fn a_write_already_in_the_wal_succeeds_when_a_later_one_hits_a_full_disk() {
         until(|| store.stats().writes == 2);
         let third = scope.spawn(|| store.put_with(b"third", b"v", Durability::Memory));
         until(|| store.stats().writes == 3);
-        full.limit_room(0);
+        full.limit_free_space(0);
         gate.open();
         let outcomes = [first, second, third].map(|write| write.join().unwrap());
         assert_eq!(outcomes, [Ok(1), Ok(2), Ok(3)]);
     });
     assert!(matches!(store.sync(), Err(kvorum::Error::DiskFull { .. })));
-    full.free_space();
+    full.clear_disk_full_faults();
     store.sync().unwrap();
     drop(store);
     let store = Store::open(Arc::new(memory), Options::small()).unwrap();

@@ -1,6 +1,6 @@
 //! The exercises of lesson 1.
 
-use super::Folder;
+use super::EmbeddedExercise;
 
 #[path = "log-kv/check.rs"]
 mod log_kv;
@@ -10,9 +10,10 @@ mod versioned_map;
 mod wal_codec;
 
 /// The exercises of this lesson, in course order.
-pub(super) const FOLDERS: &[Folder] = &[
-    folder!("01-single-node/exercises/wal-codec", wal_codec).with_rules(wal_codec::directed::rules),
+pub(super) const FOLDERS: &[EmbeddedExercise] = &[
+    folder!("01-single-node/exercises/wal-codec", wal_codec)
+        .with_directed_rules(wal_codec::directed::rules),
     folder_with_starters!("01-single-node/exercises/versioned-map", versioned_map)
-        .with_rules(versioned_map::directed::rules),
-    folder!("01-single-node/exercises/log-kv", log_kv).with_rules(log_kv::directed::rules),
+        .with_directed_rules(versioned_map::directed::rules),
+    folder!("01-single-node/exercises/log-kv", log_kv).with_directed_rules(log_kv::directed::rules),
 ];

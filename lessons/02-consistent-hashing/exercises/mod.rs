@@ -1,6 +1,6 @@
 //! The exercises of lesson 2.
 
-use super::Folder;
+use super::EmbeddedExercise;
 
 #[path = "jump-hash/check.rs"]
 mod jump_hash;
@@ -10,10 +10,11 @@ mod plan_moves;
 mod ring;
 
 /// The exercises of this lesson, in course order.
-pub(super) const FOLDERS: &[Folder] = &[
-    folder!("02-consistent-hashing/exercises/ring", ring, part).with_rules(ring::directed::rules),
+pub(super) const FOLDERS: &[EmbeddedExercise] = &[
+    folder!("02-consistent-hashing/exercises/ring", ring, part)
+        .with_directed_rules(ring::directed::rules),
     folder_with_starters!("02-consistent-hashing/exercises/jump-hash", jump_hash)
-        .with_rules(jump_hash::directed::rules),
+        .with_directed_rules(jump_hash::directed::rules),
     folder!("02-consistent-hashing/exercises/plan-moves", plan_moves)
-        .with_rules(plan_moves::directed::rules),
+        .with_directed_rules(plan_moves::directed::rules),
 ];

@@ -1,6 +1,6 @@
 //! The exercises of lesson 3.
 
-use super::Folder;
+use super::EmbeddedExercise;
 
 #[path = "kth-latency/check.rs"]
 mod kth_latency;
@@ -15,14 +15,14 @@ mod raft_replication;
 mod resolve_read;
 
 /// The exercises of this lesson, in course order.
-pub(super) const FOLDERS: &[Folder] = &[
+pub(super) const FOLDERS: &[EmbeddedExercise] = &[
     folder!("03-replication/exercises/quorum-write", quorum_write)
-        .with_rules(quorum_write::directed::rules),
+        .with_directed_rules(quorum_write::directed::rules),
     folder!("03-replication/exercises/resolve-read", resolve_read, part)
-        .with_rules(resolve_read::directed::rules),
+        .with_directed_rules(resolve_read::directed::rules),
     folder_with_starters!("03-replication/exercises/kth-latency", kth_latency)
-        .with_rules(kth_latency::directed::rules),
-    Folder {
+        .with_directed_rules(kth_latency::directed::rules),
+    EmbeddedExercise {
         directed: Some(&[]),
         ..folder!(
             "03-replication/exercises/raft-election",
@@ -30,7 +30,7 @@ pub(super) const FOLDERS: &[Folder] = &[
             node
         )
     },
-    Folder {
+    EmbeddedExercise {
         directed: Some(&[]),
         ..folder!(
             "03-replication/exercises/raft-replication",

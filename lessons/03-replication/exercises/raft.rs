@@ -156,7 +156,7 @@ pub(super) fn generate_scenario(
         }
         let node = match rng.chance(0.7) {
             true => LEADER,
-            false => scenario.node(rng),
+            false => scenario.random_node(rng),
         };
         match faults[rng.index(faults.len())] {
             RaftFaultKind::None => {}
@@ -178,7 +178,7 @@ pub(super) fn generate_scenario(
                 is_cut = true;
             }
             RaftFaultKind::Partition => {
-                let mut left = vec![node, scenario.node(rng)];
+                let mut left = vec![node, scenario.random_node(rng)];
                 left.dedup();
                 let right = all().filter(|other| !left.contains(other)).collect();
                 acts.push(Act::Partition(left, right));

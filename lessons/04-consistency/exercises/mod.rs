@@ -1,6 +1,6 @@
 //! The exercises of lesson 4.
 
-use super::Folder;
+use super::EmbeddedExercise;
 
 #[path = "cas-store/check.rs"]
 mod cas_store;
@@ -16,23 +16,23 @@ mod time_store;
 mod transaction_store;
 
 /// The exercises of this lesson, in course order.
-pub(super) const FOLDERS: &[Folder] = &[
+pub(super) const FOLDERS: &[EmbeddedExercise] = &[
     folder_with_starters!(
         "04-consistency/exercises/stale-probability",
         stale_probability
     )
-    .with_rules(stale_probability::directed::rules),
+    .with_directed_rules(stale_probability::directed::rules),
     folder!("04-consistency/exercises/session-client", session_client)
-        .with_rules(session_client::directed::rules),
+        .with_directed_rules(session_client::directed::rules),
     folder!("04-consistency/exercises/is-linearizable", is_linearizable)
-        .with_rules(is_linearizable::directed::rules),
+        .with_directed_rules(is_linearizable::directed::rules),
     folder_with_starters!("04-consistency/exercises/time-store", time_store, growth)
-        .with_rules(time_store::directed::rules),
+        .with_directed_rules(time_store::directed::rules),
     folder_with_starters!(
         "04-consistency/exercises/transaction-store",
         transaction_store,
         growth
     )
-    .with_rules(transaction_store::directed::rules),
+    .with_directed_rules(transaction_store::directed::rules),
     folder_with_starters!("04-consistency/exercises/cas-store", cas_store, races),
 ];

@@ -1,6 +1,6 @@
 //! The exercises of lesson 5.
 
-use super::Folder;
+use super::EmbeddedExercise;
 
 #[path = "bloom/check.rs"]
 mod bloom;
@@ -12,15 +12,16 @@ mod mini_lsm;
 mod snapshot_store;
 
 /// The exercises of this lesson, in course order.
-pub(super) const FOLDERS: &[Folder] = &[
-    folder!("05-lsm-tree/exercises/bloom", bloom, part).with_rules(bloom::directed::rules),
+pub(super) const FOLDERS: &[EmbeddedExercise] = &[
+    folder!("05-lsm-tree/exercises/bloom", bloom, part).with_directed_rules(bloom::directed::rules),
     folder_with_starters!("05-lsm-tree/exercises/merge-runs", merge_runs)
-        .with_rules(merge_runs::directed::rules),
-    folder!("05-lsm-tree/exercises/mini-lsm", mini_lsm).with_rules(mini_lsm::directed::rules),
+        .with_directed_rules(merge_runs::directed::rules),
+    folder!("05-lsm-tree/exercises/mini-lsm", mini_lsm)
+        .with_directed_rules(mini_lsm::directed::rules),
     folder_with_starters!(
         "05-lsm-tree/exercises/snapshot-store",
         snapshot_store,
         growth
     )
-    .with_rules(snapshot_store::directed::rules),
+    .with_directed_rules(snapshot_store::directed::rules),
 ];

@@ -1,6 +1,6 @@
 //! The exercises of lesson 6.
 
-use super::Folder;
+use super::EmbeddedExercise;
 
 #[path = "merge-member/check.rs"]
 mod merge_member;
@@ -10,12 +10,12 @@ mod phi_detector;
 mod swim_node;
 
 /// The exercises of this lesson, in course order.
-pub(super) const FOLDERS: &[Folder] = &[
+pub(super) const FOLDERS: &[EmbeddedExercise] = &[
     folder_with_starters!("06-gossip/exercises/phi-detector", phi_detector, part)
-        .with_rules(phi_detector::directed::rules),
+        .with_directed_rules(phi_detector::directed::rules),
     folder!("06-gossip/exercises/merge-member", merge_member)
-        .with_rules(merge_member::directed::rules),
-    Folder {
+        .with_directed_rules(merge_member::directed::rules),
+    EmbeddedExercise {
         directed: Some(&[]),
         ..folder_with_starters!("06-gossip/exercises/swim-node", swim_node)
     },

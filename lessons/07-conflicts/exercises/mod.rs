@@ -1,6 +1,6 @@
 //! The exercises of lesson 7.
 
-use super::Folder;
+use super::EmbeddedExercise;
 
 #[path = "dvv-cell/check.rs"]
 mod dvv_cell;
@@ -13,14 +13,14 @@ mod vectors;
 mod version_vector;
 
 /// The exercises of this lesson, in course order.
-pub(super) const FOLDERS: &[Folder] = &[
+pub(super) const FOLDERS: &[EmbeddedExercise] = &[
     folder_with_starters!("07-conflicts/exercises/version-vector", version_vector)
-        .with_rules(version_vector::directed::rules),
-    Folder {
+        .with_directed_rules(version_vector::directed::rules),
+    EmbeddedExercise {
         directed: Some(&[]),
         ..folder_with_starters!("07-conflicts/exercises/dvv-cell", dvv_cell, part)
     },
-    folder!("07-conflicts/exercises/hlc", hlc, part).with_rules(hlc::directed::rules),
+    folder!("07-conflicts/exercises/hlc", hlc, part).with_directed_rules(hlc::directed::rules),
     folder_with_starters!("07-conflicts/exercises/or-set", or_set)
-        .with_rules(or_set::directed::rules),
+        .with_directed_rules(or_set::directed::rules),
 ];

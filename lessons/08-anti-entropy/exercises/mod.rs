@@ -1,6 +1,6 @@
 //! The exercises of lesson 8.
 
-use super::Folder;
+use super::EmbeddedExercise;
 
 #[path = "hint-store/check.rs"]
 mod hint_store;
@@ -10,13 +10,13 @@ mod merkle;
 mod repair_pair;
 
 /// The exercises of this lesson, in course order.
-pub(super) const FOLDERS: &[Folder] = &[
+pub(super) const FOLDERS: &[EmbeddedExercise] = &[
     folder_with_starters!("08-anti-entropy/exercises/hint-store", hint_store, part)
-        .with_rules(hint_store::directed::rules),
-    Folder {
+        .with_directed_rules(hint_store::directed::rules),
+    EmbeddedExercise {
         directed: Some(&[]),
         ..folder!("08-anti-entropy/exercises/merkle", merkle, part)
     },
     folder!("08-anti-entropy/exercises/repair-pair", repair_pair)
-        .with_rules(repair_pair::directed::rules),
+        .with_directed_rules(repair_pair::directed::rules),
 ];

@@ -217,7 +217,7 @@ impl Run {
             "In {} reads, your cache had {learner} hits, but Kvorum's {engine} cache of the same size had {own}",
             self.reads
         ));
-        stage.remark(|| {
+        stage.record_diagnostic(|| {
             format!(
                 "Most reads are for k1 to k{HOT}, and a scan reads k{} to k{} once each. To allow for randomness, \
                  your cache may have up to {fewer} fewer hits.",

@@ -1,6 +1,6 @@
 //! The exercises of lesson 9.
 
-use super::Folder;
+use super::EmbeddedExercise;
 
 mod aside;
 #[path = "in-memory-db/check.rs"]
@@ -17,16 +17,16 @@ mod tiny_lfu;
 mod ttl_map;
 
 /// The exercises of this lesson, in course order.
-pub(super) const FOLDERS: &[Folder] = &[
+pub(super) const FOLDERS: &[EmbeddedExercise] = &[
     folder_with_starters!("09-expiry/exercises/ttl-map", ttl_map)
-        .with_rules(ttl_map::directed::rules),
+        .with_directed_rules(ttl_map::directed::rules),
     folder_with_starters!("09-expiry/exercises/sampled-lru", sampled_lru, front)
-        .with_rules(sampled_lru::directed::rules),
+        .with_directed_rules(sampled_lru::directed::rules),
     folder_with_starters!("09-expiry/exercises/tiny-lfu", tiny_lfu, front)
-        .with_rules(tiny_lfu::directed::rules),
+        .with_directed_rules(tiny_lfu::directed::rules),
     folder_with_starters!("09-expiry/exercises/lru-cache", lru_cache, growth)
-        .with_rules(lru_cache::directed::rules),
+        .with_directed_rules(lru_cache::directed::rules),
     folder_with_starters!("09-expiry/exercises/lru-ttl", lru_ttl, growth)
-        .with_rules(lru_ttl::directed::rules),
+        .with_directed_rules(lru_ttl::directed::rules),
     folder_with_starters!("09-expiry/exercises/in-memory-db", in_memory_db, levels),
 ];

@@ -1,6 +1,6 @@
 //! The exercises of lesson 10.
 
-use super::Folder;
+use super::EmbeddedExercise;
 
 #[path = "choose-config/check.rs"]
 mod choose_config;
@@ -14,11 +14,12 @@ mod tiny_dynamo;
 mod two_phase_commit;
 
 /// The exercises of this lesson, in course order.
-pub(super) const FOLDERS: &[Folder] = &[
-    folder!("10-mock-interview/exercises/estimate", estimate).with_rules(estimate::directed::rules),
+pub(super) const FOLDERS: &[EmbeddedExercise] = &[
+    folder!("10-mock-interview/exercises/estimate", estimate)
+        .with_directed_rules(estimate::directed::rules),
     folder!("10-mock-interview/exercises/choose-config", choose_config)
-        .with_rules(choose_config::directed::rules),
-    Folder {
+        .with_directed_rules(choose_config::directed::rules),
+    EmbeddedExercise {
         directed: Some(tiny_dynamo::directed::TESTS),
         ..folder_with_starters!("10-mock-interview/exercises/tiny-dynamo", tiny_dynamo, node)
     },
@@ -27,10 +28,10 @@ pub(super) const FOLDERS: &[Folder] = &[
         rate_limiter,
         growth
     )
-    .with_rules(rate_limiter::directed::rules),
+    .with_directed_rules(rate_limiter::directed::rules),
     folder!(
         "10-mock-interview/exercises/two-phase-commit",
         two_phase_commit
     )
-    .with_rules(two_phase_commit::directed::rules),
+    .with_directed_rules(two_phase_commit::directed::rules),
 ];

@@ -103,7 +103,7 @@ impl Inputs {
     /// Returns the factor by which the reads on each surviving node grow when one zone is down. It is 1 for a single
     /// zone, because no node survives that outage.
     #[must_use]
-    pub fn read_growth_after_zone_loss(&self) -> f64 {
+    pub fn read_load_factor_after_zone_loss(&self) -> f64 {
         match self.zones > 1.0 {
             true => self.zones / (self.zones - 1.0),
             false => 1.0,
@@ -155,7 +155,7 @@ pub fn estimate_on_hardware(inputs: &Inputs, hardware: &Hardware) -> Result<Work
 fn fill_worksheet(inputs: &Inputs, hardware: Option<&Hardware>) -> Result<Worksheet, String> {
     validate_inputs(inputs)?;
     let i = inputs;
-    let mut sheet = Sheet { steps: Vec::new() };
+    let mut sheet = WorksheetBuilder { steps: Vec::new() };
     let average = sheet.record_step(
         "average requests",
         "users * requests per day / 86,400",
@@ -187,7 +187,7 @@ fn fill_worksheet(inputs: &Inputs, hardware: Option<&Hardware>) -> Result<Worksh
         logical * i.copies * i.space_amplification,
         "B",
     );
-    let nodes_needed = sheet.nodes_needed_per_resource(i, hardware, [writes, reads], raw);
+    let nodes_needed = sheet.record_nodes_needed_per_resource(i, hardware, [writes, reads], raw);
     let most = nodes_needed
         .iter()
         .fold(i.copies, |most, step| most.max(step.value));
@@ -222,13 +222,13 @@ fn fill_worksheet(inputs: &Inputs, hardware: Option<&Hardware>) -> Result<Worksh
     })
 }
 
-struct Sheet {
+struct WorksheetBuilder {
     steps: Vec<Step>,
 }
 
-impl Sheet {
+impl WorksheetBuilder {
     /// Records the load on each resource, and returns the node count that each one needs, in tie-breaking order.
-    fn nodes_needed_per_resource(
+    fn record_nodes_needed_per_resource(
         &mut self,
         i: &Inputs,
         hardware: Option<&Hardware>,
@@ -266,7 +266,7 @@ impl Sheet {
         let headroom = self.record_step(
             "read headroom",
             formula,
-            i.read_growth_after_zone_loss(),
+            i.read_load_factor_after_zone_loss(),
             "x",
         );
         let requests = self.record_step(

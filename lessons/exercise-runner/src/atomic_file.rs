@@ -22,11 +22,11 @@ pub struct WholeFile {
     place: PathBuf,
     existing: Existing,
     there: Option<Metadata>,
-    part: Part,
+    part: WriteTarget,
 }
 
 #[derive(Debug)]
-enum Part {
+enum WriteTarget {
     Beside(NamedTempFile),
     /// The destination is written directly, because a temporary file can't be used.
     InPlace(File),
@@ -48,15 +48,15 @@ impl WholeFile {
         let in_place = || OpenOptions::new().write(true).truncate(true).open(&place);
         let part = match &there {
             // A pipe or a device must be written in place.
-            Some(there) if !there.is_file() => Part::InPlace(in_place()?),
-            _ => match temp_file_beside(&place) {
+            Some(there) if !there.is_file() => WriteTarget::InPlace(in_place()?),
+            _ => match create_sibling_temp_file(&place) {
                 // The file may be writable even though its directory doesn't allow new files.
                 Err(error)
                     if there.is_some() && error.kind() == io::ErrorKind::PermissionDenied =>
                 {
-                    Part::InPlace(in_place()?)
+                    WriteTarget::InPlace(in_place()?)
                 }
-                part => Part::Beside(part?),
+                part => WriteTarget::Beside(part?),
             },
         };
         Ok(Self {
@@ -80,8 +80,8 @@ impl WholeFile {
     /// Returns the open file that the caller should write to.
     pub fn file(&mut self) -> &mut File {
         match &mut self.part {
-            Part::Beside(part) => part.as_file_mut(),
-            Part::InPlace(file) => file,
+            WriteTarget::Beside(part) => part.as_file_mut(),
+            WriteTarget::InPlace(file) => file,
         }
     }
 
@@ -90,7 +90,7 @@ impl WholeFile {
     /// # Errors
     /// Returns `AlreadyExists` if the mode is `Kept` and the destination was created in the meantime, or any I/O error.
     pub fn finish(self) -> io::Result<()> {
-        let Part::Beside(part) = self.part else {
+        let WriteTarget::Beside(part) = self.part else {
             return Ok(());
         };
         if let Some(there) = self.there {
@@ -106,7 +106,7 @@ impl WholeFile {
 }
 
 /// Creates a temporary file in the same directory as `place`. The file is deleted on drop unless it is persisted.
-fn temp_file_beside(place: &Path) -> io::Result<NamedTempFile> {
+fn create_sibling_temp_file(place: &Path) -> io::Result<NamedTempFile> {
     let mut part = tempfile::Builder::new();
     part.prefix(".kvorum-").suffix(".part");
     #[cfg(unix)]

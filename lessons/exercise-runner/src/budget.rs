@@ -35,7 +35,7 @@ impl TimeBudget {
         Self { end: now() + span }
     }
 
-    pub(crate) fn is_spent(self) -> bool {
+    pub(crate) fn is_exhausted(self) -> bool {
         now() > self.end
     }
 }

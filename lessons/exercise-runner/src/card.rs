@@ -99,7 +99,7 @@ impl Card {
 
     /// Returns the notes shown after the learner passes, as pairs of title and text.
     #[must_use]
-    pub fn beyond(&self) -> [(&'static str, &str); 3] {
+    pub fn completion_notes(&self) -> [(&'static str, &str); 3] {
         [
             ("A strong answer goes further.", &self.strong),
             ("Time and memory:", &self.cost),
@@ -123,7 +123,7 @@ impl Card {
     }
 
     /// Returns the path of the failure diagram, relative to the parent of the `kvorum-exercises` folder.
-    pub(super) fn diagram_path(&self) -> String {
+    pub(super) fn failure_diagram_path(&self) -> String {
         format!("{WORKSHOP}/{}/{PICTURE}", self.folder())
     }
 
@@ -137,11 +137,29 @@ impl Card {
 impl Mutant {
     /// Returns `solution` with this mistake applied, or `None` if the text to replace doesn't occur exactly once.
     #[must_use]
-    pub fn applied(&self, solution: &str, language: Language) -> Option<String> {
+    pub fn apply_to_solution(&self, solution: &str, language: Language) -> Option<String> {
         let Change { from, to } = match language {
             Language::Python => &self.python,
             Language::Java => &self.java,
         };
         (solution.matches(from.as_str()).count() == 1).then(|| solution.replacen(from, to, 1))
+    }
+}
+
+impl Card {
+    /// The old name of [`Self::completion_notes`].
+    #[deprecated(since = "0.2.0", note = "renamed to `completion_notes`")]
+    #[must_use]
+    pub fn beyond(&self) -> [(&'static str, &str); 3] {
+        self.completion_notes()
+    }
+}
+
+impl Mutant {
+    /// The old name of [`Self::apply_to_solution`].
+    #[deprecated(since = "0.2.0", note = "renamed to `apply_to_solution`")]
+    #[must_use]
+    pub fn applied(&self, solution: &str, language: Language) -> Option<String> {
+        self.apply_to_solution(solution, language)
     }
 }

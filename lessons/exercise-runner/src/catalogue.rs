@@ -16,12 +16,12 @@ use super::java_file::JavaFile;
 use super::language::Language;
 use super::levels::ExerciseLevels;
 use super::races::RaceChecks;
-use super::starter::split_marked_source;
+use super::starter::split_solution_and_starter;
 use super::whole::{DirectedTest, NodeFaultProfile};
 use super::workspace::Settings;
 
 /// An exercise's checks and embedded files.
-struct Folder {
+struct EmbeddedExercise {
     path: &'static str,
     checks: Checks,
     part: Option<Part>,
@@ -36,9 +36,9 @@ struct Folder {
     starter_files: [Option<&'static str>; STARTER_FILES.len()],
 }
 
-impl Folder {
+impl EmbeddedExercise {
     /// Adds the fixed cases for the rules of the task.
-    const fn with_rules(mut self, rules: fn() -> Vec<DirectedRule>) -> Self {
+    const fn with_directed_rules(mut self, rules: fn() -> Vec<DirectedRule>) -> Self {
         self.rules = Some(rules);
         self
     }
@@ -55,7 +55,7 @@ const TEXTS: [&str; 4] = [
 /// The names of the optional starter files. Without them, the starters are derived from the marked solutions.
 const STARTER_FILES: [&str; 2] = ["python/starter.py", "java/starter.java"];
 
-/// Builds a `Folder` from an exercise's path and its `check.rs` module. An optional third argument
+/// Builds an `EmbeddedExercise` from an exercise's path and its `check.rs` module. An optional third argument
 /// adds more tests.
 ///
 /// For cluster tests, choose by the role of the learner's code:
@@ -69,43 +69,43 @@ const STARTER_FILES: [&str; 2] = ["python/starter.py", "java/starter.java"];
 /// exercise with several levels.
 macro_rules! folder {
     ($path:literal, $module:ident, races) => {
-        Folder {
+        EmbeddedExercise {
             races: Some($module::RACES),
             ..folder!($path, $module)
         }
     };
     ($path:literal, $module:ident, levels) => {
-        Folder {
+        EmbeddedExercise {
             later_levels: $module::LATER_LEVELS,
             ..folder!($path, $module)
         }
     };
     ($path:literal, $module:ident, growth) => {
-        Folder {
-            growth: $module::growth,
+        EmbeddedExercise {
+            growth: $module::growth_tests,
             ..folder!($path, $module)
         }
     };
     ($path:literal, $module:ident, part) => {
-        Folder {
+        EmbeddedExercise {
             part: Some($module::part::PART),
             ..folder!($path, $module)
         }
     };
     ($path:literal, $module:ident, front) => {
-        Folder {
+        EmbeddedExercise {
             front: Some($module::front::FRONT),
             ..folder!($path, $module)
         }
     };
     ($path:literal, $module:ident, node) => {
-        Folder {
+        EmbeddedExercise {
             ordeal: Some($module::FAULT_PROFILE),
             ..folder!($path, $module)
         }
     };
     ($path:literal, $module:ident) => {
-        Folder {
+        EmbeddedExercise {
             path: $path,
             checks: $module::CHECKS,
             part: None,
@@ -130,7 +130,7 @@ macro_rules! folder {
 /// Like `folder!`, for an exercise whose starters are files of their own.
 macro_rules! folder_with_starters {
     ($path:literal, $($rest:tt)+) => {
-        Folder {
+        EmbeddedExercise {
             starter_files: [
                 Some(include_str!(concat!("../../", $path, "/python/starter.py"))),
                 Some(include_str!(concat!("../../", $path, "/java/starter.java"))),
@@ -162,7 +162,7 @@ mod lesson_09;
 mod lesson_10;
 
 /// The exercises of each lesson, in course order.
-static FOLDERS: [&[Folder]; 10] = [
+static FOLDERS: [&[EmbeddedExercise]; 10] = [
     lesson_01::FOLDERS,
     lesson_02::FOLDERS,
     lesson_03::FOLDERS,
@@ -211,7 +211,7 @@ pub struct Exercise {
 
 impl Exercise {
     fn from_folder(
-        folder: &Folder,
+        folder: &EmbeddedExercise,
         texts: [Cow<'static, str>; TEXTS.len()],
         [python_starter, java_starter]: [Option<Cow<'static, str>>; STARTER_FILES.len()],
     ) -> Result<Self, ExerciseError> {
@@ -221,10 +221,10 @@ impl Exercise {
         };
         let [card, task, python, java] = texts;
         let (card, extras) =
-            read_card(&card).map_err(|error| malformed(TEXTS[0], error.to_string()))?;
-        let python = split_marked_source(&python, Language::Python)
+            parse_exercise_toml(&card).map_err(|error| malformed(TEXTS[0], error.to_string()))?;
+        let python = split_solution_and_starter(&python, Language::Python)
             .map_err(|error| malformed(TEXTS[2], error))?;
-        let java = split_marked_source(&java, Language::Java)
+        let java = split_solution_and_starter(&java, Language::Java)
             .map_err(|error| malformed(TEXTS[3], error))?;
         Ok(Self {
             path: folder.path,
@@ -265,7 +265,7 @@ impl Exercise {
     /// questions.
     #[must_use]
     pub fn notes(&self) -> Vec<(&'static str, &str)> {
-        let first = self.card.beyond();
+        let first = self.card.completion_notes();
         let [.., (title, _)] = first;
         let more = self.extras.more_follow_ups.iter();
         let more = more.map(|text| (title, text.as_str()));
@@ -282,51 +282,57 @@ impl Exercise {
     /// [levels](ExerciseLevels), the text ends after the first.
     #[must_use]
     pub fn task(&self, language: Language) -> String {
-        let first_level = ExerciseLevels::of(self).map(|levels| levels.source_until(1));
-        language.prose(first_level.unwrap_or(&self.task))
+        let first_level =
+            ExerciseLevels::for_exercise(self).map(|levels| levels.task_markdown_through_level(1));
+        language.adapt_text(first_level.unwrap_or(&self.task))
     }
 
     /// Returns the hints, which depend on the learner's level if the exercise has levels.
     #[must_use]
     pub fn hints(&self, settings: &Settings) -> &[String; 3] {
-        let levels = ExerciseLevels::of(self);
+        let levels = ExerciseLevels::for_exercise(self);
         levels.map_or(&self.card.hints, |all| all.hints(all.current(settings)))
     }
 
     /// Returns the checks of every level, in order.
-    pub(super) fn all_checks(&self) -> impl Iterator<Item = &Checks> {
+    pub(super) fn checks_for_all_levels(&self) -> impl Iterator<Item = &Checks> {
         std::iter::once(&self.checks).chain(self.later_levels)
     }
 
     /// Reads the package and the enums of the learner's Java `source`.
-    pub(crate) fn java_file(&self, source: &str) -> JavaFile {
-        JavaFile::parse(for_language(&self.starters, Language::Java), source)
+    pub(crate) fn parse_java_file(&self, source: &str) -> JavaFile {
+        JavaFile::parse(text_for_language(&self.starters, Language::Java), source)
     }
 
     /// Reads the package and the enums of the Java starter.
-    pub(crate) fn java_starter(&self) -> JavaFile {
-        self.java_file(for_language(&self.starters, Language::Java))
+    pub(crate) fn parse_java_starter(&self) -> JavaFile {
+        self.parse_java_file(text_for_language(&self.starters, Language::Java))
     }
 
     /// For Java, replaces quoted words in `text` with the matching enum constants from the learner's `source`.
-    pub(crate) fn with_enums(&self, language: Language, source: &str, text: &str) -> String {
+    pub(crate) fn substitute_enum_constants(
+        &self,
+        language: Language,
+        source: &str,
+        text: &str,
+    ) -> String {
         match language {
             Language::Python => text.to_owned(),
-            Language::Java => self.java_file(source).with_enums(text),
+            Language::Java => self.parse_java_file(source).substitute_enum_constants(text),
         }
     }
 
     /// Returns the code of the example that the starter shows.
-    pub(crate) fn first_example(&self, language: Language) -> Option<Vec<String>> {
+    pub(crate) fn starter_example_code(&self, language: Language) -> Option<Vec<String>> {
         let example = (self.checks.examples)().into_iter().next()?;
-        let python = for_language(&self.starters, Language::Python);
+        let python = text_for_language(&self.starters, Language::Python);
         self.example_with_fakes(&example, language, python)
             .or_else(|| {
-                let starter = for_language(&self.starters, language);
+                let starter = text_for_language(&self.starters, language);
                 let lines = self.card.format_example(&example, language).into_iter();
                 Some(
                     lines
-                        .map(|line| self.with_enums(language, starter, &line))
+                        .map(|line| self.substitute_enum_constants(language, starter, &line))
                         .collect(),
                 )
             })
@@ -335,11 +341,11 @@ impl Exercise {
     /// Returns the starter file, which contains the task, an example and a runnable stub.
     #[must_use]
     pub fn starter(&self, language: Language) -> String {
-        let shown = self.first_example(language);
+        let shown = self.starter_example_code(language);
         let task = self.task(language);
         let task: Vec<String> = task.trim_end().lines().map(str::to_owned).collect();
         let mut text = String::new();
-        for line in for_language(&self.starters, language).lines() {
+        for line in text_for_language(&self.starters, language).lines() {
             let filled = [("{{task}}", Some(&task)), ("{{example}}", shown.as_ref())]
                 .into_iter()
                 .find_map(|(gap, lines)| Some((line.split_once(gap)?.0, lines?)));
@@ -358,7 +364,7 @@ impl Exercise {
     /// Returns the reference solution for `language`.
     #[must_use]
     pub fn solution(&self, language: Language) -> &str {
-        for_language(&self.solutions, language)
+        text_for_language(&self.solutions, language)
     }
 
     /// Returns a hash of the task text, which identifies the revision that a learner solved.
@@ -369,14 +375,14 @@ impl Exercise {
 }
 
 /// Parses an `exercise.toml` into its [`Card`] and its optional settings.
-fn read_card(text: &str) -> Result<(Card, CardExtras), toml::de::Error> {
+fn parse_exercise_toml(text: &str) -> Result<(Card, CardExtras), toml::de::Error> {
     let mut table: toml::Table = toml::from_str(text)?;
     let take = |name: &&str| table.remove_entry(*name);
     let extras: toml::Table = CardExtras::NAMES.iter().filter_map(take).collect();
     Ok((table.try_into()?, extras.try_into()?))
 }
 
-fn for_language<'a>(texts: &'a [Cow<'static, str>; 2], language: Language) -> &'a str {
+fn text_for_language<'a>(texts: &'a [Cow<'static, str>; 2], language: Language) -> &'a str {
     match language {
         Language::Python => &texts[0],
         Language::Java => &texts[1],
@@ -390,7 +396,7 @@ fn for_language<'a>(texts: &'a [Cow<'static, str>; 2], language: Language) -> &'
 #[must_use]
 pub fn exercises() -> &'static [Exercise] {
     static ALL: LazyLock<Vec<Exercise>> = LazyLock::new(|| {
-        let read = |folder: &Folder| {
+        let read = |folder: &EmbeddedExercise| {
             let starters = folder.starter_files.map(|text| text.map(Cow::Borrowed));
             Exercise::from_folder(folder, folder.texts.map(Cow::Borrowed), starters)
         };
@@ -407,11 +413,11 @@ pub fn exercises() -> &'static [Exercise] {
 /// # Errors
 /// Returns [`ExerciseError`] if a file is missing or malformed.
 pub fn exercises_in(lessons: &Path) -> Result<Vec<Exercise>, ExerciseError> {
-    let read = |folder: &Folder| {
+    let read = |folder: &EmbeddedExercise| {
         let read_file = |name: &str| {
             let path = lessons.join(folder.path).join(name);
             let text = std::fs::read_to_string(&path).map(Cow::Owned);
-            text.map_err(ExerciseError::for_file(path))
+            text.map_err(ExerciseError::map_io_error(path))
         };
         let mut texts = [const { Cow::Borrowed("") }; TEXTS.len()];
         for (text, name) in texts.iter_mut().zip(TEXTS) {
@@ -440,7 +446,7 @@ const HARD_ABOVE: u8 = 3;
 /// Returns the exercise that lets a learner test out of a lesson. It is the lesson's hardest exercise, provided that it
 /// is rated hard. Coding round exercises are excluded, because they don't cover a lesson's material.
 #[must_use]
-pub fn tests_out(lesson: u8) -> Option<&'static Exercise> {
+pub fn placement_exercise(lesson: u8) -> Option<&'static Exercise> {
     let all = exercises().iter().filter(|one| !one.is_coding_round());
     let hard = all.filter(|one| one.card.lesson() == lesson && one.card.difficulty > HARD_ABOVE);
     hard.max_by_key(|one| one.card.difficulty)
@@ -460,7 +466,7 @@ pub fn overview(lesson: u8) -> Option<String> {
             )
         })
         .collect();
-    let hardest = tests_out(lesson).map_or_else(String::new, |hardest| {
+    let hardest = placement_exercise(lesson).map_or_else(String::new, |hardest| {
         format!(
             "\nIf you pass exercise {} without a hint, you test out of this lesson, and its quiz questions count as \
              known.\n",
@@ -479,6 +485,10 @@ pub fn find(name: &str) -> Option<&'static Exercise> {
     let mut all = exercises().iter();
     all.find(|exercise| exercise.card.number == number || exercise.card.id == name)
 }
+
+/// The old name of [`placement_exercise`].
+#[deprecated(since = "0.2.0", note = "renamed to `placement_exercise`")]
+pub use placement_exercise as tests_out;
 
 #[cfg(test)]
 mod tests {
@@ -507,7 +517,9 @@ mod tests {
     #[test]
     fn an_exercise_can_declare_that_it_needs_threads() {
         let card = FOLDERS[0][0].texts[0];
-        let with = |line: &str| read_card(&format!("{line}\n{card}")).map(|(_, more)| more.threads);
+        let with = |line: &str| {
+            parse_exercise_toml(&format!("{line}\n{card}")).map(|(_, more)| more.threads)
+        };
         assert_eq!(with("").ok(), Some(false));
         assert_eq!(with("threads = true").ok(), Some(true));
         assert!(with("threads = 4").is_err());

@@ -14,9 +14,9 @@ use std::time::Duration;
 
 use kvorum::base::hash::hash64_with;
 use kvorum::base::rng::Rng;
-use kvorum::base::shrink::leave_out;
+use kvorum::base::shrink::shrink_list;
 
-pub(crate) use self::directed::{DirectedRule, rule, steps};
+pub(crate) use self::directed::{DirectedRule, directed_rule, steps};
 pub(crate) use self::replay::FailingCase;
 pub use self::replay::run_attached;
 use super::budget::TimeBudget;
@@ -27,7 +27,7 @@ use super::form::{Adapters, Done, Example, Layer, Property, Step, Wrong};
 use super::growth::check_growth;
 use super::harness::{Harness, Raised, Reply};
 use super::language::Language;
-use super::races::{check_locks, check_races};
+use super::races::{check_deadlock_without_race, check_races};
 use super::value::Value;
 
 /// The total time budget for random test cases in an interactive check. A slow solution gets fewer cases.
@@ -95,7 +95,7 @@ pub fn check(
 ) -> Result<Checked, ExerciseError> {
     let first = Layer::Examples;
     let runner = CheckRunner::new(exercise, harness, file, CheckAudience::Learner, on_progress)?;
-    runner.check_from(first, file, seed)
+    runner.check_from_layer(first, file, seed)
 }
 
 /// Checks a solution that is not on disk, with a harness from [`Harness::embedded`]. Otherwise the same as [`check`].
@@ -111,8 +111,8 @@ pub fn check_text(
 ) -> Result<Checked, ExerciseError> {
     let runner =
         CheckRunner::from_text(exercise, harness, text, CheckAudience::Learner, on_progress);
-    let file = runner.file_name();
-    runner.check_from(Layer::Examples, Path::new(&file), seed)
+    let file = runner.learner_file_name();
+    runner.check_from_layer(Layer::Examples, Path::new(&file), seed)
 }
 
 pub(super) fn lock_harness(harness: &Mutex<Harness>) -> MutexGuard<'_, Harness> {
@@ -157,7 +157,7 @@ impl<'a> CheckRunner<'a> {
         reader: CheckAudience,
         on_progress: &'a mut dyn FnMut(&str),
     ) -> Result<Self, ExerciseError> {
-        let source = std::fs::read(file).map_err(ExerciseError::for_file(file))?;
+        let source = std::fs::read(file).map_err(ExerciseError::map_io_error(file))?;
         let text = String::from_utf8_lossy(&source);
         Ok(Self::from_text(
             exercise,
@@ -192,28 +192,28 @@ impl<'a> CheckRunner<'a> {
     }
 
     /// Loads the learner's file and runs the tests, skipping the layers before `first`.
-    pub(super) fn check_from(
+    pub(super) fn check_from_layer(
         mut self,
         first: Layer,
         file: &Path,
         seed: u64,
     ) -> Result<Checked, ExerciseError> {
-        let mut failure = self.load(file)?;
+        let mut failure = self.load_learner_file(file)?;
         if failure.is_none() {
-            failure = self.run_all_but_growth(first, seed)?;
+            failure = self.run_tests_except_growth(first, seed)?;
         }
         if failure.is_none() {
             failure = check_growth(&mut self, file)?;
         }
-        Ok(self.finish(failure))
+        Ok(self.into_result(failure))
     }
 
-    fn run_all_but_growth(
+    fn run_tests_except_growth(
         &mut self,
         first: Layer,
         seed: u64,
     ) -> Result<Option<Failure>, ExerciseError> {
-        let mut failure = check_locks(self)?;
+        let mut failure = check_deadlock_without_race(self)?;
         if failure.is_none() {
             failure = self.run_layers(first, seed)?;
         }
@@ -224,7 +224,7 @@ impl<'a> CheckRunner<'a> {
     }
 
     /// Finishes the check and returns its result.
-    pub(super) fn finish(self, failure: Option<Failure>) -> Checked {
+    pub(super) fn into_result(self, failure: Option<Failure>) -> Checked {
         Checked {
             tests: self.tests,
             failure,
@@ -233,12 +233,12 @@ impl<'a> CheckRunner<'a> {
 
     /// Loads the learner's file and the exercise's adapter into the harness. Returns a failure if the file doesn't
     /// load.
-    pub(super) fn load(&self, file: &Path) -> Result<Option<Failure>, ExerciseError> {
-        self.load_with(file, self.exercise.fakes())
+    pub(super) fn load_learner_file(&self, file: &Path) -> Result<Option<Failure>, ExerciseError> {
+        self.load_with_adapters(file, self.exercise.test_adapters())
     }
 
     /// Loads the learner's file with the given adapter.
-    pub(super) fn load_with(
+    pub(super) fn load_with_adapters(
         &self,
         file: &Path,
         adapters: Option<Adapters>,
@@ -251,15 +251,18 @@ impl<'a> CheckRunner<'a> {
         });
         let class = self.exercise.card.class.as_deref();
         let loaded = match self.is_embedded {
-            true => harness.load_text(&self.file_name(), &self.source, class, adapter)?,
+            true => harness.load_text(&self.learner_file_name(), &self.source, class, adapter)?,
             false => harness.load(file, class, adapter)?,
         };
-        Ok(loaded.answer.is_err().then(|| self.load_failure(loaded)))
+        Ok(loaded
+            .answer
+            .is_err()
+            .then(|| self.build_load_failure(loaded)))
     }
 
     fn run_layers(&mut self, first: Layer, seed: u64) -> Result<Option<Failure>, ExerciseError> {
         let is_directed = self.skips_random_cases();
-        for checks in self.exercise.all_checks() {
+        for checks in self.exercise.checks_for_all_levels() {
             let examples = (checks.examples)();
             for example in examples.iter().filter(|_| first == Layer::Examples) {
                 if let Some(failure) = self.run_example(example)? {
@@ -304,7 +307,9 @@ impl<'a> CheckRunner<'a> {
             }
             (CheckAudience::Learner, None) => {
                 let clusters = usize::from(exercise.cluster_test().is_some());
-                let properties = exercise.all_checks().flat_map(|checks| checks.properties);
+                let properties = exercise
+                    .checks_for_all_levels()
+                    .flat_map(|checks| checks.properties);
                 let tests = properties.count() + clusters;
                 DRAWING / tests.max(1) as u32
             }
@@ -319,12 +324,12 @@ impl<'a> CheckRunner<'a> {
     }
 
     fn run_example(&mut self, example: &Example) -> Result<Option<Failure>, ExerciseError> {
-        let judge = |done: &[Done]| judge_example(example, done);
+        let judge = |done: &[Done]| check_example_result(example, done);
         (self.on_progress)(example.name);
         self.record_test(example.name, Layer::Examples, 1);
         let miss = self.run_case(&example.steps, &judge)?;
         let report = |miss| {
-            isolation::report_isolated_failure(self, Layer::Examples, example.name, miss, &judge)
+            isolation::rerun_failure_in_isolation(self, Layer::Examples, example.name, miss, &judge)
         };
         miss.map(report).transpose()
     }
@@ -339,7 +344,7 @@ impl<'a> CheckRunner<'a> {
         let end = self.generation_deadline();
         let mut cases = 0;
         let mut miss = None;
-        let goes_on = |cases| cases < CASES_MIN || !end.is_spent();
+        let goes_on = |cases| cases < CASES_MIN || !end.is_exhausted();
         while miss.is_none() && cases < property.cases && goes_on(cases) {
             cases += 1;
             miss = self.run_case(&(property.draw)(&mut rng), &property.judge)?;
@@ -347,11 +352,13 @@ impl<'a> CheckRunner<'a> {
         self.record_test(property.name, property.layer, cases);
         if miss.is_none() && self.reader == CheckAudience::Author {
             let miss = self.run_shrunk_cases(property, &mut rng)?;
-            return Ok(miss.map(|miss| self.case_failure(property.layer, property.name, miss)));
+            return Ok(miss.map(|miss| {
+                self.save_case_and_build_failure(property.layer, property.name, miss)
+            }));
         }
         let Some(miss) = miss else { return Ok(None) };
         let smallest = self.shrink_case(miss, &property.judge)?;
-        isolation::report_isolated_failure(
+        isolation::rerun_failure_in_isolation(
             self,
             property.layer,
             property.name,
@@ -376,7 +383,7 @@ impl<'a> CheckRunner<'a> {
         judge: Judge<'_>,
     ) -> Result<Option<FailedCase>, ExerciseError> {
         let replies = lock_harness(self.harness).calls(steps)?;
-        Ok(judge_replies(steps, replies, judge))
+        Ok(find_first_failing_reply(steps, replies, judge))
     }
 
     /// Shrinks a failing case by removing steps and simplifying arguments for as long as it still fails.
@@ -387,7 +394,7 @@ impl<'a> CheckRunner<'a> {
         let mut steps = miss.steps.clone();
         let mut smallest = miss;
         let mut fails = |steps: &[Step]| -> Result<bool, ExerciseError> {
-            if end.is_spent() || !(self.exercise.checks.fits)(steps) {
+            if end.is_exhausted() || !(self.exercise.checks.fits)(steps) {
                 return Ok(false);
             }
             let Some(found) = self.run_case(steps, judge)? else {
@@ -398,7 +405,7 @@ impl<'a> CheckRunner<'a> {
         };
         let made = usize::from(steps.first().is_some_and(|step| step.method == "new"));
         loop {
-            steps = leave_out(steps, made, SHRINK_TRIES_MAX, &mut fails)?;
+            steps = shrink_list(steps, made, SHRINK_TRIES_MAX, &mut fails)?;
             match find_simpler_failing_case(&steps, &mut fails)? {
                 Some(next) => steps = next,
                 None => break,
@@ -408,7 +415,7 @@ impl<'a> CheckRunner<'a> {
     }
 }
 
-fn judge_example(example: &Example, done: &[Done]) -> Result<(), Wrong> {
+fn check_example_result(example: &Example, done: &[Done]) -> Result<(), Wrong> {
     match done.last() {
         Some(last)
             if done.len() == example.steps.len() && !example.expected.is_met_by(&last.answer) =>
@@ -423,7 +430,11 @@ fn judge_example(example: &Example, done: &[Done]) -> Result<(), Wrong> {
 }
 
 /// Validates each reply in order, and returns the first failure.
-fn judge_replies(steps: &[Step], replies: Vec<Reply>, judge: Judge<'_>) -> Option<FailedCase> {
+fn find_first_failing_reply(
+    steps: &[Step],
+    replies: Vec<Reply>,
+    judge: Judge<'_>,
+) -> Option<FailedCase> {
     let (mut done, mut printed, mut more) = (Vec::new(), String::new(), 0);
     for (at, (step, reply)) in steps.iter().zip(replies).enumerate() {
         if printed.len() < PRINTED_CHARS_MAX {

@@ -20,7 +20,7 @@ impl Card {
             }
             ("new", Some(class)) => format!("{object} = {class}({with})"),
             (method, None) if language == Language::Python => format!("{method}({with})"),
-            (method, _) => format!("{object}.{}({with})", language.named(method)),
+            (method, _) => format!("{object}.{}({with})", language.convert_identifier(method)),
         }
     }
 
@@ -80,7 +80,7 @@ pub(super) fn with_result_comment(
         Language::Python => "#",
         Language::Java => "//",
     };
-    let expected = result.told(language);
+    let expected = result.format_for_report(language);
     match lines.last_mut() {
         Some(last) if last.len() + expected.len() < LINE_CHARS_MAX => {
             last.push_str(&format!("  {comment} {expected}"));

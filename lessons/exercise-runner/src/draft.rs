@@ -51,12 +51,12 @@ impl Draft {
         let file = match std::fs::File::open(path) {
             Ok(file) => file,
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
-            Err(error) => return Err(ExerciseError::for_file(path)(error)),
+            Err(error) => return Err(ExerciseError::map_io_error(path)(error)),
         };
         let mut text = String::new();
         file.take(DRAFT_BYTES_MAX as u64 + 1)
             .read_to_string(&mut text)
-            .map_err(ExerciseError::for_file(path))?;
+            .map_err(ExerciseError::map_io_error(path))?;
         check_size(path, &text)?;
         Ok(Some(Self::from_text(text)))
     }
@@ -77,7 +77,7 @@ impl Draft {
         if there.as_ref().map(|there| there.version.as_str()) != version {
             return Ok(Saved::Changed(there));
         }
-        WholeFile::write(path, text).map_err(ExerciseError::for_file(path))?;
+        WholeFile::write(path, text).map_err(ExerciseError::map_io_error(path))?;
         Ok(Saved::As(draft.version))
     }
 }
@@ -87,7 +87,9 @@ fn check_size(path: &Path, text: &str) -> Result<(), ExerciseError> {
         return Ok(());
     }
     let long = format!("the file is larger than {DRAFT_BYTES_MAX} bytes");
-    Err(ExerciseError::for_file(path)(std::io::Error::other(long)))
+    Err(ExerciseError::map_io_error(path)(std::io::Error::other(
+        long,
+    )))
 }
 
 #[cfg(test)]

@@ -65,7 +65,7 @@ impl<'a> DurabilityModel<'a> {
     }
 
     /// Returns the minimum and maximum possible number of live keys.
-    pub(super) fn live_key_count(&self) -> RangeInclusive<usize> {
+    pub(super) fn live_key_count_range(&self) -> RangeInclusive<usize> {
         let surely = |known: &&KeyState| known.may_be.iter().all(Option::is_some);
         let perhaps = |known: &&KeyState| known.may_be.iter().any(Option::is_some);
         self.keys.values().filter(surely).count()..=self.keys.values().filter(perhaps).count()
@@ -161,6 +161,6 @@ mod tests {
             completed_call(call!("delete", b"a"), CUT),
         ];
         let store = DurabilityModel::from_calls(&calls).unwrap();
-        assert_eq!(store.live_key_count(), 1..=2);
+        assert_eq!(store.live_key_count_range(), 1..=2);
     }
 }

@@ -50,7 +50,7 @@ pub(crate) const LARGE_TIMES: [i64; 4] = [1 << 24, 1 << 31, 1 << 32, 9_999_999_0
 pub(crate) const MANY: usize = 260;
 
 /// Applies `judge` only after the first [`MANY`] steps. Replaying a model after each of them would be slow.
-pub(crate) fn judge_after_many(
+pub(crate) fn check_after_many_steps(
     done: &[Done],
     judge: fn(&[Done]) -> Result<(), Wrong>,
 ) -> Result<(), Wrong> {

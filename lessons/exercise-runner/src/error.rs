@@ -35,7 +35,7 @@ pub enum ExerciseError {
 
 impl ExerciseError {
     /// Returns a closure for `map_err` that attaches `path` to an I/O error.
-    pub(super) fn for_file(path: impl Into<PathBuf>) -> impl FnOnce(io::Error) -> Self {
+    pub(super) fn map_io_error(path: impl Into<PathBuf>) -> impl FnOnce(io::Error) -> Self {
         let path = path.into();
         move |source| Self::File { path, source }
     }

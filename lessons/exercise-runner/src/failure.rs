@@ -172,7 +172,7 @@ impl Failure {
             lines.push(String::new());
             let differ = expected
                 .as_ref()
-                .map_or(0, |expected| first_difference(expected, got));
+                .map_or(0, |expected| first_difference_index(expected, got));
             if let Some(expected) = expected {
                 lines.extend(format_labeled_result("  expected ", expected, differ));
             }
@@ -230,7 +230,7 @@ pub(super) fn truncate(text: &str, chars_max: usize) -> String {
 }
 
 /// Returns the index of the first character at which two strings differ.
-fn first_difference(one: &str, other: &str) -> usize {
+fn first_difference_index(one: &str, other: &str) -> usize {
     let both = one.chars().zip(other.chars());
     both.take_while(|(a, b)| a == b).count()
 }
@@ -326,7 +326,7 @@ A write is lost.
         };
         let (expected, long) = (nodes(150), "x".repeat(300));
         for (got, shown) in [(&nodes(200), "\"n4\", \"n0\", \"n1\""), (&long, "xxx")] {
-            let place = first_difference(&expected, got);
+            let place = first_difference_index(&expected, got);
             for (answer, mark) in [(&expected, "\"n"), (got, shown)] {
                 let lines = format_labeled_result("  expected ", answer, place);
                 assert!(lines.len() <= ANSWER_LINES_MAX, "{lines:#?}");
@@ -335,7 +335,7 @@ A write is lost.
                 assert!(lines.concat().contains(mark), "{lines:#?}");
             }
         }
-        let place = first_difference(&expected, &nodes(200));
+        let place = first_difference_index(&expected, &nodes(200));
         assert!(
             format_labeled_result("  expected ", &expected, place)
                 .concat()

@@ -65,7 +65,7 @@ pub(crate) fn check_growth(
 ) -> Result<Option<Failure>, ExerciseError> {
     let tests = (runner.exercise.growth)();
     if !tests.is_empty()
-        && let Some(failure) = runner.load_with(file, Some(TIMERS))?
+        && let Some(failure) = runner.load_with_adapters(file, Some(TIMERS))?
     {
         return Ok(Some(failure));
     }
@@ -81,27 +81,30 @@ pub(crate) fn check_growth(
                 let why = format!(
                     "Your results are correct, but the check \"{name}\" failed. {evidence}"
                 );
-                (Happened::TooSlow(runner.language.prose(&why)), None)
+                (Happened::TooSlow(runner.language.adapt_text(&why)), None)
             }
             Err(TimingError::WrongResult(at, got)) => {
                 let (step, expected) = &test.expected[at];
                 wrong_call = Some(step);
                 let why = "Your code passes the small tests. Look for a fixed size limit or a number that overflows.";
-                let (got, expected) = (got.told(language), Some(expected.told(language)));
+                let (got, expected) = (
+                    got.format_for_report(language),
+                    Some(expected.format_for_report(language)),
+                );
                 let why = why.to_owned();
                 (Happened::Wrong { got, expected, why }, None)
             }
-            Err(TimingError::Learner(raised)) => runner.describe_raised(raised),
+            Err(TimingError::Learner(raised)) => runner.describe_error_with_line(raised),
             Err(TimingError::Harness(error)) => return Err(error),
         };
         return Ok(Some(Failure {
             layer: Layer::Growth,
             test: test.name.to_owned(),
-            file: runner.file_name(),
+            file: runner.learner_file_name(),
             line,
             method: match wrong_call {
-                Some(step) => language.named(step.method),
-                None => workload::method_names(sampler.latest_calls, language),
+                Some(step) => language.convert_identifier(step.method),
+                None => workload::format_method_names(sampler.latest_calls, language),
             },
             happened,
             program: test.format_program(&runner.exercise.card, language, wrong_call),
@@ -121,14 +124,14 @@ fn find_linear_work<'a>(
     // These samples also make the JVM compile the timed methods, long before their times count.
     let (mut fill_ns, mut timed_ns) = (f64::INFINITY, f64::INFINITY);
     for _ in 0..SAMPLES_MIN {
-        let [fill, timed] = sampler.sample_small()?;
+        let [fill, timed] = sampler.sample_small_object_ns()?;
         (fill_ns, timed_ns) = (fill_ns.min(fill), timed_ns.min(timed));
     }
-    sampler.create_large()?;
+    sampler.create_large_object()?;
     let timed_rounds = LARGE_ROUNDS - WATCHED_ROUNDS;
     let mut evidence =
-        advance_large_object(sampler, &test.fill, timed_rounds, fill_ns, FILL_RATIO_MAX)?;
-    if evidence.is_none() && sampler.counts_linear_work(&test.fill)? {
+        run_large_object_until_slow(sampler, &test.fill, timed_rounds, fill_ns, FILL_RATIO_MAX)?;
+    if evidence.is_none() && sampler.probe_for_linear_work(&test.fill)? {
         evidence = Some(LINEAR_WORK.to_owned());
     }
     if let Some(evidence) = evidence {
@@ -137,20 +140,20 @@ fn find_linear_work<'a>(
         )));
     }
     sampler.check_results()?;
-    if sampler.counts_linear_work(&test.timed)? {
+    if sampler.probe_for_linear_work(&test.timed)? {
         let advice = test.advice;
         return Ok(Some(format!(
             "One round of the timed loop {LINEAR_WORK} {advice}"
         )));
     }
-    if sampler.shifts_an_array()? {
+    if sampler.probe_for_array_shifts()? {
         return Ok(Some(format!(
             "The timed loop keeps moving thousands of items in a list. Inserting or removing an item shifts all the \
              items after it, which takes O(n) time. {}",
             test.advice
         )));
     }
-    let mut times = advance_large_object(
+    let mut times = run_large_object_until_slow(
         sampler,
         &test.timed,
         LARGE_ROUNDS + test.aging_rounds,
@@ -158,18 +161,18 @@ fn find_linear_work<'a>(
         RATIO_MAX,
     )?;
     if times.is_none() {
-        times = compare_sizes(sampler, test, timed_ns)?;
+        times = compare_small_and_large_timings(sampler, test, timed_ns)?;
     }
     if times.is_none() {
-        sampler.run_large(&test.last, 1)?;
+        sampler.time_large_object_rounds(&test.last, 1)?;
     } else {
-        sampler.find_slowest_call()?;
+        sampler.narrow_to_slowest_call()?;
     }
     Ok(times.map(|times| format!("One round of the timed loop {times} {}", test.advice)))
 }
 
 /// Runs `calls` on the large object up to the round `end`. If they stay too slow, stops and describes their times.
-fn advance_large_object<'a>(
+fn run_large_object_until_slow<'a>(
     sampler: &mut GrowthSampler<'a, '_>,
     calls: &'a [LoopCall],
     end: u64,
@@ -179,7 +182,7 @@ fn advance_large_object<'a>(
     let limit_ns = round_limit_ns(calls, small_ns, ratio);
     let mut slow_samples = 0;
     while sampler.next_round < end {
-        let large_ns = sampler.sample_large(calls, end, slow_samples)?;
+        let large_ns = sampler.sample_large_object_ns(calls, end, slow_samples)?;
         slow_samples = if large_ns > limit_ns {
             slow_samples + 1
         } else {
@@ -194,7 +197,7 @@ fn advance_large_object<'a>(
 }
 
 /// Samples the timed loop at both sizes in turn. Describes the times if it is too slow on the large object.
-fn compare_sizes<'a>(
+fn compare_small_and_large_timings<'a>(
     sampler: &mut GrowthSampler<'a, '_>,
     test: &'a GrowthTest,
     mut small_ns: f64,
@@ -203,10 +206,10 @@ fn compare_sizes<'a>(
     loop {
         // A retry must not tighten the limit.
         if samples_ns.len() < SAMPLES_MIN {
-            let [_, timed_ns] = sampler.sample_small()?;
+            let [_, timed_ns] = sampler.sample_small_object_ns()?;
             small_ns = small_ns.min(timed_ns);
         }
-        samples_ns.push(sampler.sample_large(&test.timed, u64::MAX, samples_ns.len())?);
+        samples_ns.push(sampler.sample_large_object_ns(&test.timed, u64::MAX, samples_ns.len())?);
         if samples_ns.len() < SAMPLES_MIN {
             continue;
         }

@@ -16,14 +16,14 @@ pub(super) fn configured_runtime(language: Language) -> Option<PathBuf> {
 }
 
 /// The JAR that started this command, if one did.
-pub(super) fn launching_jar() -> Option<PathBuf> {
+pub(super) fn launcher_jar_path() -> Option<PathBuf> {
     let jar = PathBuf::from(std::env::var_os("KVORUM_JAR")?);
     jar.is_file().then_some(jar)
 }
 
 /// Returns the program and the arguments that start this command again.
-pub(super) fn own_command() -> Option<Vec<PathBuf>> {
-    if let Some(jar) = launching_jar() {
+pub(super) fn relaunch_command() -> Option<Vec<PathBuf>> {
+    if let Some(jar) = launcher_jar_path() {
         let java = configured_runtime(Language::Java).unwrap_or_else(|| "java".into());
         return Some(vec![java, "-jar".into(), jar]);
     }
@@ -41,7 +41,7 @@ pub(super) fn own_command() -> Option<Vec<PathBuf>> {
 }
 
 /// Returns the path of `program` under the directory in the environment variable `variable`, if that file exists.
-pub(super) fn program_under_variable(variable: &str, program: &str) -> Option<PathBuf> {
+pub(super) fn find_program_via_env_var(variable: &str, program: &str) -> Option<PathBuf> {
     let program = format!("{program}{EXE_SUFFIX}");
     let program = PathBuf::from(std::env::var_os(variable)?).join(program);
     program.is_file().then_some(program)
@@ -53,17 +53,17 @@ pub fn on_path(name: &str) -> Option<PathBuf> {
     let name = format!("{name}{EXE_SUFFIX}");
     let path = std::env::var_os("PATH")?;
     let mut programs = std::env::split_paths(&path).map(|folder| folder.join(&name));
-    programs.find(|program| is_program(program))
+    programs.find(|program| is_executable(program))
 }
 
 #[cfg(unix)]
-fn is_program(file: &Path) -> bool {
+fn is_executable(file: &Path) -> bool {
     use std::os::unix::fs::PermissionsExt as _;
     let about = file.metadata();
     about.is_ok_and(|about| about.is_file() && about.permissions().mode() & 0o111 != 0)
 }
 
 #[cfg(not(unix))]
-fn is_program(file: &Path) -> bool {
+fn is_executable(file: &Path) -> bool {
     file.is_file()
 }

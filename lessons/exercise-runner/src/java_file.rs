@@ -37,7 +37,7 @@ impl JavaFile {
     }
 
     /// Moves the Java source `text` to this file's package, by adding, replacing or removing its `package` line.
-    pub(crate) fn in_package(&self, text: &str) -> String {
+    pub(crate) fn rewrite_package_line(&self, text: &str) -> String {
         let (_, rest) = split_package(text);
         match &self.package {
             Some(package) => format!("package {package};\n\n{rest}"),
@@ -46,7 +46,7 @@ impl JavaFile {
     }
 
     /// Replaces each quoted word in `text` with its enum constant, as code inside the learner's class would write it.
-    pub(crate) fn with_enums(&self, text: &str) -> String {
+    pub(crate) fn substitute_enum_constants(&self, text: &str) -> String {
         let replaced = |text: String, (word, name): &(String, String)| text.replace(word, name);
         self.constants.iter().fold(text.to_owned(), replaced)
     }
@@ -102,11 +102,11 @@ mod tests {
         let own = format!("{STARTER} enum Color {{ RED }}");
         let file = JavaFile::parse(STARTER, &own);
         assert_eq!(
-            file.with_enums(code),
+            file.substitute_enum_constants(code),
             r#"send(Kind.PING_REQ, Kind.PING, "n1", "red")"#
         );
         let released = JavaFile::parse(STARTER, "class Node {}");
-        assert_eq!(released.with_enums(code), code);
+        assert_eq!(released.substitute_enum_constants(code), code);
     }
 
     #[test]
@@ -125,7 +125,7 @@ mod tests {
 
     #[test]
     fn a_test_moves_between_packages() {
-        let moved = |source, text| JavaFile::parse("", source).in_package(text);
+        let moved = |source, text| JavaFile::parse("", source).rewrite_package_line(text);
         let (plain, packaged) = ("class T {}", "package a;\n\nclass T {}");
         assert_eq!(moved("package a;", plain), packaged);
         assert_eq!(moved("package a;", "package b.c;\nclass T {}"), packaged);

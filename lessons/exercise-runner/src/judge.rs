@@ -43,11 +43,11 @@ pub fn judge(
         JudgeScope::All => CheckAudience::Nobody,
         JudgeScope::Shrunk => CheckAudience::Author,
     };
-    first_failure(exercise, harness, code, Layer::Examples, reader, seed)
+    find_first_failure(exercise, harness, code, Layer::Examples, reader, seed)
 }
 
 /// Checks `code`, skipping the layers before `first`.
-pub(crate) fn first_failure(
+pub(crate) fn find_first_failure(
     exercise: &Exercise,
     harness: &Arc<Mutex<Harness>>,
     code: &str,
@@ -59,10 +59,10 @@ pub(crate) fn first_failure(
     let runner = CheckRunner::from_text(exercise, harness, code, reader, quiet);
     let name = Path::new(exercise.card.file(runner.language));
     if lock_harness(harness).is_embedded() {
-        return Ok(runner.check_from(first, name, seed)?.failure);
+        return Ok(runner.check_from_layer(first, name, seed)?.failure);
     }
-    let folder = tempfile::tempdir().map_err(ExerciseError::for_file(std::env::temp_dir()))?;
+    let folder = tempfile::tempdir().map_err(ExerciseError::map_io_error(std::env::temp_dir()))?;
     let file = folder.path().join(name);
-    std::fs::write(&file, code).map_err(ExerciseError::for_file(&file))?;
-    Ok(runner.check_from(first, &file, seed)?.failure)
+    std::fs::write(&file, code).map_err(ExerciseError::map_io_error(&file))?;
+    Ok(runner.check_from_layer(first, &file, seed)?.failure)
 }

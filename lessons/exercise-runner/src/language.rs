@@ -48,7 +48,7 @@ impl Language {
 
     /// Converts a snake case identifier such as `preference_list` to this language's naming style.
     #[must_use]
-    pub fn named(self, name: &str) -> String {
+    pub fn convert_identifier(self, name: &str) -> String {
         match self {
             Self::Python => name.to_owned(),
             Self::Java => to_camel_case(name),
@@ -70,16 +70,16 @@ impl Language {
 
     /// Returns a task or a hint in this language's wording and naming style.
     #[must_use]
-    pub fn prose(self, text: &str) -> String {
-        self.told(&self.select_wording(text))
+    pub fn adapt_text(self, text: &str) -> String {
+        self.convert_inline_code(&self.select_wording(text))
     }
 
     /// Converts every identifier between backticks in `text` to this language's naming style.
     #[must_use]
-    pub fn told(self, text: &str) -> String {
+    pub fn convert_inline_code(self, text: &str) -> String {
         let parts = text.split('`').enumerate();
         let converted = parts.map(|(at, part)| match at % 2 {
-            1 => self.named(part),
+            1 => self.convert_identifier(part),
             _ => part.to_owned(),
         });
         converted.collect::<Vec<_>>().join("`")
@@ -103,6 +103,29 @@ fn to_camel_case(text: &str) -> String {
     written
 }
 
+impl Language {
+    /// The old name of [`Self::convert_identifier`].
+    #[deprecated(since = "0.2.0", note = "renamed to `convert_identifier`")]
+    #[must_use]
+    pub fn named(self, name: &str) -> String {
+        self.convert_identifier(name)
+    }
+
+    /// The old name of [`Self::adapt_text`].
+    #[deprecated(since = "0.2.0", note = "renamed to `adapt_text`")]
+    #[must_use]
+    pub fn prose(self, text: &str) -> String {
+        self.adapt_text(text)
+    }
+
+    /// The old name of [`Self::convert_inline_code`].
+    #[deprecated(since = "0.2.0", note = "renamed to `convert_inline_code`")]
+    #[must_use]
+    pub fn told(self, text: &str) -> String {
+        self.convert_inline_code(text)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::Language;
@@ -123,9 +146,9 @@ mod tests {
     #[test]
     fn names_in_backticks_follow_the_naming_convention_of_the_language() {
         let text = "`preference_list(key, n, zone_of)` and snake_case, `2**64 - 1`";
-        assert_eq!(Language::Python.told(text), text);
+        assert_eq!(Language::Python.convert_inline_code(text), text);
         assert_eq!(
-            Language::Java.told(text),
+            Language::Java.convert_inline_code(text),
             "`preferenceList(key, n, zoneOf)` and snake_case, `2**64 - 1`"
         );
     }

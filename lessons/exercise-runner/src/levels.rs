@@ -32,7 +32,7 @@ pub struct ExerciseLevels<'a> {
 impl<'a> ExerciseLevels<'a> {
     /// Returns `None` if the exercise has no levels.
     #[must_use]
-    pub fn of(exercise: &'a Exercise) -> Option<Self> {
+    pub fn for_exercise(exercise: &'a Exercise) -> Option<Self> {
         (!exercise.later_levels.is_empty()).then_some(Self { exercise })
     }
 
@@ -45,7 +45,8 @@ impl<'a> ExerciseLevels<'a> {
     /// Returns the number of levels that the learner has passed.
     #[must_use]
     pub fn passed(self, settings: &Settings) -> usize {
-        let has_passed = |level: &usize| settings.work.contains_key(&self.level_key(*level));
+        let has_passed =
+            |level: &usize| settings.work.contains_key(&self.level_settings_key(*level));
         (1..=self.count()).take_while(has_passed).count()
     }
 
@@ -66,7 +67,10 @@ impl<'a> ExerciseLevels<'a> {
             let properties = checks.properties.iter().map(|one| one.name);
             examples.chain(properties).any(|name| name == failure.test)
         };
-        self.exercise.all_checks().position(has_test).unwrap_or(0)
+        self.exercise
+            .checks_for_all_levels()
+            .position(has_test)
+            .unwrap_or(0)
     }
 
     /// Records that the first `passed` levels pass. Returns whether that reveals a level, in which case the check's
@@ -78,9 +82,9 @@ impl<'a> ExerciseLevels<'a> {
                 last_ms: now_ms,
                 ..Work::default()
             };
-            settings.work.insert(self.level_key(level), work);
+            settings.work.insert(self.level_settings_key(level), work);
         }
-        self.clock().record_splits(passed, settings, now_ms);
+        self.clock().record_level_times(passed, settings, now_ms);
         let (id, earlier) = (&self.exercise.card.id, self.settings_key("earlier"));
         let is_revealed = passed < self.count() && self.current(settings) > before;
         // Each level has its own hint count. The final passing attempt records the highest count of any level.
@@ -102,7 +106,7 @@ impl<'a> ExerciseLevels<'a> {
     }
 
     /// Hides all levels but the first, and stops the clock.
-    pub(super) fn start_over(self, settings: &mut Settings) {
+    pub(super) fn reset_to_first_level(self, settings: &mut Settings) {
         let prefix = self.settings_key("");
         settings.work.retain(|key, _| !key.starts_with(&prefix));
     }
@@ -116,20 +120,20 @@ impl<'a> ExerciseLevels<'a> {
     /// Returns the Markdown that precedes the first level.
     #[must_use]
     pub fn introduction(self, language: Language) -> String {
-        language.prose(self.source_until(0))
+        language.adapt_text(self.task_markdown_through_level(0))
     }
 
     /// Returns a level's title, such as `Level 2: Prefix scans`.
     #[must_use]
     pub fn title(self, level: usize) -> String {
-        format!("Level {}", self.section(level).0)
+        format!("Level {}", self.heading_and_body(level).0)
     }
 
     /// Returns a level's task as Markdown, without the title. A later level ends with an example, because the starter
     /// has only the first level's.
     #[must_use]
     pub fn task(self, level: usize, language: Language) -> String {
-        let mut text = language.prose(self.section(level).1.trim()) + "\n";
+        let mut text = language.adapt_text(self.heading_and_body(level).1.trim()) + "\n";
         let examples = (self.level_checks(level).examples)();
         if let Some(example) = examples.first().filter(|_| level > 1) {
             text.push_str("\nAn example:\n\n");
@@ -152,13 +156,13 @@ impl<'a> ExerciseLevels<'a> {
         let mut exercise = self.exercise.clone();
         exercise.checks = self.level_checks(level);
         exercise.later_levels = &[];
-        exercise.task = self.source_until(level).to_owned().into();
+        exercise.task = self.task_markdown_through_level(level).to_owned().into();
         exercise.card.hints = self.hints(level).clone();
         exercise
     }
 
     /// Returns what the linter finds wrong with the number of headings and hints.
-    pub(super) fn lint_finding(self) -> Option<String> {
+    pub(super) fn lint_heading_and_hint_counts(self) -> Option<String> {
         let headings = self.exercise.task.matches(HEADING).count();
         let hints = 1 + self.exercise.extras.later_hints.len();
         let count = self.count();
@@ -170,21 +174,24 @@ impl<'a> ExerciseLevels<'a> {
     }
 
     /// Returns `task.md` up to the end of `level`.
-    pub(super) fn source_until(self, level: usize) -> &'a str {
+    pub(super) fn task_markdown_through_level(self, level: usize) -> &'a str {
         let task = &self.exercise.task;
         let next = task.match_indices(HEADING).nth(level);
         next.map_or(task, |(end, _)| &task[..end])
     }
 
     /// Returns the rest of a level's heading, and the text below it.
-    fn section(self, level: usize) -> (&'a str, &'a str) {
+    fn heading_and_body(self, level: usize) -> (&'a str, &'a str) {
         let section = self.exercise.task.split(HEADING).nth(level);
         let parts = section.and_then(|text| text.split_once('\n'));
         parts.unwrap_or_default()
     }
 
     fn level_checks(self, level: usize) -> Checks {
-        let checks = self.exercise.all_checks().nth(level.saturating_sub(1));
+        let checks = self
+            .exercise
+            .checks_for_all_levels()
+            .nth(level.saturating_sub(1));
         *checks.unwrap_or(&self.exercise.checks)
     }
 
@@ -192,8 +199,17 @@ impl<'a> ExerciseLevels<'a> {
         format!("{}/{name}", self.exercise.card.id)
     }
 
-    fn level_key(self, level: usize) -> String {
+    fn level_settings_key(self, level: usize) -> String {
         self.settings_key(&format!("level-{level}"))
+    }
+}
+
+impl<'a> ExerciseLevels<'a> {
+    /// The old name of [`Self::for_exercise`].
+    #[deprecated(since = "0.2.0", note = "renamed to `for_exercise`")]
+    #[must_use]
+    pub fn of(exercise: &'a Exercise) -> Option<Self> {
+        Self::for_exercise(exercise)
     }
 }
 
@@ -205,7 +221,7 @@ mod tests {
     const MINUTE_MS: i64 = 60_000;
 
     fn levels() -> ExerciseLevels<'static> {
-        ExerciseLevels::of(find("9.6").unwrap()).unwrap()
+        ExerciseLevels::for_exercise(find("9.6").unwrap()).unwrap()
     }
 
     #[test]

@@ -59,7 +59,9 @@ mod workspace;
 #[cfg(feature = "live")]
 pub use atomic_file::{Existing, WholeFile};
 pub use card::{Card, Mutant};
-pub use catalogue::{Exercise, coding_round, exercises, exercises_in, find, overview, tests_out};
+pub use catalogue::{
+    Exercise, coding_round, exercises, exercises_in, find, overview, placement_exercise, tests_out,
+};
 pub use check::{Checked, Tested, check, check_text, run_attached};
 pub use cluster::{Front, Object, Part, Stage};
 pub use draft::{DRAFT_BYTES_MAX, Draft, Saved};

@@ -23,7 +23,7 @@ use super::error::ExerciseError;
 use super::failure::{Failure, Happened};
 use super::form::Layer;
 use super::harness::Harness;
-use super::judge::first_failure;
+use super::judge::find_first_failure;
 use super::language::Language;
 
 mod examples;
@@ -81,7 +81,7 @@ pub fn lint(
     watch: &mut dyn FnMut(LintNews<'_>),
 ) -> Result<Report, ExerciseError> {
     let mut all = Report::default();
-    let cache = tempfile::tempdir().map_err(ExerciseError::for_file(std::env::temp_dir()))?;
+    let cache = tempfile::tempdir().map_err(ExerciseError::map_io_error(std::env::temp_dir()))?;
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
     let mut workers: Vec<Processes> = vec![Vec::new(); cores];
     for language in languages {
@@ -288,7 +288,7 @@ impl ExerciseLinter<'_> {
             mutants: 1,
             ..Report::default()
         };
-        let Some(code) = mutant.applied(solution, self.language) else {
+        let Some(code) = mutant.apply_to_solution(solution, self.language) else {
             report.findings.push(format!(
                 "{name}: its 'from' text must appear exactly once in the {title} solution"
             ));
@@ -333,7 +333,7 @@ impl ExerciseLinter<'_> {
     fn lint_cluster_test(&self) -> Result<Report, ExerciseError> {
         let solution = self.exercise.solution(self.language);
         for mutant in &self.exercise.card.mutants {
-            let Some(code) = mutant.applied(solution, self.language) else {
+            let Some(code) = mutant.apply_to_solution(solution, self.language) else {
                 continue;
             };
             let failure = self.find_failure(Layer::Cluster, CheckAudience::Nobody, &code)?;
@@ -353,7 +353,7 @@ impl ExerciseLinter<'_> {
         reader: CheckAudience,
         code: &str,
     ) -> Result<Option<Failure>, ExerciseError> {
-        first_failure(self.exercise, self.harness, code, first, reader, SEED)
+        find_first_failure(self.exercise, self.harness, code, first, reader, SEED)
     }
 }
 

@@ -4,9 +4,9 @@ use std::path::PathBuf;
 
 use super::error::ExerciseError;
 use super::harness::{Harness, Ran};
-use super::host::launching_jar;
+use super::host::launcher_jar_path;
 use super::language::Language;
-use super::workspace::{Workshop, write_new};
+use super::workspace::{Workshop, write_if_missing};
 
 /// The name of the playground's subfolder in the learner's exercise folder.
 const FOLDER: &str = "playground";
@@ -43,7 +43,7 @@ impl Workshop {
     pub fn start_playground(&self, language: Language) -> Result<PathBuf, ExerciseError> {
         let file = self.playground(language);
         if !file.exists() {
-            write_new(
+            write_if_missing(
                 &file,
                 playground_starter(language, self.has_bindings(language)),
             )?;
@@ -53,13 +53,13 @@ impl Workshop {
 
     fn has_bindings(&self, language: Language) -> bool {
         if language == Language::Java {
-            return self.library().is_some();
+            return self.bindings_jar().is_some();
         }
         // Only the interpreter that will run the program knows whether the package is there and works.
         let try_starter = || {
             let folder = tempfile::tempdir().ok()?;
             let file = folder.path().join("playground.py");
-            write_new(&file, playground_starter(language, true)).ok()?;
+            write_if_missing(&file, playground_starter(language, true)).ok()?;
             let harness = Harness::start(language, folder.path()).ok()?;
             harness.run(&file, None).ok()
         };
@@ -68,9 +68,9 @@ impl Workshop {
 
     /// The JAR of the bindings: the one that started this command, or else the one built in an enclosing clone.
     #[must_use]
-    pub fn library(&self) -> Option<PathBuf> {
+    pub fn bindings_jar(&self) -> Option<PathBuf> {
         let mut above = self.root().ancestors().map(|folder| folder.join(LIBRARY));
-        launching_jar().or_else(|| above.find(|library| library.is_file()))
+        launcher_jar_path().or_else(|| above.find(|library| library.is_file()))
     }
 }
 
@@ -91,6 +91,15 @@ impl Ran {
     }
 }
 
+impl Workshop {
+    /// The old name of [`Self::bindings_jar`].
+    #[deprecated(since = "0.2.0", note = "renamed to `bindings_jar`")]
+    #[must_use]
+    pub fn library(&self) -> Option<PathBuf> {
+        self.bindings_jar()
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -98,11 +107,13 @@ mod tests {
     #[test]
     fn the_first_program_runs_whether_or_not_the_bindings_are_installed() {
         let folder = tempfile::tempdir().unwrap();
-        let workshop = Workshop::around(folder.path(), 1).unwrap();
+        let workshop = Workshop::discover(folder.path(), 1).unwrap();
         for language in Language::ALL {
             let file = workshop.start_playground(language).unwrap();
-            let harness = Harness::start(language, &workshop.kept()).unwrap();
-            let ran = harness.run(&file, workshop.library().as_deref()).unwrap();
+            let harness = Harness::start(language, &workshop.internal_dir()).unwrap();
+            let ran = harness
+                .run(&file, workshop.bindings_jar().as_deref())
+                .unwrap();
             assert_eq!(ran.failure, None, "{}", ran.printed);
             assert!(!ran.printed.is_empty());
         }

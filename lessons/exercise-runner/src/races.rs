@@ -101,8 +101,10 @@ struct RaceRunner<'a, 't> {
 
 /// Looks for a deadlock that occurs even without a race. This check runs before the examples, which would report the
 /// deadlock only as a timeout.
-pub(super) fn check_locks(runner: &mut CheckRunner<'_>) -> Result<Option<Failure>, ExerciseError> {
-    run_test(runner, LOCKS_TEST, Layer::Properties, |race_runner| {
+pub(super) fn check_deadlock_without_race(
+    runner: &mut CheckRunner<'_>,
+) -> Result<Option<Failure>, ExerciseError> {
+    run_race_test(runner, LOCKS_TEST, Layer::Properties, |race_runner| {
         let calls = (race_runner.checks.every_path)();
         for last in 0..calls.len() {
             let program = RaceProgram {
@@ -110,10 +112,10 @@ pub(super) fn check_locks(runner: &mut CheckRunner<'_>) -> Result<Option<Failure
                 threads: vec![vec![calls[last].clone()], vec![calls[0].clone()]],
                 after: Vec::new(),
             };
-            let history = race_runner.run(&program, &[])?;
+            let history = race_runner.run_schedule(&program, &[])?;
             match history.find_problem(|_| Ok(())) {
                 Some(problem) if problem.is_hang => {
-                    return Err(race_runner.stop_with_problem(&history, problem));
+                    return Err(race_runner.save_case_and_build_stop(&history, problem));
                 }
                 // Leave exceptions to the example tests, which report them more clearly.
                 Some(_) => break,
@@ -131,7 +133,7 @@ pub(super) fn check_races(
 ) -> Result<Option<Failure>, ExerciseError> {
     let tests = runner.exercise.races.map(|checks| (checks.tests)());
     for test in tests.unwrap_or_default() {
-        let failure = run_test(runner, test.name, Layer::Engine, |race_runner| {
+        let failure = run_race_test(runner, test.name, Layer::Engine, |race_runner| {
             let mut programs = test.programs.iter();
             programs
                 .try_for_each(|program| race_runner.explore_schedules(program, test.pauses_both))
@@ -140,14 +142,14 @@ pub(super) fn check_races(
             return Ok(failure);
         }
     }
-    run_test(runner, RANDOM_TEST, Layer::Engine, |race_runner| {
+    run_race_test(runner, RANDOM_TEST, Layer::Engine, |race_runner| {
         let mut rng = Rng::from_seed(seed);
         (0..RANDOM_CASES).try_for_each(|_| {
             let program = (race_runner.checks.random)(&mut rng);
             let threads = program.threads.len();
             let turn = |_| (rng.index(threads), rng.index(RANDOM_TURN_POINTS));
             let schedule = Vec::from_iter((0..RANDOM_TURNS).map(turn));
-            match race_runner.run_and_judge(&program, &schedule) {
+            match race_runner.run_and_check_history(&program, &schedule) {
                 Err(found @ RaceStop::Found(_)) => {
                     Err(race_runner.shrink_program(program, &schedule, found))
                 }
@@ -167,7 +169,8 @@ pub(super) fn replay_race(
     let call = |call: &Value| {
         let (name, with) = call.items()?.split_first()?;
         let is_same = |step: &&Step| {
-            name.text() == Some(&language.named(step.method)) && step.with.len() == with.len()
+            name.text() == Some(&language.convert_identifier(step.method))
+                && step.with.len() == with.len()
         };
         Some(Step::new(known.iter().find(is_same)?.method, with.to_vec()))
     };
@@ -195,15 +198,19 @@ pub(super) fn replay_race(
         let what = "the race has a call that isn't in the task; write each call as a method's name and its arguments";
         return Err(ExerciseError::Request(what.to_owned()));
     };
-    run_test(
+    run_race_test(
         runner,
         "The calls are linearizable",
         Layer::Engine,
-        |race_runner| race_runner.run_and_judge(&program, &schedule).map(drop),
+        |race_runner| {
+            race_runner
+                .run_and_check_history(&program, &schedule)
+                .map(drop)
+        },
     )
 }
 
-fn run_test(
+fn run_race_test(
     runner: &mut CheckRunner<'_>,
     name: &'static str,
     layer: Layer,
@@ -248,7 +255,7 @@ impl RaceRunner<'_, '_> {
             } else {
                 WHOLE_TURN_POINTS
             };
-            let history = self.run_and_judge(program, &[(0, first), (1, points)])?;
+            let history = self.run_and_check_history(program, &[(0, first), (1, points)])?;
             if history.was_paused(0) && history.was_paused(1) && second < second_max {
                 second += 1;
                 continue;
@@ -263,7 +270,7 @@ impl RaceRunner<'_, '_> {
             if unpaused == 2 {
                 break;
             }
-            if first == 0 && history.was_paused(0) && !history.has_waited(1) {
+            if first == 0 && history.was_paused(0) && !history.was_blocked(1) {
                 second_max = second;
             }
             (first, second) = (first + 1, 0);
@@ -283,12 +290,12 @@ impl RaceRunner<'_, '_> {
         };
         for thread in 0..program.threads.len() {
             for at in (0..program.threads[thread].len()).rev() {
-                if end.is_spent() {
+                if end.is_exhausted() {
                     return found;
                 }
                 let mut smaller = program.clone();
                 smaller.threads[thread].remove(at);
-                if let Err(stop) = self.run_and_judge(&smaller, schedule) {
+                if let Err(stop) = self.run_and_check_history(&smaller, schedule) {
                     (program, found) = (smaller, stop);
                 }
             }
@@ -296,19 +303,19 @@ impl RaceRunner<'_, '_> {
         found
     }
 
-    fn run_and_judge(
+    fn run_and_check_history(
         &mut self,
         program: &RaceProgram,
         schedule: &[RaceTurn],
     ) -> Result<RaceHistory, RaceStop> {
-        let history = self.run(program, schedule)?;
+        let history = self.run_schedule(program, schedule)?;
         match history.find_problem(self.checks.judge) {
-            Some(problem) => Err(self.stop_with_problem(&history, problem)),
+            Some(problem) => Err(self.save_case_and_build_stop(&history, problem)),
             None => Ok(history),
         }
     }
 
-    fn run(
+    fn run_schedule(
         &mut self,
         program: &RaceProgram,
         schedule: &[RaceTurn],
@@ -317,7 +324,7 @@ impl RaceRunner<'_, '_> {
         let language = self.runner.language;
         let calls = |steps: &Vec<Step>| {
             let call = |step: &Step| {
-                let name = Value::from(language.named(step.method));
+                let name = Value::from(language.convert_identifier(step.method));
                 Value::List([vec![name], step.with.clone()].concat())
             };
             Value::List(steps.iter().map(call).collect())
@@ -346,7 +353,9 @@ impl RaceRunner<'_, '_> {
                     printed: reply.printed,
                     more: reply.more,
                 };
-                let mut failure = self.runner.case_failure(self.layer, self.name, miss);
+                let mut failure = self
+                    .runner
+                    .save_case_and_build_failure(self.layer, self.name, miss);
                 "a call".clone_into(&mut failure.method);
                 self.save_failing_case();
                 Err(RaceStop::Found(Box::new(failure)))
@@ -361,18 +370,18 @@ impl RaceRunner<'_, '_> {
         }
     }
 
-    fn stop_with_problem(&self, history: &RaceHistory, problem: RaceProblem) -> RaceStop {
+    fn save_case_and_build_stop(&self, history: &RaceHistory, problem: RaceProblem) -> RaceStop {
         self.save_failing_case();
         let language = self.runner.language;
         RaceStop::Found(Box::new(Failure {
             layer: self.layer,
             test: self.name.to_owned(),
-            file: self.runner.file_name(),
+            file: self.runner.learner_file_name(),
             line: problem.line,
             method: String::new(),
             happened: Happened::Race {
                 summary: problem.summary,
-                why: language.told(&problem.why),
+                why: language.convert_inline_code(&problem.why),
             },
             program: history.format_events(language, &self.runner.source),
             run: None,

@@ -11,7 +11,7 @@ const OUTPUT_CHARS_MAX: usize = 500;
 
 /// Converts the result of a check to Exercism's JSON format.
 #[must_use]
-pub fn results(exercise: &Exercise, checked: &Checked) -> Json {
+pub fn to_exercism_json(exercise: &Exercise, checked: &Checked) -> Json {
     let failure = checked.failure.as_ref();
     if let Some(Happened::NotLoaded(words)) = failure.map(|failure| &failure.happened) {
         return json!({ "version": 3, "status": "error", "message": words, "tests": [] });

@@ -63,7 +63,7 @@ impl ScriptOutcome {
     }
 
     /// Marks the last line as the one that failed, if the run ended with a failure.
-    fn mark_failure(mut self) -> Self {
+    fn mark_failed_line(mut self) -> Self {
         if let (Some(failure), Some(last)) = (&self.failure, self.steps.last_mut()) {
             last.ok = false;
             last.detail = Some(failure.summary());
@@ -100,7 +100,7 @@ impl Sheet {
             CheckAudience::Nobody,
             quiet,
         )?;
-        if let Some(failure) = runner.load(&self.file)? {
+        if let Some(failure) = runner.load_learner_file(&self.file)? {
             return Ok(ScriptOutcome {
                 steps: Vec::new(),
                 failure: Some(failure),
@@ -108,19 +108,19 @@ impl Sheet {
             });
         }
         let outcome = match (&self.exercise.part, &self.exercise.front) {
-            (_, Some(front)) => runner.run_front_script(front, name, script),
-            (Some(part), None) => runner.run_part_script(part, name, script),
+            (_, Some(front)) => runner.run_cache_script(front, name, script),
+            (Some(part), None) => runner.run_component_script(part, name, script),
             (None, None) => match runner.run_named_test(name, script)? {
                 Some(outcome) => Ok(outcome),
                 None => runner.run_scenario_script(name, script),
             },
         };
-        outcome.map(ScriptOutcome::mark_failure)
+        outcome.map(ScriptOutcome::mark_failed_line)
     }
 }
 
 /// Returns the step of a line that ran without an expectation.
-pub(crate) fn plain_step(line: usize, source: &str, printed: &str) -> Step {
+pub(crate) fn step_without_expectation(line: usize, source: &str, printed: &str) -> Step {
     Step {
         line,
         source: source.to_owned(),

@@ -6,14 +6,14 @@ use std::sync::{Arc, Mutex};
 use kvorum_quiz::learner::ability::Challenge;
 use kvorum_quiz::{Attempt, AttemptKind};
 
-use super::catalogue::{Exercise, tests_out};
+use super::catalogue::{Exercise, placement_exercise};
 use super::check::Checked;
 use super::error::ExerciseError;
 use super::failure::{Failure, Happened, PICTURE};
 use super::harness::Harness;
 use super::language::Language;
 use super::levels::ExerciseLevels;
-use super::results::results;
+use super::results::to_exercism_json;
 use super::workspace::Workshop;
 #[cfg(feature = "live")]
 use crate::WholeFile;
@@ -35,37 +35,40 @@ pub struct Sheet {
 impl Sheet {
     /// Writes the result files for other tools, and returns the attempt to store in the progress database. Returns
     /// `None` if the file is an unmodified starter, the check revealed a level, or the outcome is the same as last time.
-    /// After storing the attempt, the caller must [save](Workshop::keep) the workshop's settings.
+    /// After storing the attempt, the caller must [save](Workshop::save_settings) the workshop's settings.
     ///
     /// # Errors
     /// Returns [`ExerciseError::File`] if the result files can't be written.
-    pub fn conclude(
+    pub fn save_results(
         &self,
         checked: &Checked,
         workshop: &mut Workshop,
         now_ms: i64,
     ) -> Result<Option<Attempt>, ExerciseError> {
         let path = workshop.results(self.exercise)?;
-        let json = format!("{:#}\n", results(self.exercise, checked));
+        let json = format!("{:#}\n", to_exercism_json(self.exercise, checked));
         let picture = path.with_file_name(PICTURE);
-        WholeFile::write(&path, &json).map_err(ExerciseError::for_file(path))?;
+        WholeFile::write(&path, &json).map_err(ExerciseError::map_io_error(path))?;
         if let Some(run) = checked
             .failure
             .as_ref()
             .and_then(|failure| failure.run.as_ref())
         {
-            WholeFile::write(&picture, &run.picture).map_err(ExerciseError::for_file(picture))?;
+            WholeFile::write(&picture, &run.picture)
+                .map_err(ExerciseError::map_io_error(picture))?;
         }
         let starter = self.exercise.starter(self.language);
         let is_starter = std::fs::read_to_string(&self.file).is_ok_and(|text| text == starter);
-        let reveals_level = ExerciseLevels::of(self.exercise).is_some_and(|levels| {
+        let reveals_level = ExerciseLevels::for_exercise(self.exercise).is_some_and(|levels| {
             levels.advance(levels.passed_in(checked), &mut workshop.settings, now_ms)
         });
-        workshop.write_levels(self.exercise, self.language)?;
+        workshop.write_revealed_level_files(self.exercise, self.language)?;
         let attempt = self.exercise.attempt(checked, self.seed, now_ms);
-        Ok(workshop
-            .settings
-            .conclude(attempt, checked.outcome(), is_starter || reveals_level))
+        Ok(workshop.settings.finalize_attempt(
+            attempt,
+            checked.outcome(),
+            is_starter || reveals_level,
+        ))
     }
 }
 
@@ -80,18 +83,18 @@ impl Sheet {
         checked: &Checked,
         harness: &Arc<Mutex<Harness>>,
     ) -> Result<(), ExerciseError> {
-        let workshop = Workshop::around(self.file.parent().unwrap_or(&self.file), self.seed)?;
+        let workshop = Workshop::discover(self.file.parent().unwrap_or(&self.file), self.seed)?;
         if workshop.file(self.exercise, self.language) != self.file {
             return Ok(());
         }
         workshop.update_test_helpers(self.exercise, self.language)?;
         // Don't save a test for a failure in a level that the learner hasn't seen. They get that level's task instead.
-        let is_hidden = ExerciseLevels::of(self.exercise)
+        let is_hidden = ExerciseLevels::for_exercise(self.exercise)
             .is_some_and(|levels| levels.passed_in(checked) >= levels.current(&workshop.settings));
         match &checked.failure {
             Some(failure) if !is_hidden && !matches!(failure.happened, Happened::NotLoaded(_)) => {
-                let case = self.failing_case(harness, failure)?;
-                workshop.write_failure(self.exercise, self.language, failure, &case)
+                let case = self.find_smallest_failing_case(harness, failure)?;
+                workshop.write_failure_test(self.exercise, self.language, failure, &case)
             }
             _ => Ok(()),
         }
@@ -108,7 +111,7 @@ impl Checked {
 }
 
 impl Exercise {
-    /// Describes a check as an attempt. [`Settings::conclude`](crate::Settings::conclude) adds the hints and the time.
+    /// Describes a check as an attempt. [`Settings::finalize_attempt`](crate::Settings::finalize_attempt) adds the hints and the time.
     #[must_use]
     pub fn attempt(&self, checked: &Checked, seed: u64, now_ms: i64) -> Attempt {
         let card = &self.card;
@@ -132,7 +135,20 @@ impl Exercise {
                 guess: 0.0,
             }),
             forecast: None,
-            exam: tests_out(card.lesson()).is_some_and(|one| one.card.id == card.id),
+            exam: placement_exercise(card.lesson()).is_some_and(|one| one.card.id == card.id),
         }
+    }
+}
+
+impl Sheet {
+    /// The old name of [`Self::save_results`].
+    #[deprecated(since = "0.2.0", note = "renamed to `save_results`")]
+    pub fn conclude(
+        &self,
+        checked: &Checked,
+        workshop: &mut Workshop,
+        now_ms: i64,
+    ) -> Result<Option<Attempt>, ExerciseError> {
+        self.save_results(checked, workshop, now_ms)
     }
 }

@@ -13,7 +13,10 @@ pub(super) struct SplitSource {
 ///
 /// # Errors
 /// Returns a message with the line number if a marker is out of place.
-pub(super) fn split_marked_source(marked: &str, language: Language) -> Result<SplitSource, String> {
+pub(super) fn split_solution_and_starter(
+    marked: &str,
+    language: Language,
+) -> Result<SplitSource, String> {
     let comment = match language {
         Language::Python => "# ",
         Language::Java => "// ",
@@ -53,7 +56,7 @@ pub(super) fn split_marked_source(marked: &str, language: Language) -> Result<Sp
             starter.pop();
             starter.push('}');
         } else {
-            starter.push_str(&expand_title(&line).unwrap_or(line));
+            starter.push_str(&expand_title_comment(&line).unwrap_or(line));
         }
         starter.push('\n');
     }
@@ -61,7 +64,7 @@ pub(super) fn split_marked_source(marked: &str, language: Language) -> Result<Sp
 }
 
 /// Expands the title comment, such as `"""Exercise 2.1: the hash ring."""`, to one with the task and an example.
-fn expand_title(line: &str) -> Option<String> {
+fn expand_title_comment(line: &str) -> Option<String> {
     let title = |open: &str, close: &str| {
         let title = line.strip_prefix(open)?.strip_suffix(close)?;
         title.starts_with("Exercise ").then_some(title)
@@ -124,7 +127,7 @@ mod tests {
         let marked = "\"\"\"Exercise 1.1: a title.\"\"\"\n\nimport heapq\nfrom a import B, c\n\n\ndef f(b: B):\n    \
                       # begin solution\n    return heapq.merge(c)\n    # end solution\n    # starter: # Try heapq.\n    \
                       # starter: pass\n";
-        let split = split_marked_source(marked, Language::Python).unwrap();
+        let split = split_solution_and_starter(marked, Language::Python).unwrap();
         assert_eq!(
             split.solution,
             "\"\"\"Exercise 1.1: a title.\"\"\"\n\nimport heapq\nfrom a import B, c\n\n\ndef f(b: B):\n    \
@@ -140,7 +143,7 @@ mod tests {
     #[test]
     fn a_java_starter_closes_an_empty_method_on_the_same_line() {
         let marked = "import a.B;\n\nvoid f() {\n    // begin solution\n    B.g();\n    // end solution\n}\n";
-        let split = split_marked_source(marked, Language::Java).unwrap();
+        let split = split_solution_and_starter(marked, Language::Java).unwrap();
         assert_eq!(split.solution, "import a.B;\n\nvoid f() {\n    B.g();\n}\n");
         assert_eq!(split.starter, "void f() {}\n");
     }
@@ -159,7 +162,7 @@ mod tests {
                 "line 2: unexpected `starter: x`",
             ),
         ] {
-            let error = split_marked_source(marked, Language::Python).err();
+            let error = split_solution_and_starter(marked, Language::Python).err();
             assert_eq!(error.as_deref(), Some(expected));
         }
     }

@@ -18,10 +18,10 @@ impl Exercise {
     pub fn tests(&self, language: Language) -> String {
         let mut code = TestCode::new(self, language);
         for example in (self.checks.examples)() {
-            let body = code.example_statements(&example);
+            let body = code.format_example_statements(&example);
             code.add_test(example.name, &body);
         }
-        code.add_full_check();
+        code.add_full_check_test();
         code.render_file(
             "Test",
             "Tests for the examples in the task, followed by the full check.",
@@ -42,17 +42,19 @@ impl Exercise {
             _ => !python_starter.contains(&format!("def {method}(")),
         };
         let needs_fakes = example.steps.iter().any(|step| is_missing(step.method))
-            || code::record_type_names(&example.steps).iter().any(is_fake);
-        needs_fakes.then(|| TestCode::new(self, language).starter_example(example))
+            || code::collect_record_type_names(&example.steps)
+                .iter()
+                .any(is_fake);
+        needs_fakes.then(|| TestCode::new(self, language).format_starter_example(example))
     }
 
     /// Returns the adapter that the checks load: the exercise's own, or the thread schedulers.
-    pub(super) fn fakes(&self) -> Option<Adapters> {
+    pub(super) fn test_adapters(&self) -> Option<Adapters> {
         self.checks.adapters.or(self.races.map(|_| SCHEDULERS))
     }
 
     /// Returns the name of the Python package or the Java class that holds the learner's copy of the adapter.
-    pub(super) fn fakes_name(&self, language: Language) -> String {
+    pub(super) fn fakes_module_name(&self, language: Language) -> String {
         let stem = self.card.file_stem(language);
         match language {
             Language::Python => format!("{stem}_fakes"),
@@ -61,7 +63,7 @@ impl Exercise {
     }
 
     /// Returns the `__init__.py` of the Python package with the fakes.
-    pub(super) fn fakes_package(&self) -> String {
+    pub(super) fn fakes_package_source(&self) -> String {
         let card = &self.card;
         let class = card.class.as_ref();
         let class = class.map_or("None".to_owned(), |class| format!("\"{class}\""));

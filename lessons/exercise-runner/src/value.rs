@@ -76,7 +76,7 @@ impl Value {
                 let mut pairs = items.iter().zip(answers);
                 items.len() == answers.len() && pairs.all(|(item, answer)| item.is_met_by(answer))
             }
-            _ => self.plain() == *answer,
+            _ => self.with_records_as_lists() == *answer,
         }
     }
 
@@ -91,14 +91,16 @@ impl Value {
 
     /// Converts records to lists of their fields, which is the form in which the learner's code returns them.
     #[must_use]
-    pub fn plain(&self) -> Self {
+    pub fn with_records_as_lists(&self) -> Self {
         let all = |pairs: &[(Self, Self)]| {
-            let pairs = pairs.iter().map(|(key, item)| (key.plain(), item.plain()));
+            let pairs = pairs
+                .iter()
+                .map(|(key, item)| (key.with_records_as_lists(), item.with_records_as_lists()));
             pairs.collect()
         };
         match self {
             Self::List(items) | Self::Record(_, items) => {
-                Self::List(items.iter().map(Self::plain).collect())
+                Self::List(items.iter().map(Self::with_records_as_lists).collect())
             }
             Self::Map(pairs) => Self::Map(all(pairs)),
             other => other.clone(),
@@ -249,12 +251,12 @@ impl Value {
 
     /// Formats the value for a failure report. Lists and records are shown in square brackets in both languages.
     #[must_use]
-    pub fn told(&self, language: Language) -> String {
+    pub fn format_for_report(&self, language: Language) -> String {
         match self {
             Self::List(items) | Self::Record(_, items) => {
                 format!(
                     "[{}]",
-                    join_with_commas(items.iter().map(|item| item.told(language)))
+                    join_with_commas(items.iter().map(|item| item.format_for_report(language)))
                 )
             }
             other => other.code(language),
@@ -367,6 +369,22 @@ macro_rules! from_integers {
 }
 
 from_integers!(i32, i64, u32, u64, usize);
+
+impl Value {
+    /// The old name of [`Self::with_records_as_lists`].
+    #[deprecated(since = "0.2.0", note = "renamed to `with_records_as_lists`")]
+    #[must_use]
+    pub fn plain(&self) -> Self {
+        self.with_records_as_lists()
+    }
+
+    /// The old name of [`Self::format_for_report`].
+    #[deprecated(since = "0.2.0", note = "renamed to `format_for_report`")]
+    #[must_use]
+    pub fn told(&self, language: Language) -> String {
+        self.format_for_report(language)
+    }
+}
 
 #[cfg(test)]
 mod tests {

@@ -32,7 +32,7 @@ use serde::{Deserialize, Serialize};
 
 use super::catalogue::Exercise;
 use super::error::ExerciseError;
-use super::host::{launching_jar, own_command};
+use super::host::{launcher_jar_path, relaunch_command};
 use super::language::Language;
 
 /// The name of the learner's exercise folder.
@@ -98,7 +98,7 @@ const AWAY_MS: u64 = 30 * 60 * 1000;
 
 impl Work {
     /// Records activity at `now_ms` and updates the working time. Returns whether the learner had been idle.
-    pub fn go_on(&mut self, now_ms: i64) -> bool {
+    pub fn record_activity(&mut self, now_ms: i64) -> bool {
         let since_ms = now_ms.abs_diff(self.last_ms);
         let was_away = since_ms > AWAY_MS;
         if !was_away {
@@ -110,8 +110,8 @@ impl Work {
 
     /// Records the outcome of a check. If it counts as a new attempt, returns the working time in milliseconds since
     /// the previous one. A repeated outcome counts only if the learner was idle in between.
-    pub fn conclude(&mut self, now_ms: i64, outcome: &str) -> Option<u64> {
-        let was_away = self.go_on(now_ms);
+    pub fn record_outcome(&mut self, now_ms: i64, outcome: &str) -> Option<u64> {
+        let was_away = self.record_activity(now_ms);
         if !was_away && self.outcome.as_deref() == Some(outcome) {
             return None;
         }
@@ -149,7 +149,7 @@ impl Settings {
 
     /// Adds the hints taken and the working time to `attempt`, and returns it if it should be recorded. It shouldn't be
     /// if the learner checked the unmodified starter, or if `outcome` is the same as last time.
-    pub fn conclude(
+    pub fn finalize_attempt(
         &mut self,
         attempt: Attempt,
         outcome: &str,
@@ -157,10 +157,10 @@ impl Settings {
     ) -> Option<Attempt> {
         let work = self.work.entry(attempt.item.clone()).or_default();
         if is_starter {
-            work.go_on(attempt.at_ms);
+            work.record_activity(attempt.at_ms);
             return None;
         }
-        let elapsed_ms = work.conclude(attempt.at_ms, outcome)?;
+        let elapsed_ms = work.record_outcome(attempt.at_ms, outcome)?;
         let hints = match attempt.right {
             true => self.hints.remove(&attempt.item),
             false => self.hints.get(&attempt.item).copied(),
@@ -179,15 +179,15 @@ impl Workshop {
     ///
     /// # Errors
     /// Returns [`ExerciseError::File`] if the settings can't be read.
-    pub fn around(from: &Path, seed: u64) -> Result<Self, ExerciseError> {
-        Self::named(WORKSHOP, from, seed)
+    pub fn discover(from: &Path, seed: u64) -> Result<Self, ExerciseError> {
+        Self::discover_named(WORKSHOP, from, seed)
     }
 
     /// Finds a workshop folder with a custom name, for activities other than exercises, such as bug hunts.
     ///
     /// # Errors
-    /// Returns the same errors as [`Workshop::around`].
-    pub fn named(folder: &str, from: &Path, seed: u64) -> Result<Self, ExerciseError> {
+    /// Returns the same errors as [`Workshop::discover`].
+    pub fn discover_named(folder: &str, from: &Path, seed: u64) -> Result<Self, ExerciseError> {
         let found = from.ancestors().find_map(|above| {
             let is_it = above.file_name().is_some_and(|name| name == folder);
             let root = if is_it {
@@ -202,7 +202,7 @@ impl Workshop {
         let settings = match std::fs::read_to_string(&path) {
             Ok(text) => toml::from_str(&text).unwrap_or_default(),
             Err(error) if error.kind() == ErrorKind::NotFound => Settings::seeded(seed),
-            Err(error) => return Err(ExerciseError::for_file(path)(error)),
+            Err(error) => return Err(ExerciseError::map_io_error(path)(error)),
         };
         Ok(Self { root, settings })
     }
@@ -215,7 +215,7 @@ impl Workshop {
 
     /// Returns the directory for Kvorum's internal files, such as compiled classes. It is safe to delete.
     #[must_use]
-    pub fn kept(&self) -> PathBuf {
+    pub fn internal_dir(&self) -> PathBuf {
         self.root.join(KEPT)
     }
 
@@ -224,7 +224,7 @@ impl Workshop {
     #[must_use]
     pub fn file(&self, exercise: &Exercise, language: Language) -> PathBuf {
         let name = exercise.card.file(language);
-        let beside = self.folder(exercise).join(name);
+        let beside = self.exercise_folder(exercise).join(name);
         match language {
             Language::Java if !beside.is_file() => self.java_source_path(exercise),
             _ => beside,
@@ -259,7 +259,7 @@ impl Workshop {
         hints: &'a [String],
     ) -> Result<&'a [String], ExerciseError> {
         let shown = self.settings.reveal_hint(id, hints);
-        self.keep()?;
+        self.save_settings()?;
         Ok(shown)
     }
 
@@ -273,7 +273,7 @@ impl Workshop {
     }
 
     /// Returns the path of the exercise's subfolder.
-    fn folder(&self, exercise: &Exercise) -> PathBuf {
+    fn exercise_folder(&self, exercise: &Exercise) -> PathBuf {
         self.root.join(exercise.card.folder())
     }
 
@@ -282,8 +282,8 @@ impl Workshop {
     /// # Errors
     /// Returns [`ExerciseError::File`] if the folder can't be created.
     pub fn results(&self, exercise: &Exercise) -> Result<PathBuf, ExerciseError> {
-        let folder = self.folder(exercise);
-        std::fs::create_dir_all(&folder).map_err(ExerciseError::for_file(&folder))?;
+        let folder = self.exercise_folder(exercise);
+        std::fs::create_dir_all(&folder).map_err(ExerciseError::map_io_error(&folder))?;
         Ok(folder.join("results.json"))
     }
 
@@ -309,15 +309,15 @@ impl Workshop {
         let file = self.file(exercise, language);
         self.settings.language = language;
         self.settings.exercise = Some(exercise.card.id.clone());
-        self.keep()?;
-        let is_new = write_new(&file, &exercise.starter(language))?;
-        if self.has_tests(exercise, language) {
+        self.save_settings()?;
+        let is_new = write_if_missing(&file, &exercise.starter(language))?;
+        if self.supports_tests(exercise, language) {
             let project: &[_] = match language {
                 Language::Python => &PYTHON_PROJECT,
                 Language::Java => &JAVA_PROJECT,
             };
             for (name, text) in PROJECT.iter().chain(project) {
-                write_new(&self.root.join(name), text)?;
+                write_if_missing(&self.root.join(name), text)?;
             }
             self.write_example_tests(exercise, language)?;
             self.update_test_helpers(exercise, language)?;
@@ -339,8 +339,8 @@ impl Workshop {
         if let (Language::Java, Ok(source)) = (language, std::fs::read_to_string(&file)) {
             self.back_up_outdated_test(exercise, &source)?;
         }
-        let kept = back_up(&file)?;
-        self.hide_levels(exercise, language)?;
+        let kept = rename_to_backup(&file)?;
+        self.reset_to_first_level(exercise, language)?;
         self.start(exercise, language)?;
         Ok(kept)
     }
@@ -349,49 +349,103 @@ impl Workshop {
     ///
     /// # Errors
     /// Returns [`ExerciseError::File`] if they can't be written.
-    pub fn keep(&self) -> Result<(), ExerciseError> {
-        let kept = self.kept();
-        std::fs::create_dir_all(&kept).map_err(ExerciseError::for_file(&kept))?;
-        write_new(&kept.join(".gitignore"), "*\n")?;
-        if let Some(jar) = launching_jar() {
+    pub fn save_settings(&self) -> Result<(), ExerciseError> {
+        let kept = self.internal_dir();
+        std::fs::create_dir_all(&kept).map_err(ExerciseError::map_io_error(&kept))?;
+        write_if_missing(&kept.join(".gitignore"), "*\n")?;
+        if let Some(jar) = launcher_jar_path() {
             let path = kept.join(JAR_PATH);
             std::fs::write(&path, jar.to_string_lossy().as_bytes())
-                .map_err(ExerciseError::for_file(path))?;
+                .map_err(ExerciseError::map_io_error(path))?;
         }
-        if let Some(command) = own_command() {
+        if let Some(command) = relaunch_command() {
             let lines = command.iter().map(|word| format!("{}\n", word.display()));
             test_files::write_if_changed(&kept.join(COMMAND), &String::from_iter(lines))?;
         }
         let path = kept.join("settings.toml");
         let text = toml::to_string(&self.settings).unwrap_or_default();
-        std::fs::write(&path, text).map_err(ExerciseError::for_file(path))
+        std::fs::write(&path, text).map_err(ExerciseError::map_io_error(path))
     }
 }
 
 /// Renames a file to an unused name such as `ring.py.1`, and returns the new path.
-fn back_up(file: &Path) -> Result<PathBuf, ExerciseError> {
+fn rename_to_backup(file: &Path) -> Result<PathBuf, ExerciseError> {
     let name = file.file_name().unwrap_or_default().to_string_lossy();
     let beside = |number: u32| file.with_file_name(format!("{name}.{number}"));
     let mut free = (1..).map(beside).filter(|path| !path.exists());
     let kept = free.next().unwrap_or_else(|| beside(0));
-    std::fs::rename(file, &kept).map_err(ExerciseError::for_file(file))?;
+    std::fs::rename(file, &kept).map_err(ExerciseError::map_io_error(file))?;
     Ok(kept)
 }
 
 /// Creates a file and its parent directories unless the file already exists. Returns whether the file was created.
-pub(super) fn write_new(path: &Path, text: &str) -> Result<bool, ExerciseError> {
+pub(super) fn write_if_missing(path: &Path, text: &str) -> Result<bool, ExerciseError> {
     if let Some(folder) = path.parent() {
-        std::fs::create_dir_all(folder).map_err(ExerciseError::for_file(folder))?;
+        std::fs::create_dir_all(folder).map_err(ExerciseError::map_io_error(folder))?;
     }
     match OpenOptions::new().write(true).create_new(true).open(path) {
         Ok(mut file) => {
             let written = file.write_all(text.as_bytes());
             written
                 .map(|()| true)
-                .map_err(ExerciseError::for_file(path))
+                .map_err(ExerciseError::map_io_error(path))
         }
         Err(error) if error.kind() == ErrorKind::AlreadyExists => Ok(false),
-        Err(error) => Err(ExerciseError::for_file(path)(error)),
+        Err(error) => Err(ExerciseError::map_io_error(path)(error)),
+    }
+}
+
+impl Work {
+    /// The old name of [`Self::record_activity`].
+    #[deprecated(since = "0.2.0", note = "renamed to `record_activity`")]
+    pub fn go_on(&mut self, now_ms: i64) -> bool {
+        self.record_activity(now_ms)
+    }
+
+    /// The old name of [`Self::record_outcome`].
+    #[deprecated(since = "0.2.0", note = "renamed to `record_outcome`")]
+    pub fn conclude(&mut self, now_ms: i64, outcome: &str) -> Option<u64> {
+        self.record_outcome(now_ms, outcome)
+    }
+}
+
+impl Settings {
+    /// The old name of [`Self::finalize_attempt`].
+    #[deprecated(since = "0.2.0", note = "renamed to `finalize_attempt`")]
+    pub fn conclude(
+        &mut self,
+        attempt: Attempt,
+        outcome: &str,
+        is_starter: bool,
+    ) -> Option<Attempt> {
+        self.finalize_attempt(attempt, outcome, is_starter)
+    }
+}
+
+impl Workshop {
+    /// The old name of [`Self::discover`].
+    #[deprecated(since = "0.2.0", note = "renamed to `discover`")]
+    pub fn around(from: &Path, seed: u64) -> Result<Self, ExerciseError> {
+        Self::discover(from, seed)
+    }
+
+    /// The old name of [`Self::discover_named`].
+    #[deprecated(since = "0.2.0", note = "renamed to `discover_named`")]
+    pub fn named(folder: &str, from: &Path, seed: u64) -> Result<Self, ExerciseError> {
+        Self::discover_named(folder, from, seed)
+    }
+
+    /// The old name of [`Self::internal_dir`].
+    #[deprecated(since = "0.2.0", note = "renamed to `internal_dir`")]
+    #[must_use]
+    pub fn kept(&self) -> PathBuf {
+        self.internal_dir()
+    }
+
+    /// The old name of [`Self::save_settings`].
+    #[deprecated(since = "0.2.0", note = "renamed to `save_settings`")]
+    pub fn keep(&self) -> Result<(), ExerciseError> {
+        self.save_settings()
     }
 }
 
@@ -404,7 +458,7 @@ mod tests {
     fn idle_time_is_not_counted_as_work() {
         let mut work = Work::default();
         let minute = 60_000;
-        let was_away = [100, 110, 130, 500, 501].map(|at| work.go_on(at * minute));
+        let was_away = [100, 110, 130, 500, 501].map(|at| work.record_activity(at * minute));
         assert_eq!(was_away, [true, false, false, true, false]);
         assert_eq!(work.spent_ms, 31 * 60_000);
     }
@@ -412,13 +466,13 @@ mod tests {
     #[test]
     fn the_exercise_directory_is_found_from_inside_or_above_and_edits_are_preserved() {
         let place = tempfile::tempdir().unwrap();
-        let mut workshop = Workshop::around(place.path(), 7).unwrap();
+        let mut workshop = Workshop::discover(place.path(), 7).unwrap();
         let ring = find("2.1").unwrap();
         let (file, is_new) = workshop.start(ring, Language::Python).unwrap();
         assert!(is_new);
         std::fs::write(&file, "mine").unwrap();
         for from in [place.path(), file.parent().unwrap()] {
-            let mut again = Workshop::around(from, 8).unwrap();
+            let mut again = Workshop::discover(from, 8).unwrap();
             assert_eq!(again, workshop);
             assert_eq!(
                 again.start(ring, Language::Python).unwrap(),
@@ -431,7 +485,7 @@ mod tests {
         let starter = ring.starter(Language::Python);
         assert_eq!(std::fs::read_to_string(&kept[1]).unwrap(), starter);
         assert_eq!(std::fs::read_to_string(&file).unwrap(), starter);
-        let old = workshop.folder(ring).join("Ring.java");
+        let old = workshop.exercise_folder(ring).join("Ring.java");
         std::fs::write(&old, "begun before there was a project").unwrap();
         assert_eq!(workshop.start(ring, Language::Java).unwrap(), (old, false));
         let at = |from: &Path| {

@@ -45,7 +45,7 @@ impl InterviewRefusal {
         }
     }
 
-    pub(crate) fn unknown(message: impl Into<String>) -> Self {
+    pub(crate) fn not_found(message: impl Into<String>) -> Self {
         Self {
             status: 404,
             message: message.into(),
@@ -104,7 +104,7 @@ impl Session {
     /// Lets the interviewer continue until the candidate has to act: replies to a clarifying question, begins a phase,
     /// asks the next question, or ends the interview.
     pub fn advance(&mut self, now_ms: i64) {
-        if let Some(response) = self.pending_clarification() {
+        if let Some(response) = self.pending_clarification_replies() {
             self.record_replies(now_ms, response);
         }
         while !self.has_ended() {
@@ -114,14 +114,16 @@ impl Session {
                 }
                 Step::Begin(_) if !self.is_reviewing() => Event::Reviewing,
                 Step::Begin(phase) => Event::Phase { phase },
-                Step::Ask(say) if self.pending().is_none() => Event::Asked { say },
+                Step::Ask(say) if self.unanswered_question().is_none() => Event::Asked { say },
                 Step::Mark(_) | Step::OwnLimit if !self.is_reviewing() => Event::Reviewing,
-                Step::Run if self.may_predict() && self.posed_predictions().is_none() => {
+                Step::Run
+                    if self.can_accept_predictions() && self.prediction_questions().is_none() =>
+                {
                     Event::Posed {
                         predictions: self
                             .design()
                             .as_ref()
-                            .map_or_else(Vec::new, measure::build_predictions),
+                            .map_or_else(Vec::new, measure::build_prediction_questions),
                     }
                 }
                 Step::Over => Event::Ended,
@@ -144,13 +146,13 @@ impl Session {
 
     /// Excludes the time since the last event from the interview clock if the gap is so long that the candidate must
     /// have left.
-    pub fn forgive_absence(&mut self, now_ms: i64) {
+    pub fn exclude_idle_time(&mut self, now_ms: i64) {
         let last_ms = self
             .transcript
             .entries
             .last()
             .map_or(now_ms, |last| last.at_ms);
-        if self.transcript.clock_runs() && now_ms.saturating_sub(last_ms) > IDLE_MS_MAX {
+        if self.transcript.is_clock_running() && now_ms.saturating_sub(last_ms) > IDLE_MS_MAX {
             self.resume_after_absence(now_ms);
         }
     }
@@ -211,7 +213,7 @@ impl Session {
             .iter()
             .find(|fact| fact.id == id);
         let fact =
-            fact.ok_or_else(|| InterviewRefusal::unknown(format!("there is no topic '{id}'")))?;
+            fact.ok_or_else(|| InterviewRefusal::not_found(format!("there is no topic '{id}'")))?;
         self.clarify(now_ms, &format!("What about {}?", fact.topic))?;
         self.record_event(
             now_ms,
@@ -240,7 +242,7 @@ impl Session {
 
     fn validate_message(&self, text: &str, is_drawing: bool) -> Result<String, InterviewRefusal> {
         let text = check_length(text, TEXT_BYTES_MAX)?.trim();
-        match is_drawing || self.pending().is_some() {
+        match is_drawing || self.unanswered_question().is_some() {
             true => Ok(text.to_owned()),
             false => Err(InterviewRefusal::wrong_step(
                 "there is no question to answer right now",
@@ -333,7 +335,7 @@ impl Session {
             }
         }
         let is_mending = self.step(now_ms) == Step::Mend;
-        let is_committed = !self.may_predict();
+        let is_committed = !self.can_accept_predictions();
         match text.filter(|text| self.transcript.design() != Some(text)) {
             Some(_) if is_committed && !is_mending && self.step(now_ms) != Step::Design => {
                 return Err(InterviewRefusal::wrong_step(
@@ -357,7 +359,7 @@ impl Session {
         Ok(())
     }
 
-    fn may_predict(&self) -> bool {
+    fn can_accept_predictions(&self) -> bool {
         !self
             .transcript
             .events()
@@ -365,7 +367,7 @@ impl Session {
     }
 
     /// Returns the questions that were prepared for the latest design.
-    fn posed_predictions(&self) -> Option<&[PosedPrediction]> {
+    fn prediction_questions(&self) -> Option<&[PosedPrediction]> {
         let mut events = self.transcript.events().rev();
         match events.find(|event| matches!(event, Event::Posed { .. } | Event::Designed { .. }))? {
             Event::Posed { predictions } => Some(predictions),
@@ -377,8 +379,8 @@ impl Session {
     #[must_use]
     pub fn open_predictions(&self) -> Vec<OpenPrediction> {
         let posed = self
-            .posed_predictions()
-            .filter(|_| self.may_predict())
+            .prediction_questions()
+            .filter(|_| self.can_accept_predictions())
             .unwrap_or_default();
         posed.iter().map(|one| one.open.clone()).collect()
     }
@@ -393,7 +395,7 @@ impl Session {
         now_ms: i64,
         given: BTreeMap<String, usize>,
     ) -> Result<(), InterviewRefusal> {
-        self.run_is_due(now_ms)?;
+        self.require_run_due(now_ms)?;
         let open = self.open_predictions();
         for (id, option) in &given {
             let prediction = open.iter().find(|one| one.id == *id);
@@ -424,7 +426,8 @@ impl Session {
         progress: &mut dyn FnMut(SearchProgress),
     ) -> Result<(), InterviewRefusal> {
         self.predict(clock(), BTreeMap::new())?;
-        let events = measure::test_latest_design(self, progress).ok_or_else(no_run_error)?;
+        let events =
+            measure::test_latest_design(self, progress).ok_or_else(no_design_to_run_error)?;
         let now_ms = clock();
         for event in events {
             self.record_event(now_ms, event);
@@ -432,10 +435,10 @@ impl Session {
         Ok(())
     }
 
-    fn run_is_due(&self, now_ms: i64) -> Result<(), InterviewRefusal> {
+    fn require_run_due(&self, now_ms: i64) -> Result<(), InterviewRefusal> {
         (self.step(now_ms) == Step::Run)
             .then_some(())
-            .ok_or_else(no_run_error)
+            .ok_or_else(no_design_to_run_error)
     }
 
     /// Records the key points that the candidate covered. `None` skips the self-assessment.
@@ -524,7 +527,7 @@ impl Session {
     ) -> Result<&'static Dimension, InterviewRefusal> {
         let dimension = self.dimensions().find(|one| one.id == id);
         let dimension = dimension
-            .ok_or_else(|| InterviewRefusal::unknown(format!("unknown dimension '{id}'")))?;
+            .ok_or_else(|| InterviewRefusal::not_found(format!("unknown dimension '{id}'")))?;
         if self.is_legacy() {
             return Err(InterviewRefusal::wrong_step(
                 "this interview was scored by an earlier version and can't be changed",
@@ -542,7 +545,11 @@ impl Session {
     ///
     /// # Errors
     /// Fails if the wrap-up phase isn't over.
-    pub fn name_own_limit(&mut self, now_ms: i64, named: bool) -> Result<(), InterviewRefusal> {
+    pub fn record_limitation_named(
+        &mut self,
+        now_ms: i64,
+        named: bool,
+    ) -> Result<(), InterviewRefusal> {
         self.assessable_dimension("trade-offs")?;
         self.record_event(now_ms, Event::OwnLimit { named });
         Ok(())
@@ -602,7 +609,7 @@ impl Session {
     ///
     /// # Errors
     /// Fails if the line is empty or too long, or if it is a question and [`Session::takes_follow_up`] is false.
-    pub fn model_line(
+    pub fn record_model_message(
         &mut self,
         now_ms: i64,
         model: &str,
@@ -629,13 +636,13 @@ impl Session {
     /// # Errors
     /// Fails if the dimension has a checked score or its phase isn't over, if the score is out of range, or if the
     /// candidate didn't say what is quoted.
-    pub fn model_score(
+    pub fn record_model_score(
         &mut self,
         now_ms: i64,
         scored: ModelScore<'_>,
     ) -> Result<(), InterviewRefusal> {
         let dimension = self.assessable_dimension(scored.dimension)?;
-        if score::for_dimension(self, dimension).source == Some(ScoreSource::Checked) {
+        if score::score_dimension(self, dimension).source == Some(ScoreSource::Checked) {
             return Err(InterviewRefusal::wrong_step(format!(
                 "the score for '{}' is checked, so a model can't change it",
                 dimension.id
@@ -669,7 +676,7 @@ impl Session {
     }
 }
 
-fn no_run_error() -> InterviewRefusal {
+fn no_design_to_run_error() -> InterviewRefusal {
     InterviewRefusal::wrong_step("there is no design to test right now")
 }
 
@@ -677,5 +684,41 @@ pub(crate) fn validate_model_name(name: &str) -> Result<String, InterviewRefusal
     match check_length(name, MODEL_NAME_BYTES_MAX)?.trim() {
         "" => Err(InterviewRefusal::invalid("give the name of the model")),
         name => Ok(name.to_owned()),
+    }
+}
+
+impl Session {
+    /// The old name of [`Self::exclude_idle_time`].
+    #[deprecated(since = "0.2.0", note = "renamed to `exclude_idle_time`")]
+    pub fn forgive_absence(&mut self, now_ms: i64) {
+        self.exclude_idle_time(now_ms)
+    }
+
+    /// The old name of [`Self::record_limitation_named`].
+    #[deprecated(since = "0.2.0", note = "renamed to `record_limitation_named`")]
+    pub fn name_own_limit(&mut self, now_ms: i64, named: bool) -> Result<(), InterviewRefusal> {
+        self.record_limitation_named(now_ms, named)
+    }
+
+    /// The old name of [`Self::record_model_message`].
+    #[deprecated(since = "0.2.0", note = "renamed to `record_model_message`")]
+    pub fn model_line(
+        &mut self,
+        now_ms: i64,
+        model: &str,
+        text: &str,
+        asks: bool,
+    ) -> Result<(), InterviewRefusal> {
+        self.record_model_message(now_ms, model, text, asks)
+    }
+
+    /// The old name of [`Self::record_model_score`].
+    #[deprecated(since = "0.2.0", note = "renamed to `record_model_score`")]
+    pub fn model_score(
+        &mut self,
+        now_ms: i64,
+        scored: ModelScore<'_>,
+    ) -> Result<(), InterviewRefusal> {
+        self.record_model_score(now_ms, scored)
     }
 }

@@ -127,7 +127,7 @@ pub fn call(
     let unchanged = |body| Ok(InterviewReply { body, change: None });
     match name {
         "check" => {
-            return unchanged(check_design(&required_field::<String>(
+            return unchanged(design_validation_json(&required_field::<String>(
                 sent,
                 "text",
                 "a design file",
@@ -138,7 +138,7 @@ pub fn call(
         "model-read" => return unchanged(model::page::handle_model_read(sent)?),
         "begin" => return begin_interview(sent, &journals, clock()),
         _ if !CALLS.contains(&name) => {
-            return Err(InterviewRefusal::unknown(format!("unknown call {name}")));
+            return Err(InterviewRefusal::not_found(format!("unknown call {name}")));
         }
         _ => {}
     }
@@ -151,7 +151,7 @@ pub fn call(
         Some(id) => {
             let at = sessions.iter().position(|(known, _)| *known == id);
             Some(at.ok_or_else(|| {
-                InterviewRefusal::unknown(format!("there is no interview '{id}'"))
+                InterviewRefusal::not_found(format!("there is no interview '{id}'"))
             })?)
         }
         None => sessions
@@ -175,15 +175,15 @@ pub fn call(
             let (interview, change) =
                 reply.map_or((Value::Null, None), |reply| (reply.body, reply.change));
             Ok(InterviewReply {
-                body: view::lobby_json(&sessions, interview),
+                body: view::start_page_json(&sessions, interview),
                 change,
             })
         }
-        _ => reply.ok_or_else(|| InterviewRefusal::unknown("no interview is in progress")),
+        _ => reply.ok_or_else(|| InterviewRefusal::not_found("no interview is in progress")),
     }
 }
 
-fn check_design(text: &str) -> Result<Value, InterviewRefusal> {
+fn design_validation_json(text: &str) -> Result<Value, InterviewRefusal> {
     Ok(match Design::read(check_length(text, TEXT_BYTES_MAX)?) {
         Ok(design) => json!({ "problems": [], "drawing": drawing::svg(&design) }),
         Err(problems) => {
@@ -270,7 +270,7 @@ fn apply_call(
         return Ok(reply);
     }
     let holds = matches!(name, "say" | "ask" | "model-line") && flag("hold")?;
-    session.forgive_absence(now_ms);
+    session.exclude_idle_time(now_ms);
     // After a crash or a call with `hold`, the interviewer may not have responded yet, so let it catch up first.
     if name != "model-line" {
         session.advance_with_clock(clock);
@@ -321,11 +321,10 @@ fn apply_call(
             session.assess(now_ms, &text("dimension")?, covered)?;
         }
         "mark" => session.assess_directly(now_ms, &text("dimension")?, score("mark")?)?,
-        "limit" => {
-            session.name_own_limit(now_ms, required_field(sent, "named", "true or false")?)?
-        }
+        "limit" => session
+            .record_limitation_named(now_ms, required_field(sent, "named", "true or false")?)?,
         "model-line" => {
-            session.model_line(now_ms, &text("model")?, &text("text")?, flag("asks")?)?
+            session.record_model_message(now_ms, &text("model")?, &text("text")?, flag("asks")?)?
         }
         "model-score" => {
             let scored = ModelScore {
@@ -335,7 +334,7 @@ fn apply_call(
                 quote: &text("quote")?,
                 reason: &text("reason")?,
             };
-            session.model_score(now_ms, scored)?;
+            session.record_model_score(now_ms, scored)?;
         }
         _ => {}
     }

@@ -38,7 +38,7 @@ const UNFAMILIAR_RATIO: usize = 4;
 
 impl Session {
     /// Returns the scripted replies to the last event, if that is a clarifying question.
-    pub(crate) fn pending_clarification(&self) -> Option<Clarified> {
+    pub(crate) fn pending_clarification_replies(&self) -> Option<Clarified> {
         let Event::Inquired { text } = self.transcript.events().next_back()? else {
             return None;
         };
@@ -46,7 +46,10 @@ impl Session {
         if response.replies.is_empty() {
             response = self.look_up_replies(&format!("{}?", text.trim_end_matches(['.', '!'])), 1);
         }
-        if self.pending().is_some() && !response.waits && !self.asks_to_move_on(&response) {
+        if self.unanswered_question().is_some()
+            && !response.waits
+            && !self.asks_to_move_on(&response)
+        {
             response.replies.push(Clarification {
                 question: text.clone(),
                 kind: ClarificationKind::GoAhead,
@@ -83,7 +86,7 @@ impl Session {
         let mut response = self.look_up_replies(text, 0);
         let is_stuck_again = |reply: &Clarification| {
             facts::reply_role(self.scenario, reply) == Some(TopicRole::Stuck)
-                && self.remarks_since_question().any(|say| say == reply.say)
+                && self.replies_since_question().any(|say| say == reply.say)
         };
         let say = match &response.replies[..] {
             [reply] if is_stuck_again(reply) => MOVING_ON,
@@ -104,12 +107,12 @@ impl Session {
         let answers = self.transcript.answers();
         let asked_in = AskedIn {
             phase: self.transcript.phase().unwrap_or(Phase::Requirements),
-            prompt: self.pending().unwrap_or(&self.scenario.prompt),
+            prompt: self.unanswered_question().unwrap_or(&self.scenario.prompt),
             previous: answers.iter().rev().nth(recorded).map(|answer| answer.text),
         };
         let mut response = facts::respond(self.scenario, text, &asked_in);
         for reply in &mut response.replies {
-            if let Some(say) = self.reply_in_context(reply, &asked_in) {
+            if let Some(say) = self.context_specific_reply(reply, &asked_in) {
                 reply.say = say;
             }
         }
@@ -117,7 +120,11 @@ impl Session {
     }
 
     /// Returns what to say instead of the fact sheet's reply, if that depends on the interview so far.
-    fn reply_in_context(&self, reply: &Clarification, asked_in: &AskedIn<'_>) -> Option<String> {
+    fn context_specific_reply(
+        &self,
+        reply: &Clarification,
+        asked_in: &AskedIn<'_>,
+    ) -> Option<String> {
         if reply.kind == ClarificationKind::Repeat {
             let stems = facts::word_stems(&reply.question);
             let means_question = stems.iter().any(|stem| QUESTION_STEMS.contains(&&**stem));
@@ -140,9 +147,9 @@ impl Session {
             (TopicRole::Hint, phase) => hint::next_hint(self, phase, asked_in.prompt),
             (TopicRole::Time, _) => self.describe_time_left(),
             (TopicRole::CheckIn, Phase::Requirements) => {
-                format!("I'm with you so far. {}", self.describe_unasked_essentials())
+                format!("I'm with you so far. {}", self.describe_unasked_essential_facts())
             }
-            (TopicRole::Gaps, Phase::Requirements) => self.describe_unasked_essentials(),
+            (TopicRole::Gaps, Phase::Requirements) => self.describe_unasked_essential_facts(),
             (TopicRole::Depth, Phase::Requirements) => {
                 "Keep it high level for now. Settle the guarantees and the numbers, and save the detail for the deep dive.".to_owned()
             }
@@ -159,7 +166,8 @@ impl Session {
         let says = events
             .take_while(|event| !is_question(event))
             .map(reply_text);
-        let says = says.map(|say| say.filter(|say| !facts::is_small_talk(self.scenario, say)));
+        let says =
+            says.map(|say| say.filter(|say| !facts::is_small_talk_reply(self.scenario, say)));
         let mut says: Vec<&str> = says
             .skip_while(Option::is_none)
             .map_while(|say| say)
@@ -182,7 +190,7 @@ impl Session {
     }
 
     /// Names the first essentials that the candidate hasn't heard about.
-    fn describe_unasked_essentials(&self) -> String {
+    fn describe_unasked_essential_facts(&self) -> String {
         let heard: Vec<&str> = self.transcript.events().filter_map(reply_text).collect();
         let sheet = facts::sheet(self.scenario);
         let is_heard = |ids: &[&str]| {
@@ -211,7 +219,7 @@ impl Session {
     }
 
     /// Returns what the interviewer has said since asking the latest question.
-    pub(crate) fn remarks_since_question(&self) -> impl Iterator<Item = &str> {
+    pub(crate) fn replies_since_question(&self) -> impl Iterator<Item = &str> {
         let events = self.transcript.events().rev();
         events
             .take_while(|event| !is_question(event))
@@ -223,16 +231,16 @@ impl Session {
 
     /// Returns whether `text` is only about the conversation, such as "I don't know" or a request for a hint.
     #[must_use]
-    pub fn is_remark(&self, text: &str) -> bool {
-        facts::is_remark(self.scenario, text)
+    pub fn is_conversational_remark(&self, text: &str) -> bool {
+        facts::is_conversational_remark(self.scenario, text)
     }
 
     /// Returns how many of this phase's latest questions in a row got only silence, remarks or nonsense.
-    pub(crate) fn unanswered_in_a_row(&self) -> usize {
+    pub(crate) fn consecutive_unanswered_count(&self) -> usize {
         let events = self.transcript.current_phase_entries().iter().rev();
         let is_answer = |event: &&Event| match event {
             Event::Said { text } | Event::Inquired { text } => {
-                !text.is_empty() && !self.is_remark(text) && !self.is_nonsense(text)
+                !text.is_empty() && !self.is_conversational_remark(text) && !self.is_nonsense(text)
             }
             Event::Estimated { .. } | Event::Designed { .. } | Event::Tried { .. } => true,
             _ => false,

@@ -45,7 +45,8 @@ impl Cost {
         let operations = &design.scenario.operations;
         let took = operations.iter().filter_map(|operation| {
             let mut fixture =
-                DesignFixture::open(design, "", &operation.name, TraceKeep::Nothing).ok()?;
+                DesignFixture::without_fault(design, "", &operation.name, TraceKeep::Nothing)
+                    .ok()?;
             let (took, _) = fixture
                 .measure_latency(operation, Client::Near, None)
                 .ok()??;

@@ -64,7 +64,7 @@ pub fn checklist(design: &Design) -> Vec<DrawingPoint> {
         ),
         point(
             "Which node coordinates a write?",
-            match (leader_title(design), design.setting("writers")) {
+            match (leader_role_name(design), design.setting("writers")) {
                 (Some(title), _) => format!("the partition's {title}; other nodes forward to it"),
                 (None, "one") => {
                     "one node per item, which merges writes before storing them".to_owned()
@@ -86,7 +86,7 @@ pub fn checklist(design: &Design) -> Vec<DrawingPoint> {
         ),
     ];
     let read_level = consistency_level(design, first_read_operation(design));
-    if let Some(title) = leader_title(design) {
+    if let Some(title) = leader_role_name(design) {
         let reader = match read_level.as_str() {
             "replica" => "any one replica, which may be stale".to_owned(),
             _ => format!("the {title}"),
@@ -107,7 +107,7 @@ pub fn checklist(design: &Design) -> Vec<DrawingPoint> {
         "What does a read do when two replicas disagree?",
         describe_conflict_resolution(design.setting("conflict")).to_owned(),
     ));
-    if first_read_operation(design).is_some() && !design.is_agreed() {
+    if first_read_operation(design).is_some() && !design.uses_leaderless_consensus() {
         let answer = format!("R replicas (R = {read_level}, N = {copies})");
         points.push(point("How many replicas does a read wait for?", answer));
     }
@@ -115,7 +115,7 @@ pub fn checklist(design: &Design) -> Vec<DrawingPoint> {
 }
 
 /// Returns what the design calls the leader of a partition, or `None` if it is leaderless.
-fn leader_title(design: &Design) -> Option<&'static str> {
+fn leader_role_name(design: &Design) -> Option<&'static str> {
     match design.architecture() {
         DesignArchitecture::Leaderless => None,
         DesignArchitecture::Raft => Some("leader"),
@@ -129,7 +129,7 @@ fn describe_acknowledgment(design: &Design) -> String {
         consistency_level(design, first_write_operation(design)),
     );
     let architecture = design.architecture();
-    if architecture == DesignArchitecture::Raft || design.is_agreed() {
+    if architecture == DesignArchitecture::Raft || design.uses_leaderless_consensus() {
         return format!("when a majority of the {copies} replicas has accepted it");
     }
     match (architecture, level.as_str(), design.setting("sloppy")) {
@@ -200,7 +200,7 @@ fn placement_heading(design: &Design, fixture: &DesignFixture<'_>) -> String {
         .iter()
         .map(ToString::to_string)
         .collect();
-    if let (Some(title), Some(first)) = (leader_title(design), owners.first_mut()) {
+    if let (Some(title), Some(first)) = (leader_role_name(design), owners.first_mut()) {
         let _ = write!(first, " ({title})");
     }
     let key = &design.scenario.data.key;
@@ -248,7 +248,7 @@ fn render_zones_text(design: &Design, fixture: &DesignFixture<'_>) -> String {
 }
 
 /// Draws a card with a line of text at the top, and `body` below it. It uses the style sheet of the other diagrams.
-fn card_svg(class: &str, text: &str, body: &str, height: f64) -> String {
+fn render_card_svg(class: &str, text: &str, body: &str, height: f64) -> String {
     format!(
         "<rect class=\"kv-card\" x=\"0.5\" y=\"0.5\" width=\"{}\" height=\"{}\" rx=\"8\"/>\n\
          <text class=\"{class}\" x=\"20\" y=\"26\">{}</text>\n{body}",
@@ -272,7 +272,7 @@ fn render_zones_svg(design: &Design, fixture: &DesignFixture<'_>) -> String {
                 .key_replicas()
                 .iter()
                 .position(|owner| owner == node);
-            let (outline, style, role) = match (place, leader_title(design)) {
+            let (outline, style, role) = match (place, leader_role_name(design)) {
                 (None, _) => ("kv-hair", "kv-soft", ""),
                 (Some(0), Some(title)) => ("kv-msg", "kv-bold kv-tint-msg", title),
                 (Some(_), Some("leader")) => ("kv-box", "kv-bold", "follower"),
@@ -288,7 +288,7 @@ fn render_zones_svg(design: &Design, fixture: &DesignFixture<'_>) -> String {
         y += ZONE_ROW;
     }
     let height = y + 8.0;
-    let card = card_svg(
+    let card = render_card_svg(
         "kv-head",
         &placement_heading(design, fixture),
         &body,
@@ -315,7 +315,7 @@ pub fn svg(design: &Design) -> String {
     let pictures = [placement].into_iter().chain(requests);
     let (mut body, mut width, mut height) = (String::new(), ZONES_WIDTH, 0.0);
     if let Some(note) = simulated_node_count_note(design, &fixture) {
-        body = card_svg("kv-soft", &note, "", ZONE_ROW);
+        body = render_card_svg("kv-soft", &note, "", ZONE_ROW);
         height = ZONE_ROW + GAP;
     }
     for picture in pictures {
@@ -343,7 +343,7 @@ fn svg_dimension(picture: &str, name: &str) -> f64 {
 }
 
 /// One request, as a space-time diagram.
-struct Walk {
+struct RequestDiagram {
     title: String,
     picture: String,
 }
@@ -353,8 +353,9 @@ struct Walk {
 fn simulate_write_and_read(
     design: &Design,
     draw: fn(&Trace, &SpacetimeOptions) -> String,
-) -> Result<(DesignFixture<'_>, Vec<Walk>), ScriptError> {
-    let mut fixture = DesignFixture::open(design, "", "A write and a read", TraceKeep::All)?;
+) -> Result<(DesignFixture<'_>, Vec<RequestDiagram>), ScriptError> {
+    let mut fixture =
+        DesignFixture::without_fault(design, "", "A write and a read", TraceKeep::All)?;
     let mut walks = Vec::new();
     for operation in [first_write_operation(design), first_read_operation(design)]
         .into_iter()
@@ -369,7 +370,7 @@ fn simulate_write_and_read(
             to: Some(to),
             ..SpacetimeOptions::default()
         };
-        walks.push(Walk {
+        walks.push(RequestDiagram {
             title: format!("{}: {}, took {took}", operation.name, operation.about),
             picture: draw(fixture.cluster().trace(), &options),
         });

@@ -52,7 +52,7 @@ impl CheckedEstimate {
 
 /// Returns the load that the estimates are checked against, so that the candidate works from the same numbers.
 #[must_use]
-pub fn given_load_lines(scenario: &Scenario) -> Vec<String> {
+pub fn describe_assumed_load(scenario: &Scenario) -> Vec<String> {
     let written = |name: &str| scenario.load.get(name).map_or("?", String::as_str);
     let item = written("item");
     let unit = if item.ends_with('B') { "" } else { " bytes" };
@@ -143,6 +143,6 @@ pub fn check(
     questions.iter().map(check).collect()
 }
 
-/// The old name of [`given_load_lines`].
-#[deprecated(since = "0.2.0", note = "renamed to `given_load_lines`")]
-pub use given_load_lines as given;
+/// The old name of [`describe_assumed_load`].
+#[deprecated(since = "0.2.0", note = "renamed to `describe_assumed_load`")]
+pub use describe_assumed_load as given;

@@ -52,7 +52,7 @@ pub(crate) fn built_in_fault(id: &'static str) -> &'static InterviewFault {
 
 /// Parses a duration in script syntax.
 pub(crate) fn parse_duration(text: &str) -> Option<Duration> {
-    Duration::try_from_secs_f64(typed::seconds(text).ok()?).ok()
+    Duration::try_from_secs_f64(typed::parse_seconds(text).ok()?).ok()
 }
 
 /// A fault, as defined in its `.kv` file.
@@ -127,7 +127,7 @@ impl InterviewFault {
     }
 
     /// Returns the total of the fault's fixed waits.
-    pub(crate) fn total_wait(&self) -> Duration {
+    pub(crate) fn total_wait_time(&self) -> Duration {
         let waits = self
             .script_lines()
             .filter_map(|line| line.strip_prefix("run "));
@@ -135,12 +135,12 @@ impl InterviewFault {
     }
 
     /// Returns whether the fault lasts long enough to be expensive to simulate.
-    pub(crate) fn is_long(&self) -> bool {
-        self.total_wait() > LONG_WAIT
+    pub(crate) fn is_long_running(&self) -> bool {
+        self.total_wait_time() > LONG_WAIT
     }
 
     /// Returns the total amount by which the fault moves clocks, in either direction.
-    pub(crate) fn clock_skew(&self) -> Duration {
+    pub(crate) fn total_clock_skew(&self) -> Duration {
         let clocks = self
             .script_lines()
             .filter(|line| line.starts_with("clock "));
@@ -151,7 +151,7 @@ impl InterviewFault {
 
     /// Returns whether this is the baseline case in which no fault is injected.
     #[must_use]
-    pub fn is_quiet(&self) -> bool {
+    pub fn is_fault_free(&self) -> bool {
         self.strikes.is_empty() && self.between.is_empty() && self.ends.is_empty()
     }
 }
@@ -162,5 +162,14 @@ impl InterviewFault {
     #[must_use]
     pub fn cuts(&self) -> bool {
         self.partitions_network()
+    }
+}
+
+impl InterviewFault {
+    /// The old name of [`Self::is_fault_free`].
+    #[deprecated(since = "0.2.0", note = "renamed to `is_fault_free`")]
+    #[must_use]
+    pub fn is_quiet(&self) -> bool {
+        self.is_fault_free()
     }
 }

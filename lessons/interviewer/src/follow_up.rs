@@ -38,7 +38,7 @@ const FINDING: &str = "{finding}";
 
 impl FollowUpQuestion {
     /// Returns whether `asked` is this question, with any finding filled in.
-    pub(crate) fn is_worded_as(&self, asked: &str) -> bool {
+    pub(crate) fn matches_question_text(&self, asked: &str) -> bool {
         match self.say.split_once(FINDING) {
             Some((before, after)) => asked.starts_with(before) && asked.ends_with(after),
             None => asked == self.say,
@@ -53,7 +53,7 @@ impl FollowUpQuestion {
         })
     }
 
-    fn needs_session(&self) -> bool {
+    fn depends_on_session_state(&self) -> bool {
         self.when.finding.is_some() || self.when.unanswered
     }
 }
@@ -132,14 +132,14 @@ pub fn matching(
     level: Level,
     situation: &DesignSituation<'_>,
 ) -> Vec<&'static FollowUpQuestion> {
-    let mut asks = candidate_follow_ups(scenario, phase, level, situation, false);
-    asks.retain(|ask| !ask.needs_session());
+    let mut asks = possible_follow_ups(scenario, phase, level, situation, false);
+    asks.retain(|ask| !ask.depends_on_session_state());
     asks
 }
 
 /// Like [`matching`], but starts with the questions about a finding, which may not apply. If `is_unanswered`, returns
 /// the simpler questions instead.
-pub(crate) fn candidate_follow_ups(
+pub(crate) fn possible_follow_ups(
     scenario: &Scenario,
     phase: Phase,
     level: Level,
@@ -166,7 +166,7 @@ pub(crate) fn candidate_follow_ups(
 /// # Panics
 /// Panics if the scenario isn't embedded or a `follow-ups.toml` is invalid, which the tests rule out.
 pub fn all(scenario: &Scenario) -> impl Iterator<Item = &'static FollowUpQuestion> + use<> {
-    embedded_follow_ups(scenario).filter(|ask| !ask.needs_session())
+    embedded_follow_ups(scenario).filter(|ask| !ask.depends_on_session_state())
 }
 
 /// Returns every follow-up of a scenario.
@@ -252,7 +252,7 @@ fn consistency_levels(design: &Design, of_reads: bool) -> impl Iterator<Item = &
 
 /// Compares R + W with N. Returns `None` for a design that doesn't use plain quorums.
 fn quorum_overlap(design: &Design) -> Option<QuorumOverlap> {
-    if design.setting("architecture") != "leaderless" || design.is_agreed() {
+    if design.setting("architecture") != "leaderless" || design.uses_leaderless_consensus() {
         return None;
     }
     let replicas = design.number("replication") as usize;

@@ -95,7 +95,7 @@ pub(crate) fn next_hint(session: &Session, phase: Phase, question: &str) -> Stri
     let given = task
         .filter(|event| matches!(event, Event::Told { say } if say.starts_with(PREFIX)))
         .count();
-    let steps = match session.pending() {
+    let steps = match session.unanswered_question() {
         Some(_) => hints_for_question(session, phase, question),
         None => drawing_hints(session),
     };

@@ -102,7 +102,7 @@ impl Journal {
 
     /// Returns the most recently started interview, unless it has ended.
     #[must_use]
-    pub fn open(root: &Path) -> Option<(Self, Session)> {
+    pub fn latest_in_progress(root: &Path) -> Option<(Self, Session)> {
         Self::all(root)
             .pop()
             .filter(|(_, session)| !session.has_ended())
@@ -184,5 +184,14 @@ impl Journal {
     #[deprecated(since = "0.2.0", note = "renamed to `append_entry`")]
     pub fn keep(&self, entry: &Entry) -> io::Result<()> {
         self.append_entry(entry)
+    }
+}
+
+impl Journal {
+    /// The old name of [`Self::latest_in_progress`].
+    #[deprecated(since = "0.2.0", note = "renamed to `latest_in_progress`")]
+    #[must_use]
+    pub fn open(root: &Path) -> Option<(Self, Session)> {
+        Self::latest_in_progress(root)
     }
 }

@@ -147,7 +147,7 @@ impl<'t> RecordedRun<'t> {
 
     /// Returns whether an outcome comes from the load model. Its `script` is then a file for `kvorum design`.
     #[must_use]
-    pub fn is_load_run(&self, claim: &Claimed) -> bool {
+    pub fn is_load_model_outcome(&self, claim: &Claimed) -> bool {
         self.search(claim)
             .is_some_and(|it| it.fault.starts_with(LOAD_FAULT_PREFIX))
     }
@@ -198,7 +198,7 @@ pub fn runs(session: &Session) -> Vec<RecordedRun<'_>> {
         }
     }
     if let Some(latest) = runs.last_mut() {
-        latest.hides_cures = session.hides_cures();
+        latest.hides_cures = session.should_hide_fixes();
     }
     runs
 }
@@ -245,7 +245,7 @@ pub fn design_claim_sentences(run: &RecordedRun<'_>) -> Vec<String> {
 #[must_use]
 pub fn requirement_outcomes<'t>(session: &Session, run: &RecordedRun<'t>) -> Vec<&'t Claimed> {
     let mut optional = design_claim_sentences(run);
-    if session.checks_requirements() {
+    if session.should_check_all_requirements() {
         // A twist can turn one of the candidate's own claims into a requirement.
         let is_this_run = |event: &Event| matches!(event, Event::Tried { claims, .. } if core::ptr::eq(claims.as_slice(), run.claims));
         let earlier = session
@@ -264,7 +264,7 @@ pub fn requirement_outcomes<'t>(session: &Session, run: &RecordedRun<'t>) -> Vec
         });
     }
     let is_required = |it: &&Claimed| {
-        session.checks_requirements() && !optional.contains(&it.claim)
+        session.should_check_all_requirements() && !optional.contains(&it.claim)
             || is_required_claim(session.scenario, run.claims, it)
     };
     run.claims.iter().filter(is_required).collect()
@@ -283,7 +283,7 @@ pub fn unclaimed(scenario: &Scenario, claims: &[Claimed]) -> Vec<String> {
 }
 
 /// Builds the prediction questions for a design, and gets their answers from the simulator.
-pub(crate) fn build_predictions(design: &Design) -> Vec<PosedPrediction> {
+pub(crate) fn build_prediction_questions(design: &Design) -> Vec<PosedPrediction> {
     let pose = |one: predict::DesignPrediction| PosedPrediction {
         open: OpenPrediction {
             id: one.id,
@@ -303,7 +303,7 @@ pub(crate) fn test_latest_design(
     progress: &mut dyn FnMut(SearchProgress),
 ) -> Option<[Event; 2]> {
     let design = session.design()?;
-    let findings = match session.checks_requirements() {
+    let findings = match session.should_check_all_requirements() {
         true => trial::search_with_requirements(&design, &session.requirements(), progress),
         false => trial::search(&design, progress),
     };

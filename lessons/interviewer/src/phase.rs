@@ -67,7 +67,7 @@ impl Phase {
 
     /// Returns a summary of what should be on the whiteboard when the phase ends.
     #[must_use]
-    pub fn board(self) -> &'static str {
+    pub fn expected_whiteboard_summary(self) -> &'static str {
         match self {
             Self::Requirements => "the required guarantees and the non-goals",
             Self::Estimation => "peak QPS, data size, node count and the bottleneck",
@@ -149,7 +149,7 @@ impl Length {
 
     /// Returns the total length of the interview, in minutes.
     #[must_use]
-    pub fn total(self) -> u64 {
+    pub fn total_minutes(self) -> u64 {
         let phases = self.phases().into_iter();
         phases.map(|phase| self.minutes(phase)).sum()
     }
@@ -159,7 +159,7 @@ impl Length {
     pub fn describe(self) -> String {
         match self {
             Self::Drill(phase) => format!("a {DRILL_MINUTES}-minute drill: {}", phase.title()),
-            Self::Minutes45 | Self::Minutes60 => format!("{} minutes", self.total()),
+            Self::Minutes45 | Self::Minutes60 => format!("{} minutes", self.total_minutes()),
         }
     }
 }
@@ -210,6 +210,24 @@ impl Length {
     }
 }
 
+impl Phase {
+    /// The old name of [`Self::expected_whiteboard_summary`].
+    #[deprecated(since = "0.2.0", note = "renamed to `expected_whiteboard_summary`")]
+    #[must_use]
+    pub fn board(self) -> &'static str {
+        self.expected_whiteboard_summary()
+    }
+}
+
+impl Length {
+    /// The old name of [`Self::total_minutes`].
+    #[deprecated(since = "0.2.0", note = "renamed to `total_minutes`")]
+    #[must_use]
+    pub fn total(self) -> u64 {
+        self.total_minutes()
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::{Length, Phase};
@@ -224,9 +242,9 @@ mod tests {
             );
             let row = format!("| {} | {short} | {long} |", phase.title());
             assert!(lesson.contains(&row), "{row}");
-            assert!(lesson.contains(&format!("| {} |", phase.board())));
+            assert!(lesson.contains(&format!("| {} |", phase.expected_whiteboard_summary())));
         }
-        assert_eq!(Length::Minutes45.total(), 45);
-        assert_eq!(Length::Minutes60.total(), 60);
+        assert_eq!(Length::Minutes45.total_minutes(), 45);
+        assert_eq!(Length::Minutes60.total_minutes(), 60);
     }
 }

@@ -9,8 +9,8 @@ use crate::design::{Design, DesignArchitecture};
 use crate::fault::{self, InterviewFault};
 use crate::scenario::{ClientOperation, OperationKind};
 use crate::trial::{
-    Client, ClientSpot, DesignFixture, ExampleRun, FaultTiming, RunNeeds, RunOutput, RunResult,
-    RunSpec, run_check, victim_count,
+    Client, ContactNodeChoice, DesignFixture, ExampleRun, FaultTiming, RunNeeds, RunOutput,
+    RunResult, RunSpec, run_check, victim_count,
 };
 
 /// A question about a design, with the answer that the simulator found.
@@ -34,7 +34,7 @@ pub struct DesignPrediction {
 
 /// The runs for one question.
 #[derive(Default)]
-struct PredictionSurvey {
+struct PredictionRunResults {
     failed: Option<ExampleRun>,
     degraded: Option<ExampleRun>,
     clean: Option<ExampleRun>,
@@ -74,8 +74,8 @@ fn zone_outage_prediction(design: &Design, write: &ClientOperation) -> Option<De
         write.name
     );
     let fault = fault::built_in_fault("zone");
-    let run_specs = plan_runs_per_victim(victim_count(design, fault), ClientSpot::Peer);
-    let survey = PredictionSurvey::from_runs(design, fault, run_specs, &question, &|fixture| {
+    let run_specs = plan_runs_per_victim(victim_count(design, fault), ContactNodeChoice::Peer);
+    let survey = PredictionRunResults::from_runs(design, fault, run_specs, &question, &|fixture| {
         fixture.check_availability(write, &|_, client| client == Client::Near)
     });
     let choices = [
@@ -89,7 +89,7 @@ fn zone_outage_prediction(design: &Design, write: &ClientOperation) -> Option<De
         question,
         &choices,
         answer,
-        &write_rule(design, write),
+        &describe_write_rule(design, write),
     )
 }
 
@@ -102,9 +102,12 @@ fn isolation_prediction(design: &Design, write: &ClientOperation) -> Option<Desi
         "A long network partition cuts off {what}. Do {} requests succeed for a client that can reach only that side?",
         write.name
     );
-    let run_specs = plan_runs_per_victim(design.number("replication") as usize, ClientSpot::Victim);
+    let run_specs = plan_runs_per_victim(
+        design.number("replication") as usize,
+        ContactNodeChoice::Victim,
+    );
     let fault = fault::built_in_fault("cut");
-    let survey = PredictionSurvey::from_runs(design, fault, run_specs, &question, &|fixture| {
+    let survey = PredictionRunResults::from_runs(design, fault, run_specs, &question, &|fixture| {
         fixture.check_availability(write, &|_, client| client == Client::Near)
     });
     let choices = [
@@ -118,7 +121,7 @@ fn isolation_prediction(design: &Design, write: &ClientOperation) -> Option<Desi
         question,
         &choices,
         answer,
-        &write_rule(design, write),
+        &describe_write_rule(design, write),
     )
 }
 
@@ -140,9 +143,9 @@ fn data_loss_prediction(design: &Design, write: &ClientOperation) -> Option<Desi
     ];
     let mut run_specs = RunSpec::plan_runs(design, fault, &timings);
     for run_spec in &mut run_specs {
-        (run_spec.victim, run_spec.spots[0]) = (0, ClientSpot::Victim);
+        (run_spec.victim, run_spec.spots[0]) = (0, ContactNodeChoice::Victim);
     }
-    let survey = PredictionSurvey::from_runs(design, fault, run_specs, &question, &|fixture| {
+    let survey = PredictionRunResults::from_runs(design, fault, run_specs, &question, &|fixture| {
         fixture.check_write_survives(write)
     });
     let choices = ["Yes, it can be lost", "No, another node always has it"];
@@ -152,7 +155,7 @@ fn data_loss_prediction(design: &Design, write: &ClientOperation) -> Option<Desi
         question,
         &choices,
         answer,
-        &write_rule(design, write),
+        &describe_write_rule(design, write),
     )
 }
 
@@ -167,7 +170,7 @@ fn stale_read_prediction(design: &Design, write: &ClientOperation) -> Option<Des
     if design.architecture() == DesignArchitecture::Primary {
         faults.push("split-brain");
     }
-    let mut survey = PredictionSurvey::default();
+    let mut survey = PredictionRunResults::default();
     for fault in faults.into_iter().map(fault::built_in_fault) {
         let run_specs = RunSpec::plan_runs(design, fault, FaultTiming::ALL);
         survey.add_runs(design, fault, run_specs, &question, &|fixture| {
@@ -184,7 +187,11 @@ fn stale_read_prediction(design: &Design, write: &ClientOperation) -> Option<Des
         (None, Some(_)) => 1,
         (None, None) => 2,
     };
-    let rule = format!("{} {}", write_rule(design, write), read_rule(design, read));
+    let rule = format!(
+        "{} {}",
+        describe_write_rule(design, write),
+        describe_read_rule(design, read)
+    );
     survey.into_prediction("stale", question, &choices, answer, &rule)
 }
 
@@ -214,7 +221,7 @@ fn race_prediction(design: &Design, write: &ClientOperation) -> Option<DesignPre
     let fault = fault::built_in_fault("quiet");
     let run_specs = RunSpec::plan_runs(design, fault, FaultTiming::ALL);
     let survey =
-        PredictionSurvey::from_runs(
+        PredictionRunResults::from_runs(
             design,
             fault,
             run_specs,
@@ -225,7 +232,9 @@ fn race_prediction(design: &Design, write: &ClientOperation) -> Option<DesignPre
             },
         );
     let rule = match design.architecture() {
-        _ if design.is_agreed() => "The key's replicas agree on one write at a time.".to_owned(),
+        _ if design.uses_leaderless_consensus() => {
+            "The key's replicas agree on one write at a time.".to_owned()
+        }
         DesignArchitecture::Leaderless => format!(
             "No node puts the writes in order, so the result depends on conflict = \"{}\" and on the keys that they use.",
             design.setting("conflict")
@@ -237,7 +246,7 @@ fn race_prediction(design: &Design, write: &ClientOperation) -> Option<DesignPre
 }
 
 /// Plans two runs for each node that the fault can hit. In each run, the cluster has time to fail over first.
-fn plan_runs_per_victim(victims: usize, spot: ClientSpot) -> Vec<RunSpec> {
+fn plan_runs_per_victim(victims: usize, spot: ContactNodeChoice) -> Vec<RunSpec> {
     let mut run_specs = RunSpec::with_distinct_seeds(2 * victims as u64);
     for (index, run_spec) in run_specs.iter_mut().enumerate() {
         (run_spec.victim, run_spec.spots[0]) = (index % victims, spot);
@@ -246,8 +255,11 @@ fn plan_runs_per_victim(victims: usize, spot: ClientSpot) -> Vec<RunSpec> {
 }
 
 /// States what a write has to wait for in this design.
-fn write_rule(design: &Design, write: &ClientOperation) -> String {
-    let (needed, copies) = (design.replicas_needed(write), design.number("replication"));
+fn describe_write_rule(design: &Design, write: &ClientOperation) -> String {
+    let (needed, copies) = (
+        design.replicas_needed_for_operation(write),
+        design.number("replication"),
+    );
     let zones = match design.number("zones") {
         1 => "one zone".to_owned(),
         zones => format!("{zones} zones"),
@@ -258,33 +270,40 @@ fn write_rule(design: &Design, write: &ClientOperation) -> String {
              after a timeout that it has lost the majority of the nodes, which then promote a replica"
         ),
         DesignArchitecture::Leaderless
-            if design.setting("sloppy") == "on" && !design.is_agreed() =>
+            if design.setting("sloppy") == "on" && !design.uses_leaderless_consensus() =>
         {
             format!(
                 "A write needs W = {needed} of N = {copies} replicas, or fallback nodes in their place"
             )
         }
-        DesignArchitecture::Leaderless if !design.is_agreed() => match design.level(&write.name) {
-            level if level.contains('_') => {
-                format!("A write needs {level} of N = {copies} replicas")
+        DesignArchitecture::Leaderless if !design.uses_leaderless_consensus() => {
+            match design.level(&write.name) {
+                level if level.contains('_') => {
+                    format!("A write needs {level} of N = {copies} replicas")
+                }
+                _ => format!("A write needs W = {needed} of N = {copies} replicas"),
             }
-            _ => format!("A write needs W = {needed} of N = {copies} replicas"),
-        },
+        }
         _ => format!("A write needs a majority, which is {needed} of {copies} replicas"),
     };
     format!("{rule}. The cluster has {zones}.")
 }
 
 /// States where a read gets its answer in this design.
-fn read_rule(design: &Design, read: &ClientOperation) -> String {
+fn describe_read_rule(design: &Design, read: &ClientOperation) -> String {
     match design.architecture().has_leaders() {
-        true if design.reads_one_replica(read) => "Any one replica can answer a read.".to_owned(),
+        true if design.can_read_any_replica(read) => {
+            "Any one replica can answer a read.".to_owned()
+        }
         true => "Reads go to the partition's leader.".to_owned(),
-        false => format!("A read needs R = {}.", design.replicas_needed(read)),
+        false => format!(
+            "A read needs R = {}.",
+            design.replicas_needed_for_operation(read)
+        ),
     }
 }
 
-impl PredictionSurvey {
+impl PredictionRunResults {
     fn from_runs(
         design: &Design,
         fault: &InterviewFault,

@@ -35,7 +35,7 @@ pub fn question(session: &Session, phase: Phase) -> Option<&'static str> {
     let fixed = follow_ups.find(|one| one.question_text(session).as_ref() == Some(&one.say));
     fixed
         .map(|one| one.say.as_str())
-        .or_else(|| main_question(session, phase))
+        .or_else(|| next_main_question_text(session, phase))
 }
 
 /// Returns the next follow-up in `phase`, if one applies.
@@ -44,9 +44,9 @@ pub(crate) fn next_follow_up(session: &Session, phase: Phase) -> Option<String> 
     follow_ups.find_map(|one| one.question_text(session))
 }
 
-pub(crate) fn main_question(session: &Session, phase: Phase) -> Option<&'static str> {
+pub(crate) fn next_main_question_text(session: &Session, phase: Phase) -> Option<&'static str> {
     // The failures phase goes on regardless, because its questions include the twists.
-    if phase != Phase::Failures && session.unanswered_in_a_row() >= UNANSWERED_MAX {
+    if phase != Phase::Failures && session.consecutive_unanswered_count() >= UNANSWERED_MAX {
         return None;
     }
     next(session.talk, &session.transcript, phase, session.level).map(|ask| ask.say.as_str())
@@ -84,8 +84,8 @@ fn ranked_follow_ups(session: &Session, phase: Phase) -> Vec<&'static FollowUpQu
             .flat_map(|run| run.claims)
             .any(|claim| claim.is_refuted()),
     };
-    let is_unanswered = session.unanswered_in_a_row() > 0;
-    let mut asks = follow_up::candidate_follow_ups(
+    let is_unanswered = session.consecutive_unanswered_count() > 0;
+    let mut asks = follow_up::possible_follow_ups(
         session.scenario,
         phase,
         session.level,
@@ -94,7 +94,7 @@ fn ranked_follow_ups(session: &Session, phase: Phase) -> Vec<&'static FollowUpQu
     );
     asks.retain(|one| {
         let mut asked = session.transcript.events().filter_map(question_text);
-        !asked.any(|say| one.is_worded_as(say))
+        !asked.any(|say| one.matches_question_text(say))
     });
     asks
 }
@@ -161,15 +161,16 @@ pub fn find<'a>(talk: &'a Talk, say: &str) -> Option<&'a Ask> {
 #[must_use]
 pub fn strong_answer(session: &Session, say: &str) -> Option<&'static str> {
     let main = find(session.talk, say).map(|ask| ask.strong.as_str());
-    let follow_up =
-        || follow_up::embedded_follow_ups(session.scenario).find(|one| one.is_worded_as(say));
+    let follow_up = || {
+        follow_up::embedded_follow_ups(session.scenario).find(|one| one.matches_question_text(say))
+    };
     main.or_else(|| follow_up().map(|one| one.strong.as_str()))
         .or_else(|| session.strong_answer_to_twist(say))
         .or_else(|| sample_failure_explanation(say))
 }
 
 /// Returns the question that asks the candidate to explain what failed in the latest run.
-pub(crate) fn explanation_question(session: &Session) -> &'static str {
+pub(crate) fn failure_explanation_question(session: &Session) -> &'static str {
     let has_failed_claim = measure::runs(session).last().is_some_and(|run| {
         let claimed = measure::design_claim_sentences(run);
         run.claims

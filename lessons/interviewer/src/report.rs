@@ -89,7 +89,7 @@ pub fn build(session: &Session) -> InterviewReport {
     let reviews: Vec<PhaseReview> = card
         .scores
         .iter()
-        .filter_map(|one| review::for_dimension(session, one.dimension))
+        .filter_map(|one| review::review_dimension(session, one.dimension))
         .collect();
     // An unscored dimension ranks between the failing scores and the passing ones.
     let mut weakest: Vec<&DimensionScore> = card.scores.iter().collect();

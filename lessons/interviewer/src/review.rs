@@ -75,7 +75,7 @@ pub fn has_evidence_for_checklist(session: &Session, dimension: &str) -> bool {
                 false
             }
             Event::Said { text } | Event::Inquired { text } => {
-                text.chars().any(char::is_alphanumeric) && !session.is_remark(text)
+                text.chars().any(char::is_alphanumeric) && !session.is_conversational_remark(text)
             }
             Event::Estimated { .. } => true,
             Event::Designed { .. } => dimension == "high-level",
@@ -89,7 +89,7 @@ pub fn has_evidence_for_checklist(session: &Session, dimension: &str) -> bool {
 
 /// Returns the review of one dimension, or `None` while it would give answers away.
 #[must_use]
-pub fn for_dimension(session: &Session, id: &str) -> Option<PhaseReview> {
+pub fn review_dimension(session: &Session, id: &str) -> Option<PhaseReview> {
     let phase = Phase::for_dimension(id);
     let dimension = session
         .dimensions()
@@ -122,7 +122,7 @@ pub fn for_dimension(session: &Session, id: &str) -> Option<PhaseReview> {
             } if dimension == id => Some(covered.clone()),
             _ => None,
         });
-    let score = score::for_dimension(session, dimension);
+    let score = score::score_dimension(session, dimension);
     let (counts, note) = match score.source {
         _ if !has_evidence_for_checklist(session, id) => (
             false,
@@ -165,6 +165,6 @@ pub fn for_dimension(session: &Session, id: &str) -> Option<PhaseReview> {
     })
 }
 
-/// The old name of [`for_dimension`].
-#[deprecated(since = "0.2.0", note = "renamed to `for_dimension`")]
-pub use for_dimension as of;
+/// The old name of [`review_dimension`].
+#[deprecated(since = "0.2.0", note = "renamed to `review_dimension`")]
+pub use review_dimension as of;

@@ -28,7 +28,7 @@ pub fn run(session: &Session, told: &mut dyn FnMut(&ClaimOutcome)) -> Option<Ran
     let trial = trial::run(session.scenario, &design, told);
     let before = latest
         .next()
-        .filter(|_| !session.transcript.trials().is_empty());
+        .filter(|_| !session.transcript.claim_outcomes_by_run().is_empty());
     let before = before.and_then(|text| Design::read(text).ok());
     let changes = before.map_or_else(Vec::new, |before| {
         changes_between(&trial::run(session.scenario, &before, &mut |_| {}), &trial)

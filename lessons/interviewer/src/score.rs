@@ -108,7 +108,7 @@ impl DimensionScore {
 
     /// Returns the lowest and highest score that the candidate may give themselves.
     #[must_use]
-    pub fn range(&self) -> (u8, u8) {
+    pub fn self_score_range(&self) -> (u8, u8) {
         match (self.source, self.score) {
             (Some(ScoreSource::Checked), Some(score)) => (score, score),
             _ => (*MARKS.start(), *MARKS.end()),
@@ -132,7 +132,7 @@ pub struct ScoreCard {
 impl ScoreCard {
     /// Returns the id and score of each dimension that has a score.
     #[must_use]
-    pub fn marks(&self) -> Vec<(&'static str, u8)> {
+    pub fn scores_by_dimension(&self) -> Vec<(&'static str, u8)> {
         scores_by_dimension(&self.scores)
     }
 }
@@ -149,7 +149,7 @@ fn scores_by_dimension(scores: &[DimensionScore]) -> Vec<(&'static str, u8)> {
 pub fn score_card(session: &Session) -> ScoreCard {
     let scores: Vec<DimensionScore> = session
         .dimensions()
-        .map(|one| for_dimension(session, one))
+        .map(|one| score_dimension(session, one))
         .collect();
     let marks = scores_by_dimension(&scores);
     let has_checklist = scores.iter().any(|one| one.is_checklist(session));
@@ -193,7 +193,7 @@ pub(crate) fn overall_verdict(
 
 /// Returns whether the verdict depends on whether the candidate volunteered a limitation.
 pub(crate) fn verdict_depends_on_stated_limitation(session: &Session) -> bool {
-    let marks = session.marks();
+    let marks = session.scores_by_dimension();
     !session.uses_checklists()
         && overall_verdict(session, &marks, true) != overall_verdict(session, &marks, false)
 }
@@ -203,7 +203,7 @@ pub(crate) fn allowed_self_score_range(
     session: &Session,
     dimension: &'static Dimension,
 ) -> (u8, u8) {
-    let (least, most) = for_dimension(session, dimension).range();
+    let (least, most) = score_dimension(session, dimension).self_score_range();
     match review::has_evidence_for_checklist(session, &dimension.id) {
         true => (least, most),
         false => (least, least),
@@ -274,7 +274,7 @@ fn verdict_note(session: &Session, scores: &[DimensionScore]) -> String {
 
 /// Returns the score for one dimension, from the most reliable source that has one.
 #[must_use]
-pub fn for_dimension(session: &Session, dimension: &'static Dimension) -> DimensionScore {
+pub fn score_dimension(session: &Session, dimension: &'static Dimension) -> DimensionScore {
     let checked = match dimension.id.as_str() {
         _ if session.is_legacy() => None,
         "estimation" => score_estimation(session, dimension),
@@ -423,10 +423,28 @@ fn score_estimation(session: &Session, dimension: &'static Dimension) -> Option<
     })
 }
 
-/// The old name of [`for_dimension`].
-#[deprecated(since = "0.2.0", note = "renamed to `for_dimension`")]
-pub use for_dimension as of;
+/// The old name of [`score_dimension`].
+#[deprecated(since = "0.2.0", note = "renamed to `score_dimension`")]
+pub use score_dimension as of;
 
 /// The old name of [`score_card`].
 #[deprecated(since = "0.2.0", note = "renamed to `score_card`")]
 pub use score_card as card;
+
+impl DimensionScore {
+    /// The old name of [`Self::self_score_range`].
+    #[deprecated(since = "0.2.0", note = "renamed to `self_score_range`")]
+    #[must_use]
+    pub fn range(&self) -> (u8, u8) {
+        self.self_score_range()
+    }
+}
+
+impl ScoreCard {
+    /// The old name of [`Self::scores_by_dimension`].
+    #[deprecated(since = "0.2.0", note = "renamed to `scores_by_dimension`")]
+    #[must_use]
+    pub fn marks(&self) -> Vec<(&'static str, u8)> {
+        self.scores_by_dimension()
+    }
+}

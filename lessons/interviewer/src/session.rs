@@ -127,12 +127,13 @@ impl Session {
         if self.is_reviewing() {
             return self.step_after_phase(phase);
         }
-        if let Some(say) = self.pending() {
+        if let Some(say) = self.unanswered_question() {
             return Step::Ask(say.to_owned());
         }
         let is_passed = self.phase_has_event(|event| *event == Event::Passed);
         // Run the design even if the candidate skips ahead, so that they still see the results for their claims.
-        let owes_run = phase == Phase::Failures && self.transcript.trials().is_empty();
+        let owes_run =
+            phase == Phase::Failures && self.transcript.claim_outcomes_by_run().is_empty();
         if (!is_passed || owes_run)
             && let Some(action) = self.required_step(phase)
         {
@@ -146,7 +147,7 @@ impl Session {
                 .flatten())
             .or_else(|| self.next_twist().filter(|_| phase == Phase::Failures))
             .or_else(|| {
-                probe::main_question(self, phase)
+                probe::next_main_question_text(self, phase)
                     .filter(|_| has_time)
                     .map(str::to_owned)
             })
@@ -159,7 +160,7 @@ impl Session {
 
     /// Returns the question that is still unanswered. A clarifying question and its reply leave it open.
     #[must_use]
-    pub fn pending(&self) -> Option<&str> {
+    pub fn unanswered_question(&self) -> Option<&str> {
         for entry in self.transcript.current_phase_entries().iter().rev() {
             match &entry.event {
                 Event::Asked { say }
@@ -184,7 +185,7 @@ impl Session {
     /// Returns whether the open question asks for the numbers of the capacity estimate.
     #[must_use]
     pub fn wants_estimates(&self) -> bool {
-        self.pending() == Some(estimates::PROMPT)
+        self.unanswered_question() == Some(estimates::PROMPT)
     }
 
     /// Returns whether the interview has ended, early or not.
@@ -228,7 +229,7 @@ impl Session {
     }
 
     /// Returns the word for a claim's outcome in the report. An interview under earlier rules keeps its wording.
-    pub(crate) fn outcome_word(&self, claim: &Claimed) -> &'static str {
+    pub(crate) fn claim_outcome_label(&self, claim: &Claimed) -> &'static str {
         match claim.is_refuted() && self.uses_checklists() {
             true => "failed",
             false => claim.outcome(),
@@ -261,7 +262,7 @@ impl Session {
     /// Returns whether the fixes from the latest run are still withheld, because the candidate has neither explained
     /// the failure nor skipped the question.
     #[must_use]
-    pub fn hides_cures(&self) -> bool {
+    pub fn should_hide_fixes(&self) -> bool {
         let last = self.transcript.events().rev().find(|event| {
             matches!(
                 event,
@@ -315,7 +316,10 @@ impl Session {
                 Some(Step::Design)
             }
             // A design from an earlier release may no longer parse. The candidate then has to correct it.
-            Phase::Failures if self.transcript.trials().is_empty() && self.design().is_none() => {
+            Phase::Failures
+                if self.transcript.claim_outcomes_by_run().is_empty()
+                    && self.design().is_none() =>
+            {
                 Some(Step::Design)
             }
             Phase::Failures if has_answered => self.next_test_step(),
@@ -350,9 +354,9 @@ impl Session {
             Some(Event::Designed { .. }) => {
                 (runs < runs_max && self.design().is_some()).then_some(Step::Run)
             }
-            Some(Event::Tried { .. }) if self.hides_cures() => {
-                Some(Step::Ask(probe::explanation_question(self).to_owned()))
-            }
+            Some(Event::Tried { .. }) if self.should_hide_fixes() => Some(Step::Ask(
+                probe::failure_explanation_question(self).to_owned(),
+            )),
             Some(Event::Tried { claims, .. }) => {
                 let is_flawed = claims.iter().any(|claim| !claim.held)
                     || !measure::unclaimed(self.scenario, claims).is_empty();
@@ -404,8 +408,8 @@ impl Session {
 
     /// Returns the score of each dimension that has one. [`score::score_card`] also says where each score came from.
     #[must_use]
-    pub fn marks(&self) -> Vec<(&'static str, u8)> {
-        score::score_card(self).marks()
+    pub fn scores_by_dimension(&self) -> Vec<(&'static str, u8)> {
+        score::score_card(self).scores_by_dimension()
     }
 
     /// Returns whether the candidate says that they volunteered a real limitation of the design, or `None` if they
@@ -460,5 +464,28 @@ impl Session {
     #[must_use]
     pub fn own_limit(&self) -> Option<bool> {
         self.volunteered_limitation()
+    }
+}
+
+impl Session {
+    /// The old name of [`Self::unanswered_question`].
+    #[deprecated(since = "0.2.0", note = "renamed to `unanswered_question`")]
+    #[must_use]
+    pub fn pending(&self) -> Option<&str> {
+        self.unanswered_question()
+    }
+
+    /// The old name of [`Self::should_hide_fixes`].
+    #[deprecated(since = "0.2.0", note = "renamed to `should_hide_fixes`")]
+    #[must_use]
+    pub fn hides_cures(&self) -> bool {
+        self.should_hide_fixes()
+    }
+
+    /// The old name of [`Self::scores_by_dimension`].
+    #[deprecated(since = "0.2.0", note = "renamed to `scores_by_dimension`")]
+    #[must_use]
+    pub fn marks(&self) -> Vec<(&'static str, u8)> {
+        self.scores_by_dimension()
     }
 }

@@ -283,7 +283,7 @@ impl Transcript {
 
     /// Returns the claim outcomes of each simulation run, oldest run first.
     #[must_use]
-    pub fn trials(&self) -> Vec<&[Claimed]> {
+    pub fn claim_outcomes_by_run(&self) -> Vec<&[Claimed]> {
         let tried = self.events().filter_map(|event| match event {
             Event::Tried { claims, .. } => Some(claims.as_slice()),
             _ => None,
@@ -310,7 +310,7 @@ impl Transcript {
 
     /// Returns whether the clock is running. It stops for a pause, for self-assessment and at the end.
     #[must_use]
-    pub fn clock_runs(&self) -> bool {
+    pub fn is_clock_running(&self) -> bool {
         self.events()
             .fold(ClockState::Running, ClockState::after_event)
             == ClockState::Running
@@ -332,7 +332,7 @@ impl Transcript {
     #[must_use]
     pub fn spent_ms(&self, now_ms: i64) -> u64 {
         let last = self.timed_entries().last();
-        last.map_or(0, |(entry, spent)| match self.clock_runs() {
+        last.map_or(0, |(entry, spent)| match self.is_clock_running() {
             true => spent.saturating_add(elapsed_ms(entry.at_ms, now_ms)),
             false => spent,
         })
@@ -416,6 +416,22 @@ impl Transcript {
     #[deprecated(since = "0.2.0", note = "renamed to `timed_entries`")]
     pub fn timed(&self) -> impl Iterator<Item = (&Entry, u64)> {
         self.timed_entries()
+    }
+}
+
+impl Transcript {
+    /// The old name of [`Self::claim_outcomes_by_run`].
+    #[deprecated(since = "0.2.0", note = "renamed to `claim_outcomes_by_run`")]
+    #[must_use]
+    pub fn trials(&self) -> Vec<&[Claimed]> {
+        self.claim_outcomes_by_run()
+    }
+
+    /// The old name of [`Self::is_clock_running`].
+    #[deprecated(since = "0.2.0", note = "renamed to `is_clock_running`")]
+    #[must_use]
+    pub fn clock_runs(&self) -> bool {
+        self.is_clock_running()
     }
 }
 

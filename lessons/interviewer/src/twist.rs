@@ -18,7 +18,7 @@ pub(crate) fn is_twist(event: &Event) -> bool {
 
 impl Session {
     /// Returns whether a run checks every requirement, and not only the design's claims.
-    pub(crate) fn checks_requirements(&self) -> bool {
+    pub(crate) fn should_check_all_requirements(&self) -> bool {
         self.uses_checklists()
     }
 
@@ -36,7 +36,7 @@ impl Session {
     /// requirements phase in which to ask.
     #[must_use]
     pub fn stated_requirements(&self) -> Vec<String> {
-        if !self.is_drill() || !self.checks_requirements() {
+        if !self.is_drill() || !self.should_check_all_requirements() {
             return measure::required_claims(self.scenario);
         }
         let requirements = self.requirements();
@@ -74,11 +74,11 @@ impl Session {
     /// Returns the question that announces the next twist, if the interview's level has another.
     pub(crate) fn next_twist(&self) -> Option<String> {
         let planned = match self.level {
-            _ if self.transcript.trials().is_empty() => 0,
-            Level::Senior if self.checks_requirements() => 1,
+            _ if self.transcript.claim_outcomes_by_run().is_empty() => 0,
+            Level::Senior if self.should_check_all_requirements() => 1,
             // The third twist needs a data service. An interview that began without it keeps its two.
             Level::Staff if self.has_rules_since(3) => 3,
-            Level::Staff if self.checks_requirements() => 2,
+            Level::Staff if self.should_check_all_requirements() => 2,
             _ => 0,
         };
         let mut twists = requirements::scenario_twists(self.scenario).take(planned);

@@ -83,7 +83,7 @@ fn rate_reaching_deadline(deadline: f64, rate: f64) -> f64 {
 }
 
 /// Splits a write rate into the writes that fill the cache and those that invalidate it.
-fn split_writes(p: &Parameters, writes: f64) -> (f64, f64) {
+fn fill_and_invalidation_rates(p: &Parameters, writes: f64) -> (f64, f64) {
     match (
         p.write_through && !p.stream_invalidates,
         p.invalidate || p.stream_invalidates,
@@ -106,7 +106,8 @@ impl CacheContents {
         // LRU evicts a key once it has been idle for a certain time, which is about the same for all keys.
         let with_idle_limit = |idle_limit: f64| {
             let settle = |bucket: &KeyBucket| {
-                let (updates, invalidations) = split_writes(p, writes * bucket.popularity);
+                let (updates, invalidations) =
+                    fill_and_invalidation_rates(p, writes * bucket.popularity);
                 let fills = reads * bucket.popularity + updates;
                 let eviction = rate_reaching_deadline(idle_limit, fills + invalidations);
                 let expiry = rate_reaching_deadline(p.ttl, eviction + invalidations + updates);
@@ -128,7 +129,7 @@ impl CacheContents {
         let (mut short, mut long) = (1e-12_f64, 1e12);
         for _ in 0..40 {
             let middle = (short * long).sqrt();
-            match with_idle_limit(middle).size() > capacity {
+            match with_idle_limit(middle).cached_key_count() > capacity {
                 true => long = middle,
                 false => short = middle,
             }
@@ -136,7 +137,7 @@ impl CacheContents {
         with_idle_limit(short)
     }
 
-    fn size(&self) -> f64 {
+    fn cached_key_count(&self) -> f64 {
         self.buckets
             .iter()
             .map(|cached| cached.present * cached.bucket.keys)
@@ -150,7 +151,7 @@ impl CacheContents {
     }
 
     /// Advances by one step. `fills` and the result have one entry for the ordinary keys and one for the hottest.
-    pub(crate) fn advance(
+    pub(crate) fn simulate_time_step(
         &mut self,
         p: &Parameters,
         step: f64,
@@ -176,7 +177,7 @@ impl CacheContents {
             } else {
                 overlapping * success
             };
-            let (updates, invalidations) = split_writes(p, writes * popularity);
+            let (updates, invalidations) = fill_and_invalidation_rates(p, writes * popularity);
             let filled = (reads * popularity / (1.0 + redundant) + updates) * success * step;
             // The implicit Euler method stays stable for a key that changes many times in one step.
             let (total, divisor) = (
@@ -189,7 +190,7 @@ impl CacheContents {
                 cached.present - total / (divisor + cached.eviction * pressure * step);
             evictable += cached.evictable * keys;
         }
-        let needed = ((self.size() - self.capacity) / evictable).clamp(0.0, 1.0);
+        let needed = ((self.cached_key_count() - self.capacity) / evictable).clamp(0.0, 1.0);
         self.buckets
             .iter_mut()
             .for_each(|cached| cached.present -= cached.evictable * needed);

@@ -23,7 +23,7 @@ struct TimeChart {
 }
 
 /// Rounds up to one of `mantissas` times a power of ten.
-fn round_up(value: f64, mantissas: &[f64]) -> f64 {
+fn round_up_to_mantissa(value: f64, mantissas: &[f64]) -> f64 {
     let power = libm::pow(10.0, libm::log10(value).floor());
     power
         * mantissas
@@ -33,7 +33,7 @@ fn round_up(value: f64, mantissas: &[f64]) -> f64 {
 }
 
 impl TimeChart {
-    fn draw(&self, top: f64) -> String {
+    fn render_svg(&self, top: f64) -> String {
         let values = || {
             self.lines
                 .iter()
@@ -43,11 +43,10 @@ impl TimeChart {
         };
         let highest = values().fold(self.top_min.unwrap_or(10.0), f64::max);
         let ticks = match self.top_min {
-            Some(_) => {
-                [0.0, 0.5, 1.0].map(|part| part * round_up(highest, &[1.0, 2.0, 4.0, 6.0, 8.0]))
-            }
+            Some(_) => [0.0, 0.5, 1.0]
+                .map(|part| part * round_up_to_mantissa(highest, &[1.0, 2.0, 4.0, 6.0, 8.0])),
             None => {
-                let high = round_up(highest, &[1.0]);
+                let high = round_up_to_mantissa(highest, &[1.0]);
                 let mut ratios = [10.0, 100.0].into_iter();
                 let ratio = ratios
                     .find(|ratio| values().all(|value| value * 2.0 >= high / ratio / ratio))
@@ -224,9 +223,9 @@ impl LoadResult {
             charts
                 .iter()
                 .enumerate()
-                .map(|(index, chart)| chart.draw(top(index))),
+                .map(|(index, chart)| chart.render_svg(top(index))),
         );
-        let interval = round_up(duration / 6.0, &[1.0, 2.0, 5.0]);
+        let interval = round_up_to_mantissa(duration / 6.0, &[1.0, 2.0, 5.0]);
         for time in (0..=6)
             .map(|tick| f64::from(tick) * interval)
             .filter(|time| *time <= duration + 1e-6)

@@ -64,7 +64,7 @@ impl SystemDesign {
             toml::from_str(text).map_err(|error| DesignError::new("", error))?;
         let mut design = Self::default();
         for (name, value) in &table {
-            design.set_toml(name, value)?;
+            design.set_from_toml(name, value)?;
         }
         Ok(design)
     }
@@ -107,7 +107,7 @@ impl SystemDesign {
     ///
     /// # Errors
     /// Returns the first unknown setting or invalid value.
-    pub fn set_toml(&mut self, name: &str, value: &toml::Value) -> Result<(), DesignError> {
+    pub fn set_from_toml(&mut self, name: &str, value: &toml::Value) -> Result<(), DesignError> {
         use toml::Value;
         let not_a_list = || DesignError::new(name, "use a list such as [\"10s..20s: spike 3x\"]");
         match value {
@@ -117,9 +117,9 @@ impl SystemDesign {
             }
             Value::Table(table) => {
                 self.add_section(name)?;
-                table
-                    .iter()
-                    .try_for_each(|(key, value)| self.set_toml(&format!("{name}.{key}"), value))
+                table.iter().try_for_each(|(key, value)| {
+                    self.set_from_toml(&format!("{name}.{key}"), value)
+                })
             }
             Value::String(text) => self.set(name, text),
             Value::Boolean(on) => self.set(name, if *on { "on" } else { "off" }),

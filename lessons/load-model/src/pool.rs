@@ -171,7 +171,7 @@ impl MachinePool {
     }
 
     /// Adds a data service's operations to the current step. Each occupies the resources for `demand` seconds.
-    pub(crate) fn offer_service_work(&mut self, demand: [f64; 3], operations: f64) {
+    pub(crate) fn add_service_work(&mut self, demand: [f64; 3], operations: f64) {
         let (requests, seconds) = &mut self.service_work;
         *requests += operations * f64::from(demand[0] > 0.0);
         for (total, each) in seconds.iter_mut().zip(demand) {
@@ -180,7 +180,7 @@ impl MachinePool {
     }
 
     /// Serves the requests that arrived during a step of this length.
-    pub(crate) fn advance(&mut self, step: f64) {
+    pub(crate) fn serve_step_requests(&mut self, step: f64) {
         if !self.is_up() {
             (self.arrivals, self.backlog) = ([0.0; 2], 0.0);
         }

@@ -99,7 +99,7 @@ impl LoadRecorder {
         }
     }
 
-    pub(crate) fn record_end(
+    pub(crate) fn record_completions(
         &mut self,
         time: f64,
         access: Access,
@@ -118,7 +118,7 @@ impl LoadRecorder {
         }
     }
 
-    pub(crate) fn record_pools(&mut self, time: f64, pools: &[MachinePool], step: f64) {
+    pub(crate) fn record_pool_load(&mut self, time: f64, pools: &[MachinePool], step: f64) {
         let weight = step / self.window_seconds;
         let Some(window) = self.window_at(time) else {
             return;
@@ -131,7 +131,7 @@ impl LoadRecorder {
         }
     }
 
-    pub(crate) fn finish(
+    pub(crate) fn build_result(
         &self,
         p: &Parameters,
         fleet: &Fleet<'_>,

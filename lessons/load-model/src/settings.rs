@@ -48,9 +48,9 @@ impl ValueRange {
     pub(crate) fn parse(self, text: &str) -> Result<f64, String> {
         type Parser = fn(&str) -> Result<f64, String>;
         let (parse, min, max): (Parser, _, _) = match self {
-            Integer(min, max) | Number(min, max) => (typed::count, min, max),
-            Fraction(min, max) => (typed::share, min, max),
-            Bytes(min, max) => (|text| Ok(typed::size(text)?.bytes), min, max),
+            Integer(min, max) | Number(min, max) => (typed::parse_count, min, max),
+            Fraction(min, max) => (typed::parse_fraction, min, max),
+            Bytes(min, max) => (|text| Ok(typed::parse_size(text)?.bytes), min, max),
             Time(min, max) => (|text| Ok(values::duration(text)?.as_secs_f64()), min, max),
             Choice(words) => {
                 let index = words.iter().position(|word| *word == text);

@@ -258,14 +258,14 @@ impl<'a> LoadSimulation<'a> {
             for sample in &samples {
                 self.add_work_to_machines(sample);
             }
-            self.offer_service_work(spike);
+            self.add_service_work(spike);
             self.fleet
                 .pools
                 .iter_mut()
-                .for_each(|pool| pool.advance(self.step));
+                .for_each(|pool| pool.serve_step_requests(self.step));
             self.recorder
-                .record_pools(now, &self.fleet.pools, self.step);
-            let failures = self.send_samples(now, &samples);
+                .record_pool_load(now, &self.fleet.pools, self.step);
+            let failures = self.simulate_attempts(now, &samples);
             self.retry_or_fail(index, now, &samples, &failures);
         }
         let cost = monthly_cost(
@@ -277,7 +277,7 @@ impl<'a> LoadSimulation<'a> {
             self.protocols,
             &self.services,
         );
-        let mut result = self.recorder.finish(
+        let mut result = self.recorder.build_result(
             &self.p,
             &self.fleet,
             &self.design.events,
@@ -394,7 +394,7 @@ impl<'a> LoadSimulation<'a> {
                     cache.clear();
                 }
                 for (class, lookups) in cache
-                    .advance(&self.p, self.step, rates, region.fills)
+                    .simulate_time_step(&self.p, self.step, rates, region.fills)
                     .iter()
                     .enumerate()
                 {
@@ -534,7 +534,7 @@ impl<'a> LoadSimulation<'a> {
     }
 
     /// Adds one step of the data services' work to the store. A read goes to a leader, and a write to every replica.
-    fn offer_service_work(&mut self, spike: f64) {
+    fn add_service_work(&mut self, spike: f64) {
         let (p, pools) = (&self.p, &mut self.fleet.pools);
         for work in &self.services.work {
             let demand = work.resource_demand(self.fleet.hardware[MachineTier::Store as usize]);
@@ -550,7 +550,7 @@ impl<'a> LoadSimulation<'a> {
                         LiveReplicas::new(pools, &group.replicas, FirstReplica::Leader, cluster);
                     let operations = rate * spike * self.step * group.fraction;
                     live.distribute_requests(working, operations, |pool, count| {
-                        pools[pool].offer_service_work(demand, count)
+                        pools[pool].add_service_work(demand, count)
                     });
                 }
             }
@@ -558,7 +558,10 @@ impl<'a> LoadSimulation<'a> {
     }
 
     /// Samples one attempt. Returns its latency, its network use, and whether it was hedged.
-    fn send(&mut self, sample: &RequestSample) -> (Result<f64, FastFailure>, NetworkUse, bool) {
+    fn simulate_attempt(
+        &mut self,
+        sample: &RequestSample,
+    ) -> (Result<f64, FastFailure>, NetworkUse, bool) {
         let RequestSample {
             access,
             client_region,
@@ -640,7 +643,11 @@ impl<'a> LoadSimulation<'a> {
     }
 
     /// Sends one step's samples and records the successes. Returns each failure with the time that it took.
-    fn send_samples(&mut self, now: f64, samples: &[RequestSample]) -> Vec<(RequestSample, f64)> {
+    fn simulate_attempts(
+        &mut self,
+        now: f64,
+        samples: &[RequestSample],
+    ) -> Vec<(RequestSample, f64)> {
         let mut failures = Vec::new();
         let (mut store_reads, mut hedged) = (0.0, 0.0);
         let mut fills = vec![
@@ -656,11 +663,11 @@ impl<'a> LoadSimulation<'a> {
         let mut writes = vec![0.0; self.p.regions];
         for sample in samples {
             let RequestSample { access, weight, .. } = *sample;
-            let (outcome, network, was_hedged) = self.send(sample);
+            let (outcome, network, was_hedged) = self.simulate_attempt(sample);
             let succeeded = outcome.is_ok_and(|latency| latency <= self.p.timeout);
             let took = outcome.map_or(0.0, |latency| latency.min(self.p.timeout));
             match succeeded {
-                true => self.recorder.record_end(
+                true => self.recorder.record_completions(
                     now + took,
                     access,
                     weight,
@@ -732,7 +739,7 @@ impl<'a> LoadSimulation<'a> {
             // An immediate rejection has no latency worth counting. It would make an overloaded system look fast.
             let latency =
                 (took > 0.0 || sample.elapsed >= p.timeout).then_some(sample.elapsed + took);
-            self.recorder.record_end(
+            self.recorder.record_completions(
                 now + took,
                 sample.access,
                 sample.weight - weight,

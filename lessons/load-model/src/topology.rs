@@ -193,10 +193,10 @@ impl<'a> Fleet<'a> {
             .filter(|(_, duties)| duties.named.is_some())
             .count();
         let ordinary = match is_even {
-            true if named > 1 => grid.spread_randomly(),
+            true if named > 1 => grid.spread_keys_randomly(),
             // The offsets separate the hot key's nodes. A failed node's load then spreads over a whole pool, as it does with
             // virtual nodes.
-            true => grid.spread_evenly(&|zone, row| row + zone),
+            true => grid.spread_keys_evenly(&|zone, row| row + zone),
             false => grid.place_partitions(partitions),
         };
         let mut stored = vec![0.0; grid.nodes];
@@ -290,7 +290,7 @@ impl NodeGrid {
     }
 
     /// Combines many even layouts, so that any two nodes share some keys. That matters only if both can fail.
-    fn spread_randomly(&self) -> KeyPlacements {
+    fn spread_keys_randomly(&self) -> KeyPlacements {
         let layouts = SHUFFLED_REPLICAS_MAX.div_ceil(self.nodes * self.replication);
         let (mut placements, mut rng) = (Vec::new(), Rng::from_seed(0));
         let mut orders: Vec<Vec<usize>> = (0..self.zones)
@@ -300,8 +300,8 @@ impl NodeGrid {
             for order in &mut orders {
                 (1..order.len()).for_each(|row| order.swap(row, rng.index(row + 1)));
             }
-            let layout =
-                self.spread_evenly(&|zone, row| orders[zone][row % self.node_count_in_zone(zone)]);
+            let layout = self
+                .spread_keys_evenly(&|zone, row| orders[zone][row % self.node_count_in_zone(zone)]);
             placements.extend(
                 layout
                     .into_iter()
@@ -312,7 +312,7 @@ impl NodeGrid {
     }
 
     /// Divides the keys evenly among the nodes of each zone. `permute` reorders a zone's rows.
-    fn spread_evenly(&self, permute: &dyn Fn(usize, usize) -> usize) -> KeyPlacements {
+    fn spread_keys_evenly(&self, permute: &dyn Fn(usize, usize) -> usize) -> KeyPlacements {
         // Zones have one of two sizes, so every node's range is a whole number of these slices.
         let (most, fewest) = (
             self.node_count_in_zone(0),

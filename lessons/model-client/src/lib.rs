@@ -30,13 +30,13 @@ const READ_BYTES: usize = 16 << 10;
 
 /// Returns an environment variable, unless it is blank.
 #[must_use]
-pub fn variable(name: &str) -> Option<String> {
+pub fn nonblank_env_var(name: &str) -> Option<String> {
     env::var(name).ok().filter(|value| !value.trim().is_empty())
 }
 
 /// Reads the file that an environment variable names. An error doesn't repeat the value, which may be a misplaced key.
-fn read_file_from_variable(name: &str, bytes_max: usize) -> Result<Option<String>, String> {
-    let text = variable(name).map(|path| read_text(Path::new(&path), bytes_max));
+fn read_file_from_env_var(name: &str, bytes_max: usize) -> Result<Option<String>, String> {
+    let text = nonblank_env_var(name).map(|path| read_text(Path::new(&path), bytes_max));
     text.transpose()
         .map_err(|error| format!("cannot read the file that {name} names: {error}"))
 }
@@ -47,15 +47,15 @@ fn read_file_from_variable(name: &str, bytes_max: usize) -> Result<Option<String
 /// # Errors
 /// Fails if the file can't be read or the key is malformed.
 pub fn environment_key() -> Result<Option<ApiKey>, String> {
-    let text = match variable(KEY_VARIABLE) {
+    let text = match nonblank_env_var(KEY_VARIABLE) {
         Some(text) => Some(text),
-        None => read_file_from_variable(KEY_FILE_VARIABLE, KEY_BYTES_MAX)?,
+        None => read_file_from_env_var(KEY_FILE_VARIABLE, KEY_BYTES_MAX)?,
     };
     ApiKey::new(&text.unwrap_or_default())
 }
 
 fn trusted_root_certificates() -> Result<RootCerts, String> {
-    let Some(pem) = read_file_from_variable(CA_FILE_VARIABLE, CA_FILE_BYTES_MAX)? else {
+    let Some(pem) = read_file_from_env_var(CA_FILE_VARIABLE, CA_FILE_BYTES_MAX)? else {
         return Ok(RootCerts::WebPki);
     };
     let certificates = parse_pem(pem.as_bytes()).filter_map(|item| match item {
@@ -238,6 +238,10 @@ impl ModelClient {
         }
         let retry_after = head.headers.get("Retry-After");
         let retry_after = retry_after.and_then(|value| value.to_str().ok());
-        Ok(response.finish(head.status.as_u16(), retry_after, self.key.as_ref()))
+        Ok(response.into_outcome(head.status.as_u16(), retry_after, self.key.as_ref()))
     }
 }
+
+/// The old name of [`nonblank_env_var`].
+#[deprecated(since = "0.2.0", note = "renamed to `nonblank_env_var`")]
+pub use nonblank_env_var as variable;

@@ -1,6 +1,6 @@
 //! Runs a stage's scenarios against a program, and shrinks the first one that fails.
 
-use kvorum::base::shrink::leave_out;
+use kvorum::base::shrink::shrink_list;
 use serde::{Deserialize, Serialize};
 
 use crate::cost::{self, CostComparison};
@@ -10,7 +10,7 @@ use crate::process::{NodeProcess, Program};
 use crate::protocol::node_name;
 use crate::replay::{DETERMINISM, check_determinism};
 use crate::rules::{BrokenRule, PROTOCOL};
-use crate::scenarios::{StageScenario, generate};
+use crate::scenarios::{StageScenario, generate_scenarios};
 use crate::sim::ProjectSim;
 use crate::sim::actions::ScenarioAction;
 use crate::stages::ProjectStage;
@@ -79,7 +79,7 @@ impl StageChecker {
     ///
     /// # Errors
     /// Fails if the program can't be started.
-    pub fn check(
+    pub fn check_stage(
         &mut self,
         stage: &ProjectStage,
         seed: u64,
@@ -89,8 +89,8 @@ impl StageChecker {
         let mut witness = is_first_seed
             .then(|| NodeProcess::spawn(&self.program))
             .transpose()?;
-        for scenario in generate(stage, seed) {
-            let mut run = self.run(stage, &scenario, &scenario.actions)?;
+        for scenario in generate_scenarios(stage, seed) {
+            let mut run = self.run_scenario(stage, &scenario, &scenario.actions)?;
             if let (None, Some(witness)) = (&run.broken, &mut witness) {
                 // The busiest node has usually been a leader, so it has run most of the program.
                 let names = (0..scenario.layout.node_count()).map(node_name);
@@ -104,7 +104,7 @@ impl StageChecker {
                     check_determinism(witness, &run.trace, &busiest.unwrap_or_default()).err();
             }
             if self.shrinks {
-                run = self.diagnose(stage, &scenario, run)?;
+                run = self.replay_and_shrink_failure(stage, &scenario, run)?;
             }
             if let Some(BrokenRule { rule, message }) = run.broken {
                 let (scenario, rule) = (scenario.name.to_owned(), rule.to_owned());
@@ -127,9 +127,9 @@ impl StageChecker {
     /// # Errors
     /// Fails if the program can't be started, or doesn't serve the requests.
     pub fn compare_cost(&mut self, stage: &ProjectStage) -> Result<CostComparison, ProjectError> {
-        let layout = cost::layout_for(stage.number);
+        let layout = cost::layout_for_stage(stage.number);
         self.start_processes(layout.node_count())?;
-        cost::compare(
+        cost::compare_program_with_engine(
             ProjectSim::new(stage.number, &layout, &mut self.processes, 0),
             &layout,
         )
@@ -142,7 +142,7 @@ impl StageChecker {
         Ok(())
     }
 
-    fn run(
+    fn run_scenario(
         &mut self,
         stage: u8,
         scenario: &StageScenario,
@@ -157,7 +157,7 @@ impl StageChecker {
             .into_iter()
             .chain(counted)
             .chain([&last])
-            .find_map(|action| sim.perform(action).err());
+            .find_map(|action| sim.perform_action(action).err());
         let (trace, timeline) = sim.into_trace_and_timeline();
         if broken
             .as_ref()
@@ -174,7 +174,7 @@ impl StageChecker {
     }
 
     /// Blames a failure on nondeterminism if it doesn't replay. Otherwise, finds a shorter run that breaks the same rule.
-    fn diagnose(
+    fn replay_and_shrink_failure(
         &mut self,
         stage: u8,
         scenario: &StageScenario,
@@ -194,7 +194,7 @@ impl StageChecker {
                 });
             }
         }
-        leave_out(
+        shrink_list(
             scenario.actions[..run.performed].to_vec(),
             0,
             SHRINK_RUNS_MAX,
@@ -203,7 +203,7 @@ impl StageChecker {
                 if self.processes.is_empty() {
                     return Ok(false);
                 }
-                let shorter = self.run(stage, scenario, actions)?;
+                let shorter = self.run_scenario(stage, scenario, actions)?;
                 let fails = shorter
                     .broken
                     .as_ref()

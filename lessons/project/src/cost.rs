@@ -55,7 +55,7 @@ pub struct CostComparison {
     pub kvorum: StoreCosts,
 }
 
-pub(crate) fn layout_for(stage: u8) -> Layout {
+pub(crate) fn layout_for_stage(stage: u8) -> Layout {
     match stage {
         ..=3 => Layout::new(1, 1),
         4..=6 => Layout::new(1, 3),
@@ -63,7 +63,7 @@ pub(crate) fn layout_for(stage: u8) -> Layout {
     }
 }
 
-pub(crate) fn compare(
+pub(crate) fn compare_program_with_engine(
     sim: ProjectSim<'_>,
     layout: &Layout,
 ) -> Result<CostComparison, ProjectError> {
@@ -78,7 +78,9 @@ pub(crate) fn compare(
 }
 
 /// `send(is_put, count)` sends requests, and returns the total messages and fsyncs so far.
-fn measure<E>(mut send: impl FnMut(bool, usize) -> Result<[usize; 2], E>) -> Result<StoreCosts, E> {
+fn measure_request_costs<E>(
+    mut send: impl FnMut(bool, usize) -> Result<[usize; 2], E>,
+) -> Result<StoreCosts, E> {
     let (warm, after_puts, after_gets) = (
         send(true, 1)?,
         send(true, REQUESTS)?,
@@ -95,19 +97,21 @@ fn measure<E>(mut send: impl FnMut(bool, usize) -> Result<[usize; 2], E>) -> Res
 }
 
 fn measure_program(mut sim: ProjectSim<'_>, layout: &Layout) -> RuleResult<StoreCosts> {
-    let leader = layout.members(layout.shards[layout.shard_of(KEY)]).start;
+    let leader = layout
+        .group_members(layout.shards[layout.shard_for_key(KEY)])
+        .start;
     [Heal, Elect(0), Elect(leader)]
         .iter()
-        .try_for_each(|action| sim.perform(action))?;
-    measure(|is_put, count| {
+        .try_for_each(|action| sim.perform_action(action))?;
+    measure_request_costs(|is_put, count| {
         for number in 0..count {
             let request = match is_put {
                 true => StoreRequest::Put(KEY.to_owned(), number.to_string()),
                 false => StoreRequest::Get(KEY.to_owned()),
             };
-            sim.perform(&Call(leader, request))?;
+            sim.perform_action(&Call(leader, request))?;
         }
-        sim.perform(&Run(DRAIN_MS))?;
+        sim.perform_action(&Run(DRAIN_MS))?;
         Ok([sim.messages, sim.fsyncs])
     })
 }
@@ -129,7 +133,7 @@ fn measure_engine(layout: &Layout) -> kvorum::Result<StoreCosts> {
         .enumerate()
         .map(|(node, disk)| (node_id(node), disk.clone() as Arc<dyn Vfs>));
     let mut cluster = Cluster::on_disks(config, mounted.collect())?;
-    measure(|is_put, count| {
+    measure_request_costs(|is_put, count| {
         let via = cluster.owners(KEY.as_bytes()).first().copied();
         for number in 0..count {
             if is_put {

@@ -16,7 +16,7 @@ use self::tree::ProcessTree;
 use crate::limits::{
     FIRST_STEP_TIMEOUTS, STDERR_TAIL_BYTES, STEP_EFFECTS_MAX, STEP_OUTPUT_BYTES_MAX, STEP_TIMEOUT,
 };
-use crate::protocol::{Effect, Event, excerpt};
+use crate::protocol::{Effect, Event, printable_excerpt};
 
 const WATCHDOG_INTERVAL: Duration = Duration::from_millis(100);
 /// How many intervals a process gets to exit after it has closed a pipe.
@@ -77,7 +77,7 @@ pub struct ProcessError(String);
 
 /// The state that the watchdog and the reader of standard error share with the caller.
 #[derive(Debug)]
-struct Watched {
+struct SharedProcessState {
     tree: ProcessTree,
     /// The time left for the current step. Counting it down means that suspending Kvorum doesn't look like a hang.
     remaining: Option<Duration>,
@@ -87,7 +87,7 @@ struct Watched {
     is_stderr_closed: bool,
 }
 
-fn lock(watched: &Mutex<Watched>) -> MutexGuard<'_, Watched> {
+fn lock(watched: &Mutex<SharedProcessState>) -> MutexGuard<'_, SharedProcessState> {
     watched.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
@@ -96,7 +96,7 @@ fn lock(watched: &Mutex<Watched>) -> MutexGuard<'_, Watched> {
 pub struct NodeProcess {
     stdin: ChildStdin,
     stdout: BufReader<ChildStdout>,
-    watched: Arc<Mutex<Watched>>,
+    watched: Arc<Mutex<SharedProcessState>>,
     step_timeout: Duration,
     has_stepped: bool,
     /// The size of the last step's effects.
@@ -125,7 +125,7 @@ impl NodeProcess {
         else {
             return Err(io::ErrorKind::BrokenPipe.into());
         };
-        let watched = Arc::new(Mutex::new(Watched {
+        let watched = Arc::new(Mutex::new(SharedProcessState {
             tree,
             remaining: None,
             has_timed_out: false,
@@ -156,7 +156,7 @@ impl NodeProcess {
     ///
     /// # Errors
     /// Fails, and kills the process, if it exits, hangs, floods its output or writes anything but effects.
-    pub fn step(&mut self, event: &Event) -> Result<Vec<Effect>, ProcessError> {
+    pub fn deliver_event(&mut self, event: &Event) -> Result<Vec<Effect>, ProcessError> {
         let timeout = self.step_timeout
             * if self.has_stepped {
                 1
@@ -165,7 +165,7 @@ impl NodeProcess {
             };
         self.has_stepped = true;
         lock(&self.watched).remaining = Some(timeout);
-        let result = self.exchange(event);
+        let result = self.write_event_and_read_effects(event);
         lock(&self.watched).remaining = None;
         let result = result.unwrap_or_else(|_| Err(self.explain_closed_pipe(timeout)));
         let mut watched = lock(&self.watched);
@@ -175,13 +175,13 @@ impl NodeProcess {
             let (kind, node) = (event.body["type"].as_str().unwrap_or_default(), &event.dest);
             let mut text = format!(
                 "While handling `{}` from {}, {node} {cause}",
-                excerpt(kind),
+                printable_excerpt(kind),
                 event.src
             );
             if !watched.stderr_tail.is_empty() {
                 text.push_str("\nIts standard error ends with:");
                 for line in String::from_utf8_lossy(&watched.stderr_tail).lines() {
-                    text.push_str(&format!("\n    {}", excerpt(line)));
+                    text.push_str(&format!("\n    {}", printable_excerpt(line)));
                 }
             }
             ProcessError(text)
@@ -189,7 +189,10 @@ impl NodeProcess {
     }
 
     /// The outer error is a closed pipe, and the inner one describes invalid output.
-    fn exchange(&mut self, event: &Event) -> io::Result<Result<Vec<Effect>, String>> {
+    fn write_event_and_read_effects(
+        &mut self,
+        event: &Event,
+    ) -> io::Result<Result<Vec<Effect>, String>> {
         let mut line = serde_json::to_vec(event)?;
         line.push(b'\n');
         self.stdin.write_all(&line)?;
@@ -213,11 +216,11 @@ impl NodeProcess {
             if line.last() != Some(&b'\n') {
                 return Err(io::ErrorKind::UnexpectedEof.into());
             }
-            match parse_line(&line, &event.dest) {
+            match parse_effect_line(&line, &event.dest) {
                 Ok(Some(effect)) => effects.push(effect),
                 Ok(None) if self.stdout.buffer().is_empty() => return Ok(Ok(effects)),
                 Ok(None) => {
-                    let extra = excerpt(&String::from_utf8_lossy(self.stdout.buffer()));
+                    let extra = printable_excerpt(&String::from_utf8_lossy(self.stdout.buffer()));
                     return Ok(Err(format!(
                         "printed to standard output after `done`, which must end the step:\n    {extra}"
                     )));
@@ -260,20 +263,20 @@ impl Drop for NodeProcess {
     }
 }
 
-fn parse_line(line: &[u8], node: &str) -> Result<Option<Effect>, String> {
+fn parse_effect_line(line: &[u8], node: &str) -> Result<Option<Effect>, String> {
     let line = str::from_utf8(line)
         .map_err(|_| "wrote invalid UTF-8. Set the encoding of standard output to UTF-8.")?;
     Effect::parse(line, node).map_err(|why| match line.starts_with('{') && line.contains("\"body\"") {
-        true => format!("wrote an invalid effect: {}.\n    {}", excerpt(&why), excerpt(line)),
+        true => format!("wrote an invalid effect: {}.\n    {}", printable_excerpt(&why), printable_excerpt(line)),
         false => format!(
             "printed a line to standard output that isn't an effect. Use the `log` effect or standard error for \
              debugging. The line was:\n    {}",
-            excerpt(line)
+            printable_excerpt(line)
         ),
     })
 }
 
-fn run_watchdog(watched: &Weak<Mutex<Watched>>) {
+fn run_watchdog(watched: &Weak<Mutex<SharedProcessState>>) {
     loop {
         thread::sleep(WATCHDOG_INTERVAL);
         let Some(watched) = watched.upgrade() else {
@@ -292,7 +295,7 @@ fn run_watchdog(watched: &Weak<Mutex<Watched>>) {
     }
 }
 
-fn drain_stderr(mut stderr: ChildStderr, watched: &Weak<Mutex<Watched>>) {
+fn drain_stderr(mut stderr: ChildStderr, watched: &Weak<Mutex<SharedProcessState>>) {
     let mut buffer = [0; STDERR_TAIL_BYTES];
     loop {
         let count = stderr.read(&mut buffer).unwrap_or(0);

@@ -64,19 +64,19 @@ impl Layout {
 
     /// Returns the nodes of a group.
     #[must_use]
-    pub fn members(&self, group: usize) -> core::ops::Range<usize> {
+    pub fn group_members(&self, group: usize) -> core::ops::Range<usize> {
         group * self.group_size..(group + 1) * self.group_size
     }
 
     /// Returns the group of a node.
     #[must_use]
-    pub fn group_of(&self, node: usize) -> usize {
+    pub fn group_for_node(&self, node: usize) -> usize {
         node / self.group_size
     }
 
     /// Returns the shard of a key.
     #[must_use]
-    pub fn shard_of(&self, key: &str) -> usize {
+    pub fn shard_for_key(&self, key: &str) -> usize {
         crc32fast::hash(key.as_bytes()) as usize % self.shards.len()
     }
 
@@ -143,18 +143,18 @@ impl Event {
         seed: u64,
         files: &BTreeMap<String, Vec<u8>>,
     ) -> Self {
-        let members = |group| Vec::from_iter(layout.members(group).map(node_name));
+        let members = |group| Vec::from_iter(layout.group_members(group).map(node_name));
         let groups = (0..layout.groups).map(|group| (group_name(group), members(group)));
         let files = files.iter().map(|(name, data)| (name, BASE64.encode(data)));
         let body = json!({
             "type": "init",
             "protocol": VERSION,
             "node_id": node_name(node),
-            "node_ids": members(layout.group_of(node)),
+            "node_ids": members(layout.group_for_node(node)),
             "seed": seed % (1 << 31),
             "files": BTreeMap::from_iter(files),
             "log_entries_max": layout.log_entries_max,
-            "group": group_name(layout.group_of(node)),
+            "group": group_name(layout.group_for_node(node)),
             "groups": BTreeMap::from_iter(groups),
             "shards": Vec::from_iter(layout.shards.iter().copied().map(group_name)),
         });
@@ -370,7 +370,7 @@ impl StateReport {
 }
 
 /// Shortens a program's output for a message, and replaces its control characters.
-pub(crate) fn excerpt(text: &(impl ToString + ?Sized)) -> String {
+pub(crate) fn printable_excerpt(text: &(impl ToString + ?Sized)) -> String {
     let text = text.to_string().replace('\t', "    ");
     let mut chars = text
         .trim_end()

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use crate::error::ProjectError;
 use crate::process::NodeProcess;
-use crate::protocol::{Effect, Event, excerpt};
+use crate::protocol::{Effect, Event, printable_excerpt};
 use crate::rules::{RuleResult, require};
 use crate::trace::Trace;
 
@@ -62,14 +62,14 @@ pub fn describe_event(event: &Event) -> String {
         event.now_ms,
         event.dest,
         event.src,
-        excerpt(&describe_body(&event.body))
+        printable_excerpt(&describe_body(&event.body))
     )
 }
 
 /// Describes an effect on one line.
 #[must_use]
 pub fn describe_effect(effect: &Effect) -> String {
-    excerpt(&match effect {
+    printable_excerpt(&match effect {
         Effect::Send { dest, body } => format!("send to {dest}: {}", describe_body(body)),
         Effect::SetTimer { name, after_ms } => format!("set timer {name} for {after_ms} ms"),
         Effect::CancelTimer { name } => format!("cancel timer {name}"),
@@ -110,7 +110,7 @@ pub(crate) fn check_determinism(
         .rev()
         .flatten()
     {
-        let repeated = witness.step(&step.event)?;
+        let repeated = witness.deliver_event(&step.event)?;
         let [first, second] = [&step.effects, &repeated]
             .map(|all| Vec::from_iter(all.iter().filter(|it| !matches!(it, Effect::Log { .. }))));
         let same = first

@@ -54,7 +54,7 @@ impl ProjectStage {
 
     /// Returns the stage's text without its hints, in Markdown.
     #[must_use]
-    pub fn contract(&self) -> &'static str {
+    pub fn text_without_hints(&self) -> &'static str {
         self.page.split("## Hints").next().unwrap_or_default()
     }
 

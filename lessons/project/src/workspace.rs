@@ -286,7 +286,7 @@ impl Workspace {
 
     /// Returns the working time that isn't in the progress database yet, and the result of the latest check.
     #[must_use]
-    pub fn work(&self) -> Work {
+    pub fn load_work_status(&self) -> Work {
         let bytes = fs::read(self.state_file(WORK_FILE)).unwrap_or_default();
         serde_json::from_slice(&bytes).unwrap_or_default()
     }
@@ -295,7 +295,7 @@ impl Workspace {
     ///
     /// # Errors
     /// Fails if the file can't be written.
-    pub fn save_work(&self, work: &Work) -> Result<(), ProjectError> {
+    pub fn save_work_status(&self, work: &Work) -> Result<(), ProjectError> {
         write_file(
             &self.state_file(WORK_FILE),
             &serde_json::json!(work).to_string(),
@@ -308,7 +308,7 @@ impl Workspace {
 
     /// Returns how many of a stage's hints the learner has seen.
     #[must_use]
-    pub fn hints_seen(&self, stage: &ProjectStage) -> usize {
+    pub fn seen_hint_count(&self, stage: &ProjectStage) -> usize {
         let text = fs::read_to_string(self.hints_file(stage)).unwrap_or_default();
         text.parse().unwrap_or(0).min(stage.hints().len())
     }
@@ -319,7 +319,7 @@ impl Workspace {
     /// Fails if the count can't be saved.
     pub fn reveal_hint(&self, stage: &ProjectStage) -> Result<Vec<&'static str>, ProjectError> {
         let mut hints = stage.hints();
-        hints.truncate(self.hints_seen(stage) + 1);
+        hints.truncate(self.seen_hint_count(stage) + 1);
         write_file(&self.hints_file(stage), &hints.len().to_string())?;
         Ok(hints)
     }

@@ -96,7 +96,7 @@ fn deserialize_mutant<'de, D: Deserializer<'de>>(name: D) -> Result<Mutant, D::E
 impl Hunt {
     /// Returns the hunt's item id in the progress database, where it is stored as an exercise.
     #[must_use]
-    pub fn item(&self) -> String {
+    pub fn item_id(&self) -> String {
         format!("hunt-{}", self.id)
     }
 
@@ -173,4 +173,13 @@ pub fn overview(lesson: u8) -> Option<String> {
         .collect();
     (!rows.is_empty())
         .then(|| format!("| hunt | difficulty | time | start with |\n|---|---|---|---|\n{rows}"))
+}
+
+impl Hunt {
+    /// The old name of [`Self::item_id`].
+    #[deprecated(since = "0.2.0", note = "renamed to `item_id`")]
+    #[must_use]
+    pub fn item(&self) -> String {
+        self.item_id()
+    }
 }

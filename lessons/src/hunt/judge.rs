@@ -54,7 +54,7 @@ pub struct Judged {
 
 impl Played {
     /// Returns the script lines that failed.
-    pub fn failed(&self) -> impl Iterator<Item = &Step> {
+    pub fn failed_steps(&self) -> impl Iterator<Item = &Step> {
         self.steps.iter().filter(|step| !step.ok)
     }
 
@@ -90,7 +90,7 @@ impl Played {
 
     /// Renders the run as a space-time diagram in plain text.
     #[must_use]
-    pub fn events(&self, columns: usize) -> String {
+    pub fn render_text_diagram(&self, columns: usize) -> String {
         spacetime_text(self.cluster.trace(), &self.diagram_options(), columns)
     }
 
@@ -109,7 +109,7 @@ impl Played {
 
     /// Renders the run as a space-time diagram in SVG.
     #[must_use]
-    pub fn picture(&self) -> String {
+    pub fn render_svg_diagram(&self) -> String {
         spacetime_svg(self.cluster.trace(), &self.diagram_options())
     }
 
@@ -160,7 +160,7 @@ pub fn judge_until(
         });
     }
     let broken = run_until_stopped(file, text, Some(hunt.mutant), None, stop)?;
-    let verdict = match (broken.failed().next(), sound.failed().next()) {
+    let verdict = match (broken.failed_steps().next(), sound.failed_steps().next()) {
         (_, Some(_)) => Verdict::Overclaims,
         (None, None) if sound.is_fully_replicated() => {
             retry_with_other_seeds(hunt, file, text, stop)?
@@ -188,10 +188,10 @@ fn retry_with_other_seeds(
 ) -> Result<Verdict, ScriptError> {
     for seed in OTHER_SEEDS {
         let broken = run_until_stopped(file, text, Some(hunt.mutant), Some(seed), stop)?;
-        let fails = broken.failed().next().is_some();
+        let fails = broken.failed_steps().next().is_some();
         if fails
             && run_until_stopped(file, text, None, Some(seed), stop)?
-                .failed()
+                .failed_steps()
                 .next()
                 .is_none()
         {
@@ -210,7 +210,7 @@ fn check_healthy_with_other_seeds(
 ) -> Result<Verdict, ScriptError> {
     for seed in OTHER_SEEDS {
         let played = run_until_stopped(file, text, None, Some(seed), stop)?;
-        if played.failed().next().is_some() {
+        if played.failed_steps().next().is_some() {
             return Ok(Verdict::Luck(seed, Box::new(played)));
         }
     }
@@ -221,7 +221,7 @@ fn check_healthy_with_other_seeds(
 ///
 /// # Errors
 /// Returns an error only if the embedded script is invalid, which the tests rule out.
-pub fn incident(hunt: &Hunt) -> Result<Played, ScriptError> {
+pub fn run_incident_script(hunt: &Hunt) -> Result<Played, ScriptError> {
     play(&hunt.file(), &hunt.incident, Some(hunt.mutant), None)
 }
 
@@ -300,3 +300,29 @@ impl Played {
         self.render_last_events(columns, lines)
     }
 }
+
+impl Played {
+    /// The old name of [`Self::failed_steps`].
+    #[deprecated(since = "0.2.0", note = "renamed to `failed_steps`")]
+    pub fn failed(&self) -> impl Iterator<Item = &Step> {
+        self.failed_steps()
+    }
+
+    /// The old name of [`Self::render_text_diagram`].
+    #[deprecated(since = "0.2.0", note = "renamed to `render_text_diagram`")]
+    #[must_use]
+    pub fn events(&self, columns: usize) -> String {
+        self.render_text_diagram(columns)
+    }
+
+    /// The old name of [`Self::render_svg_diagram`].
+    #[deprecated(since = "0.2.0", note = "renamed to `render_svg_diagram`")]
+    #[must_use]
+    pub fn picture(&self) -> String {
+        self.render_svg_diagram()
+    }
+}
+
+/// The old name of [`run_incident_script`].
+#[deprecated(since = "0.2.0", note = "renamed to `run_incident_script`")]
+pub use run_incident_script as incident;

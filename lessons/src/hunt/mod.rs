@@ -16,5 +16,5 @@ mod judge;
 mod report;
 
 pub use catalogue::{HUNTS, Hunt, Wrong, find, hunts, overview};
-pub use judge::{Judged, Played, Verdict, incident, judge, judge_until, play};
+pub use judge::{Judged, Played, Verdict, incident, judge, judge_until, play, run_incident_script};
 pub use report::HuntReport;

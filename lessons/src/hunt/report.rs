@@ -83,7 +83,7 @@ impl Judged {
 
 impl Hunt {
     /// Describes a verdict as an attempt. Its `answer` is also the outcome to pass to
-    /// [`Settings::conclude`](kvorum_exercise_runner::Settings::conclude), which adds the hints and the time.
+    /// [`Settings::finalize_attempt`](kvorum_exercise_runner::Settings::finalize_attempt), which adds the hints and the time.
     #[must_use]
     pub fn attempt(&self, verdict: &Verdict, now_ms: i64) -> Attempt {
         let outcome = match verdict {
@@ -96,7 +96,7 @@ impl Hunt {
         Attempt {
             at_ms: now_ms,
             kind: AttemptKind::Exercise,
-            item: self.item(),
+            item: self.item_id(),
             revision: self.revision(),
             lesson: self.lesson,
             seed: 0,
@@ -130,8 +130,8 @@ fn command_lines(script: &str) -> impl Iterator<Item = &str> {
 
 /// Returns advice for a script that also fails on the healthy cluster.
 fn advice_for_false_alarm(broken: &Played, sound: &Played) -> String {
-    let fails_there = |step: &&Step| sound.failed().any(|other| other.line == step.line);
-    if let Some(step) = broken.failed().find(|step| !fails_there(step)) {
+    let fails_there = |step: &&Step| sound.failed_steps().any(|other| other.line == step.line);
+    if let Some(step) = broken.failed_steps().find(|step| !fails_there(step)) {
         return format!(
             "However, line {} fails only on the broken cluster. Keep that line, and remove the expectations that a \
              healthy cluster doesn't guarantee.",

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use kvorum::node::ReplicationMode;
-use kvorum_lessons::hunt::{Hunt, Verdict, find, hunts, incident, judge, play};
+use kvorum_lessons::hunt::{Hunt, Verdict, find, hunts, judge, play, run_incident_script};
 
 /// Technical terms that an incident report must avoid, because it should describe only what customers see.
 const MECHANISMS: [&str; 17] = [
@@ -67,11 +67,11 @@ fn a_solution_fails_on_the_buggy_cluster_and_passes_on_the_healthy_one() {
 #[test]
 fn an_incident_script_fails_only_on_the_buggy_cluster() {
     for hunt in hunts() {
-        let broken = incident(hunt).unwrap();
-        assert!(broken.failed().next().is_some(), "{}", hunt.id);
+        let broken = run_incident_script(hunt).unwrap();
+        assert!(broken.failed_steps().next().is_some(), "{}", hunt.id);
         let sound = play("incident.kv", &hunt.incident, None, None).unwrap();
         assert!(
-            sound.failed().next().is_none(),
+            sound.failed_steps().next().is_none(),
             "{}: {:#?}",
             hunt.id,
             sound.steps
@@ -143,8 +143,8 @@ fn a_raft_solution_finds_its_bug_whichever_node_leads() {
             let run = |mutant| play("solution.kv", &hunt.solution, mutant, Some(seed)).unwrap();
             let (broken, sound) = (run(Some(hunt.mutant)), run(None));
             assert_eq!(broken.mode(), hunt.mode());
-            assert_eq!(broken.failed().count(), 1, "{id}, seed {seed}");
-            assert_eq!(sound.failed().count(), 0, "{id}, seed {seed}");
+            assert_eq!(broken.failed_steps().count(), 1, "{id}, seed {seed}");
+            assert_eq!(sound.failed_steps().count(), 0, "{id}, seed {seed}");
         }
     }
 }

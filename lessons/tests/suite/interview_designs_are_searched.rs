@@ -363,7 +363,7 @@ fn the_cache_is_written_often_enough_to_hold_its_entries() {
     let cache = scenario::find("cache").unwrap();
     for sample in cache.designs.iter().filter(|it| it.falls.is_empty()) {
         let design = Design::read(sample.text).unwrap();
-        let ttl_seconds = kvorum_quiz::typed::seconds(design.setting("ttl")).unwrap();
+        let ttl_seconds = kvorum_quiz::typed::parse_seconds(design.setting("ttl")).unwrap();
         let load = design.load;
         let writes_per_second = load.users * load.requests_a_day * load.write_share / 86_400.0;
         assert!(
@@ -378,7 +378,7 @@ fn the_cache_is_written_often_enough_to_hold_its_entries() {
 fn an_estimate_states_what_it_assumes() {
     for (id, zones) in [("flags", 5), ("cart", 3), ("cache", 3)] {
         let scenario = scenario::find(id).unwrap();
-        let given = estimates::given_load_lines(scenario).join("\n");
+        let given = estimates::describe_assumed_load(scenario).join("\n");
         assert!(
             given.contains(&format!("{zones} replicas in {zones} zones")),
             "{given}"

@@ -138,7 +138,9 @@ pub(crate) fn findings(
     is_wanted: impl Fn(&str) -> bool,
 ) -> impl Iterator<Item = ClaimFinding> {
     let checks = Requirements::new(design.scenario, twists).checks().to_vec();
-    let checks = checks.into_iter().filter(move |it| is_wanted(it.topic()));
+    let checks = checks
+        .into_iter()
+        .filter(move |it| is_wanted(it.requirement_id()));
     checks.map(|check| check.run(design, &mut |_| {}))
 }
 
@@ -295,7 +297,11 @@ fn blind_designs_get_the_results_that_theory_predicts() {
         let requirements = Requirements::new(scenario, 0);
         let (mut topics, predicted): (Vec<&str>, _) = match it.breaks.is_empty() {
             true => (
-                requirements.checks().iter().map(|it| it.topic()).collect(),
+                requirements
+                    .checks()
+                    .iter()
+                    .map(|it| it.requirement_id())
+                    .collect(),
                 ClaimStatus::Held,
             ),
             false => (
@@ -498,10 +504,10 @@ fn the_fact_sheet_states_every_requirement_that_is_checked() {
         let requirements = Requirements::new(scenario, 0);
         for check in requirements.checks() {
             assert!(
-                source.contains(&format!("{{{}}}", check.topic())),
+                source.contains(&format!("{{{}}}", check.requirement_id())),
                 "{}: {}",
                 scenario.id,
-                check.topic()
+                check.requirement_id()
             );
         }
         for claim in &scenario.must {

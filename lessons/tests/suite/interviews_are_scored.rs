@@ -13,7 +13,7 @@ use kvorum_lessons::interview::rubric::rubric;
 use kvorum_lessons::interview::talk::shared;
 use kvorum_lessons::interview::transcript::{Entry, Event};
 use kvorum_lessons::interview::{facts, follow_up, model_answer, scenario};
-use kvorum_lessons::{exercise, has_place};
+use kvorum_lessons::{anchor_exists, exercise};
 use kvorum_quiz::MemoryStudyStore;
 use kvorum_quiz::interview::scored_interviews;
 use serde_json::{Value, json};
@@ -801,7 +801,7 @@ fn the_study_material_exists_and_no_question_is_repeated() {
             .iter()
             .find(|place| place.dimension == dimension.id)
             .expect(&dimension.name);
-        assert!(has_place(&place.read), "{}", place.read);
+        assert!(anchor_exists(&place.read), "{}", place.read);
         assert_eq!(
             exercise::find(&place.exercise).unwrap().card.number,
             place.exercise

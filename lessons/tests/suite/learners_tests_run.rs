@@ -39,7 +39,7 @@ fn has(command: &[&str]) -> bool {
 
 /// Creates an exercise folder in which every exercise has its reference solution.
 fn solved(folder: &Path, language: Language) -> Workshop {
-    let mut workshop = Workshop::around(folder, 7).unwrap();
+    let mut workshop = Workshop::discover(folder, 7).unwrap();
     for exercise in exercises() {
         let (file, _) = workshop.start(exercise, language).unwrap();
         std::fs::write(file, exercise.solution(language)).unwrap();

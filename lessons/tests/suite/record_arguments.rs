@@ -54,7 +54,7 @@ fn a_record_is_passed_as_an_object_and_returned_as_its_fields() {
         let old = record!("Reply", "n2", 3, vec!["milk"]);
         let replies = vec![record!("Reply", "n1", 4, Vec::<&str>::new()), old.clone()];
         let reply = harness.call(&call!("oldest", replies), 0).unwrap();
-        assert_eq!(reply.answer, Ok(old.plain()));
+        assert_eq!(reply.answer, Ok(old.with_records_as_lists()));
         let drawn = harness.call(&call!("draw", record!("Random", 7)), 0);
         assert_eq!(drawn.unwrap().answer, Ok(3.into()));
     }

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use super::entry::EntryPlace;
+use super::entry::EntryLocation;
 use super::misconception::Misconceptions;
-use super::table::{QuestionTable, WrongTable};
+use super::table::{QuestionTable, WrongAnswerTable};
 use super::{
     AnswerOption, BankError, Body, KeyPoint, Misconception, PrintReading, Scale, WrongAnswer,
 };
@@ -13,12 +13,12 @@ use super::{
 const SHOWN_MAX: usize = 9;
 
 /// Moves the fields for the question's type out of `table`, and rejects any fields that belong to another type.
-pub(super) fn from_table(
+pub(super) fn take_body_from_table(
     table: &mut QuestionTable,
     misconceptions: &Misconceptions,
-    place: &EntryPlace,
+    place: &EntryLocation,
 ) -> Result<Body, BankError> {
-    let fields = Fields {
+    let fields = QuestionBodyParser {
         misconceptions,
         place,
     };
@@ -60,12 +60,12 @@ fn first_unused_field(table: &QuestionTable) -> Option<&'static str> {
     .find_map(|(field, is_there)| is_there.then_some(field))
 }
 
-struct Fields<'a> {
+struct QuestionBodyParser<'a> {
     misconceptions: &'a Misconceptions,
-    place: &'a EntryPlace,
+    place: &'a EntryLocation,
 }
 
-impl Fields<'_> {
+impl QuestionBodyParser<'_> {
     fn require_field<T>(&self, field: &str, value: Option<T>) -> Result<T, BankError> {
         value.ok_or_else(|| self.place.error(field, "it is missing"))
     }
@@ -146,7 +146,11 @@ impl Fields<'_> {
         })
     }
 
-    fn parse_wrong_answer(&self, part: &str, wrong: WrongTable) -> Result<WrongAnswer, BankError> {
+    fn parse_wrong_answer(
+        &self,
+        part: &str,
+        wrong: WrongAnswerTable,
+    ) -> Result<WrongAnswer, BankError> {
         self.place
             .require_nonblank([(format!("{part}.feedback").as_str(), &wrong.feedback)])?;
         Ok(WrongAnswer {
@@ -198,7 +202,7 @@ impl Fields<'_> {
         let items = self.require_field("items", table.items.take())?;
         self.check_option_count("items", &items)?;
         let written = self.require_field("wrong", table.wrong.take())?;
-        let Ok([wrong]) = <[WrongTable; 1]>::try_from(written) else {
+        let Ok([wrong]) = <[WrongAnswerTable; 1]>::try_from(written) else {
             let rule =
                 "an ordering question needs exactly one, for the pair that must not be swapped";
             return Err(self.place.error("wrong", rule));

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
 use super::body;
-use super::entry::{BankEntry, EntryPlace, parse_entries};
+use super::entry::{BankEntry, EntryLocation, parse_entries};
 use super::misconception::Misconceptions;
 use super::question::TextUse;
 use super::table::QuestionTable;
@@ -37,7 +37,7 @@ pub(super) fn validate_questions(
     tables: Vec<BankEntry<QuestionTable>>,
     misconceptions: &Misconceptions,
     ids: &mut BTreeSet<Uuid>,
-) -> Result<Vec<(EntryPlace, Question)>, BankError> {
+) -> Result<Vec<(EntryLocation, Question)>, BankError> {
     let mut questions = Vec::new();
     for entry in tables {
         entry
@@ -51,7 +51,7 @@ pub(super) fn validate_questions(
 fn validate_question(
     entry: BankEntry<QuestionTable>,
     misconceptions: &Misconceptions,
-) -> Result<(EntryPlace, Question), BankError> {
+) -> Result<(EntryLocation, Question), BankError> {
     let BankEntry {
         place,
         revision,
@@ -76,8 +76,8 @@ fn validate_question(
     if table.page && table.exam {
         return Err(place.error("exam", "an exam question cannot appear on a lesson page"));
     }
-    let body = body::from_table(&mut table, misconceptions, &place)?;
-    has_valid_parameters(&table.params, &place)?;
+    let body = body::take_body_from_table(&mut table, misconceptions, &place)?;
+    validate_parameters(&table.params, &place)?;
     let question = Question {
         id: table.id,
         revision,
@@ -100,9 +100,9 @@ fn validate_question(
 }
 
 /// Checks that every parameter has at least one value, and that there are at most `COMBINATIONS_MAX` combinations.
-fn has_valid_parameters(
+fn validate_parameters(
     params: &BTreeMap<String, Vec<ParamValue>>,
-    place: &EntryPlace,
+    place: &EntryLocation,
 ) -> Result<(), BankError> {
     if let Some((name, _)) = params.iter().find(|(_, values)| values.is_empty()) {
         return Err(place.error(format!("params.{name}"), "it has no values"));
@@ -120,7 +120,7 @@ fn has_valid_parameters(
 /// Checks that every template and formula in the question works with every combination of parameter values.
 pub(super) fn check_every_variant(
     question: &Question,
-    place: &EntryPlace,
+    place: &EntryLocation,
 ) -> Result<(), BankError> {
     for number in 0..question.combinations() {
         let drawn = question.parameter_combination(number);

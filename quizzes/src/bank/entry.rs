@@ -13,7 +13,7 @@ use crate::lesson::STAFF_CHAPTER;
 
 /// One parsed table from a bank file, such as a question or a poll.
 pub(super) struct BankEntry<T> {
-    pub place: EntryPlace,
+    pub place: EntryLocation,
     /// A hash of the entry as 16 hexadecimal digits, which changes with every edit.
     pub revision: String,
     pub fields: T,
@@ -21,7 +21,7 @@ pub(super) struct BankEntry<T> {
 
 /// The location of an entry in the bank, for error messages.
 #[derive(Clone, Debug)]
-pub(super) struct EntryPlace {
+pub(super) struct EntryLocation {
     file: Arc<str>,
     list: &'static str,
     /// The entry's position in its file, starting at 1.
@@ -42,11 +42,11 @@ pub(super) fn parse_entries<T: DeserializeOwned>(
     let name: Arc<str> = file.name.into();
     let written = table.get_ref().get(list).map(Spanned::get_ref);
     let written = written.and_then(DeValue::as_array).into_iter().flatten();
-    let marks: Vec<(EntryPlace, String)> = (1..)
+    let marks: Vec<(EntryLocation, String)> = (1..)
         .zip(written.map(Spanned::get_ref))
         .map(|(number, entry)| {
             let id = entry.get("id").and_then(|id| id.get_ref().as_str());
-            let place = EntryPlace::new(name.clone(), list, number, id.unwrap_or_default());
+            let place = EntryLocation::new(name.clone(), list, number, id.unwrap_or_default());
             (place, revision::hash_value(entry))
         })
         .collect();
@@ -74,7 +74,7 @@ pub(super) fn parse_entries<T: DeserializeOwned>(
         .collect())
 }
 
-impl EntryPlace {
+impl EntryLocation {
     pub(super) fn new(file: Arc<str>, list: &'static str, number: usize, id: &str) -> Self {
         Self {
             file,

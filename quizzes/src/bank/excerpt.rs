@@ -7,7 +7,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::entry::{BankEntry, EntryPlace, parse_entries};
+use super::entry::{BankEntry, EntryLocation, parse_entries};
 use super::{Bank, BankError, BankFile, embedded};
 
 /// Some questions and polls of the built-in bank, and the misconceptions that they need.
@@ -96,7 +96,7 @@ fn deserialize_entries<T: DeserializeOwned>(
 ) -> Result<Vec<BankEntry<T>>, BankError> {
     let entry = |(number, (revision, fields)): (usize, &ExcerptEntry)| {
         let id = fields["id"].as_str().unwrap_or_default();
-        let place = EntryPlace::new("the page".into(), list, number, id);
+        let place = EntryLocation::new("the page".into(), list, number, id);
         Ok(BankEntry {
             fields: T::deserialize(fields).map_err(|error| place.error(list, error.to_string()))?,
             revision: revision.clone(),

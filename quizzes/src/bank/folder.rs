@@ -12,8 +12,8 @@ use super::{Bank, BankError, BankFile, Prompt, prompt};
 const FILE_BYTES_MAX: usize = 1 << 24;
 
 pub(super) fn read_bank(folder: &Path) -> Result<Bank, BankError> {
-    let misconceptions = read_named_file(&folder.join("misconceptions.toml"))?;
-    let polls = read_named_file(&folder.join("polls.toml"))?;
+    let misconceptions = read_name_and_contents(&folder.join("misconceptions.toml"))?;
+    let polls = read_name_and_contents(&folder.join("polls.toml"))?;
     let questions = folder.join("bank");
     let entries = std::fs::read_dir(&questions).map_err(|error| read_error(&questions, &error))?;
     let mut paths = Vec::new();
@@ -30,7 +30,10 @@ pub(super) fn read_bank(folder: &Path) -> Result<Bank, BankError> {
         });
     }
     paths.sort_unstable();
-    let texts: Result<Vec<_>, _> = paths.iter().map(|path| read_named_file(path)).collect();
+    let texts: Result<Vec<_>, _> = paths
+        .iter()
+        .map(|path| read_name_and_contents(path))
+        .collect();
     let texts = texts?;
     let files: Vec<BankFile<'_>> = texts.iter().map(as_bank_file).collect();
     Bank::read(
@@ -45,7 +48,7 @@ pub(super) fn read_prompts(folder: &Path) -> Result<Vec<Prompt>, BankError> {
     let path = folder.join("prompts.toml");
     match matches!(path.try_exists(), Ok(false)) {
         true => Ok(Vec::new()),
-        false => prompt::parse_prompts(&as_bank_file(&read_named_file(&path)?)),
+        false => prompt::parse_prompts(&as_bank_file(&read_name_and_contents(&path)?)),
     }
 }
 
@@ -54,7 +57,7 @@ fn as_bank_file((name, text): &(String, String)) -> BankFile<'_> {
 }
 
 /// Reads a file, and returns its display path and its contents.
-fn read_named_file(path: &Path) -> Result<(String, String), BankError> {
+fn read_name_and_contents(path: &Path) -> Result<(String, String), BankError> {
     match read_text(path, FILE_BYTES_MAX) {
         Ok(text) => Ok((path.display().to_string(), text)),
         Err(TextError::Source(error)) => Err(read_error(path, &error)),

@@ -37,7 +37,7 @@ pub use question::{
     AnswerOption, Body, KeyPoint, ParamValue, PrintReading, Question, Scale, WrongAnswer,
 };
 
-use entry::{BankEntry, EntryPlace, parse_entries};
+use entry::{BankEntry, EntryLocation, parse_entries};
 use misconception::Misconceptions;
 use table::QuestionTable;
 
@@ -57,7 +57,7 @@ pub struct BankFile<'a> {
 pub struct Bank {
     questions: Vec<Question>,
     /// The location of each question in the files, parallel to `questions`.
-    places: Vec<EntryPlace>,
+    places: Vec<EntryLocation>,
     misconceptions: Misconceptions,
     polls: BTreeMap<u8, Poll>,
 }

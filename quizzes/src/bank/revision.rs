@@ -20,11 +20,11 @@ pub(crate) fn hash_text(text: &str) -> String {
 /// prefix or a closing delimiter.
 fn encode_value(value: &DeValue<'_>, text: &mut String) {
     match value {
-        DeValue::String(string) => encode_part('s', string, text),
-        DeValue::Integer(integer) => encode_part('i', &integer.to_string(), text),
-        DeValue::Float(float) => encode_part('f', float.as_str(), text),
-        DeValue::Boolean(boolean) => encode_part('b', &boolean.to_string(), text),
-        DeValue::Datetime(datetime) => encode_part('d', &datetime.to_string(), text),
+        DeValue::String(string) => encode_length_prefixed('s', string, text),
+        DeValue::Integer(integer) => encode_length_prefixed('i', &integer.to_string(), text),
+        DeValue::Float(float) => encode_length_prefixed('f', float.as_str(), text),
+        DeValue::Boolean(boolean) => encode_length_prefixed('b', &boolean.to_string(), text),
+        DeValue::Datetime(datetime) => encode_length_prefixed('d', &datetime.to_string(), text),
         DeValue::Array(array) => {
             text.push('[');
             for value in array.iter() {
@@ -39,13 +39,13 @@ fn encode_value(value: &DeValue<'_>, text: &mut String) {
 fn encode_table(table: &DeTable<'_>, text: &mut String) {
     text.push('{');
     for (key, value) in table {
-        encode_part('k', key.get_ref(), text);
+        encode_length_prefixed('k', key.get_ref(), text);
         encode_value(value.get_ref(), text);
     }
     text.push('}');
 }
 
-fn encode_part(kind: char, part: &str, text: &mut String) {
+fn encode_length_prefixed(kind: char, part: &str, text: &mut String) {
     text.push(kind);
     text.push_str(&part.len().to_string());
     text.push(' ');

@@ -43,7 +43,7 @@ pub(super) struct QuestionTable {
     pub ask: Option<String>,
     pub reads: Option<String>,
     pub fair: Option<NumberOrText>,
-    pub wrong: Option<Vec<WrongTable>>,
+    pub wrong: Option<Vec<WrongAnswerTable>>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -73,7 +73,7 @@ pub(super) struct KeywordTable {
 
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct WrongTable {
+pub(super) struct WrongAnswerTable {
     pub answer: Option<NumberOrText>,
     pub swapped: Option<[usize; 2]>,
     pub misconception: String,

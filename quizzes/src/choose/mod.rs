@@ -194,7 +194,7 @@ impl<'a> Chooser<'a> {
     /// Forces every missed question to be repeated in the same session, after three others. The simulation measures the
     /// cost of this policy.
     #[must_use]
-    pub fn with_missed_repeated(self) -> Self {
+    pub fn with_missed_questions_repeated(self) -> Self {
         Self {
             brings_back: true,
             ..self
@@ -227,13 +227,13 @@ impl<'a> Chooser<'a> {
 
     /// Returns the total number of candidate questions.
     #[must_use]
-    pub fn candidates(&self) -> usize {
+    pub fn candidate_count(&self) -> usize {
         self.candidates.len()
     }
 
     /// Returns the number of questions that are due for review and haven't been chosen in this session.
     #[must_use]
-    pub fn due(&self, now_ms: i64) -> usize {
+    pub fn due_count(&self, now_ms: i64) -> usize {
         let left = self.candidates.iter();
         left.filter(|question| !self.chosen.contains(&question.id))
             .filter(|question| self.learner.is_due(question, now_ms))
@@ -426,11 +426,11 @@ impl<'a> Chooser<'a> {
         self.with_exercise_priorities(calls)
     }
 
-    /// The old name of [`Self::with_missed_repeated`].
-    #[deprecated(since = "0.2.0", note = "renamed to `with_missed_repeated`")]
+    /// The old name of [`Self::with_missed_questions_repeated`].
+    #[deprecated(since = "0.2.0", note = "renamed to `with_missed_questions_repeated`")]
     #[must_use]
     pub fn bringing_back(self) -> Self {
-        self.with_missed_repeated()
+        self.with_missed_questions_repeated()
     }
 
     /// The old name of [`Self::record_answer`].
@@ -455,3 +455,19 @@ pub use recall_gain as gain;
 /// The old name of [`recall_target_ms`].
 #[deprecated(since = "0.2.0", note = "renamed to `recall_target_ms`")]
 pub use recall_target_ms as horizon;
+
+impl<'a> Chooser<'a> {
+    /// The old name of [`Self::candidate_count`].
+    #[deprecated(since = "0.2.0", note = "renamed to `candidate_count`")]
+    #[must_use]
+    pub fn candidates(&self) -> usize {
+        self.candidate_count()
+    }
+
+    /// The old name of [`Self::due_count`].
+    #[deprecated(since = "0.2.0", note = "renamed to `due_count`")]
+    #[must_use]
+    pub fn due(&self, now_ms: i64) -> usize {
+        self.due_count(now_ms)
+    }
+}

@@ -1,7 +1,7 @@
 //! Compares a free-text prediction with a script's output by meaning. The prediction may use synonyms, list unordered
 //! values in any order, or give an approximate value for a number in a report.
 
-use crate::typed::{is_qualifier, parse_numeral, parse_small_number, seconds, units_match};
+use crate::typed::{is_qualifier, parse_numeral, parse_seconds, parse_small_number, units_match};
 
 /// The explanation of the numeric tolerance of [`prediction_matches`], to show with a verdict.
 pub const TOLERANCE: &str =
@@ -292,7 +292,7 @@ impl<'w> Quantity<'w> {
 
     fn seconds(&self) -> Option<f64> {
         let is_time = !self.unit.is_empty();
-        is_time.then(|| seconds(&format!("{}{}", self.value, self.unit)).ok())?
+        is_time.then(|| parse_seconds(&format!("{}{}", self.value, self.unit)).ok())?
     }
 
     /// Returns whether this looks like a measurement rather than a count, because it has a unit or a fractional part.
@@ -360,7 +360,7 @@ fn extract_labeled_numbers(words: &[String]) -> Vec<LabeledNumber<'_>> {
 }
 
 fn is_unit(word: &str) -> bool {
-    word == "%" || seconds(&format!("1{word}")).is_ok()
+    word == "%" || parse_seconds(&format!("1{word}")).is_ok()
 }
 
 /// The maximum number of label words per number in a report. Output with more, such as `n1 keeps 2 for n3`, is a

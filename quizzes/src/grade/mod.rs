@@ -62,19 +62,19 @@ impl DrawnQuestion<'_> {
     /// # Errors
     /// Returns [`GradeError`] if the answer has the wrong format, or if a prediction question's script fails.
     pub fn grade(&self, input: &AnswerInput) -> Result<AnswerVerdict, GradeError> {
-        self.grade_against(input, || predict::script_output(self))
+        self.grade_with_lazy_output(input, || predict::run_prediction_script(self))
     }
 
     /// Grades a prediction against the known output `printed`, without running the script again.
-    pub(crate) fn grade_printed(
+    pub(crate) fn grade_with_known_output(
         &self,
         input: &AnswerInput,
         printed: &str,
     ) -> Result<AnswerVerdict, GradeError> {
-        self.grade_against(input, || Ok(printed.to_owned()))
+        self.grade_with_lazy_output(input, || Ok(printed.to_owned()))
     }
 
-    fn grade_against(
+    fn grade_with_lazy_output(
         &self,
         input: &AnswerInput,
         printed: impl FnOnce() -> Result<String, GradeError>,
@@ -149,7 +149,7 @@ impl DrawnQuestion<'_> {
     ///
     /// # Errors
     /// Returns [`GradeError::DoesNotFit`] if this isn't a short-answer question, or if a number is out of range.
-    pub fn mark(&self, had: &[usize]) -> Result<AnswerVerdict, GradeError> {
+    pub fn grade_self_assessment(&self, had: &[usize]) -> Result<AnswerVerdict, GradeError> {
         match &self.question().body {
             Body::Short { points, need }
                 if had.iter().all(|at| (1..=points.len()).contains(at)) =>
@@ -167,9 +167,9 @@ impl DrawnQuestion<'_> {
     ///
     /// # Errors
     /// Returns [`GradeError`] if the script can't be run.
-    pub fn script_output(&self) -> Result<Option<String>, GradeError> {
+    pub fn run_prediction_script(&self) -> Result<Option<String>, GradeError> {
         match self.question().body {
-            Body::Predict { .. } => predict::script_output(self).map(Some),
+            Body::Predict { .. } => predict::run_prediction_script(self).map(Some),
             _ => Ok(None),
         }
     }
@@ -187,12 +187,13 @@ impl DrawnQuestion<'_> {
 
     /// Runs a numeric prediction's script and returns the number in its output. Returns `None` for other question
     /// types.
-    pub(crate) fn number_from_script_output(&self) -> Result<Option<f64>, GradeError> {
+    pub(crate) fn run_script_for_number(&self) -> Result<Option<f64>, GradeError> {
         match &self.question().body {
             Body::Predict {
                 reads: PrintReading::Number { scale, .. },
                 ..
-            } => predict::extract_number(self, scale, &predict::script_output(self)?).map(Some),
+            } => predict::extract_number(self, scale, &predict::run_prediction_script(self)?)
+                .map(Some),
             _ => Ok(None),
         }
     }
@@ -254,9 +255,17 @@ fn deduplicate(shown: Vec<Arc<Misconception>>) -> Vec<Misconception> {
 }
 
 impl DrawnQuestion<'_> {
-    /// The old name of [`Self::script_output`].
-    #[deprecated(since = "0.2.0", note = "renamed to `script_output`")]
+    /// The old name of [`Self::run_prediction_script`].
+    #[deprecated(since = "0.2.0", note = "renamed to `run_prediction_script`")]
     pub fn printed(&self) -> Result<Option<String>, GradeError> {
-        self.script_output()
+        self.run_prediction_script()
+    }
+}
+
+impl DrawnQuestion<'_> {
+    /// The old name of [`Self::grade_self_assessment`].
+    #[deprecated(since = "0.2.0", note = "renamed to `grade_self_assessment`")]
+    pub fn mark(&self, had: &[usize]) -> Result<AnswerVerdict, GradeError> {
+        self.grade_self_assessment(had)
     }
 }

@@ -22,7 +22,7 @@ const ROUNDED_OFF_MAX: f64 = 0.05;
 impl Scale {
     /// Returns whether `given` is `target` rounded or without its decimals, such as 14 for 14.21. A question without a
     /// tolerance asks for an exact count, which can't be rounded.
-    fn is_rounded(&self, target: f64, given: f64) -> bool {
+    fn matches_after_rounding(&self, target: f64, given: f64) -> bool {
         // Near 100%, the remainder is what matters: an availability of 99.5% is not "about 100%".
         let size = match self.unit.as_str() {
             "%" => target.abs().min((100.0 - target).abs()),
@@ -45,7 +45,7 @@ impl Scale {
     }
 
     /// Returns whether the question asks for an estimate and `given` is within `MAGNITUDE_FACTOR` of `target`.
-    fn is_magnitude(&self, target: f64, given: f64) -> bool {
+    fn is_right_order_of_magnitude(&self, target: f64, given: f64) -> bool {
         let factor = given / target;
         let most = MAGNITUDE_FACTOR + ROUNDING;
         self.is_estimate && (1.0 / most..=most).contains(&factor)
@@ -62,16 +62,17 @@ pub(super) fn grade_number(
     let near = |target: f64| scale.is_within_tolerance(target, given);
     let is_known = |wrong: &WrongAnswer| {
         let value = asked.evaluate_validated(&wrong.answer);
-        near(value) || scale.is_rounded(value, given)
+        near(value) || scale.matches_after_rounding(value, given)
     };
     // A rounded answer is right unless it could just as well come from a known mistake.
-    let exact = near(key) || scale.is_rounded(key, given) && !wrong.iter().any(is_known);
+    let exact =
+        near(key) || scale.matches_after_rounding(key, given) && !wrong.iter().any(is_known);
     let off = |wrong: &WrongAnswer| (given - asked.evaluate_validated(&wrong.answer)).abs();
     let known = wrong
         .iter()
         .filter(|wrong| !exact && is_known(wrong))
         .min_by(|one, other| off(one).total_cmp(&off(other)));
-    let by_magnitude = !exact && known.is_none() && scale.is_magnitude(key, given);
+    let by_magnitude = !exact && known.is_none() && scale.is_right_order_of_magnitude(key, given);
     let answer = format_with_unit(given, scale);
     let told = format_with_unit(key, scale);
     let text = match known {

@@ -7,7 +7,7 @@ use crate::bank::{Body, Scale, WrongAnswer};
 use crate::drawn::DrawnQuestion;
 
 /// Runs the question's script and returns the output of the labeled step.
-pub(super) fn script_output(asked: &DrawnQuestion<'_>) -> Result<String, GradeError> {
+pub(super) fn run_prediction_script(asked: &DrawnQuestion<'_>) -> Result<String, GradeError> {
     let Body::Predict { ask, .. } = &asked.question().body else {
         return Err(no_answer_error(asked, "this is not a prediction question"));
     };

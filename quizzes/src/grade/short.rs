@@ -11,7 +11,7 @@ pub(super) fn pending_self_assessment(points: &[KeyPoint], need: usize, text: &s
         is_proposed: true,
         partial: None,
         answer: text.trim().to_owned(),
-        ..grade_by_points(points, need, &vec![false; points.len()])
+        ..grade_by_key_points(points, need, &vec![false; points.len()])
     }
 }
 
@@ -20,7 +20,7 @@ pub(super) fn grade_self_assessment(points: &[KeyPoint], need: usize, had: &[usi
     let made: Vec<bool> = (1..=points.len()).map(|at| had.contains(&at)).collect();
     let told = points.iter().zip(&made).filter(|(_, made)| **made);
     let told: Vec<&str> = told.map(|(point, _)| point.point.as_str()).collect();
-    let judged = grade_by_points(points, need, &made);
+    let judged = grade_by_key_points(points, need, &made);
     let missed = points.iter().zip(&made).filter(|(_, made)| !**made);
     Grading {
         answer: match told.is_empty() {
@@ -36,7 +36,7 @@ pub(super) fn grade_self_assessment(points: &[KeyPoint], need: usize, had: &[usi
     }
 }
 
-fn grade_by_points(points: &[KeyPoint], need: usize, made: &[bool]) -> Grading {
+fn grade_by_key_points(points: &[KeyPoint], need: usize, made: &[bool]) -> Grading {
     let hit = made.iter().filter(|made| **made).count();
     let has_required = points
         .iter()

@@ -11,7 +11,7 @@ pub struct AnswerVerdict {
     pub right: bool,
     /// Whether the answer was accepted only because it is an estimate within a factor of two.
     pub by_magnitude: bool,
-    /// Whether this is a short answer that the learner has yet to grade with [`crate::DrawnQuestion::mark`]. Until
+    /// Whether this is a short answer that the learner has yet to grade with [`crate::DrawnQuestion::grade_self_assessment`]. Until
     /// then, it isn't right, and `notes` lists the key points with none ticked.
     pub is_proposed: bool,
     /// The partial score, for an answer that has several parts.

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
-use super::report::{BankFigure, LintReport, start};
+use super::report::{BankFigure, LintReport, truncate_stem};
 use crate::bank::{AnswerOption, Bank, Body, Question};
 use crate::drawn::DrawnQuestion;
 
@@ -83,7 +83,7 @@ fn check_options_distinct(question: &Question, options: &[AnswerOption], report:
 }
 
 /// Checks that the length of an option doesn't reveal whether it is correct.
-pub(super) fn check_lengths(bank: &Bank, report: &mut LintReport) {
+pub(super) fn check_option_length_bias(bank: &Bank, report: &mut LintReport) {
     let mut longest = Vec::new();
     let (mut singles, mut shortest) = (0, Vec::new());
     for question in bank.questions() {
@@ -95,10 +95,10 @@ pub(super) fn check_lengths(bank: &Bank, report: &mut LintReport) {
         if let Body::Single(_) = question.body {
             singles += 1;
             if right.iter().max() > wrong.iter().max() {
-                longest.push(start(&question.stem));
+                longest.push(truncate_stem(&question.stem));
             }
             if right.iter().min() < wrong.iter().min() {
-                shortest.push(start(&question.stem));
+                shortest.push(truncate_stem(&question.stem));
             }
         }
         // Compare the mean lengths without division, by multiplying each sum by the other group's count.
@@ -110,10 +110,10 @@ pub(super) fn check_lengths(bank: &Bank, report: &mut LintReport) {
     }
     let name = "single: the right option is the longest";
     let figure = BankFigure::from_fraction(name, longest.len(), singles, EXTREME_PERCENT);
-    report.add_figure("lengths", figure.with_offenders(longest));
+    report.add_statistic("lengths", figure.with_offenders(longest));
     let name = "single: the right option is the shortest";
     let figure = BankFigure::from_fraction(name, shortest.len(), singles, EXTREME_PERCENT);
-    report.add_figure("lengths", figure.with_offenders(shortest));
+    report.add_statistic("lengths", figure.with_offenders(shortest));
 }
 
 /// Returns the lengths in characters of the correct options, or of the wrong ones, in the variant for seed 0.

@@ -48,22 +48,22 @@ pub(super) fn check_coverage(bank: &Bank, report: &mut LintReport) {
             report.add_question_finding(question, "hint", "it has no hint");
         }
     }
-    check_counts(bank, report);
+    check_minimum_counts(bank, report);
     check_type_fractions(bank, report);
-    check_lessons(bank, report);
+    check_lesson_coverage(bank, report);
 }
 
-fn check_counts(bank: &Bank, report: &mut LintReport) {
+fn check_minimum_counts(bank: &Bank, report: &mut LintReport) {
     let all = bank.questions().len();
     let kinds: BTreeSet<&str> = bank.questions().iter().map(|q| q.body.kind()).collect();
     let missing = KINDS.iter().filter(|kind| !kinds.contains(*kind));
     let missing: Vec<String> = missing.map(|kind| format!("no {kind} question")).collect();
     let predictions = count_questions(bank, |question| question.body.kind() == "predict");
-    report.add_figure(
+    report.add_statistic(
         "coverage",
         BankFigure::from_count("questions", all, QUESTIONS_MIN),
     );
-    report.add_figure(
+    report.add_statistic(
         "types",
         BankFigure {
             name: "types of questions".to_owned(),
@@ -73,7 +73,7 @@ fn check_counts(bank: &Bank, report: &mut LintReport) {
             against: missing,
         },
     );
-    report.add_figure(
+    report.add_statistic(
         "types",
         BankFigure::from_count("predictions", predictions, PREDICT_MIN),
     );
@@ -86,24 +86,24 @@ fn check_type_fractions(bank: &Bank, report: &mut LintReport) {
             || question.tags.iter().any(|tag| tag == "scenario")
     });
     let figure = BankFigure::from_fraction("predict, numeric or scenario", active, all, ACTIVE);
-    report.add_figure("active", figure);
+    report.add_statistic("active", figure);
     for (difficulty, wanted) in (1..).zip(DIFFICULTIES) {
         let of_it = count_questions(bank, |question| question.difficulty == difficulty);
         let limits = wanted - DIFFICULTY_OFF_MAX..=wanted + DIFFICULTY_OFF_MAX;
         let name = format!("difficulty {difficulty}");
-        report.add_figure(
+        report.add_statistic(
             "difficulty",
             BankFigure::from_fraction(name, of_it, all, limits),
         );
     }
     let exam = count_questions(bank, |question| question.is_exam);
-    report.add_figure(
+    report.add_statistic(
         "exam",
         BankFigure::from_fraction("reserved for the exam", exam, all, EXAM),
     );
 }
 
-fn check_lessons(bank: &Bank, report: &mut LintReport) {
+fn check_lesson_coverage(bank: &Bank, report: &mut LintReport) {
     for lesson in bank.lessons() {
         let questions = bank.lesson_questions(lesson);
         let exam = questions.iter().filter(|q| q.is_exam).count();
@@ -119,14 +119,14 @@ fn check_lessons(bank: &Bank, report: &mut LintReport) {
             ("polls", "polls", polls, 1),
         ] {
             let name = format!("lesson {lesson}: {what}");
-            report.add_figure(rule, BankFigure::from_count(name, count, min));
+            report.add_statistic(rule, BankFigure::from_count(name, count, min));
         }
     }
 }
 
 /// Checks that every misconception is used by some question. References to unknown misconceptions are already rejected
 /// when the bank is loaded.
-pub(super) fn check_misconceptions(bank: &Bank, report: &mut LintReport) {
+pub(super) fn check_misconceptions_used(bank: &Bank, report: &mut LintReport) {
     let named = bank.questions().iter().flat_map(Question::misconceptions);
     let named: BTreeSet<&str> = named
         .map(|misconception| misconception.id.as_str())
@@ -136,7 +136,7 @@ pub(super) fn check_misconceptions(bank: &Bank, report: &mut LintReport) {
         .filter(|id| !named.contains(id.as_str()))
         .cloned()
         .collect();
-    report.add_figure(
+    report.add_statistic(
         "misconceptions",
         BankFigure {
             name: "unused misconceptions".to_owned(),

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::report::{BankFigure, LintReport, start};
+use super::report::{BankFigure, LintReport, truncate_stem};
 use crate::bank::{Bank, Body, Question};
 
 /// The word overlap, in percent, at which two questions count as duplicates. Distinct questions about the same
@@ -16,13 +16,16 @@ pub(super) fn check_duplicates(bank: &Bank, report: &mut LintReport) {
         for (earlier, other) in bank.questions()[..later].iter().enumerate() {
             let shared = similarity_percent(&words[earlier], &words[later]);
             if shared > closest.0 {
-                closest = (shared, vec![start(&other.stem), start(&question.stem)]);
+                closest = (
+                    shared,
+                    vec![truncate_stem(&other.stem), truncate_stem(&question.stem)],
+                );
             }
             if shared >= ALIKE_MIN {
                 let message = format!(
                     "{shared}% of its words are shared with {}: {}",
                     other.id,
-                    start(&other.stem)
+                    truncate_stem(&other.stem)
                 );
                 report.add_question_finding(question, "duplicates", message);
             }

@@ -30,7 +30,7 @@ enum Cue {
 impl Cue {
     const LENGTHS: [Self; 2] = [Self::Characters, Self::Words];
 
-    fn measure(self, position: usize, text: &str) -> usize {
+    fn measure_option(self, position: usize, text: &str) -> usize {
         match self {
             Self::Characters => text.chars().count(),
             Self::Words => text.split_whitespace().count(),
@@ -39,10 +39,10 @@ impl Cue {
     }
 
     /// Sorts the options by this cue, and returns whether each is correct, in groups of tied options.
-    fn rank_options(self, options: &[(String, bool)]) -> Vec<Vec<bool>> {
+    fn correctness_by_rank(self, options: &[(String, bool)]) -> Vec<Vec<bool>> {
         let mut ties: BTreeMap<usize, Vec<bool>> = BTreeMap::new();
         for (position, (text, is_right)) in options.iter().enumerate() {
-            let tie = ties.entry(self.measure(position, text)).or_default();
+            let tie = ties.entry(self.measure_option(position, text)).or_default();
             tie.push(*is_right);
         }
         ties.into_values().collect()
@@ -74,7 +74,7 @@ pub fn measure_guessing_advantage(
     questions: &[Vec<(String, bool)>],
 ) -> Vec<BankFigure> {
     [Cue::Characters, Cue::Words, Cue::Position]
-        .map(|cue| best_pick_rule(group, cue, questions))
+        .map(|cue| best_single_choice_strategy(group, cue, questions))
         .into()
 }
 
@@ -96,18 +96,19 @@ pub(super) fn check_guessability(bank: &Bank, report: &mut LintReport) {
         .collect();
 
     let mut figures = Vec::new();
-    figures.extend(Cue::LENGTHS.map(|cue| best_pick_rule("single", cue, &singles)));
-    figures.extend(Cue::LENGTHS.map(|cue| best_pick_rule("single, in exam", cue, &exam)));
-    figures.extend(Cue::LENGTHS.map(|cue| best_selection_rule(cue, &multiples)));
-    figures.extend(Cue::LENGTHS.map(|cue| best_sort_rule(cue, bank)));
-    figures.push(best_pick_rule(
+    figures.extend(Cue::LENGTHS.map(|cue| best_single_choice_strategy("single", cue, &singles)));
+    figures
+        .extend(Cue::LENGTHS.map(|cue| best_single_choice_strategy("single, in exam", cue, &exam)));
+    figures.extend(Cue::LENGTHS.map(|cue| best_multiple_select_strategy(cue, &multiples)));
+    figures.extend(Cue::LENGTHS.map(|cue| best_ordering_strategy(cue, bank)));
+    figures.push(best_single_choice_strategy(
         "all choices",
         Cue::Position,
         &draw(SHUFFLES, |_| true),
     ));
     figures.extend(measure_guessing_advantage("polls", &polls));
     for figure in figures {
-        report.add_figure("guessing", figure);
+        report.add_statistic("guessing", figure);
     }
 }
 
@@ -137,12 +138,16 @@ fn fraction_true(flags: &[bool]) -> f64 {
 
 /// Finds the best rule that picks one option. A guess among several ranks scores their mean, so no subset beats the
 /// best single rank. The rule may use a different rank for each number of options.
-fn best_pick_rule(group: &str, cue: Cue, questions: &[DisplayedOptions]) -> BankFigure {
+fn best_single_choice_strategy(
+    group: &str,
+    cue: Cue,
+    questions: &[DisplayedOptions],
+) -> BankFigure {
     let (mut total, mut rule) = (0.0, Vec::new());
     for size in BTreeSet::from_iter(questions.iter().map(Vec::len)) {
         let mut gains = vec![0.0; size];
         for options in questions.iter().filter(|options| options.len() == size) {
-            let ties = cue.rank_options(options);
+            let ties = cue.correctness_by_rank(options);
             let chance = fraction_true(&ties.concat());
             let scores = ties
                 .iter()
@@ -160,11 +165,11 @@ fn best_pick_rule(group: &str, cue: Cue, questions: &[DisplayedOptions]) -> Bank
 }
 
 /// Finds the best rule that selects a subset of ranks, counted from either end, under either score of
-/// [`score_selection`]. Chance is the score for selecting as many options at random.
-fn best_selection_rule(cue: Cue, questions: &[DisplayedOptions]) -> BankFigure {
+/// [`exact_and_partial_scores`]. Chance is the score for selecting as many options at random.
+fn best_multiple_select_strategy(cue: Cue, questions: &[DisplayedOptions]) -> BankFigure {
     let mut ranked: Vec<_> = questions
         .iter()
-        .map(|options| cue.rank_options(options))
+        .map(|options| cue.correctness_by_rank(options))
         .collect();
     let (mut best, mut rule) = (0.0, Vec::new());
     for order in ["ascending", "descending"] {
@@ -173,8 +178,8 @@ fn best_selection_rule(cue: Cue, questions: &[DisplayedOptions]) -> BankFigure {
                 Vec::from_iter((1..=RANKS_MAX).filter(|rank| mask & (1 << (rank - 1)) != 0));
             let (mut exact, mut partial) = (0.0, 0.0);
             for ties in &ranked {
-                let score = score_selection(ties, &ranks);
-                let chance = score_selection(&[ties.concat()], &ranks);
+                let score = exact_and_partial_scores(ties, &ranks);
+                let chance = exact_and_partial_scores(&[ties.concat()], &ranks);
                 exact += score.0 - chance.0;
                 partial += score.1 - chance.1;
             }
@@ -191,7 +196,7 @@ fn best_selection_rule(cue: Cue, questions: &[DisplayedOptions]) -> BankFigure {
 
 /// Returns the probability that selecting `ranks` is exactly right, and the expected fraction of options that it gets
 /// right.
-fn score_selection(ties: &[Vec<bool>], ranks: &[usize]) -> (f64, f64) {
+fn exact_and_partial_scores(ties: &[Vec<bool>], ranks: &[usize]) -> (f64, f64) {
     let (mut exact, mut hits, mut seen) = (1.0, 0.0, 0);
     for tie in ties {
         let (size, right) = (tie.len(), count_true(tie));
@@ -209,7 +214,7 @@ fn score_selection(ties: &[Vec<bool>], ranks: &[usize]) -> (f64, f64) {
 }
 
 /// Scores sorting the items of each ordering question by length, in the better of the two directions.
-fn best_sort_rule(cue: Cue, bank: &Bank) -> BankFigure {
+fn best_ordering_strategy(cue: Cue, bank: &Bank) -> BankFigure {
     let (mut gains, mut count) = ([0.0_f64; 2], 0);
     for question in bank.questions() {
         let Body::Ordering { items, .. } = &question.body else {
@@ -220,7 +225,7 @@ fn best_sort_rule(cue: Cue, bank: &Bank) -> BankFigure {
         let mut lengths = Vec::from_iter(
             items
                 .iter()
-                .map(|item| cue.measure(0, &drawn.fill_placeholders(item))),
+                .map(|item| cue.measure_option(0, &drawn.fill_placeholders(item))),
         );
         for gain in &mut gains {
             if lengths.is_sorted() {
@@ -241,7 +246,7 @@ fn factorial(n: usize) -> f64 {
 
 #[cfg(test)]
 mod tests {
-    use super::{Cue, DisplayedOptions, best_selection_rule, measure_guessing_advantage};
+    use super::{Cue, DisplayedOptions, best_multiple_select_strategy, measure_guessing_advantage};
 
     /// Parses options that are separated by `|`. The correct ones are in capitals.
     fn parse(questions: &[&str]) -> Vec<DisplayedOptions> {
@@ -276,8 +281,10 @@ mod tests {
     #[test]
     fn a_winning_subset_is_found_even_if_each_rank_is_balanced() {
         // Each of the two subsets scores 1/2, and two random options out of four score 1/6.
-        let figure =
-            best_selection_rule(Cue::Characters, &parse(&["x|XX|XXX|xxxx", "X|xx|xxx|XXXX"]));
+        let figure = best_multiple_select_strategy(
+            Cue::Characters,
+            &parse(&["x|XX|XXX|xxxx", "X|xx|xxx|XXXX"]),
+        );
         assert_eq!(figure.value, "+33.3 points");
     }
 }

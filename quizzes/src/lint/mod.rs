@@ -29,12 +29,12 @@ pub use spelling::find_misspellings;
 /// exists.
 #[must_use]
 pub fn lint(bank: &Bank, places: &dyn Fn(&str) -> bool) -> LintReport {
-    lint_watched(bank, places, &mut |_, _| {})
+    lint_with_progress(bank, places, &mut |_, _| {})
 }
 
 /// Like [`lint`], but reports progress by calling `watch` with the completed and total numbers of prediction runs.
 #[must_use]
-pub fn lint_watched(
+pub fn lint_with_progress(
     bank: &Bank,
     places: &dyn Fn(&str) -> bool,
     watch: &mut dyn FnMut(usize, usize),
@@ -47,13 +47,13 @@ pub fn lint_watched(
     }
     coverage::check_coverage(bank, &mut report);
     choices::check_choices(bank, &mut report);
-    choices::check_lengths(bank, &mut report);
+    choices::check_option_length_bias(bank, &mut report);
     guessing::check_guessability(bank, &mut report);
     reading::check_readability(bank, &mut report);
     #[cfg(feature = "spelling")]
     spelling::check_spelling(written::all_texts(bank), &mut report);
     duplicates::check_duplicates(bank, &mut report);
-    coverage::check_misconceptions(bank, &mut report);
+    coverage::check_misconceptions_used(bank, &mut report);
     check_anchors(bank, places, &mut report);
     numeric::check_numeric_questions(bank, &mut report);
     predict::check_predictions(bank, watch, &mut report);
@@ -65,7 +65,7 @@ pub fn lint_watched(
 pub fn bank_statistics(bank: &Bank) -> Vec<BankFigure> {
     let mut report = LintReport::for_bank(bank);
     coverage::check_coverage(bank, &mut report);
-    choices::check_lengths(bank, &mut report);
+    choices::check_option_length_bias(bank, &mut report);
     guessing::check_guessability(bank, &mut report);
     duplicates::check_duplicates(bank, &mut report);
     report.figures
@@ -93,6 +93,10 @@ fn missing_anchor_message(anchor: &str, places: &dyn Fn(&str) -> bool) -> Option
 /// The old name of [`bank_statistics`].
 #[deprecated(since = "0.2.0", note = "renamed to `bank_statistics`")]
 pub use bank_statistics as figures;
+
+/// The old name of [`lint_with_progress`].
+#[deprecated(since = "0.2.0", note = "renamed to `lint_with_progress`")]
+pub use lint_with_progress as lint_watched;
 
 #[cfg(test)]
 mod tests {

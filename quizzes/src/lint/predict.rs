@@ -35,7 +35,7 @@ pub(super) fn check_predictions(
     let mut done = 0;
     watch(done, runs);
     for question in predictions {
-        let mut survey = DrawSurvey::default();
+        let mut survey = VariantCheckResults::default();
         // The seeds from 0 to N - 1 cover all N parameter combinations.
         for draw in 0..question.combinations() {
             let asked = DrawnQuestion::new(question, draw as u64);
@@ -54,7 +54,7 @@ pub(super) fn check_predictions(
 
 /// The results collected from all variants of one prediction question.
 #[derive(Default)]
-struct DrawSurvey {
+struct VariantCheckResults {
     /// The first occurrence of each kind of problem, as the kind and its message.
     mistakes: Vec<(String, String)>,
     scripts: BTreeSet<String>,
@@ -64,7 +64,7 @@ struct DrawSurvey {
     wrong_right: Vec<usize>,
 }
 
-impl DrawSurvey {
+impl VariantCheckResults {
     fn report_once(&mut self, kind: &str, message: String) {
         if self.mistakes.iter().all(|(known, _)| known != kind) {
             self.mistakes.push((kind.to_owned(), message));
@@ -97,7 +97,11 @@ impl DrawSurvey {
             return Err(format!("'{ask}' must print exactly one line: {printed:?}"));
         }
         let failed = |error: GradeError| error.to_string();
-        let judge = |answer: &AnswerInput| asked.grade_printed(answer, printed).map_err(failed);
+        let judge = |answer: &AnswerInput| {
+            asked
+                .grade_with_known_output(answer, printed)
+                .map_err(failed)
+        };
         let key = asked.answer_from_output(printed).map_err(failed)?;
         let verdict = match twice {
             // `grade` runs the script again, which checks determinism.
@@ -119,7 +123,7 @@ impl DrawSurvey {
             }
         }
         self.wrong_right.resize(wrong.len(), 0);
-        for (index, (answer, _)) in asked.known_wrong().into_iter().enumerate() {
+        for (index, (answer, _)) in asked.anticipated_wrong_answers().into_iter().enumerate() {
             if judge(&answer)?.right {
                 self.wrong_right[index] += 1;
                 if is_number {

@@ -1,7 +1,7 @@
 //! Lint rules for speaking prompts.
 
 use super::duplicates::{ALIKE_MIN, similarity_percent, word_set};
-use super::report::{BankFigure, LintReport, start};
+use super::report::{BankFigure, LintReport, truncate_stem};
 use super::{missing_anchor_message, reading, written};
 use crate::bank::{Bank, Prompt};
 use crate::lesson::LESSON_COUNT;
@@ -21,7 +21,7 @@ pub fn lint_prompts(
     report: &mut LintReport,
 ) {
     let count = prompts.len();
-    report.add_figure(
+    report.add_statistic(
         "prompts",
         BankFigure::from_count("speaking prompts", count, PROMPTS_MIN),
     );
@@ -29,7 +29,7 @@ pub fn lint_prompts(
     for lesson in (1..=LESSON_COUNT).filter(|_| whole) {
         let count = prompts.iter().filter(|one| one.lesson == lesson).count();
         let name = format!("lesson {lesson}: speaking prompts");
-        report.add_figure(
+        report.add_statistic(
             "prompts",
             BankFigure::from_count(name, count, LESSON_PROMPTS_MIN),
         );
@@ -79,7 +79,7 @@ fn prompt_problems(
     for other in earlier {
         let shared = similarity_percent(&word_set(&other.ask), &words);
         if shared >= ALIKE_MIN {
-            let like = start(&other.ask);
+            let like = truncate_stem(&other.ask);
             found.push(format!(
                 "{shared}% of its words are shared with {}: {like}",
                 other.id

@@ -30,8 +30,8 @@ pub(super) fn check_readability(bank: &Bank, report: &mut LintReport) {
 
 /// Returns a message for each readability problem in one text.
 pub(super) fn readability_problems(FieldText { field, text }: &FieldText) -> Vec<String> {
-    let mut found = check_lengths(field, text);
-    found.extend(check_characters(text).map(|what| format!("{field}: {what}: {text}")));
+    let mut found = length_problems(field, text);
+    found.extend(forbidden_content_problems(text).map(|what| format!("{field}: {what}: {text}")));
     if (field.ends_with("stem") || *field == "ask")
         && !text
             .trim_end_matches(['\'', '"', ')'])
@@ -42,7 +42,7 @@ pub(super) fn readability_problems(FieldText { field, text }: &FieldText) -> Vec
     found
 }
 
-fn check_lengths(field: &str, text: &str) -> Vec<String> {
+fn length_problems(field: &str, text: &str) -> Vec<String> {
     let mut found = Vec::new();
     let words = text.split_whitespace().count();
     for (_, most) in WORDS_MAX.into_iter().filter(|(name, _)| *name == field) {
@@ -92,7 +92,7 @@ fn is_stray_punctuation(word: &str) -> bool {
 }
 
 /// Returns a message for each kind of forbidden content in `text`, such as non-ASCII characters, URLs or extra spaces.
-fn check_characters(text: &str) -> impl Iterator<Item = String> {
+fn forbidden_content_problems(text: &str) -> impl Iterator<Item = String> {
     let mut found = Vec::new();
     let is_plain = |c: char| c == ' ' || c == '\n' || c.is_ascii_graphic();
     if let Some(odd) = text.chars().find(|c| !is_plain(*c)) {

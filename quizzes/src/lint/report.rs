@@ -133,7 +133,7 @@ impl LintReport {
         self.findings.push(Finding {
             rule,
             id: id.to_string(),
-            stem: start(text),
+            stem: truncate_stem(text),
             message: message.into(),
         });
     }
@@ -144,7 +144,7 @@ impl LintReport {
 
     /// Adds a statistic to the report. If it is outside its limit and the bank covers every lesson, also adds a
     /// finding.
-    pub(super) fn add_figure(&mut self, rule: &'static str, figure: BankFigure) {
+    pub(super) fn add_statistic(&mut self, rule: &'static str, figure: BankFigure) {
         if self.whole && !figure.holds {
             let BankFigure {
                 name, value, limit, ..
@@ -164,7 +164,7 @@ impl LintReport {
     pub fn render(&self, width: usize) -> String {
         let mut text = String::new();
         for figure in &self.figures {
-            self.render_figure(figure, width, &mut text);
+            self.render_statistic(figure, width, &mut text);
         }
         if !self.whole {
             text.push('\n');
@@ -201,7 +201,7 @@ impl LintReport {
         text
     }
 
-    fn render_figure(&self, figure: &BankFigure, width: usize, text: &mut String) {
+    fn render_statistic(&self, figure: &BankFigure, width: usize, text: &mut String) {
         let BankFigure {
             name,
             value,
@@ -230,7 +230,7 @@ impl LintReport {
 }
 
 /// Truncates `text` to `STEM_CHARS` characters, adding an ellipsis if it was longer.
-pub(super) fn start(text: &str) -> String {
+pub(super) fn truncate_stem(text: &str) -> String {
     match text.char_indices().nth(STEM_CHARS) {
         Some((end, _)) => format!("{}...", &text[..end]),
         None => text.to_owned(),

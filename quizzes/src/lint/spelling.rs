@@ -12,13 +12,13 @@ use super::written::{AuthoredTexts, FieldText};
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Allowed {
+struct SpellingAllowlist {
     allow: BTreeSet<String>,
 }
 
 /// The words from `spelling.toml`, which are accepted even if the dictionaries flag them.
 static ALLOWED: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
-    let allowed = toml::from_str::<Allowed>(include_str!("../../spelling.toml"));
+    let allowed = toml::from_str::<SpellingAllowlist>(include_str!("../../spelling.toml"));
     allowed
         .unwrap_or_else(|error| panic!("quizzes/spelling.toml: {error}"))
         .allow

@@ -87,12 +87,12 @@ impl Offer {
 }
 
 /// Returns the minutes needed to answer this many questions and read their feedback.
-pub(super) fn minutes_for(questions: u32) -> u32 {
+pub(super) fn minutes_for_questions(questions: u32) -> u32 {
     (questions * 11).div_ceil(10)
 }
 
 /// Returns the number of questions that fit in `minutes`.
-pub(super) fn questions_in(minutes: u32) -> u32 {
+pub(super) fn questions_fitting_in_minutes(minutes: u32) -> u32 {
     minutes * 10 / 11
 }
 
@@ -116,12 +116,12 @@ impl StudyBlock {
         let command = format!("kvorum quiz {flags} --count {count}");
         Self {
             count,
-            ..Self::new(work, minutes_for(count), what, why, command)
+            ..Self::new(work, minutes_for_questions(count), what, why, command)
         }
     }
 
     /// Creates a placement test that the learner has taken. Its feedback is brief, so two questions fit in a minute.
-    pub(super) fn placement_test(count: u32) -> Self {
+    pub(super) fn completed_placement_test(count: u32) -> Self {
         let what = format!(
             "take a placement test of {}",
             count_with_noun(count as usize, "question")
@@ -183,7 +183,7 @@ impl StudyBlock {
     }
 
     /// Returns whether this activity reads a lesson's cheat sheet in place of the lesson.
-    pub(super) fn is_skim(&self) -> bool {
+    pub(super) fn is_cheat_sheet_substitute(&self) -> bool {
         self.work == StudyKind::Reading && self.command.starts_with("kvorum cheatsheet")
     }
 
@@ -196,7 +196,7 @@ impl StudyBlock {
         )
     }
 
-    pub(super) fn model_answer(lesson: u8) -> Self {
+    pub(super) fn model_answer_reading(lesson: u8) -> Self {
         let what = format!("read \"In the interview\" in lesson {lesson}");
         let why = "see what to draw and what to say";
         let minutes = ReadingLength::model_answer(lesson).minutes();
@@ -207,7 +207,7 @@ impl StudyBlock {
         }
     }
 
-    pub(super) fn drill(phase: &str, about: &str) -> Self {
+    pub(super) fn interview_drill(phase: &str, about: &str) -> Self {
         let what = format!("do an interview drill on {about}");
         let why = "get used to the format, one phase at a time";
         let command = format!("kvorum interview --phase {phase}");
@@ -234,7 +234,7 @@ impl StudyBlock {
         }
     }
 
-    pub(super) fn review(count: u32) -> Self {
+    pub(super) fn review_quiz(count: u32) -> Self {
         let (which, why) = ("due for review", "refresh them before you forget");
         Self::for_quiz(StudyKind::Review, "--review", count, which, why)
     }
@@ -312,7 +312,7 @@ impl StudyBlock {
         }
         let rest = match (self.work, self.lesson) {
             (StudyKind::Questions, Some(lesson)) => Self::lesson_quiz(lesson, left, &self.why),
-            (StudyKind::Review, _) => Self::review(left),
+            (StudyKind::Review, _) => Self::review_quiz(left),
             (StudyKind::Speaking, lesson) => Self::speaking_practice(lesson, left),
             (StudyKind::Exam, _) => Self::exam(left),
             _ => self.clone(),
@@ -328,7 +328,9 @@ impl StudyBlock {
         let lesson = self.lesson.unwrap_or_default();
         match self.work {
             StudyKind::Placement => "placement test".to_owned(),
-            StudyKind::Reading if self.is_skim() => format!("skim lesson {lesson}"),
+            StudyKind::Reading if self.is_cheat_sheet_substitute() => {
+                format!("skim lesson {lesson}")
+            }
             StudyKind::Reading => format!("read lesson {lesson}"),
             StudyKind::Questions => format!("questions on lesson {lesson}"),
             StudyKind::Review => "review".to_owned(),

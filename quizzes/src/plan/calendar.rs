@@ -14,7 +14,7 @@ impl DailyPlan {
     /// Returns the plan as an iCalendar file. An event's id depends only on its date, so importing a newer file updates
     /// the events. `home` is the address of the course's home page, if it is on the web.
     #[must_use]
-    pub fn to_calendar(&self, home: Option<&str>) -> String {
+    pub fn to_icalendar(&self, home: Option<&str>) -> String {
         let is_address = |home: &&str| {
             (home.starts_with("https://") || home.starts_with("http://"))
                 && home.chars().all(|letter| letter.is_ascii_graphic())

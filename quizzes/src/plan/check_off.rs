@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::block::{StudyBlock, StudyKind};
-use super::history::{StudyHistory, is_spoken, whole_minutes};
+use super::history::{StudyHistory, is_speaking_prompt_answer, whole_minutes};
 use super::marks::ShortReading;
 use crate::finished::finishes_lesson;
 use crate::store::{Attempt, AttemptKind};
@@ -13,7 +13,7 @@ use crate::store::{Attempt, AttemptKind};
 ///
 /// An answer doesn't record which round asked it, so it counts both for its lesson's questions and for the review. A
 /// round that the learner completes then always checks off its task, in whatever order they work.
-pub(super) fn check_off(
+pub(super) fn apply_progress_to_tasks(
     tasks: &[StudyBlock],
     exercises: &BTreeMap<String, String>,
     history: &StudyHistory,
@@ -43,8 +43,11 @@ pub(super) fn check_off(
             StudyKind::Review => return task.remaining_after(reviewed),
             StudyKind::Exam => return task.remaining_after(examined),
             StudyKind::Speaking => {
-                return task
-                    .remaining_after(on_lesson().map(|one| u32::from(is_spoken(one))).sum());
+                return task.remaining_after(
+                    on_lesson()
+                        .map(|one| u32::from(is_speaking_prompt_answer(one)))
+                        .sum(),
+                );
             }
             StudyKind::Questions => {
                 let asked = asked.entry(task.lesson.unwrap_or_default()).or_default();
@@ -57,13 +60,14 @@ pub(super) fn check_off(
             StudyKind::Reading => is_marked || on_lesson().any(finishes_lesson),
             // A lesson ends with its model answer, and a speaking prompt shows one.
             StudyKind::ModelAnswer => {
-                is_marked || on_lesson().any(|one| finishes_lesson(one) || is_spoken(one))
+                is_marked
+                    || on_lesson().any(|one| finishes_lesson(one) || is_speaking_prompt_answer(one))
             }
             StudyKind::Drill => !history.mocks_today.is_empty(),
             StudyKind::Interview => history.mocks_today.iter().any(|mock| !mock.is_drill),
             StudyKind::Exercise => {
                 let item = exercises.get(&task.command);
-                item.is_some_and(|item| has_built(today, item, task.minutes))
+                item.is_some_and(|item| is_exercise_done_today(today, item, task.minutes))
             }
         };
         StudyBlock {
@@ -75,7 +79,7 @@ pub(super) fn check_off(
 }
 
 /// Returns whether the learner has passed an exercise today, or spent the `planned` minutes on it.
-fn has_built(today: &[Attempt], item: &str, planned: u32) -> bool {
+fn is_exercise_done_today(today: &[Attempt], item: &str, planned: u32) -> bool {
     let is_check = |one: &&Attempt| one.kind == AttemptKind::Exercise && one.item == item;
     let mut spent_ms = 0;
     today.iter().filter(is_check).any(|check| {

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use super::history::is_spoken;
+use super::history::is_speaking_prompt_answer;
 use super::marks::ShortReading;
 use super::mocks;
 use crate::finished::finishes_lesson;
@@ -59,10 +59,10 @@ impl CourseCompletion {
             parts.iter().map(percent).sum::<f64>() / 100.0
         };
         let earlier = Vec::from_iter(attempts.iter().filter(|one| is_earlier(one)).cloned());
-        let parts = count_parts(attempts, is_staff);
+        let parts = completion_by_course_part(attempts, is_staff);
         Self {
             share: share(&parts),
-            before_today: share(&count_parts(&earlier, is_staff)),
+            before_today: share(&completion_by_course_part(&earlier, is_staff)),
             parts,
         }
     }
@@ -75,7 +75,7 @@ impl CourseCompletion {
 
     /// Returns the number of percentage points that today's work has added.
     #[must_use]
-    pub fn percent_today(&self) -> u32 {
+    pub fn percent_gained_today(&self) -> u32 {
         self.percent()
             .saturating_sub(whole_percent(self.before_today))
     }
@@ -86,7 +86,7 @@ fn whole_percent(share: f64) -> u32 {
     (100.0 * share + 1e-9) as u32
 }
 
-fn count_parts(attempts: &[Attempt], is_staff: bool) -> Vec<CoursePart> {
+fn completion_by_course_part(attempts: &[Attempt], is_staff: bool) -> Vec<CoursePart> {
     let lessons = usize::from(LESSON_COUNT) + usize::from(is_staff);
     let in_course = || {
         attempts
@@ -123,7 +123,7 @@ fn count_parts(attempts: &[Attempt], is_staff: bool) -> Vec<CoursePart> {
         ("practice answers", (practiced, PRACTICE_ANSWERS), 20),
         (
             "answers spoken aloud",
-            per_lesson(LESSON_PROMPTS, &is_spoken),
+            per_lesson(LESSON_PROMPTS, &is_speaking_prompt_answer),
             15,
         ),
         ("exam questions", (examined, EXAM_QUESTIONS), 5),

@@ -134,26 +134,26 @@ impl CourseState {
     }
 
     /// Adds the exercises and the interview practice of the earlier days.
-    pub(super) fn resume(
+    pub(super) fn restore_exercises_and_mocks(
         &mut self,
         history: &StudyHistory,
         offers: &[Offer],
         now_ms: i64,
         interview_ms: i64,
     ) {
-        self.built = history.total_exercise_minutes();
+        self.built = history.total_exercise_minutes_before_today();
         for mock in &history.mocks {
             let days = days_between(mock.at_ms.min(now_ms), interview_ms);
             self.mocks.record_completion(mock.is_drill, days);
         }
-        let is_staff = self.is_staff();
+        let is_staff = self.includes_staff_chapter();
         let offers = offers
             .iter()
             .filter(|offer| is_staff || offer.lesson != STAFF_CHAPTER);
         let remaining = offers.map(|offer| Offer {
             minutes: offer
                 .minutes
-                .saturating_sub(history.exercise_minutes(&offer.item))
+                .saturating_sub(history.exercise_minutes_before_today(&offer.item))
                 .max(BUILDING_MIN),
             ..offer.clone()
         });
@@ -165,7 +165,7 @@ impl CourseState {
     }
 
     /// Returns whether the course includes the staff-level chapter.
-    pub(super) fn is_staff(&self) -> bool {
+    pub(super) fn includes_staff_chapter(&self) -> bool {
         self.lessons
             .iter()
             .any(|lesson| lesson.number == STAFF_CHAPTER)
@@ -178,7 +178,10 @@ impl CourseState {
     }
 
     /// Returns the lesson where new questions help most, among those that were read and that `is_allowed` accepts.
-    pub(super) fn least_practiced(&self, is_allowed: impl Fn(u8) -> bool) -> Option<&LessonState> {
+    pub(super) fn least_practiced_lesson(
+        &self,
+        is_allowed: impl Fn(u8) -> bool,
+    ) -> Option<&LessonState> {
         let need =
             |one: &LessonState| one.worth * f64::from(one.open) / f64::from(one.open + one.met);
         let open = self
@@ -192,30 +195,35 @@ impl CourseState {
     }
 
     /// Returns the minutes needed to read the remaining lessons and answer the first questions on each.
-    fn unread_minutes(&self) -> f64 {
+    fn minutes_for_unread_lessons(&self) -> f64 {
         let minutes =
             |one: &LessonState| ReadingLength::essentials(one.number).minutes() + ASKING_MINUTES;
         f64::from(self.unread_lessons().map(minutes).sum::<u32>())
     }
 
     /// Returns whether a day that is `days` days before the interview is reserved for review and speaking practice.
-    pub(super) fn is_last(&self, days: i64) -> bool {
+    pub(super) fn is_final_review_day(&self, days: i64) -> bool {
         days == 0 || days <= LAST_DAYS && self.lessons_read().count() >= READ_TO_REVIEW
     }
 
-    pub(super) fn due_count(&self) -> u32 {
+    pub(super) fn due_question_count(&self) -> u32 {
         self.lessons_read().map(|lesson| lesson.due).sum::<f64>() as u32
     }
 
     /// Returns the total minutes available for new material before the final review days.
-    fn minutes_left(&self, days: i64, minutes: u32) -> f64 {
+    fn minutes_left_for_new_material(&self, days: i64, minutes: u32) -> f64 {
         (days - LAST_DAYS).max(1) as f64 * f64::from(minutes) * NEW_WORK
     }
 
     /// Returns the next lesson to read, and whether there is time for all the remaining lessons. If there is, they come
     /// in course order. Otherwise, the lesson with the highest priority comes first.
-    pub(super) fn next_lesson(&self, days: i64, minutes: u32) -> Option<(u8, bool)> {
-        let has_time = self.unread_minutes() <= self.minutes_left(days, minutes);
+    pub(super) fn next_lesson_and_whether_all_fit(
+        &self,
+        days: i64,
+        minutes: u32,
+    ) -> Option<(u8, bool)> {
+        let has_time =
+            self.minutes_for_unread_lessons() <= self.minutes_left_for_new_material(days, minutes);
         let next = match has_time {
             true => self.unread_lessons().next(),
             // `max_by` returns the last maximum, so reversing breaks ties in course order.
@@ -229,13 +237,15 @@ impl CourseState {
 
     /// Returns the index in `offers` of the next exercise. A started exercise comes first, then one from the latest
     /// lesson read. Exercises only use the time that the lessons leave over, which is spread evenly across the lessons.
-    pub(super) fn next_exercise(&self, days: i64, minutes: u32) -> Option<usize> {
+    pub(super) fn next_exercise_index(&self, days: i64, minutes: u32) -> Option<usize> {
         let begun = self.offers.iter().position(|offer| offer.is_begun);
         if begun.is_some() {
             return begun;
         }
         let (read, all) = (self.lessons_read().count(), self.lessons.len());
-        let spare = (self.minutes_left(days, minutes) - self.unread_minutes()).max(0.0);
+        let spare = (self.minutes_left_for_new_material(days, minutes)
+            - self.minutes_for_unread_lessons())
+        .max(0.0);
         let built = f64::from(self.built);
         let share = (spare + built) * read as f64 / all.max(1) as f64;
         let fits = |offer: &Offer| read == all || built + f64::from(offer.minutes) <= share;
@@ -269,7 +279,7 @@ impl CourseState {
                 lesson.open -= new;
             }
             (StudyKind::Review, _) => {
-                let share = f64::from(block.count) / f64::from(self.due_count().max(1));
+                let share = f64::from(block.count) / f64::from(self.due_question_count().max(1));
                 for lesson in &mut self.lessons {
                     let reviewed = lesson.due * share.min(1.0);
                     lesson.reviewed += reviewed;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::check_off::check_off;
+use super::check_off::apply_progress_to_tasks;
 use super::completion::CourseCompletion;
 use super::course::CourseState;
 use super::history::StudyHistory;
@@ -14,10 +14,12 @@ use super::{
 use crate::bank::Bank;
 use crate::choose::next_placement;
 use crate::error::QuizError;
-use crate::plan_options::{bank_for_level, plans_coding_round, plans_project, plans_staff_level};
-use crate::progress::{Grounds, PlannedWork, Readiness};
+use crate::plan_options::{
+    bank_for_level, is_project_planned, is_staff_level_planned, plans_coding_round,
+};
+use crate::progress::{PlannedWork, Readiness, ReadinessInputs};
 use crate::store::{RecordError, StudyStore};
-use crate::typed::{day_number, utc_offset_seconds};
+use crate::typed::{local_day_number, utc_offset_seconds};
 
 /// The number of upcoming days that the plan lists after today.
 const DAYS_LISTED: usize = 3;
@@ -50,7 +52,7 @@ impl DailyPlan {
     ///
     /// # Errors
     /// Returns [`QuizError::Record`] if the progress database can't be read.
-    pub fn gather(
+    pub fn from_store(
         store: &dyn StudyStore,
         bank: &Bank,
         interview_ms: Option<i64>,
@@ -62,14 +64,14 @@ impl DailyPlan {
         let past_interview_ms =
             interview_ms.filter(|at_ms| *at_ms > 0 && !is_upcoming(*at_ms, now_ms));
         let upcoming_ms = interview_ms.filter(|at_ms| is_upcoming(*at_ms, now_ms));
-        let planned_ms = dates::planned_day(upcoming_ms, now_ms);
+        let planned_ms = dates::interview_ms_or_default(upcoming_ms, now_ms);
         let days = days_between(now_ms, planned_ms);
         let attempts = store.counted_attempts()?;
         let plans = SavedPlans::load(store, now_ms)?;
-        let is_staff = plans_staff_level(store)?;
+        let is_staff = is_staff_level_planned(store)?;
         let bank = &*bank_for_level(store, bank)?;
         let has_coding_round = plans_coding_round(store)?;
-        let has_project = plans_project(store)?;
+        let has_project = is_project_planned(store)?;
         let offers = offers
             .iter()
             .filter(|offer| has_project || !offer.is_project_stage());
@@ -84,15 +86,15 @@ impl DailyPlan {
         };
 
         let previous = plans.current(now_ms);
-        let mut date = previous.map_or(day_number(now_ms), SavedPlan::day_number);
+        let mut date = previous.map_or(local_day_number(now_ms), SavedPlan::day_number);
         let mut history = StudyHistory::new(&attempts, bank, &plans, date, now_ms);
         let saved = previous.filter(|plan| plan.inputs == inputs(&history));
-        if saved.is_none() && date != day_number(now_ms) {
-            date = day_number(now_ms);
+        if saved.is_none() && date != local_day_number(now_ms) {
+            date = local_day_number(now_ms);
             history = StudyHistory::new(&attempts, bank, &plans, date, now_ms);
         }
         let mut course = CourseState::new(&history.morning, &history, bank, now_ms);
-        course.resume(&history, offers, now_ms, planned_ms);
+        course.restore_exercises_and_mocks(&history, offers, now_ms, planned_ms);
         let today = saved.cloned().unwrap_or_else(|| {
             let mut plan = plan_today(course.clone(), &history, inputs(&history), days, now_ms);
             if let Some(previous) = previous {
@@ -109,16 +111,17 @@ impl DailyPlan {
         }));
 
         let learner = store.learner()?;
-        let grounds = |at_ms| -> Vec<Grounds> {
+        let grounds = |at_ms| -> Vec<ReadinessInputs> {
             let lessons = bank.lessons().into_iter();
             lessons
-                .map(|lesson| Grounds::for_learner(&learner, bank, lesson, at_ms))
+                .map(|lesson| ReadinessInputs::for_learner(&learner, bank, lesson, at_ms))
                 .collect()
         };
         let without = grounds(planned_ms.max(now_ms));
         let so_far = CourseState::new(&learner, &history, bank, now_ms);
         let with = forecast_inputs_after_plan(&without, &history, &so_far, &course);
-        let share = |grounds: &[Grounds]| Readiness::from_lesson_inputs(bank, grounds).share;
+        let share =
+            |grounds: &[ReadinessInputs]| Readiness::from_lesson_inputs(bank, grounds).share;
         let lessons = bank.lessons().into_iter().zip(&with);
         let mut weakest = Vec::from_iter(lessons.map(|(lesson, grounds)| LessonOutlook {
             lesson,
@@ -133,7 +136,7 @@ impl DailyPlan {
             interview_ms: planned_ms,
             days,
             minutes,
-            today: check_off(&today.tasks, &today.exercises, &history, now_ms),
+            today: apply_progress_to_tasks(&today.tasks, &today.exercises, &history, now_ms),
             ahead: ahead.take(DAYS_LISTED).collect(),
             lessons: course.lessons_read().map(|lesson| lesson.number).collect(),
             exercises: course.finished,
@@ -141,7 +144,7 @@ impl DailyPlan {
             on_the_day_without: share(&without),
             on_the_day_with: share(&with),
             weakest,
-            with_more_time: extra_task(&later_days, &history, now_ms),
+            with_more_time: next_task_from_later_days(&later_days, &history, now_ms),
         };
 
         // A look at the plan must not make a new visitor a learner, and a trial of other settings must not replace it.
@@ -168,7 +171,7 @@ impl DailyPlan {
     ///
     /// # Errors
     /// Returns [`RecordError`] if the tasks can't be saved.
-    pub fn save(&mut self, store: &dyn StudyStore) -> Result<(), RecordError> {
+    pub fn save_todays_tasks(&mut self, store: &dyn StudyStore) -> Result<(), RecordError> {
         self.unsaved.take().map_or(Ok(()), |plan| plan.save(store))
     }
 }
@@ -183,7 +186,8 @@ fn plan_today(
     let offers = course.offers.iter();
     let mut exercises =
         BTreeMap::from_iter(offers.map(|offer| (offer.command.clone(), offer.item.clone())));
-    let placement = (history.placed > 0).then(|| StudyBlock::placement_test(history.placed));
+    let placement =
+        (history.placed > 0).then(|| StudyBlock::completed_placement_test(history.placed));
     let mut tasks = Vec::from_iter(placement);
     let spent = tasks.iter().map(|task| task.minutes).sum();
     let left = inputs.minutes.saturating_sub(spent);
@@ -211,14 +215,15 @@ fn keep_finished_tasks(
                 && (old.work != StudyKind::Exercise || new.command == old.command)
         })
     };
-    let mut finished = check_off(&previous.tasks, &previous.exercises, history, now_ms);
+    let mut finished =
+        apply_progress_to_tasks(&previous.tasks, &previous.exercises, history, now_ms);
     finished.retain(|task| task.is_done && task.work != StudyKind::Placement && !is_planned(task));
     plan.tasks.splice(..0, finished);
     plan.exercises.extend(previous.exercises.clone());
 }
 
 /// Returns the first lesson or exercise of a later day that the learner hasn't already done today.
-fn extra_task(
+fn next_task_from_later_days(
     later_days: &[Vec<StudyBlock>],
     history: &StudyHistory,
     now_ms: i64,
@@ -226,18 +231,18 @@ fn extra_task(
     let is_long =
         |task: &&StudyBlock| matches!(task.work, StudyKind::Reading | StudyKind::Exercise);
     let tasks = Vec::from_iter(later_days.iter().flatten().filter(is_long).cloned());
-    let tasks = check_off(&tasks, &BTreeMap::new(), history, now_ms);
+    let tasks = apply_progress_to_tasks(&tasks, &BTreeMap::new(), history, now_ms);
     tasks.into_iter().find(|task| !task.is_done)
 }
 
 /// Returns the inputs of each lesson's forecast once the plan is done. The projection starts from this morning, so the
 /// work in `so_far` must not count again.
 fn forecast_inputs_after_plan(
-    without: &[Grounds],
+    without: &[ReadinessInputs],
     history: &StudyHistory,
     so_far: &CourseState,
     planned: &CourseState,
-) -> Vec<Grounds> {
+) -> Vec<ReadinessInputs> {
     let lessons = so_far.lessons.iter().zip(&planned.lessons);
     let with = without.iter().zip(lessons).map(|(grounds, (now, end))| {
         let all = f64::from((now.met + now.open).max(1));

@@ -6,7 +6,7 @@ use jiff::tz::TimeZone;
 use jiff::{Timestamp, Unit};
 
 use crate::choose::USUAL_DAYS;
-use crate::typed::{day, today};
+use crate::typed::{parse_date, today};
 
 /// The UTC hour at which an interview date is stored.
 const INTERVIEW_HOUR: i8 = 12;
@@ -16,17 +16,17 @@ pub const DAYS_AHEAD_MAX: i64 = 3 * 366;
 /// Parses an interview date, and returns noon UTC on that day in milliseconds since the Unix epoch.
 ///
 /// # Errors
-/// Returns a message if [`day`] can't parse the text, or if the date is in the past or too far ahead.
-pub fn interview_on(text: &str, now_ms: i64) -> Result<i64, String> {
+/// Returns a message if [`parse_date`] can't parse the text, or if the date is in the past or too far ahead.
+pub fn parse_interview_date(text: &str, now_ms: i64) -> Result<i64, String> {
     let today = today(now_ms);
-    let date = day(text, today)?;
+    let date = parse_date(text, today)?;
     if date < today {
         return Err(format!("{date} is in the past; today is {today}"));
     }
-    if whole_days(today, date) > DAYS_AHEAD_MAX {
+    if days_between_dates(today, date) > DAYS_AHEAD_MAX {
         return Err(format!("{date} is more than three years ahead"));
     }
-    noon_ms(date)
+    noon_utc_ms(date)
 }
 
 /// Returns whether the interview is today or later, by the learner's calendar.
@@ -35,16 +35,16 @@ pub(crate) fn is_upcoming(interview_ms: i64, now_ms: i64) -> bool {
 }
 
 /// Returns the interview day to plan for. If there is no upcoming interview, that day is three weeks from today.
-pub(super) fn planned_day(interview_ms: Option<i64>, now_ms: i64) -> i64 {
+pub(super) fn interview_ms_or_default(interview_ms: Option<i64>, now_ms: i64) -> i64 {
     let upcoming = interview_ms.filter(|interview_ms| is_upcoming(*interview_ms, now_ms));
     upcoming.unwrap_or_else(|| {
         let usual = today(now_ms).saturating_add(jiff::Span::new().days(USUAL_DAYS));
-        noon_ms(usual).unwrap_or(now_ms)
+        noon_utc_ms(usual).unwrap_or(now_ms)
     })
 }
 
 /// Describes a number of days from now: `today`, `tomorrow` or `in 5 days`.
-pub(crate) fn days_text(days: i64) -> String {
+pub(crate) fn format_days_from_now(days: i64) -> String {
     match days {
         0 => "today".to_owned(),
         1 => "tomorrow".to_owned(),
@@ -52,7 +52,7 @@ pub(crate) fn days_text(days: i64) -> String {
     }
 }
 
-fn noon_ms(date: Date) -> Result<i64, String> {
+fn noon_utc_ms(date: Date) -> Result<i64, String> {
     let noon = date.at(INTERVIEW_HOUR, 0, 0, 0).to_zoned(TimeZone::UTC);
     noon.map(|noon| noon.timestamp().as_millisecond())
         .map_err(|error| error.to_string())
@@ -77,10 +77,10 @@ pub(super) fn format_day_ahead(now_ms: i64, days: i64) -> String {
 /// past.
 #[must_use]
 pub fn days_between(now_ms: i64, interview_ms: i64) -> i64 {
-    whole_days(today(now_ms), utc_date(interview_ms)).max(0)
+    days_between_dates(today(now_ms), utc_date(interview_ms)).max(0)
 }
 
-fn whole_days(from: Date, to: Date) -> i64 {
+fn days_between_dates(from: Date, to: Date) -> i64 {
     let span = from.until((Unit::Day, to));
     span.map_or(0, |span| i64::from(span.get_days()))
 }
@@ -90,9 +90,13 @@ fn utc_date(interview_ms: i64) -> Date {
     moment.to_zoned(TimeZone::UTC).date()
 }
 
+/// The old name of [`parse_interview_date`].
+#[deprecated(since = "0.2.0", note = "renamed to `parse_interview_date`")]
+pub use parse_interview_date as interview_on;
+
 #[cfg(test)]
 mod tests {
-    use super::{day_text, days_between, interview_on};
+    use super::{day_text, days_between, parse_interview_date};
     use crate::learner::memory::DAY_MS;
 
     /// 2026-11-28 at 10:00 UTC.
@@ -101,12 +105,12 @@ mod tests {
     #[test]
     fn dates_are_parsed_formatted_and_subtracted() {
         assert_eq!(day_text(NOW_MS), "Sat 28 Nov 2026");
-        let interview = interview_on("2026-12-19", NOW_MS).unwrap();
+        let interview = parse_interview_date("2026-12-19", NOW_MS).unwrap();
         assert_eq!(day_text(interview), "Sat 19 Dec 2026");
         assert_eq!(days_between(NOW_MS, interview), 21);
         assert_eq!(days_between(interview, NOW_MS), 0);
         assert_eq!(days_between(NOW_MS, NOW_MS + DAY_MS), 1);
-        assert!(interview_on("2026-11-28", NOW_MS).is_ok(), "today");
+        assert!(parse_interview_date("2026-11-28", NOW_MS).is_ok(), "today");
     }
 
     #[test]
@@ -118,7 +122,7 @@ mod tests {
             ("2026-11-27", "is in the past; today is 2026-11-28"),
             ("2099-01-01", "three years"),
         ] {
-            let error = interview_on(day, NOW_MS).unwrap_err();
+            let error = parse_interview_date(day, NOW_MS).unwrap_err();
             assert!(error.contains(part), "{day}: {error}");
         }
     }

@@ -1,6 +1,8 @@
 //! Fills one day's study time with a mix of activities.
 
-use super::block::{SPEAKING_MINUTES, StudyBlock, StudyKind, minutes_for, questions_in};
+use super::block::{
+    SPEAKING_MINUTES, StudyBlock, StudyKind, minutes_for_questions, questions_fitting_in_minutes,
+};
 use super::course::{CourseState, LAST_DAYS, MISSES_TO_RETURN};
 use super::mocks::{DRILL_MINUTES, INTERVIEW_MINUTES};
 
@@ -37,8 +39,8 @@ pub(super) fn plan_day(
     minutes: u32,
     left: u32,
 ) -> Vec<StudyBlock> {
-    let is_last = course.is_last(days);
-    let mut day = Day {
+    let is_last = course.is_final_review_day(days);
+    let mut day = DayPlanner {
         course,
         days,
         minutes,
@@ -46,7 +48,7 @@ pub(super) fn plan_day(
         blocks: Vec::new(),
     };
     let read = day.course.lessons_read().count();
-    let has_interview = day.course.mocks.has_interview(days, read);
+    let has_interview = day.course.mocks.is_full_interview_due(days, read);
     // An interview can't be split across days, so a short day gets longer instead.
     let longer = minutes.max(INTERVIEW_MINUTES + minutes.min(BESIDE_INTERVIEW_MINUTES));
     if has_interview {
@@ -59,7 +61,7 @@ pub(super) fn plan_day(
     if has_interview {
         day.left += INTERVIEW_MINUTES;
         let planned: u32 = day.blocks.iter().map(|block| block.minutes).sum();
-        let is_staff = day.course.is_staff();
+        let is_staff = day.course.includes_staff_chapter();
         day.try_add(StudyBlock::mock_interview(
             (planned + INTERVIEW_MINUTES).saturating_sub(left),
             is_staff,
@@ -68,7 +70,7 @@ pub(super) fn plan_day(
     day.blocks
 }
 
-struct Day<'c> {
+struct DayPlanner<'c> {
     course: &'c mut CourseState,
     days: i64,
     minutes: u32,
@@ -76,7 +78,7 @@ struct Day<'c> {
     blocks: Vec<StudyBlock>,
 }
 
-impl Day<'_> {
+impl DayPlanner<'_> {
     /// Schedules `block` if it fits in the remaining time, and returns whether it did.
     fn try_add(&mut self, block: StudyBlock) -> bool {
         if block.minutes == 0 || block.minutes > self.left {
@@ -98,13 +100,14 @@ impl Day<'_> {
         // The first drill displaces a lesson only on every other day, so that skipping it doesn't stall the course.
         let is_whole_day = self.left == self.minutes;
         let is_drill_day = self.days <= LAST_DAYS || read > 0 && is_whole_day && self.days % 2 == 0;
-        if self.course.mocks.is_untried() && is_drill_day && self.days > 0 {
+        if self.course.mocks.has_never_practiced() && is_drill_day && self.days > 0 {
             self.schedule_drill();
         }
-        let has_backlog = self.course.due_count() > questions_in(self.minutes);
+        let has_backlog =
+            self.course.due_question_count() > questions_fitting_in_minutes(self.minutes);
         let is_caught_up = !has_backlog && self.course.unpracticed_lessons().count() < UNASKED_MAX;
-        if is_caught_up || self.is_pressed() {
-            while self.schedule_lesson() && self.is_pressed() {}
+        if is_caught_up || self.is_short_on_time() {
+            while self.schedule_lesson() && self.is_short_on_time() {}
         }
         if read > 0 {
             self.schedule_drill();
@@ -129,7 +132,7 @@ impl Day<'_> {
             false => self.minutes,
         };
         while self.schedule_exercise(&mut building) || is_caught_up && self.schedule_lesson() {}
-        self.ask_more();
+        self.schedule_extra_questions();
         self.left += kept;
         for block in aloud {
             self.try_add(block);
@@ -137,7 +140,7 @@ impl Day<'_> {
     }
 
     /// Returns whether the remaining lessons need all the remaining study days.
-    fn is_pressed(&self) -> bool {
+    fn is_short_on_time(&self) -> bool {
         let per_day = i64::from((self.minutes / LESSON_MINUTES).max(1));
         let room = (self.days - LAST_DAYS - SPARE_DAYS).max(0) * per_day;
         self.course.unread_lessons().count() as i64 > room
@@ -146,7 +149,7 @@ impl Day<'_> {
     fn schedule_drill(&mut self) {
         let read = self.course.lessons_read().count();
         if let Some((phase, about)) = self.course.mocks.due_drill(self.days, read) {
-            self.try_add(StudyBlock::drill(phase, about));
+            self.try_add(StudyBlock::interview_drill(phase, about));
         }
     }
 
@@ -159,7 +162,7 @@ impl Day<'_> {
             .lessons_read()
             .filter(|lesson| !lesson.is_rehearsed)
         {
-            let reading = StudyBlock::model_answer(lesson.number);
+            let reading = StudyBlock::model_answer_reading(lesson.number);
             let minutes = reading.minutes + SPEAKING_MINUTES;
             if spoken == answers || minutes > left {
                 break;
@@ -197,11 +200,12 @@ impl Day<'_> {
         if self.days <= 1 {
             self.try_add(StudyBlock::cheat_sheet("review only, with no new material"));
         }
-        if self.course.mocks.is_untried() && self.left >= DRILL_MINUTES + SPEAKING_MINUTES {
+        if self.course.mocks.has_never_practiced() && self.left >= DRILL_MINUTES + SPEAKING_MINUTES
+        {
             self.schedule_drill();
         }
         if self.days > 1 {
-            self.schedule_exam(questions_in(self.left / 2));
+            self.schedule_exam(questions_fitting_in_minutes(self.left / 2));
         }
         if self.days > 0 {
             self.schedule_review(self.left * 2 / 3);
@@ -220,9 +224,12 @@ impl Day<'_> {
     }
 
     fn schedule_review(&mut self, minutes: u32) {
-        let count = self.course.due_count().min(questions_in(minutes));
+        let count = self
+            .course
+            .due_question_count()
+            .min(questions_fitting_in_minutes(minutes));
         if count >= QUESTIONS_MIN {
-            self.try_add(StudyBlock::review(count));
+            self.try_add(StudyBlock::review_quiz(count));
         }
     }
 
@@ -230,7 +237,7 @@ impl Day<'_> {
     /// whether anything was scheduled.
     fn schedule_exercise(&mut self, budget: &mut u32) -> bool {
         let room = self.left.min(*budget);
-        let next = self.course.next_exercise(self.days, self.minutes);
+        let next = self.course.next_exercise_index(self.days, self.minutes);
         let Some(at) = next.filter(|_| room >= WORK_MIN) else {
             return false;
         };
@@ -260,7 +267,10 @@ impl Day<'_> {
 
     /// Schedules the next lesson, followed by a few questions while it is fresh.
     fn schedule_lesson(&mut self) -> bool {
-        let Some((lesson, has_time)) = self.course.next_lesson(self.days, self.minutes) else {
+        let Some((lesson, has_time)) = self
+            .course
+            .next_lesson_and_whether_all_fit(self.days, self.minutes)
+        else {
             return false;
         };
         let state = self
@@ -279,12 +289,13 @@ impl Day<'_> {
             .blocks
             .iter()
             .any(|block| block.work == StudyKind::Reading);
-        let room = match self.is_pressed() && !has_read {
+        let room = match self.is_short_on_time() && !has_read {
             true => self.left,
             false => self.minutes,
         };
-        let fits =
-            |block: &StudyBlock, minutes| block.minutes + minutes_for(QUESTIONS_MIN) <= minutes;
+        let fits = |block: &StudyBlock, minutes| {
+            block.minutes + minutes_for_questions(QUESTIONS_MIN) <= minutes
+        };
         let mut readings = StudyBlock::reading_options(lesson, why).into_iter();
         let reading = readings.find(|block| fits(block, room));
         let Some(reading) = reading.filter(|block| fits(block, self.left)) else {
@@ -300,7 +311,7 @@ impl Day<'_> {
 
     /// Spends the leftover time on new questions. It extends today's sets of questions, and then adds a set for each
     /// other lesson, starting with those that were barely practiced.
-    fn ask_more(&mut self) {
+    fn schedule_extra_questions(&mut self) {
         let mut asked = Vec::new();
         for block in &mut self.blocks {
             let mut lessons = self.course.lessons.iter();
@@ -308,7 +319,7 @@ impl Day<'_> {
             let Some(&lesson) = lesson.filter(|_| block.work == StudyKind::Questions) else {
                 continue;
             };
-            let most = questions_in(self.left + block.minutes).min(QUESTIONS_MAX);
+            let most = questions_fitting_in_minutes(self.left + block.minutes).min(QUESTIONS_MAX);
             let more = most.saturating_sub(block.count).min(lesson.open);
             let whole = StudyBlock::lesson_quiz(lesson.number, block.count + more, &block.why);
             self.left = self.left + block.minutes - whole.minutes;
@@ -319,16 +330,19 @@ impl Day<'_> {
             *block = whole;
             asked.push(lesson.number);
         }
-        while questions_in(self.left) >= QUESTIONS_MIN {
+        while questions_fitting_in_minutes(self.left) >= QUESTIONS_MIN {
             let is_allowed = |lesson| !asked.contains(&lesson);
             let unasked = self
                 .course
                 .unpracticed_lessons()
                 .find(|one| is_allowed(one.number));
-            let Some(lesson) = unasked.or_else(|| self.course.least_practiced(is_allowed)) else {
+            let Some(lesson) = unasked.or_else(|| self.course.least_practiced_lesson(is_allowed))
+            else {
                 return;
             };
-            let count = questions_in(self.left).min(lesson.open).min(QUESTIONS_MAX);
+            let count = questions_fitting_in_minutes(self.left)
+                .min(lesson.open)
+                .min(QUESTIONS_MAX);
             asked.push(lesson.number);
             self.try_add(StudyBlock::lesson_quiz(
                 lesson.number,

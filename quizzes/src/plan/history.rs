@@ -70,7 +70,7 @@ impl StudyHistory {
         let mut learner = history.morning.clone();
         let mut rest = today.as_slice();
         while !rest.is_empty() {
-            let placed = placement_length(rest, bank, &learner);
+            let placed = placement_test_attempt_count(rest, bank, &learner);
             for &attempt in &rest[..placed.max(1)] {
                 update_learner(&mut learner, attempt, bank);
                 if placed > 0 {
@@ -93,7 +93,7 @@ impl StudyHistory {
             *built_ms = built_ms.saturating_add(attempt.elapsed_ms);
         } else if finishes_lesson(attempt) {
             self.closed.insert(attempt.lesson);
-        } else if is_spoken(attempt) {
+        } else if is_speaking_prompt_answer(attempt) {
             self.spoken.insert(attempt.lesson);
         } else if let Some(ShortReading::LessonSheet(lesson)) = ShortReading::from_attempt(attempt)
         {
@@ -109,12 +109,12 @@ impl StudyHistory {
     }
 
     /// Returns the minutes spent on an exercise before today.
-    pub(super) fn exercise_minutes(&self, item: &str) -> u32 {
+    pub(super) fn exercise_minutes_before_today(&self, item: &str) -> u32 {
         whole_minutes(self.built_ms.get(item).copied().unwrap_or(0))
     }
 
     /// Returns the minutes spent on all exercises before today.
-    pub(super) fn total_exercise_minutes(&self) -> u32 {
+    pub(super) fn total_exercise_minutes_before_today(&self) -> u32 {
         whole_minutes(self.built_ms.values().sum())
     }
 }
@@ -131,7 +131,7 @@ fn update_learner(learner: &mut Learner, attempt: &Attempt, bank: &Bank) {
 }
 
 /// Returns the number of attempts at the start of `attempts` that form a placement test, or 0 if they don't.
-fn placement_length(attempts: &[&Attempt], bank: &Bank, learner: &Learner) -> usize {
+fn placement_test_attempt_count(attempts: &[&Attempt], bank: &Bank, learner: &Learner) -> usize {
     let is_placing = |one: &&Question| {
         let is_at =
             |depth| placement_question(bank, one.lesson, depth).is_some_and(|it| it.id == one.id);
@@ -155,7 +155,7 @@ fn placement_length(attempts: &[&Attempt], bank: &Bank, learner: &Learner) -> us
 }
 
 /// Returns whether `attempt` answers a speaking prompt, whose id is a UUID, and isn't part of an interview.
-pub(super) fn is_spoken(attempt: &Attempt) -> bool {
+pub(super) fn is_speaking_prompt_answer(attempt: &Attempt) -> bool {
     attempt.kind == AttemptKind::Mock && attempt.item.parse::<Uuid>().is_ok()
 }
 

@@ -23,7 +23,9 @@ impl ShortReading {
     pub fn for_block(block: &StudyBlock) -> Option<Self> {
         match block.work {
             StudyKind::Sheet => Some(Self::CourseSheet),
-            StudyKind::Reading if block.is_skim() => block.lesson.map(Self::LessonSheet),
+            StudyKind::Reading if block.is_cheat_sheet_substitute() => {
+                block.lesson.map(Self::LessonSheet)
+            }
             StudyKind::ModelAnswer => block.lesson.map(Self::ModelAnswer),
             _ => None,
         }
@@ -70,7 +72,7 @@ impl ShortReading {
 ///
 /// # Errors
 /// Returns [`RecordError`] if the mark can't be saved.
-pub fn check_off_reading(
+pub fn mark_reading_task_done(
     store: &dyn StudyStore,
     block: &StudyBlock,
     at_ms: i64,

@@ -46,14 +46,14 @@ impl MockSchedule {
     }
 
     /// Returns whether the learner has never done a drill or a mock interview.
-    pub(super) fn is_untried(&self) -> bool {
+    pub(super) fn has_never_practiced(&self) -> bool {
         self.last_drill.or(self.last_interview).is_none()
     }
 
     /// Returns the phase to drill and its description, if a drill is due on that day. Only the first drill may share
     /// its day with a full interview.
     pub(super) fn due_drill(&self, days: i64, read: usize) -> Option<(&'static str, &'static str)> {
-        if !self.is_untried() && self.has_interview(days, read) {
+        if !self.has_never_practiced() && self.is_full_interview_due(days, read) {
             return None;
         }
         let mut past = [self.last_drill, self.last_interview].into_iter().flatten();
@@ -62,12 +62,12 @@ impl MockSchedule {
     }
 
     /// Returns whether a full mock interview is due on that day, for a learner who has read `read` lessons.
-    pub(super) fn has_interview(&self, days: i64, read: usize) -> bool {
+    pub(super) fn is_full_interview_due(&self, days: i64, read: usize) -> bool {
         let is_due = |&(planned, lessons): &(i64, usize)| {
             let is_done = |last| last <= planned + EARLY_DAYS_MAX;
             (planned - 1..=planned).contains(&days)
                 && read >= lessons
-                && (planned == 1 || !self.is_untried())
+                && (planned == 1 || !self.has_never_practiced())
                 && !self.last_interview.is_some_and(is_done)
         };
         days > 0 && INTERVIEWS.iter().any(is_due)

@@ -5,7 +5,7 @@
 //! their commands, and plans each later day by assuming that the previous one was completed. If time is short, the most
 //! common interview topics come first. The final days are reserved for review and speaking practice.
 //!
-//! [`DailyPlan::save`] fixes the tasks when they are first shown. For the rest of the day, they are only checked off.
+//! [`DailyPlan::save_todays_tasks`] fixes the tasks when they are first shown. For the rest of the day, they are only checked off.
 
 mod block;
 mod calendar;
@@ -27,9 +27,9 @@ use serde::Serialize;
 pub use block::{Offer, StudyBlock, StudyKind};
 pub use completion::{CourseCompletion, CoursePart};
 pub use daily::DailyPlan;
-pub use dates::{DAYS_AHEAD_MAX, day_text, days_between, interview_on};
-pub(crate) use dates::{days_text, is_upcoming};
-pub use marks::{ShortReading, check_off_reading};
+pub use dates::{DAYS_AHEAD_MAX, day_text, days_between, interview_on, parse_interview_date};
+pub(crate) use dates::{format_days_from_now, is_upcoming};
+pub use marks::{ShortReading, mark_reading_task_done};
 pub use reading::ReadingLength;
 pub use render::{render_plan, render_today};
 
@@ -126,7 +126,7 @@ impl StudyPlan {
         now_ms: i64,
         offers: &[Offer],
     ) -> Result<Self, QuizError> {
-        Ok(DailyPlan::gather(record, bank, interview_ms, minutes, now_ms, offers)?.plan)
+        Ok(DailyPlan::from_store(record, bank, interview_ms, minutes, now_ms, offers)?.plan)
     }
 
     /// Returns today's next unfinished activity, or `None` if all are done.

@@ -1,7 +1,7 @@
 //! Renders a study plan as terminal text.
 
 use super::course::LAST_DAYS;
-use super::{StudyPlan, day_text, days_text};
+use super::{StudyPlan, day_text, format_days_from_now};
 use crate::lesson::{LESSON_COUNT, lesson_title};
 use crate::screen_text::{ScreenText, to_percent};
 
@@ -12,7 +12,7 @@ const WEAKEST_SHOWN: usize = 3;
 #[must_use]
 pub fn render_plan(plan: &StudyPlan, width: usize, colour: bool) -> String {
     let mut text = ScreenText::new(width, colour);
-    let days = days_text(plan.days);
+    let days = format_days_from_now(plan.days);
     text.push_heading(&format!(
         "Interview on {}, {days}; {} minutes per day",
         day_text(plan.interview_ms),

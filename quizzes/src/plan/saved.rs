@@ -12,7 +12,7 @@ use crate::learner::memory::is_in_future;
 use crate::store::{
     ANSWER_CHARS_MAX, Attempt, AttemptFilter, AttemptKind, RecordError, StudyStore,
 };
-use crate::typed::{day_number, day_number_at_offset, utc_offset_seconds};
+use crate::typed::{day_number_at_offset, local_day_number, utc_offset_seconds};
 
 pub(crate) const SAVED_PLAN_ITEM: &str = "plan/day";
 /// A saved plan belongs to no lesson, so it has a number that no reset applies to.
@@ -95,9 +95,9 @@ impl SavedPlans {
 
     /// Returns the plan in effect. After a trip west it can be tomorrow's, because the learner has already begun that day.
     pub(super) fn current(&self, now_ms: i64) -> Option<&SavedPlan> {
-        let today = day_number(now_ms);
+        let today = local_day_number(now_ms);
         let mut plans = self.0.iter();
-        plans.rfind(|plan| plan.day_number() >= today && day_number(plan.at_ms) <= today)
+        plans.rfind(|plan| plan.day_number() >= today && local_day_number(plan.at_ms) <= today)
     }
 
     /// Returns the learner's date at `at_ms`, in the time zone where they were at that time.
@@ -110,11 +110,11 @@ impl SavedPlans {
         }
         let later = self.0.iter().filter(|plan| plan.at_ms > at_ms);
         let next = later.min_by_key(|plan| plan.at_ms);
-        next.map_or_else(|| day_number(at_ms), day_in)
+        next.map_or_else(|| local_day_number(at_ms), day_in)
     }
 
     /// Returns the dates that the learner lost by crossing the date line.
-    pub(crate) fn skipped_days(&self, now_ms: i64) -> Vec<i64> {
+    pub(crate) fn days_lost_to_date_line(&self, now_ms: i64) -> Vec<i64> {
         let plans = self.0.iter();
         let mut stays = Vec::from_iter(plans.map(|plan| (plan.at_ms, plan.utc_offset_seconds)));
         stays.push((now_ms, utc_offset_seconds(now_ms)));

@@ -9,7 +9,7 @@ use crate::plan::ShortReading;
 use crate::plan::saved::{SavedPlans, is_saved_plan};
 use crate::plan_options::is_plan_option;
 use crate::store::{AttemptKind, DayCount, RecordError, StudyStore};
-use crate::typed::day_number;
+use crate::typed::local_day_number;
 
 /// The number of days in the trend.
 const DAYS_SHOWN: i64 = 28;
@@ -48,8 +48,8 @@ impl Trend {
         }
         Ok(Self::from_day_counts(
             &Vec::from_iter(days.into_values()),
-            day_number(now_ms),
-            &plans.skipped_days(now_ms),
+            local_day_number(now_ms),
+            &plans.days_lost_to_date_line(now_ms),
         ))
     }
 

@@ -10,7 +10,7 @@ use serde::Serialize;
 
 pub use history::Trend;
 pub use readiness::Readiness;
-pub(crate) use readiness::{Grounds, PlannedWork};
+pub(crate) use readiness::{PlannedWork, ReadinessInputs};
 pub use render::{render_progress, render_report};
 
 use crate::bank::Bank;
@@ -257,9 +257,9 @@ fn most_improvable_lesson(
     lessons: &[LessonProgress],
     now_ms: i64,
 ) -> Option<Raise> {
-    let share = |grounds: Grounds| Readiness::from_lesson_inputs(bank, &[grounds]).share;
+    let share = |grounds: ReadinessInputs| Readiness::from_lesson_inputs(bank, &[grounds]).share;
     let raises = lessons.iter().map(|lesson| {
-        let grounds = Grounds::for_learner(learner, bank, lesson.lesson, now_ms);
+        let grounds = ReadinessInputs::for_learner(learner, bank, lesson.lesson, now_ms);
         Raise {
             lesson: lesson.lesson,
             questions: lesson.questions - lesson.seen + lesson.due,

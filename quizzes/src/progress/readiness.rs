@@ -52,7 +52,7 @@ pub struct Readiness {
 
 /// The inputs to the readiness estimate for one lesson.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Grounds {
+pub(crate) struct ReadinessInputs {
     /// The learner's rating for the whole course, and the lesson's offset from it, in logits.
     course: f64,
     offset: f64,
@@ -79,7 +79,7 @@ pub(crate) struct PlannedWork {
     pub reviews: f64,
 }
 
-impl Grounds {
+impl ReadinessInputs {
     pub(crate) fn for_learner(learner: &Learner, bank: &Bank, lesson: u8, at_ms: i64) -> Self {
         // For each lesson, the number of its practice questions and the number answered.
         let mut counts: BTreeMap<u8, (f64, f64)> = BTreeMap::new();
@@ -158,15 +158,15 @@ impl Readiness {
     pub fn for_learner(learner: &Learner, bank: &Bank, lesson: Option<u8>, at_ms: i64) -> Self {
         let lessons = bank.lessons().into_iter();
         let lessons = lessons.filter(|one| lesson.is_none_or(|lesson| *one == lesson));
-        let grounds: Vec<Grounds> = lessons
-            .map(|lesson| Grounds::for_learner(learner, bank, lesson, at_ms))
+        let grounds: Vec<ReadinessInputs> = lessons
+            .map(|lesson| ReadinessInputs::for_learner(learner, bank, lesson, at_ms))
             .collect();
         Self::from_lesson_inputs(bank, &grounds)
     }
 
     /// Averages the readiness over the lessons in `grounds`, assuming the exam's mix of difficulties for each. Returns
     /// zeros if there are no lessons.
-    pub(crate) fn from_lesson_inputs(bank: &Bank, grounds: &[Grounds]) -> Self {
+    pub(crate) fn from_lesson_inputs(bank: &Bank, grounds: &[ReadinessInputs]) -> Self {
         let held_back = |question: &&Question| question.is_exam;
         let mut exam: Vec<Challenge> = bank
             .questions()

@@ -4,7 +4,7 @@ use super::{LessonProgress, Progress, Trend};
 use crate::bank::Bank;
 use crate::error::QuizError;
 use crate::lesson::lesson_title;
-use crate::plan::{day_text, days_between, days_text, is_upcoming};
+use crate::plan::{day_text, days_between, format_days_from_now, is_upcoming};
 use crate::screen_text::{ScreenText, Tone, to_percent};
 use crate::store::{Calibration, DayCount, StudyStore};
 
@@ -105,7 +105,7 @@ fn describe_interview_status(progress: &Progress, now_ms: i64) -> String {
     };
     let day = match progress.plan {
         Some(plan) if is_upcoming(plan.interview_ms, now_ms) => {
-            let days = days_text(days_between(now_ms, plan.interview_ms));
+            let days = format_days_from_now(days_between(now_ms, plan.interview_ms));
             let on = day_text(plan.interview_ms);
             format!("Interview on {on}, {days}. ")
         }

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use rusqlite::Connection;
 
-use super::home::{Home, LockPurpose, resolve_symlinks};
+use super::home::{DatabaseLocation, LockPurpose, resolve_symlinks};
 use super::inspect::{self, COMPANIONS, path_with_suffix};
 use super::query::{ATTEMPT_COLUMNS, decode_attempt};
 use super::{Record, RecordError, read_only};
@@ -27,9 +27,9 @@ impl Record {
     /// another error if the file has a problem other than corruption.
     pub fn set_aside(path: &Path) -> Result<Option<PathBuf>, RecordError> {
         let path = resolve_symlinks(path);
-        let home = Home::for_database(&path);
+        let home = DatabaseLocation::for_database(&path);
         let _alone = home.lock(LockPurpose::Move)?;
-        match inspect::open(&path) {
+        match inspect::open_and_validate(&path) {
             Ok(_) => return Ok(None),
             Err(RecordError::Damaged { .. }) => {}
             Err(other) => return Err(other),

@@ -42,18 +42,18 @@ impl Record {
 
 /// Rebuilds the derived tables if they are out of date, for example because a different release wrote to the file.
 pub(super) fn rebuild_if_stale(connection: &mut Connection) -> rusqlite::Result<()> {
-    if is_current(connection)? {
+    if are_derived_tables_current(connection)? {
         return Ok(());
     }
     let transaction = connection.transaction_with_behavior(TransactionBehavior::Immediate)?;
-    if !is_current(&transaction)? {
+    if !are_derived_tables_current(&transaction)? {
         rebuild_derived_tables(&transaction)?;
     }
     transaction.commit()
 }
 
 /// Returns whether the derived tables include every answer and were computed with the current `RULES`.
-pub(super) fn is_current(connection: &Connection) -> rusqlite::Result<bool> {
+pub(super) fn are_derived_tables_current(connection: &Connection) -> rusqlite::Result<bool> {
     connection
         .prepare_cached(
             "SELECT count(*) FROM derived_state
@@ -128,12 +128,12 @@ pub(super) fn predict_correctness(
     connection: &Connection,
     attempt: &Attempt,
 ) -> rusqlite::Result<Option<f64>> {
-    Ok(read_model(connection, attempt)?.predict_correctness(attempt))
+    Ok(read_model_slice(connection, attempt)?.predict_correctness(attempt))
 }
 
-fn read_model(connection: &Connection, attempt: &Attempt) -> rusqlite::Result<ModelSlice> {
-    let (course, lesson) = read_ratings(connection, attempt.lesson)?;
-    let item = read_item(connection, attempt.kind, &attempt.item)?;
+fn read_model_slice(connection: &Connection, attempt: &Attempt) -> rusqlite::Result<ModelSlice> {
+    let (course, lesson) = read_course_and_lesson_ratings(connection, attempt.lesson)?;
+    let item = read_item_state(connection, attempt.kind, &attempt.item)?;
     Ok(ModelSlice {
         item,
         course,
@@ -143,17 +143,17 @@ fn read_model(connection: &Connection, attempt: &Attempt) -> rusqlite::Result<Mo
 
 /// Applies one answer to the derived tables.
 pub(super) fn apply_attempt(connection: &Connection, attempt: &Attempt) -> rusqlite::Result<()> {
-    if is_reset(connection, attempt)? {
+    if is_excluded_by_reset(connection, attempt)? {
         return Ok(());
     }
     add_attempt_to_daily_totals(connection, attempt)?;
-    open_misconceptions(connection, attempt)?;
-    let before = read_model(connection, attempt)?;
+    update_open_misconceptions(connection, attempt)?;
+    let before = read_model_slice(connection, attempt)?;
     let after = before.after_answer(attempt);
     let Some(state) = &after.item else {
         return Ok(());
     };
-    save_item(connection, attempt, state)?;
+    save_item_state(connection, attempt, state)?;
     if after.course != before.course {
         save_rating(connection, COURSE, after.course)?;
     }
@@ -166,7 +166,7 @@ pub(super) fn apply_attempt(connection: &Connection, attempt: &Attempt) -> rusql
     }
 }
 
-fn is_reset(connection: &Connection, attempt: &Attempt) -> rusqlite::Result<bool> {
+fn is_excluded_by_reset(connection: &Connection, attempt: &Attempt) -> rusqlite::Result<bool> {
     Ok(last_reset_time(connection, attempt.lesson)?.is_some_and(|at_ms| at_ms >= attempt.at_ms))
 }
 
@@ -183,7 +183,7 @@ pub(super) fn last_reset_time(
 }
 
 /// Reads an item's memory state and answer counts from `derived_item`.
-pub(super) fn read_item(
+pub(super) fn read_item_state(
     connection: &Connection,
     kind: AttemptKind,
     item: &str,
@@ -215,7 +215,7 @@ pub(super) fn decode_item_state(
     })
 }
 
-fn save_item(
+fn save_item_state(
     connection: &Connection,
     attempt: &Attempt,
     state: &ItemState,
@@ -239,7 +239,10 @@ fn save_item(
 }
 
 /// Reads the course rating and the lesson's offset from it.
-fn read_ratings(connection: &Connection, lesson: u8) -> rusqlite::Result<(Rating, Rating)> {
+fn read_course_and_lesson_ratings(
+    connection: &Connection,
+    lesson: u8,
+) -> rusqlite::Result<(Rating, Rating)> {
     let mut select = connection
         .prepare_cached("SELECT logits, answers FROM derived_rating WHERE lesson = ?1")?;
     let mut rating = |lesson: u8| {
@@ -292,7 +295,7 @@ fn add_attempt_to_daily_totals(connection: &Connection, attempt: &Attempt) -> ru
 }
 
 /// Replaces the item's open misconceptions with those from this answer, and updates the all-time counts.
-fn open_misconceptions(connection: &Connection, attempt: &Attempt) -> rusqlite::Result<()> {
+fn update_open_misconceptions(connection: &Connection, attempt: &Attempt) -> rusqlite::Result<()> {
     connection
         .prepare_cached("DELETE FROM derived_open WHERE kind = ?1 AND item = ?2")?
         .execute(params![attempt.kind.name(), attempt.item])?;
@@ -315,14 +318,14 @@ mod tests {
     use rusqlite::{Connection, StatementStatus};
 
     use super::IS_REPLACED;
-    use crate::record::{Attempt, AttemptKind, insert, migrate};
+    use crate::record::{Attempt, AttemptKind, insert_attempt, migrate};
 
     /// Counts the SQLite instructions that it takes to find the replaced answers among answers to one item.
     fn instructions(answers: i64) -> i32 {
         let mut connection = Connection::open_in_memory().unwrap();
         migrate::migrate_to_latest(&mut connection).unwrap();
         for at_ms in 0..answers {
-            insert(&connection, &Attempt::new(AttemptKind::Quiz, "a", 2, at_ms)).unwrap();
+            insert_attempt(&connection, &Attempt::new(AttemptKind::Quiz, "a", 2, at_ms)).unwrap();
         }
         let sql = format!("SELECT count(*) FROM attempt WHERE NOT {IS_REPLACED}");
         let mut select = connection.prepare(&sql).unwrap();

@@ -40,7 +40,7 @@ type FileIdentity = (u64, u64);
 
 /// The path, folder and file identity of a database that this process has open.
 #[derive(Debug)]
-pub(super) struct Home {
+pub(super) struct DatabaseLocation {
     path: PathBuf,
     /// The handle used to lock the folder, or `None` if the folder can't be opened.
     folder: Option<File>,
@@ -71,7 +71,7 @@ impl Drop for FolderLock<'_> {
     }
 }
 
-impl Home {
+impl DatabaseLocation {
     pub(super) fn for_database(path: &Path) -> Self {
         let folder = path
             .parent()
@@ -116,7 +116,7 @@ impl Home {
     }
 
     /// Returns whether the opened file has been replaced by a different file at the same path.
-    pub(super) fn is_replaced(&self) -> bool {
+    pub(super) fn is_file_replaced(&self) -> bool {
         file_identity(&self.path)
             .zip(self.file.get())
             .is_some_and(|(now, then)| now != then)

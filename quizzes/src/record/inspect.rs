@@ -28,7 +28,7 @@ pub(super) fn path_with_suffix(path: &Path, suffix: &str) -> PathBuf {
 }
 
 /// Returns whether the database has a non-empty WAL, which may contain answers.
-pub(super) fn has_log(path: &Path) -> bool {
+pub(super) fn has_nonempty_wal(path: &Path) -> bool {
     fs::metadata(path_with_suffix(path, "-wal")).is_ok_and(|log| log.len() > 0)
 }
 
@@ -37,7 +37,7 @@ pub(super) fn has_log(path: &Path) -> bool {
 ///
 /// # Errors
 /// Returns a [`RecordError`] that explains why the file isn't a healthy progress database.
-pub(super) fn open(path: &Path) -> Result<Connection, RecordError> {
+pub(super) fn open_and_validate(path: &Path) -> Result<Connection, RecordError> {
     let fail = |source| RecordError::from_sqlite(path, source);
     let damaged = |what: &str| {
         reclassify_foreign_file(RecordError::Damaged {
@@ -45,8 +45,8 @@ pub(super) fn open(path: &Path) -> Result<Connection, RecordError> {
             what: what.to_owned(),
         })
     };
-    let has_log = has_log(path);
-    let was_empty = is_empty(path);
+    let has_log = has_nonempty_wal(path);
+    let was_empty = is_file_missing_or_empty(path);
     // Stop before opening the file, because SQLite deletes the WAL of a zero-length database.
     if has_log && was_empty {
         return Err(damaged(
@@ -61,7 +61,7 @@ pub(super) fn open(path: &Path) -> Result<Connection, RecordError> {
     let pages: i64 = connection
         .pragma_query_value(None, "page_count", |row| row.get(0))
         .map_err(fail)?;
-    if pages == 0 && !was_empty && !is_empty(path) {
+    if pages == 0 && !was_empty && !is_file_missing_or_empty(path) {
         return Err(damaged("it is not an SQLite database"));
     }
     set_keep_wal_on_close(&connection, false).map_err(fail)?;
@@ -69,7 +69,7 @@ pub(super) fn open(path: &Path) -> Result<Connection, RecordError> {
 }
 
 /// Returns whether the file at `path` is missing or has zero length.
-fn is_empty(path: &Path) -> bool {
+fn is_file_missing_or_empty(path: &Path) -> bool {
     fs::metadata(path).map_or(true, |file| file.len() == 0)
 }
 
@@ -102,7 +102,7 @@ fn check_schema_and_integrity(connection: &Connection, path: &Path) -> Result<()
         FileOrigin::Known => {}
     }
     for check in integrity_check_sql(connection).map_err(fail)? {
-        check_pages(connection, path, check)?;
+        run_integrity_check(connection, path, check)?;
     }
     Ok(())
 }
@@ -122,7 +122,7 @@ fn reclassify_foreign_file(error: RecordError) -> RecordError {
 /// name from our schema. An empty or missing file also counts, because another process has just moved the database
 /// away.
 fn looks_like_progress_database(path: &Path) -> bool {
-    is_empty(path)
+    is_file_missing_or_empty(path)
         || [path.to_path_buf(), path_with_suffix(path, "-wal")]
             .iter()
             .any(|path| {
@@ -150,13 +150,13 @@ fn integrity_check_sql(connection: &Connection) -> rusqlite::Result<&'static [&'
     let number =
         |pragma: &str| connection.pragma_query_value(None, pragma, |row| row.get::<_, i64>(0));
     let bytes = number("page_count")?.saturating_mul(number("page_size")?);
-    let is_long = bytes > CHECKED_WHOLE_BYTES_MAX && migrate::is_current(connection)?;
+    let is_long = bytes > CHECKED_WHOLE_BYTES_MAX && migrate::is_schema_current(connection)?;
     Ok(if is_long { READ_AT_ONCE } else { ALL })
 }
 
 /// Runs an SQLite integrity check, and returns a `Damaged` error if it finds corruption. `check` is the SQL statement
 /// to run, such as `PRAGMA quick_check(1)`.
-pub(super) fn check_pages(
+pub(super) fn run_integrity_check(
     connection: &Connection,
     path: &Path,
     check: &str,

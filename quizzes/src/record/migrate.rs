@@ -191,7 +191,7 @@ pub(super) fn classify_database(connection: &Connection) -> rusqlite::Result<Fil
 }
 
 /// Returns whether the database's schema is up to date, so that it needs no migration.
-pub(super) fn is_current(connection: &Connection) -> rusqlite::Result<bool> {
+pub(super) fn is_schema_current(connection: &Connection) -> rusqlite::Result<bool> {
     // The additions are created in one transaction, so it is enough to look for the newest one.
     let has_addition = "SELECT count(*) FROM sqlite_schema WHERE name = 'reset_mark_by_lesson'";
     Ok(read_pragma(connection, "user_version")? == VERSION
@@ -200,7 +200,7 @@ pub(super) fn is_current(connection: &Connection) -> rusqlite::Result<bool> {
 
 /// Migrates the database to [`VERSION`] in one transaction, so either all migrations apply or none do.
 pub(super) fn migrate_to_latest(connection: &mut Connection) -> rusqlite::Result<()> {
-    if is_current(connection)? {
+    if is_schema_current(connection)? {
         return Ok(());
     }
     let transaction = connection.transaction_with_behavior(TransactionBehavior::Immediate)?;

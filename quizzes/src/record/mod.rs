@@ -34,7 +34,7 @@ pub use crate::store::{
 };
 pub use home::default_path;
 
-use home::{Home, LockPurpose};
+use home::{DatabaseLocation, LockPurpose};
 
 /// The timeout for acquiring a lock that another process holds. Saving an answer is one short transaction, so reaching
 /// this timeout means that something is stuck.
@@ -48,7 +48,7 @@ const LOCK_PAUSE: Duration = Duration::from_millis(10);
 pub struct Record {
     connection: RefCell<Connection>,
     path: PathBuf,
-    home: Home,
+    home: DatabaseLocation,
     lacks_log: bool,
     /// The folder of the temporary copy that is open in place of a read-only original. The copy is deleted on drop.
     copy: Option<TempDir>,
@@ -62,7 +62,7 @@ impl Record {
     /// from a newer release is left unchanged.
     pub fn open(path: &Path) -> Result<Self, RecordError> {
         let path = home::resolve_symlinks(path);
-        let home = Home::for_database(&path);
+        let home = DatabaseLocation::for_database(&path);
         let _held = home.lock(LockPurpose::Use)?;
         let record = Self::open_without_write_check(&path)?;
         record.check_writable()?;
@@ -72,9 +72,9 @@ impl Record {
     /// Opens the database at `path` without checking for write access. It writes only if the schema or the derived
     /// tables are out of date.
     fn open_without_write_check(path: &Path) -> Result<Self, RecordError> {
-        make_folder(path)?;
-        let has_log = inspect::has_log(path);
-        let mut connection = inspect::open(path)?;
+        create_parent_folder(path)?;
+        let has_log = inspect::has_nonempty_wal(path);
+        let mut connection = inspect::open_and_validate(path)?;
         prepare_connection(&mut connection)
             .map_err(|source| RecordError::from_sqlite(path, source))?;
         let mut record = Self::from_connection(connection, path);
@@ -86,7 +86,7 @@ impl Record {
         Self {
             connection: RefCell::new(connection),
             path: path.to_path_buf(),
-            home: Home::for_database(path),
+            home: DatabaseLocation::for_database(path),
             lacks_log: false,
             copy: None,
         }
@@ -102,7 +102,7 @@ impl Record {
     /// answers in a separate WAL file while a quiz was open. This returns true if such a release last wrote the
     /// database and no WAL is present.
     #[must_use]
-    pub fn lacks_log(&self) -> bool {
+    pub fn may_be_missing_wal(&self) -> bool {
         self.lacks_log
     }
 
@@ -112,7 +112,9 @@ impl Record {
     /// Returns [`RecordError::Damaged`] with the first problem found.
     pub fn check(&self) -> Result<(), RecordError> {
         let check = "PRAGMA integrity_check(1)";
-        self.with_connection(|connection| inspect::check_pages(connection, &self.path, check))
+        self.with_connection(|connection| {
+            inspect::run_integrity_check(connection, &self.path, check)
+        })
     }
 
     /// Saves an answer durably and returns its id. Once this returns, the answer survives a crash or a power failure.
@@ -169,7 +171,7 @@ impl Record {
             drop(_held);
             _held = self.home.lock(LockPurpose::ReadMoved)?;
         }
-        if self.home.is_replaced() {
+        if self.home.is_file_replaced() {
             self.reconnect()?;
         }
         look(&self.connection.borrow())
@@ -203,7 +205,7 @@ impl Record {
 }
 
 fn save_attempt(transaction: &Connection, attempt: &Attempt) -> rusqlite::Result<i64> {
-    let current = derive::is_current(transaction)?;
+    let current = derive::are_derived_tables_current(transaction)?;
     let reset = derive::last_reset_time(transaction, attempt.lesson)?;
     let mut attempt = Attempt {
         at_ms: reset.map_or(attempt.at_ms, |reset| {
@@ -215,7 +217,7 @@ fn save_attempt(transaction: &Connection, attempt: &Attempt) -> rusqlite::Result
     if !is_marked_again {
         attempt.forecast = derive::predict_correctness(transaction, &attempt)?;
     }
-    let id = insert(transaction, &attempt)?;
+    let id = insert_attempt(transaction, &attempt)?;
     if current && !is_marked_again {
         derive::apply_attempt(transaction, &attempt)?;
         derive::mark_up_to_date(transaction)?;
@@ -226,7 +228,7 @@ fn save_attempt(transaction: &Connection, attempt: &Attempt) -> rusqlite::Result
 }
 
 /// Inserts a row into `attempt` and returns its id. The caller must update the derived tables.
-fn insert(connection: &Connection, attempt: &Attempt) -> rusqlite::Result<i64> {
+fn insert_attempt(connection: &Connection, attempt: &Attempt) -> rusqlite::Result<i64> {
     let answer: String = attempt.answer.chars().take(ANSWER_CHARS_MAX).collect();
     let misconceptions = serde_json::Value::from(attempt.misconceptions.clone()).to_string();
     connection
@@ -256,7 +258,7 @@ fn insert(connection: &Connection, attempt: &Attempt) -> rusqlite::Result<i64> {
         ])
 }
 
-fn make_folder(path: &Path) -> Result<(), RecordError> {
+fn create_parent_folder(path: &Path) -> Result<(), RecordError> {
     if path.is_dir() || path.file_name().is_none() {
         return Err(RecordError::NotAFile {
             path: path.to_path_buf(),
@@ -312,5 +314,14 @@ fn leave_wal_mode(connection: &Connection) -> rusqlite::Result<()> {
             Err(refused)
         }
         _ => Ok(()),
+    }
+}
+
+impl Record {
+    /// The old name of [`Self::may_be_missing_wal`].
+    #[deprecated(since = "0.2.0", note = "renamed to `may_be_missing_wal`")]
+    #[must_use]
+    pub fn lacks_log(&self) -> bool {
+        self.may_be_missing_wal()
     }
 }

@@ -8,7 +8,7 @@ use std::path::Path;
 use rusqlite::Connection;
 use tempfile::TempDir;
 
-use super::home::{Home, LockPurpose};
+use super::home::{DatabaseLocation, LockPurpose};
 use super::inspect::{COMPANIONS, path_with_suffix};
 use super::{Record, RecordError, home, migrate};
 
@@ -23,7 +23,7 @@ impl Record {
     /// Returns [`RecordError`] if the file can't be read or isn't a healthy progress database.
     pub fn open_to_read(path: &Path) -> Result<Self, RecordError> {
         let path = home::resolve_symlinks(path);
-        let home = Home::for_database(&path);
+        let home = DatabaseLocation::for_database(&path);
         let _held = home.lock(LockPurpose::Use)?;
         if matches!(path.try_exists(), Ok(false)) {
             return open_empty_in_memory(&path);

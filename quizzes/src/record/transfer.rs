@@ -34,7 +34,7 @@ impl Record {
     /// Returns [`RecordError::Transfer`] with the number of the first invalid line, or another error if the write
     /// fails. In both cases, nothing is imported.
     pub fn import(&self, lines: &mut dyn BufRead) -> Result<Imported, RecordError> {
-        self.merge_lines_atomically(&self.parse(lines)?)
+        self.merge_lines_atomically(&self.parse_export_lines(lines)?)
     }
 
     /// Merges numbered lines into the database, or none of them if one violates a constraint.
@@ -63,7 +63,9 @@ impl Record {
                 let is_new = saved.insert(line);
                 let taken = match line {
                     _ if !is_new => Ok(()),
-                    RecordLine::Attempt(attempt) => super::insert(transaction, attempt).map(drop),
+                    RecordLine::Attempt(attempt) => {
+                        super::insert_attempt(transaction, attempt).map(drop)
+                    }
                     RecordLine::Plan(plan) => marks::insert_plan(transaction, plan),
                     RecordLine::Reset(reset) => marks::insert_reset(transaction, reset),
                 };
@@ -79,12 +81,15 @@ impl Record {
                     imported.restored.push(lesson);
                 }
             }
-            finish_merge(transaction).map_err(failed)?;
+            mark_merged_and_rebuild(transaction).map_err(failed)?;
             Ok(imported)
         })
     }
 
-    fn parse(&self, lines: &mut dyn BufRead) -> Result<Vec<(u64, RecordLine)>, RecordError> {
+    fn parse_export_lines(
+        &self,
+        lines: &mut dyn BufRead,
+    ) -> Result<Vec<(u64, RecordLine)>, RecordError> {
         let mut lines = TextLines::new(lines);
         let mut parsed = Vec::new();
         let mut number = 0;
@@ -123,7 +128,7 @@ impl Record {
 
 /// Marks all existing answers as merged and rebuilds the derived tables. Merged answers are replayed in timestamp order
 /// instead of insertion order.
-fn finish_merge(connection: &Connection) -> rusqlite::Result<()> {
+fn mark_merged_and_rebuild(connection: &Connection) -> rusqlite::Result<()> {
     connection.execute(
         "INSERT OR IGNORE INTO merge_mark SELECT max(id) FROM attempt HAVING max(id) IS NOT NULL",
         [],

@@ -1,6 +1,6 @@
 //! Shows the run of a prediction question's script, as a diagram or as sentences.
 
-use kvorum::base::time::clock;
+use kvorum::base::time::format_instant;
 use kvorum::draw::{SpacetimeOptions, spacetime_text};
 use kvorum::script::{Report, RunOptions, run};
 use kvorum::sim::trace::{EventKind, MessagePurpose};
@@ -15,7 +15,7 @@ const MESSAGES_MAX: usize = 2000;
 
 /// Runs `script` and draws a space-time diagram with one column per node. In screen reader mode, describes the run in
 /// sentences instead.
-pub(super) fn draw_diagram(text: &mut ScreenText, script: &str) {
+pub(super) fn run_script_and_draw_diagram(text: &mut ScreenText, script: &str) {
     let report = match run("predict.kv", script, &RunOptions::default()) {
         Ok(report) => report,
         Err(error) => {
@@ -24,7 +24,7 @@ pub(super) fn draw_diagram(text: &mut ScreenText, script: &str) {
         }
     };
     text.push_raw("\n");
-    if text.is_plain() {
+    if text.is_for_screen_reader() {
         describe_run(text, &report);
         return;
     }
@@ -56,7 +56,7 @@ fn describe_run(text: &mut ScreenText, report: &Report) {
     }
     let events = report.cluster.trace().events().iter().filter_map(|event| {
         let what = describe_event(&event.what)?;
-        Some(format!("At {}: {what}.", clock(event.at)))
+        Some(format!("At {}: {what}.", format_instant(event.at)))
     });
     let events: Vec<String> = events.collect();
     let first = events.len().saturating_sub(LINES_MAX);

@@ -2,7 +2,7 @@
 //! answer is saved immediately, so leaving early loses nothing.
 
 use super::page::{self, Heading, describe_scope};
-use super::session::{Answered, Interruption, QuizSession, ScoreSheet, to_ending};
+use super::session::{AnsweredQuestion, Interruption, QuizSession, ScoreSheet, to_ending};
 use super::{Ending, LessonResult, Summary};
 use crate::bank::Bank;
 use crate::choose::{Chooser, QuestionPool};
@@ -26,7 +26,7 @@ pub(super) fn run_exam(mut session: QuizSession<'_>, bank: &Bank) -> Result<Summ
         options.seed,
         session.clock.now_ms(),
     )?;
-    let chosen = chooser.candidates().min(options.count);
+    let chosen = chooser.candidate_count().min(options.count);
     if chosen > 0 {
         print_welcome(&mut session, chosen)?;
     }
@@ -46,7 +46,7 @@ pub(super) fn run_exam(mut session: QuizSession<'_>, bank: &Bank) -> Result<Summ
         score.count_answer(answered);
     }
     let next = NextStep::follow_plan();
-    let summary = score.summary(chosen, ending, next);
+    let summary = score.into_summary(chosen, ending, next);
     let mut text = session.new_screen_text();
     render_report(&mut text, &summary);
     for (number, missed) in (1..).zip(all.iter().filter(|answered| answered.is_missed())) {
@@ -79,7 +79,7 @@ fn ask_all_questions<'b>(
     session: &mut QuizSession<'_>,
     chooser: &mut Chooser<'b>,
     chosen: usize,
-    all: &mut Vec<Answered<'b>>,
+    all: &mut Vec<AnsweredQuestion<'b>>,
 ) -> Result<(), Interruption> {
     for number in 1..=chosen {
         let Some(pick) = chooser.next(session.clock.now_ms()) else {
@@ -125,12 +125,12 @@ fn render_report(text: &mut ScreenText, summary: &Summary) {
             "Not graded: {ungraded}. You grade those yourself, at the end of an interactive exam."
         ));
     }
-    text.push_gap();
+    text.push_optional_blank_line();
     for lesson in &summary.lessons {
         let title = lesson_title(lesson.lesson).unwrap_or_default();
         render_lesson_row(text, &format!("{:>2} {title}", lesson.lesson), lesson);
     }
-    if summary.lessons.len() > 1 && !text.is_plain() {
+    if summary.lessons.len() > 1 && !text.is_for_screen_reader() {
         let all = LessonResult {
             lesson: 0,
             answered,
@@ -148,7 +148,7 @@ fn render_lesson_row(text: &mut ScreenText, name: &str, result: &LessonResult) {
         right,
     } = *result;
     let share = 100 * right / answered.max(1);
-    if text.is_plain() {
+    if text.is_for_screen_reader() {
         let title = lesson_title(lesson).unwrap_or_default();
         text.push_paragraphs(&format!(
             "Lesson {lesson}, {title}: {right} of {answered} correct, {share} percent."
@@ -173,7 +173,7 @@ fn render_lesson_row(text: &mut ScreenText, name: &str, result: &LessonResult) {
 fn render_missed_question(
     text: &mut ScreenText,
     number: usize,
-    missed: &Answered<'_>,
+    missed: &AnsweredQuestion<'_>,
 ) -> Result<(), QuizError> {
     let verdict = &missed.verdict;
     text.push_raw("\n");

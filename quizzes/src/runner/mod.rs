@@ -87,7 +87,7 @@ impl SessionOptions<'_> {
     /// Returns an empty output buffer with this session's display options, for a screen that is `columns` wide.
     fn new_screen_text(&self, columns: usize) -> ScreenText {
         match self.plain {
-            true => ScreenText::plain(columns),
+            true => ScreenText::for_screen_reader(columns),
             false => ScreenText::new(columns, self.colour),
         }
     }

@@ -1,6 +1,6 @@
 //! Renders questions, input prompts and feedback, both for a terminal and for a screen reader.
 
-use super::session::{AnswerRequest, Answered};
+use super::session::{AnswerRequest, AnsweredQuestion};
 use crate::bank::{Body, Misconception};
 use crate::drawn::DrawnQuestion;
 use crate::error::QuizError;
@@ -46,13 +46,13 @@ pub(super) fn render_prompt<T>(
         Some(_) => "? for a hint, or q to stop",
         None => "q to stop",
     };
-    let asks = match (is_pressed, text.is_plain()) {
+    let asks = match (is_pressed, text.is_for_screen_reader()) {
         (true, _) => format!("\nPress {accepts}."),
         (false, false) => format!("\nType {accepts}."),
         (false, true) => format!("\nType {accepts}, then press Enter. Or type {others}."),
     };
     text.push_paragraphs(&asks);
-    text.push_raw(match text.is_plain() {
+    text.push_raw(match text.is_for_screen_reader() {
         true => "Your answer: ",
         false => "> ",
     });
@@ -84,7 +84,7 @@ pub(super) fn render_question(
     };
     let (lesson, difficulty) = (asked.question().lesson, asked.question().difficulty);
     text.push_raw("\n");
-    text.push_heading(&match text.is_plain() {
+    text.push_heading(&match text.is_for_screen_reader() {
         true => {
             format!("Question {number} of {of}. Lesson {lesson}. Difficulty {difficulty} of 5.")
         }
@@ -95,13 +95,14 @@ pub(super) fn render_question(
     if let Some(reason) = reason {
         text.push_paragraphs(&format!("Why now: {reason}."));
     }
-    text.push_gap().push_paragraphs(&asked.stem());
+    text.push_optional_blank_line()
+        .push_paragraphs(&asked.stem());
     if let Some(code) = asked.script() {
         render_script(text, code.trim_matches('\n'));
     }
     let options = asked.options();
     if !options.is_empty() {
-        text.push_gap();
+        text.push_optional_blank_line();
     }
     let noun = match asked.question().body {
         Body::Ordering { .. } => "Item",
@@ -113,7 +114,7 @@ pub(super) fn render_question(
 /// Renders a prediction question's script.
 fn render_script(text: &mut ScreenText, code: &str) {
     let lines: Vec<&str> = code.lines().collect();
-    if text.is_plain() {
+    if text.is_for_screen_reader() {
         text.push_raw(&format!(
             "The script has {}.\n",
             count_with_noun(lines.len(), "line")
@@ -160,7 +161,7 @@ pub(super) fn render_model_answer(text: &mut ScreenText, interview: &str) {
 
 /// Renders one key point as a checkbox, which is checked if the learner `had` the point.
 pub(super) fn render_key_point(text: &mut ScreenText, place: usize, point: &str, had: bool) {
-    if text.is_plain() {
+    if text.is_for_screen_reader() {
         let mark = if had { "covered" } else { "missing" };
         text.push_paragraphs(&format!("Point {place}, marked as {mark}: {point}"));
     } else {
@@ -171,7 +172,7 @@ pub(super) fn render_key_point(text: &mut ScreenText, place: usize, point: &str,
 
 /// Splits `text` into a first page that fits in `rows` rows and the remainder. Returns `None` if it all fits. The split
 /// falls at the start of a paragraph if possible.
-pub(super) fn split_page(text: &str, rows: usize) -> Option<(&str, &str)> {
+pub(super) fn split_off_first_page(text: &str, rows: usize) -> Option<(&str, &str)> {
     let room = rows.saturating_sub(ROWS_BESIDE).max(ROWS_MIN);
     let ends = text.match_indices('\n').map(|(at, _)| at + 1);
     let starts: Vec<usize> = [0]
@@ -191,7 +192,7 @@ pub(super) fn split_page(text: &str, rows: usize) -> Option<(&str, &str)> {
 /// Renders whether the answer was correct, followed by the full feedback.
 pub(super) fn render_verdict(
     text: &mut ScreenText,
-    answered: &Answered<'_>,
+    answered: &AnsweredQuestion<'_>,
 ) -> Result<(), QuizError> {
     let verdict = &answered.verdict;
     let is_short = matches!(answered.asked.question().body, Body::Short { .. });
@@ -243,7 +244,7 @@ fn render_notes(text: &mut ScreenText, verdict: &AnswerVerdict, only_missing: bo
         return;
     }
     for note in &verdict.notes {
-        let (lead, rest) = match (text.is_plain(), note.right) {
+        let (lead, rest) = match (text.is_for_screen_reader(), note.right) {
             (_, true) if only_missing => continue,
             (true, true) => ("Right about ", ""),
             (true, false) => ("Wrong about ", ""),
@@ -258,9 +259,9 @@ fn render_notes(text: &mut ScreenText, verdict: &AnswerVerdict, only_missing: bo
 /// Renders the correct answer. For a prediction, this includes the engine's actual output.
 pub(super) fn render_correct_answer(
     text: &mut ScreenText,
-    answered: &Answered<'_>,
+    answered: &AnsweredQuestion<'_>,
 ) -> Result<(), QuizError> {
-    let Answered { asked, verdict, .. } = answered;
+    let AnsweredQuestion { asked, verdict, .. } = answered;
     if let Body::Ordering { items, .. } = &asked.question().body {
         let items: Vec<String> = items
             .iter()
@@ -270,7 +271,7 @@ pub(super) fn render_correct_answer(
         text.push_list("Position", "  #. ", &items);
         return Ok(());
     }
-    let printed = asked.script_output()?;
+    let printed = asked.run_prediction_script()?;
     if printed.as_ref() != Some(&verdict.key) {
         text.push_labeled("Answer", &format_saved_answer(asked, &verdict.key));
     }

@@ -51,7 +51,7 @@ pub(super) fn run_placement_test(
     };
     let summary = placement
         .score
-        .summary(placement.shown, ending, NextStep::follow_plan());
+        .into_summary(placement.shown, ending, NextStep::follow_plan());
     let mut text = session.new_screen_text();
     text.push_raw("\n").push_heading(&match summary.answered {
         0 if summary.chosen == 0 => {

@@ -64,7 +64,7 @@ pub(super) fn run_poll(
     }
     let is_opened = opening.is_some() || answer.is_some();
     let is_closed = closing.is_some() || opening.is_some() && answer.is_some();
-    let next = next_step(lesson, is_opened, is_closed);
+    let next = next_step_after_poll(lesson, is_opened, is_closed);
     page::render_next_step(&mut text, &next);
     session.write(text)?;
 
@@ -92,7 +92,9 @@ fn ask_for_vote(
 ) -> Result<(), Interruption> {
     let shown = round.vote(poll);
     let mut text = session.new_screen_text();
-    text.push_raw("\n").push_paragraphs(&shown.stem).push_gap();
+    text.push_raw("\n")
+        .push_paragraphs(&shown.stem)
+        .push_optional_blank_line();
     let sides = shown.options.each_ref().map(|side| &side.text);
     text.push_list("Option", "  #  ", &sides);
     session.write(text)?;
@@ -108,7 +110,7 @@ fn ask_for_vote(
         hint: None,
     };
     if let Some((chosen, _)) = session.read_valid_answer(&request)? {
-        let circumstances = session.circumstances_since(shown_ms);
+        let circumstances = session.answer_timing_since(shown_ms);
         *answer = Some(vote(session.record, poll, round, chosen, &circumstances)?);
     }
     Ok(())
@@ -128,7 +130,7 @@ fn render_vote_change(text: &mut ScreenText, poll: &Poll, before: &PollSide, aft
     text.push_labeled("Source", &poll.source);
 }
 
-fn next_step(lesson: u8, is_opened: bool, is_closed: bool) -> NextStep {
+fn next_step_after_poll(lesson: u8, is_opened: bool, is_closed: bool) -> NextStep {
     let (text, command) = match (is_opened, is_closed) {
         (false, _) => (
             format!("answer the poll before you read lesson {lesson}."),

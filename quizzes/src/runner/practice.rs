@@ -26,8 +26,8 @@ pub(super) fn run_practice(
     )?
     .with_exercise_priorities(options.calls);
     let all = match pool {
-        QuestionPool::Review => chooser.due(session.clock.now_ms()),
-        QuestionPool::Practice | QuestionPool::Exam => chooser.candidates(),
+        QuestionPool::Review => chooser.due_count(session.clock.now_ms()),
+        QuestionPool::Practice | QuestionPool::Exam => chooser.candidate_count(),
     };
     let mut practice = Practice {
         chooser,
@@ -41,7 +41,7 @@ pub(super) fn run_practice(
     let ending = to_ending(practice.ask_all_questions(&mut session))?;
     let next = NextStep::follow_plan();
     let Practice { chosen, score, .. } = practice;
-    let summary = score.summary(chosen, ending, next);
+    let summary = score.into_summary(chosen, ending, next);
     let mut text = session.new_screen_text();
     match (pool, chosen) {
         (QuestionPool::Review, 0) => {
@@ -94,7 +94,7 @@ impl Practice<'_> {
         while number < count {
             let now_ms = session.clock.now_ms();
             if self.pool == QuestionPool::Review {
-                self.chosen = (number + self.chooser.due(now_ms)).min(count);
+                self.chosen = (number + self.chooser.due_count(now_ms)).min(count);
             }
             let Some(pick) = self.chooser.next(now_ms) else {
                 break;

@@ -12,7 +12,7 @@ use crate::clock::Clock;
 use crate::drawn::DrawnQuestion;
 use crate::error::QuizError;
 use crate::grade::AnswerVerdict;
-use crate::keep::{Circumstances, answer, mark, regrade_as_correct};
+use crate::keep::{Circumstances, grade_and_save_answer, regrade_as_correct, save_self_assessment};
 use crate::progress::NextStep;
 use crate::record::{Record, RecordError};
 use crate::screen_text::ScreenText;
@@ -51,7 +51,7 @@ pub(super) fn to_ending(part: Result<(), Interruption>) -> Result<Ending, QuizEr
 }
 
 /// A callback that renders the next hint, given the number of hints already shown.
-pub(super) type HintPage<'h> = dyn Fn(&mut ScreenText, u32) + 'h;
+pub(super) type HintRenderer<'h> = dyn Fn(&mut ScreenText, u32) + 'h;
 
 /// Describes how to prompt for and parse one answer.
 pub(super) struct AnswerRequest<'r, T> {
@@ -61,11 +61,11 @@ pub(super) struct AnswerRequest<'r, T> {
     pub accepts: String,
     pub parse: &'r dyn Fn(&str) -> Result<T, String>,
     /// Renders a hint, or is `None` if hints aren't allowed.
-    pub hint: Option<&'r HintPage<'r>>,
+    pub hint: Option<&'r HintRenderer<'r>>,
 }
 
 /// An answered question with its verdict.
-pub(super) struct Answered<'a> {
+pub(super) struct AnsweredQuestion<'a> {
     pub asked: DrawnQuestion<'a>,
     /// The id of the saved attempt in the progress database.
     pub attempt: i64,
@@ -73,7 +73,7 @@ pub(super) struct Answered<'a> {
     pub hints: u32,
 }
 
-impl Answered<'_> {
+impl AnsweredQuestion<'_> {
     /// Returns whether the answer was graded as wrong. An ungraded short answer is neither right nor missed.
     pub(super) fn is_missed(&self) -> bool {
         !self.verdict.right && !self.verdict.is_proposed
@@ -130,7 +130,7 @@ impl<'s> QuizSession<'s> {
     }
 
     /// Returns the timestamp and elapsed time for an answer given now to a question shown at `begin_ms`.
-    pub(super) fn circumstances_since(&self, begin_ms: i64) -> Circumstances {
+    pub(super) fn answer_timing_since(&self, begin_ms: i64) -> Circumstances {
         let at_ms = self.clock.now_ms();
         Circumstances {
             at_ms,
@@ -153,7 +153,7 @@ impl<'s> QuizSession<'s> {
         question: &'a Question,
         heading: &Heading<'_>,
         has_hints: bool,
-    ) -> Result<Option<Answered<'a>>, Interruption> {
+    ) -> Result<Option<AnsweredQuestion<'a>>, Interruption> {
         let asked = self.generate_variant(question);
         let mut text = self.new_screen_text();
         page::render_question(&mut text, &asked, heading);
@@ -165,7 +165,7 @@ impl<'s> QuizSession<'s> {
             by_key: matches!(question.body, Body::Single(_)),
             accepts: asked.expected_format(),
             parse: &|line: &str| asked.parse(line),
-            hint: has_hints.then_some(&hint as &HintPage<'_>),
+            hint: has_hints.then_some(&hint as &HintRenderer<'_>),
         };
         let Some((input, hints)) = self.read_valid_answer(&request)? else {
             return Ok(None);
@@ -173,10 +173,10 @@ impl<'s> QuizSession<'s> {
         let circumstances = Circumstances {
             hints,
             exam: self.options.mode == Mode::Exam,
-            ..self.circumstances_since(shown_ms)
+            ..self.answer_timing_since(shown_ms)
         };
-        let recorded = answer(self.record, &asked, &input, &circumstances)?;
-        Ok(Some(Answered {
+        let recorded = grade_and_save_answer(self.record, &asked, &input, &circumstances)?;
+        Ok(Some(AnsweredQuestion {
             asked,
             attempt: recorded.attempt,
             verdict: recorded.verdict,
@@ -236,7 +236,8 @@ impl<'s> QuizSession<'s> {
         let text = text.into_text();
         let rows = self.terminal.rows().filter(|_| self.terminal.has_keys());
         let mut rest = text.as_str();
-        while let Some((part, later)) = rows.and_then(|rows| page::split_page(rest, rows)) {
+        while let Some((part, later)) = rows.and_then(|rows| page::split_off_first_page(rest, rows))
+        {
             self.write_str(part)?;
             self.discard_type_ahead()?;
             self.write_str("Press Enter for more. ")?;
@@ -251,7 +252,7 @@ impl<'s> QuizSession<'s> {
     pub(super) fn pause_after_feedback(
         &mut self,
         is_last: bool,
-        answered: &mut Answered<'_>,
+        answered: &mut AnsweredQuestion<'_>,
     ) -> Result<(), Interruption> {
         if !self.terminal.is_typed_into() {
             return Ok(());
@@ -312,7 +313,7 @@ impl<'s> QuizSession<'s> {
     /// With piped input, the answer stays ungraded.
     pub(super) fn ask_self_assessment(
         &mut self,
-        answered: &mut Answered<'_>,
+        answered: &mut AnsweredQuestion<'_>,
     ) -> Result<(), Interruption> {
         if !answered.verdict.is_proposed || !self.terminal.is_typed_into() {
             return Ok(());
@@ -362,7 +363,8 @@ impl<'s> QuizSession<'s> {
             }
         }
         let places: Vec<usize> = (1..=had.len()).filter(|place| had[place - 1]).collect();
-        answered.verdict = mark(self.record, &answered.asked, answered.attempt, &places)?;
+        answered.verdict =
+            save_self_assessment(self.record, &answered.asked, answered.attempt, &places)?;
         Ok(())
     }
 
@@ -396,7 +398,10 @@ impl<'s> QuizSession<'s> {
 
     fn print_run_diagram(&mut self) -> Result<(), QuizError> {
         let mut text = self.new_screen_text();
-        diagram::draw_diagram(&mut text, self.predicted.as_deref().unwrap_or_default());
+        diagram::run_script_and_draw_diagram(
+            &mut text,
+            self.predicted.as_deref().unwrap_or_default(),
+        );
         self.write(text)
     }
 }
@@ -409,7 +414,7 @@ pub(super) struct ScoreSheet {
 }
 
 impl ScoreSheet {
-    pub(super) fn count_answer(&mut self, answered: &Answered<'_>) {
+    pub(super) fn count_answer(&mut self, answered: &AnsweredQuestion<'_>) {
         let (asked, right) = (&answered.asked, answered.verdict.right);
         let lesson = asked.question().lesson;
         let result = self.lessons.entry(lesson).or_insert(LessonResult {
@@ -424,7 +429,7 @@ impl ScoreSheet {
         }
     }
 
-    pub(super) fn summary(self, chosen: usize, ending: Ending, next: NextStep) -> Summary {
+    pub(super) fn into_summary(self, chosen: usize, ending: Ending, next: NextStep) -> Summary {
         let lessons: Vec<LessonResult> = self.lessons.into_values().collect();
         Summary {
             chosen,

@@ -58,7 +58,7 @@ pub fn run_speaking(
                 Some(&pick.reason),
             );
             session.write(text)?;
-            let mark = practice_prompt(&mut session, pick.prompt, span)?;
+            let mark = run_speaking_prompt(&mut session, pick.prompt, span)?;
             marks.extend(mark.map(|mark| (pick.prompt, mark)));
         }
         Ok(())
@@ -90,14 +90,14 @@ pub fn speaking_sheet(
 }
 
 /// Times the learner's answer to one prompt, then saves and returns their score. Returns `None` if they gave no score.
-fn practice_prompt(
+fn run_speaking_prompt(
     session: &mut QuizSession<'_>,
     prompt: &Prompt,
     span: Duration,
 ) -> Result<Option<SpokenMark>, Interruption> {
     let begin_ms = session.clock.now_ms();
     let is_time_up = run_countdown(session, span)?;
-    let circumstances = session.circumstances_since(begin_ms);
+    let circumstances = session.answer_timing_since(begin_ms);
     match is_time_up {
         true => session.print_wrapped("Time is up.")?,
         false => {
@@ -189,14 +189,14 @@ fn render_question(
 ) {
     let lesson = prompt.lesson;
     text.push_raw("\n");
-    text.push_heading(&match text.is_plain() {
+    text.push_heading(&match text.is_for_screen_reader() {
         true => format!("Question {number} of {of}. Lesson {lesson}."),
         false => format!("Question {number} of {of}  (lesson {lesson})"),
     });
     if let Some(why) = why {
         text.push_paragraphs(&format!("Why now: {why}."));
     }
-    text.push_gap().push_paragraphs(&prompt.ask);
+    text.push_optional_blank_line().push_paragraphs(&prompt.ask);
 }
 
 /// Renders the key points of a strong answer, an example of a weak answer, and a reading reference.

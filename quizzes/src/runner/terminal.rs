@@ -116,7 +116,8 @@ impl<R: BufRead, W: Write> Lines<R, W> {
     /// Creates a terminal that reads from `input` and writes to `output`.
     pub fn new(input: R, output: W) -> Self {
         Self {
-            input: TextLines::new(input).lenient_with(crate::legacy_text::decode_line),
+            input: TextLines::new(input)
+                .with_fallback_decoder(crate::legacy_text::decode_non_utf8_line),
             output,
             echoes: false,
             typed: false,
@@ -134,7 +135,7 @@ impl<R: BufRead, W: Write> Lines<R, W> {
 
     /// Treats the input as coming from an interactive user.
     #[must_use]
-    pub fn typed(self) -> Self {
+    pub fn with_interactive_input(self) -> Self {
         Self {
             typed: true,
             ..self
@@ -164,5 +165,14 @@ impl<R: BufRead, W: Write> Terminal for Lines<R, W> {
 
     fn is_typed_into(&self) -> bool {
         self.typed
+    }
+}
+
+impl<R: BufRead, W: Write> Lines<R, W> {
+    /// The old name of [`Self::with_interactive_input`].
+    #[deprecated(since = "0.2.0", note = "renamed to `with_interactive_input`")]
+    #[must_use]
+    pub fn typed(self) -> Self {
+        self.with_interactive_input()
     }
 }

@@ -60,7 +60,7 @@ pub fn simulate_exams(bank: &Bank, law: Law, number: u32, seed: u64) -> Vec<Exam
                 break;
             }
             let now_ms = morning_ms + spent_ms;
-            let right = mind.ask(practised[index], now_ms, &mut luck);
+            let right = mind.simulate_answer(practised[index], now_ms, &mut luck);
             schedule.record_answer(index, right, now_ms);
             learner.record_answer(asked[index], right, 0, now_ms);
         }

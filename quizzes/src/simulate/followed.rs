@@ -15,7 +15,9 @@ use crate::error::QuizError;
 use crate::learner::memory::DAY_MS;
 use crate::learner::{Learner, typical_answer_ms};
 use crate::mock::mock_completed;
-use crate::plan::{Offer, StudyBlock, StudyKind, StudyPlan, check_off_reading, interview_on};
+use crate::plan::{
+    Offer, StudyBlock, StudyKind, StudyPlan, mark_reading_task_done, parse_interview_date,
+};
 use crate::progress::Readiness;
 use crate::store::{Attempt, AttemptKind, InterviewPlan, MemoryStudyStore, StudyStore};
 
@@ -57,9 +59,9 @@ pub fn simulate_plan(
     seed: u64,
 ) -> Result<FollowedPlan, QuizError> {
     // A stored date is noon UTC. Studying at that time keeps each session within one local day almost everywhere.
-    let start_ms = interview_on("today", START_MS).expect("today is a valid date");
+    let start_ms = parse_interview_date("today", START_MS).expect("today is a valid date");
     let interview_ms =
-        interview_on(&format!("in {days} days"), start_ms).expect("the date is in range");
+        parse_interview_date(&format!("in {days} days"), start_ms).expect("the date is in range");
     let mut luck = Rng::from_seed(hash64_with(
         seed,
         format!("followed {}", law.name()).as_bytes(),
@@ -83,7 +85,7 @@ pub fn simulate_plan(
         minutes,
     })?;
     let placed_right = learner.take_placement_test()?;
-    let forecast = learner.plan()?;
+    let forecast = learner.current_plan()?;
     let (at_start, without) = (
         learner.expected_exam_score(learner.now_ms),
         learner.expected_exam_score(interview_ms),
@@ -91,7 +93,7 @@ pub fn simulate_plan(
     let mut done = Vec::new();
     for day in 0..=i64::from(days) {
         learner.now_ms = learner.now_ms.max(start_ms + day * DAY_MS);
-        let today = learner.plan()?.today;
+        let today = learner.current_plan()?.today;
         for block in today.iter().filter(|block| !block.is_done) {
             learner.complete_block(block)?;
         }
@@ -130,7 +132,7 @@ struct PlanFollower<'b> {
 }
 
 impl PlanFollower<'_> {
-    fn plan(&self) -> Result<StudyPlan, QuizError> {
+    fn current_plan(&self) -> Result<StudyPlan, QuizError> {
         StudyPlan::current(&self.store, self.bank, self.now_ms, &self.offers)
     }
 
@@ -165,7 +167,9 @@ impl PlanFollower<'_> {
             true => self
                 .luck
                 .chance(self.mind.probability_correct(index, self.now_ms)),
-            false => self.mind.ask(index, self.now_ms, &mut self.luck),
+            false => self
+                .mind
+                .simulate_answer(index, self.now_ms, &mut self.luck),
         };
         let item = question.id.to_string();
         self.store.append(&Attempt {
@@ -211,7 +215,7 @@ impl PlanFollower<'_> {
                 if !block.is_refresher() {
                     self.mind.read(lesson, self.now_ms, &mut self.luck);
                 }
-                return Ok(check_off_reading(&self.store, block, self.now_ms)?);
+                return Ok(mark_reading_task_done(&self.store, block, self.now_ms)?);
             }
             StudyKind::Drill | StudyKind::Interview => {
                 mock_completed("kv", block.work == StudyKind::Drill, begun_ms, self.now_ms)

@@ -65,11 +65,11 @@ struct MemoryTrace {
     is_met: bool,
     /// Whether the learner knows the item from experience, so that it doesn't fade.
     is_durable: bool,
-    state: Recollection,
+    state: RetentionState,
 }
 
 #[derive(Clone, Debug)]
-enum Recollection {
+enum RetentionState {
     /// The learner has never seen the item and doesn't know it.
     Blank,
     Fsrs(Memory),
@@ -136,7 +136,7 @@ impl Mind {
                 difficulty: question.difficulty,
                 is_met: false,
                 is_durable: false,
-                state: Recollection::Blank,
+                state: RetentionState::Blank,
             };
             if rng.chance(challenge.probability_known(ability)) {
                 // Model prior knowledge as two successful practices a few weeks before the start.
@@ -238,7 +238,7 @@ impl Mind {
 
     /// Simulates answering the question at `index` and learning from its feedback. Returns whether the answer was
     /// correct.
-    pub fn ask(&mut self, index: usize, at_ms: i64, rng: &mut Rng) -> bool {
+    pub fn simulate_answer(&mut self, index: usize, at_ms: i64, rng: &mut Rng) -> bool {
         let known = self.probability_known(index, at_ms);
         let trace = &mut self.items[index];
         let recalled = rng.chance(known);
@@ -270,20 +270,20 @@ impl MemoryTrace {
     /// Returns the probability of recall from study alone.
     fn recall_from_practice(&self, haste: f64, at_ms: i64) -> f64 {
         match &self.state {
-            Recollection::Blank => 0.0,
-            Recollection::Fsrs(memory) => {
+            RetentionState::Blank => 0.0,
+            RetentionState::Fsrs(memory) => {
                 // Model faster forgetting by scaling up the elapsed time.
                 let passed = (at_ms - memory.last_ms).max(0) as f64 * haste * self.hardness;
                 memory.recall(memory.last_ms + passed as i64)
             }
-            Recollection::Exponential {
+            RetentionState::Exponential {
                 half_life_days,
                 last_ms,
             } => {
                 let days = (at_ms - last_ms).max(0) as f64 / DAY_MS as f64;
                 (-days / half_life_days).exp2()
             }
-            Recollection::ActR(practices) => {
+            RetentionState::ActR(practices) => {
                 let activation = memory_activation(practices, at_ms) - 0.5 * self.hardness.ln();
                 1.0 / (1.0 + ((ACTR_THRESHOLD - activation) / ACTR_NOISE).exp())
             }
@@ -293,13 +293,16 @@ impl MemoryTrace {
     fn record_practice(&mut self, law: Law, haste: f64, recalled: bool, at_ms: i64) {
         let before = self.recall_from_practice(haste, at_ms);
         let drag = haste * self.hardness;
-        self.state = match (law, std::mem::replace(&mut self.state, Recollection::Blank)) {
+        self.state = match (
+            law,
+            std::mem::replace(&mut self.state, RetentionState::Blank),
+        ) {
             (Law::Fsrs, state) => {
                 let memory = match state {
-                    Recollection::Fsrs(memory) => Some(memory),
+                    RetentionState::Fsrs(memory) => Some(memory),
                     _ => None,
                 };
-                Recollection::Fsrs(Memory::after_answer(
+                RetentionState::Fsrs(Memory::after_answer(
                     memory,
                     Grade::for_answer(recalled, 0),
                     at_ms,
@@ -307,24 +310,24 @@ impl MemoryTrace {
             }
             (Law::Exponential, state) => {
                 let half_life_days = match (state, recalled) {
-                    (Recollection::Exponential { half_life_days, .. }, true) => {
+                    (RetentionState::Exponential { half_life_days, .. }, true) => {
                         half_life_days
                             * (1.0 + (HALF_LIFE_GROWTH - 1.0) * ((1.0 - before) / 0.2).min(1.0))
                     }
-                    (Recollection::Exponential { half_life_days, .. }, false) => {
+                    (RetentionState::Exponential { half_life_days, .. }, false) => {
                         (half_life_days * HALF_LIFE_KEPT).max(HALF_LIFE_MISSED / drag)
                     }
                     (_, true) => HALF_LIFE_RIGHT / drag,
                     (_, false) => HALF_LIFE_MISSED / drag,
                 };
-                Recollection::Exponential {
+                RetentionState::Exponential {
                     half_life_days,
                     last_ms: at_ms,
                 }
             }
             (Law::ActR, state) => {
                 let mut practices = match state {
-                    Recollection::ActR(practices) => practices,
+                    RetentionState::ActR(practices) => practices,
                     _ => Vec::new(),
                 };
                 let strength = match practices.is_empty() {
@@ -333,7 +336,7 @@ impl MemoryTrace {
                 };
                 let decay = haste * (ACTR_DECAY_SCALE * strength + ACTR_DECAY_INTERCEPT);
                 practices.push((at_ms, decay));
-                Recollection::ActR(practices)
+                RetentionState::ActR(practices)
             }
         };
     }
@@ -369,5 +372,13 @@ impl Mind {
     #[must_use]
     pub fn carrying_over(self, rng: &mut Rng) -> Self {
         self.with_knowledge_transfer(rng)
+    }
+}
+
+impl Mind {
+    /// The old name of [`Self::simulate_answer`].
+    #[deprecated(since = "0.2.0", note = "renamed to `simulate_answer`")]
+    pub fn ask(&mut self, index: usize, at_ms: i64, rng: &mut Rng) -> bool {
+        self.simulate_answer(index, at_ms, rng)
     }
 }

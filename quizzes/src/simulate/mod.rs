@@ -101,7 +101,7 @@ fn simulate_study_period(
             if spent_ms > budget_ms {
                 break;
             }
-            let right = mind.ask(index, morning_ms + spent_ms, &mut luck);
+            let right = mind.simulate_answer(index, morning_ms + spent_ms, &mut luck);
             schedule.record_answer(index, right, morning_ms + spent_ms);
         }
         schedule.next_day();

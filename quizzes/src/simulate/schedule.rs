@@ -108,7 +108,7 @@ impl<'a> Schedule<'a> {
                 seed,
             );
             let chooser = match kind {
-                ScheduleKind::BringingBack => chooser.with_missed_repeated(),
+                ScheduleKind::BringingBack => chooser.with_missed_questions_repeated(),
                 _ => chooser,
             };
             return Self::Adaptive(Box::new(chooser), questions.to_vec());

@@ -89,7 +89,7 @@ impl StudyLog {
         }
     }
 
-    fn add(&mut self, mut entry: StudyLogEntry) {
+    fn append_and_apply(&mut self, mut entry: StudyLogEntry) {
         if let StudyLogEntry::Attempt(attempt) = &mut entry {
             attempt.answer = attempt.answer.chars().take(ANSWER_CHARS_MAX).collect();
         }
@@ -102,7 +102,7 @@ impl StudyLog {
         self.stats = DerivedStats::default();
         for at in rules::replay_order(self.attempts.iter(), self.merged) {
             let attempt = &mut self.attempts[at];
-            if rules::is_reset(&self.resets, attempt) {
+            if rules::is_excluded_by_reset(&self.resets, attempt) {
                 continue;
             }
             // Lesson pages append their answers without loading the learner model, so those have no forecast yet.
@@ -158,7 +158,7 @@ impl StudyStore for MemoryStudyStore {
             .iter()
             .any(|saved| rules::attempt_identity(saved) == identity)
         {
-            log.add(StudyLogEntry::Attempt(attempt));
+            log.append_and_apply(StudyLogEntry::Attempt(attempt));
             log.rebuild_stats();
         } else {
             attempt.forecast = log
@@ -166,7 +166,7 @@ impl StudyStore for MemoryStudyStore {
                 .model_slice_for(&attempt)
                 .predict_correctness(&attempt);
             log.stats.apply_attempt(&attempt);
-            log.add(StudyLogEntry::Attempt(attempt));
+            log.append_and_apply(StudyLogEntry::Attempt(attempt));
         }
         Ok(log.attempts.len() as i64)
     }
@@ -198,7 +198,7 @@ impl StudyStore for MemoryStudyStore {
             .map_or(plan.at_ms, |held| held.at_ms.max(plan.at_ms));
         self.0
             .borrow_mut()
-            .add(StudyLogEntry::Plan(InterviewPlan { at_ms, ..*plan }));
+            .append_and_apply(StudyLogEntry::Plan(InterviewPlan { at_ms, ..*plan }));
         Ok(())
     }
 
@@ -244,7 +244,7 @@ impl StudyStore for MemoryStudyStore {
             let is_new = saved.insert(line);
             imported.count_line(line, is_new);
             if is_new {
-                log.add(match line.clone() {
+                log.append_and_apply(match line.clone() {
                     RecordLine::Attempt(attempt) => StudyLogEntry::Attempt(attempt),
                     RecordLine::Plan(plan) => StudyLogEntry::Plan(plan),
                     RecordLine::Reset(reset) => StudyLogEntry::Reset(reset),
@@ -261,7 +261,7 @@ impl StudyStore for MemoryStudyStore {
             }
         }
         if log.merged < log.attempts.len() || !undone.is_empty() {
-            log.add(StudyLogEntry::Merged { undone });
+            log.append_and_apply(StudyLogEntry::Merged { undone });
         }
         log.rebuild_stats();
         Ok(imported)

@@ -76,7 +76,7 @@ pub trait StudyStore: AnswerStore {
         let standing = rules::replay_order(saved.iter().map(|saved| &saved.attempt), saved.len());
         let standing = standing.into_iter().map(|at| &saved[at].attempt);
         Ok(standing
-            .filter(|attempt| !rules::is_reset(&resets, attempt))
+            .filter(|attempt| !rules::is_excluded_by_reset(&resets, attempt))
             .cloned()
             .collect())
     }

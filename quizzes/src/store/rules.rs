@@ -116,7 +116,7 @@ pub(crate) fn replay_order<'a>(
 }
 
 /// Returns whether one of `resets` stops `attempt` from counting.
-pub(crate) fn is_reset(resets: &[Reset], attempt: &Attempt) -> bool {
+pub(crate) fn is_excluded_by_reset(resets: &[Reset], attempt: &Attempt) -> bool {
     resets
         .iter()
         .any(|reset| reset.lesson == attempt.lesson && reset.at_ms >= attempt.at_ms)

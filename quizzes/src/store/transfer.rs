@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 
-use kvorum::base::text::plain;
+use kvorum::base::text::normalize_text;
 use serde::{Deserialize, Serialize};
 
 use super::{
@@ -135,9 +135,9 @@ impl Imported {
 
 /// The key for detecting duplicate attempts: timestamp, kind, item, seed, correctness and answer text. Nobody answers
 /// an item twice in one millisecond, so equal keys mean the same answer with the same grade.
-type Sameness = (i64, &'static str, String, u64, bool, String);
+type DeduplicationKey = (i64, &'static str, String, u64, bool, String);
 
-fn deduplication_key(attempt: &Attempt) -> Sameness {
+fn deduplication_key(attempt: &Attempt) -> DeduplicationKey {
     (
         attempt.at_ms,
         attempt.kind.name(),
@@ -150,7 +150,7 @@ fn deduplication_key(attempt: &Attempt) -> Sameness {
 
 /// The lines that a store already has.
 pub(crate) struct SavedLines {
-    attempts: BTreeSet<Sameness>,
+    attempts: BTreeSet<DeduplicationKey>,
     plans: BTreeSet<InterviewPlan>,
     resets: BTreeSet<Reset>,
 }
@@ -214,7 +214,7 @@ impl ParsedExport {
     #[must_use]
     pub fn parse(text: &str) -> Self {
         let mut export = Self::default();
-        let text = plain(text);
+        let text = normalize_text(text);
         for (number, line) in (1..)
             .zip(text.lines())
             .filter(|(_, line)| !line.trim().is_empty())

@@ -15,7 +15,7 @@ const LETTERS_MIN: usize = 3;
 ///
 /// # Errors
 /// Returns a message with example formats if the text isn't a valid date, or with both meanings if it is ambiguous.
-pub fn day(text: &str, today: Date) -> Result<Date, String> {
+pub fn parse_date(text: &str, today: Date) -> Result<Date, String> {
     let told = text.trim();
     let lower = told.to_lowercase();
     let words: Vec<&str> = lower
@@ -62,7 +62,7 @@ pub fn day(text: &str, today: Date) -> Result<Date, String> {
 }
 
 /// A parsed date or an error message. `None` means that the text doesn't match this date format.
-type DateReading = Option<Result<Date, String>>;
+type DateParseResult = Option<Result<Date, String>>;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum DatePart {
@@ -104,7 +104,7 @@ fn parse_weekday(word: &str) -> Option<Weekday> {
 }
 
 /// Parses a date relative to today, such as `tomorrow`, `in 3 weeks` or `friday`.
-fn parse_relative_date(words: &[&str], today: Date) -> DateReading {
+fn parse_relative_date(words: &[&str], today: Date) -> DateParseResult {
     let after = |span: Span| today.checked_add(span).map_err(|error| error.to_string());
     Some(match words {
         ["today"] => Ok(today),
@@ -148,7 +148,12 @@ fn next_weekday(today: Date, weekday: Weekday) -> Date {
 }
 
 /// Builds a date in the given `year`. If `year` is empty, uses the next occurrence of that month and day.
-fn date_in_year_or_upcoming(year: &[DatePart], month: i16, date: i16, today: Date) -> DateReading {
+fn date_in_year_or_upcoming(
+    year: &[DatePart],
+    month: i16,
+    date: i16,
+    today: Date,
+) -> DateParseResult {
     match year {
         [] => {
             let this = exact_date(today.year(), month, date)?;
@@ -172,7 +177,7 @@ fn parse_numeric_date(
     second: i16,
     year: &[DatePart],
     today: Date,
-) -> DateReading {
+) -> DateParseResult {
     let day_first = date_in_year_or_upcoming(year, second, first, today)?;
     let month_first = date_in_year_or_upcoming(year, first, second, today)?;
     Some(match (day_first, month_first) {
@@ -191,8 +196,12 @@ fn ambiguous_date_message(told: &str, one: Date, other: Date) -> String {
     )
 }
 
-fn exact_date(year: i16, month: i16, date: i16) -> DateReading {
+fn exact_date(year: i16, month: i16, date: i16) -> DateParseResult {
     let small = |number: i16| i8::try_from(number).unwrap_or(i8::MAX);
     let read = Date::new(year, small(month), small(date));
     Some(read.map_err(|_| format!("the date {year}-{month:02}-{date:02} does not exist")))
 }
+
+/// The old name of [`parse_date`].
+#[deprecated(since = "0.2.0", note = "renamed to `parse_date`")]
+pub use parse_date as day;

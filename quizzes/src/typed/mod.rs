@@ -13,8 +13,11 @@ mod quantity;
 mod zone;
 
 #[cfg(feature = "study")]
-pub use day::day;
-pub use quantity::{Size, count, in_unit, is_bit_rate, rate, seconds, share, size};
+pub use day::{day, parse_date};
+pub use quantity::{
+    Size, count, in_unit, is_bit_rate, parse_count, parse_data_rate, parse_fraction, parse_in_unit,
+    parse_seconds, parse_size, rate, seconds, share, size,
+};
 #[cfg(feature = "study")]
 pub use zone::{at_utc_offset, today};
 
@@ -22,4 +25,4 @@ pub(crate) use number::{parse_numeral, parse_small_number};
 pub(crate) use qualifier::is_qualifier;
 pub(crate) use quantity::{has_unit, units_match};
 #[cfg(feature = "study")]
-pub(crate) use zone::{day_number, day_number_at_offset, utc_offset_seconds};
+pub(crate) use zone::{day_number_at_offset, local_day_number, utc_offset_seconds};

@@ -63,7 +63,7 @@ pub struct Size {
 impl Size {
     /// Formats the fraction `share` of this size, in the largest unit that gives a value of at least 1.
     #[must_use]
-    pub fn share(self, share: f64) -> String {
+    pub fn format_fraction(self, share: f64) -> String {
         let mut amount = self.bytes * share;
         let mut unit = String::new();
         for letter in POWERS.chars() {
@@ -87,8 +87,8 @@ impl Size {
 ///
 /// # Errors
 /// Returns a message with examples of valid numbers.
-pub fn count(text: &str) -> Result<f64, String> {
-    parse_scaled(text, |rest| match rest {
+pub fn parse_count(text: &str) -> Result<f64, String> {
+    parse_with_unit_factor(text, |rest| match rest {
         "" | "x" | "times" => Some(1.0),
         _ => parse_multiplier(rest)
             .filter(|(_, rest)| rest.is_empty())
@@ -107,9 +107,9 @@ pub fn count(text: &str) -> Result<f64, String> {
 /// # Errors
 /// Returns a message with examples of valid fractions. For a bare number such as `20`, it suggests both `20%` and
 /// `0.2`.
-pub fn share(text: &str) -> Result<f64, String> {
+pub fn parse_fraction(text: &str) -> Result<f64, String> {
     let told = text.trim();
-    let value = parse_scaled(text, |rest| match rest {
+    let value = parse_with_unit_factor(text, |rest| match rest {
         "" => Some(1.0),
         _ => units_match(rest, "%").then_some(0.01),
     });
@@ -127,7 +127,7 @@ pub fn share(text: &str) -> Result<f64, String> {
 ///
 /// # Errors
 /// Returns a message with examples of valid sizes.
-pub fn size(text: &str) -> Result<Size, String> {
+pub fn parse_size(text: &str) -> Result<Size, String> {
     let plain = strip_hedge_words(text);
     let refused = || {
         format!(
@@ -139,7 +139,7 @@ pub fn size(text: &str) -> Result<Size, String> {
         true => 1024.0,
         false => 1000.0,
     };
-    let bytes = parse_scaled(plain, bytes_per_unit).ok_or_else(refused)?;
+    let bytes = parse_with_unit_factor(plain, bytes_per_unit).ok_or_else(refused)?;
     match bytes >= 1.0 && bytes < f64::powi(1024.0, 6) {
         true => Ok(Size { bytes, base }),
         false => Err(refused()),
@@ -150,11 +150,11 @@ pub fn size(text: &str) -> Result<Size, String> {
 ///
 /// # Errors
 /// Explains how to write a rate. For a unit such as `mb/s`, which could mean bits or bytes, it names both.
-pub fn rate(text: &str) -> Result<Size, String> {
+pub fn parse_data_rate(text: &str) -> Result<Size, String> {
     let told = text.trim();
     let refused = |_| format!("'{told}' is not a rate such as 250MB/s or 10Gbps");
     let (amount, data_unit) = split_data_rate(text);
-    let read = size(&amount).map_err(refused)?;
+    let read = parse_size(&amount).map_err(refused)?;
     match data_unit {
         DataUnit::Bytes => Ok(read),
         DataUnit::Bits => Ok(Size {
@@ -173,7 +173,7 @@ pub fn rate(text: &str) -> Result<Size, String> {
     }
 }
 
-/// Returns whether [`rate`] reads `text` as bits per second.
+/// Returns whether [`parse_data_rate`] reads `text` as bits per second.
 #[must_use]
 pub fn is_bit_rate(text: &str) -> bool {
     split_data_rate(text).1 == DataUnit::Bits
@@ -223,7 +223,7 @@ fn split_data_rate(text: &str) -> (String, DataUnit) {
 ///
 /// # Errors
 /// Returns a message with examples of valid durations.
-pub fn seconds(text: &str) -> Result<f64, String> {
+pub fn parse_seconds(text: &str) -> Result<f64, String> {
     let refused = || {
         format!(
             "'{}' is not a duration such as 250ms, 90 s, 5 min or 1h",
@@ -254,7 +254,7 @@ pub fn seconds(text: &str) -> Result<f64, String> {
 ///
 /// # Errors
 /// Returns a message if the text isn't a number or has an incompatible unit.
-pub fn in_unit(text: &str, unit: &str) -> Result<f64, String> {
+pub fn parse_in_unit(text: &str, unit: &str) -> Result<f64, String> {
     let plain = strip_hedge_words(strip_trailing_remark(strip_hedge_words(text)));
     if unit == "%"
         && let Some((above, below)) = plain.split_once('/')
@@ -268,20 +268,23 @@ pub fn in_unit(text: &str, unit: &str) -> Result<f64, String> {
     // A question that asks for bytes per second names its unit, so only a clear bit rate is converted.
     if unit.ends_with("B/s")
         && is_bit_rate(plain)
-        && let (Ok(told), Ok(one)) = (rate(plain), rate(&format!("1 {unit}")))
+        && let (Ok(told), Ok(one)) = (
+            parse_data_rate(plain),
+            parse_data_rate(&format!("1 {unit}")),
+        )
     {
         return Ok(told.bytes / one.bytes);
     }
     if let Some((multiple, "")) = parse_multiplier(unit).filter(|_| unit.len() > 1) {
-        let value = parse_scaled(plain, |rest| conversion_factor(rest, ""))
+        let value = parse_with_unit_factor(plain, |rest| conversion_factor(rest, ""))
             .ok_or("that is not a number")?;
         let is_count = value.abs() > MULTIPLE_MAX;
         return Ok(if is_count { value / multiple } else { value });
     }
-    if let Some(value) = parse_scaled(plain, |rest| conversion_factor(rest, unit)) {
+    if let Some(value) = parse_with_unit_factor(plain, |rest| conversion_factor(rest, unit)) {
         return Ok(value);
     }
-    if let (Some(size), Ok(span)) = (seconds_per_unit(unit), seconds(plain)) {
+    if let (Some(size), Ok(span)) = (seconds_per_unit(unit), parse_seconds(plain)) {
         return Ok(span / size);
     }
     Err(match parse_numeral(plain) {
@@ -327,7 +330,7 @@ pub(crate) fn units_match(one: &str, other: &str) -> bool {
 
 /// Parses a number or an arithmetic expression, and multiplies it by the value that `factor` returns for the unit after
 /// it.
-fn parse_scaled(text: &str, factor: impl Fn(&str) -> Option<f64>) -> Option<f64> {
+fn parse_with_unit_factor(text: &str, factor: impl Fn(&str) -> Option<f64>) -> Option<f64> {
     let plain = strip_hedge_words(text);
     let (first, rest) = plain.split_once(' ').unwrap_or((plain, ""));
     if let Some(word) = parse_small_number(first) {
@@ -510,3 +513,36 @@ fn strip_hedge_words(text: &str) -> &str {
         }
     }
 }
+
+impl Size {
+    /// The old name of [`Self::format_fraction`].
+    #[deprecated(since = "0.2.0", note = "renamed to `format_fraction`")]
+    #[must_use]
+    pub fn share(self, share: f64) -> String {
+        self.format_fraction(share)
+    }
+}
+
+/// The old name of [`parse_count`].
+#[deprecated(since = "0.2.0", note = "renamed to `parse_count`")]
+pub use parse_count as count;
+
+/// The old name of [`parse_fraction`].
+#[deprecated(since = "0.2.0", note = "renamed to `parse_fraction`")]
+pub use parse_fraction as share;
+
+/// The old name of [`parse_size`].
+#[deprecated(since = "0.2.0", note = "renamed to `parse_size`")]
+pub use parse_size as size;
+
+/// The old name of [`parse_data_rate`].
+#[deprecated(since = "0.2.0", note = "renamed to `parse_data_rate`")]
+pub use parse_data_rate as rate;
+
+/// The old name of [`parse_seconds`].
+#[deprecated(since = "0.2.0", note = "renamed to `parse_seconds`")]
+pub use parse_seconds as seconds;
+
+/// The old name of [`parse_in_unit`].
+#[deprecated(since = "0.2.0", note = "renamed to `parse_in_unit`")]
+pub use parse_in_unit as in_unit;

@@ -37,7 +37,7 @@ pub fn today(at_ms: i64) -> Date {
 }
 
 /// Returns the learner's date at `at_ms` as the number of days since the Unix epoch.
-pub(crate) fn day_number(at_ms: i64) -> i64 {
+pub(crate) fn local_day_number(at_ms: i64) -> i64 {
     day_number_at_offset(at_ms, utc_offset_seconds(at_ms))
 }
 

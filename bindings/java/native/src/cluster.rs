@@ -56,7 +56,7 @@ impl OpenCluster {
         let own = parts::read_custom_parts(request, &stop)?;
         let own = (!own.is_empty()).then(|| Arc::new(own) as Arc<dyn OwnParts>);
         let mut cluster = Cluster::with_parts(config, own, stop)?;
-        cluster.world().running()?;
+        cluster.world().check_not_stopped()?;
         cluster.keep_journal();
         Ok(Self {
             state: State::Running(Box::new(Session::on(cluster))),
@@ -135,11 +135,11 @@ pub(crate) fn handle_cluster_op(
         Op::ClusterStart => {
             let mut cluster = OpenCluster::start(request)?;
             *notices = cluster.take_notices();
-            Ok(Response::new().put_number(CLUSTERS.open(Mutex::new(cluster))))
+            Ok(Response::new().put_number(CLUSTERS.register(Mutex::new(cluster))))
         }
         Op::ClusterDefaults => Ok(write_config(Response::new(), &ClusterConfig::default())),
         Op::ClusterClose => {
-            CLUSTERS.close(request.read_handle()?);
+            CLUSTERS.unregister(request.read_handle()?);
             Ok(Response::new())
         }
         _ => {
@@ -212,7 +212,7 @@ fn dispatch_to_open_cluster(
     let answer = dispatch_cluster_op(op, cluster, &mut sent, request);
     // Check whether a user-supplied component failed. The operation may not have noticed if the failure happened in its
     // last event, or if no virtual time passed.
-    let unbroken = cluster.world().running();
+    let unbroken = cluster.world().check_not_stopped();
     open.sent = sent;
     unbroken?;
     answer
@@ -225,8 +225,10 @@ fn dispatch_cluster_op(
     request: &mut Request<'_>,
 ) -> Result<Response, Failure> {
     match op {
-        Op::Send => sent::send(cluster, sent, request),
-        Op::Told => Ok(write_read(cluster.wait(sent::read_ticket(sent, request)?)?)),
+        Op::Send => sent::start_request(cluster, sent, request),
+        Op::Told => Ok(encode_read_result(
+            cluster.wait(sent::read_ticket(sent, request)?)?,
+        )),
         Op::ToScript => Ok(Response::new().put_str(&replay(cluster.config(), cluster.journal()))),
         Op::Put | Op::Get | Op::Delete | Op::Change => run_client_request(op, cluster, request),
         Op::Increment | Op::Cas | Op::CasDelete => registers::update_register(op, cluster, request),
@@ -286,14 +288,14 @@ fn run_client_request(
             Ok(Response::new().put_bytes(&context.0))
         }
         Op::Change => {
-            let change = read_change(request)?;
+            let change = read_crdt_change(request)?;
             let options = read_put_options(cluster, request)?;
             let context = cluster.update(key, &change, &options)?;
             Ok(Response::new().put_bytes(&context.0))
         }
         _ => {
             let options = read_get_options(request)?;
-            Ok(write_read(cluster.get(key, &options)?))
+            Ok(encode_read_result(cluster.get(key, &options)?))
         }
     }
 }
@@ -415,8 +417,9 @@ fn encode_verdict(
     cluster: &Cluster,
     verdict: Verdict,
 ) -> Result<Response, Failure> {
-    verdict
-        .map_err(|violation| Failure::from_failed_check(&FailedCheck::of(cluster, &violation)))?;
+    verdict.map_err(|violation| {
+        Failure::from_failed_check(&FailedCheck::from_violation(cluster, &violation))
+    })?;
     Ok(response)
 }
 
@@ -427,7 +430,7 @@ fn query_trace(op: Op, trace: &Trace, request: &mut Request<'_>) -> Result<Respo
     let mut options = || -> Result<SpacetimeOptions, Failure> {
         let last = request.read_option(|request| request.read_number("last"))?;
         Ok(SpacetimeOptions {
-            from: last.and_then(|last| trace.since_last(last)),
+            from: last.and_then(|last| trace.start_time_of_last_events(last)),
             ..SpacetimeOptions::default()
         })
     };
@@ -435,7 +438,11 @@ fn query_trace(op: Op, trace: &Trace, request: &mut Request<'_>) -> Result<Respo
         Op::TraceHash => response.put_str(&trace.hash()),
         Op::TraceCount => response.put_number(trace.count()),
         Op::TraceEvents => response.put_str(&trace.to_string()),
-        Op::TraceLast => response.put_str(&trace.last(request.read_number("count")?).join("\n")),
+        Op::TraceLast => response.put_str(
+            &trace
+                .format_last_events(request.read_number("count")?)
+                .join("\n"),
+        ),
         Op::TraceText => response.put_str(&draw::spacetime_text(trace, &options()?, TEXT_COLUMNS)),
         _ => response.put_str(&draw::spacetime_svg(trace, &options()?)),
     })
@@ -455,7 +462,7 @@ fn query_placement(
         return Ok(response.put_str(&draw::ring_svg(cluster.placement(), marked)));
     }
     match cluster.placement().as_ring() {
-        Some(ring) => Ok(ring::open(ring.clone())),
+        Some(ring) => Ok(ring::register_unnamed_ring(ring.clone())),
         None => {
             let name = cluster.placement().name();
             Err(Failure::invalid(format!(
@@ -468,7 +475,7 @@ fn query_placement(
 pub(crate) fn read_get_options(request: &mut Request<'_>) -> Result<GetOptions, Failure> {
     Ok(GetOptions {
         via: request.read_option(Request::read_node)?,
-        read: request.read_option(|request| request.read_level("read"))?,
+        read: request.read_option(|request| request.read_consistency_level("read"))?,
         timeout: request.read_option(|request| request.read_duration("timeout"))?,
         table: request.read_option(|request| request.read_name("table"))?,
         session: request.read_option(|request| request.read_name("session"))?,
@@ -509,7 +516,7 @@ pub(crate) fn read_put_options(
     })
 }
 
-fn read_change(request: &mut Request<'_>) -> Result<Change, Failure> {
+fn read_crdt_change(request: &mut Request<'_>) -> Result<Change, Failure> {
     let kind = request.read_enum(&[
         ChangeKind::Insert,
         ChangeKind::Remove,
@@ -647,7 +654,7 @@ pub(crate) fn write_nodes(response: Response, nodes: Vec<NodeId>) -> Response {
 }
 
 /// Encodes the result of a read or an update, in the field order of `dev.kvorum.Read`.
-pub(crate) fn write_read(read: Read) -> Response {
+pub(crate) fn encode_read_result(read: Read) -> Response {
     write_values(Response::new(), read.values)
         .put_bytes(&read.context.0)
         .put_number(read.version)

@@ -32,8 +32,11 @@ pub(crate) fn handle_data_service_op(
         Op::ServiceWait => write_reply(services.wait(read_ticket(sent, request)?)?),
         Op::ServiceCheck => {
             let (_, check) = request.read_enum(ServiceCheck::NAMED)?;
-            let (verdict, skipped) = services.check(check, request.read_duration("within")?)?;
-            verdict.map_err(|it| Failure::from_failed_check(&FailedCheck::of(cluster, &it)))?;
+            let (verdict, skipped) =
+                services.check_within(check, request.read_duration("within")?)?;
+            verdict.map_err(|it| {
+                Failure::from_failed_check(&FailedCheck::from_violation(cluster, &it))
+            })?;
             response.put_option(format_skipped_note(&skipped).as_deref(), Response::put_str)
         }
         Op::TransactionsState => {
@@ -41,14 +44,15 @@ pub(crate) fn handle_data_service_op(
             response
                 .put_bool(!coordinator.is_down)
                 .put_number(coordinator.last_transaction)
-                .put_list(services.locks()?, |response, (key, holder)| {
+                .put_list(services.locked_keys()?, |response, (key, holder)| {
                     response.put_bytes(&key).put_number(holder)
                 })
         }
-        Op::WorkerState => write_worker(&services.status()?, &request.read_name("name")?)?,
-        Op::StreamChanges => {
-            response.put_list(services.changes(&request.read_name("name")?)?, write_change)
-        }
+        Op::WorkerState => write_worker_status(&services.status()?, &request.read_name("name")?)?,
+        Op::StreamChanges => response.put_list(
+            services.delivered_changes(&request.read_name("name")?)?,
+            write_change,
+        ),
         Op::CollectedChunks => response.put_number(services.status()?.collected_chunks),
         Op::CutoverDuration => {
             response.put_option(services.status()?.cutover_took, Response::put_duration)
@@ -60,7 +64,7 @@ pub(crate) fn handle_data_service_op(
 fn read_command(op: Op, request: &mut Request<'_>) -> Result<ServiceCommand, Failure> {
     Ok(match op {
         Op::Transact => ServiceCommand::Transact {
-            items: request.read_list(read_item)?,
+            items: request.read_list(read_transaction_item)?,
             token: request.read_option(Request::read_handle)?,
             timeout: read_timeout(request)?,
         },
@@ -83,11 +87,11 @@ fn read_command(op: Op, request: &mut Request<'_>) -> Result<ServiceCommand, Fai
         }
         Op::ServiceKill => ServiceCommand::Kill(read_process(request)?),
         Op::ServiceRestart => ServiceCommand::Restart(read_process(request)?),
-        _ => read_settings(op, request)?,
+        _ => read_configure_command(op, request)?,
     })
 }
 
-fn read_settings(op: Op, request: &mut Request<'_>) -> Result<ServiceCommand, Failure> {
+fn read_configure_command(op: Op, request: &mut Request<'_>) -> Result<ServiceCommand, Failure> {
     Ok(match op {
         Op::CoordinatorConfigure => {
             let mut settings = CoordinatorSettings::default();
@@ -142,7 +146,7 @@ fn read_process(request: &mut Request<'_>) -> Result<ServiceProcess, Failure> {
     })
 }
 
-fn read_item(request: &mut Request<'_>) -> Result<TransactionItem, Failure> {
+fn read_transaction_item(request: &mut Request<'_>) -> Result<TransactionItem, Failure> {
     let mut item = TransactionItem::new(read_key(request)?, None);
     item.edit = match request.read_str("item", TEXT_BYTES_MAX)? {
         "put" => Some(Edit::Put(read_value(request)?)),
@@ -202,11 +206,11 @@ fn write_change(response: Response, change: &KeyChange) -> Response {
 }
 
 /// Encodes the state of the worker with this title, such as `index byvalue`.
-fn write_worker(status: &ServiceStatus, title: &str) -> Result<Response, Failure> {
+fn write_worker_status(status: &ServiceStatus, title: &str) -> Result<Response, Failure> {
     let (_, worker) = status
         .workers
         .iter()
-        .find(|(name, it)| it.title(name) == title)
+        .find(|(name, it)| it.display_name(name) == title)
         .ok_or_else(|| Failure::invalid(format!("there is no {title}; create it first")))?;
     Ok(Response::new()
         .put_bool(!worker.is_down)

@@ -8,7 +8,7 @@ use crate::request::FIELD_BYTES_SENT_MAX;
 use crate::response::Response;
 
 /// Returns the operation names, the library version, the maximum field size in bytes, and the error codes.
-pub(crate) fn describe() -> Response {
+pub(crate) fn describe_library() -> Response {
     Response::new()
         .put_list(Op::ALL, |response, op| response.put_str(op.name()))
         .put_str(env!("CARGO_PKG_VERSION"))

@@ -26,7 +26,7 @@ pub(crate) fn handle_leader_op(
             cluster.transfer(request.read_key()?, request.read_node()?)?;
             response
         }
-        _ => response.put_list(cluster.lost_writes()?, write_lost),
+        _ => response.put_list(cluster.lost_writes()?, write_lost_write),
     })
 }
 
@@ -63,7 +63,7 @@ fn write_replica(response: Response, replica: ReplicaReport) -> Response {
 }
 
 /// Encodes a lost write in the field order of `dev.kvorum.LostWrite`.
-fn write_lost(response: Response, lost: LostWrite) -> Response {
+fn write_lost_write(response: Response, lost: LostWrite) -> Response {
     response
         .put_bytes(&lost.key)
         .put_option(lost.value.as_deref(), Response::put_bytes)

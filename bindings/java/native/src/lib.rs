@@ -73,7 +73,7 @@ fn dispatch_op(op: i32, request: &[u8], notices: &mut Vec<String>) -> Result<Res
     let op = Op::from_number(op)?;
     let mut request = Request::new(request);
     let response = match op {
-        Op::Describe => describe::describe(),
+        Op::Describe => describe::describe_library(),
         Op::ScenarioRun => scenario::run_scenario(&mut request)?,
         #[cfg(target_os = "linux")]
         Op::Command => command::exec_kvorum(&mut request)?,
@@ -91,7 +91,7 @@ fn dispatch_op(op: i32, request: &[u8], notices: &mut Vec<String>) -> Result<Res
         op if op.is_ring_op() => ring::handle_ring_op(op, &mut request)?,
         op => cluster::handle_cluster_op(op, &mut request, notices)?,
     };
-    request.finish()?;
+    request.check_fully_read()?;
     Ok(response)
 }
 

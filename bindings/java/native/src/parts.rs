@@ -26,14 +26,14 @@ const LOOK_EVERY: Duration = Duration::from_millis(20);
 static OWNERS: Registry<OwnersOf> = Registry::new();
 
 pub(crate) fn register_owners_handle(owners: OwnersOf) -> u64 {
-    OWNERS.open(owners)
+    OWNERS.register(owners)
 }
 
 /// Calls a registered replica lookup callback with a key, or releases the callback if `op` is `OwnersClose`.
 pub(crate) fn handle_owners_op(op: Op, request: &mut Request<'_>) -> Result<Response, Failure> {
     let number = request.read_handle()?;
     if op == Op::OwnersClose {
-        OWNERS.close(number);
+        OWNERS.unregister(number);
         return Ok(Response::new());
     }
     let nodes = (OWNERS.find_by_handle(number)?.0)(request.read_key()?);
@@ -48,7 +48,7 @@ impl Interrupts {
     /// Returns a stop signal that polls the Java thread's interrupt status while the cluster runs.
     pub(crate) fn stop_signal(&self) -> Stop {
         let (noticed, looked) = (self.clone(), Mutex::new(None::<Instant>));
-        Stop::watched(move || {
+        Stop::with_watcher(move || {
             #[expect(
                 clippy::disallowed_methods,
                 reason = "interrupts are polled in real time"
@@ -111,7 +111,7 @@ impl JavaPart {
     /// Invokes `method` on the Java object through `Parts.call`, which never throws, and returns the encoded result.
     fn upcall(&self, method: &str, arguments: &[PartValue]) -> Result<Vec<u8>, JniError> {
         let asked = Response::new().put_str(method).into_fields();
-        let asked = [asked, value::write_all(arguments)].concat();
+        let asked = [asked, value::encode_part_values(arguments)].concat();
         JavaVM::singleton()?.attach_current_thread(|env| {
             let asked = env.byte_array_from_slice(&asked)?;
             let class = jni_str!("dev/kvorum/internal/Parts");

@@ -41,10 +41,10 @@ pub(crate) fn handle_piece_op(op: Op, request: &mut Request<'_>) -> Result<Respo
         Op::PieceMake => {
             let name = request.read_str("piece", TEXT_BYTES_MAX)?;
             let piece = create_piece(name, &request.read_list(value::read_part_value)?)?;
-            Ok(Response::new().put_number(PIECES.open(Mutex::new(piece))))
+            Ok(Response::new().put_number(PIECES.register(Mutex::new(piece))))
         }
         Op::PieceClose => {
-            PIECES.close(request.read_handle()?);
+            PIECES.unregister(request.read_handle()?);
             Ok(Response::new())
         }
         _ => {
@@ -98,7 +98,7 @@ fn to_bytes(value: &PartValue) -> Bytes {
 
 fn to_millis(value: &PartValue) -> Result<u64, Failure> {
     let wrong = || Failure::invalid("a time must not be negative");
-    value.whole().ok_or_else(wrong)
+    value.as_u64().ok_or_else(wrong)
 }
 
 fn create_piece(name: &str, arguments: &[PartValue]) -> Result<Piece, Failure> {
@@ -118,7 +118,7 @@ fn create_piece(name: &str, arguments: &[PartValue]) -> Result<Piece, Failure> {
             let config = CacheConfig {
                 budget_bytes: to_millis(budget)?,
                 policy: policy.parse::<MaxmemoryPolicy>()?,
-                seed: seed.whole().unwrap_or_default(),
+                seed: seed.as_u64().unwrap_or_default(),
                 ..CacheConfig::default()
             };
             Piece::Cache(Box::new(ByteCache::new(config)?))
@@ -179,7 +179,7 @@ fn call_method(
         }
         (Piece::Cache(cache), "put", [key, value, ttl, now]) => {
             let now = to_millis(now)?;
-            let deadline = ttl.whole().map_or(NEVER_MS, |ttl| now.saturating_add(ttl));
+            let deadline = ttl.as_u64().map_or(NEVER_MS, |ttl| now.saturating_add(ttl));
             cache.put(&to_bytes(key), &to_bytes(value), deadline, now)?;
             PartValue::Nothing
         }

@@ -6,7 +6,7 @@ use kvorum::base::time::Mono;
 use kvorum::blocking::{Cluster, Lease};
 use kvorum::node::{Condition, Edit};
 
-use crate::cluster::{read_put_options, write_read};
+use crate::cluster::{encode_read_result, read_put_options};
 use crate::failure::Failure;
 use crate::op::Op;
 use crate::request::Request;
@@ -34,7 +34,7 @@ pub(crate) fn update_register(
             read_conditions(request)?,
             read_put_options(cluster, request)?,
         );
-        return Ok(write_read(cluster.increment(
+        return Ok(encode_read_result(cluster.increment(
             key,
             by,
             &conditions,
@@ -51,7 +51,12 @@ pub(crate) fn update_register(
         read_conditions(request)?,
         read_put_options(cluster, request)?,
     );
-    Ok(write_read(cluster.cas(key, &conditions, edit, &options)?))
+    Ok(encode_read_result(cluster.cas(
+        key,
+        &conditions,
+        edit,
+        &options,
+    )?))
 }
 
 pub(crate) fn read_conditions(request: &mut Request<'_>) -> Result<Vec<Condition>, Failure> {

@@ -33,7 +33,7 @@ impl<T> Registry<T> {
     }
 
     /// Stores an object and returns its new handle.
-    pub(crate) fn open(&self, object: T) -> u64 {
+    pub(crate) fn register(&self, object: T) -> u64 {
         let mut open = self.open.write().unwrap_or_else(PoisonError::into_inner);
         open.last += 1;
         let number = open.last;
@@ -53,7 +53,7 @@ impl<T> Registry<T> {
 
     /// Closes a handle. The object is dropped here, or by the last thread that is still using it. Closing a handle
     /// twice has no effect.
-    pub(crate) fn close(&self, number: u64) {
+    pub(crate) fn unregister(&self, number: u64) {
         let mut open = self.open.write().unwrap_or_else(PoisonError::into_inner);
         let closed = open.by_number.remove(&number);
         // Release the lock first. Freeing a large cluster is slow and should not block other threads.
@@ -69,15 +69,15 @@ mod tests {
     #[test]
     fn a_handle_resolves_until_it_is_closed_and_is_never_reused() {
         let registry = Registry::new();
-        let first = registry.open("a");
+        let first = registry.register("a");
         assert_eq!(*registry.find_by_handle(first).expect("open"), "a");
-        registry.close(first);
-        registry.close(first);
+        registry.unregister(first);
+        registry.unregister(first);
         assert_eq!(
             registry.find_by_handle(first).expect_err("closed"),
             Failure::from(Error::Closed)
         );
-        assert_ne!(registry.open("b"), first);
+        assert_ne!(registry.register("b"), first);
         assert!(registry.find_by_handle(0).is_err());
         assert!(registry.find_by_handle(u64::MAX).is_err());
     }
@@ -85,9 +85,9 @@ mod tests {
     #[test]
     fn a_closed_object_stays_alive_while_it_is_still_referenced() {
         let registry = Registry::new();
-        let number = registry.open(vec![7]);
+        let number = registry.register(vec![7]);
         let used = registry.find_by_handle(number).expect("open");
-        registry.close(number);
+        registry.unregister(number);
         assert_eq!(*used, [7]);
         assert_eq!(Arc::strong_count(&used), 1);
     }

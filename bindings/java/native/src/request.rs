@@ -141,7 +141,7 @@ impl<'a> Request<'a> {
     }
 
     /// Reads a consistency level, given as a replica count or as a name.
-    pub(crate) fn read_level(&mut self, what: &'static str) -> Result<Level, Failure> {
+    pub(crate) fn read_consistency_level(&mut self, what: &'static str) -> Result<Level, Failure> {
         parse_level(what, self.read_str(what, NAME_BYTES_MAX)?)
     }
 
@@ -167,7 +167,7 @@ impl<'a> Request<'a> {
     ///
     /// # Errors
     /// Returns an `internal` error if bytes remain, which means that Java and Rust disagree about the request's fields.
-    pub(crate) fn finish(self) -> Result<(), Failure> {
+    pub(crate) fn check_fully_read(self) -> Result<(), Failure> {
         match self.rest.len() {
             0 => Ok(()),
             left => Err(Failure::internal(format!(
@@ -238,7 +238,7 @@ mod tests {
         let mut request = Request::new(&whole);
         assert_eq!(request.read_key().expect("whole"), b"abc");
         assert_eq!(request.read_number::<i64>("n"), Ok(-1));
-        assert_eq!(request.finish(), Ok(()));
+        assert_eq!(request.check_fully_read(), Ok(()));
     }
 
     #[test]
@@ -260,7 +260,10 @@ mod tests {
     #[test]
     fn trailing_bytes_are_an_internal_error() {
         assert_eq!(
-            Request::new(b"x").finish().expect_err("left").status,
+            Request::new(b"x")
+                .check_fully_read()
+                .expect_err("left")
+                .status,
             STATUS_INTERNAL
         );
     }

@@ -36,7 +36,7 @@ pub(crate) fn handle_ring_op(op: Op, request: &mut Request<'_>) -> Result<Respon
             };
             let tokens = request.read_number("tokens")?;
             let seed = request.read_handle()?;
-            Ok(open(Ring::new(
+            Ok(register_unnamed_ring(Ring::new(
                 (1..=nodes).map(alike).collect(),
                 tokens,
                 seed,
@@ -50,7 +50,7 @@ pub(crate) fn handle_ring_op(op: Op, request: &mut Request<'_>) -> Result<Respon
             Ok(register_ring(Ring::new(members, tokens, seed)?, names))
         }
         Op::RingClose => {
-            RINGS.close(request.read_handle()?);
+            RINGS.unregister(request.read_handle()?);
             Ok(Response::new())
         }
         _ => {
@@ -122,12 +122,12 @@ fn dispatch_ring_op(
 }
 
 /// Registers a ring and returns a response that contains its handle.
-pub(crate) fn open(ring: Ring) -> Response {
+pub(crate) fn register_unnamed_ring(ring: Ring) -> Response {
     register_ring(ring, NodeNames::default())
 }
 
 fn register_ring(ring: Ring, names: NodeNames) -> Response {
-    Response::new().put_number(RINGS.open(NamedRing { ring, names }))
+    Response::new().put_number(RINGS.register(NamedRing { ring, names }))
 }
 
 pub(crate) fn write_members(response: Response, members: &[Member]) -> Response {

@@ -122,7 +122,7 @@ fn run_store_op(
 fn copy_scan_entries(number: u64, scratch: &mut [u8], pairs: usize) -> Result<jint, Failure> {
     let (mut end, mut count) = (0, 0);
     let more = with_scan(number, |scan| {
-        scan.for_each(|key, value| {
+        scan.for_each_while(|key, value| {
             let next = end + 8 + key.len() + value.len();
             if count == pairs || next > scratch.len() {
                 return false;

@@ -47,7 +47,7 @@ pub(crate) type SentRequests = Vec<Ticket>;
 
 /// Starts a request without waiting for it, and returns its index. For a read, Java sends the consistency level in the
 /// field that normally holds the write level.
-pub(crate) fn send(
+pub(crate) fn start_request(
     cluster: &mut Cluster,
     sent: &mut SentRequests,
     request: &mut Request<'_>,

@@ -7,7 +7,7 @@ use kvorum::blocking::{
 };
 use kvorum::node::RegionId;
 
-use crate::cluster::{read_get_options, write_nodes, write_read};
+use crate::cluster::{encode_read_result, read_get_options, write_nodes};
 use crate::failure::Failure;
 use crate::op::Op;
 use crate::request::{NAME_BYTES_MAX, Request};
@@ -27,21 +27,21 @@ pub(crate) fn handle_service_op(
     Ok(match op {
         Op::CacheGet => {
             let (key, options) = (request.read_key()?, read_get_options(request)?);
-            write_read(cluster.cache().get(key, &options)?)
+            encode_read_result(cluster.cache().get(key, &options)?)
         }
         Op::CacheStartGet => {
             let (key, options) = (request.read_key()?, read_get_options(request)?);
             sent::register_ticket(sent, cluster.cache().start_get(key, &options)?)
         }
-        Op::CacheState => write_cache(cluster)?,
-        Op::BalancerState => write_balancer(cluster)?,
-        Op::MetadataState => write_metadata(cluster)?,
-        Op::ClientsState => write_clients(cluster.clients().state()?),
+        Op::CacheState => write_cache_status(cluster)?,
+        Op::BalancerState => write_balancer_status(cluster)?,
+        Op::MetadataState => write_metadata_status(cluster)?,
+        Op::ClientsState => write_client_status(cluster.clients().state()?),
         Op::RegionNodes => {
             let nodes = cluster.regions().nodes(read_region(request)?)?;
             write_nodes(Response::new(), nodes)
         }
-        Op::RegionReport => write_report(cluster.regions().report()?),
+        Op::RegionReport => write_region_report(cluster.regions().report()?),
         _ => {
             control_service(op, cluster, request)?;
             Response::new()
@@ -56,7 +56,7 @@ fn control_service(
     request: &mut Request<'_>,
 ) -> Result<(), Failure> {
     match op {
-        Op::CacheCreate => cluster.cache().create(&read_cache(request)?)?,
+        Op::CacheCreate => cluster.cache().create(&read_cache_settings(request)?)?,
         Op::CacheKill => cluster.cache().kill()?,
         Op::CacheRestart => cluster.cache().restart()?,
         Op::BalancerCreate => {
@@ -75,9 +75,11 @@ fn control_service(
         }
         Op::MetadataKill => cluster.metadata().kill()?,
         Op::MetadataRestart => cluster.metadata().restart()?,
-        Op::MetadataForget => cluster.metadata().forget()?,
-        Op::ClientsConfigure => cluster.clients().configure(&read_clients(request)?)?,
-        Op::RegionSendFrom => cluster.regions().send_from(read_region(request)?)?,
+        Op::MetadataForget => cluster.metadata().discard_client_map()?,
+        Op::ClientsConfigure => cluster
+            .clients()
+            .configure(&read_client_settings(request)?)?,
+        Op::RegionSendFrom => cluster.regions().set_client_region(read_region(request)?)?,
         Op::RegionKill => cluster.regions().kill(read_region(request)?)?,
         Op::RegionWipe => cluster.regions().wipe(read_region(request)?)?,
         Op::RegionIsolate => cluster.regions().isolate(read_region(request)?)?,
@@ -97,7 +99,7 @@ fn read_region(request: &mut Request<'_>) -> Result<RegionId, Failure> {
     Ok(request.read_str("region name", NAME_BYTES_MAX)?.parse()?)
 }
 
-fn read_cache(request: &mut Request<'_>) -> Result<CacheSettings, Failure> {
+fn read_cache_settings(request: &mut Request<'_>) -> Result<CacheSettings, Failure> {
     let mut settings = CacheSettings::default();
     settings.ttl = request.read_option(|request| request.read_duration("ttl"))?;
     let capacity = request.read_option(|request| request.read_number("capacity"))?;
@@ -110,7 +112,7 @@ fn read_cache(request: &mut Request<'_>) -> Result<CacheSettings, Failure> {
     Ok(settings)
 }
 
-fn read_clients(request: &mut Request<'_>) -> Result<ClientSettings, Failure> {
+fn read_client_settings(request: &mut Request<'_>) -> Result<ClientSettings, Failure> {
     let mut settings = ClientSettings::default();
     settings.timeout = request.read_option(|request| request.read_duration("timeout"))?;
     settings.retries = request.read_number("retries")?;
@@ -122,7 +124,7 @@ fn read_clients(request: &mut Request<'_>) -> Result<ClientSettings, Failure> {
     Ok(settings)
 }
 
-fn write_cache(cluster: &mut Cluster) -> Result<Response, Failure> {
+fn write_cache_status(cluster: &mut Cluster) -> Result<Response, Failure> {
     let (now, handle) = (cluster.now(), cluster.cache());
     let cache = handle.state()?;
     let counters = cache.counters();
@@ -138,7 +140,7 @@ fn write_cache(cluster: &mut Cluster) -> Result<Response, Failure> {
         .put_number(counters.evictions))
 }
 
-fn write_balancer(cluster: &mut Cluster) -> Result<Response, Failure> {
+fn write_balancer_status(cluster: &mut Cluster) -> Result<Response, Failure> {
     let members = cluster.topology().members.clone();
     let handle = cluster.balancer();
     let balancer = handle.state()?;
@@ -155,7 +157,7 @@ fn write_balancer(cluster: &mut Cluster) -> Result<Response, Failure> {
     }))
 }
 
-fn write_metadata(cluster: &mut Cluster) -> Result<Response, Failure> {
+fn write_metadata_status(cluster: &mut Cluster) -> Result<Response, Failure> {
     let handle = cluster.metadata();
     let service = handle.state()?;
     Ok(Response::new()
@@ -165,7 +167,7 @@ fn write_metadata(cluster: &mut Cluster) -> Result<Response, Failure> {
         .put_number(service.counters().failed_fetches))
 }
 
-fn write_clients(clients: &RetryingClient) -> Response {
+fn write_client_status(clients: &RetryingClient) -> Response {
     let (settings, counters) = (clients.settings(), clients.counters());
     Response::new()
         .put_option(settings.timeout, Response::put_duration)
@@ -186,7 +188,7 @@ fn write_region(response: Response, region: RegionId) -> Response {
     response.put_str(&region.to_string())
 }
 
-fn write_report(report: RegionReport) -> Response {
+fn write_region_report(report: RegionReport) -> Response {
     let text = report.to_string();
     Response::new()
         .put_list(report.regions, |response, status| {

@@ -72,7 +72,7 @@ pub(crate) fn with_scan<T>(
 impl OpenScan {
     /// Passes key-value pairs to `take` until the scan ends or `take` returns `false`. A rejected pair is kept for the
     /// next call. Returns `true` if a pair was rejected, and `false` if the scan ended.
-    pub(crate) fn for_each(
+    pub(crate) fn for_each_while(
         &mut self,
         mut take: impl FnMut(&[u8], &[u8]) -> bool,
     ) -> kvorum::Result<bool> {
@@ -108,14 +108,14 @@ pub(crate) fn handle_store_op(op: Op, request: &mut Request<'_>) -> Result<Respo
             ..Options::default()
         };
         let store = live::open(Path::new(path), options)?;
-        return Ok(Response::new().put_number(STORES.open(RwLock::new(Some(store)))));
+        return Ok(Response::new().put_number(STORES.register(RwLock::new(Some(store)))));
     }
     let number = request.read_handle()?;
     Ok(match op {
         Op::StoreClose => {
             if let Ok(store) = STORES.find_by_handle(number) {
                 let store = store.write().unwrap_or_else(PoisonError::into_inner).take();
-                STORES.close(number);
+                STORES.unregister(number);
                 store.map_or(Ok(()), LiveStore::close)?;
             }
             Response::new()
@@ -136,7 +136,7 @@ pub(crate) fn handle_store_op(op: Op, request: &mut Request<'_>) -> Result<Respo
             let durability = request.read_option(|request| request.read_enum(&DURABILITIES))?;
             let conditions = request.read_list(read_condition)?;
             let mut batch = WriteBatch::new();
-            request.read_list(|request| read_change(request, &mut batch))?;
+            request.read_list(|request| read_change_into_batch(request, &mut batch))?;
             with_store(number, |store| {
                 let durability = durability.unwrap_or(store.options().durability);
                 store.write_if(&conditions, &batch, durability)
@@ -148,8 +148,9 @@ pub(crate) fn handle_store_op(op: Op, request: &mut Request<'_>) -> Result<Respo
             Response::new()
         }
         Op::StoreStats => {
-            let stats: Vec<(&str, u64)> =
-                with_store(number, |store| Ok(store.stats().named().collect()))?;
+            let stats: Vec<(&str, u64)> = with_store(number, |store| {
+                Ok(store.stats().name_value_pairs().collect())
+            })?;
             Response::new().put_list(stats, |response, (name, count)| {
                 response.put_str(name).put_number(count)
             })
@@ -159,17 +160,17 @@ pub(crate) fn handle_store_op(op: Op, request: &mut Request<'_>) -> Result<Respo
         }
         Op::SnapshotOpen => {
             let snapshot = with_store(number, |store| store.snapshot())?;
-            Response::new().put_number(SNAPSHOTS.open(snapshot))
+            Response::new().put_number(SNAPSHOTS.register(snapshot))
         }
         Op::SnapshotClose => {
-            SNAPSHOTS.close(number);
+            SNAPSHOTS.unregister(number);
             Response::new()
         }
         Op::ScanOpen => Response::new().put_number(open_scan(number, request)?),
         Op::ScanNext => {
             let mut pair = None;
             with_scan(number, |scan| {
-                scan.for_each(|key, value| {
+                scan.for_each_while(|key, value| {
                     let is_first = pair.is_none();
                     if is_first {
                         pair = Some((Bytes::copy_from_slice(key), Bytes::copy_from_slice(value)));
@@ -182,7 +183,7 @@ pub(crate) fn handle_store_op(op: Op, request: &mut Request<'_>) -> Result<Respo
             })
         }
         _ => {
-            SCANS.close(number);
+            SCANS.unregister(number);
             Response::new()
         }
     })
@@ -197,7 +198,10 @@ fn read_condition(request: &mut Request<'_>) -> Result<Condition, Failure> {
     })
 }
 
-fn read_change(request: &mut Request<'_>, batch: &mut WriteBatch) -> Result<(), Failure> {
+fn read_change_into_batch(
+    request: &mut Request<'_>,
+    batch: &mut WriteBatch,
+) -> Result<(), Failure> {
     let key = request.read_bytes("key", FIELD_BYTES_MAX)?;
     let value = request.read_option(|request| request.read_bytes("value", FIELD_BYTES_MAX))?;
     let ttl = request.read_option(|request| request.read_duration("ttl"))?;
@@ -234,7 +238,7 @@ fn open_scan(number: u64, request: &mut Request<'_>) -> Result<u64, Failure> {
             }
         }
     })?;
-    Ok(SCANS.open(Mutex::new(OpenScan {
+    Ok(SCANS.register(Mutex::new(OpenScan {
         range,
         reverse,
         parked: None,

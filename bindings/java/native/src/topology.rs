@@ -20,7 +20,7 @@ pub(crate) fn handle_topology_op(
             let within = request.read_duration("the time to wait")?;
             let moved = cluster.run_until_moved(within)?;
             moved.map_err(|violation| {
-                Failure::from_failed_check(&FailedCheck::of(cluster, &violation))
+                Failure::from_failed_check(&FailedCheck::from_violation(cluster, &violation))
             })?;
             return Ok(Response::new());
         }
@@ -36,7 +36,7 @@ pub(crate) fn handle_topology_op(
             let node = request.read_node()?;
             let zone = request.read_option(Request::read_zone)?;
             let weight = request.read_option(|request| request.read_number("weight"))?;
-            cluster.joining(node, zone, weight)?
+            cluster.prepare_join(node, zone, weight)?
         }
         Op::Leave => {
             let node = request.read_node()?;
@@ -45,10 +45,10 @@ pub(crate) fn handle_topology_op(
                 false => TopologyChange::Leave(node),
             }
         }
-        Op::Replace => cluster.replacing(request.read_node()?, request.read_node()?)?,
+        Op::Replace => cluster.prepare_replacement(request.read_node()?, request.read_node()?)?,
         Op::ChangeMember => {
             let Member { node, zone, weight } = read_member(request)?;
-            cluster.changing(node, Some(zone), Some(weight))?
+            cluster.prepare_member_update(node, Some(zone), Some(weight))?
         }
         Op::SetCopies => {
             let copies = request.read_number("the replication factor")?;

@@ -23,7 +23,7 @@ pub(crate) fn write_part_value(response: Response, value: &PartValue) -> Respons
         PartValue::Text(text) | PartValue::Other(text) => response.put_enum(4).put_str(text),
         PartValue::Bytes(bytes) => response.put_enum(5).put_bytes(bytes),
         PartValue::List(items) => response.put_enum(6).put_list(items, write_part_value),
-        PartValue::Vector(vector) => write_vector(response.put_enum(7), vector),
+        PartValue::Vector(vector) => write_version_vector(response.put_enum(7), vector),
         PartValue::Owners(owners) => response
             .put_enum(8)
             .put_number(register_owners_handle(owners.clone())),
@@ -34,7 +34,7 @@ pub(crate) fn write_part_value(response: Response, value: &PartValue) -> Respons
     }
 }
 
-pub(crate) fn write_all(values: &[PartValue]) -> Vec<u8> {
+pub(crate) fn encode_part_values(values: &[PartValue]) -> Vec<u8> {
     Response::new()
         .put_list(values, write_part_value)
         .into_fields()
@@ -62,14 +62,14 @@ fn read_with_depth_limit(request: &mut Request<'_>, depth: u32) -> Result<PartVa
             PartValue::Bytes(Bytes::copy_from_slice(bytes))
         }
         6 => PartValue::List(request.read_list(|request| read_with_depth_limit(request, depth))?),
-        7 => PartValue::Vector(read_vector(request)?),
+        7 => PartValue::Vector(read_version_vector(request)?),
         _ => PartValue::Other(request.read_str("text", TEXT_BYTES_MAX)?.to_owned()),
     })
 }
 
-fn write_vector(response: Response, vector: &VersionVector) -> Response {
+fn write_version_vector(response: Response, vector: &VersionVector) -> Response {
     let counters: Vec<(Actor, u64)> = vector.counters().collect();
-    let beyond: Vec<Dot> = vector.beyond().collect();
+    let beyond: Vec<Dot> = vector.dots_after_gaps().collect();
     response
         .put_list(counters, |response, (actor, counter)| {
             response.put_str(&actor.to_string()).put_number(counter)
@@ -81,7 +81,7 @@ fn write_vector(response: Response, vector: &VersionVector) -> Response {
         })
 }
 
-fn read_vector(request: &mut Request<'_>) -> Result<VersionVector, Failure> {
+fn read_version_vector(request: &mut Request<'_>) -> Result<VersionVector, Failure> {
     let dot = |request: &mut Request<'_>| {
         let actor = request
             .read_str("actor", TEXT_BYTES_MAX)?

@@ -34,8 +34,10 @@ impl Cluster {
         let note = self.with_cluster(py, |cluster| {
             let (verdict, skipped) = cluster
                 .services()
-                .check(check, within.unwrap_or_default())?;
-            verdict.map_err(|it| Failure::Check(Box::new(FailedCheck::of(cluster, &it))))?;
+                .check_within(check, within.unwrap_or_default())?;
+            verdict.map_err(|it| {
+                Failure::Check(Box::new(FailedCheck::from_violation(cluster, &it)))
+            })?;
             Ok(format_skipped_note(&skipped))
         })?;
         log::warn(py, note.map(|note| format!("{name}: ok, but {note}")))
@@ -125,7 +127,7 @@ impl Cluster {
     fn _transactions_state(&self, py: Python<'_>) -> PyResult<Py<PyAny>> {
         let (coordinator, locks) = self.with_cluster(py, |cluster| {
             let mut services = cluster.services();
-            Ok((services.status()?.coordinator, services.locks()?))
+            Ok((services.status()?.coordinator, services.locked_keys()?))
         })?;
         let locks = BTreeMap::from_iter(locks.iter().map(|(key, holder)| (&key[..], *holder)));
         (!coordinator.is_down, coordinator.last_transaction, locks).into_py_any(py)
@@ -143,14 +145,15 @@ impl Cluster {
                 to_seconds(it.caught_up_at),
                 it.queried_partitions,
             );
-            (it.title(name), fields)
+            (it.display_name(name), fields)
         });
         BTreeMap::from_iter(states).into_py_any(py)
     }
 
     fn _stream_changes(&self, py: Python<'_>, name: &str) -> PyResult<Py<PyAny>> {
-        let changes =
-            self.with_cluster(py, |cluster| Ok(cluster.services().changes(name)?.to_vec()))?;
+        let changes = self.with_cluster(py, |cluster| {
+            Ok(cluster.services().delivered_changes(name)?.to_vec())
+        })?;
         let fields = changes.iter().map(|change| {
             let [old, new] = [&change.old, &change.new].map(|it| it.as_ref()?.value.as_deref());
             (&change.key[..], old, new)

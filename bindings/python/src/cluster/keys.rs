@@ -105,7 +105,7 @@ impl Cluster {
         options: Option<&Bound<'_, PyDict>>,
     ) -> PyResult<Read> {
         let key = extract_bytes("key", key)?;
-        let options = options::read("get", options)?;
+        let options = options::parse_read_options("get", options)?;
         let read = self.with_cluster(py, |cluster| Ok(cluster.get(key, &options)?))?;
         Ok(Read::from_read(read))
     }
@@ -126,7 +126,7 @@ impl Cluster {
     ) -> PyResult<Vec<Read>> {
         let keys = convert::extract_keys("keys", keys)?;
         let keys: Vec<&[u8]> = keys.iter().map(Vec::as_slice).collect();
-        let options = options::read("mget", options)?;
+        let options = options::parse_read_options("mget", options)?;
         self.with_cluster(py, |cluster| {
             let reads = cluster.get_many(&keys, &options)?.into_iter();
             reads.map(|read| Ok(Read::from_read(read?))).collect()
@@ -172,7 +172,7 @@ impl Cluster {
         ttl: Option<&Bound<'_, PyAny>>,
     ) -> PyResult<()> {
         let conflict = conflict
-            .map(|word| settings::parse_conflict("conflict", word))
+            .map(|word| settings::parse_conflict_mode("conflict", word))
             .transpose()?;
         let replication = replication
             .map(|count| extract_unsigned("replication", count))
@@ -201,7 +201,7 @@ impl Cluster {
     ) -> PyResult<Read> {
         let key = extract_bytes("key", key)?;
         let by = by.map_or(Ok(1), |by| extract_i64("by", by))?;
-        let (conditions, options) = options::sum("incr", options)?;
+        let (conditions, options) = options::parse_incr_options("incr", options)?;
         let read = self.with_cluster(py, |cluster| {
             Ok(cluster.increment(key, by, &conditions, &options.into_engine_options(cluster)?)?)
         })?;
@@ -446,7 +446,7 @@ impl Cluster {
         let limit = limit.map_or(Ok(SCAN_ROWS_USUAL), |limit| {
             extract_unsigned("limit", limit)
         })?;
-        let options = options::read("scan", options)?;
+        let options = options::parse_read_options("scan", options)?;
         let (mut rows, mut cursor) = (Vec::new(), None);
         while rows.len() < limit {
             let most = PAGE_ROWS.min(limit - rows.len());

@@ -160,7 +160,7 @@ impl Cluster {
             notices = world.take_notices();
             // Check whether a user-supplied component failed. The call may not have noticed if the failure happened in
             // its last event, or if no virtual time passed.
-            world.running()?;
+            world.check_not_stopped()?;
             outcome
         });
         let outcome = outcome.map_err(|failure| self.raised.to_exception(py, failure));
@@ -177,7 +177,7 @@ impl Cluster {
     ) -> PyResult<()> {
         let note = self.with_cluster(py, |cluster| {
             check(cluster).map_err(|violation| {
-                Failure::Check(Box::new(FailedCheck::of(cluster, &violation)))
+                Failure::Check(Box::new(FailedCheck::from_violation(cluster, &violation)))
             })?;
             Ok(cluster.skipped_note(name.parse()?))
         })?;
@@ -249,7 +249,7 @@ impl Cluster {
             catch_panic(|| {
                 let own = (!own.is_empty()).then(|| Arc::new(own) as Arc<dyn OwnParts>);
                 let mut cluster = blocking::Cluster::with_parts(config, own, stop.clone())?;
-                cluster.world().running()?;
+                cluster.world().check_not_stopped()?;
                 cluster.keep_journal();
                 notices = cluster.world_mut().take_notices();
                 Ok(Box::new(Session::on(cluster)))

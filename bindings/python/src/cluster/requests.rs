@@ -189,7 +189,7 @@ impl Cluster {
         let (ticket, tells) = match verb {
             "get" => {
                 let [] = unpack_arguments(verb, words)?;
-                let options = options::read("get", options)?;
+                let options = options::parse_read_options("get", options)?;
                 (
                     cluster.with_cluster(py, |cluster| Ok(cluster.start_get(key, &options)?))?,
                     ResultKind::Values,
@@ -197,7 +197,7 @@ impl Cluster {
             }
             "cached get" => {
                 let [] = unpack_arguments(verb, words)?;
-                let options = options::read("cache.start_get", options)?;
+                let options = options::parse_read_options("cache.start_get", options)?;
                 (
                     cluster.with_cluster(py, |cluster| {
                         Ok(cluster.cache().start_get(key, &options)?)
@@ -261,7 +261,7 @@ impl Cluster {
                     true => 1,
                     false => extract_i64("by", &unpack_arguments::<1>(verb, words)?[0])?,
                 };
-                let (conditions, options) = options::sum("incr", options)?;
+                let (conditions, options) = options::parse_incr_options("incr", options)?;
                 let sent = cluster.with_cluster(py, |cluster| {
                     Ok(cluster.start_increment(
                         key,

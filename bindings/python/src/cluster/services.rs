@@ -135,7 +135,7 @@ impl Cluster {
     ) -> PyResult<Read> {
         let (key, options) = (
             extract_bytes("key", key)?,
-            options::read("cache.get", options)?,
+            options::parse_read_options("cache.get", options)?,
         );
         let read = self.with_cluster(py, |cluster| Ok(cluster.cache().get(key, &options)?))?;
         Ok(Read::from_read(read))
@@ -150,7 +150,7 @@ impl Cluster {
                 "balancer restart" => cluster.balancer().restart(),
                 "metadata kill" => cluster.metadata().kill(),
                 "metadata restart" => cluster.metadata().restart(),
-                "metadata forget" => cluster.metadata().forget(),
+                "metadata forget" => cluster.metadata().discard_client_map(),
                 _ => Err(Error::invalid(format!("there is no fault '{fault}'"))),
             }?)
         })
@@ -166,7 +166,7 @@ impl Cluster {
         self.with_cluster(py, |cluster| {
             let mut regions = cluster.regions();
             Ok(match verb {
-                "from" => regions.send_from(region),
+                "from" => regions.set_client_region(region),
                 "kill" => regions.kill(region),
                 "wipe" => regions.wipe(region),
                 "isolate" => regions.isolate(region),

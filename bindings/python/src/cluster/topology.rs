@@ -26,7 +26,7 @@ fn member_tuples(members: &[Member]) -> Vec<(String, String, u32)> {
     members.iter().map(row).collect()
 }
 
-fn as_dicts<'py>(
+fn members_to_dicts<'py>(
     py: Python<'py>,
     members: Vec<(String, String, u32)>,
 ) -> PyResult<Vec<Bound<'py, PyDict>>> {
@@ -79,7 +79,7 @@ impl Cluster {
         let weight = weight
             .map(|weight| extract_unsigned("weight", weight))
             .transpose()?;
-        self.change_topology(py, via, |cluster| cluster.joining(node, zone, weight))
+        self.change_topology(py, via, |cluster| cluster.prepare_join(node, zone, weight))
     }
 
     /// Decommissions a node, which hands off its ranges and then leaves. With ``dead=True``, the cluster does not wait
@@ -113,7 +113,7 @@ impl Cluster {
         via: Option<&Bound<'_, PyAny>>,
     ) -> PyResult<u64> {
         let (old, new) = (parse_name("old", old)?, parse_name("new", new)?);
-        self.change_topology(py, via, |cluster| cluster.replacing(old, new))
+        self.change_topology(py, via, |cluster| cluster.prepare_replacement(old, new))
     }
 
     /// Changes a member's zone or weight. An omitted setting keeps its value. Returns the epoch, as join() does.
@@ -131,7 +131,9 @@ impl Cluster {
         let weight = weight
             .map(|weight| extract_unsigned("weight", weight))
             .transpose()?;
-        self.change_topology(py, via, |cluster| cluster.changing(node, zone, weight))
+        self.change_topology(py, via, |cluster| {
+            cluster.prepare_member_update(node, zone, weight)
+        })
     }
 
     /// Changes the replication factor of a table, by default the cluster's first table. Returns the epoch, as join()
@@ -166,8 +168,9 @@ impl Cluster {
         })?;
         self.with_cluster(py, |cluster| {
             let moved = cluster.run_until_moved(within)?;
-            moved
-                .map_err(|violation| Failure::Check(Box::new(FailedCheck::of(cluster, &violation))))
+            moved.map_err(|violation| {
+                Failure::Check(Box::new(FailedCheck::from_violation(cluster, &violation)))
+            })
         })
     }
 
@@ -183,9 +186,11 @@ impl Cluster {
         })?;
         let dict = PyDict::new(py);
         dict.set_item("epoch", epoch)?;
-        dict.set_item("members", as_dicts(py, members)?)?;
+        dict.set_item("members", members_to_dicts(py, members)?)?;
         dict.set_item("moving", pending.is_some())?;
-        let pending = pending.map(|pending| as_dicts(py, pending)).transpose()?;
+        let pending = pending
+            .map(|pending| members_to_dicts(py, pending))
+            .transpose()?;
         dict.set_item("coming", pending)?;
         Ok(dict)
     }

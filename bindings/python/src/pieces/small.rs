@@ -219,7 +219,7 @@ pub struct PyPhiDetector {
     detector: Mutex<membership::PhiDetector>,
 }
 
-fn extract_mono(name: &str, given: &Bound<'_, PyAny>) -> PyResult<Mono> {
+fn extract_instant(name: &str, given: &Bound<'_, PyAny>) -> PyResult<Mono> {
     Ok(Mono::default().after(extract_duration(name, given)?))
 }
 
@@ -242,21 +242,21 @@ impl PyPhiDetector {
             ..usual
         };
         settings.check().map_err(Failure::Engine)?;
-        let now = now.map_or(Ok(Mono::default()), |now| extract_mono("now", now))?;
+        let now = now.map_or(Ok(Mono::default()), |now| extract_instant("now", now))?;
         let detector = Mutex::new(membership::PhiDetector::new(&settings, now));
         Ok(Self { detector })
     }
 
     /// Records a heartbeat from the peer at time ``now``.
     fn heartbeat(&self, now: &Bound<'_, PyAny>) -> PyResult<()> {
-        lock(&self.detector).heartbeat(extract_mono("now", now)?);
+        lock(&self.detector).heartbeat(extract_instant("now", now)?);
         Ok(())
     }
 
     /// Returns the suspicion level at time ``now``. 0 means no suspicion, and higher values mean that the peer is more
     /// likely to be down.
     fn phi(&self, now: &Bound<'_, PyAny>) -> PyResult<f64> {
-        Ok(lock(&self.detector).phi(extract_mono("now", now)?))
+        Ok(lock(&self.detector).phi(extract_instant("now", now)?))
     }
 
     /// The time, in seconds, at which the peer will be marked down unless another heartbeat arrives.

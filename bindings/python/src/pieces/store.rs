@@ -80,7 +80,7 @@ fn ttl_to_deadline_ms(ttl: Option<&Bound<'_, PyAny>>) -> PyResult<Option<u64>> {
     Ok(Some(SystemClock::deadline_ms(extract_ttl("ttl", ttl)?)))
 }
 
-fn put(batch: &mut WriteBatch, key: &[u8], value: &[u8], until: Option<u64>) {
+fn put_with_optional_expiry(batch: &mut WriteBatch, key: &[u8], value: &[u8], until: Option<u64>) {
     match until {
         Some(until) => batch.put_until(key, value, until),
         None => batch.put(key, value),
@@ -142,7 +142,7 @@ impl PyStore {
             self.extract_durability(durability)?,
         );
         let mut batch = WriteBatch::with_capacity(key.len() + value.len() + 24);
-        put(&mut batch, key, value, until);
+        put_with_optional_expiry(&mut batch, key, value, until);
         if durability == Durability::Memory {
             return self.with_store(|store| store.write(&batch, durability).map(drop));
         }
@@ -185,7 +185,7 @@ impl PyStore {
         let mut batch = WriteBatch::new();
         for (key, value) in &changes {
             match value {
-                Some(value) => put(&mut batch, &key.0, &value.0, until),
+                Some(value) => put_with_optional_expiry(&mut batch, &key.0, &value.0, until),
                 None => drop(batch.delete(&key.0)),
             }
         }
@@ -214,7 +214,7 @@ impl PyStore {
         reverse: Option<&Bound<'_, PyAny>>,
     ) -> PyResult<PyScan> {
         let bounds = ScanBounds::new(start, end, prefix, reverse)?;
-        self.with_store(|store| bounds.open(store, None))
+        self.with_store(|store| bounds.open_scan(store, None))
     }
 
     /// Returns a point-in-time snapshot of the store, which does not see later writes. The space used by the snapshot's
@@ -235,7 +235,7 @@ impl PyStore {
     /// Returns the store's current sizes and its counters since it was opened: runs, table_bytes, flushes, cache_hits,
     /// ...
     fn stats(&self) -> PyResult<BTreeMap<&'static str, u64>> {
-        self.with_store(|store| Ok(store.stats().named().collect()))
+        self.with_store(|store| Ok(store.stats().name_value_pairs().collect()))
     }
 
     /// Returns a text summary of the LSM tree: the sorted runs, SSTables and bytes in each level.
@@ -357,7 +357,7 @@ impl ScanBounds {
         })
     }
 
-    fn open(&self, store: &storage::Store, at: Option<&Snapshot>) -> Result<PyScan> {
+    fn open_scan(&self, store: &storage::Store, at: Option<&Snapshot>) -> Result<PyScan> {
         let now = store.snapshot()?;
         let at = at.unwrap_or(&now);
         if let Some(prefix) = &self.prefix {
@@ -447,7 +447,7 @@ impl StoreSnapshot {
         let bounds = ScanBounds::new(start, end, prefix, reverse)?;
         let snapshot = self.snapshot()?;
         let store = self.store.get();
-        store.with_store(|store| bounds.open(store, Some(&snapshot)))
+        store.with_store(|store| bounds.open_scan(store, Some(&snapshot)))
     }
 
     /// Releases the snapshot, so that the store can reclaim the old versions that it kept alive.

@@ -95,7 +95,7 @@ impl Vector {
     /// The individual writes seen above the per-actor counters, as (actor, sequence number) dots.
     #[getter]
     fn beyond(&self) -> Vec<(String, u64)> {
-        let beyond = self.vector.beyond();
+        let beyond = self.vector.dots_after_gaps();
         beyond
             .map(|dot| (dot.actor.to_string(), dot.counter))
             .collect()

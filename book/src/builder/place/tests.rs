@@ -23,7 +23,7 @@ fn second() -> Files {
 
 fn build(files: &Files, out_dir: &Path) -> Result<(), BookError> {
     let before = previously_written_files(out_dir)?;
-    let steps = plan_steps(files, before, out_dir)?;
+    let steps = plan_file_changes(files, before, out_dir)?;
     steps.iter().try_for_each(|step| step.apply(out_dir))
 }
 
@@ -66,7 +66,9 @@ fn a_build_interrupted_at_any_step_can_be_rerun_and_keeps_user_files() {
         let folder = tempfile::tempdir().unwrap();
         build(&first(), folder.path()).unwrap();
         let before = previously_written_files(folder.path()).unwrap();
-        plan_steps(&second(), before, folder.path()).unwrap().len()
+        plan_file_changes(&second(), before, folder.path())
+            .unwrap()
+            .len()
     };
     assert_eq!(count, 5);
     for end in 0..=count {
@@ -77,7 +79,8 @@ fn a_build_interrupted_at_any_step_can_be_rerun_and_keeps_user_files() {
             write(out_dir, path, text);
         }
         let next = second();
-        let begun = plan_steps(&next, previously_written_files(out_dir).unwrap(), out_dir).unwrap();
+        let begun =
+            plan_file_changes(&next, previously_written_files(out_dir).unwrap(), out_dir).unwrap();
         for step in &begun[..end] {
             step.apply(out_dir).unwrap();
         }
@@ -131,7 +134,7 @@ fn a_site_without_a_manifest_is_recognized_by_a_matching_page() {
     write(out_dir, "thesis.html", "years");
     assert!(contains_site_page(&site, out_dir).unwrap());
     let next = second();
-    for step in plan_steps(&next, site.clone(), out_dir).unwrap() {
+    for step in plan_file_changes(&next, site.clone(), out_dir).unwrap() {
         step.apply(out_dir).unwrap();
     }
     let mut all = next.clone();

@@ -11,29 +11,29 @@ const MESSAGE_CHARS_MAX: usize = 2_000;
 /// Returns a message's type, and its term if it has one.
 pub(super) fn arrow_label(body: &Value) -> String {
     let term = body["term"].as_u64().map(|term| format!(" term={term}"));
-    format_word(&body["type"]) + &term.unwrap_or_default()
+    format_json_value(&body["type"]) + &term.unwrap_or_default()
 }
 
 /// Returns a message's type, followed by one line for each field.
-pub(super) fn list_fields(body: &Value) -> String {
+pub(super) fn format_message_fields(body: &Value) -> String {
     let fields = body
         .as_object()
         .into_iter()
         .flatten()
         .filter(|(name, _)| *name != "type");
-    let lines = fields.map(|(name, value)| shorten(&format!("\n{name}: {value}")));
+    let lines = fields.map(|(name, value)| truncate_line(&format!("\n{name}: {value}")));
     truncate(
-        &(format_word(&body["type"]) + &String::from_iter(lines)),
+        &(format_json_value(&body["type"]) + &String::from_iter(lines)),
         MESSAGE_CHARS_MAX,
     )
 }
 
 /// Summarizes a request or a reply, such as `put cart milk`.
-pub(super) fn summarize(body: &Value) -> String {
-    let bare =
-        ["type", "op", "code", "key", "shard", "value"].map(|name| body.get(name).map(format_word));
+pub(super) fn summarize_message(body: &Value) -> String {
+    let bare = ["type", "op", "code", "key", "shard", "value"]
+        .map(|name| body.get(name).map(format_json_value));
     let named = ["from", "to", "version"]
-        .map(|name| Some(format!("{name}={}", format_word(body.get(name)?))));
+        .map(|name| Some(format!("{name}={}", format_json_value(body.get(name)?))));
     let meaning = match body["code"].as_u64() {
         Some(code::TIMEOUT | code::CRASH) => " (unknown outcome)",
         Some(code::NOT_SUPPORTED) => " (not supported)",
@@ -48,8 +48,8 @@ pub(super) fn summarize(body: &Value) -> String {
 /// Summarizes a log entry's command, which usually is or contains a client's request.
 pub(super) fn describe_command(command: &Value) -> String {
     match find_request(command) {
-        Some(request) => summarize(request),
-        None if command["type"].is_string() => summarize(command),
+        Some(request) => summarize_message(request),
+        None if command["type"].is_string() => summarize_message(command),
         None => truncate(&command.to_string(), SUMMARY_CHARS_MAX),
     }
 }
@@ -61,7 +61,7 @@ fn find_request(value: &Value) -> Option<&Value> {
     }
 }
 
-pub(super) fn describe_start(init: &Value) -> String {
+pub(super) fn describe_node_start(init: &Value) -> String {
     let files = init["files"]
         .as_object()
         .into_iter()
@@ -72,7 +72,7 @@ pub(super) fn describe_start(init: &Value) -> String {
         });
     match Vec::from_iter(files).join(", ").as_str() {
         "" => "starts with no files".to_owned(),
-        files => shorten(&format!("starts with {files}")),
+        files => truncate_line(&format!("starts with {files}")),
     }
 }
 
@@ -87,12 +87,12 @@ pub(super) fn describe_disk_effect(effect: &Effect) -> Option<String> {
     })
 }
 
-pub(super) fn shorten(line: &str) -> String {
+pub(super) fn truncate_line(line: &str) -> String {
     truncate(line, LINE_CHARS_MAX)
 }
 
 /// Formats a value as JSON, but omits the quotes of a string that is a single word.
-fn format_word(value: &Value) -> String {
+fn format_json_value(value: &Value) -> String {
     match value.as_str() {
         Some(text) if !text.is_empty() && !text.contains(char::is_whitespace) => {
             truncate(text, LABEL_CHARS_MAX)

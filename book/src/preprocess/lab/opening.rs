@@ -74,7 +74,7 @@ pub(super) fn opening_animation(script: &str, steps: &[Step], ask: Option<&str>)
     };
     let beginning: Vec<&str> = script.lines().take(line_count).collect();
     let request = json!({ "script": beginning.join("\n"), "still": false, "focus": "" });
-    let mut ran = kvorum_stage::perform("run", &request, &Stop::default()).ok()?;
+    let mut ran = kvorum_stage::handle_stateless_call("run", &request, &Stop::default()).ok()?;
 
     let mut placement = ran["focus"]["placement"].take();
     if let Some(fields) = placement.as_object_mut().filter(|_| may_show_placement) {

@@ -21,7 +21,7 @@ use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
 use super::{Exercises, RequestedTask, read_draft, unavailable_error};
-use crate::serve::live::{Refusal, StopOnDrop, http_error, json_response, parse_json_body};
+use crate::serve::live::{HttpError, StopOnDrop, http_error, json_response, parse_json_body};
 
 /// How long a request waits for the previous one to finish, which may have just been canceled.
 const TURN_WAIT: Duration = Duration::from_secs(2);
@@ -63,7 +63,7 @@ impl SolutionRunner {
         handler: impl FnOnce(&Arc<Mutex<Harness>>) -> Result<T, ExerciseError>,
     ) -> Result<T, ExerciseError> {
         let harness = self.get_or_start_harness(language, cache)?;
-        lock_ignoring_poison(&harness).heed(stop);
+        lock_ignoring_poison(&harness).set_stopper(stop);
         let done = handler(&harness);
         if matches!(done, Ok(_) | Err(ExerciseError::Stopped)) {
             *lock_ignoring_poison(&self.harness) = Some(harness);
@@ -106,7 +106,7 @@ impl SolutionRunner {
 
 impl Exercises {
     /// Reports the progress of the running check.
-    pub(super) fn report_progress(&self, _: &Value) -> Result<Value, Refusal> {
+    pub(super) fn report_progress(&self, _: &Value) -> Result<Value, HttpError> {
         let (hold, test) = &*lock_ignoring_poison(&self.runner.doing);
         Ok(json!({ "hold": hold, "test": test }))
     }
@@ -116,7 +116,7 @@ impl Exercises {
         &self,
         wanted: &RequestedTask,
         stop: Stop,
-    ) -> Result<Value, Refusal> {
+    ) -> Result<Value, HttpError> {
         if !matches!(wanted.task, PageTask::Playground) {
             let wanted = "only the playground can be run; use Check for an exercise";
             return Err(http_error(StatusCode::NOT_FOUND, wanted));
@@ -126,10 +126,10 @@ impl Exercises {
             wanted.language_or_default(&workshop),
             wanted.file_path(&workshop),
         );
-        let library = workshop.library();
+        let library = workshop.bindings_jar();
         let ran = self
             .runner
-            .with_harness(language, &workshop.kept(), stop, |harness| {
+            .with_harness(language, &workshop.internal_dir(), stop, |harness| {
                 lock_ignoring_poison(harness).run(&file, library.as_deref())
             });
         let ran = ran.map_err(unavailable_error)?;
@@ -146,11 +146,11 @@ impl Exercises {
         &self,
         wanted: &RequestedTask,
         stop: Stop,
-    ) -> Result<Value, Refusal> {
+    ) -> Result<Value, HttpError> {
         let exercise = match wanted.task {
             PageTask::Exercise(exercise) => exercise,
             PageTask::Hunt(hunt) => return self.check_hunt(wanted, hunt, &stop),
-            PageTask::Playground => return Err(PageTask::not_graded().into()),
+            PageTask::Playground => return Err(PageTask::not_graded_error().into()),
         };
         let (sheet, cache) = self.with_folder_lock(wanted, |workshop| {
             let (language, file) = (
@@ -159,7 +159,7 @@ impl Exercises {
             );
             workshop.settings.language = language;
             workshop.settings.exercise = Some(exercise.card.id.clone());
-            workshop.keep().map_err(unavailable_error)?;
+            workshop.save_settings().map_err(unavailable_error)?;
             let seed = workshop.settings.seed;
             let sheet = Sheet {
                 exercise,
@@ -167,7 +167,7 @@ impl Exercises {
                 file,
                 seed,
             };
-            Ok((sheet, workshop.kept()))
+            Ok((sheet, workshop.internal_dir()))
         })?;
         let checked = self
             .runner
@@ -185,11 +185,11 @@ impl Exercises {
                 checked.failure.is_none(),
             );
             let (before, now_ms) = (workshop.settings.clone(), SystemClock.now_ms());
-            let attempt = sheet.conclude(&checked, workshop, now_ms);
+            let attempt = sheet.save_results(&checked, workshop, now_ms);
             if let Some(attempt) = attempt.map_err(unavailable_error)? {
                 self.answers.save_attempt(&attempt)?;
             }
-            workshop.keep().map_err(unavailable_error)?;
+            workshop.save_settings().map_err(unavailable_error)?;
             let (task, told) = (wanted.task, PageCheck::describe(exercise, &checked));
             Ok(task.with_levels(told, sheet.language, (&before, &workshop.settings), now_ms))
         })
@@ -200,7 +200,7 @@ impl Exercises {
         wanted: &RequestedTask,
         hunt: &Hunt,
         stop: &Stop,
-    ) -> Result<Value, Refusal> {
+    ) -> Result<Value, HttpError> {
         *lock_ignoring_poison(&self.runner.doing) = (0, String::new());
         let script = read_draft(&wanted.file_path(&self.open_workspace(wanted)?))?.text;
         let check = PageCheck::for_hunt(hunt, &script, stop, SystemClock.now_ms());
@@ -211,11 +211,12 @@ impl Exercises {
             let recorded = self
                 .answers
                 .with_database(|record| record.items(AttemptKind::Exercise));
-            let attempt = check.conclude(&mut workshop.settings, &recorded.unwrap_or_default());
+            let attempt =
+                check.apply_to_settings(&mut workshop.settings, &recorded.unwrap_or_default());
             if let Some(attempt) = attempt {
                 self.answers.save_attempt(&attempt)?;
             }
-            workshop.keep().map_err(unavailable_error)
+            workshop.save_settings().map_err(unavailable_error)
         })?;
         Ok(check.told)
     }
@@ -233,14 +234,14 @@ pub(super) fn post_route<S: Clone + Send + Sync + 'static>(
     routing::post(answer).with_state(Arc::clone(exercises))
 }
 
-type Handler = fn(&Exercises, &RequestedTask, Stop) -> Result<Value, Refusal>;
+type Handler = fn(&Exercises, &RequestedTask, Stop) -> Result<Value, HttpError>;
 
 async fn run_exclusively(
     exercises: Arc<Exercises>,
     headers: HeaderMap,
     bytes: Bytes,
     handler: Handler,
-) -> Result<Response, Refusal> {
+) -> Result<Response, HttpError> {
     let wanted = RequestedTask::from_request(&parse_json_body(&headers, &bytes)?)?;
     let turn = Arc::clone(&exercises.runner.room).acquire_owned();
     let Ok(Ok(room)) = tokio::time::timeout(TURN_WAIT, turn).await else {

@@ -47,7 +47,8 @@ impl PageCheck {
         Self {
             told: Self::describe(exercise, checked),
             attempt: Some((attempt, checked.outcome().to_owned())),
-            levels_passed: ExerciseLevels::of(exercise).map(|levels| levels.passed_in(checked)),
+            levels_passed: ExerciseLevels::for_exercise(exercise)
+                .map(|levels| levels.passed_in(checked)),
             is_starter,
         }
     }
@@ -95,7 +96,7 @@ impl PageCheck {
         let mut told = json!({
             "passed": judged.is_found(),
             "headline": report.headline,
-            "failed": report.played.failed().map(failed_line_json).collect::<Value>(),
+            "failed": report.played.failed_steps().map(failed_line_json).collect::<Value>(),
             "advice": report.advice,
             "events": report.played.render_last_events(EVENT_COLUMNS, EVENT_LINES),
         });
@@ -122,23 +123,23 @@ impl PageCheck {
 
     /// Updates the learner's settings, and returns the attempt to append to the answer log, if any. `recorded` holds
     /// the exercise items that the log already has.
-    pub fn conclude(
+    pub fn apply_to_settings(
         &self,
         settings: &mut Settings,
         recorded: &BTreeMap<String, ItemState>,
     ) -> Option<Attempt> {
         let (attempt, outcome) = self.attempt.as_ref()?;
         settings.reconcile(&attempt.item, recorded.get(&attempt.item), attempt.right);
-        let levels = find(&attempt.item).and_then(ExerciseLevels::of);
+        let levels = find(&attempt.item).and_then(ExerciseLevels::for_exercise);
         let reveals_level = levels
             .zip(self.levels_passed)
             .is_some_and(|(levels, passed)| levels.advance(passed, settings, attempt.at_ms));
-        settings.conclude(attempt.clone(), outcome, self.is_starter || reveals_level)
+        settings.finalize_attempt(attempt.clone(), outcome, self.is_starter || reveals_level)
     }
 
-    /// Returns what the static site shows after [`Self::conclude`] has changed the settings from `before` to `after`.
+    /// Returns what the static site shows after [`Self::apply_to_settings`] has changed the settings from `before` to `after`.
     #[must_use]
-    pub fn conclusion_json(&self, before: &Settings, after: &Settings, now_ms: i64) -> Value {
+    pub fn check_result_json(&self, before: &Settings, after: &Settings, now_ms: i64) -> Value {
         let told = self.told.clone();
         match self.attempt.as_ref().and_then(|(it, _)| find(&it.item)) {
             Some(exercise) => {
@@ -191,10 +192,22 @@ impl PageCheck {
         Self::for_hunt(hunt, script, stop, now_ms)
     }
 
-    /// The old name of [`Self::conclusion_json`].
-    #[deprecated(since = "0.2.0", note = "renamed to `conclusion_json`")]
+    /// The old name of [`Self::check_result_json`].
+    #[deprecated(since = "0.2.0", note = "renamed to `check_result_json`")]
     #[must_use]
     pub fn concluded(&self, before: &Settings, after: &Settings, now_ms: i64) -> Value {
-        self.conclusion_json(before, after, now_ms)
+        self.check_result_json(before, after, now_ms)
+    }
+}
+
+impl PageCheck {
+    /// The old name of [`Self::apply_to_settings`].
+    #[deprecated(since = "0.2.0", note = "renamed to `apply_to_settings`")]
+    pub fn conclude(
+        &self,
+        settings: &mut Settings,
+        recorded: &BTreeMap<String, ItemState>,
+    ) -> Option<Attempt> {
+        self.apply_to_settings(settings, recorded)
     }
 }

@@ -49,19 +49,21 @@ pub(crate) fn handle_page_call(name: &str, request: &Value) -> Result<Value, Dec
                 let (before, mut settings) = (&settings, settings.clone());
                 let items = store.items(AttemptKind::Exercise);
                 let items = items.map_err(Declined::impossible)?;
-                if let Some(attempt) = check.conclude(&mut settings, &items) {
+                if let Some(attempt) = check.apply_to_settings(&mut settings, &items) {
                     store.append(&attempt).map_err(Declined::impossible)?;
                 }
-                let told = check.conclusion_json(before, &settings, now_ms);
+                let told = check.check_result_json(before, &settings, now_ms);
                 Ok(json!({ "told": told, "settings": settings }))
             });
         }
         "open" => task().map(|(task, language)| task.open(language, &mut settings, now_ms)),
-        "hint" => task().and_then(|(task, language)| task.hint(language, &mut settings)),
+        "hint" => {
+            task().and_then(|(task, language)| task.reveal_next_hint(language, &mut settings))
+        }
         "solution" => task().and_then(|(task, language)| task.solution(language, &mut settings)),
         "levels" => task()
             .and_then(|(task, language)| task.update_levels(sent, language, &mut settings, now_ms)),
-        "incident" => task()?.0.incident(),
+        "incident" => task()?.0.incident_diagram(),
         _ => Err(Declined::new(
             Declined::UNKNOWN,
             format!("unknown call exercise/{name}"),
@@ -104,7 +106,7 @@ fn check_solution(
         PageTask::Hunt(hunt) => {
             return Ok(PageCheck::for_hunt(hunt, text, &Stop::default(), now_ms));
         }
-        PageTask::Playground => return Err(PageTask::not_graded()),
+        PageTask::Playground => return Err(PageTask::not_graded_error()),
     };
     let harness = exercise_harness(exercise)?;
     let checked = check_text(exercise, &harness, text, seed, &mut notify_test_started);

@@ -81,7 +81,7 @@ impl PageTask {
 
     pub(super) fn exercise_levels(self) -> Option<ExerciseLevels<'static>> {
         match self {
-            Self::Exercise(exercise) => ExerciseLevels::of(exercise),
+            Self::Exercise(exercise) => ExerciseLevels::for_exercise(exercise),
             _ => None,
         }
     }

@@ -6,7 +6,7 @@ use kvorum_lessons::exercise::{self, Exercise, Language, Settings};
 use kvorum_lessons::hunt::{self, Hunt};
 use kvorum_quiz::learner::ItemState;
 use kvorum_stage::Declined;
-use kvorum_stage::html::{embed_svg, prose};
+use kvorum_stage::html::{embed_svg, text_to_html};
 use pulldown_cmark::{Parser, html};
 use serde_json::{Value, json};
 
@@ -60,7 +60,7 @@ impl PageTask {
     pub fn anchor(self) -> String {
         match self {
             Self::Exercise(exercise) => exercise.card.number.clone(),
-            Self::Hunt(hunt) => hunt.item(),
+            Self::Hunt(hunt) => hunt.item_id(),
             Self::Playground => PLAYGROUND.to_owned(),
         }
     }
@@ -72,14 +72,14 @@ impl PageTask {
     pub fn item(self) -> Result<String, Declined> {
         match self {
             Self::Exercise(exercise) => Ok(exercise.card.id.clone()),
-            Self::Hunt(hunt) => Ok(hunt.item()),
-            Self::Playground => Err(Self::not_graded()),
+            Self::Hunt(hunt) => Ok(hunt.item_id()),
+            Self::Playground => Err(Self::not_graded_error()),
         }
     }
 
     /// Returns the error for a check, hint or solution in the playground.
     #[must_use]
-    pub fn not_graded() -> Declined {
+    pub fn not_graded_error() -> Declined {
         Declined::new(
             Declined::UNKNOWN,
             "the playground has no checks and no hints",
@@ -127,7 +127,7 @@ impl PageTask {
                 "kind": "hunt",
                 "number": hunt.number.to_string(),
                 "title": hunt.title,
-                "task": format!("<blockquote><p>{}</p></blockquote>", prose(hunt.symptom.trim())),
+                "task": format!("<blockquote><p>{}</p></blockquote>", text_to_html(hunt.symptom.trim())),
                 "file": hunt.file(),
             }),
             Self::Playground => json!({ "kind": PLAYGROUND, "file": "playground.py" }),
@@ -138,7 +138,11 @@ impl PageTask {
         if let Ok(item) = self.item() {
             told["revealed"] = self.revealed_hints_json(language, settings);
             told["item"] = item.as_str().into();
-            settings.work.entry(item).or_default().go_on(now_ms);
+            settings
+                .work
+                .entry(item)
+                .or_default()
+                .record_activity(now_ms);
         }
         told
     }
@@ -148,7 +152,7 @@ impl PageTask {
         let count = taken.map_or(0, |taken| *taken as usize);
         let all = self.hints(settings);
         let told = |hint: &String| match self {
-            Self::Exercise(_) => language.prose(hint),
+            Self::Exercise(_) => language.adapt_text(hint),
             _ => hint.clone(),
         };
         let hints: Vec<String> = all.iter().take(count).map(told).collect();
@@ -159,7 +163,11 @@ impl PageTask {
     ///
     /// # Errors
     /// Returns [`Declined::UNKNOWN`] for the playground.
-    pub fn hint(self, language: Language, settings: &mut Settings) -> Result<Value, Declined> {
+    pub fn reveal_next_hint(
+        self,
+        language: Language,
+        settings: &mut Settings,
+    ) -> Result<Value, Declined> {
         settings.reveal_hint(&self.item()?, self.hints(settings));
         Ok(self.revealed_hints_json(language, settings))
     }
@@ -172,7 +180,7 @@ impl PageTask {
         let solution = match self {
             Self::Exercise(exercise) => exercise.solution(language),
             Self::Hunt(hunt) => &hunt.solution,
-            Self::Playground => return Err(Self::not_graded()),
+            Self::Playground => return Err(Self::not_graded_error()),
         };
         let count = self.hints(settings).len() as u32;
         settings.hints.insert(self.item()?, count);
@@ -183,13 +191,13 @@ impl PageTask {
     ///
     /// # Errors
     /// Returns [`Declined::UNKNOWN`] unless the task is a hunt.
-    pub fn incident(self) -> Result<Value, Declined> {
+    pub fn incident_diagram(self) -> Result<Value, Declined> {
         let Self::Hunt(hunt) = self else {
             let message = "only a bug hunt has an incident";
             return Err(Declined::new(Declined::UNKNOWN, message));
         };
-        let played = hunt::incident(hunt).map_err(Declined::impossible)?;
-        Ok(json!({ "picture": embed_svg(&played.picture()) }))
+        let played = hunt::run_incident_script(hunt).map_err(Declined::impossible)?;
+        Ok(json!({ "picture": embed_svg(&played.render_svg_diagram()) }))
     }
 }
 
@@ -213,5 +221,26 @@ impl PageTask {
     #[deprecated(since = "0.2.0", note = "renamed to `from_request`")]
     pub fn requested(sent: &Value) -> Result<(Self, Option<Language>), Declined> {
         Self::from_request(sent)
+    }
+}
+
+impl PageTask {
+    /// The old name of [`Self::not_graded_error`].
+    #[deprecated(since = "0.2.0", note = "renamed to `not_graded_error`")]
+    #[must_use]
+    pub fn not_graded() -> Declined {
+        Self::not_graded_error()
+    }
+
+    /// The old name of [`Self::reveal_next_hint`].
+    #[deprecated(since = "0.2.0", note = "renamed to `reveal_next_hint`")]
+    pub fn hint(self, language: Language, settings: &mut Settings) -> Result<Value, Declined> {
+        self.reveal_next_hint(language, settings)
+    }
+
+    /// The old name of [`Self::incident_diagram`].
+    #[deprecated(since = "0.2.0", note = "renamed to `incident_diagram`")]
+    pub fn incident(self) -> Result<Value, Declined> {
+        self.incident_diagram()
     }
 }

@@ -8,7 +8,7 @@ use kvorum_stage::{Declined, read};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::{StudyCoach, in_page_zone};
+use super::{StudyCoach, with_request_time_zone};
 
 thread_local! {
     static COACH: RefCell<Option<StudyCoach>> = RefCell::default();
@@ -53,7 +53,7 @@ pub(crate) fn with_answer_log(
         ));
     };
     let store = MemoryStudyStore::from_log(log);
-    let told = in_page_zone(request, || work(&store, now_ms))?;
+    let told = with_request_time_zone(request, || work(&store, now_ms))?;
     Ok(json!({ "told": told, "added": store.take_added() }))
 }
 

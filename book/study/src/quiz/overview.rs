@@ -3,14 +3,14 @@
 use kvorum_quiz::learner::ItemState;
 use kvorum_quiz::learner::memory::DAY_MS;
 use kvorum_quiz::plan::{
-    DailyPlan, MINUTES_USUAL, ShortReading, StudyBlock, day_text, interview_on,
+    DailyPlan, MINUTES_USUAL, ShortReading, StudyBlock, day_text, parse_interview_date,
 };
 use kvorum_quiz::store::{InterviewPlan, PLAN_MINUTES_MAX};
 use kvorum_quiz::typed::{at_utc_offset, today};
 use kvorum_quiz::{AttemptKind, Progress, exercise, finished_lessons, interview, mark_lesson_read};
 use kvorum_quiz::{
-    plans_coding_round, plans_project, plans_staff_level, set_coding_round, set_project,
-    set_staff_level,
+    is_project_planned, is_staff_level_planned, plans_coding_round, set_coding_round,
+    set_project_planned, set_staff_level_planned,
 };
 use kvorum_stage::{Declined, read};
 use serde_json::{Value, json};
@@ -34,7 +34,7 @@ fn daily_plan(context: &StudyContext<'_>) -> Result<DailyPlan, Declined> {
         ..
     } = context;
     let checked = store.items(AttemptKind::Exercise).map_err(store_error)?;
-    let offers = exercise::offers(
+    let offers = exercise::available_exercises(
         context.exercises,
         plans_coding_round(store).map_err(store_error)?,
         |id| checked.get(id).is_some_and(ItemState::was_right),
@@ -43,7 +43,7 @@ fn daily_plan(context: &StudyContext<'_>) -> Result<DailyPlan, Declined> {
     let settings = store.plan().map_err(store_error)?;
     let interview_ms = settings.map(|settings| settings.interview_ms);
     let minutes = settings.map_or(MINUTES_USUAL, |settings| settings.minutes);
-    Ok(DailyPlan::gather(
+    Ok(DailyPlan::from_store(
         store,
         bank,
         interview_ms,
@@ -85,7 +85,7 @@ fn compute_plan_and_progress(
         "needs_placement": daily.offers_placement,
         "completion": {
             "percent": completion.percent(),
-            "percent_today": completion.percent_today(),
+            "percent_today": completion.percent_gained_today(),
             "parts": completion.parts,
         },
         "answers": answers,
@@ -96,8 +96,8 @@ fn compute_plan_and_progress(
         "today": today(now_ms).to_string(),
         "minutes": plan.minutes,
         "coding_round": plans_coding_round(store).map_err(store_error)?,
-        "project": plans_project(store).map_err(store_error)?,
-        "staff_level": plans_staff_level(store).map_err(store_error)?,
+        "project": is_project_planned(store).map_err(store_error)?,
+        "staff_level": is_staff_level_planned(store).map_err(store_error)?,
         "interview": interview,
         "past_interview": daily.past_interview_ms.map(day_text),
         "blocks": Vec::from_iter(tasks.iter().map(|block| block_json_with_href(context, block))),
@@ -113,12 +113,12 @@ fn compute_plan_and_progress(
 pub(super) fn summary_json(context: &StudyContext<'_>) -> Result<Value, Declined> {
     let (mut daily, _, summary) = compute_plan_and_progress(context)?;
     // A store that can't be written to still has a plan to show, and the next answer reports the problem.
-    drop(daily.save(context.store));
+    drop(daily.save_todays_tasks(context.store));
     Ok(summary)
 }
 
 pub(super) fn calendar_json(context: &StudyContext<'_>, sent: &Value) -> Result<Value, Declined> {
-    Ok(json!({ "text": daily_plan(context)?.to_calendar(sent["home"].as_str()) }))
+    Ok(json!({ "text": daily_plan(context)?.to_icalendar(sent["home"].as_str()) }))
 }
 
 pub(super) fn progress_json(context: &StudyContext<'_>) -> Result<Value, Declined> {
@@ -175,7 +175,9 @@ pub(super) fn set_plan(context: &StudyContext<'_>, sent: &Value) -> Result<Value
     let (mut interview_ms, mut minutes) = held.unwrap_or((NO_DATE_MS, MINUTES_USUAL));
     if let Some(date) = sent.get("date") {
         interview_ms = match read::<Option<String>>(date)? {
-            Some(text) => interview_on(&text, context.now_ms).map_err(Declined::impossible)?,
+            Some(text) => {
+                parse_interview_date(&text, context.now_ms).map_err(Declined::impossible)?
+            }
             None => NO_DATE_MS,
         };
     }
@@ -193,10 +195,11 @@ pub(super) fn set_plan(context: &StudyContext<'_>, sent: &Value) -> Result<Value
         set_coding_round(context.store, read(wanted)?, context.now_ms).map_err(store_error)?;
     }
     if let Some(wanted) = sent.get("project") {
-        set_project(context.store, read(wanted)?, context.now_ms).map_err(store_error)?;
+        set_project_planned(context.store, read(wanted)?, context.now_ms).map_err(store_error)?;
     }
     if let Some(wanted) = sent.get("staff_level") {
-        set_staff_level(context.store, read(wanted)?, context.now_ms).map_err(store_error)?;
+        set_staff_level_planned(context.store, read(wanted)?, context.now_ms)
+            .map_err(store_error)?;
     }
     if held != Some((interview_ms, minutes)) {
         let plan = InterviewPlan {

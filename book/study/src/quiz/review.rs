@@ -144,8 +144,8 @@ pub(super) fn next_question(
         .with_exercise_priorities(&calls)
         .resuming(&asked);
     let of = match pool {
-        QuestionPool::Review => done + chooser.due(now_ms),
-        QuestionPool::Practice | QuestionPool::Exam => chooser.candidates(),
+        QuestionPool::Review => done + chooser.due_count(now_ms),
+        QuestionPool::Practice | QuestionPool::Exam => chooser.candidate_count(),
     };
     if let Some(pick) = chooser.next(now_ms) {
         step["question"] = draw(pick.question);
@@ -195,7 +195,8 @@ pub(super) fn grade_answer(
         return Ok(json!({ "attempt": attempt, "right": false }));
     };
     let input = asked.parse(line).map_err(Declined::impossible)?;
-    let recorded = kvorum_quiz::answer(context.store, &asked, &input, &circumstances)?;
+    let recorded =
+        kvorum_quiz::grade_and_save_answer(context.store, &asked, &input, &circumstances)?;
     Ok(with_section_link(recorded, &question.anchor))
 }
 
@@ -210,7 +211,7 @@ pub(super) fn record_self_assessment(
         kvorum_quiz::regrade_as_correct(store, attempt)?;
         return Ok(json!({ "attempt": attempt, "right": true }));
     };
-    let verdict = kvorum_quiz::mark(
+    let verdict = kvorum_quiz::save_self_assessment(
         store,
         &DrawnQuestion::new(question, saved.seed),
         attempt,

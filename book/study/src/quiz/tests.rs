@@ -448,7 +448,7 @@ fn a_lesson_page_recalls_every_answer_with_its_verdict() {
         .filter(|one| one.on_page || one.body.kind() != "predict")
     {
         let (store, id) = (MemoryAnswerStore::default(), question.id.to_string());
-        let examine = |call, sent| examiner.examine(call, &sent, &store, 1).unwrap();
+        let examine = |call, sent| examiner.handle_call(call, &sent, &store, 1).unwrap();
         let recall =
             || examine("recall", json!({ "labs": [], "questions": [id] }))["questions"][&id].take();
         let expect = |mut verdict: Value, line: &Value, is_regraded: bool| {

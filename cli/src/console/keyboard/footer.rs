@@ -10,7 +10,7 @@ pub(super) struct Footer {
 
 impl Footer {
     /// Returns the escape codes and text that replace the current footer with `lines`, or `None` if nothing changed.
-    pub(super) fn draw(&mut self, lines: &[String], columns: usize) -> Option<String> {
+    pub(super) fn render_if_changed(&mut self, lines: &[String], columns: usize) -> Option<String> {
         if self.lines == lines {
             return None;
         }
@@ -47,7 +47,7 @@ mod tests {
         let mut footer = Footer::default();
         let mut show = |lines: &[&str], printed: &str| {
             let lines: Vec<String> = lines.iter().map(|line| (*line).to_owned()).collect();
-            let codes = footer.draw(&lines, 20).unwrap_or_default();
+            let codes = footer.render_if_changed(&lines, 20).unwrap_or_default();
             // Emulate the terminal driver, which translates `\n` to `\r\n`.
             screen.process((codes + printed).replace('\n', "\r\n").as_bytes());
             let rows: Vec<String> = screen.screen().rows(0, 20).collect();

@@ -107,7 +107,7 @@ impl<'t> Keyboard<'t> {
     ///
     /// # Errors
     /// Fails if the terminal reports an error.
-    pub fn press(&mut self, timeout: Duration) -> io::Result<Pressed> {
+    pub fn wait_for_key(&mut self, timeout: Duration) -> io::Result<Pressed> {
         Ok(match self.next_event_within(timeout)? {
             Some(KeyboardEvent::Key(Key::Char(c))) => Pressed::Char(c),
             Some(KeyboardEvent::Key(Key::Interrupt) | KeyboardEvent::Signaled) => {
@@ -123,7 +123,7 @@ impl<'t> Keyboard<'t> {
     /// # Errors
     /// Fails if the terminal reports an error.
     pub fn show_footer(&mut self, lines: &[String]) -> io::Result<()> {
-        match self.footer.draw(lines, screen_width()) {
+        match self.footer.render_if_changed(lines, screen_width()) {
             Some(codes) => write_to_stdout(&codes),
             None => Ok(()),
         }
@@ -133,7 +133,7 @@ impl<'t> Keyboard<'t> {
     ///
     /// # Errors
     /// Fails if the terminal reports an error.
-    pub fn printer(&mut self) -> io::Result<&mut Terminal> {
+    pub fn clear_footer_for_output(&mut self) -> io::Result<&mut Terminal> {
         self.show_footer(&[])?;
         Ok(self.terminal)
     }
@@ -181,13 +181,13 @@ impl<'t> Keyboard<'t> {
     fn suspend_process(&mut self) -> io::Result<()> {
         use nix::sys::signal::{Signal, raise};
 
-        self.outside_raw_mode(&mut || Ok(raise(Signal::SIGTSTP)?))?;
+        self.with_raw_mode_off(&mut || Ok(raise(Signal::SIGTSTP)?))?;
         // The shell has printed below the footer.
         self.footer.reset();
         write_to_stdout(&format!("\n{}", self.prompt))
     }
 
-    fn outside_raw_mode(&mut self, action: &mut dyn FnMut() -> io::Result<()>) -> io::Result<()> {
+    fn with_raw_mode_off(&mut self, action: &mut dyn FnMut() -> io::Result<()>) -> io::Result<()> {
         self.raw.leave();
         let result = action();
         // If the terminal was closed in the meantime, the next read reports that.
@@ -267,7 +267,7 @@ impl kvorum_quiz::Terminal for Keyboard<'_> {
 
     fn lend(&mut self, action: &mut dyn FnMut() -> io::Result<()>) -> io::Result<()> {
         self.show_footer(&[])?;
-        self.outside_raw_mode(action)
+        self.with_raw_mode_off(action)
     }
 
     fn forget_typed(&mut self) -> io::Result<()> {
@@ -334,4 +334,18 @@ fn write_to_stdout(text: &str) -> io::Result<()> {
     let mut screen = io::stdout().lock();
     screen.write_all(text.as_bytes())?;
     screen.flush()
+}
+
+impl<'t> Keyboard<'t> {
+    /// The old name of [`Self::wait_for_key`].
+    #[deprecated(since = "0.2.0", note = "renamed to `wait_for_key`")]
+    pub fn press(&mut self, timeout: Duration) -> io::Result<Pressed> {
+        self.wait_for_key(timeout)
+    }
+
+    /// The old name of [`Self::clear_footer_for_output`].
+    #[deprecated(since = "0.2.0", note = "renamed to `clear_footer_for_output`")]
+    pub fn printer(&mut self) -> io::Result<&mut Terminal> {
+        self.clear_footer_for_output()
+    }
 }

@@ -24,7 +24,7 @@ impl Signals {
                 .build()
                 .and_then(|runtime| {
                     let _context = runtime.enter();
-                    Ok((exit_signal()?, runtime))
+                    Ok((listen_for_exit_signal()?, runtime))
                 });
             match started {
                 Ok((signal, runtime)) => {
@@ -48,7 +48,7 @@ impl Signals {
 
 /// Installs the handlers, and returns a future that completes at the first signal.
 #[cfg(unix)]
-fn exit_signal() -> io::Result<impl Future<Output = ()>> {
+fn listen_for_exit_signal() -> io::Result<impl Future<Output = ()>> {
     use tokio::signal::unix::{SignalKind, signal};
 
     let mut interrupt = signal(SignalKind::interrupt())?;
@@ -64,7 +64,7 @@ fn exit_signal() -> io::Result<impl Future<Output = ()>> {
 }
 
 #[cfg(windows)]
-fn exit_signal() -> io::Result<impl Future<Output = ()>> {
+fn listen_for_exit_signal() -> io::Result<impl Future<Output = ()>> {
     use tokio::signal::windows::{ctrl_break, ctrl_c};
 
     let (mut interrupt, mut terminate) = (ctrl_c()?, ctrl_break()?);

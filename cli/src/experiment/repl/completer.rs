@@ -135,12 +135,12 @@ impl ScenarioCompleter {
             return with_trailing_spaces(verb.words);
         }
         let plain = before.iter().filter(|word| !word.contains('=')).count();
-        match next_argument(verb, plain) {
-            Some(Next::Node) => return self.node_names_except(before),
-            Some(Next::Choices(choices)) if plain == before.len() => return choices,
+        match next_argument_kind(verb, plain) {
+            Some(ArgumentKind::Node) => return self.node_names_except(before),
+            Some(ArgumentKind::Choices(choices)) if plain == before.len() => return choices,
             _ => {}
         }
-        if plain < verb.needed() {
+        if plain < verb.required_argument_count() {
             return Vec::new();
         }
         let links = verb.links.iter().filter(|link| !used(link));
@@ -202,7 +202,7 @@ fn current_transaction_item<'a, 'b>(words: &'a [&'b str]) -> &'a [&'b str] {
 
 /// The kind of positional argument that a verb's usage string expects next.
 #[derive(Debug, PartialEq, Eq)]
-enum Next {
+enum ArgumentKind {
     Node,
     /// One of several keywords. A setting's name ends in `=`.
     Choices(Vec<String>),
@@ -210,7 +210,7 @@ enum Next {
 
 /// Reads the verb's usage string to find the argument that follows `plain` positional arguments. Returns `None` for
 /// verbs that list their keywords in `Verb::words`.
-fn next_argument(verb: &Verb, plain: usize) -> Option<Next> {
+fn next_argument_kind(verb: &Verb, plain: usize) -> Option<ArgumentKind> {
     if !verb.words.is_empty() {
         return None;
     }
@@ -226,11 +226,12 @@ fn next_argument(verb: &Verb, plain: usize) -> Option<Next> {
     let mut words = shown.iter().filter(|word| !word.contains('='));
     if !shown.is_empty() && words.all(|word| is_node(word) || repeats(word)) {
         let named = shown.iter().filter(|word| is_node(word)).count();
-        return (plain < named || shown.iter().any(|word| repeats(word))).then_some(Next::Node);
+        return (plain < named || shown.iter().any(|word| repeats(word)))
+            .then_some(ArgumentKind::Node);
     }
     let word = shown.get(plain)?;
     if is_node(word) {
-        return Some(Next::Node);
+        return Some(ArgumentKind::Node);
     }
     if shown.get(plain + 1) != Some(&"|") {
         return None;
@@ -245,7 +246,7 @@ fn next_argument(verb: &Verb, plain: usize) -> Option<Next> {
             None => format!("{} ", pair[0]),
         })
         .collect();
-    (!choices.is_empty()).then_some(Next::Choices(choices))
+    (!choices.is_empty()).then_some(ArgumentKind::Choices(choices))
 }
 
 /// Skips any leading `label:` or `start name:`, and returns the words from the verb onward.

@@ -75,7 +75,7 @@ impl ReplLines {
         if let Some(path) = history.as_ref().filter(|path| path.exists())
             && let Err(error) = editor.load_history(path)
         {
-            terminal.remark(format_args!(
+            terminal.print_to_stderr(format_args!(
                 "(cannot load the command history from {}: {error})",
                 printable_path(path)
             ));
@@ -128,7 +128,7 @@ impl ReplLines {
             .map_err(ReadlineError::Io)
             .and_then(|()| editor.append_history(path));
         if let Err(error) = kept {
-            terminal.remark(format_args!(
+            terminal.print_to_stderr(format_args!(
                 "(cannot save the command history to {}: {error})",
                 printable_path(path)
             ));

@@ -48,7 +48,7 @@ pub fn compare_strategies(args: &RingArgs, terminal: &mut Terminal) -> Result<Ex
     match args.json {
         true => {
             let rows: Vec<Row> = rows.collect::<Result<_, _>>()?;
-            writeln!(terminal, "{}", as_json(args, &rows))?;
+            writeln!(terminal, "{}", comparison_json(args, &rows))?;
         }
         false => {
             print_heading(args, terminal)?;
@@ -160,7 +160,7 @@ fn print_legend(args: &RingArgs, terminal: &mut Terminal) -> Result<(), Stop> {
     Ok(())
 }
 
-fn as_json(args: &RingArgs, rows: &[Row]) -> Value {
+fn comparison_json(args: &RingArgs, rows: &[Row]) -> Value {
     let rows: Vec<Value> = rows.iter().map(row_as_json).collect();
     json!({
         "nodes": args.nodes(),

@@ -8,7 +8,7 @@ use kvorum::draw;
 use kvorum::ring::{Member, Placement, RangeMove};
 use serde_json::{Value, json};
 
-use super::{KEYS, Outlook, max_load_ratio, primary_fractions};
+use super::{KEYS, TopologyChangePlan, max_load_ratio, primary_fractions};
 use crate::args::PlanTopologyArgs;
 use crate::console::terminal::{ASIDE, Terminal, printable_path};
 use crate::exit::Stop;
@@ -22,7 +22,10 @@ const ROWS_MAX: usize = 32;
 ///
 /// # Errors
 /// Returns [`Stop::Environment`] if a file can't be written.
-pub(super) fn write_diagrams(outlook: &Outlook, path: &Path) -> Result<Vec<PathBuf>, Stop> {
+pub(super) fn write_diagrams(
+    outlook: &TopologyChangePlan,
+    path: &Path,
+) -> Result<Vec<PathBuf>, Stop> {
     let stem = path.file_stem().unwrap_or_default().to_string_lossy();
     let mut written = Vec::new();
     for (when, placement) in [("before", &outlook.before), ("after", &outlook.after)] {
@@ -37,9 +40,9 @@ pub(super) fn write_diagrams(outlook: &Outlook, path: &Path) -> Result<Vec<PathB
 ///
 /// # Errors
 /// Fails if the output can't be written.
-pub(super) fn print_text(
+pub(super) fn print_plan_text(
     args: &PlanTopologyArgs,
-    outlook: &Outlook,
+    outlook: &TopologyChangePlan,
     pictures: &[PathBuf],
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
@@ -53,7 +56,7 @@ pub(super) fn print_text(
             1 => "1 copy".to_owned(),
             copies => format!("{copies} copies"),
         },
-        args.bytes.share(1.0),
+        args.bytes.format_fraction(1.0),
     )?;
     print_members(args, outlook, terminal)?;
     for (when, placement) in [("before", &outlook.before), ("after", &outlook.after)] {
@@ -78,7 +81,9 @@ fn format_percent(share: f64) -> String {
 }
 
 /// Returns every current or future member, with its zone and weight before and after the change.
-fn members_before_and_after(outlook: &Outlook) -> Vec<(NodeId, Option<Member>, Option<Member>)> {
+fn members_before_and_after(
+    outlook: &TopologyChangePlan,
+) -> Vec<(NodeId, Option<Member>, Option<Member>)> {
     let of = |placement: &dyn Placement, node: NodeId| {
         let mut members = placement.members().iter();
         members.find(|member| member.node == node).copied()
@@ -94,7 +99,7 @@ fn members_before_and_after(outlook: &Outlook) -> Vec<(NodeId, Option<Member>, O
 
 fn print_members(
     args: &PlanTopologyArgs,
-    outlook: &Outlook,
+    outlook: &TopologyChangePlan,
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
     writeln!(
@@ -111,7 +116,11 @@ fn print_members(
         };
         let amount = |held: Option<&f64>| {
             held.map_or("-".to_owned(), |held| {
-                format!("{} {:>6}", args.bytes.share(*held), format_percent(*held))
+                format!(
+                    "{} {:>6}",
+                    args.bytes.format_fraction(*held),
+                    format_percent(*held)
+                )
             })
         };
         writeln!(
@@ -159,7 +168,7 @@ fn print_omitted_count(all: usize, what: &str, terminal: &mut Terminal) -> Resul
 
 fn print_transfers(
     args: &PlanTopologyArgs,
-    outlook: &Outlook,
+    outlook: &TopologyChangePlan,
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
     terminal.title("data transfers")?;
@@ -178,7 +187,7 @@ fn print_transfers(
         let line = format!(
             "{from:>8} -> {:<8}{:>12}{:>8}{ranges:>14}",
             sent.to.to_string(),
-            args.bytes.share(sent.share),
+            args.bytes.format_fraction(sent.share),
             format_percent(sent.share),
         );
         writeln!(terminal, "{}", line.trim_end())?;
@@ -191,7 +200,7 @@ fn print_transfers(
         writeln!(
             terminal,
             "{name:<20}{:>12}{:>8}",
-            args.bytes.share(share),
+            args.bytes.format_fraction(share),
             format_percent(share)
         )?;
     }
@@ -215,7 +224,7 @@ fn print_transfers(
     Ok(())
 }
 
-fn print_ranges(outlook: &Outlook, terminal: &mut Terminal) -> Result<(), Stop> {
+fn print_ranges(outlook: &TopologyChangePlan, terminal: &mut Terminal) -> Result<(), Stop> {
     writeln!(terminal)?;
     terminal.title("token ranges (start exclusive, end inclusive)")?;
     for sent in outlook.ranges.iter().flatten() {
@@ -231,7 +240,7 @@ fn print_ranges(outlook: &Outlook, terminal: &mut Terminal) -> Result<(), Stop> 
     Ok(())
 }
 
-fn live_sender(outlook: &Outlook, sent: &RangeMove) -> Option<NodeId> {
+fn live_sender(outlook: &TopologyChangePlan, sent: &RangeMove) -> Option<NodeId> {
     Some(sent.from).filter(|from| outlook.dead != Some(*from))
 }
 
@@ -239,9 +248,9 @@ fn live_sender(outlook: &Outlook, sent: &RangeMove) -> Option<NodeId> {
 ///
 /// # Errors
 /// Fails if the output can't be written.
-pub(super) fn print_json(
+pub(super) fn print_plan_json(
     args: &PlanTopologyArgs,
-    outlook: &Outlook,
+    outlook: &TopologyChangePlan,
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
     let members: Vec<Value> = members_before_and_after(outlook)

@@ -33,7 +33,7 @@ const MUTANT_SEEDS_USUAL: u64 = 500;
 /// # Errors
 /// Returns [`Stop::Interrupted`] on Ctrl-C, after printing a summary of the completed runs.
 pub fn torture(args: &TortureArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
-    run_family(args, &ScenarioFamily::Store(args.mode), terminal)
+    run_scenario_family(args, &ScenarioFamily::Store(args.mode), terminal)
 }
 
 /// Like [`torture`], with `--services`.
@@ -43,7 +43,7 @@ pub(crate) fn torture_services(args: &TortureArgs, terminal: &mut Terminal) -> R
             "--services runs only in raft mode; remove --mode".to_owned(),
         ));
     }
-    run_family(args, &ScenarioFamily::Services, terminal)
+    run_scenario_family(args, &ScenarioFamily::Services, terminal)
 }
 
 /// Like [`torture`], with `--server`, or with `--replay` and its file.
@@ -53,14 +53,14 @@ pub(crate) fn torture_table(
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
     let Some(file) = replay else {
-        return run_family(args, &ScenarioFamily::Table, terminal);
+        return run_scenario_family(args, &ScenarioFamily::Table, terminal);
     };
     let scenario = read_script(file)?.parse();
     let scenario = scenario.map_err(|error| Stop::Usage(format!("{}: {error}", file.display())))?;
-    run_family(args, &ScenarioFamily::Replay(scenario), terminal)
+    run_scenario_family(args, &ScenarioFamily::Replay(scenario), terminal)
 }
 
-fn run_family(
+fn run_scenario_family(
     args: &TortureArgs,
     family: &ScenarioFamily,
     terminal: &mut Terminal,
@@ -83,12 +83,12 @@ fn run_family(
     };
     if args.script {
         let seed = one("--script")?;
-        write!(terminal, "{}", family.script(seed, &plan)?)?;
+        write!(terminal, "{}", family.script_for_seed(seed, &plan)?)?;
         return Ok(Exit::Done);
     }
     if let Some(file) = &args.history {
         let seed = one("--history")?;
-        let rows = export::write_history(file, &family.history(seed, &plan)?)?;
+        let rows = export::write_history(file, &family.history_for_seed(seed, &plan)?)?;
         writeln!(
             terminal,
             "{rows} operations from seed {seed} written to {}",
@@ -121,16 +121,16 @@ fn run_seeds(
         .map_or_else(core_count, |threads| threads as usize);
     let runs = Runs::new(seeds.first(), seeds.count(), *plan, family.clone(), threads);
     let ended = runs.run_each_seed(&interrupt, |report| {
-        total.add(report);
+        total.add_report(report);
         bar.inc(1);
-        if !terminal.is_watched() && !terminal.wants_json() && total.is_due() {
+        if !terminal.is_stdout_terminal() && !terminal.wants_json() && total.poll_progress_due() {
             total.print_progress(terminal)?;
         }
         Ok(())
     })?;
     bar.finish_and_clear();
     if terminal.wants_json() {
-        return print_json(&total, seeds, ended, terminal);
+        return print_summary_json(&total, seeds, ended, terminal);
     }
     total.print_summary(seeds, threads, terminal)?;
     match ended {
@@ -144,7 +144,7 @@ fn run_seeds(
                 terminal,
                 "{BAD}FAILED{BAD:#} seed {seed} is not deterministic: trace {first}, then {second}"
             )?;
-            show_replay(seed, args, family, terminal)?;
+            print_replay_command(seed, args, family, terminal)?;
             Ok(Exit::Failed)
         }
         RunsEnded::Panicked(seed, message) => {
@@ -153,7 +153,7 @@ fn run_seeds(
                 "{BAD}FAILED{BAD:#} at seed {seed}: the run panicked"
             )?;
             writeln!(terminal, "{}", printable(&message))?;
-            show_replay(seed, args, family, terminal)?;
+            print_replay_command(seed, args, family, terminal)?;
             Ok(Exit::Failed)
         }
         RunsEnded::Held => {
@@ -164,7 +164,7 @@ fn run_seeds(
 }
 
 /// Prints the summary and the first failure as JSON. An interrupted run has neither passed nor failed.
-fn print_json(
+fn print_summary_json(
     total: &Total,
     seeds: &Seeds,
     ended: RunsEnded,
@@ -240,7 +240,7 @@ fn show_failure(
     if !picture.is_empty() {
         writeln!(terminal, "{picture}")?;
     }
-    show_replay(failure.seed, args, family, terminal)?;
+    print_replay_command(failure.seed, args, family, terminal)?;
     if matches!(family, ScenarioFamily::Table) {
         terminal.suggest_command(
             "or save the script and run:  ",
@@ -254,7 +254,7 @@ fn show_failure(
 }
 
 /// Prints the command that replays this seed with the same options.
-fn show_replay(
+fn print_replay_command(
     seed: u64,
     args: &TortureArgs,
     family: &ScenarioFamily,

@@ -61,7 +61,7 @@ impl ScenarioFamily {
         }
     }
 
-    pub(super) fn script(&self, seed: u64, plan: &Plan) -> kvorum::Result<String> {
+    pub(super) fn script_for_seed(&self, seed: u64, plan: &Plan) -> kvorum::Result<String> {
         match *self {
             Self::Store(mode) => script_in(mode_for_seed(mode, plan, seed), seed, plan),
             Self::Services => services::script(seed, plan),
@@ -70,7 +70,7 @@ impl ScenarioFamily {
         }
     }
 
-    pub(super) fn history(&self, seed: u64, plan: &Plan) -> kvorum::Result<History> {
+    pub(super) fn history_for_seed(&self, seed: u64, plan: &Plan) -> kvorum::Result<History> {
         match *self {
             Self::Store(mode) => history_in(mode_for_seed(mode, plan, seed), seed, plan),
             Self::Services => services::history(seed, plan),

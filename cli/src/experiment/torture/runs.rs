@@ -41,7 +41,7 @@ pub enum RunsEnded {
 
 /// The result of running one seed.
 #[derive(Debug)]
-enum SeedRan {
+enum SeedOutcome {
     /// The run completed. Contains its report, and the trace hash of the second run if the seed ran twice.
     Whole(Box<SeedReport>, Option<String>),
     Panicked(String),
@@ -130,7 +130,7 @@ impl Runs {
 
 impl Shared {
     /// A worker thread's main loop. Claims and runs seeds until none are left or no more results are needed.
-    fn run_worker(&self, sender: &Sender<(u64, SeedRan)>) {
+    fn run_worker(&self, sender: &Sender<(u64, SeedOutcome)>) {
         loop {
             let place = self.next.fetch_add(1, Ordering::Relaxed);
             if place >= self.count || !self.wait_for_capacity(place) {
@@ -138,7 +138,7 @@ impl Shared {
             }
             let seed = self.first + place;
             let ran = catch_unwind(|| run_seed(&self.family, seed, &self.plan))
-                .unwrap_or_else(|panic| SeedRan::Panicked(panic_message(&*panic)));
+                .unwrap_or_else(|panic| SeedOutcome::Panicked(panic_message(&*panic)));
             if sender.send((place, ran)).is_err() {
                 return;
             }
@@ -168,11 +168,11 @@ impl Shared {
     /// Receives results as the workers finish, and passes them to `take` in seed order.
     fn deliver_in_order(
         &self,
-        receiver: &Receiver<(u64, SeedRan)>,
+        receiver: &Receiver<(u64, SeedOutcome)>,
         interrupt: &Interrupt,
         mut take: impl FnMut(&SeedReport) -> Result<(), Stop>,
     ) -> Result<RunsEnded, Stop> {
-        let mut waiting: BTreeMap<u64, SeedRan> = BTreeMap::new();
+        let mut waiting: BTreeMap<u64, SeedOutcome> = BTreeMap::new();
         let mut turn = 0;
         while turn < self.count {
             if interrupt.is_triggered() {
@@ -202,17 +202,17 @@ impl Shared {
 }
 
 /// Runs one seed. If the run passes and the seed is a multiple of `TWICE_EVERY`, runs it again to check determinism.
-fn run_seed(family: &ScenarioFamily, seed: u64, plan: &Plan) -> SeedRan {
+fn run_seed(family: &ScenarioFamily, seed: u64, plan: &Plan) -> SeedOutcome {
     let report = match family.run_seed(seed, plan) {
         Ok(report) => Box::new(report),
-        Err(error) => return SeedRan::Refused(error),
+        Err(error) => return SeedOutcome::Refused(error),
     };
     if !seed.is_multiple_of(TWICE_EVERY) || report.outcomes.failure.is_some() {
-        return SeedRan::Whole(report, None);
+        return SeedOutcome::Whole(report, None);
     }
     match family.run_seed(seed, plan) {
-        Ok(second) => SeedRan::Whole(report, Some(second.outcomes.trace_hash)),
-        Err(error) => SeedRan::Refused(error),
+        Ok(second) => SeedOutcome::Whole(report, Some(second.outcomes.trace_hash)),
+        Err(error) => SeedOutcome::Refused(error),
     }
 }
 
@@ -225,13 +225,13 @@ fn panic_message(panic: &(dyn Any + Send)) -> String {
 
 fn handle_seed_result(
     seed: u64,
-    ran: SeedRan,
+    ran: SeedOutcome,
     take: &mut impl FnMut(&SeedReport) -> Result<(), Stop>,
 ) -> Result<RunsEnded, Stop> {
     let (mut report, second) = match ran {
-        SeedRan::Whole(report, second) => (report, second),
-        SeedRan::Panicked(message) => return Ok(RunsEnded::Panicked(seed, message)),
-        SeedRan::Refused(error) => return Err(error.into()),
+        SeedOutcome::Whole(report, second) => (report, second),
+        SeedOutcome::Panicked(message) => return Ok(RunsEnded::Panicked(seed, message)),
+        SeedOutcome::Refused(error) => return Err(error.into()),
     };
     take(&report)?;
     if let Some(failure) = report.outcomes.failure.take() {

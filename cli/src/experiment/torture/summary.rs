@@ -104,7 +104,7 @@ impl Total {
         }
     }
 
-    pub fn add(&mut self, report: &SeedReport) {
+    pub fn add_report(&mut self, report: &SeedReport) {
         let outcomes = &report.outcomes;
         self.seeds += 1;
         self.operations += outcomes.operations;
@@ -126,7 +126,7 @@ impl Total {
     }
 
     /// Returns whether a progress line is due, and restarts the interval if so.
-    pub fn is_due(&mut self) -> bool {
+    pub fn poll_progress_due(&mut self) -> bool {
         let due = self.clock.elapsed() >= self.reported + REPORT_EVERY;
         if due {
             self.reported = self.clock.elapsed();

@@ -60,7 +60,7 @@ fn serve_connection(host: &LiveHost, mut stream: TcpStream) -> io::Result<()> {
                 .map(|word| str::from_utf8(word))
                 .collect::<Result<Vec<_>, _>>()
             {
-                Ok(words) => connection.handle(&words),
+                Ok(words) => connection.handle_command(&words),
                 Err(_) => Some(Resp::err(
                     "keys and values must be UTF-8, because the node protocol is JSON",
                 )),
@@ -93,17 +93,18 @@ struct RedisConnection<'a> {
 
 impl RedisConnection<'_> {
     /// Returns the reply to a command. A peer's message has none.
-    fn handle(&mut self, words: &[&str]) -> Option<Resp> {
+    fn handle_command(&mut self, words: &[&str]) -> Option<Resp> {
         let host = self.gateway.host;
         let is_peer = |cluster: &str| cluster.parse() == Ok(host.plan.id);
         match *words {
             ["kvorum", "message", cluster, src, body] if is_peer(cluster) => {
-                host.deliver(src, serde_json::from_str(body).ok()?);
+                host.enqueue_message(src, serde_json::from_str(body).ok()?);
                 None
             }
             ["kvorum", "attempt", cluster, client, body, wait_ms] if is_peer(cluster) => {
                 let wait = Duration::from_millis(wait_ms.parse().ok()?).min(REQUEST_TIMEOUT);
-                let reply = host.attempt(client, serde_json::from_str(body).ok()?, wait);
+                let reply =
+                    host.deliver_and_await_reply(client, serde_json::from_str(body).ok()?, wait);
                 let delay = lock(&host.faults).delay;
                 thread::sleep(delay.min(SOCKET_TIMEOUT));
                 Some(reply.map(Resp::text).into())
@@ -128,7 +129,7 @@ impl RedisConnection<'_> {
             ("get", [key]) => Ok(self.get(key)?.into()),
             ("exists", [key]) => Ok(self.get(key)?.is_some().into()),
             ("set", [key, value]) => self
-                .request("put", json!({ "key": key, "value": value }), None)
+                .send_request("put", json!({ "key": key, "value": value }), None)
                 .map(|_| Resp::OK),
             ("set", [key, value, option]) if is(option, "nx") => {
                 self.compare_and_set(key, None, value)
@@ -138,7 +139,7 @@ impl RedisConnection<'_> {
             }
             ("del", [key]) => {
                 let reply =
-                    self.request("delete", json!({ "key": key }), Some(code::KEY_MISSING))?;
+                    self.send_request("delete", json!({ "key": key }), Some(code::KEY_MISSING))?;
                 Ok(reply.is_some().into())
             }
             ("kvorum", [action, key]) if is(action, "shard") => locate_key(host, key),
@@ -147,7 +148,7 @@ impl RedisConnection<'_> {
             }
             ("kvorum", ["faults"]) => host.reload_faults().map(|()| Resp::OK).map_err(Resp::from),
             ("ping", []) => Ok(Resp::status("PONG")),
-            ("info", []) => Ok(Resp::text(describe_node(host))),
+            ("info", []) => Ok(Resp::text(format_node_info(host))),
             ("hello", [version @ ("2" | "3")]) => {
                 let is_new = *version == "3";
                 self.protocol = if is_new {
@@ -172,7 +173,7 @@ impl RedisConnection<'_> {
     }
 
     fn get(&mut self, key: &str) -> Result<Option<Resp>, Resp> {
-        let reply = self.request("get", json!({ "key": key }), Some(code::KEY_MISSING))?;
+        let reply = self.send_request("get", json!({ "key": key }), Some(code::KEY_MISSING))?;
         let value = |reply: Value| {
             reply["value"]
                 .as_str()
@@ -183,7 +184,7 @@ impl RedisConnection<'_> {
     }
 
     fn compare_and_set(&mut self, key: &str, from: Option<&str>, to: &str) -> Result<Resp, Resp> {
-        let reply = self.request(
+        let reply = self.send_request(
             "cas",
             json!({ "key": key, "from": from, "to": to }),
             Some(code::PRECONDITION_FAILED),
@@ -192,14 +193,14 @@ impl RedisConnection<'_> {
     }
 
     /// Returns a successful reply, or `None` for `normal_error`, which Redis doesn't report as an error.
-    fn request(
+    fn send_request(
         &mut self,
         kind: &str,
         mut body: Value,
         normal_error: Option<u64>,
     ) -> Result<Option<Value>, Resp> {
         body["type"] = kind.into();
-        let reply = self.gateway.request(body)?;
+        let reply = self.gateway.route_request(body)?;
         match error_code(&reply) {
             None if reply["type"] == format!("{kind}_ok").as_str() => Ok(Some(reply)),
             Some(code) if Some(code) == normal_error => Ok(None),
@@ -208,8 +209,8 @@ impl RedisConnection<'_> {
     }
 }
 
-fn describe_node(host: &LiveHost) -> String {
-    let group = group_name(host.cluster.layout.group_of(host.node));
+fn format_node_info(host: &LiveHost) -> String {
+    let group = group_name(host.cluster.layout.group_for_node(host.node));
     let fsyncs = host.fsyncs.load(Ordering::Relaxed);
     let raft = lock(&host.state).as_ref().map(|state| {
         let last_index = state.snapshot_index + state.entries.len() as u64;

@@ -15,7 +15,7 @@ pub(super) struct NodeFiles(pub PathBuf);
 
 impl NodeFiles {
     /// Returns the contents of every file. A killed process can leave unsynced bytes behind, so this fsyncs them first.
-    pub(super) fn recover(&self) -> io::Result<BTreeMap<String, Vec<u8>>> {
+    pub(super) fn recover_contents(&self) -> io::Result<BTreeMap<String, Vec<u8>>> {
         let read = || {
             fs::create_dir_all(&self.0)?;
             sync_folder(&self.0.join(".."))?;
@@ -25,27 +25,27 @@ impl NodeFiles {
                 let name = entry?.file_name().to_string_lossy().into_owned();
                 // A node can't create a hidden file, but a file manager can.
                 if !name.starts_with('.') {
-                    sync_all(&self.open(&name)?)?;
+                    sync_all(&self.open_or_create(&name)?)?;
                     let data = fs::read(self.0.join(&name))?;
                     files.insert(name, data);
                 }
             }
             Ok(files)
         };
-        read().map_err(with_path(&self.0))
+        read().map_err(add_path_to_error(&self.0))
     }
 
-    pub(super) fn execute(&self, effect: &Effect) -> io::Result<()> {
+    pub(super) fn apply_disk_effect(&self, effect: &Effect) -> io::Result<()> {
         let path = self.0.join(effect.file().unwrap_or_default());
         let execute = || match effect {
             Effect::Append { file, data } => {
-                let mut file = self.open(file)?;
+                let mut file = self.open_or_create(file)?;
                 file.seek(SeekFrom::End(0))?;
                 file.write_all(data)
             }
-            Effect::Fsync { file } => sync_all(&self.open(file)?),
+            Effect::Fsync { file } => sync_all(&self.open_or_create(file)?),
             Effect::Truncate { file, size } => {
-                let file = self.open(file)?;
+                let file = self.open_or_create(file)?;
                 file.set_len(file.metadata()?.len().min(*size))?;
                 sync_all(&file)
             }
@@ -60,11 +60,11 @@ impl NodeFiles {
                 "a live node can't execute {effect:?}"
             ))),
         };
-        execute().map_err(with_path(&path))
+        execute().map_err(add_path_to_error(&path))
     }
 
     /// Opens a file for writing. If it's missing, this creates it and makes its name durable.
-    fn open(&self, name: &str) -> io::Result<File> {
+    fn open_or_create(&self, name: &str) -> io::Result<File> {
         let path = self.0.join(name);
         match File::options().write(true).open(&path) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
@@ -80,12 +80,12 @@ impl NodeFiles {
 pub(super) fn read_json<T: DeserializeOwned>(path: &Path) -> io::Result<Option<T>> {
     match fs::read(path).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?)) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
-        read => read.map(Some).map_err(with_path(path)),
+        read => read.map(Some).map_err(add_path_to_error(path)),
     }
 }
 
 /// Replaces a file atomically and durably.
-pub(super) fn replace_json(path: &Path, value: &impl Serialize) -> io::Result<()> {
+pub(super) fn write_json_atomically(path: &Path, value: &impl Serialize) -> io::Result<()> {
     let replace = || {
         let draft = path.with_extension("new");
         let mut file = File::create(&draft)?;
@@ -94,7 +94,7 @@ pub(super) fn replace_json(path: &Path, value: &impl Serialize) -> io::Result<()
         fs::rename(&draft, path)?;
         path.parent().map_or(Ok(()), sync_folder)
     };
-    replace().map_err(with_path(path))
+    replace().map_err(add_path_to_error(path))
 }
 
 fn sync_folder(folder: &Path) -> io::Result<()> {
@@ -105,6 +105,6 @@ fn sync_folder(folder: &Path) -> io::Result<()> {
     Ok(())
 }
 
-fn with_path(path: &Path) -> impl Fn(io::Error) -> io::Error {
+fn add_path_to_error(path: &Path) -> impl Fn(io::Error) -> io::Error {
     move |error| io::Error::other(format!("{}: {error}", path.display()))
 }

@@ -8,7 +8,7 @@ use kvorum_project::protocol::Layout;
 use kvorum_server::cluster::{ClusterFolder, LiveFaults};
 use serde::{Deserialize, Serialize};
 
-use super::files::{read_json, replace_json};
+use super::files::{read_json, write_json_atomically};
 use super::shards::ShardMove;
 use crate::exit::Stop;
 use crate::live::access::NodeReadings;
@@ -47,11 +47,11 @@ impl ProjectCluster {
     }
 
     pub(super) fn write(&self, folder: &ClusterFolder) -> Result<(), Stop> {
-        replace_json(&folder.0.join(MARKER), self).map_err(environment_error)
+        write_json_atomically(&folder.0.join(MARKER), self).map_err(environment_error)
     }
 
     /// Rejects a fault that the nodes wouldn't apply.
-    pub(in crate::live) fn check_fault(line: &str) -> Result<(), Stop> {
+    pub(in crate::live) fn reject_unsupported_fault(line: &str) -> Result<(), Stop> {
         match line.split_whitespace().next() {
             Some(word) if !FAULTS.contains(&word) => Err(Stop::Usage(format!(
                 "a cluster of your own nodes doesn't support the fault '{word}'; use one of {}",
@@ -70,15 +70,20 @@ impl ProjectCluster {
         readings: &NodeReadings,
         faults: &LiveFaults,
     ) -> Result<Option<(NodeId, Vec<NodeId>)>, Stop> {
-        let shard = self.layout.shard_of(&String::from_utf8_lossy(key));
-        let latest = ShardMove::latest(folder, &self.layout, shard).map_err(environment_error)?;
-        let members = self.layout.members(latest.owner()).map(node_id);
+        let shard = self.layout.shard_for_key(&String::from_utf8_lossy(key));
+        let latest =
+            ShardMove::read_latest(folder, &self.layout, shard).map_err(environment_error)?;
+        let members = self
+            .layout
+            .group_members(latest.owner_group())
+            .map(node_id_from_index);
         let running = Vec::from_iter(members.filter(|node| readings.contains_key(node)));
         let term = |node: &NodeId| readings[node].numeric_field("term");
         let leader = running.iter().find(|leader| {
             let role = readings[*leader].fields.get("role");
-            let follows =
-                |node: &&NodeId| term(node) == term(leader) && !faults.separates(**node, **leader);
+            let follows = |node: &&NodeId| {
+                term(node) == term(leader) && !faults.is_link_cut(**node, **leader)
+            };
             // A single node doesn't have to run Raft.
             role.map_or(self.layout.group_size == 1, |role| role == "leader")
                 && 2 * running.iter().filter(follows).count() > self.layout.group_size
@@ -109,7 +114,7 @@ pub(in crate::live) fn reject_project_folder(data: &Path) -> Result<(), Stop> {
 }
 
 /// Converts the protocol's index of a node, which starts at 0.
-pub(super) fn node_id(node: usize) -> NodeId {
+pub(super) fn node_id_from_index(node: usize) -> NodeId {
     NodeId(node as u32 + 1)
 }
 

@@ -10,7 +10,7 @@ use kvorum_project::protocol::code;
 use kvorum_server::resp::{Resp, RespClient};
 use serde_json::{Value, json};
 
-use super::folder::{RETRY_STAGE, node_id};
+use super::folder::{RETRY_STAGE, node_id_from_index};
 use super::host::{LiveHost, lock, random_number};
 use super::limits::{ATTEMPT_TIMEOUT, REQUEST_TIMEOUT, RETRY_PAUSE, SOCKET_TIMEOUT};
 
@@ -36,7 +36,7 @@ impl<'a> RequestGateway<'a> {
     }
 
     /// Sends a request for a key, and returns the node's definite reply.
-    pub(super) fn request(&mut self, body: Value) -> Result<Value, Resp> {
+    pub(super) fn route_request(&mut self, body: Value) -> Result<Value, Resp> {
         let host = self.host;
         let mut session = lock(&host.idle_sessions)
             .pop()
@@ -47,17 +47,17 @@ impl<'a> RequestGateway<'a> {
             });
         session.seq += 1;
         let nodes = match host.cluster.layout.groups {
-            1 => host.cluster.layout.members(0),
+            1 => host.cluster.layout.group_members(0),
             // With several groups, routing is the learner's job.
             _ => host.node..host.node + 1,
         };
-        let reply = self.retry(&mut session, body, nodes);
+        let reply = self.send_with_retries(&mut session, body, nodes);
         lock(&host.idle_sessions).push(session);
         reply
     }
 
     /// Tries `nodes`, starting with this node if it's among them, until one gives a definite reply or time runs out.
-    pub(super) fn retry(
+    pub(super) fn send_with_retries(
         &mut self,
         session: &mut ClientSession,
         mut body: Value,
@@ -79,7 +79,7 @@ impl<'a> RequestGateway<'a> {
         while let Some(left) = deadline.checked_duration_since(Instant::now()) {
             session.msg_id += 1;
             body["msg_id"] = session.msg_id.into();
-            let reply = self.attempt(node, &session.name, &body, wait.min(left));
+            let reply = self.send_once(node, &session.name, &body, wait.min(left));
             match error_code(&reply) {
                 Some(code::UNAVAILABLE) => {}
                 Some(code::TIMEOUT | code::CRASH) => {
@@ -114,12 +114,12 @@ impl<'a> RequestGateway<'a> {
     }
 
     /// Sends one attempt. A node that can't be reached counts as error 11, and a missing reply as error 0.
-    fn attempt(&mut self, node: usize, client: &str, body: &Value, wait: Duration) -> Value {
+    fn send_once(&mut self, node: usize, client: &str, body: &Value, wait: Duration) -> Value {
         let error = |code: u64| json!({ "type": "error", "code": code });
         if node == self.host.node {
             return self
                 .host
-                .attempt(client, body.clone(), wait)
+                .deliver_and_await_reply(client, body.clone(), wait)
                 .unwrap_or_else(|| error(code::TIMEOUT));
         }
         let Some((pid, mut connection)) = self.take_connection(node) else {
@@ -146,8 +146,8 @@ impl<'a> RequestGateway<'a> {
     }
 
     fn take_connection(&mut self, node: usize) -> Option<(u32, RespClient)> {
-        let (host, peer) = (self.host, node_id(node));
-        if lock(&host.faults).all.separates(host.id(), peer) {
+        let (host, peer) = (self.host, node_id_from_index(node));
+        if lock(&host.faults).all.is_link_cut(host.id(), peer) {
             return None;
         }
         let pid = host.folder.pid(peer)?;

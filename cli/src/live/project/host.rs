@@ -19,8 +19,8 @@ use kvorum_server::cluster::{ClusterFolder, LivePlan};
 use serde_json::Value;
 
 use super::commands::accept_connections;
-use super::files::{NodeFiles, replace_json};
-use super::folder::{ProjectCluster, node_id};
+use super::files::{NodeFiles, write_json_atomically};
+use super::folder::{ProjectCluster, node_id_from_index};
 use super::gateway::ClientSession;
 use super::limits::{INBOX_EVENTS_MAX, TIMERS_MAX};
 use super::peers::{LinkFaults, PeerLink};
@@ -53,11 +53,11 @@ pub(super) struct LiveHost {
 
 impl LiveHost {
     pub(super) fn id(&self) -> NodeId {
-        node_id(self.node)
+        node_id_from_index(self.node)
     }
 
     /// Queues a message for the learner's program. It blocks while the queue is full.
-    pub(super) fn deliver(&self, src: &str, body: Value) {
+    pub(super) fn enqueue_message(&self, src: &str, body: Value) {
         // This fails only while the process is exiting.
         drop(self.inbox.send(HostInput::Message {
             src: src.to_owned(),
@@ -66,11 +66,16 @@ impl LiveHost {
     }
 
     /// Delivers a client's request, and returns the reply if it comes within `timeout`.
-    pub(super) fn attempt(&self, client: &str, body: Value, timeout: Duration) -> Option<Value> {
+    pub(super) fn deliver_and_await_reply(
+        &self,
+        client: &str,
+        body: Value,
+        timeout: Duration,
+    ) -> Option<Value> {
         let key = (client.to_owned(), body["msg_id"].as_u64()?);
         let (sender, receiver) = sync_channel(1);
         lock(&self.waiting).insert(key.clone(), sender);
-        self.deliver(client, body);
+        self.enqueue_message(client, body);
         let reply = receiver.recv_timeout(timeout).ok();
         lock(&self.waiting).remove(&key);
         reply
@@ -104,7 +109,8 @@ pub(crate) fn run_node(args: &ProjectNodeArgs) -> Result<Exit, Stop> {
         waiting: Mutex::default(),
     });
     let program = Program::new(args.program.clone(), args.workdir.clone());
-    let ended = HostDriver::start(&host, &program).and_then(|mut driver| driver.run(&inputs));
+    let ended =
+        HostDriver::start(&host, &program).and_then(|mut driver| driver.run_event_loop(&inputs));
     drop(std::fs::remove_file(host.folder.pid_file(host.id())));
     ended.map(|()| Exit::Done).map_err(|error| {
         // The supervisor reports only the last line of the log.
@@ -152,15 +158,18 @@ impl<'a> HostDriver<'a> {
             host.node,
             0,
             random_number(),
-            &driver.files.recover()?,
+            &driver.files.recover_contents()?,
         );
-        let effects = driver.process.step(&init).map_err(io::Error::other)?;
+        let effects = driver
+            .process
+            .deliver_event(&init)
+            .map_err(io::Error::other)?;
         // `kvorum fault` notifies only the nodes that have a PID file, so the faults are read after it exists.
-        replace_json(&host.folder.pid_file(host.id()), &std::process::id())?;
+        write_json_atomically(&host.folder.pid_file(host.id()), &std::process::id())?;
         host.reload_faults().map_err(io::Error::other)?;
         effects
             .into_iter()
-            .try_for_each(|effect| driver.execute(effect))?;
+            .try_for_each(|effect| driver.execute_effect(effect))?;
         let (shared, inbox) = (Arc::clone(host), host.inbox.clone());
         thread::Builder::new().spawn(move || accept_connections(&listener, &shared))?;
         thread::Builder::new().spawn(move || {
@@ -171,7 +180,7 @@ impl<'a> HostDriver<'a> {
     }
 
     /// Alternates between messages and timers, so that neither can starve the other.
-    fn run(&mut self, inputs: &Receiver<HostInput>) -> io::Result<()> {
+    fn run_event_loop(&mut self, inputs: &Receiver<HostInput>) -> io::Result<()> {
         loop {
             let wait = self.timers.values().min().map_or(Duration::MAX, |due_ms| {
                 Duration::from_millis(due_ms.saturating_sub(self.now_ms()))
@@ -179,7 +188,7 @@ impl<'a> HostDriver<'a> {
             match inputs.recv_timeout(wait) {
                 Ok(HostInput::Stop) => return Ok(()),
                 Ok(HostInput::Message { src, body }) => {
-                    self.step(&Event::message(&src, self.host.node, self.now_ms(), body))?;
+                    self.handle_event(&Event::message(&src, self.host.node, self.now_ms(), body))?;
                 }
                 Err(_) => {}
             }
@@ -187,22 +196,25 @@ impl<'a> HostDriver<'a> {
             if let Some((name, _)) = next.filter(|(_, due_ms)| **due_ms <= self.now_ms()) {
                 let name = name.clone();
                 self.timers.remove(&name);
-                self.step(&Event::timer(self.host.node, self.now_ms(), &name))?;
+                self.handle_event(&Event::timer(self.host.node, self.now_ms(), &name))?;
             }
         }
     }
 
     /// Any error ends the node, so nothing is acknowledged after a failed write or fsync.
-    fn step(&mut self, event: &Event) -> io::Result<()> {
-        let effects = self.process.step(event).map_err(io::Error::other)?;
+    fn handle_event(&mut self, event: &Event) -> io::Result<()> {
+        let effects = self
+            .process
+            .deliver_event(event)
+            .map_err(io::Error::other)?;
         effects
             .into_iter()
-            .try_for_each(|effect| self.execute(effect))
+            .try_for_each(|effect| self.execute_effect(effect))
     }
 
-    fn execute(&mut self, effect: Effect) -> io::Result<()> {
+    fn execute_effect(&mut self, effect: Effect) -> io::Result<()> {
         match effect {
-            Effect::Send { dest, body } => self.send(dest, body)?,
+            Effect::Send { dest, body } => self.send_message(dest, body)?,
             Effect::SetTimer { name, after_ms } => {
                 self.timers.insert(name, self.now_ms() + after_ms);
                 if self.timers.len() > TIMERS_MAX {
@@ -224,7 +236,7 @@ impl<'a> HostDriver<'a> {
                     .map_err(io::Error::other)?;
             }
             effect => {
-                self.files.execute(&effect)?;
+                self.files.apply_disk_effect(&effect)?;
                 let is_fsync = matches!(effect, Effect::Fsync { .. });
                 self.host
                     .fsyncs
@@ -234,7 +246,7 @@ impl<'a> HostDriver<'a> {
         Ok(())
     }
 
-    fn send(&self, dest: String, body: Value) -> io::Result<()> {
+    fn send_message(&self, dest: String, body: Value) -> io::Result<()> {
         let peer = self.host.cluster.layout.find_node(&dest);
         match (
             peer.and_then(|peer| self.links.get(peer)),

@@ -148,7 +148,7 @@ mod tests {
         let supervisor = Supervisor::claim(folder, [].into(), Duration::ZERO).unwrap();
         let mut all = LiveFaults::default();
         for line in ["cut n1 n2", "oneway n1 n3", "slow n3 20ms"] {
-            all.strike(line, supervisor.plan()).unwrap();
+            all.apply_command(line, supervisor.plan()).unwrap();
         }
         for (node, unreachable, delay_ms) in [(1, "n2n3", 0), (2, "n1", 0), (3, "", 20)] {
             let faults = LinkFaults::new(all.clone(), NodeId(node));

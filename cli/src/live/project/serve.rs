@@ -20,7 +20,7 @@ use crate::console::terminal::{Terminal, printable_path};
 use crate::exit::{Exit, Stop};
 use crate::live::scratch::ReservedPorts;
 use crate::live::serve::{current_program_command, print_event, print_event_json};
-use crate::live::{data_option, to_cli_error};
+use crate::live::{format_data_option, to_cli_error};
 
 const RESTART_DELAY: Duration = Duration::from_secs(2);
 
@@ -36,7 +36,7 @@ pub(crate) fn serve(
         stage,
         layout: choose_layout(args, stage)?,
     };
-    check_existing_data(&folder, &cluster.layout)?;
+    reject_incompatible_data(&folder, &cluster.layout)?;
     let reserved = (args.port == 0)
         .then(|| ReservedPorts::reserve(Ipv4Addr::LOCALHOST.into()))
         .transpose()?;
@@ -63,7 +63,7 @@ pub(crate) fn serve(
     let mut report = |event| {
         drop(match event {
             _ if terminal.wants_json() => print_event_json(&event, &folder, &plan, terminal),
-            ProcessNews::AllServe => print_start(&cluster, &folder, &plan, terminal),
+            ProcessNews::AllServe => print_startup_message(&cluster, &folder, &plan, terminal),
             _ => print_event(&event, &folder, &plan, terminal),
         });
     };
@@ -101,7 +101,7 @@ fn choose_layout(args: &ProjectServeArgs, stage: u8) -> Result<Layout, Stop> {
 }
 
 /// Raft's members and the shards' first owners can't change under existing files.
-fn check_existing_data(folder: &ClusterFolder, layout: &Layout) -> Result<(), Stop> {
+fn reject_incompatible_data(folder: &ClusterFolder, layout: &Layout) -> Result<(), Stop> {
     let data = folder.0.display();
     match ProjectCluster::read(folder)? {
         None if folder.holds_cluster() => Err(Stop::Usage(format!(
@@ -124,7 +124,7 @@ fn describe_layout(layout: &Layout) -> String {
     }
 }
 
-fn print_start(
+fn print_startup_message(
     cluster: &ProjectCluster,
     folder: &ClusterFolder,
     plan: &LivePlan,
@@ -148,7 +148,7 @@ fn print_start(
     for (index, node) in plan.nodes().enumerate() {
         let group = match layout.groups {
             1 => String::new(),
-            _ => format!(" ({})", group_name(layout.group_of(index))),
+            _ => format!(" ({})", group_name(layout.group_for_node(index))),
         };
         let log = printable_path(&folder.log(node));
         writeln!(
@@ -159,7 +159,7 @@ fn print_start(
     }
     let (client, data) = (
         format!("redis-cli -p {}", plan.address(NodeId(1)).port()),
-        data_option(folder),
+        format_data_option(folder),
     );
     let mut commands = vec![
         (format!("{client} set cart milk"), "write a key"),

@@ -10,7 +10,7 @@ use kvorum_server::resp::Resp;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use super::files::{read_json, replace_json};
+use super::files::{read_json, write_json_atomically};
 use super::folder::MOVE_STAGE;
 use super::gateway::{ClientSession, RequestGateway, unexpected_reply};
 use super::host::{LiveHost, random_number};
@@ -25,7 +25,7 @@ pub(super) struct ShardMove {
 
 impl ShardMove {
     /// A shard that has never moved counts as a finished move to its first owner.
-    pub(super) fn latest(
+    pub(super) fn read_latest(
         folder: &ClusterFolder,
         layout: &Layout,
         shard: usize,
@@ -37,21 +37,22 @@ impl ShardMove {
             epoch: 0,
             is_done: true,
         };
-        Ok(read_json(&move_path(folder, shard))?.unwrap_or(unmoved))
+        Ok(read_json(&move_file_path(folder, shard))?.unwrap_or(unmoved))
     }
 
-    pub(super) fn owner(&self) -> usize {
+    pub(super) fn owner_group(&self) -> usize {
         if self.is_done { self.to } else { self.from }
     }
 }
 
 /// `KVORUM SHARD key`: returns the key's shard and the group that owns it.
 pub(super) fn locate_key(host: &LiveHost, key: &str) -> Result<Resp, Resp> {
-    let shard = host.cluster.layout.shard_of(key);
-    let latest = ShardMove::latest(&host.folder, &host.cluster.layout, shard).map_err(Resp::err)?;
+    let shard = host.cluster.layout.shard_for_key(key);
+    let latest =
+        ShardMove::read_latest(&host.folder, &host.cluster.layout, shard).map_err(Resp::err)?;
     Ok(Resp::array([
         Resp::from(shard),
-        Resp::text(group_name(latest.owner())),
+        Resp::text(group_name(latest.owner_group())),
     ]))
 }
 
@@ -82,11 +83,11 @@ pub(super) fn move_shard(
             layout.groups
         ))
     })?;
-    let path = move_path(folder, shard);
+    let path = move_file_path(folder, shard);
     let lock = File::create(path.with_extension("lock")).map_err(Resp::err)?;
     lock.try_lock()
         .map_err(|_| Resp::Error(format!("TRYAGAIN another client is moving shard {shard}")))?;
-    let mut latest = ShardMove::latest(folder, layout, shard).map_err(Resp::err)?;
+    let mut latest = ShardMove::read_latest(folder, layout, shard).map_err(Resp::err)?;
     let resume = |to| {
         format!(
             "shard {shard} is still moving; to finish that, run KVORUM MOVE {shard} {}",
@@ -104,7 +105,7 @@ pub(super) fn move_shard(
                 epoch: latest.epoch + 1,
                 is_done: false,
             };
-            replace_json(&path, &latest).map_err(Resp::err)?;
+            write_json_atomically(&path, &latest).map_err(Resp::err)?;
         }
     }
     // A resumed move must have the same idempotency key, so each shard has a fixed client.
@@ -116,16 +117,16 @@ pub(super) fn move_shard(
     let body = json!({
         "type": "move_shard", "shard": shard, "from": group_name(latest.from), "to": group, "epoch": latest.epoch,
     });
-    let reply = gateway.retry(&mut session, body, layout.members(latest.from));
+    let reply = gateway.send_with_retries(&mut session, body, layout.group_members(latest.from));
     let reply = reply.map_err(|_| Resp::Error(format!("AMBIGUOUS {}", resume(to))))?;
     if reply["type"] != "move_shard_ok" {
         return Err(unexpected_reply(&reply));
     }
     latest.is_done = true;
-    replace_json(&path, &latest).map_err(Resp::err)?;
+    write_json_atomically(&path, &latest).map_err(Resp::err)?;
     Ok(Resp::OK)
 }
 
-fn move_path(folder: &ClusterFolder, shard: usize) -> PathBuf {
+fn move_file_path(folder: &ClusterFolder, shard: usize) -> PathBuf {
     folder.0.join(format!("shard-{shard}.json"))
 }

@@ -47,7 +47,7 @@ impl CsvRows {
     }
 
     /// Parses the next line. Returns the fields if the line completes a row.
-    pub(super) fn push(&mut self, line: &str) -> Result<Option<Vec<String>>, String> {
+    pub(super) fn parse_line(&mut self, line: &str) -> Result<Option<Vec<String>>, String> {
         let reader = match (&mut self.reader, line.as_bytes()) {
             (Some(reader), _) => reader,
             // Excel names the delimiter in a first line such as `sep=;`.

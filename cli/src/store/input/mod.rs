@@ -65,7 +65,7 @@ impl PairParser {
     }
 
     /// Parses the next line. Returns `None` for a blank line, a header, or a CSV row that continues on the next line.
-    pub(super) fn push(&mut self, line: &str) -> Result<Option<Pair>, String> {
+    pub(super) fn parse_line(&mut self, line: &str) -> Result<Option<Pair>, String> {
         if !self.csv.is_in_quotes() {
             if line.trim_matches(' ').is_empty() {
                 self.line_number += 1;
@@ -82,7 +82,7 @@ impl PairParser {
             LoadFormat::Jsonl => Some(jsonl::parse_pair(line)?),
         };
         match pair.as_ref().map(|(key, _)| key.len()) {
-            Some(0) => self.warn(EMPTY_KEY),
+            Some(0) => self.record_warning(EMPTY_KEY),
             Some(bytes) if bytes > STORED_KEY_BYTES_MAX => {
                 return Err(format!(
                     "the key has {bytes} bytes, but the limit is {STORED_KEY_BYTES_MAX} bytes"
@@ -94,7 +94,7 @@ impl PairParser {
     }
 
     /// Checks that the input didn't end in the middle of a row.
-    pub(super) fn finish(&self) -> Result<(), String> {
+    pub(super) fn check_no_partial_row(&self) -> Result<(), String> {
         match self.csv.is_in_quotes() {
             true => Err(csv::UNCLOSED_QUOTE.to_owned()),
             false => Ok(()),
@@ -117,7 +117,7 @@ impl PairParser {
         warnings
     }
 
-    fn warn(&mut self, text: &'static str) {
+    fn record_warning(&mut self, text: &'static str) {
         self.warnings.entry(text).or_insert(self.line_number);
     }
 
@@ -140,17 +140,17 @@ impl PairParser {
         }
         if std::mem::take(&mut self.is_first_row) {
             if self.options.header {
-                self.is_value_first = detect_header_order(key, value) == Some(true);
+                self.is_value_first = is_header_value_first(key, value) == Some(true);
                 return Ok(None);
             }
             // `store dump` prints no header, so this row may be real data.
-            if !self.options.no_header && detect_header_order(key, value).is_some() {
-                self.warn(HEADER_LOADED);
+            if !self.options.no_header && is_header_value_first(key, value).is_some() {
+                self.record_warning(HEADER_LOADED);
             }
         }
         let is_guess = self.options.format.is_none();
         if is_guess && (is_quoted(key) || is_quoted(value)) {
-            self.warn(QUOTES_KEPT);
+            self.record_warning(QUOTES_KEPT);
         }
         if format == LoadFormat::Tsv || !line.contains('\\') {
             return Ok(Some(self.to_key_value(key.into(), value.into())));
@@ -161,13 +161,13 @@ impl PairParser {
         let (key, value) = unescape(key).zip(unescape(value)).ok_or(BAD_ESCAPE)?;
         // `C:\temp\new` is both a Windows path and valid `store dump` output, and a dump must always load.
         if is_guess {
-            self.warn(ESCAPES_DECODED);
+            self.record_warning(ESCAPES_DECODED);
         }
         Ok(Some(self.to_key_value(key, value)))
     }
 
     fn parse_csv_row(&mut self, line: &str) -> Result<Option<Pair>, String> {
-        let Some(mut fields) = self.csv.push(line)? else {
+        let Some(mut fields) = self.csv.parse_line(line)? else {
             return Ok(None);
         };
         // Spreadsheets export empty rows, and empty columns to the right of the data.
@@ -179,7 +179,7 @@ impl PairParser {
         }
         let [key, value] = <[String; 2]>::try_from(fields)
             .map_err(|fields| wrong_column_count_message(fields.len()))?;
-        let header = detect_header_order(&key, &value);
+        let header = is_header_value_first(&key, &value);
         let is_guess = !self.options.header && !self.options.no_header;
         let is_first_row = std::mem::take(&mut self.is_first_row);
         if is_first_row && (self.options.header || (is_guess && header.is_some())) {
@@ -192,13 +192,13 @@ impl PairParser {
                 .to_owned());
         }
         if is_guess && is_first_row {
-            self.warn(HEADER_LOADED);
+            self.record_warning(HEADER_LOADED);
         }
         if [&key, &value]
             .iter()
             .any(|field| field.starts_with(' ') || field.ends_with(' '))
         {
-            self.warn(SPACES_KEPT);
+            self.record_warning(SPACES_KEPT);
         }
         Ok(Some(self.to_key_value(key.into(), value.into())))
     }
@@ -227,7 +227,7 @@ fn detect_format(line: &str, extension: &str) -> LoadFormat {
 }
 
 /// If the fields are the column names `key` and `value`, returns whether `value` comes first.
-fn detect_header_order(first: &str, second: &str) -> Option<bool> {
+fn is_header_value_first(first: &str, second: &str) -> Option<bool> {
     let are = |one: &str, other: &str| {
         first.trim().eq_ignore_ascii_case(one) && second.trim().eq_ignore_ascii_case(other)
     };

@@ -4,7 +4,7 @@ use std::io::Write as _;
 
 use kvorum_lessons::exercise::{Exercise, Language, Workshop};
 
-use super::{Asking, environment_error};
+use super::{InputMode, environment_error};
 use crate::console::terminal::Terminal;
 use crate::exit::{Exit, Stop};
 
@@ -12,7 +12,7 @@ use crate::exit::{Exit, Stop};
 pub(super) fn print_next_hint(
     exercise: &Exercise,
     workshop: &mut Workshop,
-    asking: Asking,
+    asking: InputMode,
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
     let card = &exercise.card;
@@ -20,12 +20,12 @@ pub(super) fn print_next_hint(
     let hints = workshop.hint(exercise).map_err(environment_error)?;
     let is_last = hints.len() == card.hints.len();
     for (number, hint) in (1..).zip(hints) {
-        terminal.print_prose(&format!("{number}. {}", language.prose(hint)))?;
+        terminal.print_prose(&format!("{number}. {}", language.adapt_text(hint)))?;
     }
     let next = match (is_last, asking) {
         (true, _) => format!("kvorum exercise solution {} --show-me", card.number),
-        (false, Asking::ByCommand) => format!("kvorum exercise hint {}", card.number),
-        (false, Asking::ByKey) => "h".to_owned(),
+        (false, InputMode::ByCommand) => format!("kvorum exercise hint {}", card.number),
+        (false, InputMode::ByKey) => "h".to_owned(),
     };
     terminal.suggest_command("\nMore: ", &next)?;
     Ok(Exit::Done)
@@ -41,7 +41,7 @@ pub(super) fn print_solution(
     let card = &exercise.card;
     let all = card.hints.len() as u32;
     workshop.settings.hints.insert(card.id.clone(), all);
-    workshop.keep().map_err(environment_error)?;
+    workshop.save_settings().map_err(environment_error)?;
     write!(terminal, "{}", exercise.solution(language))?;
     Ok(Exit::Done)
 }

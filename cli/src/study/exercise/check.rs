@@ -10,8 +10,8 @@ use kvorum_lessons::exercise::{
 };
 use kvorum_quiz::{Clock as _, SystemClock};
 
-use super::course::{Course, print_readiness_gain, show_next};
-use super::{Asking, debug, environment_error, levels};
+use super::course::{Course, print_next_exercise, print_readiness_gain};
+use super::{InputMode, debug, environment_error, levels};
 use crate::console::name::with_program_name;
 use crate::console::numbers::count_with_noun;
 use crate::console::terminal::{BAD, GOOD, Terminal, printable};
@@ -27,9 +27,10 @@ pub(super) fn check_solution(
 ) -> Result<Exit, Stop> {
     workshop.settings.language = sheet.language;
     workshop.settings.exercise = Some(sheet.exercise.card.id.clone());
-    workshop.keep().map_err(environment_error)?;
+    workshop.save_settings().map_err(environment_error)?;
     let line = terminal.spinner(format!("Starting {} ...", sheet.language.title()));
-    let harness = Harness::start(sheet.language, &workshop.kept()).map_err(environment_error)?;
+    let harness =
+        Harness::start(sheet.language, &workshop.internal_dir()).map_err(environment_error)?;
     let harness = Arc::new(Mutex::new(harness));
     let mut holds = 0;
     let checked = run(
@@ -93,14 +94,14 @@ pub(super) fn save_and_print_result(
             }
         }
         None => {
-            print_success(sheet.exercise, checked, Asking::ByCommand, terminal)?;
+            print_success(sheet.exercise, checked, InputMode::ByCommand, terminal)?;
             levels::print_current_level(sheet.exercise, sheet.language, &workshop, terminal)?;
             let course = Course::load(&workshop, db, terminal)?;
             writeln!(terminal)?;
             print_readiness_gain(sheet.exercise, &before, &course, terminal)?;
             debug::suggest_torture_command(sheet.exercise, terminal)?;
             let next = course.recommend_next(Some(sheet.exercise));
-            show_next(next.as_ref(), Asking::ByCommand, terminal)?;
+            print_next_exercise(next.as_ref(), InputMode::ByCommand, terminal)?;
         }
     }
     Ok(Exit::from_check(checked.failure.is_none()))
@@ -116,13 +117,13 @@ pub(super) fn save_result(
 ) -> Result<(), Stop> {
     let id = &sheet.exercise.card.id;
     record::reconcile(db, workshop, id, checked.failure.is_none())?;
-    let attempt = sheet.conclude(checked, workshop, SystemClock.now_ms());
+    let attempt = sheet.save_results(checked, workshop, SystemClock.now_ms());
     if let Some(attempt) = attempt.map_err(environment_error)? {
         record::open(db, terminal)?
             .append(&attempt)
             .map_err(record::database_error)?;
     }
-    workshop.keep().map_err(environment_error)
+    workshop.save_settings().map_err(environment_error)
 }
 
 /// Prints the first test failure.
@@ -150,7 +151,7 @@ pub(super) fn print_failure(failure: &Failure, terminal: &mut Terminal) -> Resul
 pub(super) fn print_success(
     exercise: &Exercise,
     checked: &Checked,
-    asking: Asking,
+    asking: InputMode,
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
     let card = &exercise.card;
@@ -159,7 +160,7 @@ pub(super) fn print_success(
         "{GOOD}{} {}: passed{GOOD:#}",
         card.number, card.title
     )?;
-    if asking == Asking::ByKey {
+    if asking == InputMode::ByKey {
         let cases: u32 = checked.tests.iter().map(|test| test.cases).sum();
         let checks = count_with_noun(checked.tests.len(), "check");
         writeln!(

@@ -11,7 +11,7 @@ use kvorum_quiz::learner::ItemState;
 use kvorum_quiz::plan::Offer;
 use kvorum_quiz::{AttemptKind, Clock as _, LessonProgress, Progress, Record, SystemClock};
 
-use super::Asking;
+use super::InputMode;
 use crate::console::terminal::{COMMAND, Terminal};
 use crate::exit::Stop;
 use crate::study::record;
@@ -76,7 +76,7 @@ impl CourseLearner {
     }
 
     /// Returns the learner's quiz score as text if the lesson is weak, or `None` otherwise.
-    pub(crate) fn describe_weakness(&self, lesson: u8) -> Option<String> {
+    pub(crate) fn describe_score_if_weak(&self, lesson: u8) -> Option<String> {
         let LessonProgress { seen, known, .. } =
             self.lessons.iter().find(|one| one.lesson == lesson)?;
         let is_weak = *seen >= MET_MIN && f64::from(*known) < WEAK_BELOW * f64::from(*seen);
@@ -102,7 +102,7 @@ impl Course {
         })
     }
 
-    pub(super) fn state(&self, card: &Card) -> CourseState {
+    pub(super) fn exercise_status(&self, card: &Card) -> CourseState {
         let is_tried = self.learner.items.contains_key(&card.id);
         match is_tried || self.begun.contains(&card.id.as_str()) {
             _ if self.learner.has_passed(&card.id) => CourseState::Passed,
@@ -113,7 +113,8 @@ impl Course {
 
     /// Returns the number of exercises that the learner has passed.
     pub(super) fn passed_count(&self) -> usize {
-        let passed = |exercise: &&Exercise| self.state(&exercise.card) == CourseState::Passed;
+        let passed =
+            |exercise: &&Exercise| self.exercise_status(&exercise.card) == CourseState::Passed;
         exercises().iter().filter(passed).count()
     }
 
@@ -121,12 +122,12 @@ impl Course {
     pub(super) fn missing_prerequisite(&self, card: &Card) -> Option<&'static Card> {
         let mut all = exercises().iter().map(|exercise| &exercise.card);
         all.find(|other| {
-            card.builds_on.contains(&other.id) && self.state(other) != CourseState::Passed
+            card.builds_on.contains(&other.id) && self.exercise_status(other) != CourseState::Passed
         })
     }
 
     /// Returns the learner's readiness for a lesson, in percent.
-    pub(super) fn readiness(&self, lesson: u8) -> Option<f64> {
+    pub(super) fn readiness_percent(&self, lesson: u8) -> Option<f64> {
         let lesson = self
             .learner
             .lessons
@@ -136,8 +137,8 @@ impl Course {
     }
 
     /// Returns the learner's quiz score as text if the lesson is weak, or `None` otherwise.
-    pub(super) fn describe_weakness(&self, lesson: u8) -> Option<String> {
-        self.learner.describe_weakness(lesson)
+    pub(super) fn describe_score_if_weak(&self, lesson: u8) -> Option<String> {
+        self.learner.describe_score_if_weak(lesson)
     }
 
     /// Recommends the exercise to do after `this`. Started exercises come first, then exercises from weak lessons, then
@@ -150,16 +151,16 @@ impl Course {
         let is_open = |exercise: &&Exercise| {
             let card = &exercise.card;
             this != Some(&card.id)
-                && self.state(card) != CourseState::Passed
+                && self.exercise_status(card) != CourseState::Passed
                 && self.missing_prerequisite(card).is_none()
         };
         let exercise = exercises().iter().filter(is_open).min_by_key(|exercise| {
             let card = &exercise.card;
             (
-                self.state(card) != CourseState::Begun,
+                self.exercise_status(card) != CourseState::Begun,
                 exercise.is_coding_round() != is_in_track,
                 track.iter().position(|one| one.card.id == card.id),
-                self.describe_weakness(card.lesson()).is_none(),
+                self.describe_score_if_weak(card.lesson()).is_none(),
                 card.difficulty > HARD_ABOVE,
                 card.lesson(),
                 card.difficulty,
@@ -168,8 +169,8 @@ impl Course {
         let card = &exercise.card;
         let lesson = card.lesson();
         let why = match (
-            self.state(card),
-            self.describe_weakness(lesson),
+            self.exercise_status(card),
+            self.describe_score_if_weak(lesson),
             &card.builds_on[..],
         ) {
             (CourseState::Begun, ..) => "which you already started".to_owned(),
@@ -200,7 +201,7 @@ pub(crate) fn available_exercises(
     terminal: &mut Terminal,
 ) -> Result<Vec<Offer>, Stop> {
     let course = Course::load(&super::open_workspace()?, db, terminal)?;
-    Ok(kvorum_quiz::exercise::offers(
+    Ok(kvorum_quiz::exercise::available_exercises(
         &exercise_outlines(),
         course.learner.plans_coding_round,
         |id| course.learner.has_passed(id),
@@ -216,10 +217,12 @@ pub(super) fn print_readiness_gain(
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
     let lesson = exercise.card.lesson();
-    let Some(ready) = after.readiness(lesson) else {
+    let Some(ready) = after.readiness_percent(lesson) else {
         return Ok(());
     };
-    let before = before.readiness(lesson).filter(|before| *before < ready);
+    let before = before
+        .readiness_percent(lesson)
+        .filter(|before| *before < ready);
     let before = before.map_or_else(String::new, |before| format!(", up from {before}%"));
     let text = format!("Your readiness for lesson {lesson} is {ready}%{before}.");
     terminal.print_prose(&text)?;
@@ -227,9 +230,9 @@ pub(super) fn print_readiness_gain(
 }
 
 /// Prints the recommended next exercise and how to start it.
-pub(super) fn show_next(
+pub(super) fn print_next_exercise(
     next: Option<&CourseNext>,
-    asking: Asking,
+    asking: InputMode,
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
     let Some(CourseNext { exercise, why }) = next else {
@@ -240,11 +243,11 @@ pub(super) fn show_next(
     let text = format!("Next: {} {}, {why}.", card.number, card.title);
     terminal.print_prose(&text)?;
     match asking {
-        Asking::ByCommand => {
+        InputMode::ByCommand => {
             terminal
                 .suggest_command("      ", &format!("kvorum exercise start {}", card.number))?;
         }
-        Asking::ByKey => writeln!(terminal, "      Press {COMMAND}n{COMMAND:#}.")?,
+        InputMode::ByKey => writeln!(terminal, "      Press {COMMAND}n{COMMAND:#}.")?,
     }
     Ok(())
 }

@@ -33,7 +33,11 @@ pub(super) fn print_debug_commands(
         let (how, command) = match sheet.language {
             Language::Python => (
                 "Add `breakpoint()` to your code",
-                format!("{}pytest {}", hash_seed_variable(&sheet.file), path(&test)),
+                format!(
+                    "{}pytest {}",
+                    hash_seed_env_prefix(&sheet.file),
+                    path(&test)
+                ),
             ),
             Language::Java => {
                 let class = test.file_stem().unwrap_or_default().to_string_lossy();
@@ -61,7 +65,7 @@ pub(super) fn print_debug_commands(
 
 /// Returns the variable that gives sets the same order as in the checks, if the solution in `file` may depend on it.
 /// The shells on Windows have no such prefix, so there the test's own text mentions it.
-fn hash_seed_variable(file: &Path) -> &'static str {
+fn hash_seed_env_prefix(file: &Path) -> &'static str {
     let uses_sets = std::fs::read_to_string(file).is_ok_and(|code| code.contains("set("));
     match uses_sets && cfg!(unix) {
         true => "PYTHONHASHSEED=0 ",

@@ -13,7 +13,7 @@ use crate::exit::{Exit, Stop};
 
 /// Returns the highest level that the learner has seen, or 1 if the exercise has no levels.
 pub(super) fn current_level(exercise: &Exercise, workshop: &Workshop) -> usize {
-    ExerciseLevels::of(exercise).map_or(1, |levels| levels.current(&workshop.settings))
+    ExerciseLevels::for_exercise(exercise).map_or(1, |levels| levels.current(&workshop.settings))
 }
 
 /// Prints the levels that a recorded check revealed, and returns whether there were any. The check began at level
@@ -25,7 +25,7 @@ pub(super) fn show_revealed_levels(
     workshop: &Workshop,
     terminal: &mut Terminal,
 ) -> Result<bool, Stop> {
-    let levels = ExerciseLevels::of(sheet.exercise);
+    let levels = ExerciseLevels::for_exercise(sheet.exercise);
     let Some(levels) = levels.filter(|_| checked.failure.is_some()) else {
         return Ok(false);
     };
@@ -54,7 +54,7 @@ pub(super) fn print_current_level(
     workshop: &Workshop,
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
-    let Some(levels) = ExerciseLevels::of(exercise) else {
+    let Some(levels) = ExerciseLevels::for_exercise(exercise) else {
         return Ok(());
     };
     let (level, count) = (levels.current(&workshop.settings), levels.count());
@@ -81,7 +81,7 @@ pub(super) fn suggest_clock(
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
     match (
-        ExerciseLevels::of(exercise),
+        ExerciseLevels::for_exercise(exercise),
         clock_status(exercise, workshop),
     ) {
         (Some(levels), None) => terminal.suggest_command(
@@ -94,7 +94,7 @@ pub(super) fn suggest_clock(
 
 /// Describes the clock, if the exercise has one and it has been started.
 pub(super) fn clock_status(exercise: &Exercise, workshop: &Workshop) -> Option<String> {
-    let clock = ExerciseLevels::of(exercise)?.clock();
+    let clock = ExerciseLevels::for_exercise(exercise)?.clock();
     clock.status(&workshop.settings, SystemClock.now_ms())
 }
 
@@ -105,10 +105,10 @@ pub(super) fn start_or_stop_clock(
     mut workshop: Workshop,
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
-    let Some(levels) = ExerciseLevels::of(exercise) else {
+    let Some(levels) = ExerciseLevels::for_exercise(exercise) else {
         let timed = exercises()
             .iter()
-            .filter(|one| ExerciseLevels::of(one).is_some());
+            .filter(|one| ExerciseLevels::for_exercise(one).is_some());
         let timed = Vec::from_iter(timed.map(|one| one.card.number.as_str()));
         return Err(Stop::Usage(format!(
             "exercise {} has no clock; only an exercise in levels has one ({})",
@@ -134,7 +134,7 @@ pub(super) fn start_or_stop_clock(
         }
         (true, None) => "The clock isn't running.".to_owned(),
     };
-    workshop.keep().map_err(environment_error)?;
+    workshop.save_settings().map_err(environment_error)?;
     terminal.print_prose(&text)?;
     Ok(Exit::Done)
 }

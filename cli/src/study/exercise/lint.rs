@@ -56,7 +56,7 @@ pub(super) fn lint_exercises(
             "caught": report.caught.values().sum::<usize>(),
             "findings": report.findings,
         }))?,
-        false => terminal.print_prose(&summarize(chosen.len(), &report))?,
+        false => terminal.print_prose(&format_lint_summary(chosen.len(), &report))?,
     }
     Ok(Exit::from_check(report.findings.is_empty()))
 }
@@ -86,7 +86,7 @@ fn print_exercise_result(
 }
 
 /// Returns a one-sentence summary of the lint run.
-fn summarize(exercises: usize, report: &Report) -> String {
+fn format_lint_summary(exercises: usize, report: &Report) -> String {
     let languages: Vec<&str> = report.languages.iter().map(|it| it.title()).collect();
     let by = report.caught.iter().map(|(layer, count)| {
         let layer = match layer {

@@ -6,8 +6,8 @@ use kvorum_lessons::exercise::{Card, Exercise, coding_round, exercises};
 use kvorum_quiz::lesson_title;
 use serde_json::json;
 
-use super::Asking;
-use super::course::{Course, CourseState, show_next};
+use super::InputMode;
+use super::course::{Course, CourseState, print_next_exercise};
 use crate::console::terminal::{ASIDE, GOOD, TITLE, Terminal};
 use crate::exit::{Exit, Stop};
 
@@ -54,7 +54,7 @@ impl ListSection {
         write!(terminal, "{TITLE}{}{TITLE:#}", self.title())?;
         match self
             .lesson
-            .and_then(|lesson| course.describe_weakness(lesson))
+            .and_then(|lesson| course.describe_score_if_weak(lesson))
         {
             Some(weakness) => writeln!(terminal, "  {ASIDE}weak: {weakness}{ASIDE:#}")?,
             None => writeln!(terminal)?,
@@ -76,7 +76,7 @@ pub(super) fn list_exercises(
     let mut found = ListSection::all();
     for ListSection { lesson, cards } in &mut found {
         let track = lesson.map_or(CODING_ROUND, |_| "");
-        let state = |card| course.state(card);
+        let state = |card| course.exercise_status(card);
         cards.retain(|card| {
             words
                 .iter()
@@ -105,9 +105,9 @@ pub(super) fn list_exercises(
         course.passed_count(),
         exercises().len()
     )?;
-    show_next(
+    print_next_exercise(
         course.recommend_next(None).as_ref(),
-        Asking::ByCommand,
+        InputMode::ByCommand,
         terminal,
     )?;
     Ok(Exit::Done)
@@ -128,7 +128,7 @@ fn print_json(
                 "coding_round": section.lesson.is_none(),
                 "difficulty": card.difficulty,
                 "minutes": card.minutes,
-                "status": status_label(course.state(card)),
+                "status": status_label(course.exercise_status(card)),
                 "after": course.missing_prerequisite(card).map(|other| &other.number),
             })
         })
@@ -164,12 +164,12 @@ pub(super) fn print_summary(
             section.show(course, terminal)?;
             continue;
         }
-        let passed = |card: &&&Card| course.state(card) == CourseState::Passed;
+        let passed = |card: &&&Card| course.exercise_status(card) == CourseState::Passed;
         let passed = section.cards.iter().filter(passed).count();
         let (title, of) = (section.title(), section.cards.len());
         writeln!(terminal, "{TITLE}{title}{TITLE:#}  {passed} of {of}")?;
     }
-    show_next(next.as_ref(), Asking::ByKey, terminal)
+    print_next_exercise(next.as_ref(), InputMode::ByKey, terminal)
 }
 
 /// Returns whether an exercise matches a filter word. An integer matches the lesson number. Any other word matches the
@@ -194,7 +194,10 @@ fn matches_filter(card: &Card, state: CourseState, track: &str, word: &str) -> b
 }
 
 fn print_row(card: &Card, course: &Course, terminal: &mut Terminal) -> Result<(), Stop> {
-    let (style, state) = match (course.state(card), course.missing_prerequisite(card)) {
+    let (style, state) = match (
+        course.exercise_status(card),
+        course.missing_prerequisite(card),
+    ) {
         (CourseState::Passed, _) => (GOOD, "passed".to_owned()),
         (CourseState::Begun, _) => (anstyle::Style::new(), "begun".to_owned()),
         (CourseState::Open, Some(other)) => (ASIDE, format!("after {}", other.number)),

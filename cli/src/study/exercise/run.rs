@@ -48,7 +48,7 @@ pub(super) fn run_script(
     }
     let path = args.script.as_ref().unwrap_or(&latest);
     let (name, script) = (display_path(path), read_script(path)?);
-    let harness = Harness::start(language, &workshop.kept()).map_err(environment_error)?;
+    let harness = Harness::start(language, &workshop.internal_dir()).map_err(environment_error)?;
     let sheet = Sheet {
         exercise,
         language,

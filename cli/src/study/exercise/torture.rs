@@ -4,7 +4,7 @@ use std::io::Write as _;
 use std::path::Path;
 use std::sync::{Arc, Mutex};
 
-use kvorum_lessons::exercise::whole::first_broken;
+use kvorum_lessons::exercise::whole::find_first_failing_seed;
 use kvorum_lessons::exercise::{Exercise, Harness, Language, Sheet, Workshop};
 
 use super::check;
@@ -31,14 +31,14 @@ pub(super) fn torture_solution(
         )));
     }
     let (language, file) = find_solution_file(&workshop, exercise, language)?;
-    let harness = Harness::start(language, &workshop.kept()).map_err(environment_error)?;
+    let harness = Harness::start(language, &workshop.internal_dir()).map_err(environment_error)?;
     let harness = Arc::new(Mutex::new(harness));
     let interrupt = Interrupt::listen();
     let bar = terminal.bar("{pos}/{len} seeds");
     bar.set_length(seeds);
     bar.tick();
     let mut ran = 0;
-    let broken = first_broken(exercise, &harness, &file, 1..=seeds, &mut || {
+    let broken = find_first_failing_seed(exercise, &harness, &file, 1..=seeds, &mut || {
         ran += 1;
         bar.inc(1);
         !interrupt.is_triggered()
@@ -61,7 +61,7 @@ pub(super) fn torture_solution(
         return check::save_and_print_result(&sheet, &checked, workshop, db, terminal);
     }
     if interrupt.is_triggered() {
-        terminal.remark(format_args!(
+        terminal.print_to_stderr(format_args!(
             "{} passed so far",
             count_with_noun(ran, "seed")
         ));

@@ -16,13 +16,13 @@ use std::time::Duration;
 
 use kvorum_lessons::exercise::{Checked, Exercise, Happened, Language, Sheet, Workshop, exercises};
 
-use self::bench::{WatchBench, WatchNews};
-use self::saves::Saves;
+use self::bench::{CheckUpdate, CheckWorker};
+use self::saves::SaveWatcher;
 use self::screen::Screen;
 use super::check::{print_failure, print_success, progress_line, save_result};
-use super::course::{Course, CourseState, print_readiness_gain, show_next};
+use super::course::{Course, CourseState, print_next_exercise, print_readiness_gain};
 use super::{
-    Asking, aid, current_exercise, environment_error, find_solution_file, levels, list,
+    InputMode, aid, current_exercise, environment_error, find_solution_file, levels, list,
     open_workspace, write_starter,
 };
 use crate::console::terminal::Terminal;
@@ -35,8 +35,8 @@ struct Watch<'a> {
     sheet: Sheet,
     workshop: Workshop,
     db: Option<&'a Path>,
-    saves: Saves,
-    bench: WatchBench,
+    saves: SaveWatcher,
+    bench: CheckWorker,
     course: Course,
     /// The status message shown in the footer, above the key bindings.
     doing: String,
@@ -71,9 +71,9 @@ pub(super) fn watch_exercise(
         seed: workshop.settings.seed,
         file,
     };
-    let bench = WatchBench::start(language, workshop.kept());
+    let bench = CheckWorker::start(language, workshop.internal_dir());
     let watch = Watch {
-        saves: Saves::watch(&sheet.file),
+        saves: SaveWatcher::watch(&sheet.file),
         sheet,
         workshop,
         db,
@@ -81,7 +81,7 @@ pub(super) fn watch_exercise(
         course,
         doing: String::new(),
     };
-    if terminal.is_typed_into()
+    if terminal.is_interactive()
         && let Some(keyboard) = crate::console::keyboard::Keyboard::open(terminal)?
     {
         return watch.run_until_quit(Screen::Keys(Box::new(keyboard)));
@@ -115,9 +115,9 @@ impl Watch<'_> {
 
     fn print_resume_hint(&self, terminal: &mut Terminal) -> Result<(), Stop> {
         let exercise = self.sheet.exercise;
-        if self.course.state(&exercise.card) == CourseState::Passed {
+        if self.course.exercise_status(&exercise.card) == CourseState::Passed {
             let next = self.course.recommend_next(Some(exercise));
-            return show_next(next.as_ref(), Asking::ByCommand, terminal);
+            return print_next_exercise(next.as_ref(), InputMode::ByCommand, terminal);
         }
         let number = &exercise.card.number;
         terminal.suggest_command("To continue: ", &format!("kvorum exercise watch {number}"))
@@ -127,19 +127,19 @@ impl Watch<'_> {
     fn set_current_exercise(&mut self) -> Result<(), Stop> {
         self.workshop.settings.language = self.sheet.language;
         self.workshop.settings.exercise = Some(self.sheet.exercise.card.id.clone());
-        self.workshop.keep().map_err(environment_error)
+        self.workshop.save_settings().map_err(environment_error)
     }
 
-    fn handle_update(&mut self, news: WatchNews, screen: &mut Screen<'_>) -> Result<(), Stop> {
+    fn handle_update(&mut self, news: CheckUpdate, screen: &mut Screen<'_>) -> Result<(), Stop> {
         match news {
-            WatchNews::Holds(count, test) => self.doing = progress_line(count, &test),
-            WatchNews::Checked(checked) => {
+            CheckUpdate::Holds(count, test) => self.doing = progress_line(count, &test),
+            CheckUpdate::Checked(checked) => {
                 let name = self.sheet.exercise.card.file(self.sheet.language);
                 self.doing = format!("Save {name} to run the checks again.");
                 self.show_result(&checked, screen)?;
             }
-            WatchNews::Unchecked(error) => self.doing = error.to_string(),
-            WatchNews::Closed(error) => return Err(environment_error(error)),
+            CheckUpdate::Unchecked(error) => self.doing = error.to_string(),
+            CheckUpdate::Closed(error) => return Err(environment_error(error)),
         }
         Ok(())
     }
@@ -165,7 +165,7 @@ impl Watch<'_> {
                     terminal,
                 )?;
                 super::debug::print_debug_commands(&self.sheet, failure, &self.workshop, terminal)?;
-                if asking == Asking::ByCommand
+                if asking == InputMode::ByCommand
                     && !matches!(failure.happened, Happened::NotLoaded(_))
                 {
                     let number = &exercise.card.number;
@@ -185,7 +185,7 @@ impl Watch<'_> {
                 let before = std::mem::replace(&mut self.course, course);
                 writeln!(terminal)?;
                 print_readiness_gain(exercise, &before, &self.course, terminal)?;
-                show_next(
+                print_next_exercise(
                     self.course.recommend_next(Some(exercise)).as_ref(),
                     asking,
                     terminal,
@@ -206,7 +206,7 @@ impl Watch<'_> {
                 aid::print_next_hint(
                     self.sheet.exercise,
                     &mut self.workshop,
-                    Asking::ByKey,
+                    InputMode::ByKey,
                     terminal,
                 )?;
             }
@@ -223,7 +223,7 @@ impl Watch<'_> {
                 let next = self.course.recommend_next(Some(self.sheet.exercise));
                 writeln!(terminal)?;
                 let Some(next) = next else {
-                    return show_next(None, Asking::ByKey, terminal);
+                    return print_next_exercise(None, InputMode::ByKey, terminal);
                 };
                 self.sheet.exercise = next.exercise;
                 self.sheet.file = write_starter(
@@ -232,7 +232,7 @@ impl Watch<'_> {
                     &mut self.workshop,
                     terminal,
                 )?;
-                self.saves = Saves::watch(&self.sheet.file);
+                self.saves = SaveWatcher::watch(&self.sheet.file);
             }
             _ => {}
         }

@@ -38,14 +38,14 @@ pub(super) fn check_script(
     }
     let text = read_script(&path)?;
     let judged = judge(hunt, &name, &text).map_err(|error| Stop::Usage(error.to_string()))?;
-    workshop.settings.exercise = Some(hunt.item());
+    workshop.settings.exercise = Some(hunt.item_id());
     let is_found = judged.is_found();
     save_verdict(hunt, &text, &judged.verdict, &mut workshop, db, terminal)?;
     print_verdict(hunt, &judged, terminal)?;
     if is_found {
         if cause::ask_root_cause(hunt, terminal)? {
             writeln!(terminal)?;
-            list::print_next(&workshop, db, terminal)?;
+            list::load_and_print_recommendation(&workshop, db, terminal)?;
         }
     } else {
         let number = hunt.number;
@@ -72,14 +72,17 @@ fn save_verdict(
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
     let right = matches!(verdict, Verdict::Found);
-    record::reconcile(db, workshop, &hunt.item(), right)?;
+    record::reconcile(db, workshop, &hunt.item_id(), right)?;
     let attempt = hunt.attempt(verdict, SystemClock.now_ms());
     let (outcome, is_starter) = (attempt.answer.clone(), hunt.is_starter(text));
-    if let Some(attempt) = workshop.settings.conclude(attempt, &outcome, is_starter) {
+    if let Some(attempt) = workshop
+        .settings
+        .finalize_attempt(attempt, &outcome, is_starter)
+    {
         let record = record::open(db, terminal)?;
         record.append(&attempt).map_err(record::database_error)?;
     }
-    workshop.keep().map_err(environment_error)
+    workshop.save_settings().map_err(environment_error)
 }
 
 /// Prints the verdict, the lines that failed and the last events of the run.
@@ -87,7 +90,7 @@ fn print_verdict(hunt: &Hunt, judged: &Judged, terminal: &mut Terminal) -> Resul
     let report = judged.report(hunt);
     let style = if judged.is_found() { GOOD } else { BAD };
     writeln!(terminal, "{style}{}{style:#}\n", report.headline)?;
-    if report.played.failed().next().is_some() {
+    if report.played.failed_steps().next().is_some() {
         print_failed_lines(report.played, terminal)?;
     }
     terminal.print_prose(&printable(&report.advice))?;
@@ -96,7 +99,7 @@ fn print_verdict(hunt: &Hunt, judged: &Judged, terminal: &mut Terminal) -> Resul
 
 /// Prints each failed script line with its actual result.
 fn print_failed_lines(played: &Played, terminal: &mut Terminal) -> Result<(), Stop> {
-    for step in played.failed() {
+    for step in played.failed_steps() {
         let source = printable(&step.source);
         let expected = step.expected.as_deref();
         let expected = expected.map_or_else(String::new, |expected| format!(" -> {expected}"));

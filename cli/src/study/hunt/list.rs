@@ -21,12 +21,12 @@ fn recommend_next(learner: &CourseLearner, workshop: &Workshop) -> Option<(&'sta
     let is_begun = |hunt: &Hunt| script_path(hunt, workshop).is_file();
     let left = hunts()
         .iter()
-        .filter(|hunt| !learner.has_passed(&hunt.item()));
+        .filter(|hunt| !learner.has_passed(&hunt.item_id()));
     let next = left.min_by_key(|hunt| {
-        let is_weak = learner.describe_weakness(hunt.lesson).is_some();
+        let is_weak = learner.describe_score_if_weak(hunt.lesson).is_some();
         (!is_begun(hunt), !is_weak, hunt.difficulty, hunt.number)
     })?;
-    let why = match learner.describe_weakness(next.lesson) {
+    let why = match learner.describe_score_if_weak(next.lesson) {
         _ if is_begun(next) => "which you already started".to_owned(),
         Some(weakness) => format!("because lesson {} needs practice ({weakness})", next.lesson),
         None => "the easiest one left".to_owned(),
@@ -40,7 +40,7 @@ pub(super) fn list_hunts(
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
     let learner = CourseLearner::load(db, terminal)?;
-    let is_found = |hunt: &Hunt| learner.has_passed(&hunt.item());
+    let is_found = |hunt: &Hunt| learner.has_passed(&hunt.item_id());
     if terminal.wants_json() {
         let listed = hunts().iter().map(|hunt| {
             let status = match (is_found(hunt), script_path(hunt, workshop).is_file()) {
@@ -83,7 +83,7 @@ pub(super) fn list_hunts(
 }
 
 /// Prints the recommended next hunt and how to start it.
-pub(super) fn print_next(
+pub(super) fn load_and_print_recommendation(
     workshop: &Workshop,
     db: Option<&Path>,
     terminal: &mut Terminal,

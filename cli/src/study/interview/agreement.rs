@@ -65,7 +65,10 @@ pub(super) fn measure_agreement(
                 reply
             });
             let applied = task.apply(&mut session, 0, model, reply);
-            let score = session.marks().into_iter().find(|(id, _)| *id == dimension);
+            let score = session
+                .scores_by_dimension()
+                .into_iter()
+                .find(|(id, _)| *id == dimension);
             let score = score.map(|(_, score)| score);
             let shown = score.map_or_else(|| "-".to_owned(), |score| score.to_string());
             writeln!(

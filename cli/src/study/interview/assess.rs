@@ -15,7 +15,7 @@ impl InterviewDialog<'_> {
     pub(super) fn assess_dimension(&mut self, dimension: &str) -> Result<Option<Ending>, Stop> {
         let task = ModelTask::scoring(&self.session, dimension);
         consult_model(self, task)?;
-        let Some(review) = review::for_dimension(&self.session, dimension) else {
+        let Some(review) = review::review_dimension(&self.session, dimension) else {
             self.apply_action(|session, now_ms| session.assess(now_ms, dimension, None))?;
             return Ok(None);
         };
@@ -69,7 +69,8 @@ impl InterviewDialog<'_> {
             }
         };
         self.apply_action(|session, now_ms| session.assess(now_ms, dimension, covered))?;
-        let score = review::for_dimension(&self.session, dimension).and_then(|review| review.score);
+        let score =
+            review::review_dimension(&self.session, dimension).and_then(|review| review.score);
         let result = match score
             .as_ref()
             .and_then(|one| Some((one.score?, &one.source_label)))
@@ -132,7 +133,7 @@ impl InterviewDialog<'_> {
             CandidateInput::Text(line) => ["y", "yes"].contains(&line.to_lowercase().as_str()),
             CandidateInput::Next | CandidateInput::Quit | CandidateInput::Exhausted => false,
         };
-        self.apply_action(|session, now_ms| session.name_own_limit(now_ms, named))
+        self.apply_action(|session, now_ms| session.record_limitation_named(now_ms, named))
             .map(|()| None)
     }
 }

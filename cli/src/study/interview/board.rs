@@ -35,7 +35,7 @@ const DESIGN_HELP: &str = "Your design hasn't been submitted. Press Enter to sub
 ///
 /// # Errors
 /// Returns every problem in the file, each with its line number.
-pub(super) fn read_design(text: &str, meant: Option<&Scenario>) -> Result<Design, Vec<Problem>> {
+pub(super) fn parse_design(text: &str, meant: Option<&Scenario>) -> Result<Design, Vec<Problem>> {
     let design = Design::read(text)?;
     match meant.filter(|meant| meant.id != design.scenario.id) {
         None => Ok(design),
@@ -68,7 +68,7 @@ fn describe_mismatch(script: &str, failing_line: usize) -> Option<String> {
 }
 
 impl InterviewDialog<'_> {
-    fn design_file(&self) -> PathBuf {
+    fn design_file_path(&self) -> PathBuf {
         self.journal.path(DESIGN)
     }
 
@@ -89,7 +89,7 @@ impl InterviewDialog<'_> {
     /// Validates the design file on every save until the candidate submits it. Then records the new design, or that it
     /// is unchanged.
     fn watch_design_file(&mut self) -> Result<Option<Ending>, Stop> {
-        let path = self.design_file();
+        let path = self.design_file_path();
         // The design may have been drawn in the browser instead.
         let submitted = self.session.transcript.design();
         if !path.exists() {
@@ -108,7 +108,7 @@ impl InterviewDialog<'_> {
             let (text, design) = match read_typed_file(&path, DESIGN_BYTES_MAX) {
                 Ok(text) => (
                     text.clone(),
-                    read_design(&text, Some(self.session.scenario)),
+                    parse_design(&text, Some(self.session.scenario)),
                 ),
                 // Some editors remove the file for a moment while they save it.
                 Err(error) => {
@@ -135,7 +135,7 @@ impl InterviewDialog<'_> {
                     ("h" | "/hint", _) => self.submit_clarification("Can I have a hint?")?,
                     ("q" | "/stop", _) => return Ok(Some(Ending::Stopped)),
                     ("/end", _) => return self.end_interview(),
-                    ("/pause", _) => match self.pause()? {
+                    ("/pause", _) => match self.pause_until_enter()? {
                         Some(Line::End) => return Ok(Some(Ending::Stopped)),
                         Some(Line::Interrupted) => return Ok(Some(Ending::Interrupted)),
                         _ => {}
@@ -171,7 +171,7 @@ impl InterviewDialog<'_> {
             .map_err(terminal_error)?
         {
             Some(Line::Text(key)) if key == "/" && self.terminal.has_keys() => {
-                self.finish_line(key).map(Some)
+                self.read_rest_of_line(key).map(Some)
             }
             line => Ok(line),
         }
@@ -220,17 +220,17 @@ impl InterviewDialog<'_> {
                 let _ = terminal.write_footer(&format!("Run {}", progress.runs));
             }
         });
-        self.save(from)?;
+        self.save_entries_since(from)?;
         self.terminal.write_footer("").map_err(terminal_error)?;
         ran.map_err(|refusal| Stop::Usage(refusal.message))?;
         let session = self.session.clone();
         let runs = measure::runs(&session);
         runs.last()
-            .map_or(Ok(()), |run| self.print_run(run))
+            .map_or(Ok(()), |run| self.print_run_results(run))
             .map(|()| None)
     }
 
-    fn print_run(&mut self, run: &RecordedRun<'_>) -> Result<(), Stop> {
+    fn print_run_results(&mut self, run: &RecordedRun<'_>) -> Result<(), Stop> {
         // A requirement that held gets one line unless the design claims it, so that the failures stand out.
         let claimed = measure::design_claim_sentences(run);
         let is_brief = |it: &&Claimed| it.held && !claimed.contains(&it.claim);
@@ -251,8 +251,8 @@ impl InterviewDialog<'_> {
             self.print_labeled(style, word, &claim.claim)?;
             self.print_with_hanging_indent(INDENT, Style::new(), &claim.why)?;
             fell += usize::from(claim.is_refuted());
-            if claim.is_refuted() && run.is_load_run(claim) {
-                self.show_load_run(claim, fell)?;
+            if claim.is_refuted() && run.is_load_model_outcome(claim) {
+                self.save_failed_load_run(claim, fell)?;
             } else if claim.is_refuted() {
                 self.print_and_save_counterexample(
                     claim,
@@ -274,7 +274,7 @@ impl InterviewDialog<'_> {
             self.print_styled(TITLE, "Your predictions")?;
         }
         for prediction in &run.predictions {
-            self.print_checked_line(
+            self.print_graded_line(
                 prediction.given.map(|_| prediction.right),
                 &prediction.sentence(),
             )?;
@@ -295,7 +295,7 @@ impl InterviewDialog<'_> {
     }
 
     /// Saves the design and the load with which a requirement failed, and prints the command that charts them.
-    fn show_load_run(&mut self, claim: &Claimed, fell: usize) -> Result<(), Stop> {
+    fn save_failed_load_run(&mut self, claim: &Claimed, fell: usize) -> Result<(), Stop> {
         let path = self.journal.path(&format!("fell-{fell}.toml"));
         write_file(&path, &claim.script)?;
         let command = format!("kvorum design {}", quoted(&path.to_string_lossy()));
@@ -338,7 +338,7 @@ impl InterviewDialog<'_> {
     /// Prints a possible fix for each claim that failed in the last run, once the candidate has explained the failure
     /// or skipped the question.
     pub(super) fn show_fixes(&mut self) -> Result<(), Stop> {
-        let trials = self.session.transcript.trials();
+        let trials = self.session.transcript.claim_outcomes_by_run();
         let fell = trials.last().into_iter().flat_map(|claims| claims.iter());
         let remedies: Vec<String> = fell
             .filter(|claim| claim.is_refuted())

@@ -14,7 +14,7 @@ use crate::exit::Stop;
 impl InterviewDialog<'_> {
     /// Asks for the numbers of the capacity estimate, one line each.
     pub(super) fn ask_for_estimate(&mut self) -> Result<Option<Ending>, Stop> {
-        for given in estimates::given_load_lines(self.session.scenario) {
+        for given in estimates::describe_assumed_load(self.session.scenario) {
             self.print_with_hanging_indent("  - ", Style::new(), &given)?;
         }
         self.print_styled(
@@ -37,7 +37,7 @@ impl InterviewDialog<'_> {
                             typed.insert(question.id.clone(), line);
                             break;
                         }
-                        Err(_) if self.session.is_remark(&line) => {
+                        Err(_) if self.session.is_conversational_remark(&line) => {
                             self.submit_clarification(&line)?
                         }
                         Err(problem) => self.print_wrapped(&problem)?,
@@ -53,7 +53,7 @@ impl InterviewDialog<'_> {
         self.write("\n")?;
         self.print_styled(TITLE, "Your estimates")?;
         for one in estimates {
-            self.print_checked_line(one.value.map(|_| one.right), &one.sentence())?;
+            self.print_graded_line(one.value.map(|_| one.right), &one.sentence())?;
             if !one.right {
                 self.print_with_hanging_indent("         ", ASIDE, &one.working)?;
             }

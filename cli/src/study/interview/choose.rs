@@ -16,7 +16,7 @@ use crate::exit::{Exit, Stop};
 use crate::study::record::database_error;
 
 /// The chosen scenario, length and seniority level of a new interview.
-pub(super) struct Wish {
+pub(super) struct InterviewChoices {
     pub(super) scenario: &'static Scenario,
     pub(super) length: Length,
     pub(super) level: Level,
@@ -29,7 +29,7 @@ pub(super) fn choose_options(
     record: &Record,
     columns: usize,
     terminal: &mut dyn Terminal,
-) -> Result<Option<Wish>, Stop> {
+) -> Result<Option<InterviewChoices>, Stop> {
     let length = args.phase.map(Length::Drill).or(args.minutes);
     let length = match length {
         Some(length) => length,
@@ -59,7 +59,7 @@ pub(super) fn choose_options(
         Some(scenario) => Some(scenario),
         None => choose_scenario(length, record, columns, terminal)?,
     };
-    Ok(scenario.map(|scenario| Wish {
+    Ok(scenario.map(|scenario| InterviewChoices {
         scenario,
         length,
         level: args.level.unwrap_or(LEVEL_USUAL),

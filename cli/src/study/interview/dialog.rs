@@ -20,7 +20,7 @@ use super::editor::run_editor;
 use super::model::{AgreedModel, consult_model};
 use crate::console::terminal::{ASIDE, BAD, GOOD, TITLE, printable, wrapped};
 use crate::exit::Stop;
-use crate::files::{unwritable, write_file};
+use crate::files::{unwritable_file_error, write_file};
 use crate::study::record::{database_error, quiz_error};
 
 /// The interval between timer updates while the candidate is speaking.
@@ -86,13 +86,13 @@ impl InterviewDialog<'_> {
     ) -> Result<(), Stop> {
         let (from, hid_cures) = (
             self.session.transcript.entries.len(),
-            self.session.hides_cures(),
+            self.session.should_hide_fixes(),
         );
         if let Err(refusal) = action(&mut self.session, now_ms()) {
             self.print_styled(BAD, &format!("That wasn't recorded: {refusal}."))?;
         }
-        self.save(from)?;
-        if hid_cures && !self.session.hides_cures() {
+        self.save_entries_since(from)?;
+        if hid_cures && !self.session.should_hide_fixes() {
             self.show_fixes()?;
         }
         self.show_entries_since(from)
@@ -107,14 +107,14 @@ impl InterviewDialog<'_> {
     }
 
     /// Saves the entries from index `from` on. For a finished interview, also saves the scores and the report.
-    pub(super) fn save(&mut self, from: usize) -> Result<(), Stop> {
+    pub(super) fn save_entries_since(&mut self, from: usize) -> Result<(), Stop> {
         let entries = &self.session.transcript.entries[from..];
         InterviewProgress::since(&self.session, from)
             .save(self.record)
             .map_err(database_error)?;
         self.journal
             .append(entries)
-            .map_err(|error| unwritable(&self.journal.path(""), &error))?;
+            .map_err(|error| unwritable_file_error(&self.journal.path(""), &error))?;
         if self.session.has_ended() && !entries.is_empty() {
             write_file(&self.journal.path(REPORT), &report::markdown(&self.session))?;
         }
@@ -147,7 +147,7 @@ impl InterviewDialog<'_> {
     }
 
     /// Prints whether an estimate or a prediction was right. `None` means that the candidate left it blank.
-    pub(super) fn print_checked_line(
+    pub(super) fn print_graded_line(
         &mut self,
         is_right: Option<bool>,
         text: &str,
@@ -241,7 +241,10 @@ impl InterviewDialog<'_> {
         self.print_styled(TITLE, &title)?;
         self.print_styled(
             ASIDE,
-            &format!("This phase should cover {}.", phase.board()),
+            &format!(
+                "This phase should cover {}.",
+                phase.expected_whiteboard_summary()
+            ),
         )
     }
 
@@ -260,7 +263,10 @@ impl InterviewDialog<'_> {
     }
 
     /// Reads and records the candidate's response to the open question: an answer, a clarifying question or a topic.
-    pub(super) fn read_response(&mut self, question: &str) -> Result<Option<Ending>, Stop> {
+    pub(super) fn read_and_record_response(
+        &mut self,
+        question: &str,
+    ) -> Result<Option<Ending>, Stop> {
         let mut lines: Vec<String> = Vec::new();
         let (mut edited, mut ahead) = (String::new(), None);
         let after = loop {
@@ -322,7 +328,7 @@ impl InterviewDialog<'_> {
         let answer = answer.trim();
         let has_answer = !answer.is_empty();
         if answer.len() > TEXT_BYTES_MAX {
-            let draft = AnswerDraft::open(&self.journal, &self.session, question)?;
+            let draft = AnswerDraft::open_or_create(&self.journal, &self.session, question)?;
             draft.prepend(&typed)?;
             self.print_styled(BAD, &format!(
                 "That wasn't recorded, because it's longer than {TEXT_BYTES_MAX} bytes. It's saved in {}. Type /edit \
@@ -337,7 +343,7 @@ impl InterviewDialog<'_> {
         }
         match after? {
             CandidateInput::Text(_) => {
-                let task = ModelTask::after_speech(&self.session);
+                let task = ModelTask::for_last_message(&self.session);
                 consult_model(self, task).map(|()| None)
             }
             CandidateInput::Next
@@ -393,7 +399,9 @@ impl InterviewDialog<'_> {
             let left = format_clock(self.session.left_ms(now_ms()));
             let prompt = match self.is_plain {
                 true if label.is_empty() => String::new(),
-                true if self.session.transcript.clock_runs() => format!("{label}, {left} left: "),
+                true if self.session.transcript.is_clock_running() => {
+                    format!("{label}, {left} left: ")
+                }
                 true => format!("{label}: "),
                 false => format!("{left:>6} > "),
             };
@@ -422,8 +430,8 @@ impl InterviewDialog<'_> {
                 "/stop" | "q" => return Ok(CandidateInput::Stopped(Ending::Stopped)),
                 "/next" => return Ok(CandidateInput::Next),
                 "/end" => return Ok(CandidateInput::Quit),
-                "/pause" => ahead = self.pause()?,
-                "/hint" if self.session.pending().is_some() => {
+                "/pause" => ahead = self.pause_until_enter()?,
+                "/hint" if self.session.unanswered_question().is_some() => {
                     self.submit_clarification("Can I have a hint?")?
                 }
                 "/hint" => self.print_wrapped("Hints are available while a question is open.")?,
@@ -466,13 +474,13 @@ impl InterviewDialog<'_> {
         self.terminal.write_footer("").map_err(terminal_error)?;
         match key {
             Line::Text(text) if text.trim().is_empty() => Ok(None),
-            Line::Text(text) => self.finish_line(text).map(Some),
+            Line::Text(text) => self.read_rest_of_line(text).map(Some),
             other => Ok(Some(other)),
         }
     }
 
     /// Reads the rest of a line whose start arrived as a single key.
-    pub(super) fn finish_line(&mut self, mut start: String) -> Result<Line, Stop> {
+    pub(super) fn read_rest_of_line(&mut self, mut start: String) -> Result<Line, Stop> {
         // The line editor can't see the keys that arrived together with the first one, so take those first.
         while let Some(key) = self
             .terminal
@@ -496,7 +504,7 @@ impl InterviewDialog<'_> {
     }
 
     /// Pauses the timer until the candidate presses Enter. Returns their input, unless it's an empty line.
-    pub(super) fn pause(&mut self) -> Result<Option<Line>, Stop> {
+    pub(super) fn pause_until_enter(&mut self) -> Result<Option<Line>, Stop> {
         self.apply_action(|session, now_ms| session.set_paused(now_ms, true))?;
         self.write("The timer is paused. Press Enter to continue. ")?;
         let line = self.terminal.read_line().map_err(terminal_error)?;
@@ -509,7 +517,7 @@ impl InterviewDialog<'_> {
 
     /// Lets the candidate write an answer in their editor, and returns it.
     fn edit_answer(&mut self, question: &str) -> Result<String, Stop> {
-        let draft = AnswerDraft::open(&self.journal, &self.session, question)?;
+        let draft = AnswerDraft::open_or_create(&self.journal, &self.session, question)?;
         self.open_in_editor(&draft.path)?;
         let text = draft.read()?;
         if text.is_empty() {

@@ -25,7 +25,11 @@ pub(super) struct AnswerDraft {
 
 impl AnswerDraft {
     /// Finds the draft, and creates its file if there is none.
-    pub(super) fn open(journal: &Journal, session: &Session, question: &str) -> Result<Self, Stop> {
+    pub(super) fn open_or_create(
+        journal: &Journal,
+        session: &Session,
+        question: &str,
+    ) -> Result<Self, Stop> {
         let turns = session.transcript.entries.iter().filter(|entry| {
             matches!(
                 entry.event,

@@ -32,10 +32,10 @@ use kvorum_quiz::read_typed_file;
 use crate::args::InterviewArgs;
 use crate::console::terminal::{ASIDE, TITLE, Terminal, printable};
 use crate::exit::{Exit, Stop};
-use crate::files::{unwritable, write_file};
+use crate::files::{unwritable_file_error, write_file};
 use crate::study::quiz::{exit_code_for, run_interactive};
 use crate::study::record;
-use board::{DESIGN_BYTES_MAX, read_design};
+use board::{DESIGN_BYTES_MAX, parse_design};
 use dialog::{InterviewDialog, now_ms};
 
 /// The default seniority level.
@@ -98,7 +98,7 @@ pub fn interview(
             Some(client) => model::AgreedModel::ask_consent(client, args, columns, terminal)?,
             None => None,
         };
-        let unfinished = Journal::open(&root).filter(|(_, session)| {
+        let unfinished = Journal::latest_in_progress(&root).filter(|(_, session)| {
             let is_it = named.is_none_or(|scenario| scenario.id == session.scenario.id);
             !args.new && is_it && matches_args(args, session)
         });
@@ -110,7 +110,8 @@ pub fn interview(
                     return Ok(Ending::Stopped);
                 };
                 let begun = Journal::begin(&root, wish.scenario, wish.level, wish.length, now_ms());
-                let (journal, session) = begun.map_err(|error| unwritable(&root, &error))?;
+                let (journal, session) =
+                    begun.map_err(|error| unwritable_file_error(&root, &error))?;
                 (journal, session, true)
             }
         };
@@ -197,7 +198,7 @@ fn load_design_file(
     let refused = |error: String| Stop::Usage(format!("{shown}: {error}"));
     let text =
         read_typed_file(path, DESIGN_BYTES_MAX).map_err(|error| refused(error.to_string()))?;
-    match read_design(&text, named) {
+    match parse_design(&text, named) {
         Ok(design) => Ok((design.scenario, text)),
         Err(problems) => {
             let problems: Vec<String> = problems.iter().map(ToString::to_string).collect();
@@ -220,7 +221,7 @@ impl InterviewDialog<'_> {
             let text = "Resuming the interview and its timer where you left off. To start over, run: kvorum interview --new";
             self.print_styled(ASIDE, text)?;
             self.print_phase()?;
-            if let Some(say) = self.session.pending().map(str::to_owned) {
+            if let Some(say) = self.session.unanswered_question().map(str::to_owned) {
                 self.print_interviewer_line(&say)?;
             }
             return self.apply_action(|session, now_ms| {
@@ -257,7 +258,7 @@ impl InterviewDialog<'_> {
             self.print_report()?;
             return Ok(Ending::Done);
         };
-        let is_newest = Journal::open(&self.journal.path(".."))
+        let is_newest = Journal::latest_in_progress(&self.journal.path(".."))
             .is_some_and(|(newest, _)| newest.id() == self.journal.id());
         let option = if is_newest {
             String::new()
@@ -281,7 +282,7 @@ impl InterviewDialog<'_> {
             let stopped = match self.session.step(now_ms()) {
                 Step::Begin(_) => None,
                 Step::Ask(_) if self.session.wants_estimates() => self.ask_for_estimate()?,
-                Step::Ask(say) => self.read_response(&say)?,
+                Step::Ask(say) => self.read_and_record_response(&say)?,
                 Step::Design => self.ask_for_design()?,
                 Step::Run => self.test_design()?,
                 Step::Mend => self.offer_revision()?,

@@ -8,7 +8,9 @@ use std::time::Duration;
 
 use kvorum_lessons::interview::model::chat::{ChatRequest, ModelEndpoint, ModelFailure};
 use kvorum_lessons::interview::model::{FAILURES_MAX, ModelTask};
-use kvorum_model_client::{MODEL_VARIABLE, ModelClient, URL_VARIABLE, environment_key, variable};
+use kvorum_model_client::{
+    MODEL_VARIABLE, ModelClient, URL_VARIABLE, environment_key, nonblank_env_var,
+};
 use kvorum_quiz::{Line, Terminal};
 
 use super::dialog::{InterviewDialog, terminal_error};
@@ -29,9 +31,12 @@ pub(super) struct AgreedModel {
 /// Returns a client for the model that the options and the environment configure, if any.
 pub(super) fn configured_client(args: &InterviewArgs) -> Result<Option<ModelClient>, Stop> {
     let args = &args.language_model;
-    let own_url = variable(URL_VARIABLE);
+    let own_url = nonblank_env_var(URL_VARIABLE);
     let url = args.model_url.as_ref().or(own_url.as_ref());
-    let model = args.model.clone().or_else(|| variable(MODEL_VARIABLE));
+    let model = args
+        .model
+        .clone()
+        .or_else(|| nonblank_env_var(MODEL_VARIABLE));
     let endpoint = match (url, model) {
         _ if args.no_model => return Ok(None),
         (Some(url), Some(model)) => ModelEndpoint::new(url, &model),
@@ -116,7 +121,7 @@ pub(super) fn consult_model(
     };
     let from = dialog.session.transcript.entries.len();
     let applied = task.apply(&mut dialog.session, super::dialog::now_ms(), name, reply);
-    dialog.save(from)?;
+    dialog.save_entries_since(from)?;
     model.failures = applied.as_ref().map_or(model.failures + 1, |()| 0);
     if let Err(failure) = applied {
         dialog.write("\n")?;

@@ -40,7 +40,10 @@ pub(super) fn print_interviewer_guide(
         terminal.title(format_args!("{minute} to {end}  {}", phase.title()))?;
         print_with_hanging_indent(
             "",
-            &format!("This phase should cover {}.", phase.board()),
+            &format!(
+                "This phase should cover {}.",
+                phase.expected_whiteboard_summary()
+            ),
             terminal,
         )?;
         for ask in main_questions(talk, phase).filter(|ask| ask.from <= level) {

@@ -39,7 +39,7 @@ impl ListedInterview {
         let card = score::score_card(session);
         let length = match session.length {
             Length::Drill(phase) => format!("{} drill", phase.name()),
-            length => format!("{} min", length.total()),
+            length => format!("{} min", length.total_minutes()),
         };
         let outcome = match card.verdict {
             _ if !session.has_ended() => ": unfinished".to_owned(),
@@ -127,7 +127,7 @@ pub(super) fn print_past_interviews(
     }
     let older: Vec<&str> = older.iter().filter_map(|one| one.id.as_deref()).collect();
     if !older.is_empty() {
-        print_aside(&format!("Earlier: {}.", older.join(", ")), terminal)?;
+        print_side_note(&format!("Earlier: {}.", older.join(", ")), terminal)?;
     }
     writeln!(terminal)?;
     terminal.title("Your scores over time")?;
@@ -168,7 +168,7 @@ pub(super) fn print_past_interviews(
             (row + moved).trim_end()
         )?;
     }
-    print_aside(LEGEND, terminal)?;
+    print_side_note(LEGEND, terminal)?;
     if let Some((journal, _)) = sessions.last() {
         let open = format!("kvorum interview --open {}", journal.id());
         let open = with_program_name(&open);
@@ -190,7 +190,7 @@ fn score_source_letter(source: Option<ScoreSource>) -> char {
     }
 }
 
-fn print_aside(text: &str, terminal: &mut Terminal) -> Result<(), Stop> {
+fn print_side_note(text: &str, terminal: &mut Terminal) -> Result<(), Stop> {
     for line in wrapped(text, terminal.columns()) {
         writeln!(terminal, "{ASIDE}{line}{ASIDE:#}")?;
     }

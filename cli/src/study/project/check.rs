@@ -9,8 +9,8 @@ use kvorum_project::error::ProjectError;
 use kvorum_project::stages::{ProjectStage, STAGES};
 use serde_json::json;
 
-use super::progress::{record_activity, record_check};
-use super::{named_or_next, open_workspace, project_error, repeat_options};
+use super::progress::{record_check, record_working_time};
+use super::{format_program_options, named_or_next_stage, open_workspace, project_error};
 use crate::args::{ProjectCheckArgs, ProjectProgram};
 use crate::console::numbers::count_with_noun;
 use crate::console::terminal::{BAD, GOOD, Terminal, printable};
@@ -26,7 +26,7 @@ pub(super) fn check_stages(
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
     let workspace = open_workspace(args.program.dir.as_deref(), args.program.command.as_deref())?;
-    let target = named_or_next(args.stage, db, terminal)?;
+    let target = named_or_next_stage(args.stage, db, terminal)?;
     let spinner = terminal.spinner("Building".to_owned());
     let built = workspace.build();
     spinner.finish_and_clear();
@@ -77,7 +77,7 @@ pub(super) fn check_stages(
     }
     // This comes last, so that a problem with the database doesn't hide the result.
     match args.only {
-        true => record_activity(&workspace)?,
+        true => record_working_time(&workspace)?,
         false => record_check(
             &workspace,
             target,
@@ -117,7 +117,7 @@ fn check_seeds(
     let spinner = terminal.spinner(name.clone());
     let found = (u64::from(first)..).take(count as usize).find_map(|seed| {
         spinner.set_message(format!("{name}, seed {seed}"));
-        checker.check(stage, seed).transpose()
+        checker.check_stage(stage, seed).transpose()
     });
     spinner.finish_and_clear();
     let failure = found.transpose().map_err(project_error)?;
@@ -163,7 +163,7 @@ fn print_failure(
             false => terminal.print_prose(&line)?,
         }
     }
-    let options = repeat_options(program.dir.as_deref(), program.command.as_deref());
+    let options = format_program_options(program.dir.as_deref(), program.command.as_deref());
     let node = failure
         .trace
         .steps()
@@ -181,7 +181,7 @@ fn print_failure(
         .or(program.command.as_ref().map(|_| Path::new(".")));
     terminal.suggest_command(
         "Play the run: ",
-        &format!("kvorum project play{}", repeat_options(dir, None)),
+        &format!("kvorum project play{}", format_program_options(dir, None)),
     )?;
     terminal.suggest_command(
         "Replay a node: ",

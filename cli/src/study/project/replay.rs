@@ -44,7 +44,7 @@ pub(super) fn replay_node(
     let mut process = NodeProcess::spawn(&program).map_err(|error| project_error(error.into()))?;
     let (mut steps, mut failure) = (Vec::new(), None);
     for event in &events {
-        let effects = process.step(event).unwrap_or_else(|error| {
+        let effects = process.deliver_event(event).unwrap_or_else(|error| {
             failure = Some(error.to_string());
             Vec::new()
         });

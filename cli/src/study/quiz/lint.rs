@@ -2,8 +2,8 @@
 
 use std::io::Write as _;
 
-use kvorum_lessons::has_place;
-use kvorum_quiz::lint::{lint_prompts, lint_watched};
+use kvorum_lessons::anchor_exists;
+use kvorum_quiz::lint::{lint_prompts, lint_with_progress};
 use kvorum_quiz::{Bank, Prompt};
 
 use crate::args::LintArgs;
@@ -23,14 +23,14 @@ pub fn lint(args: &LintArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     };
     let (bank, prompts) = read.map_err(|error| Stop::Usage(error.to_string()))?;
     let bar = terminal.bar("{pos}/{len} runs");
-    let mut report = lint_watched(&bank, &has_place, &mut |done, all| {
+    let mut report = lint_with_progress(&bank, &anchor_exists, &mut |done, all| {
         bar.set_length(all as u64);
         bar.set_position(done as u64);
     });
     bar.finish_and_clear();
     // A draft question bank doesn't need to include speaking prompts.
     if !prompts.is_empty() {
-        lint_prompts(&prompts, &bank, &has_place, &mut report);
+        lint_prompts(&prompts, &bank, &anchor_exists, &mut report);
     }
     if args.json {
         writeln!(terminal, "{}", serde_json::json!(report))?;

@@ -6,7 +6,7 @@ use kvorum_book::{
     Arguments, Directive, LoadLab, WhiteboardDiagram, directive_on, exercise_outlines, source_lines,
 };
 use kvorum_lessons::exercise::overview;
-use kvorum_lessons::{files, with_figures};
+use kvorum_lessons::{expand_measured_directives, files};
 use kvorum_quiz::{Bank, PollRound, STAFF_CHAPTER};
 
 use crate::console::markdown::render;
@@ -30,7 +30,7 @@ pub enum Part {
 /// Splits a lesson into parts and inlines the included source files. For code in language tabs, keeps one language and
 /// mentions the others.
 pub fn split_into_parts(text: &str) -> Vec<Part> {
-    let text = with_figures(text);
+    let text = expand_measured_directives(text);
     let mut parts = Vec::new();
     let mut prose = String::new();
     let mut is_left_out = false;
@@ -89,7 +89,7 @@ pub fn diagram(arguments: &Arguments) -> String {
 }
 
 /// Lists the exercise and the bug hunts of the staff-level chapter, as Markdown.
-fn list_staff_practice() -> String {
+fn render_staff_practice() -> String {
     let outlines = exercise_outlines().into_iter();
     outlines
         .filter(|one| one.lesson == STAFF_CHAPTER)
@@ -142,7 +142,7 @@ impl Reader<'_> {
             }
             "poll" => self.render_poll(arguments),
             "misconceptions" => self.render_misconceptions(arguments),
-            "exercises" if lesson == STAFF_CHAPTER => Some(list_staff_practice()),
+            "exercises" if lesson == STAFF_CHAPTER => Some(render_staff_practice()),
             "exercises" => overview(lesson),
             "source" => source_lines(arguments).ok().map(|(lines, from)| {
                 let file = arguments.words.first().map_or("", String::as_str);

@@ -15,7 +15,7 @@ use kvorum::check::{Verdict, Violation, linearizable};
 use kvorum_keyspace::resp::Resp;
 
 use crate::clients::{KEY_GROUPS, TableCall, TableOp, error_code};
-use crate::cluster::shown;
+use crate::cluster::format_reply;
 
 /// The maximum number of requests that a violation lists.
 const EVIDENCE_MAX: usize = 6;
@@ -34,18 +34,18 @@ pub(crate) fn check_history(calls: &[TableCall], promises: RunPromises) -> Verdi
     for group in 0..KEY_GROUPS {
         let calls = Vec::from_iter(calls.iter().filter(|call| call.group == group));
         if !calls.is_empty() {
-            counters::check(&calls)?;
-            transactions::check(&calls)?;
-            queues::check(&calls)?;
-            subscriptions::check(&calls, promises)?;
+            counters::check_counters(&calls)?;
+            transactions::check_transactions(&calls)?;
+            queues::check_queue(&calls)?;
+            subscriptions::check_subscriptions(&calls, promises)?;
         }
     }
-    leases::check(calls, promises)?;
-    check_errors(calls, promises)?;
-    linearizable(&registers::history(calls))
+    leases::check_leases(calls, promises)?;
+    check_no_unexpected_errors(calls, promises)?;
+    linearizable(&registers::build_register_history(calls))
 }
 
-fn check_errors(calls: &[TableCall], promises: RunPromises) -> Verdict {
+fn check_no_unexpected_errors(calls: &[TableCall], promises: RunPromises) -> Verdict {
     for call in calls {
         match call
             .replies
@@ -57,20 +57,20 @@ fn check_errors(calls: &[TableCall], promises: RunPromises) -> Verdict {
             Some("CLUSTERDOWN" | "AMBIGUOUS" | "TRYAGAIN")
                 if call.ended_ms > promises.available_until_ms => {}
             Some("CLUSTERDOWN" | "AMBIGUOUS" | "TRYAGAIN") => {
-                return violation(
+                return fail_with_evidence(
                     "availability",
                     "a request to a running node failed, although only leaders were killed",
                     [call],
                 );
             }
-            Some(_) => return violation("errors", "no fault explains this error", [call]),
+            Some(_) => return fail_with_evidence("errors", "no fault explains this error", [call]),
         }
     }
     Ok(())
 }
 
 /// Returns a violation that lists the requests that demonstrate it.
-pub(crate) fn violation<'a>(
+pub(crate) fn fail_with_evidence<'a>(
     rule: &'static str,
     words: impl Into<String>,
     evidence: impl IntoIterator<Item = &'a TableCall>,
@@ -84,15 +84,15 @@ pub(crate) fn violation<'a>(
 }
 
 /// Checks that a serial order respects real time: no request succeeded before an earlier one in the order was sent.
-fn check_real_time<'a>(
+fn check_real_time_order<'a>(
     rule: &'static str,
     order: impl IntoIterator<Item = &'a TableCall>,
 ) -> Verdict {
     let mut last_sent: Option<&TableCall> = None;
     for call in order {
         match last_sent {
-            Some(earlier) if call.precedes(earlier) => {
-                return violation(
+            Some(earlier) if call.succeeded_before(earlier) => {
+                return fail_with_evidence(
                     rule,
                     "the second request was sent after the first had returned, but is ordered before it",
                     [call, earlier],
@@ -109,13 +109,13 @@ fn check_real_time<'a>(
 fn final_read<'a>(calls: &[&'a TableCall], op: TableOp) -> (&'a TableCall, &'a Resp) {
     let mut reads = calls.iter().rev().filter(|call| call.op == op);
     reads
-        .find_map(|call| Some((*call, call.result()?)))
+        .find_map(|call| Some((*call, call.successful_reply()?)))
         .expect("a history must end with its final reads")
 }
 
 /// Returns the request of kind `op` that wrote a value.
 fn find_write<'a>(calls: &[&'a TableCall], op: TableOp, value: &Resp) -> Option<&'a TableCall> {
-    let number: usize = shown(value).parse().ok()?;
+    let number: usize = format_reply(value).parse().ok()?;
     let index = calls
         .binary_search_by_key(&number, |call| call.number)
         .ok()?;

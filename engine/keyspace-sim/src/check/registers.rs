@@ -8,29 +8,29 @@ use kvorum::{Code, NodeId};
 use kvorum_keyspace::resp::Resp;
 
 use crate::clients::{NEVER, TableCall, TableOp};
-use crate::cluster::shown;
+use crate::cluster::format_reply;
 
-pub(crate) fn history(calls: &[TableCall]) -> History {
+pub(crate) fn build_register_history(calls: &[TableCall]) -> History {
     let mut history = History::default();
     for call in calls {
         let asked = match call.op {
             TableOp::Get => Asked::Get,
             TableOp::Set => Asked::Put {
-                value: call.value().into(),
+                value: call.unique_value().into(),
                 context: Context::default(),
             },
             _ => continue,
         };
-        let outcome = match call.result() {
+        let outcome = match call.successful_reply() {
             Some(value) if call.op == TableOp::Get && *value != Resp::Nil => {
                 Outcome::Done(Answer {
-                    values: vec![shown(value).into()],
+                    values: vec![format_reply(value).into()],
                     ..Answer::default()
                 })
             }
             Some(_) => Outcome::Done(Answer::default()),
             None if call.ended_ms == NEVER => Outcome::Open,
-            None if call.is_unknown() => Outcome::Failed(Code::Ambiguous),
+            None if call.is_outcome_unknown() => Outcome::Failed(Code::Ambiguous),
             None => Outcome::Failed(Code::Unavailable),
         };
         let operation = Operation {

@@ -11,20 +11,20 @@ use crate::cluster::Sim;
 
 const RULE: &str = "identical replicas";
 
-fn replicas(sim: &Sim, shard: usize) -> impl Iterator<Item = (u32, &ShardReplica)> {
+fn shard_replicas(sim: &Sim, shard: usize) -> impl Iterator<Item = (u32, &ShardReplica)> {
     sim.members
         .iter()
         .map(move |node| (*node, &sim.host(*node).replicas()[shard]))
 }
 
 pub(crate) fn have_caught_up(sim: &Sim, shard: usize) -> bool {
-    let last = replicas(sim, shard)
+    let last = shard_replicas(sim, shard)
         .map(|(_, replica)| replica.last_index())
         .max();
-    replicas(sim, shard).all(|(_, replica)| Some(replica.applied()) == last)
+    shard_replicas(sim, shard).all(|(_, replica)| Some(replica.applied()) == last)
 }
 
-fn contents(replica: &ShardReplica) -> Result<BTreeMap<Vec<u8>, Vec<u8>>> {
+fn export_contents(replica: &ShardReplica) -> Result<BTreeMap<Vec<u8>, Vec<u8>>> {
     let (mut export, mut data) = (replica.export()?, Vec::new());
     while export.read_chunk(&mut data)? {}
     let (mut reader, mut pairs) = (Reader::new(&data), BTreeMap::new());
@@ -37,10 +37,10 @@ fn contents(replica: &ShardReplica) -> Result<BTreeMap<Vec<u8>, Vec<u8>>> {
     Ok(pairs)
 }
 
-pub(crate) fn identical(sim: &Sim, shard: usize) -> Verdict {
+pub(crate) fn check_identical(sim: &Sim, shard: usize) -> Verdict {
     let mut first = None;
-    for (node, replica) in replicas(sim, shard) {
-        let data = contents(replica).map_err(|error| {
+    for (node, replica) in shard_replicas(sim, shard) {
+        let data = export_contents(replica).map_err(|error| {
             Violation::new(RULE, format!("n{node} can't read shard {shard}: {error}"))
         })?;
         let (other, expected) = &*first.get_or_insert_with(|| (node, data.clone()));
@@ -63,7 +63,7 @@ pub(crate) fn identical(sim: &Sim, shard: usize) -> Verdict {
 }
 
 /// Describes every replica of a cluster whose nodes are all running. Each line starts with a line break.
-pub(crate) fn describe(sim: &Sim) -> String {
+pub(crate) fn describe_replicas(sim: &Sim) -> String {
     let mut text = String::new();
     for node in sim.machines.keys() {
         for (shard, replica) in sim.host(*node).replicas().iter().enumerate() {

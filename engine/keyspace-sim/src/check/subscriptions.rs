@@ -7,12 +7,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use kvorum::check::Verdict;
 use kvorum_keyspace::resp::Resp;
 
-use super::{RunPromises, check_real_time, find_write, violation};
+use super::{RunPromises, check_real_time_order, fail_with_evidence, find_write};
 use crate::clients::{TableCall, TableOp};
 
 const RULE: &str = "subscriptions";
 
-pub(super) fn check(calls: &[&TableCall], promises: RunPromises) -> Verdict {
+pub(super) fn check_subscriptions(calls: &[&TableCall], promises: RunPromises) -> Verdict {
     let of_kind = |op| calls.iter().copied().filter(move |call| call.op == op);
     let publishes = Vec::from_iter(of_kind(TableOp::Publish));
     let mut successors = BTreeMap::new();
@@ -24,21 +24,21 @@ pub(super) fn check(calls: &[&TableCall], promises: RunPromises) -> Verdict {
         for message in &subscribe.messages {
             let publish = find_write(calls, TableOp::Publish, message);
             let Some(publish) = publish.filter(|publish| !publish.is_rejected()) else {
-                return violation(
+                return fail_with_evidence(
                     RULE,
                     "a message was delivered without being published",
                     publish.into_iter().chain([subscribe]),
                 );
             };
-            if publish.precedes(subscribe) {
-                return violation(
+            if publish.succeeded_before(subscribe) {
+                return fail_with_evidence(
                     RULE,
                     "a subscriber received a message from before it subscribed",
                     [publish, subscribe],
                 );
             }
             if !numbers.insert(publish.number) {
-                return violation(
+                return fail_with_evidence(
                     RULE,
                     "a subscriber received a message twice",
                     [subscribe, publish],
@@ -46,14 +46,14 @@ pub(super) fn check(calls: &[&TableCall], promises: RunPromises) -> Verdict {
             }
             received.push(publish);
         }
-        check_real_time(RULE, received.iter().copied())?;
+        check_real_time_order(RULE, received.iter().copied())?;
         for pair in received.windows(2) {
             let other = *successors.entry(pair[0].number).or_insert(pair[1]);
             let is_reversed = successors
                 .get(&pair[1].number)
                 .is_some_and(|next| next.number == pair[0].number);
             if other.number != pair[1].number || is_reversed {
-                return violation(
+                return fail_with_evidence(
                     RULE,
                     "two subscribers received different sequences",
                     [pair[0], pair[1], other],
@@ -62,14 +62,16 @@ pub(super) fn check(calls: &[&TableCall], promises: RunPromises) -> Verdict {
         }
         // The subscription certainly still existed when this request was sent.
         let end = unsubscribe
-            .filter(|call| call.result().is_some() && call.ended_ms <= promises.available_until_ms)
+            .filter(|call| {
+                call.successful_reply().is_some() && call.ended_ms <= promises.available_until_ms
+            })
             .or(received.iter().copied().max_by_key(|call| call.called_ms));
         for (&publish, (fewest, most)) in publishes.iter().zip(&mut audiences) {
-            if let Some(end) =
-                end.filter(|end| subscribe.precedes(publish) && publish.precedes(end))
+            if let Some(end) = end
+                .filter(|end| subscribe.succeeded_before(publish) && publish.succeeded_before(end))
             {
                 if !numbers.contains(&publish.number) {
-                    return violation(
+                    return fail_with_evidence(
                         RULE,
                         "a subscriber missed a message",
                         [subscribe, publish, end],
@@ -78,18 +80,18 @@ pub(super) fn check(calls: &[&TableCall], promises: RunPromises) -> Verdict {
                 *fewest += 1;
             }
             *most += i64::from(
-                !publish.precedes(subscribe)
-                    && !unsubscribe.is_some_and(|call| call.precedes(publish)),
+                !publish.succeeded_before(subscribe)
+                    && !unsubscribe.is_some_and(|call| call.succeeded_before(publish)),
             );
         }
     }
     // A leader doesn't count the subscribers of a node that it can't reach, so other faults make the count an estimate.
     for (publish, (fewest, most)) in publishes.into_iter().zip(audiences) {
-        if let Some(Resp::Integer(count)) = publish.result()
+        if let Some(Resp::Integer(count)) = publish.successful_reply()
             && publish.ended_ms <= promises.available_until_ms
             && !(fewest..=most).contains(count)
         {
-            return violation(
+            return fail_with_evidence(
                 RULE,
                 format!(
                     "PUBLISH miscounted its subscribers: it had at least {fewest} and at most {most}"

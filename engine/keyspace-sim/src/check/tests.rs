@@ -17,7 +17,7 @@ struct CorrectHistory(Vec<TableCall>);
 impl CorrectHistory {
     /// Runs the requests one after another on a real node, followed by the final reads.
     fn record(ops: &[TableOp]) -> Self {
-        let (mut sim, mut calls) = (Sim::single(), Vec::new());
+        let (mut sim, mut calls) = (Sim::single_node(), Vec::new());
         let spec = ClientSpec {
             kind: ClientKind::Read,
             home: 1,
@@ -27,10 +27,10 @@ impl CorrectHistory {
         let mut clients = [0, 1].map(|id| TableClient::new(id, spec, 0));
         for op in ops.iter().chain(&[ReadCounter, Read, ReadQueue]) {
             let client = &mut clients[usize::from(matches!(op, Subscribe | Unsubscribe(_)))];
-            client.send(&mut sim, &mut calls, *op).unwrap();
-            while client.pending().is_some() {
-                sim.step();
-                client.receive(&mut sim, &mut calls);
+            client.try_send_request(&mut sim, &mut calls, *op).unwrap();
+            while client.pending_call_index().is_some() {
+                sim.advance_one_ms();
+                client.receive_replies(&mut sim, &mut calls);
             }
         }
         assert_eq!(check_history(&calls, PROMISES), Ok(()));
@@ -156,15 +156,15 @@ fn wrong_deliveries_to_subscribers_are_found() {
 #[test]
 fn a_replica_with_an_extra_key_is_found() {
     let mut sim = Sim::three_nodes(1);
-    assert_eq!(replicas::identical(&sim, 0), Ok(()));
+    assert_eq!(replicas::check_identical(&sim, 0), Ok(()));
     let mut batch = WriteBatch::new();
     // The prefix is the first data region of shard 0.
     batch.put(b"\x000extra", b"1");
-    sim.process(3)
+    sim.process_mut(3)
         .store
         .write(&batch, Durability::Memory)
         .unwrap();
-    let words = replicas::identical(&sim, 0).unwrap_err().words;
+    let words = replicas::check_identical(&sim, 0).unwrap_err().words;
     assert!(
         words.starts_with("n1 and n3") && words.ends_with("extra"),
         "{words}"

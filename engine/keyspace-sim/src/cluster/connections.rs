@@ -37,21 +37,22 @@ impl Sim {
     pub fn connect(&mut self, node: u32) -> Connection {
         self.last_client += 1;
         let id = self.last_client;
-        if let Some(process) = &mut self.machine(node).process {
+        if let Some(process) = &mut self.machine_mut(node).process {
             process.sessions.connect(id, format!("client:{id}"));
         }
         Connection { node, id }
     }
 
     pub fn disconnect(&mut self, connection: Connection) {
-        self.wake(connection.node);
-        if let Some(Process { host, sessions, .. }) = &mut self.machine(connection.node).process {
+        self.prepare_for_input(connection.node);
+        if let Some(Process { host, sessions, .. }) = &mut self.machine_mut(connection.node).process
+        {
             sessions.disconnect(connection.id, host, &mut NoAdmin);
         }
     }
 
     pub fn is_open(&mut self, connection: Connection) -> bool {
-        let process = self.machine(connection.node).process.as_mut();
+        let process = self.machine_mut(connection.node).process.as_mut();
         process.is_some_and(|process| {
             process
                 .sessions
@@ -61,9 +62,9 @@ impl Sim {
     }
 
     pub fn send_bytes(&mut self, connection: Connection, bytes: &[u8]) {
-        self.wake(connection.node);
+        self.prepare_for_input(connection.node);
         let Process { host, sessions, .. } = self
-            .machine(connection.node)
+            .machine_mut(connection.node)
             .process
             .as_mut()
             .expect(RUNNING);
@@ -76,7 +77,7 @@ impl Sim {
     }
 
     /// Sends a pipeline of inline commands, separated by semicolons.
-    pub fn send(&mut self, connection: Connection, commands: &str) {
+    pub fn send_commands(&mut self, connection: Connection, commands: &str) {
         self.send_bytes(
             connection,
             (commands.replace(';', "\r\n") + "\r\n").as_bytes(),
@@ -84,26 +85,26 @@ impl Sim {
     }
 
     /// Returns the next reply if it has arrived. A RESP3 push is returned as an array.
-    pub fn reply(&mut self, connection: Connection) -> Option<Resp> {
+    pub fn poll_reply(&mut self, connection: Connection) -> Option<Resp> {
         let session = self
-            .machine(connection.node)
+            .machine_mut(connection.node)
             .process
             .as_mut()?
             .sessions
             .get(connection.id)?;
         let mut rest = Some(session.unsent()).filter(|unsent| !unsent.is_empty())?;
-        let reply = parse(&mut rest);
+        let reply = parse_resp(&mut rest);
         session.mark_sent(session.unsent().len() - rest.len());
         Some(reply)
     }
 
     #[track_caller]
-    pub fn wait(&mut self, connection: Connection) -> Resp {
+    pub fn wait_for_reply(&mut self, connection: Connection) -> Resp {
         self.run_node(connection.node);
         for _ in 0..60_000 {
-            match self.reply(connection) {
+            match self.poll_reply(connection) {
                 Some(reply) => return reply,
-                None => self.step(),
+                None => self.advance_one_ms(),
             }
         }
         panic!("no reply within a simulated minute")
@@ -111,18 +112,18 @@ impl Sim {
 
     /// Sends a pipeline and returns its replies as text, separated by semicolons.
     #[track_caller]
-    pub fn say(&mut self, connection: Connection, commands: &str) -> String {
-        self.send(connection, commands);
+    pub fn run_pipeline(&mut self, connection: Connection, commands: &str) -> String {
+        self.send_commands(connection, commands);
         commands
             .split(';')
-            .map(|_| shown(&self.wait(connection)))
+            .map(|_| format_reply(&self.wait_for_reply(connection)))
             .collect::<Vec<_>>()
             .join("; ")
     }
 
     /// Runs one command through n1.
     #[track_caller]
-    pub fn ask(&mut self, words: &[impl AsRef<[u8]>]) -> Resp {
+    pub fn run_command(&mut self, words: &[impl AsRef<[u8]>]) -> Resp {
         let open = self
             .default_connection
             .filter(|connection| self.is_open(*connection));
@@ -134,11 +135,11 @@ impl Sim {
             .map(|word| Resp::Bulk(Bytes::copy_from_slice(word.as_ref())));
         Resp::array(words).encode(Default::default(), &mut request);
         self.send_bytes(connection, &request);
-        self.wait(connection)
+        self.wait_for_reply(connection)
     }
 }
 
-fn parse(input: &mut &[u8]) -> Resp {
+fn parse_resp(input: &mut &[u8]) -> Resp {
     let end = input
         .iter()
         .position(|byte| *byte == b'\r')
@@ -161,19 +162,23 @@ fn parse(input: &mut &[u8]) -> Resp {
             *input = &rest[2..];
             Resp::Bulk(Bytes::copy_from_slice(value))
         }
-        (b'*' | b'>', _) => Resp::Array((0..count()).map(|_| parse(input)).collect()),
-        (b'~', _) => Resp::Set((0..count()).map(|_| parse(input)).collect()),
-        (b'%', _) => Resp::Map((0..count()).map(|_| [parse(input), parse(input)]).collect()),
+        (b'*' | b'>', _) => Resp::Array((0..count()).map(|_| parse_resp(input)).collect()),
+        (b'~', _) => Resp::Set((0..count()).map(|_| parse_resp(input)).collect()),
+        (b'%', _) => Resp::Map(
+            (0..count())
+                .map(|_| [parse_resp(input), parse_resp(input)])
+                .collect(),
+        ),
         _ => panic!("unknown reply type {}", mark as char),
     }
 }
 
 /// Formats a reply compactly. An error is shown as its code.
-pub fn shown(reply: &Resp) -> String {
+pub fn format_reply(reply: &Resp) -> String {
     let list = |items: &[Resp]| {
         format!(
             "[{}]",
-            items.iter().map(shown).collect::<Vec<_>>().join(" ")
+            items.iter().map(format_reply).collect::<Vec<_>>().join(" ")
         )
     };
     match reply {
@@ -187,3 +192,7 @@ pub fn shown(reply: &Resp) -> String {
         Resp::Map(pairs) | Resp::Pairs(pairs) => list(pairs.as_flattened()),
     }
 }
+
+/// The old name of [`format_reply`].
+#[deprecated(since = "0.2.0", note = "renamed to `format_reply`")]
+pub use format_reply as shown;

@@ -16,8 +16,8 @@ const SYNC_RETRY_MS: u64 = 1000;
 
 impl Sim {
     /// Prepares a node for input, by bringing its clocks up to date.
-    pub(super) fn wake(&mut self, node: u32) {
-        let (now_ms, machine) = (self.now_ms, self.machine(node));
+    pub(super) fn prepare_for_input(&mut self, node: u32) {
+        let (now_ms, machine) = (self.now_ms, self.machine_mut(node));
         if let Some(process) = &mut machine.process {
             process.has_input = true;
             process.host.set_unverified_time(
@@ -30,43 +30,46 @@ impl Sim {
     pub(super) fn run_node(&mut self, node: u32) {
         let machine = &self.machines[&node];
         let Some(process) = &machine.process else {
-            return self.links.close(|_, to| to == node);
+            return self.links.discard_unread_where(|_, to| to == node);
         };
         if machine.is_paused {
             return;
         }
         let messages = self.links.receive(self.now_ms, node);
-        if self.sleeps_when_idle && messages.is_empty() && !process.is_due(self.now_ms) {
+        if self.sleeps_when_idle && messages.is_empty() && !process.has_work_due(self.now_ms) {
             return;
         }
-        self.wake(node);
+        self.prepare_for_input(node);
         let members = self.members.clone();
-        self.process(node)
+        self.process_mut(node)
             .host
             .set_members(members.into_iter().map(NodeId));
         for (from, message) in messages {
-            self.deliver(from, node, &message);
+            self.deliver_peer_message(from, node, &message);
         }
-        self.poll(node);
-        match self.process(node).host.should_replace_store() {
-            true => self.replace_store(node),
+        self.poll_node(node);
+        match self.process_mut(node).host.should_replace_store() {
+            true => self.replace_corrupt_store(node),
             false => self.send_to_peers(node),
         }
     }
 
-    fn deliver(&mut self, from: u32, to: u32, encoded: &Bytes) {
+    fn deliver_peer_message(&mut self, from: u32, to: u32, encoded: &Bytes) {
         if let Some(report) = HealthReport::decode(encoded).expect(VALID_MESSAGE) {
-            return self.process(to).host.receive_report(NodeId(from), report);
+            return self
+                .process_mut(to)
+                .host
+                .receive_health_report(NodeId(from), report);
         }
         let message = HostMessage::decode(encoded).expect(VALID_MESSAGE);
         if message.is_snapshot_piece() {
             self.snapshot_pieces += 1;
             self.snapshot_link = Some((from, to));
         }
-        self.process(to).host.receive(NodeId(from), message);
+        self.process_mut(to).host.receive(NodeId(from), message);
     }
 
-    fn poll(&mut self, node: u32) {
+    fn poll_node(&mut self, node: u32) {
         let (now_ms, machine) = (self.now_ms, self.machines.get_mut(&node).expect(RUNNING));
         let Process {
             host,
@@ -118,9 +121,9 @@ impl Sim {
     }
 
     fn send_to_peers(&mut self, node: u32) {
-        let host = &mut self.process(node).host;
-        let (reports, messages) = (host.take_reports(), take(&mut host.output.messages));
-        self.links.configure(self.delay_ms, self.loss);
+        let host = &mut self.process_mut(node).host;
+        let (reports, messages) = (host.take_health_reports(), take(&mut host.output.messages));
+        self.links.set_delay_and_loss(self.delay_ms, self.loss);
         let mut send = |NodeId(to), encode: &dyn Fn(&mut Vec<u8>)| {
             if !self.cut.contains(&(node, to)) {
                 let mut encoded = Vec::new();
@@ -138,7 +141,7 @@ impl Sim {
 }
 
 impl Process {
-    fn is_due(&self, now_ms: u64) -> bool {
+    fn has_work_due(&self, now_ms: u64) -> bool {
         self.has_input
             || self.sync_ends_ms.is_some_and(|at| at <= now_ms)
             || self.room_ends_ms.is_some_and(|at| at <= now_ms)

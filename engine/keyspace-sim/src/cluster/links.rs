@@ -44,7 +44,7 @@ impl OrderedLinks {
         }
     }
 
-    pub(super) fn configure(&mut self, delay_ms: u64, loss: f64) {
+    pub(super) fn set_delay_and_loss(&mut self, delay_ms: u64, loss: f64) {
         if self.settings != (delay_ms, loss) {
             self.settings = (delay_ms, loss);
             self.network
@@ -69,7 +69,7 @@ impl OrderedLinks {
     pub(super) fn receive(&mut self, now_ms: u64, node: u32) -> Vec<(u32, Bytes)> {
         let until = Mono(now_ms * MILLISECOND + MILLISECOND / 2);
         while self.network.next_at().is_some_and(|at| at < until)
-            && let Some((_, posted)) = self.network.arrive()
+            && let Some((_, posted)) = self.network.pop_next_message()
         {
             let key = (posted.to.0, posted.from.0, posted.body);
             if posted.lost.is_some() {
@@ -98,7 +98,7 @@ impl OrderedLinks {
     }
 
     /// Discards the unread messages of the connections that `is_closed` selects by sender and recipient.
-    pub(super) fn close(&mut self, is_closed: impl Fn(u32, u32) -> bool) {
+    pub(super) fn discard_unread_where(&mut self, is_closed: impl Fn(u32, u32) -> bool) {
         self.unread
             .retain(|(to, from, _), _| !is_closed(*from, *to));
     }

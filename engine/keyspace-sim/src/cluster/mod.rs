@@ -21,7 +21,7 @@ use kvorum_keyspace::host::{HostOptions, ShardHost};
 use kvorum_keyspace::session::ClientSessions;
 use kvorum_keyspace::shard::create_shards;
 
-pub use self::connections::{Connection, shown};
+pub use self::connections::{Connection, format_reply, shown};
 use self::links::OrderedLinks;
 
 const RUNNING: &str = "the node must be running";
@@ -83,26 +83,26 @@ pub struct Sim {
 
 impl Sim {
     /// One node with an instant disk, for tests of commands.
-    pub fn single() -> Self {
-        Self::with_store(1, 1, 0, Options::default)
+    pub fn single_node() -> Self {
+        Self::with_store_options(1, 1, 0, Options::default)
     }
 
     /// Three nodes that have elected their leaders.
     pub fn three_nodes(shards: usize) -> Self {
         let mut sim = Self::new(3, shards, 7);
-        sim.run_until(Self::is_settled);
+        sim.run_until(Self::has_membership_converged);
         sim.run_ms(200);
         sim
     }
 
     pub fn new(nodes: u32, shards: usize, seed: u64) -> Self {
-        Self::with_store(nodes, shards, seed, || Options {
+        Self::with_store_options(nodes, shards, seed, || Options {
             memtable_bytes: 64 << 10,
             ..Options::default()
         })
     }
 
-    pub fn with_store(
+    pub fn with_store_options(
         nodes: u32,
         shards: usize,
         seed: u64,
@@ -136,19 +136,19 @@ impl Sim {
             })
             .collect();
         for node in 1..=nodes {
-            let disk = sim.machine(node).disk.clone();
+            let disk = sim.machine_mut(node).disk.clone();
             create_shards(
                 &Store::open(Arc::new(disk), store_options()).expect(HEALTHY_DISK),
                 shards,
                 &voters,
             )
             .expect(HEALTHY_DISK);
-            sim.start(node);
+            sim.start_node(node);
         }
         sim
     }
 
-    pub fn machine(&mut self, node: u32) -> &mut Machine {
+    pub fn machine_mut(&mut self, node: u32) -> &mut Machine {
         self.machines.entry(node).or_default()
     }
 
@@ -156,11 +156,11 @@ impl Sim {
         &self.machines[&node].process.as_ref().expect(RUNNING).host
     }
 
-    pub fn start(&mut self, node: u32) {
+    pub fn start_node(&mut self, node: u32) {
         let options = HostOptions {
             id: ReplicaId {
                 node: NodeId(node),
-                generation: self.machine(node).generation,
+                generation: self.machine_mut(node).generation,
             },
             shards: self.shards,
             heartbeat: Duration::from_millis(50),
@@ -170,7 +170,7 @@ impl Sim {
             kept_log_percent: if self.members.len() > 1 { 1 } else { 100 },
             seed: self.rng.next_u64(),
         };
-        let disk = Arc::new(self.machine(node).disk.clone());
+        let disk = Arc::new(self.machine_mut(node).disk.clone());
         let opened = Store::open(disk, (self.store_options)())
             .map(Arc::new)
             .and_then(|store| {
@@ -185,11 +185,11 @@ impl Sim {
                 ))
             });
         let (host, store) = match opened {
-            Err(Error::Corruption { .. }) => return self.replace_store(node),
+            Err(Error::Corruption { .. }) => return self.replace_corrupt_store(node),
             opened => opened.expect("an undamaged store must open"),
         };
         let sessions = ClientSessions::new(self.password.clone());
-        self.machine(node).process = Some(Process {
+        self.machine_mut(node).process = Some(Process {
             host,
             store,
             sessions,
@@ -197,7 +197,7 @@ impl Sim {
             room_ends_ms: None,
             has_input: false,
         });
-        self.links.close(|_, to| to == node);
+        self.links.discard_unread_where(|_, to| to == node);
         for other in self.machines.keys().copied().collect::<Vec<_>>() {
             self.break_connection(node, other);
         }
@@ -206,8 +206,8 @@ impl Sim {
     /// Breaks the connection that carries the messages of `from` to `to`. Those on their way are lost, and `to` notices.
     pub fn break_connection(&mut self, from: u32, to: u32) {
         self.links
-            .close(|sender, recipient| (sender, recipient) == (from, to));
-        if let Some(process) = self.machine(to).process.as_mut().filter(|_| from != to) {
+            .discard_unread_where(|sender, recipient| (sender, recipient) == (from, to));
+        if let Some(process) = self.machine_mut(to).process.as_mut().filter(|_| from != to) {
             process.has_input = true;
             process.host.peer_reconnected(NodeId(from));
         }
@@ -216,7 +216,7 @@ impl Sim {
     /// Like [`crash`](Self::crash), but the other nodes see the connections close, as they do after `kill -9`.
     pub fn kill(&mut self, node: u32) {
         self.crash(node);
-        self.links.close(|from, _| from == node);
+        self.links.discard_unread_where(|from, _| from == node);
         for process in self
             .machines
             .values_mut()
@@ -236,25 +236,25 @@ impl Sim {
 
     pub fn lose_disk(&mut self, node: u32) {
         self.crash(node);
-        let machine = self.machine(node);
+        let machine = self.machine_mut(node);
         machine.disk = MemoryDisk::new();
         machine.generation += 1;
         machine.has_flipped_bit = false;
     }
 
-    pub fn process(&mut self, node: u32) -> &mut Process {
-        self.machine(node).process.as_mut().expect(RUNNING)
+    pub fn process_mut(&mut self, node: u32) -> &mut Process {
+        self.machine_mut(node).process.as_mut().expect(RUNNING)
     }
 
     /// Compacts a running node's store, flips a bit in its first SSTable, and returns that file's name. `choose` picks
     /// the byte.
-    pub fn flip_bit(&mut self, node: u32, choose: impl FnOnce(&[u8]) -> usize) -> String {
-        let store = &self.process(node).store;
+    pub fn flip_sstable_bit(&mut self, node: u32, choose: impl FnOnce(&[u8]) -> usize) -> String {
+        let store = &self.process_mut(node).store;
         store
             .compact(b"", None)
             .and_then(|()| store.settle())
             .expect(HEALTHY_DISK);
-        let disk = self.machine(node).disk.clone();
+        let disk = self.machine_mut(node).disk.clone();
         let listed = kvorum::storage::manifest::Manifest::inspect(&disk).expect(HEALTHY_DISK);
         let name = kvorum::storage::table::table_file_name(
             listed
@@ -271,27 +271,31 @@ impl Sim {
         file.write_at(at as u64, &[bytes[at] ^ 4])
             .expect(HEALTHY_DISK);
         file.sync().expect(HEALTHY_DISK);
-        self.machine(node).has_flipped_bit = true;
+        self.machine_mut(node).has_flipped_bit = true;
         name
     }
 
     /// Scrubs a node's store up to the first damaged SSTable.
     pub fn scrub(&mut self, node: u32) {
         let mut cursor = ScrubCursor::default();
-        while let Ok(Some(_)) = self.process(node).store.scrub_step(&mut cursor, 1 << 20) {}
+        while let Ok(Some(_)) = self
+            .process_mut(node)
+            .store
+            .scrub_step(&mut cursor, 1 << 20)
+        {}
     }
 
     /// Checks the store too, because the host only learns what a scrub has found in its next turn.
     pub(crate) fn has_known_damage(&self, node: u32) -> bool {
         let process = self.machines[&node].process.as_ref().expect(RUNNING);
-        process.host.damage().is_some() || process.store.damage().is_some()
+        process.host.damage_description().is_some() || process.store.first_corruption().is_some()
     }
 
-    fn replace_store(&mut self, node: u32) {
-        assert!(self.machine(node).has_flipped_bit, "n{node} is intact");
+    fn replace_corrupt_store(&mut self, node: u32) {
+        assert!(self.machine_mut(node).has_flipped_bit, "n{node} is intact");
         self.kill(node);
         self.lose_disk(node);
-        self.start(node);
+        self.start_node(node);
     }
 
     pub fn isolate(&mut self, node: u32) {
@@ -303,7 +307,7 @@ impl Sim {
     }
 
     /// Returns `node` if it is a member, or else the next member in cyclic order.
-    pub(crate) fn member_from(&self, node: u32) -> u32 {
+    pub(crate) fn member_at_or_after(&self, node: u32) -> u32 {
         let next = self.members.range(node..).next();
         *next
             .or(self.members.first())
@@ -325,7 +329,7 @@ impl Sim {
     }
 
     /// Returns whether the voters of every shard are exactly the wanted members, with their current disks.
-    pub fn is_settled(&self) -> bool {
+    pub fn has_membership_converged(&self) -> bool {
         let id = |node: &u32| ReplicaId {
             node: NodeId(*node),
             generation: self.machines[node].generation,
@@ -344,7 +348,7 @@ impl Sim {
     }
 
     pub fn run_ms(&mut self, ms: u64) {
-        (0..ms).for_each(|_| self.step());
+        (0..ms).for_each(|_| self.advance_one_ms());
     }
 
     #[track_caller]
@@ -355,12 +359,12 @@ impl Sim {
                 self.now_ms < until,
                 "the condition didn't come true within a simulated minute"
             );
-            self.step();
+            self.advance_one_ms();
         }
     }
 
     /// Advances the time by one millisecond.
-    pub fn step(&mut self) {
+    pub fn advance_one_ms(&mut self) {
         self.now_ms += 1;
         for node in self.machines.keys().copied().collect::<Vec<_>>() {
             self.run_node(node);

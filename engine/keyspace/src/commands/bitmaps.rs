@@ -7,7 +7,7 @@ use bytes::Bytes;
 use super::strings::{edit_string, get_string};
 use super::{KeyspaceCommand, read_command, write_command};
 use crate::data::{EventClass, Fallible, KeyRecord, Keyspace};
-use crate::resp::words::{integer, keyword, string_places, syntax};
+use crate::resp::words::{integer, keyword, resolve_string_range, syntax_error};
 use crate::resp::{Resp, whole_number};
 
 #[rustfmt::skip]
@@ -24,7 +24,7 @@ pub(super) const COMMANDS: &[KeyspaceCommand] = &[
 ];
 
 /// Parses a bit offset that is given in multiples of `unit` bits.
-fn bit_offset(word: &[u8], unit: i64) -> Fallible<usize> {
+fn parse_bit_offset(word: &[u8], unit: i64) -> Fallible<usize> {
     let offset =
         whole_number(word).and_then(|offset| u32::try_from(offset.checked_mul(unit)?).ok());
     offset
@@ -38,13 +38,13 @@ fn bit_at(bytes: &[u8], offset: usize) -> bool {
         .is_some_and(|byte| byte & (0x80 >> (offset % 8)) != 0)
 }
 
-fn put_bit(bytes: &mut [u8], offset: usize, bit: bool) {
+fn set_bit_at(bytes: &mut [u8], offset: usize, bit: bool) {
     let (byte, mask) = (&mut bytes[offset / 8], 0x80 >> (offset % 8));
     *byte = if bit { *byte | mask } else { *byte & !mask };
 }
 
 fn get_bit(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
-    let offset = bit_offset(&words[2], 1)?;
+    let offset = parse_bit_offset(&words[2], 1)?;
     Ok(bit_at(
         &get_string(keyspace, &words[1])?.unwrap_or_default(),
         offset,
@@ -53,7 +53,7 @@ fn get_bit(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
 }
 
 fn set_bit(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
-    let offset = bit_offset(&words[2], 1)?;
+    let offset = parse_bit_offset(&words[2], 1)?;
     let bit = match &words[3][..] {
         b"0" => false,
         b"1" => true,
@@ -61,32 +61,32 @@ fn set_bit(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     };
     let (before, is_changed) = edit_string(keyspace, &words[1], offset / 8 + 1, |bytes| {
         let before = bit_at(bytes, offset);
-        put_bit(bytes, offset, bit);
+        set_bit_at(bytes, offset, bit);
         before
     })?;
     if is_changed {
-        keyspace.notify(EventClass::String, "setbit", &words[1])?;
+        keyspace.notify_key_event(EventClass::String, "setbit", &words[1])?;
     }
     Ok(before.into())
 }
 
 /// Parses the option `BYTE` or `BIT`, and returns the number of bits in that unit.
-fn range_unit(word: Option<&Bytes>) -> Fallible<usize> {
+fn parse_bits_per_unit(word: Option<&Bytes>) -> Fallible<usize> {
     match word.map(|word| keyword(word)).as_deref() {
         None | Some(b"byte") => Ok(8),
         Some(b"bit") => Ok(1),
-        Some(_) => Err(syntax()),
+        Some(_) => Err(syntax_error()),
     }
 }
 
 /// Converts inclusive indexes in a unit to a range of bits.
-fn bit_range(bytes: &[u8], first: i64, last: i64, unit: usize) -> Range<usize> {
-    let range = string_places(first, last, bytes.len() * 8 / unit);
+fn resolve_bit_range(bytes: &[u8], first: i64, last: i64, unit: usize) -> Range<usize> {
+    let range = resolve_string_range(first, last, bytes.len() * 8 / unit);
     range.start * unit..range.end * unit
 }
 
 /// Splits a range of bits into the bits before its whole bytes, those bytes, and the bits after them.
-fn split_at_bytes(bits: Range<usize>) -> (Range<usize>, Range<usize>, Range<usize>) {
+fn split_at_byte_boundaries(bits: Range<usize>) -> (Range<usize>, Range<usize>, Range<usize>) {
     let start = bits.start.next_multiple_of(8).min(bits.end);
     let end = (bits.end / 8 * 8).max(start);
     (bits.start..start, start / 8..end / 8, end..bits.end)
@@ -100,11 +100,13 @@ fn bit_count(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
         2 => 0..bytes.len() * 8,
         4 | 5 => match (integer(&words[2])?, integer(&words[3])?) {
             (first, last) if first < 0 && last < first => 0..0,
-            (first, last) => bit_range(&bytes, first, last, range_unit(words.get(4))?),
+            (first, last) => {
+                resolve_bit_range(&bytes, first, last, parse_bits_per_unit(words.get(4))?)
+            }
         },
-        _ => return Err(syntax()),
+        _ => return Err(syntax_error()),
     };
-    let (head, whole, tail) = split_at_bytes(bits);
+    let (head, whole, tail) = split_at_byte_boundaries(bits);
     let in_bytes: usize = bytes[whole]
         .iter()
         .map(|byte| byte.count_ones() as usize)
@@ -127,20 +129,20 @@ fn bit_position(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> 
         return Ok(Resp::Integer(-i64::from(bit)));
     };
     if words.len() > 6 {
-        return Err(syntax());
+        return Err(syntax_error());
     }
     let first = words.get(3).map_or(Ok(0), |first| integer(first))?;
-    let unit = range_unit(words.get(5))?;
+    let unit = parse_bits_per_unit(words.get(5))?;
     let last = words.get(4).map(|last| integer(last)).transpose()?;
     // Unlike `BITCOUNT`, this command clamps both indexes to the string before it compares them.
     let lowest = -((bytes.len() * 8 / unit) as i64);
-    let bits = bit_range(
+    let bits = resolve_bit_range(
         &bytes,
         first.max(lowest),
         last.unwrap_or(-1).max(lowest),
         unit,
     );
-    let (head, whole, tail) = split_at_bytes(bits.clone());
+    let (head, whole, tail) = split_at_byte_boundaries(bits.clone());
     let skipped = if bit { 0 } else { u8::MAX };
     let byte = whole.into_iter().find(|index| bytes[*index] != skipped);
     let middle = byte.map_or(0..0, |index| index * 8..index * 8 + 8);
@@ -162,7 +164,7 @@ fn bit_op(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
             ));
         }
         b"and" | b"or" | b"xor" | b"not" => {}
-        _ => return Err(syntax()),
+        _ => return Err(syntax_error()),
     }
     let mut result = get_string(keyspace, &words[3])?
         .unwrap_or_default()
@@ -192,7 +194,7 @@ fn bit_op(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
         keyspace.remove_and_notify(&words[2])?;
     } else {
         keyspace.save(&words[2], &KeyRecord::string(result.into(), None))?;
-        keyspace.notify(EventClass::String, "set", &words[2])?;
+        keyspace.notify_key_event(EventClass::String, "set", &words[2])?;
     }
     Ok(length.into())
 }
@@ -231,8 +233,8 @@ impl FieldAccess {
             }
         };
         let start = match offset {
-            [b'#', index @ ..] => bit_offset(index, width)?,
-            _ => bit_offset(offset, 1)?,
+            [b'#', index @ ..] => parse_bit_offset(index, width)?,
+            _ => parse_bit_offset(offset, 1)?,
         };
         Ok(Self {
             is_signed,
@@ -243,18 +245,18 @@ impl FieldAccess {
     }
 
     /// Returns the field's lowest value and the number of its values.
-    fn value_domain(&self) -> (i128, i128) {
+    fn min_and_value_count(&self) -> (i128, i128) {
         let size = 1_i128 << self.bits.len();
         (if self.is_signed { -size / 2 } else { 0 }, size)
     }
 
-    fn wrap(&self, value: i128) -> i128 {
-        let (lowest, size) = self.value_domain();
+    fn wrap_to_field_range(&self, value: i128) -> i128 {
+        let (lowest, size) = self.min_and_value_count();
         (value - lowest).rem_euclid(size) + lowest
     }
 
     fn read(&self, bytes: &[u8]) -> i64 {
-        self.wrap(self.bits.clone().fold(0, |value, offset| {
+        self.wrap_to_field_range(self.bits.clone().fold(0, |value, offset| {
             value << 1 | i128::from(bit_at(bytes, offset))
         })) as i64
     }
@@ -267,14 +269,14 @@ impl FieldAccess {
             Some(FieldChange::Set(value)) => i128::from(value.cast_unsigned()),
             Some(FieldChange::Add(by)) => i128::from(before) + i128::from(by),
         };
-        let (lowest, size) = self.value_domain();
+        let (lowest, size) = self.min_and_value_count();
         let after = match self.overflow {
             FieldOverflow::Saturate => wanted.clamp(lowest, lowest + size - 1),
-            FieldOverflow::Fail if self.wrap(wanted) != wanted => return Resp::Nil,
-            _ => self.wrap(wanted),
+            FieldOverflow::Fail if self.wrap_to_field_range(wanted) != wanted => return Resp::Nil,
+            _ => self.wrap_to_field_range(wanted),
         };
         for (place, offset) in self.bits.clone().rev().enumerate() {
-            put_bit(bytes, offset, after >> place & 1 == 1);
+            set_bit_at(bytes, offset, after >> place & 1 == 1);
         }
         Resp::Integer(if matches!(self.change, Some(FieldChange::Set(_))) {
             before
@@ -315,7 +317,7 @@ fn bit_field(keyspace: &mut Keyspace<'_>, words: &[Bytes], may_write: bool) -> F
                 };
                 rest
             }
-            _ => return Err(syntax()),
+            _ => return Err(syntax_error()),
         };
     }
     match accesses
@@ -356,7 +358,7 @@ fn write_fields(
         }))
     })?;
     if has_written {
-        keyspace.notify(EventClass::String, "setbit", key)?;
+        keyspace.notify_key_event(EventClass::String, "setbit", key)?;
     }
     Ok(replies)
 }

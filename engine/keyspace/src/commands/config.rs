@@ -12,7 +12,7 @@ use crate::resp::words::{integer, pairs};
 static GET: KeyspaceCommand = read_command("config", -2, "Reads the setting", get).keyless();
 static SET: KeyspaceCommand = write_command("config", -3, "Changes the setting", set).keyless();
 
-pub(super) fn find(words: &[Bytes]) -> Option<&'static KeyspaceCommand> {
+pub(super) fn find_subcommand(words: &[Bytes]) -> Option<&'static KeyspaceCommand> {
     match (&words.first()?[..], &words.get(1)?[..]) {
         (b"config", b"get") => Some(&GET),
         (b"config", b"set") => Some(&SET),

@@ -10,7 +10,7 @@ use crate::data::{Fallible, Keyspace, ValueType};
 use crate::resp::Resp;
 
 /// Runs a command on a key.
-pub(super) fn invoke(
+pub(super) fn run_command_on_key(
     keyspace: &mut Keyspace<'_>,
     name: &'static str,
     key: &Bytes,
@@ -42,8 +42,8 @@ pub(super) fn read_contents(
         ValueType::Stream => return dump_stream(keyspace, key),
     };
     let mut contents = Vec::new();
-    flatten(
-        invoke(
+    flatten_reply(
+        run_command_on_key(
             keyspace,
             name,
             key,
@@ -72,20 +72,20 @@ pub(super) fn write_contents(
         ValueType::SortedSet => "zadd",
         ValueType::Stream => return restore_stream(keyspace, key, &contents),
     };
-    invoke(keyspace, name, key, contents).map(drop)
+    run_command_on_key(keyspace, name, key, contents).map(drop)
 }
 
-fn flatten(reply: Resp, out: &mut Vec<Bytes>) {
+fn flatten_reply(reply: Resp, out: &mut Vec<Bytes>) {
     match reply {
         Resp::Bulk(bytes) => out.push(bytes),
         Resp::Double(score) => out.push(format!("{score:e}").into()),
         Resp::Array(items) | Resp::Set(items) => {
-            items.into_iter().for_each(|item| flatten(item, out))
+            items.into_iter().for_each(|item| flatten_reply(item, out))
         }
         Resp::Map(pairs) | Resp::Pairs(pairs) => pairs
             .into_iter()
             .flatten()
-            .for_each(|item| flatten(item, out)),
+            .for_each(|item| flatten_reply(item, out)),
         _ => {}
     }
 }

@@ -6,15 +6,15 @@ use super::{KeyspaceCommand, read_command, write_command};
 use crate::data::{ChannelKind, Fallible, Keyspace};
 use crate::limits::{DATABASES, KEY_BYTES_MAX};
 use crate::resp::Resp;
-use crate::resp::words::{integer, keyword, syntax, wrong_count};
+use crate::resp::words::{integer, keyword, syntax_error, wrong_arity_error};
 
 #[rustfmt::skip]
 pub(super) const SERVER_COMMANDS: &[KeyspaceCommand] = &[
     read_command("dbsize", 1, "Returns the number of keys", |keyspace, _| Ok(Resp::Integer(keyspace.counts().keys.cast_signed()))).keyless(),
     write_command("flushdb", -1, "Deletes all keys of the selected database", |keyspace, words| {
-        flush(keyspace, words, keyspace.db..keyspace.db + 1)
+        flush_databases(keyspace, words, keyspace.db..keyspace.db + 1)
     }).keyless(),
-    write_command("flushall", -1, "Deletes all keys of all databases", |keyspace, words| flush(keyspace, words, 0..DATABASES)).keyless(),
+    write_command("flushall", -1, "Deletes all keys of all databases", |keyspace, words| flush_databases(keyspace, words, 0..DATABASES)).keyless(),
     write_command("swapdb", 3, "Exchanges the contents of two databases", swap_databases).keyless(),
     read_command("time", 1, "Returns the leader's time in seconds and microseconds", time).keyless(),
 ];
@@ -51,7 +51,7 @@ fn check_database_index(index: i32) -> Fallible<usize> {
         .ok_or_else(|| Resp::err("DB index is out of range"))
 }
 
-pub(super) fn database_index(word: &[u8]) -> Fallible<usize> {
+pub(super) fn parse_database_index(word: &[u8]) -> Fallible<usize> {
     check_database_index(parse_i32(word)?)
 }
 
@@ -73,13 +73,13 @@ pub(super) fn is_flush_mode(words: &[Bytes]) -> bool {
             .all(|mode| matches!(&keyword(mode)[..], b"sync" | b"async"))
 }
 
-fn flush(
+fn flush_databases(
     keyspace: &mut Keyspace<'_>,
     words: &[Bytes],
     databases: core::ops::Range<usize>,
 ) -> Fallible<Resp> {
     if !is_flush_mode(&words[1..]) {
-        return Err(syntax());
+        return Err(syntax_error());
     }
     databases.for_each(|db| keyspace.flush(db));
     Ok(Resp::OK)
@@ -104,7 +104,7 @@ fn publish(keyspace: &mut Keyspace<'_>, words: &[Bytes], kind: ChannelKind) -> F
         )));
     }
     keyspace
-        .publish_to(kind, &words[1], &words[2])
+        .publish_to_channel(kind, &words[1], &words[2])
         .map(Resp::from)
 }
 
@@ -119,12 +119,12 @@ fn ping(_: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     match words {
         [_] => Ok(Resp::status("PONG")),
         [_, message] => Ok(message.into()),
-        _ => Err(wrong_count(&words[0])),
+        _ => Err(wrong_arity_error(&words[0])),
     }
 }
 
 /// Parses the argument of `SELECT`.
-pub(crate) fn selected_database(word: &[u8], has_shards: bool) -> Fallible<usize> {
+pub(crate) fn parse_select_argument(word: &[u8], has_shards: bool) -> Fallible<usize> {
     match parse_i32(word)? {
         index if has_shards && index != 0 => {
             Err(Resp::err("SELECT is not allowed in cluster mode"))
@@ -134,6 +134,6 @@ pub(crate) fn selected_database(word: &[u8], has_shards: bool) -> Fallible<usize
 }
 
 fn select(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
-    keyspace.db = selected_database(&words[1], keyspace.context.slots.is_some())?;
+    keyspace.db = parse_select_argument(&words[1], keyspace.context.slots.is_some())?;
     Ok(Resp::OK)
 }

@@ -15,7 +15,7 @@ use super::expiry::now_ms;
 use crate::data::{EventClass, Fallible, Keyspace, ValueType};
 use crate::resp::Resp;
 use crate::resp::deadlines::TimeUnit;
-use crate::resp::words::{float, integer, keyword, syntax};
+use crate::resp::words::{float, integer, keyword, syntax_error};
 
 const VERSION: u8 = 1;
 
@@ -40,15 +40,17 @@ pub(super) fn restore(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<
         match &keyword(word)[..] {
             b"replace" => replaces = true,
             b"absttl" => unit = TimeUnit::UnixMs,
-            b"idletime" if !has_frequency => match integer(options.next().ok_or_else(syntax)?)? {
-                0.. => has_idle_time = true,
-                _ => return Err(Resp::err("Invalid IDLETIME value, must be >= 0")),
-            },
-            b"freq" if !has_idle_time => match integer(options.next().ok_or_else(syntax)?)? {
+            b"idletime" if !has_frequency => {
+                match integer(options.next().ok_or_else(syntax_error)?)? {
+                    0.. => has_idle_time = true,
+                    _ => return Err(Resp::err("Invalid IDLETIME value, must be >= 0")),
+                }
+            }
+            b"freq" if !has_idle_time => match integer(options.next().ok_or_else(syntax_error)?)? {
                 0..=255 => has_frequency = true,
                 _ => return Err(Resp::err("Invalid FREQ value, must be >= 0 and <= 255")),
             },
-            _ => return Err(syntax()),
+            _ => return Err(syntax_error()),
         }
     }
     if !replaces && keyspace.get(key)?.is_some() {
@@ -65,7 +67,7 @@ pub(super) fn restore(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<
         Some((checked @ [VERSION, kind, strings @ ..], checksum))
             if hash64(checked).to_be_bytes() == *checksum =>
         {
-            decode(*kind, &words[3].slice_ref(strings))
+            decode_payload(*kind, &words[3].slice_ref(strings))
                 .ok_or_else(|| Resp::err("Bad data format"))?
         }
         _ => return Err(Resp::err("DUMP payload version or checksum are wrong")),
@@ -81,12 +83,12 @@ pub(super) fn restore(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<
         record.deadline_ms = deadline_ms.map(i64::cast_unsigned);
         keyspace.save(key, &record)?;
     }
-    keyspace.notify(EventClass::New, "new", key)?;
-    keyspace.notify(EventClass::Generic, "restore", key)?;
+    keyspace.notify_key_event(EventClass::New, "new", key)?;
+    keyspace.notify_key_event(EventClass::Generic, "restore", key)?;
     Ok(Resp::OK)
 }
 
-fn decode(kind: u8, strings: &Bytes) -> Option<(ValueType, Vec<Bytes>)> {
+fn decode_payload(kind: u8, strings: &Bytes) -> Option<(ValueType, Vec<Bytes>)> {
     let kind = *ValueType::ALL.get(usize::from(kind))?;
     let (mut reader, mut contents) = (Reader::new(strings), Vec::new());
     while !reader.rest().is_empty() {

@@ -38,7 +38,7 @@ pub(super) fn save_with_deadline(
     }
     record.deadline_ms = deadline_ms.map(i64::cast_unsigned);
     keyspace.save(key, &record)?;
-    keyspace.notify(
+    keyspace.notify_key_event(
         EventClass::Generic,
         deadline_ms.map_or("persist", |_| "expire"),
         key,
@@ -59,7 +59,9 @@ fn expire(keyspace: &mut Keyspace<'_>, words: &[Bytes], unit: TimeUnit) -> Falli
 fn get_expiry(keyspace: &mut Keyspace<'_>, words: &[Bytes], unit: TimeUnit) -> Fallible<Resp> {
     Ok(Resp::Integer(
         match keyspace.get(&words[1])?.map(|record| record.deadline_ms) {
-            Some(Some(deadline_ms)) => unit.express(deadline_ms.cast_signed(), now_ms(keyspace)),
+            Some(Some(deadline_ms)) => {
+                unit.convert_deadline(deadline_ms.cast_signed(), now_ms(keyspace))
+            }
             Some(None) => -1,
             None => -2,
         },

@@ -2,12 +2,14 @@
 
 use bytes::Bytes;
 
-use super::databases::{database_index, reject_in_cluster_mode};
+use super::databases::{parse_database_index, reject_in_cluster_mode};
 use super::{KeyspaceCommand, dump, read_command, sort, write_command};
 use crate::data::{CURSOR_BYTES, EventClass, Fallible, KeyRecord, Keyspace, ValueType};
 use crate::limits::REPLY_BYTES_MAX;
 use crate::resp::pattern::{KeyPattern, ScanWords};
-use crate::resp::words::{keyword, option, syntax, unknown_subcommand, wrong_count};
+use crate::resp::words::{
+    keyword, lowercase_argument, syntax_error, unknown_subcommand, wrong_arity_error,
+};
 use crate::resp::{Resp, whole_number};
 
 #[rustfmt::skip]
@@ -26,9 +28,9 @@ pub(super) const COMMANDS: &[KeyspaceCommand] = &[
     read_command("randomkey", 1, "Returns a random key", random_key).keyless(),
     read_command("object", -2, "Describes how a value is stored; ENCODING, REFCOUNT", object).with_keys(2, 2, 1),
     write_command("sort", -2, "Sorts a list, set or sorted set; BY, LIMIT, GET, ASC, DESC, ALPHA, STORE", |keyspace, words| {
-        sort::run(keyspace, words, true)
+        sort::sort_command(keyspace, words, true)
     }),
-    read_command("sort_ro", -2, "SORT without STORE", |keyspace, words| sort::run(keyspace, words, false)),
+    read_command("sort_ro", -2, "SORT without STORE", |keyspace, words| sort::sort_command(keyspace, words, false)),
     read_command("dump", 2, "Serializes a value for RESTORE", dump::dump),
     write_command("restore", -4, "Creates a key from the result of DUMP; REPLACE, ABSTTL", dump::restore),
 ];
@@ -78,8 +80,8 @@ fn rename(keyspace: &mut Keyspace<'_>, words: &[Bytes], replaces: bool) -> Falli
     keyspace.detach(from)?;
     keyspace.remove(to)?;
     keyspace.save(to, &record)?;
-    keyspace.notify(EventClass::Generic, "rename_from", from)?;
-    keyspace.notify(EventClass::Generic, "rename_to", to)?;
+    keyspace.notify_key_event(EventClass::Generic, "rename_from", from)?;
+    keyspace.notify_key_event(EventClass::Generic, "rename_to", to)?;
     Ok(true.into())
 }
 
@@ -96,7 +98,7 @@ fn in_database<T>(
 }
 
 /// Copies a value with its deadline, and returns whether it did.
-fn copy_to(
+fn copy_key_to(
     keyspace: &mut Keyspace<'_>,
     from: &Bytes,
     (db, to): (usize, &Bytes),
@@ -124,17 +126,17 @@ fn copy(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     while let Some(word) = options.next() {
         match &keyword(word)[..] {
             b"replace" => replaces = true,
-            b"db" => db = database_index(options.next().ok_or_else(syntax)?)?,
-            _ => return Err(syntax()),
+            b"db" => db = parse_database_index(options.next().ok_or_else(syntax_error)?)?,
+            _ => return Err(syntax_error()),
         }
     }
     if db != 0 {
         reject_in_cluster_mode(keyspace, "Copying to another database")?;
     }
-    let is_copied = copy_to(keyspace, &words[1], (db, &words[2]), replaces)?;
+    let is_copied = copy_key_to(keyspace, &words[1], (db, &words[2]), replaces)?;
     if is_copied {
         in_database(keyspace, db, |keyspace| {
-            keyspace.notify(EventClass::Generic, "copy_to", &words[2])
+            keyspace.notify_key_event(EventClass::Generic, "copy_to", &words[2])
         })?;
     }
     Ok(is_copied.into())
@@ -142,12 +144,12 @@ fn copy(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
 
 fn move_key(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     reject_in_cluster_mode(keyspace, "MOVE")?;
-    let (key, db) = (&words[1], database_index(&words[2])?);
-    let is_moved = copy_to(keyspace, key, (db, key), false)? && keyspace.remove(key)?;
+    let (key, db) = (&words[1], parse_database_index(&words[2])?);
+    let is_moved = copy_key_to(keyspace, key, (db, key), false)? && keyspace.remove(key)?;
     if is_moved {
-        keyspace.notify(EventClass::Generic, "move_from", key)?;
+        keyspace.notify_key_event(EventClass::Generic, "move_from", key)?;
         in_database(keyspace, db, |keyspace| {
-            keyspace.notify(EventClass::Generic, "move_to", key)
+            keyspace.notify_key_event(EventClass::Generic, "move_to", key)
         })?;
     }
     Ok(is_moved.into())
@@ -192,7 +194,7 @@ fn keys(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
 fn scan(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let scan = ScanWords::read(&words[1..])?;
     let wants = |key: &[u8], kind: ValueType| {
-        scan.of_type.as_ref().is_none_or(|name| name == kind.name()) && scan.wants(key)
+        scan.of_type.as_ref().is_none_or(|name| name == kind.name()) && scan.matches(key)
     };
     let longest_word = words.iter().map(Bytes::len).max().unwrap_or(0);
     let (next, keys) = find_keys(keyspace, (scan.cursor, scan.count), longest_word, wants)?;
@@ -223,9 +225,9 @@ fn random_key(keyspace: &mut Keyspace<'_>, _: &[Bytes]) -> Fallible<Resp> {
 }
 
 fn object(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
-    let subcommand = option(&words[1]);
+    let subcommand = lowercase_argument(&words[1]);
     match (&*subcommand, &words[2..]) {
-        ("encoding", [key]) => Ok(keyspace.get(key)?.map(|record| Resp::text(encoding(&record))).into()),
+        ("encoding", [key]) => Ok(keyspace.get(key)?.map(|record| Resp::text(encoding_name(&record))).into()),
         ("refcount", [key]) => Ok(keyspace.get(key)?.map(|_| Resp::Integer(1)).into()),
         ("idletime" | "freq", [key]) => match keyspace.get(key)? {
             Some(_) => Err(Resp::err("accesses are not tracked, because keys are never evicted")),
@@ -239,7 +241,7 @@ fn object(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
             .map(Resp::status),
         )),
         ("encoding" | "refcount" | "idletime" | "freq" | "help", _) => {
-            Err(wrong_count(format!("object|{subcommand}").as_bytes()))
+            Err(wrong_arity_error(format!("object|{subcommand}").as_bytes()))
         }
         _ => Err(unknown_subcommand("OBJECT", &words[1])),
     }
@@ -247,7 +249,7 @@ fn object(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
 
 /// Returns the name that `OBJECT ENCODING` reports. Kvorum has only one layout per type, so it reports the encoding
 /// that Redis would use for the same string, or for a large collection of the same type.
-fn encoding(record: &KeyRecord) -> &'static str {
+fn encoding_name(record: &KeyRecord) -> &'static str {
     match record.kind {
         ValueType::String if record.body.len() > 44 => "raw",
         ValueType::String if whole_number(&record.body).is_some() => "int",

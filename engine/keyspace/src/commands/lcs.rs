@@ -5,12 +5,12 @@ use bytes::Bytes;
 use crate::data::{Fallible, Keyspace, ValueType};
 use crate::limits::LCS_CELLS_MAX;
 use crate::resp::Resp;
-use crate::resp::words::{integer, keyword, syntax};
+use crate::resp::words::{integer, keyword, syntax_error};
 
 /// The number of table cells that take about as long to fill as one stored key takes to read.
 const CELLS_PER_OPERATION: usize = 256;
 
-pub(super) fn run(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+pub(super) fn lcs_command(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let mut string = |key| match keyspace.get(key)? {
         Some(record) if record.kind == ValueType::String => Ok(record.body),
         Some(_) => Err(Resp::err("The specified keys must contain string values")),
@@ -25,8 +25,8 @@ pub(super) fn run(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp
             b"len" => wants_length = true,
             b"idx" => wants_indexes = true,
             b"withmatchlen" => with_lengths = true,
-            b"minmatchlen" => shortest = integer(options.next().ok_or_else(syntax)?)?,
-            _ => return Err(syntax()),
+            b"minmatchlen" => shortest = integer(options.next().ok_or_else(syntax_error)?)?,
+            _ => return Err(syntax_error()),
         }
     }
     if wants_length && wants_indexes {

@@ -29,7 +29,7 @@ use bytes::Bytes;
 use kvorum::ring::slot;
 use smallvec::SmallVec;
 
-pub(crate) use self::databases::selected_database;
+pub(crate) use self::databases::parse_select_argument;
 pub(crate) use self::lua::LuaScripts;
 pub use self::lua::ScriptClock;
 use crate::data::{Fallible, Keyspace, ValueType};
@@ -188,14 +188,15 @@ impl KeyspaceCommand {
         static SORTED: LazyLock<Vec<(u128, &KeyspaceCommand)>> = LazyLock::new(|| {
             let all = COMMAND_GROUPS.iter().flat_map(|(_, commands)| *commands);
             let pack = |command: &KeyspaceCommand| {
-                pack_name(command.name.as_bytes()).expect("a command name must fit in 16 bytes")
+                name_to_lookup_key(command.name.as_bytes())
+                    .expect("a command name must fit in 16 bytes")
             };
             let mut all: Vec<_> = all.map(|command| (pack(command), command)).collect();
             all.sort_unstable_by_key(|(name, _)| *name);
             all
         });
         let (_, command) = SORTED[SORTED
-            .binary_search_by_key(&pack_name(name)?, |(name, _)| *name)
+            .binary_search_by_key(&name_to_lookup_key(name)?, |(name, _)| *name)
             .ok()?];
         // Leading zero bytes don't change the packed name.
         (command.name.len() == name.len()).then_some(command)
@@ -203,7 +204,7 @@ impl KeyspaceCommand {
 }
 
 /// Converts a name to a number, so that a lookup compares numbers instead of strings.
-fn pack_name(name: &[u8]) -> Option<u128> {
+fn name_to_lookup_key(name: &[u8]) -> Option<u128> {
     let append = |packed: u128, byte: &u8| packed << 8 | u128::from(byte.to_ascii_lowercase());
     (name.len() <= 16).then(|| name.iter().fold(0, append))
 }
@@ -222,12 +223,12 @@ impl KeyspaceCall {
     /// Returns the reply for an unknown command or a wrong number of arguments.
     pub fn new(words: Vec<Bytes>) -> Fallible<Self> {
         let name = words.first().map_or(&[][..], |name| name);
-        match KeyspaceCommand::named(name).or_else(|| config::find(&words)) {
-            Some(command) => Self::of(command, words),
+        match KeyspaceCommand::named(name).or_else(|| config::find_subcommand(&words)) {
+            Some(command) => Self::for_command(command, words),
             None => {
-                let quoted = |word: &Bytes| format!("'{}' ", words::shown(word));
+                let quoted = |word: &Bytes| format!("'{}' ", words::display_argument(word));
                 let first: String = words.iter().skip(1).take(4).map(quoted).collect();
-                let name = words::shown(name);
+                let name = words::display_argument(name);
                 Err(Resp::err(format_args!(
                     "unknown command '{name}', with args beginning with: {first}"
                 )))
@@ -239,11 +240,11 @@ impl KeyspaceCall {
     ///
     /// # Errors
     /// Returns the reply for a wrong number of arguments.
-    pub fn of(command: &'static KeyspaceCommand, words: Vec<Bytes>) -> Fallible<Self> {
+    pub fn for_command(command: &'static KeyspaceCommand, words: Vec<Bytes>) -> Fallible<Self> {
         let count = words.len() as i64;
         match count == command.arity || command.arity < 0 && count >= -command.arity {
             true => Ok(Self { command, words }),
-            false => Err(words::wrong_count(command.name.as_bytes())),
+            false => Err(words::wrong_arity_error(command.name.as_bytes())),
         }
     }
 
@@ -319,5 +320,13 @@ impl KeyspaceCall {
             keyspace.roll_back(start);
             error
         })
+    }
+}
+
+impl KeyspaceCall {
+    /// The old name of [`Self::for_command`].
+    #[deprecated(since = "0.2.0", note = "renamed to `for_command`")]
+    pub fn of(command: &'static KeyspaceCommand, words: Vec<Bytes>) -> Fallible<Self> {
+        Self::for_command(command, words)
     }
 }

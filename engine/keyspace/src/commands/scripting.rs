@@ -7,15 +7,15 @@ use super::lua::sha1_hex;
 use super::{KeyspaceCommand, read_command, write_command};
 use crate::data::{Fallible, Keyspace, ScriptCall};
 use crate::resp::Resp;
-use crate::resp::words::{integer, option, unknown_subcommand, wrong_count};
+use crate::resp::words::{integer, lowercase_argument, unknown_subcommand, wrong_arity_error};
 
 #[rustfmt::skip]
 pub(super) const COMMANDS: &[KeyspaceCommand] = &[
     write_command("eval", -3, "Runs a Lua script atomically", |keyspace, words| eval(keyspace, words, false)).with_counted_keys(2, false),
     read_command("eval_ro", -3, "EVAL for a script that doesn't write", |keyspace, words| eval(keyspace, words, true)).with_counted_keys(2, false),
-    write_command("evalsha", -3, "Runs a stored script", |keyspace, words| eval_stored(keyspace, words, false)).with_counted_keys(2, false),
-    read_command("evalsha_ro", -3, "EVALSHA for a script that doesn't write", |keyspace, words| eval_stored(keyspace, words, true)).with_counted_keys(2, false),
-    write_command("script", -2, "Manages the stored scripts; LOAD, EXISTS, FLUSH", script).keyless(),
+    write_command("evalsha", -3, "Runs a stored script", |keyspace, words| eval_sha(keyspace, words, false)).with_counted_keys(2, false),
+    read_command("evalsha_ro", -3, "EVALSHA for a script that doesn't write", |keyspace, words| eval_sha(keyspace, words, true)).with_counted_keys(2, false),
+    write_command("script", -2, "Manages the stored scripts; LOAD, EXISTS, FLUSH", script_command).keyless(),
 ];
 
 /// The length of a SHA-1 digest in hexadecimal.
@@ -24,7 +24,7 @@ const DIGEST_BYTES: usize = 40;
 const SOURCE_BYTES_PER_OPERATION: usize = 16;
 
 /// Splits the arguments of `EVAL` into `KEYS` and `ARGV`.
-fn keys_and_arguments(words: &[Bytes]) -> Fallible<(&[Bytes], &[Bytes])> {
+fn split_keys_and_arguments(words: &[Bytes]) -> Fallible<(&[Bytes], &[Bytes])> {
     let count = usize::try_from(integer(&words[2])?)
         .map_err(|_| Resp::err("Number of keys can't be negative"))?;
     words[3..]
@@ -33,7 +33,7 @@ fn keys_and_arguments(words: &[Bytes]) -> Fallible<(&[Bytes], &[Bytes])> {
 }
 
 /// Stores a script if it compiles, and returns its digest.
-fn load(keyspace: &mut Keyspace<'_>, source: &Bytes) -> Fallible<String> {
+fn compile_and_store(keyspace: &mut Keyspace<'_>, source: &Bytes) -> Fallible<String> {
     keyspace.charge(source.len() / SOURCE_BYTES_PER_OPERATION);
     let digest = sha1_hex(source);
     keyspace
@@ -52,8 +52,11 @@ fn stored_script(keyspace: &mut Keyspace<'_>, digest: &[u8]) -> Fallible<Option<
 }
 
 fn eval(keyspace: &mut Keyspace<'_>, words: &[Bytes], read_only: bool) -> Fallible<Resp> {
-    let (keys, arguments) = keys_and_arguments(words)?;
-    let (digest, scripts) = (load(keyspace, &words[1])?, keyspace.context.scripts);
+    let (keys, arguments) = split_keys_and_arguments(words)?;
+    let (digest, scripts) = (
+        compile_and_store(keyspace, &words[1])?,
+        keyspace.context.scripts,
+    );
     scripts.run(
         keyspace,
         ScriptCall {
@@ -66,12 +69,12 @@ fn eval(keyspace: &mut Keyspace<'_>, words: &[Bytes], read_only: bool) -> Fallib
     )
 }
 
-fn eval_stored(keyspace: &mut Keyspace<'_>, words: &[Bytes], read_only: bool) -> Fallible<Resp> {
+fn eval_sha(keyspace: &mut Keyspace<'_>, words: &[Bytes], read_only: bool) -> Fallible<Resp> {
     let unknown = || Resp::Error("NOSCRIPT No matching script. Please use EVAL.".to_owned());
     if words[1].len() != DIGEST_BYTES {
         return Err(unknown());
     }
-    let (keys, arguments) = keys_and_arguments(words)?;
+    let (keys, arguments) = split_keys_and_arguments(words)?;
     let (digest, scripts) = (words[1].to_ascii_lowercase(), keyspace.context.scripts);
     let source = keyspace.script(&digest)?.ok_or_else(unknown)?;
     scripts.run(
@@ -86,10 +89,10 @@ fn eval_stored(keyspace: &mut Keyspace<'_>, words: &[Bytes], read_only: bool) ->
     )
 }
 
-fn script(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
-    let subcommand = option(&words[1]);
+fn script_command(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    let subcommand = lowercase_argument(&words[1]);
     match (&*subcommand, &words[2..]) {
-        ("load", [source]) => load(keyspace, source).map(Resp::text),
+        ("load", [source]) => compile_and_store(keyspace, source).map(Resp::text),
         ("exists", digests @ [_, ..]) => {
             let exists = |digest: &Bytes| Ok(stored_script(keyspace, digest)?.is_some().into());
             digests.iter().map(exists).collect::<Fallible<_>>().map(Resp::Array)
@@ -106,7 +109,7 @@ fn script(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
             ]
             .map(Resp::status),
         )),
-        ("load" | "exists" | "kill" | "help", _) => Err(wrong_count(format!("script|{subcommand}").as_bytes())),
+        ("load" | "exists" | "kill" | "help", _) => Err(wrong_arity_error(format!("script|{subcommand}").as_bytes())),
         _ => Err(unknown_subcommand("SCRIPT", &words[1])),
     }
 }

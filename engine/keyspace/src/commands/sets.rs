@@ -18,24 +18,24 @@ const SORTED_INTEGERS_MAX: usize = 512;
 
 #[rustfmt::skip]
 pub(super) const COMMANDS: &[KeyspaceCommand] = &[
-    write_command("sadd", -3, "Adds members to a set.", |keyspace, words| Ok(add(keyspace, &words[1], &words[2..])?.into())),
-    write_command("srem", -3, "Removes members.", remove),
+    write_command("sadd", -3, "Adds members to a set.", |keyspace, words| Ok(add_members(keyspace, &words[1], &words[2..])?.into())),
+    write_command("srem", -3, "Removes members.", remove_members),
     read_command("scard", 2, "Counts the members.", |keyspace, words| {
-        Ok(Resp::Integer(open(keyspace, &words[1])?.map_or(0, |set| set.len() as i64)))
+        Ok(Resp::Integer(open_set(keyspace, &words[1])?.map_or(0, |set| set.len() as i64)))
     }),
     read_command("sismember", 3, "Checks whether a value is a member.", |keyspace, words| {
-        let set = open(keyspace, &words[1])?;
+        let set = open_set(keyspace, &words[1])?;
         contains(keyspace, set.as_ref(), &words[2])
     }),
     read_command("smismember", -3, "Checks whether each of several values is a member.", |keyspace, words| {
-        let set = open(keyspace, &words[1])?;
+        let set = open_set(keyspace, &words[1])?;
         words[2..].iter().map(|member| contains(keyspace, set.as_ref(), member)).collect::<Fallible<_>>().map(Resp::Array)
     }),
     read_command("smembers", 2, "Returns all members.", |keyspace, words| combine_sets(keyspace, Intersection, &words[1..])),
     write_command("smove", 4, "Moves a member to another set.", move_member).with_keys(1, 2, 1),
     write_command("spop", -2, "Removes and returns random members.", pop),
     read_command("srandmember", -2, "Returns random members.", random_members),
-    read_command("sscan", -3, "Returns a page of members.", |keyspace, words| CollectionPage::reply(keyspace, words, open, SlotTable::scan)),
+    read_command("sscan", -3, "Returns a page of members.", |keyspace, words| CollectionPage::run_scan_command(keyspace, words, open_set, SlotTable::scan_page)),
     read_command("sunion", -2, "Returns the union of sets.", |keyspace, words| combine_sets(keyspace, Union, &words[1..])).with_keys(1, -1, 1),
     read_command("sinter", -2, "Returns the intersection of sets.", |keyspace, words| combine_sets(keyspace, Intersection, &words[1..])).with_keys(1, -1, 1),
     read_command("sdiff", -2, "Returns the members that are only in the first set.", |keyspace, words| combine_sets(keyspace, Difference, &words[1..])).with_keys(1, -1, 1),
@@ -45,7 +45,7 @@ pub(super) const COMMANDS: &[KeyspaceCommand] = &[
     read_command("sintercard", -3, "Counts the intersection of sets.", count_intersection).with_counted_keys(1, false),
 ];
 
-fn open(keyspace: &mut Keyspace<'_>, key: &Bytes) -> Fallible<Option<SlotTable>> {
+fn open_set(keyspace: &mut Keyspace<'_>, key: &Bytes) -> Fallible<Option<SlotTable>> {
     SlotTable::open(keyspace, key, Set)
 }
 
@@ -54,39 +54,39 @@ fn contains(keyspace: &mut Keyspace<'_>, set: Option<&SlotTable>, member: &[u8])
         .map(Resp::from)
 }
 
-fn add(keyspace: &mut Keyspace<'_>, key: &Bytes, members: &[Bytes]) -> Fallible<usize> {
+fn add_members(keyspace: &mut Keyspace<'_>, key: &Bytes, members: &[Bytes]) -> Fallible<usize> {
     let (mut set, mut added) = (SlotTable::open_or_create(keyspace, key, Set)?, 0);
     for member in members {
         added += usize::from(set.insert(keyspace, member, &Bytes::new())?);
     }
     if added > 0 {
         set.save(keyspace, key)?;
-        keyspace.notify(EventClass::Set, "sadd", key)?;
+        keyspace.notify_key_event(EventClass::Set, "sadd", key)?;
     }
     Ok(added)
 }
 
-fn remove(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
-    let removed = SlotTable::remove_all(keyspace, words, Set)?;
+fn remove_members(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    let removed = SlotTable::run_remove_command(keyspace, words, Set)?;
     if removed > 0 {
-        keyspace.notify(EventClass::Set, "srem", &words[1])?;
+        keyspace.notify_key_event(EventClass::Set, "srem", &words[1])?;
     }
     Ok(removed.into())
 }
 
 fn move_member(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
-    let Some(mut source) = open(keyspace, &words[1])? else {
+    let Some(mut source) = open_set(keyspace, &words[1])? else {
         return Ok(false.into());
     };
-    open(keyspace, &words[2])?;
+    open_set(keyspace, &words[2])?;
     if words[1] == words[2] {
         return contains(keyspace, Some(&source), &words[3]);
     }
     let is_moved = source.remove(keyspace, &words[3])?;
     if is_moved {
         source.save(keyspace, &words[1])?;
-        keyspace.notify(EventClass::Set, "srem", &words[1])?;
-        add(keyspace, &words[2], &words[3..])?;
+        keyspace.notify_key_event(EventClass::Set, "srem", &words[1])?;
+        add_members(keyspace, &words[2], &words[3..])?;
     }
     Ok(is_moved.into())
 }
@@ -96,24 +96,24 @@ fn pop(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
         .map(|count| words::count(count))
         .transpose()?;
     let (mut popped, mut size) = (Vec::new(), ReplySize::default());
-    match (open(keyspace, &words[1])?, count) {
+    match (open_set(keyspace, &words[1])?, count) {
         (None, _) | (_, Some(0)) => {}
         (Some(set), Some(count)) if count as u64 >= set.len() => {
             let all = combine_sets(keyspace, Intersection, &words[1..2])?;
             keyspace.remove(&words[1])?;
-            keyspace.notify(EventClass::Set, "spop", &words[1])?;
+            keyspace.notify_key_event(EventClass::Set, "spop", &words[1])?;
             return Ok(all);
         }
         (Some(mut set), _) => {
             for _ in 0..count.unwrap_or(1) {
                 let slot = keyspace.rng().below(set.len());
                 let key = set.key_at(keyspace, slot)?;
-                let member = set.name(keyspace, &key)?;
+                let member = set.read_name(keyspace, &key)?;
                 set.remove(keyspace, &member)?;
                 popped.push(size.track_bulk(member)?);
             }
             set.save(keyspace, &words[1])?;
-            keyspace.notify(EventClass::Set, "spop", &words[1])?;
+            keyspace.notify_key_event(EventClass::Set, "spop", &words[1])?;
         }
     }
     Ok(if count.is_some() {
@@ -125,12 +125,12 @@ fn pop(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
 
 fn random_members(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let picks = RandomPicks::parse(words, None)?;
-    let Some(set) = open(keyspace, &words[1])? else {
-        return Ok(picks.empty_reply());
+    let Some(set) = open_set(keyspace, &words[1])? else {
+        return Ok(picks.missing_key_reply());
     };
-    picks.reply(keyspace, set.len(), |keyspace, slot, size| {
+    picks.pick_and_reply(keyspace, set.len(), |keyspace, slot, size| {
         let key = set.key_at(keyspace, slot)?;
-        Ok((size.track_bulk(set.name(keyspace, &key)?)?, None))
+        Ok((size.track_bulk(set.read_name(keyspace, &key)?)?, None))
     })
 }
 
@@ -139,7 +139,8 @@ fn combine_sets(
     operator: SetOperator,
     keys: &[Bytes],
 ) -> Fallible<Resp> {
-    let mut members = SetCombination::open(keyspace, operator, keys, Set)?.members(keyspace)?;
+    let mut members =
+        SetCombination::open(keyspace, operator, keys, Set)?.into_members(keyspace)?;
     if members.len() <= SORTED_INTEGERS_MAX
         && members
             .iter()
@@ -176,7 +177,7 @@ fn combine_and_store(
         Intersection => "sinterstore",
         Difference => "sdiffstore",
     };
-    keyspace.notify(EventClass::Set, event, &words[1])?;
+    keyspace.notify_key_event(EventClass::Set, event, &words[1])?;
     Ok(Resp::Integer(result.len() as i64))
 }
 
@@ -193,8 +194,8 @@ fn count_intersection(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<
             [name, limit] if name.eq_ignore_ascii_case(b"limit") => {
                 words::at_least(limit, 0, "LIMIT can't be negative")?
             }
-            _ => return Err(words::syntax()),
+            _ => return Err(words::syntax_error()),
         };
     }
-    SetCombination::open(keyspace, Intersection, keys, Set)?.count(keyspace, limit)
+    SetCombination::open(keyspace, Intersection, keys, Set)?.count_reply(keyspace, limit)
 }

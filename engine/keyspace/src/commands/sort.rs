@@ -3,11 +3,11 @@
 use bytes::Bytes;
 use kvorum::ring::slot;
 
-use super::contents::{invoke, read_contents, write_contents};
+use super::contents::{read_contents, run_command_on_key, write_contents};
 use crate::data::{EventClass, Fallible, Keyspace, ValueType};
 use crate::limits::{KEY_BYTES_MAX, REPLY_BYTES_MAX};
 use crate::resp::Resp;
-use crate::resp::words::{float, integer, keyword, syntax};
+use crate::resp::words::{float, integer, keyword, syntax_error};
 
 #[derive(Default)]
 struct SortOptions<'a> {
@@ -52,14 +52,18 @@ impl<'a> SortOptions<'a> {
                     options.gets.push(pattern);
                     rest = later;
                 }
-                _ => return Err(syntax()),
+                _ => return Err(syntax_error()),
             }
         }
         Ok(options)
     }
 }
 
-pub(super) fn run(keyspace: &mut Keyspace<'_>, words: &[Bytes], may_store: bool) -> Fallible<Resp> {
+pub(super) fn sort_command(
+    keyspace: &mut Keyspace<'_>,
+    words: &[Bytes],
+    may_store: bool,
+) -> Fallible<Resp> {
     let (key, has_shards) = (&words[1], keyspace.context.slots.is_some());
     let options = SortOptions::parse(&words[2..], may_store, has_shards)?;
     if has_shards
@@ -98,7 +102,7 @@ pub(super) fn run(keyspace: &mut Keyspace<'_>, words: &[Bytes], may_store: bool)
         .take(options.count.unwrap_or(usize::MAX))
     {
         for pattern in &options.gets {
-            let value = look_up(keyspace, pattern, &element)?;
+            let value = look_up_by_pattern(keyspace, pattern, &element)?;
             room = room
                 .checked_sub(Resp::from(value.as_ref()).bytes())
                 .ok_or_else(Resp::too_long)?;
@@ -120,13 +124,13 @@ pub(super) fn run(keyspace: &mut Keyspace<'_>, words: &[Bytes], may_store: bool)
             .map(|_| count.into());
     }
     if !keyspace.remove(destination)? {
-        keyspace.notify(EventClass::New, "new", destination)?;
+        keyspace.notify_key_event(EventClass::New, "new", destination)?;
     }
     let elements = results.into_iter().map(Option::unwrap_or_default).collect();
     keyspace.without_events(|keyspace| {
         write_contents(keyspace, destination, ValueType::List, elements)
     })?;
-    keyspace.notify(EventClass::List, "sortstore", destination)?;
+    keyspace.notify_key_event(EventClass::List, "sortstore", destination)?;
     Ok(count.into())
 }
 
@@ -138,7 +142,7 @@ fn sort_elements(
     let (mut weighted, mut room) = (Vec::with_capacity(elements.len()), REPLY_BYTES_MAX);
     for element in elements {
         let weight = match options.by {
-            Some(pattern) => look_up(keyspace, pattern, &element)?,
+            Some(pattern) => look_up_by_pattern(keyspace, pattern, &element)?,
             None => Some(element.clone()),
         };
         room = room
@@ -174,7 +178,7 @@ fn sort_elements(
 
 /// Returns the value that a pattern names for an element: `#` is the element itself, `weight_*` is a string, and
 /// `user_*->age` is a field of a hash.
-fn look_up(
+fn look_up_by_pattern(
     keyspace: &mut Keyspace<'_>,
     pattern: &Bytes,
     element: &Bytes,
@@ -206,7 +210,7 @@ fn look_up(
     Ok(match (keyspace.get(&key)?, arrow) {
         (Some(record), None) if record.kind == ValueType::String => Some(record.body),
         (Some(record), Some(arrow)) if record.kind == ValueType::Hash => {
-            match invoke(keyspace, "hget", &key, [suffix.slice(arrow + 2..)])? {
+            match run_command_on_key(keyspace, "hget", &key, [suffix.slice(arrow + 2..)])? {
                 Resp::Bulk(value) => Some(value),
                 _ => None,
             }

@@ -22,27 +22,27 @@ const ENDS: [&str; 2] = ["min", "max"];
 
 #[rustfmt::skip]
 pub(super) const COMMANDS: &[KeyspaceCommand] = &[
-    write_command("zadd", -4, "Adds members to a sorted set, or updates their scores.", |keyspace, words| add(keyspace, words, ScoreOptions::default())),
-    write_command("zincrby", 4, "Adds to a member's score.", |keyspace, words| add(keyspace, words, ScoreOptions::incrementing())),
-    write_command("zrem", -3, "Removes members.", remove),
+    write_command("zadd", -4, "Adds members to a sorted set, or updates their scores.", |keyspace, words| add_members(keyspace, words, ScoreOptions::default())),
+    write_command("zincrby", 4, "Adds to a member's score.", |keyspace, words| add_members(keyspace, words, ScoreOptions::incrementing())),
+    write_command("zrem", -3, "Removes members.", remove_members),
     read_command("zcard", 2, "Counts the members.", |keyspace, words| {
         Ok(Resp::Integer(StoredSortedSet::open(keyspace, &words[1])?.map_or(0, |set| set.len() as i64)))
     }),
-    read_command("zscore", 3, "Returns a member's score.", |keyspace, words| Ok(scores(keyspace, words)?.pop().into())),
-    read_command("zmscore", -3, "Returns the scores of several members.", |keyspace, words| scores(keyspace, words).map(Resp::Array)),
+    read_command("zscore", 3, "Returns a member's score.", |keyspace, words| Ok(get_scores(keyspace, words)?.pop().into())),
+    read_command("zmscore", -3, "Returns the scores of several members.", |keyspace, words| get_scores(keyspace, words).map(Resp::Array)),
     read_command("zrank", 3, "Returns a member's rank, lowest score first.", |keyspace, words| rank(keyspace, words, Ascending)),
     read_command("zrevrank", 3, "Returns a member's rank, highest score first.", |keyspace, words| rank(keyspace, words, Descending)),
     read_command("zrandmember", -2, "Returns random members.", random_members),
     read_command("zscan", -3, "Returns a page of members and their scores.", |keyspace, words| {
-        CollectionPage::reply(keyspace, words, StoredSortedSet::open, StoredSortedSet::scan)
+        CollectionPage::run_scan_command(keyspace, words, StoredSortedSet::open, StoredSortedSet::scan_page)
     }),
 
-    read_command("zrange", -4, "Returns the members in a range of ranks, scores or names.", |keyspace, words| range(keyspace, words, None)),
-    read_command("zrevrange", -4, "Returns the members in a range of ranks, in reverse.", |keyspace, words| range(keyspace, words, Some((Rank, true)))),
-    read_command("zrangebyscore", -4, "Returns the members in a range of scores.", |keyspace, words| range(keyspace, words, Some((Score, false)))),
-    read_command("zrevrangebyscore", -4, "Returns the members in a range of scores, in reverse.", |keyspace, words| range(keyspace, words, Some((Score, true)))),
-    read_command("zrangebylex", -4, "Returns the members in a range of names.", |keyspace, words| range(keyspace, words, Some((Name, false)))),
-    read_command("zrevrangebylex", -4, "Returns the members in a range of names, in reverse.", |keyspace, words| range(keyspace, words, Some((Name, true)))),
+    read_command("zrange", -4, "Returns the members in a range of ranks, scores or names.", |keyspace, words| range_command(keyspace, words, None)),
+    read_command("zrevrange", -4, "Returns the members in a range of ranks, in reverse.", |keyspace, words| range_command(keyspace, words, Some((Rank, true)))),
+    read_command("zrangebyscore", -4, "Returns the members in a range of scores.", |keyspace, words| range_command(keyspace, words, Some((Score, false)))),
+    read_command("zrevrangebyscore", -4, "Returns the members in a range of scores, in reverse.", |keyspace, words| range_command(keyspace, words, Some((Score, true)))),
+    read_command("zrangebylex", -4, "Returns the members in a range of names.", |keyspace, words| range_command(keyspace, words, Some((Name, false)))),
+    read_command("zrevrangebylex", -4, "Returns the members in a range of names, in reverse.", |keyspace, words| range_command(keyspace, words, Some((Name, true)))),
     write_command("zrangestore", -5, "Stores the members in a range of ranks, scores or names.", store_range).with_keys(1, 2, 1),
     read_command("zcount", 4, "Counts the members in a range of scores.", |keyspace, words| count_range(keyspace, words, Score)),
     read_command("zlexcount", 4, "Counts the members in a range of names.", |keyspace, words| count_range(keyspace, words, Name)),
@@ -53,51 +53,55 @@ pub(super) const COMMANDS: &[KeyspaceCommand] = &[
     write_command("zpopmin", -2, "Removes and returns the members with the lowest scores.", |keyspace, words| pop_command(keyspace, words, Ascending)),
     write_command("zpopmax", -2, "Removes and returns the members with the highest scores.", |keyspace, words| pop_command(keyspace, words, Descending)),
     write_command("zmpop", -4, "Pops members from the first sorted set that exists.", |keyspace, words| {
-        MultiPop::parse(words, false, ENDS)?.run(keyspace, pop, nested_pairs)
+        MultiPop::parse(words, false, ENDS)?.pop_or_block(keyspace, pop, to_nested_pairs)
     }).with_counted_keys(1, false),
     write_command("bzpopmin", -3, "Pops the member with the lowest score, or waits for one.", |keyspace, words| {
-        MultiPop::from_single_pop(words, Ascending).run(keyspace, pop, Vec::into_flattened)
+        MultiPop::from_single_pop(words, Ascending).pop_or_block(keyspace, pop, Vec::into_flattened)
     }).with_keys(1, -2, 1).blocking_on(SortedSet),
     write_command("bzpopmax", -3, "Pops the member with the highest score, or waits for one.", |keyspace, words| {
-        MultiPop::from_single_pop(words, Descending).run(keyspace, pop, Vec::into_flattened)
+        MultiPop::from_single_pop(words, Descending).pop_or_block(keyspace, pop, Vec::into_flattened)
     }).with_keys(1, -2, 1).blocking_on(SortedSet),
     write_command("bzmpop", -5, "Pops members from the first sorted set that exists, or waits for one.", |keyspace, words| {
-        MultiPop::parse(words, true, ENDS)?.run(keyspace, pop, nested_pairs)
+        MultiPop::parse(words, true, ENDS)?.pop_or_block(keyspace, pop, to_nested_pairs)
     }).with_counted_keys(2, false).blocking_on(SortedSet),
 
     read_command("zunion", -3, "Returns the union of sorted sets.", |keyspace, words| {
-        combine_sorted_sets(keyspace, words, Union, CombinedInto::Reply)
+        combine_sorted_sets(keyspace, words, Union, CombineOutput::Reply)
     }).with_counted_keys(1, false),
     read_command("zinter", -3, "Returns the intersection of sorted sets.", |keyspace, words| {
-        combine_sorted_sets(keyspace, words, Intersection, CombinedInto::Reply)
+        combine_sorted_sets(keyspace, words, Intersection, CombineOutput::Reply)
     }).with_counted_keys(1, false),
     read_command("zdiff", -3, "Returns the members that are only in the first sorted set.", |keyspace, words| {
-        combine_sorted_sets(keyspace, words, Difference, CombinedInto::Reply)
+        combine_sorted_sets(keyspace, words, Difference, CombineOutput::Reply)
     }).with_counted_keys(1, false),
     write_command("zunionstore", -4, "Stores the union of sorted sets.", |keyspace, words| {
-        combine_sorted_sets(keyspace, words, Union, CombinedInto::Key)
+        combine_sorted_sets(keyspace, words, Union, CombineOutput::Key)
     }).with_counted_keys(2, true),
     write_command("zinterstore", -4, "Stores the intersection of sorted sets.", |keyspace, words| {
-        combine_sorted_sets(keyspace, words, Intersection, CombinedInto::Key)
+        combine_sorted_sets(keyspace, words, Intersection, CombineOutput::Key)
     }).with_counted_keys(2, true),
     write_command("zdiffstore", -4, "Stores the members that are only in the first sorted set.", |keyspace, words| {
-        combine_sorted_sets(keyspace, words, Difference, CombinedInto::Key)
+        combine_sorted_sets(keyspace, words, Difference, CombineOutput::Key)
     }).with_counted_keys(2, true),
     read_command("zintercard", -3, "Counts the intersection of sorted sets.", |keyspace, words| {
-        combine_sorted_sets(keyspace, words, Intersection, CombinedInto::Count)
+        combine_sorted_sets(keyspace, words, Intersection, CombineOutput::Count)
     }).with_counted_keys(1, false),
 ];
 
-fn add(keyspace: &mut Keyspace<'_>, words: &[Bytes], mut options: ScoreOptions) -> Fallible<Resp> {
+fn add_members(
+    keyspace: &mut Keyspace<'_>,
+    words: &[Bytes],
+    mut options: ScoreOptions,
+) -> Fallible<Resp> {
     let given = options.read(&words[2..])?;
     let mut set = StoredSortedSet::open(keyspace, &words[1])?
         .unwrap_or_else(|| StoredSortedSet::create(keyspace));
     let (mut added, mut changed, mut last) = (0, 0, None);
     for (score, member) in given {
         let old = set.score(keyspace, member)?;
-        last = options.next(old, score)?;
+        last = options.updated_score(old, score)?;
         if let Some(new) = last.filter(|new| old != Some(*new)) {
-            set.set(keyspace, member, old, new)?;
+            set.set_score(keyspace, member, old, new)?;
             added += usize::from(old.is_none());
             changed += 1;
         }
@@ -105,7 +109,7 @@ fn add(keyspace: &mut Keyspace<'_>, words: &[Bytes], mut options: ScoreOptions) 
     if changed > 0 {
         set.save(keyspace, &words[1])?;
         let event = if options.incr { "zincr" } else { "zadd" };
-        keyspace.notify(EventClass::SortedSet, event, &words[1])?;
+        keyspace.notify_key_event(EventClass::SortedSet, event, &words[1])?;
     }
     Ok(match options {
         ScoreOptions { incr: true, .. } => last.map(Resp::Double).into(),
@@ -114,24 +118,24 @@ fn add(keyspace: &mut Keyspace<'_>, words: &[Bytes], mut options: ScoreOptions) 
     })
 }
 
-fn remove(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+fn remove_members(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let mut removed = 0;
     if let Some(mut set) = StoredSortedSet::open(keyspace, &words[1])? {
         for member in &words[2..] {
             if let Some(rank) = set.rank(keyspace, member)? {
-                set.remove(keyspace, rank)?;
+                set.remove_at_rank(keyspace, rank)?;
                 removed += 1;
             }
         }
         if removed > 0 {
             set.save(keyspace, &words[1])?;
-            keyspace.notify(EventClass::SortedSet, "zrem", &words[1])?;
+            keyspace.notify_key_event(EventClass::SortedSet, "zrem", &words[1])?;
         }
     }
     Ok(Resp::Integer(removed))
 }
 
-fn scores(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Vec<Resp>> {
+fn get_scores(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Vec<Resp>> {
     let set = StoredSortedSet::open(keyspace, &words[1])?;
     let score = |member: &Bytes| {
         Ok(set
@@ -159,10 +163,10 @@ fn rank(keyspace: &mut Keyspace<'_>, words: &[Bytes], order: ScanOrder) -> Falli
 fn random_members(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let picks = RandomPicks::parse(words, Some("withscores"))?;
     let Some(mut set) = StoredSortedSet::open(keyspace, &words[1])? else {
-        return Ok(picks.empty_reply());
+        return Ok(picks.missing_key_reply());
     };
-    picks.reply(keyspace, set.len(), |keyspace, rank, size| {
-        let (member, score) = set.get(keyspace, rank)?;
+    picks.pick_and_reply(keyspace, set.len(), |keyspace, rank, size| {
+        let (member, score) = set.member_at_rank(keyspace, rank)?;
         Ok((
             size.track_bulk(member)?,
             picks.with_values.then_some(Resp::Double(score)),
@@ -183,7 +187,7 @@ fn limit_ranks(ranks: Range<u64>, order: ScanOrder, skipped: u64, most: u64) -> 
     start..start + taken
 }
 
-fn read(
+fn read_members(
     keyspace: &mut Keyspace<'_>,
     set: &mut StoredSortedSet,
     ranks: Range<u64>,
@@ -191,8 +195,8 @@ fn read(
 ) -> Fallible<Vec<ScoredMember>> {
     let (mut members, mut size) = (Vec::new(), ReplySize::default());
     for rank in ranks {
-        let (member, score) = set.get(keyspace, rank)?;
-        members.push((size.track(member)?, score));
+        let (member, score) = set.member_at_rank(keyspace, rank)?;
+        members.push((size.track_string(member)?, score));
     }
     if order == Descending {
         members.reverse();
@@ -212,7 +216,7 @@ fn members_reply(members: Vec<ScoredMember>, with_scores: bool) -> Resp {
 }
 
 /// Returns the ranks that a query selects, and the order of its reply.
-fn select(
+fn resolve_range_query(
     keyspace: &mut Keyspace<'_>,
     set: &mut StoredSortedSet,
     query: &RangeQuery<'_>,
@@ -224,7 +228,7 @@ fn select(
     };
     Ok((
         limit_ranks(
-            set.ranks(keyspace, &query.range)?,
+            set.ranks_in_range(keyspace, &query.range)?,
             order,
             query.skipped as u64,
             query.most as u64,
@@ -233,7 +237,7 @@ fn select(
     ))
 }
 
-fn range(
+fn range_command(
     keyspace: &mut Keyspace<'_>,
     words: &[Bytes],
     named: Option<(RangeBy, bool)>,
@@ -242,15 +246,15 @@ fn range(
     let Some(mut set) = StoredSortedSet::open(keyspace, &words[1])? else {
         return Ok(Resp::Array(Vec::new()));
     };
-    let (ranks, order) = select(keyspace, &mut set, &query)?;
+    let (ranks, order) = resolve_range_query(keyspace, &mut set, &query)?;
     Ok(members_reply(
-        read(keyspace, &mut set, ranks, order)?,
+        read_members(keyspace, &mut set, ranks, order)?,
         query.with_scores,
     ))
 }
 
 /// Replaces a key with a sorted set, and replies with its length.
-fn store(
+fn store_and_notify(
     keyspace: &mut Keyspace<'_>,
     key: &Bytes,
     set: StoredSortedSet,
@@ -261,7 +265,7 @@ fn store(
         keyspace.remove_and_notify(key)?;
     } else {
         set.save(keyspace, key)?;
-        keyspace.notify(EventClass::SortedSet, event, key)?;
+        keyspace.notify_key_event(EventClass::SortedSet, event, key)?;
     }
     Ok(Resp::Integer(len as i64))
 }
@@ -270,32 +274,33 @@ fn store_range(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let query = RangeQuery::read(&words[3..], None, true)?;
     let mut source = StoredSortedSet::open(keyspace, &words[2])?
         .unwrap_or_else(|| StoredSortedSet::create(keyspace));
-    let (ranks, _) = select(keyspace, &mut source, &query)?;
-    let copy = source.copy(keyspace, ranks)?;
-    store(keyspace, &words[1], copy, "zrangestore")
+    let (ranks, _) = resolve_range_query(keyspace, &mut source, &query)?;
+    let copy = source.copy_ranks(keyspace, ranks)?;
+    store_and_notify(keyspace, &words[1], copy, "zrangestore")
 }
 
 /// Opens the sorted set `words[1]`, and finds the ranks between the bounds `words[2]` and `words[3]`.
-fn open_range(
+fn open_and_resolve_range(
     keyspace: &mut Keyspace<'_>,
     words: &[Bytes],
     by: RangeBy,
 ) -> Fallible<Option<(Range<u64>, StoredSortedSet)>> {
     let range = MemberRange::read(by, &words[2], &words[3])?;
     StoredSortedSet::open(keyspace, &words[1])?
-        .map(|mut set| Ok((set.ranks(keyspace, &range)?, set)))
+        .map(|mut set| Ok((set.ranks_in_range(keyspace, &range)?, set)))
         .transpose()
 }
 
 fn count_range(keyspace: &mut Keyspace<'_>, words: &[Bytes], by: RangeBy) -> Fallible<Resp> {
     Ok(Resp::Integer(
-        open_range(keyspace, words, by)?.map_or(0, |(ranks, _)| ranks.end - ranks.start) as i64,
+        open_and_resolve_range(keyspace, words, by)?.map_or(0, |(ranks, _)| ranks.end - ranks.start)
+            as i64,
     ))
 }
 
 fn remove_range(keyspace: &mut Keyspace<'_>, words: &[Bytes], by: RangeBy) -> Fallible<Resp> {
     let Some((ranks, mut set)) =
-        open_range(keyspace, words, by)?.filter(|(ranks, _)| !ranks.is_empty())
+        open_and_resolve_range(keyspace, words, by)?.filter(|(ranks, _)| !ranks.is_empty())
     else {
         return Ok(Resp::Integer(0));
     };
@@ -306,7 +311,7 @@ fn remove_range(keyspace: &mut Keyspace<'_>, words: &[Bytes], by: RangeBy) -> Fa
         Score => "zremrangebyscore",
         Name => "zremrangebylex",
     };
-    keyspace.notify(EventClass::SortedSet, event, &words[1])?;
+    keyspace.notify_key_event(EventClass::SortedSet, event, &words[1])?;
     Ok(Resp::Integer((ranks.end - ranks.start) as i64))
 }
 
@@ -320,7 +325,7 @@ fn pop(
         return Ok(None);
     };
     let ranks = limit_ranks(0..set.len(), order, 0, count);
-    let popped = read(keyspace, &mut set, ranks.clone(), order)?;
+    let popped = read_members(keyspace, &mut set, ranks.clone(), order)?;
     if count > 0 {
         set.remove_ranks(keyspace, ranks)?;
         set.save(keyspace, key)?;
@@ -328,13 +333,13 @@ fn pop(
             Ascending => "zpopmin",
             Descending => "zpopmax",
         };
-        keyspace.notify(EventClass::SortedSet, event, key)?;
+        keyspace.notify_key_event(EventClass::SortedSet, event, key)?;
     }
     Ok(Some(popped.into_iter().map(to_reply_pair).collect()))
 }
 
 /// Formats the members that `ZMPOP` returns, which are pairs even in RESP2.
-fn nested_pairs(popped: Vec<[Resp; 2]>) -> Vec<Resp> {
+fn to_nested_pairs(popped: Vec<[Resp; 2]>) -> Vec<Resp> {
     vec![Resp::array(popped.into_iter().map(Resp::array))]
 }
 
@@ -352,7 +357,7 @@ fn pop_command(keyspace: &mut Keyspace<'_>, words: &[Bytes], order: ScanOrder) -
 
 /// What a command does with a union, an intersection or a difference.
 #[derive(Clone, Copy, PartialEq)]
-enum CombinedInto {
+enum CombineOutput {
     Reply,
     Key,
     Count,
@@ -362,26 +367,26 @@ fn combine_sorted_sets(
     keyspace: &mut Keyspace<'_>,
     words: &[Bytes],
     operator: SetOperator,
-    into: CombinedInto,
+    into: CombineOutput,
 ) -> Fallible<Resp> {
-    let count_at = 1 + usize::from(into == CombinedInto::Key);
+    let count_at = 1 + usize::from(into == CombineOutput::Key);
     let count = words::integer(&words[count_at])?;
     if count < 1 {
         return Err(Resp::err(format_args!(
             "at least 1 input key is needed for '{}' command",
-            words::option(&words[0])
+            words::lowercase_argument(&words[0])
         )));
     }
     let (keys, mut options) = words[count_at + 1..]
         .split_at_checked(count as usize)
-        .ok_or_else(words::syntax)?;
+        .ok_or_else(words::syntax_error)?;
     let mut combination = SetCombination::open(keyspace, operator, keys, SortedSet)?;
-    let combines_scores = operator != Difference && into != CombinedInto::Count;
+    let combines_scores = operator != Difference && into != CombineOutput::Count;
     let (mut with_scores, mut limit) = (false, 0);
     while let [option, rest @ ..] = options {
         options = match (&words::keyword(option)[..], rest) {
             (b"weights", _) if combines_scores && rest.len() >= keys.len() => {
-                for (weight, word) in combination.weights().zip(rest) {
+                for (weight, word) in combination.weights_mut().zip(rest) {
                     *weight =
                         words::float(word).map_err(|_| Resp::err("weight value is not a float"))?;
                 }
@@ -392,34 +397,34 @@ fn combine_sorted_sets(
                     b"sum" => ScoreAggregate::Sum,
                     b"min" => ScoreAggregate::Min,
                     b"max" => ScoreAggregate::Max,
-                    _ => return Err(words::syntax()),
+                    _ => return Err(words::syntax_error()),
                 };
                 rest
             }
-            (b"withscores", _) if into == CombinedInto::Reply => {
+            (b"withscores", _) if into == CombineOutput::Reply => {
                 with_scores = true;
                 rest
             }
-            (b"limit", [value, rest @ ..]) if into == CombinedInto::Count => {
+            (b"limit", [value, rest @ ..]) if into == CombineOutput::Count => {
                 limit = words::at_least(value, 0, "LIMIT can't be negative")?;
                 rest
             }
-            _ => return Err(words::syntax()),
+            _ => return Err(words::syntax_error()),
         };
     }
     match into {
-        CombinedInto::Count => combination.count(keyspace, limit),
-        CombinedInto::Key => {
+        CombineOutput::Count => combination.count_reply(keyspace, limit),
+        CombineOutput::Key => {
             let result = combination.into_sorted_set(keyspace)?;
             let event = match operator {
                 Union => "zunionstore",
                 Intersection => "zinterstore",
                 Difference => "zdiffstore",
             };
-            store(keyspace, &words[1], result, event)
+            store_and_notify(keyspace, &words[1], result, event)
         }
-        CombinedInto::Reply => {
-            let mut members = combination.members(keyspace)?;
+        CombineOutput::Reply => {
+            let mut members = combination.into_members(keyspace)?;
             // Adding 0.0 turns -0.0 into 0.0, so that the two are ordered as equal.
             members.sort_unstable_by(|one, other| {
                 (one.1 + 0.0)

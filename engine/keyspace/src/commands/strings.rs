@@ -9,21 +9,21 @@ use crate::limits::{REPLY_BYTES_MAX, STRING_BYTES_MAX};
 use crate::resp::Resp;
 use crate::resp::deadlines::{StringOptions, TimeUnit};
 use crate::resp::decimal::add_floats;
-use crate::resp::words::{integer, pairs, string_places, sum};
+use crate::resp::words::{integer, pairs, resolve_string_range, sum};
 
 #[rustfmt::skip]
 pub(super) const COMMANDS: &[KeyspaceCommand] = &[
     read_command("get", 2, "Returns a key's string value", get),
     write_command("set", -3, "Sets a key's string value; NX, XX, GET, EX, PX, EXAT, PXAT, KEEPTTL", set),
-    write_command("setnx", 3, "SET, only if the key does not exist", set_all_if_absent),
-    write_command("setex", 4, "SET with a TTL in seconds", |keyspace, words| set_for(keyspace, words, TimeUnit::Seconds)),
-    write_command("psetex", 4, "SET with a TTL in milliseconds", |keyspace, words| set_for(keyspace, words, TimeUnit::Ms)),
+    write_command("setnx", 3, "SET, only if the key does not exist", set_many_if_absent),
+    write_command("setex", 4, "SET with a TTL in seconds", |keyspace, words| set_with_ttl(keyspace, words, TimeUnit::Seconds)),
+    write_command("psetex", 4, "SET with a TTL in milliseconds", |keyspace, words| set_with_ttl(keyspace, words, TimeUnit::Ms)),
     write_command("getset", 3, "GET, then SET", get_and_set),
     write_command("getdel", 2, "GET, then DEL", get_and_delete),
     write_command("getex", -2, "GET, and sets or removes the TTL", get_and_expire),
-    read_command("mget", -2, "Returns the string values of several keys", get_all).with_keys(1, -1, 1),
-    write_command("mset", -3, "SET for several keys", set_all).with_keys(1, -1, 2),
-    write_command("msetnx", -3, "MSET, only if none of the keys exists", set_all_if_absent).with_keys(1, -1, 2),
+    read_command("mget", -2, "Returns the string values of several keys", get_many).with_keys(1, -1, 1),
+    write_command("mset", -3, "SET for several keys", set_many).with_keys(1, -1, 2),
+    write_command("msetnx", -3, "MSET, only if none of the keys exists", set_many_if_absent).with_keys(1, -1, 2),
     write_command("append", 3, "Appends bytes to a string", append),
     read_command("strlen", 2, "Returns a string's length", length),
     read_command("getrange", 4, "Returns the bytes in an offset range", get_range),
@@ -33,8 +33,8 @@ pub(super) const COMMANDS: &[KeyspaceCommand] = &[
     write_command("decr", 2, "Subtracts 1", |keyspace, words| increment_by(keyspace, &words[1], -1)),
     write_command("incrby", 3, "Adds an integer", |keyspace, words| increment_by(keyspace, &words[1], integer(&words[2])?)),
     write_command("decrby", 3, "Subtracts an integer", decrement_by),
-    write_command("incrbyfloat", 3, "Adds a floating-point number", add_float),
-    read_command("lcs", -3, "Finds the longest common subsequence of two strings", lcs::run).with_keys(1, 2, 1),
+    write_command("incrbyfloat", 3, "Adds a floating-point number", increment_by_float),
+    read_command("lcs", -3, "Finds the longest common subsequence of two strings", lcs::lcs_command).with_keys(1, 2, 1),
 ];
 
 /// Returns a key's string value, or fails if the key has another type.
@@ -96,9 +96,9 @@ fn set(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
         }
     }
     keyspace.save(key, &KeyRecord::string(words[2].clone(), deadline_ms))?;
-    keyspace.notify(EventClass::String, "set", key)?;
+    keyspace.notify_key_event(EventClass::String, "set", key)?;
     if sets_deadline {
-        keyspace.notify(EventClass::Generic, "expire", key)?;
+        keyspace.notify_key_event(EventClass::Generic, "expire", key)?;
     }
     if deadline_ms.is_some_and(|deadline_ms| deadline_ms < keyspace.context.now_ms) {
         // Reading an expired key deletes it.
@@ -107,14 +107,14 @@ fn set(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     Ok(before.unwrap_or(Resp::OK))
 }
 
-fn set_for(keyspace: &mut Keyspace<'_>, words: &[Bytes], unit: TimeUnit) -> Fallible<Resp> {
+fn set_with_ttl(keyspace: &mut Keyspace<'_>, words: &[Bytes], unit: TimeUnit) -> Fallible<Resp> {
     let deadline_ms = unit.positive_deadline_ms(&words[2], now_ms(keyspace), &words[0])?;
     keyspace.save(
         &words[1],
         &KeyRecord::string(words[3].clone(), Some(deadline_ms.cast_unsigned())),
     )?;
-    keyspace.notify(EventClass::String, "set", &words[1])?;
-    keyspace.notify(EventClass::Generic, "expire", &words[1])?;
+    keyspace.notify_key_event(EventClass::String, "set", &words[1])?;
+    keyspace.notify_key_event(EventClass::Generic, "expire", &words[1])?;
     Ok(Resp::OK)
 }
 
@@ -143,7 +143,7 @@ fn get_and_expire(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp
     Ok(Resp::Bulk(value))
 }
 
-fn get_all(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+fn get_many(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let (mut values, mut room) = (Vec::with_capacity(words.len() - 1), REPLY_BYTES_MAX);
     for key in &words[1..] {
         let record = keyspace
@@ -156,21 +156,21 @@ fn get_all(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     Ok(Resp::Array(values))
 }
 
-fn set_all(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+fn set_many(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     for [key, value] in pairs(words, 1)? {
         keyspace.save(key, &KeyRecord::string(value.clone(), None))?;
-        keyspace.notify(EventClass::String, "set", key)?;
+        keyspace.notify_key_event(EventClass::String, "set", key)?;
     }
     Ok(Resp::OK)
 }
 
-fn set_all_if_absent(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+fn set_many_if_absent(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     for [key, _] in pairs(words, 1)? {
         if keyspace.get(key)?.is_some() {
             return Ok(false.into());
         }
     }
-    set_all(keyspace, words).map(|_| true.into())
+    set_many(keyspace, words).map(|_| true.into())
 }
 
 fn length(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
@@ -179,7 +179,7 @@ fn length(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
         .into())
 }
 
-fn overwrite(
+fn overwrite_at_offset(
     keyspace: &mut Keyspace<'_>,
     key: &Bytes,
     from: usize,
@@ -191,13 +191,13 @@ fn overwrite(
         value[from..end].copy_from_slice(bytes);
         value.len()
     })?;
-    keyspace.notify(EventClass::String, event, key)?;
+    keyspace.notify_key_event(EventClass::String, event, key)?;
     Ok(length.into())
 }
 
 fn append(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let end = get_string(keyspace, &words[1])?.map_or(0, |value| value.len());
-    overwrite(keyspace, &words[1], end, &words[2], "append")
+    overwrite_at_offset(keyspace, &words[1], end, &words[2], "append")
 }
 
 fn set_range(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
@@ -205,14 +205,14 @@ fn set_range(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
         usize::try_from(integer(&words[2])?).map_err(|_| Resp::err("offset is out of range"))?;
     match words[3].is_empty() {
         true => length(keyspace, words),
-        false => overwrite(keyspace, &words[1], from, &words[3], "setrange"),
+        false => overwrite_at_offset(keyspace, &words[1], from, &words[3], "setrange"),
     }
 }
 
 fn get_range(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let (first, last) = (integer(&words[2])?, integer(&words[3])?);
     let value = get_string(keyspace, &words[1])?.unwrap_or_default();
-    Ok(Resp::Bulk(value.slice(string_places(
+    Ok(Resp::Bulk(value.slice(resolve_string_range(
         first,
         last,
         value.len(),
@@ -227,7 +227,7 @@ fn increment_by(keyspace: &mut Keyspace<'_>, key: &Bytes, by: i64) -> Fallible<R
         key,
         &KeyRecord::string(text, old.and_then(|old| old.deadline_ms)),
     )?;
-    keyspace.notify(EventClass::String, "incrby", key)?;
+    keyspace.notify_key_event(EventClass::String, "incrby", key)?;
     Ok(Resp::Integer(sum))
 }
 
@@ -238,13 +238,13 @@ fn decrement_by(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> 
     increment_by(keyspace, &words[1], by)
 }
 
-fn add_float(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+fn increment_by_float(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let old = keyspace.get_as(&words[1], ValueType::String)?;
     let sum = add_floats(old.as_ref().map_or(&b"0"[..], |old| &old.body), &words[2])?;
     keyspace.save(
         &words[1],
         &KeyRecord::string(sum.clone(), old.and_then(|old| old.deadline_ms)),
     )?;
-    keyspace.notify(EventClass::String, "incrbyfloat", &words[1])?;
+    keyspace.notify_key_event(EventClass::String, "incrbyfloat", &words[1])?;
     Ok(Resp::Bulk(sum))
 }

@@ -129,10 +129,10 @@ pub(crate) fn decode_changes(
     while !reader.rest().is_empty() {
         let (tag, first) = (reader.byte()?, reader.slice(ENTRY_BYTES_MAX)?);
         match tag {
-            PUT => _ = batch.put(region.key(first), reader.slice(ENTRY_BYTES_MAX)?),
-            DELETE => _ = batch.delete(region.key(first)),
+            PUT => _ = batch.put(region.prefixed_key(first), reader.slice(ENTRY_BYTES_MAX)?),
+            DELETE => _ = batch.delete(region.prefixed_key(first)),
             DELETE_PREFIX => {
-                let prefix = region.key(first);
+                let prefix = region.prefixed_key(first);
                 batch.delete_range(&prefix, prefix_end(&prefix));
             }
             PUBLISH => {

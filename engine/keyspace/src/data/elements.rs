@@ -18,7 +18,7 @@ impl Keyspace<'_> {
     /// Returns the value of an element.
     pub fn element(&mut self, of: &KeyRecord, key: &[u8]) -> Fallible<Option<Bytes>> {
         match key.len() <= ELEMENT_KEY_BYTES_MAX {
-            true => self.read(&self.element_key(of, key)),
+            true => self.read_raw(&self.element_key(of, key)),
             false => Ok(None),
         }
     }
@@ -30,13 +30,13 @@ impl Keyspace<'_> {
                 "the element is too large: its key can have at most {ELEMENT_KEY_BYTES_MAX} bytes"
             )));
         }
-        self.write(self.element_key(of, key), Some(value))
+        self.write_raw(self.element_key(of, key), Some(value))
     }
 
     /// Deletes an element. The caller must update the length in the collection's record, `of`, and save that record.
     pub fn delete_element(&mut self, of: &KeyRecord, key: &[u8]) -> Fallible<()> {
         match key.len() <= ELEMENT_KEY_BYTES_MAX {
-            true => self.write(self.element_key(of, key), None),
+            true => self.write_raw(self.element_key(of, key), None),
             false => Ok(()),
         }
     }
@@ -56,7 +56,7 @@ impl Keyspace<'_> {
         let prefix = self.element_key(of, b"");
         let to = to.map_or_else(|| prefix_end(&prefix), |to| self.element_key(of, to));
         let from = self.element_key(of, from);
-        self.scan((&from, &to), order, &mut |key, value| {
+        self.scan_raw((&from, &to), order, &mut |key, value| {
             visit(&key[prefix.len()..], value)
         })
     }
@@ -79,7 +79,7 @@ impl Keyspace<'_> {
             },
         )?;
         let copy = KeyRecord {
-            id: self.new_id(),
+            id: self.allocate_id(),
             ..record.clone()
         };
         let db = core::mem::replace(&mut self.db, to_db);
@@ -92,7 +92,9 @@ impl Keyspace<'_> {
 
     pub(super) fn drop_elements(&mut self, of: &KeyRecord) -> Fallible<()> {
         let prefix = self.element_key(of, b"");
-        if of.len > DELETED_SINGLY_MAX || !self.delete_each(&prefix, STORED_DELETED_SINGLY_MAX)? {
+        if of.len > DELETED_SINGLY_MAX
+            || !self.try_delete_prefix_individually(&prefix, STORED_DELETED_SINGLY_MAX)?
+        {
             self.data.overlay.drop_prefix(prefix);
         }
         Ok(())

@@ -113,7 +113,12 @@ impl Keyspace<'_> {
     /// Announces that a command has changed a key, if that class of events is turned on. Call it after saving the key.
     /// If the command has emptied a collection, a `del` event follows.
     #[inline]
-    pub fn notify(&mut self, class: EventClass, event: &'static str, key: &Bytes) -> Fallible<()> {
+    pub fn notify_key_event(
+        &mut self,
+        class: EventClass,
+        event: &'static str,
+        key: &Bytes,
+    ) -> Fallible<()> {
         match self.data.header.events.0 {
             0 => Ok(()),
             _ => self.publish_event(class, event, key),
@@ -150,7 +155,7 @@ impl Keyspace<'_> {
     pub(crate) fn remove_and_notify(&mut self, key: &Bytes) -> Fallible<bool> {
         let existed = self.remove(key)?;
         if existed {
-            self.notify(EventClass::Generic, "del", key)?;
+            self.notify_key_event(EventClass::Generic, "del", key)?;
         }
         Ok(existed)
     }
@@ -164,7 +169,7 @@ impl Keyspace<'_> {
     }
 
     pub(crate) fn event_setting(&mut self) -> Fallible<EventSetting> {
-        let stored = self.read(&DataKey::from_slice(SETTING_KEY))?;
+        let stored = self.read_raw(&DataKey::from_slice(SETTING_KEY))?;
         Ok(EventSetting::decode(stored.as_deref())?)
     }
 
@@ -173,6 +178,6 @@ impl Keyspace<'_> {
         put_varint(&mut stored, setting.version);
         put_varint(&mut stored, setting.flags.0.into());
         self.data.header.events = setting.flags;
-        self.write(DataKey::from_slice(SETTING_KEY), Some(stored.into()))
+        self.write_raw(DataKey::from_slice(SETTING_KEY), Some(stored.into()))
     }
 }

@@ -30,7 +30,7 @@ pub(super) struct DatabaseHeader {
 }
 
 impl DatabaseHeader {
-    pub(super) fn prefix(&self) -> DataKey {
+    pub(super) fn key_prefix(&self) -> DataKey {
         let mut key = DataKey::from_slice(b"d");
         push_id(&mut key, self.id);
         key
@@ -98,12 +98,12 @@ impl ShardHeader {
         out.into()
     }
 
-    pub(super) fn new_id(&mut self) -> u64 {
+    pub(super) fn allocate_id(&mut self) -> u64 {
         self.next_id += 1;
         self.next_id - 1
     }
 
-    pub(crate) fn counts(&self) -> [KeyCounts; DATABASES] {
+    pub(crate) fn key_counts(&self) -> [KeyCounts; DATABASES] {
         self.databases.map(|database| database.counts)
     }
 }

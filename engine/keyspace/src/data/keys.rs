@@ -24,10 +24,10 @@ pub fn cursor_of(name: &[u8]) -> u64 {
 impl Keyspace<'_> {
     /// Returns a key's record. If the key has expired, this deletes it, so that it can't come back on another leader.
     pub fn get(&mut self, key: &Bytes) -> Fallible<Option<KeyRecord>> {
-        match self.stored_record(&self.record_key(key))? {
+        match self.read_record(&self.record_key(key))? {
             Some(record) if self.has_expired(&record) => {
                 self.expired.push((self.db, key.clone()));
-                self.replace(key, None, true)?;
+                self.replace_record(key, None, true)?;
                 Ok(None)
             }
             record => Ok(record),
@@ -58,7 +58,7 @@ impl Keyspace<'_> {
             deadline_ms: None,
             len: 0,
             body: Bytes::new(),
-            id: self.new_id(),
+            id: self.allocate_id(),
         }
     }
 
@@ -78,42 +78,42 @@ impl Keyspace<'_> {
         }
         let is_empty =
             record.is_collection() && record.len == 0 && record.kind != ValueType::Stream;
-        self.replace(key, Some(record).filter(|_| !is_empty), true)
+        self.replace_record(key, Some(record).filter(|_| !is_empty), true)
     }
 
     /// Deletes a key with its elements, and returns whether it existed.
     pub fn remove(&mut self, key: &Bytes) -> Fallible<bool> {
         let exists = self.get(key)?.is_some();
         if exists {
-            self.replace(key, None, true)?;
+            self.replace_record(key, None, true)?;
         }
         Ok(exists)
     }
 
     /// Deletes a key but keeps its elements. The caller must save the record under another key in the same database.
     pub fn detach(&mut self, key: &Bytes) -> Fallible<()> {
-        self.replace(key, None, false)
+        self.replace_record(key, None, false)
     }
 
     /// Returns the number of keys in the selected database.
     pub fn counts(&mut self) -> KeyCounts {
         self.read_uncommitted |= !self.data.overlay.is_empty();
-        self.database().counts
+        self.selected_database_header().counts
     }
 
     /// Deletes all keys of a database. The time this takes doesn't depend on their number.
     pub fn flush(&mut self, db: usize) {
         self.read_uncommitted = true;
         if self.data.header.databases[db].counts.keys > 0 {
-            let id = self.new_id();
+            let id = self.allocate_id();
             let old = core::mem::replace(
-                self.database_mut(db),
+                self.database_header_mut(db),
                 DatabaseHeader {
                     id,
                     ..DatabaseHeader::default()
                 },
             );
-            self.data.overlay.drop_prefix(old.prefix());
+            self.data.overlay.drop_prefix(old.key_prefix());
             self.data.replaced.push(db);
         }
     }
@@ -121,11 +121,11 @@ impl Keyspace<'_> {
     /// Exchanges the contents of two databases.
     pub fn swap(&mut self, one: usize, other: usize) -> Fallible<()> {
         let first = self.data.header.databases[one];
-        let second = core::mem::replace(self.database_mut(other), first);
-        *self.database_mut(one) = second;
+        let second = core::mem::replace(self.database_header_mut(other), first);
+        *self.database_header_mut(one) = second;
         self.data.replaced.extend([one, other]);
         // A swap changes only the header. Write the header now, or the batch could stay empty and never be proposed.
-        self.write(
+        self.write_raw(
             DataKey::from_slice(super::HEADER_KEY),
             Some(self.data.header.encode()),
         )
@@ -145,7 +145,7 @@ impl Keyspace<'_> {
         let mut from = prefix.clone();
         from.extend_from_slice(&cursor.to_be_bytes()[8 - CURSOR_BYTES..]);
         let (mut found, mut last, mut next) = (Vec::new(), cursor, 0);
-        self.scan(
+        self.scan_raw(
             (&from, &prefix_end(&prefix)),
             ScanOrder::Ascending,
             &mut |key, value| {
@@ -157,7 +157,10 @@ impl Keyspace<'_> {
                     return false;
                 }
                 last = hash;
-                found.push((Bytes::copy_from_slice(name), KeyRecord::decode_head(value)));
+                found.push((
+                    Bytes::copy_from_slice(name),
+                    KeyRecord::decode_without_body(value),
+                ));
                 true
             },
         )?;
@@ -185,7 +188,7 @@ impl Keyspace<'_> {
                 counts,
                 earliest_ms,
                 ..
-            } = *self.database();
+            } = *self.selected_database_header();
             if counts.expiring == 0 || earliest_ms >= now_ms {
                 continue;
             }
@@ -198,7 +201,7 @@ impl Keyspace<'_> {
                 _ => from.clone(),
             };
             let (mut due, mut stopped_at) = (Vec::new(), None);
-            self.scan((&start, &to), ScanOrder::Ascending, &mut |key, _| {
+            self.scan_raw((&start, &to), ScanOrder::Ascending, &mut |key, _| {
                 let mut name = &key[from.len() - 8..];
                 let deadline_ms = name.get_u64();
                 if due.len() == budget {
@@ -210,11 +213,11 @@ impl Keyspace<'_> {
             })?;
             budget -= due.len();
             for (deadline_ms, key) in due {
-                if self.data.overlay.open_bytes() >= batch_bytes {
+                if self.data.overlay.open_batch_bytes() >= batch_bytes {
                     stopped_at = Some((deadline_ms, self.deadline_key(deadline_ms, &key)));
                     break;
                 }
-                self.replace(&key, None, true)?;
+                self.replace_record(&key, None, true)?;
             }
             self.data.header.databases[db].earliest_ms =
                 stopped_at.as_ref().map_or(now_ms, |(ms, _)| *ms);
@@ -232,27 +235,27 @@ impl Keyspace<'_> {
             .is_some_and(|deadline| deadline < self.context.now_ms)
     }
 
-    fn stored_record(&mut self, key: &DataKey) -> Fallible<Option<KeyRecord>> {
-        Ok(self.read(key)?.map(KeyRecord::decode).transpose()?)
+    fn read_record(&mut self, key: &DataKey) -> Fallible<Option<KeyRecord>> {
+        Ok(self.read_raw(key)?.map(KeyRecord::decode).transpose()?)
     }
 
-    fn replace(
+    fn replace_record(
         &mut self,
         key: &Bytes,
         new: Option<&KeyRecord>,
         drops_elements: bool,
     ) -> Fallible<()> {
         let record_key = self.record_key(key);
-        let old = self.stored_record(&record_key)?;
+        let old = self.read_record(&record_key)?;
         if old.is_none() && new.is_none() {
             return Ok(());
         }
         let has_expired = old.as_ref().is_some_and(|old| self.has_expired(old));
         if has_expired {
-            self.notify(EventClass::Expired, "expired", key)?;
+            self.notify_key_event(EventClass::Expired, "expired", key)?;
         }
         if new.is_some() && (old.is_none() || has_expired) {
-            self.notify(EventClass::New, "new", key)?;
+            self.notify_key_event(EventClass::New, "new", key)?;
         }
         if let Some(old) = &old
             && drops_elements
@@ -266,29 +269,29 @@ impl Keyspace<'_> {
             new.and_then(|new| new.deadline_ms),
         );
         if old.is_some() != new.is_some() || deadlines.0 != deadlines.1 {
-            let database = self.database_mut(self.db);
+            let database = self.database_header_mut(self.db);
             let KeyCounts { keys, expiring } = &mut database.counts;
             *keys = *keys + u64::from(new.is_some()) - u64::from(old.is_some());
             *expiring =
                 *expiring + u64::from(deadlines.1.is_some()) - u64::from(deadlines.0.is_some());
             database.earliest_ms = database.earliest_ms.min(deadlines.1.unwrap_or(u64::MAX));
             if let Some(deadline) = deadlines.0 {
-                self.write(self.deadline_key(deadline, key), None)?;
+                self.write_raw(self.deadline_key(deadline, key), None)?;
             }
             if let Some(deadline) = deadlines.1 {
                 // After the clock has gone back, a new entry can come before the place where the sweep would continue.
                 self.data.swept_to.take_if(|(ms, _)| deadline <= *ms);
-                self.write(self.deadline_key(deadline, key), Some(Bytes::new()))?;
+                self.write_raw(self.deadline_key(deadline, key), Some(Bytes::new()))?;
             }
         }
         if self.data.tracks_keys {
             self.data.touched.push((self.db, key.clone()));
         }
-        self.write(record_key, new.map(KeyRecord::encode))
+        self.write_raw(record_key, new.map(KeyRecord::encode))
     }
 
     pub(super) fn section_prefix(&self, tag: u8) -> DataKey {
-        let mut key = self.database().prefix();
+        let mut key = self.selected_database_header().key_prefix();
         key.push(tag);
         key
     }

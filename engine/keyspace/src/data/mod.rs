@@ -98,18 +98,18 @@ impl LeaderData {
 
     /// Drops the oldest batch, after it was applied to the store.
     pub(crate) fn on_batch_applied(&mut self) {
-        for (key, value) in self.overlay.take_oldest().writes {
-            self.cache.update(&key, value.as_deref());
+        for (key, value) in self.overlay.take_oldest_batch().writes {
+            self.cache.update_if_cached(&key, value.as_deref());
         }
     }
 
     /// Encodes the open batch as log entries. The header is added here, so that a batch contains it only once.
-    pub(crate) fn encode_batch(&mut self, size_percent: usize, entries: &mut VecDeque<Bytes>) {
+    pub(crate) fn encode_open_batch(&mut self, size_percent: usize, entries: &mut VecDeque<Bytes>) {
         if core::mem::take(&mut self.header_changed) {
             self.overlay
                 .write(DataKey::from_slice(HEADER_KEY), Some(self.header.encode()));
         }
-        self.overlay.open().encode(size_percent, entries);
+        self.overlay.open_batch().encode(size_percent, entries);
     }
 }
 
@@ -283,10 +283,10 @@ impl<'a> Keyspace<'a> {
     /// Adds a message to the log, so that every node delivers it once the command is committed. Returns the number of
     /// subscribers.
     pub fn publish(&mut self, channel: &Bytes, message: &Bytes) -> Fallible<usize> {
-        self.publish_to(ChannelKind::Ordinary, channel, message)
+        self.publish_to_channel(ChannelKind::Ordinary, channel, message)
     }
 
-    pub(crate) fn publish_to(
+    pub(crate) fn publish_to_channel(
         &mut self,
         kind: ChannelKind,
         name: &[u8],
@@ -300,27 +300,28 @@ impl<'a> Keyspace<'a> {
 
     /// Returns the source of a stored script. Scripts are replicated, so `EVALSHA` keeps working after a failover.
     pub fn script(&mut self, digest: &[u8]) -> Fallible<Option<Bytes>> {
-        self.read(&script_key(digest))
+        self.read_raw(&script_key(digest))
     }
 
     /// Stores a script, unless it is stored already.
     pub fn save_script(&mut self, digest: &[u8], source: &Bytes) -> Fallible<()> {
         match self.script(digest)? {
             Some(_) => Ok(()),
-            None => self.write(script_key(digest), Some(source.clone())),
+            None => self.write_raw(script_key(digest), Some(source.clone())),
         }
     }
 
     /// Deletes all stored scripts.
     pub fn flush_scripts(&mut self) -> Fallible<()> {
-        self.delete_each(&script_key(b""), usize::MAX).map(drop)
+        self.try_delete_prefix_individually(&script_key(b""), usize::MAX)
+            .map(drop)
     }
 
     /// Runs a client's command or transaction, and undoes all of it if it fails, writes too much or takes too long.
-    pub(crate) fn atomically(&mut self, run: impl FnOnce(&mut Self) -> Fallible<Resp>) -> Resp {
+    pub(crate) fn run_atomically(&mut self, run: impl FnOnce(&mut Self) -> Fallible<Resp>) -> Resp {
         self.data.overlay.clear_undo_log();
         self.data.header_undo.clear();
-        self.write_limit = self.data.overlay.open_bytes() + WRITE_BYTES_MAX;
+        self.write_limit = self.data.overlay.open_batch_bytes() + WRITE_BYTES_MAX;
         let (start, db) = (self.savepoint(), self.db);
         let undo = |keyspace: &mut Self, error| {
             keyspace.roll_back(start);
@@ -360,7 +361,9 @@ impl<'a> Keyspace<'a> {
 
     #[cold]
     fn on_read_error(&mut self, error: Error) -> Resp {
-        let (Error::Corruption { .. }, Some(detail)) = (&error, self.region.store.damage()) else {
+        let (Error::Corruption { .. }, Some(detail)) =
+            (&error, self.region.store.first_corruption())
+        else {
             return error.into();
         };
         let reply = Resp::err(format_args!(
@@ -391,11 +394,11 @@ impl<'a> Keyspace<'a> {
         data.header.events = to.events;
     }
 
-    fn database(&self) -> &DatabaseHeader {
+    fn selected_database_header(&self) -> &DatabaseHeader {
         &self.data.header.databases[self.db]
     }
 
-    fn database_mut(&mut self, db: usize) -> &mut DatabaseHeader {
+    fn database_header_mut(&mut self, db: usize) -> &mut DatabaseHeader {
         self.data.header_changed = true;
         self.data
             .header_undo
@@ -403,17 +406,17 @@ impl<'a> Keyspace<'a> {
         &mut self.data.header.databases[db]
     }
 
-    fn new_id(&mut self) -> u64 {
+    fn allocate_id(&mut self) -> u64 {
         self.data.header_changed = true;
-        self.data.header.new_id()
+        self.data.header.allocate_id()
     }
 
-    fn read(&mut self, key: &DataKey) -> Fallible<Option<Bytes>> {
+    fn read_raw(&mut self, key: &DataKey) -> Fallible<Option<Bytes>> {
         self.operations += 1;
         self.check_time()?;
-        if let Some(changed) = self.data.overlay.get(key) {
+        if let Some(changed) = self.data.overlay.latest_change(key) {
             self.read_uncommitted = true;
-            self.operations += size_cost(changed.as_deref());
+            self.operations += extra_operations_for_size(changed.as_deref());
             return Ok(changed.clone());
         }
         if let Some(value) = self.data.cache.get(key) {
@@ -423,14 +426,14 @@ impl<'a> Keyspace<'a> {
         if let Some((last, value)) = &self.last_read
             && last == key
         {
-            self.operations += size_cost(value.as_deref());
+            self.operations += extra_operations_for_size(value.as_deref());
             return Ok(value.clone());
         }
         let value = self
             .region
             .get(key)
             .map_err(|error| self.on_read_error(error))?;
-        self.operations += size_cost(value.as_deref());
+        self.operations += extra_operations_for_size(value.as_deref());
         if let Some(value) = &value {
             self.data.cache.insert(key, value);
         }
@@ -438,21 +441,21 @@ impl<'a> Keyspace<'a> {
         Ok(value)
     }
 
-    fn write(&mut self, key: DataKey, value: Option<Bytes>) -> Fallible<()> {
-        self.operations += 1 + size_cost(value.as_deref());
+    fn write_raw(&mut self, key: DataKey, value: Option<Bytes>) -> Fallible<()> {
+        self.operations += 1 + extra_operations_for_size(value.as_deref());
         self.data.overlay.write(key, value);
         self.check_write_limit()
     }
 
     fn check_write_limit(&mut self) -> Fallible<()> {
-        self.is_over_limit |= self.data.overlay.open_bytes() > self.write_limit;
+        self.is_over_limit |= self.data.overlay.open_batch_bytes() > self.write_limit;
         match self.is_over_limit {
             true => Err(write_limit_error()),
             false => self.check_time(),
         }
     }
 
-    fn scan(
+    fn scan_raw(
         &mut self,
         range: (&[u8], &[u8]),
         order: ScanOrder,
@@ -461,7 +464,8 @@ impl<'a> Keyspace<'a> {
         self.read_uncommitted |= !self.data.overlay.is_empty();
         self.operations += 1;
         let mut counted = |key: &[u8], value: &[u8]| {
-            self.operations += 1 + size_cost(Some(key)) + size_cost(Some(value));
+            self.operations +=
+                1 + extra_operations_for_size(Some(key)) + extra_operations_for_size(Some(value));
             self.timer
                 .has_time_left(self.operations, self.context.clock)
                 && visit(key, value)
@@ -474,9 +478,9 @@ impl<'a> Keyspace<'a> {
     }
 
     /// Deletes the keys with a prefix one by one, unless there are more than `most`. Returns whether it did.
-    fn delete_each(&mut self, prefix: &[u8], most: usize) -> Fallible<bool> {
+    fn try_delete_prefix_individually(&mut self, prefix: &[u8], most: usize) -> Fallible<bool> {
         let mut keys = Vec::new();
-        self.scan(
+        self.scan_raw(
             (prefix, &prefix_end(prefix)),
             ScanOrder::Ascending,
             &mut |key, _| {
@@ -487,7 +491,8 @@ impl<'a> Keyspace<'a> {
         if keys.len() > most {
             return Ok(false);
         }
-        keys.into_iter().try_for_each(|key| self.write(key, None))?;
+        keys.into_iter()
+            .try_for_each(|key| self.write_raw(key, None))?;
         Ok(true)
     }
 }
@@ -497,7 +502,7 @@ pub(crate) fn describe_damage(node: NodeId, detail: &str) -> String {
 }
 
 /// Returns the number of extra operations that a large value counts as.
-fn size_cost(value: Option<&[u8]>) -> u64 {
+fn extra_operations_for_size(value: Option<&[u8]>) -> u64 {
     value.map_or(0, |value| value.len() as u64 >> 10)
 }
 

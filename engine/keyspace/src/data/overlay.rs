@@ -32,7 +32,7 @@ impl ScanOrder {
         }
     }
 
-    fn next<I: DoubleEndedIterator>(self, items: &mut I) -> Option<I::Item> {
+    fn next_in_order<I: DoubleEndedIterator>(self, items: &mut I) -> Option<I::Item> {
         match self {
             Self::Ascending => items.next(),
             Self::Descending => items.next_back(),
@@ -61,7 +61,7 @@ pub(crate) struct ChangeOverlay {
 
 impl ChangeOverlay {
     /// Returns an upper bound on the size of the open batch, in bytes. It is 0 only if the batch is empty.
-    pub(crate) fn open_bytes(&self) -> usize {
+    pub(crate) fn open_batch_bytes(&self) -> usize {
         self.open.bytes
     }
 
@@ -69,27 +69,28 @@ impl ChangeOverlay {
         self.open.bytes == 0 && self.sealed.is_empty()
     }
 
-    pub(crate) fn open(&self) -> &ChangeBatch {
+    pub(crate) fn open_batch(&self) -> &ChangeBatch {
         &self.open
     }
 
     /// Starts a new batch, after the open one was proposed.
-    pub(crate) fn seal(&mut self) {
+    pub(crate) fn seal_batch(&mut self) {
         self.clear_undo_log();
         self.sealed.push_back(core::mem::take(&mut self.open));
     }
 
-    pub(super) fn take_oldest(&mut self) -> ChangeBatch {
+    pub(super) fn take_oldest_batch(&mut self) -> ChangeBatch {
         self.sealed.pop_front().unwrap_or_default()
     }
 
-    fn newest_first(&self) -> impl Iterator<Item = &ChangeBatch> {
+    fn batches_newest_first(&self) -> impl Iterator<Item = &ChangeBatch> {
         [&self.open].into_iter().chain(self.sealed.iter().rev())
     }
 
     /// Returns `None` if no batch has changed the key, and `Some(None)` if the key was deleted.
-    pub(super) fn get(&self, key: &[u8]) -> Option<&Option<Bytes>> {
-        self.newest_first().find_map(|batch| batch.writes.get(key))
+    pub(super) fn latest_change(&self, key: &[u8]) -> Option<&Option<Bytes>> {
+        self.batches_newest_first()
+            .find_map(|batch| batch.writes.get(key))
     }
 
     pub(crate) fn write(&mut self, key: DataKey, value: Option<Bytes>) {
@@ -148,9 +149,9 @@ impl ChangeOverlay {
         }
         let bounds = (Bound::Included(from), Bound::Excluded(to));
         let mut batches: SmallVec<[_; BATCHES_IN_FLIGHT_MAX + 1]> = self
-            .newest_first()
+            .batches_newest_first()
             .map(|batch| batch.writes.range::<[u8], _>(bounds))
-            .map(|mut rest| (order.next(&mut rest), rest))
+            .map(|mut rest| (order.next_in_order(&mut rest), rest))
             .collect();
         let mut store = region.range(from, to)?;
         loop {
@@ -169,7 +170,7 @@ impl ChangeOverlay {
             {
                 for (head, rest) in &mut batches {
                     if head.is_some_and(|(other, _)| other == key) {
-                        *head = order.next(rest);
+                        *head = order.next_in_order(rest);
                     }
                 }
                 is_replaced |= stored.is_some_and(|(stored, _)| stored == &key[..]);

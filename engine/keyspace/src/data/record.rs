@@ -101,14 +101,14 @@ impl KeyRecord {
     }
 
     pub(super) fn decode(mut stored: Bytes) -> Result<Self> {
-        let (mut record, head) = Self::decode_head(&stored)?;
+        let (mut record, head) = Self::decode_without_body(&stored)?;
         bytes::Buf::advance(&mut stored, head);
         record.body = stored;
         Ok(record)
     }
 
     /// Decodes everything except the body, and returns the body's offset.
-    pub(super) fn decode_head(stored: &[u8]) -> Result<(Self, usize)> {
+    pub(super) fn decode_without_body(stored: &[u8]) -> Result<(Self, usize)> {
         let mut reader = Reader::new(stored);
         let tag = reader.byte()?;
         let mut record = Self::string(Bytes::new(), None);

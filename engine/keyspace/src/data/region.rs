@@ -18,19 +18,19 @@ pub(crate) struct StoreRegion<'a> {
 }
 
 impl StoreRegion<'_> {
-    pub(crate) fn key(&self, key: &[u8]) -> DataKey {
+    pub(crate) fn prefixed_key(&self, key: &[u8]) -> DataKey {
         let mut whole = DataKey::from_slice(&self.prefix);
         whole.extend_from_slice(key);
         whole
     }
 
     pub(crate) fn get(&self, key: &[u8]) -> Result<Option<Bytes>> {
-        self.store.get(&self.key(key))
+        self.store.get(&self.prefixed_key(key))
     }
 
     /// Returns the keys from `from` up to but not including `to`. They still have the region's prefix.
     pub(crate) fn range(&self, from: &[u8], to: &[u8]) -> Result<Range> {
-        let (from, to) = (self.key(from), self.key(to));
+        let (from, to) = (self.prefixed_key(from), self.prefixed_key(to));
         self.store
             .range(Bound::Included(&from), Bound::Excluded(&to))
     }

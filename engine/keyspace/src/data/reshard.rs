@@ -66,7 +66,7 @@ impl ReshardPlan {
             }
             Ok(())
         })?;
-        let counts = self.sources[source].counts();
+        let counts = self.sources[source].key_counts();
         match counts.iter().rposition(|counts| counts.keys > 0) {
             Some(db @ 1..) if self.shards > 1 => Err(Error::invalid(format!(
                 "database {db} has keys, but a cluster with several shards has only database 0; restore with one \
@@ -77,11 +77,11 @@ impl ReshardPlan {
     }
 
     /// Returns a collection's new id. The old shards have used the same ids, so each one gets its own range.
-    fn new_id(&self, source: usize, id: u64) -> Result<u64> {
+    fn remap_collection_id(&self, source: usize, id: u64) -> Result<u64> {
         let mut earlier = self.sources[..source].iter();
         earlier
             .try_fold(id, |id, header| id.checked_add(header.next_id))
-            .ok_or_else(unknown_record)
+            .ok_or_else(unknown_record_error)
     }
 
     /// Splits a stored key into its database, its section and the rest. Returns `None` if it belongs to no database.
@@ -121,7 +121,7 @@ impl<'a> Resharder<'a> {
     pub fn new(plan: &'a ReshardPlan, store: &'a Store) -> Result<Self> {
         let mut headers = empty_headers(plan.shards)?;
         for header in &mut headers {
-            header.next_id = plan.new_id(plan.sources.len(), 0)?;
+            header.next_id = plan.remap_collection_id(plan.sources.len(), 0)?;
         }
         Ok(Self {
             plan,
@@ -140,27 +140,27 @@ impl<'a> Resharder<'a> {
         for_each_pair(chunk, |key, value| {
             match (self.plan.split_key(source, key)?, key) {
                 (Some((db, RECORDS, rest)), _) => {
-                    let shard = self.shard_of(rest.rest(), CURSOR_BYTES)?;
+                    let shard = self.target_shard(rest.rest(), CURSOR_BYTES)?;
                     let mut record = KeyRecord::decode(Bytes::copy_from_slice(value))?;
                     if record.is_collection() {
-                        record.id = self.plan.new_id(source, record.id)?;
+                        record.id = self.plan.remap_collection_id(source, record.id)?;
                         placements.put(placement_key(record.id), [shard as u8]);
                     }
                     let counts = &mut self.headers[shard].databases[db].counts;
                     counts.keys += 1;
                     counts.expiring += u64::from(record.deadline_ms.is_some());
-                    self.add((shard, db, RECORDS), rest.rest(), &record.encode());
+                    self.append_to_chunk((shard, db, RECORDS), rest.rest(), &record.encode());
                 }
                 (Some((db, DEADLINES, rest)), _) => {
-                    let shard = self.shard_of(rest.rest(), size_of::<u64>())?;
-                    self.add((shard, db, DEADLINES), rest.rest(), value);
+                    let shard = self.target_shard(rest.rest(), size_of::<u64>())?;
+                    self.append_to_chunk((shard, db, DEADLINES), rest.rest(), value);
                 }
                 // A script can run on any shard. The last shard's setting wins, as it does in `CONFIG GET`.
                 (None, [b's', ..] | SETTING_KEY) => put_pair(&mut for_all, key, value),
                 (Some((_, ELEMENTS, _)), _) | (None, [b'd', ..] | HEADER_KEY) => {}
                 // The saved replies answer retries from the old cluster's nodes, which never reach the new one.
                 (None, [b'r', ..]) => {}
-                _ => return Err(unknown_record()),
+                _ => return Err(unknown_record_error()),
             }
             Ok(())
         })?;
@@ -179,7 +179,7 @@ impl<'a> Resharder<'a> {
             let Some((db, ELEMENTS, mut rest)) = self.plan.split_key(source, key)? else {
                 return Ok(());
             };
-            let id = self.plan.new_id(source, rest.varint()?)?;
+            let id = self.plan.remap_collection_id(source, rest.varint()?)?;
             if current_id.replace(id) != Some(id) {
                 placement = self.store.get(&placement_key(id))?;
             }
@@ -187,7 +187,7 @@ impl<'a> Resharder<'a> {
                 let mut element = DataKey::new();
                 push_id(&mut element, id);
                 element.extend_from_slice(rest.rest());
-                self.add((shard.into(), db, ELEMENTS), &element, value);
+                self.append_to_chunk((shard.into(), db, ELEMENTS), &element, value);
             }
             Ok(())
         })?;
@@ -198,7 +198,7 @@ impl<'a> Resharder<'a> {
     ///
     /// # Errors
     /// Fails if the store can't be written.
-    pub fn finish(mut self) -> Result<()> {
+    pub fn write_headers_and_clean_up(mut self) -> Result<()> {
         for (chunk, header) in self.chunks.iter_mut().zip(&self.headers) {
             put_pair(chunk, HEADER_KEY, &header.encode());
         }
@@ -209,13 +209,18 @@ impl<'a> Resharder<'a> {
     }
 
     /// Returns the new shard of the key whose name starts at `name_offset`.
-    fn shard_of(&self, stored: &[u8], name_offset: usize) -> Result<usize> {
-        let name = stored.get(name_offset..).ok_or_else(unknown_record)?;
+    fn target_shard(&self, stored: &[u8], name_offset: usize) -> Result<usize> {
+        let name = stored.get(name_offset..).ok_or_else(unknown_record_error)?;
         Ok(shard_of_slot(slot(name), self.plan.shards))
     }
 
-    fn add(&mut self, (shard, db, section): (usize, usize, u8), rest: &[u8], value: &[u8]) {
-        let mut key = self.headers[shard].databases[db].prefix();
+    fn append_to_chunk(
+        &mut self,
+        (shard, db, section): (usize, usize, u8),
+        rest: &[u8],
+        value: &[u8],
+    ) {
+        let mut key = self.headers[shard].databases[db].key_prefix();
         key.push(section);
         key.extend_from_slice(rest);
         put_pair(&mut self.chunks[shard], &key, value);
@@ -253,7 +258,7 @@ fn put_pair(chunk: &mut Vec<u8>, key: &[u8], value: &[u8]) {
     put_slice(chunk, value);
 }
 
-fn unknown_record() -> Error {
+fn unknown_record_error() -> Error {
     Error::invalid(
         "the backup has a record that this release can't move to another shard; use the release that wrote it",
     )

@@ -30,7 +30,7 @@ pub(super) struct RowCache {
 }
 
 /// Returns the bits that a slot keeps, and the first slot to probe.
-fn hash_key(key: &[u8]) -> (u8, usize) {
+fn fingerprint_and_first_slot(key: &[u8]) -> (u8, usize) {
     let hash = hash64(key);
     ((hash as u8).max(1), (hash >> 33) as usize)
 }
@@ -49,14 +49,14 @@ impl RowCache {
         }
     }
 
-    fn header(&self, row: usize) -> [usize; 3] {
+    fn read_row_header(&self, row: usize) -> [usize; 3] {
         let header = &self.rows[row..][..HEADER_BYTES];
         [0, 2, 4].map(|at| u16::from_le_bytes([header[at], header[at + 1]]).into())
     }
 
     /// Returns the key's slot, the hash bits for that slot, and the offset of the key's row if it has one.
-    fn find(&self, key: &[u8]) -> Option<(usize, u8, Option<usize>)> {
-        let (tag, home) = hash_key(key);
+    fn find_slot_and_row(&self, key: &[u8]) -> Option<(usize, u8, Option<usize>)> {
+        let (tag, home) = fingerprint_and_first_slot(key);
         (home..home + PROBES_MAX).find_map(|slot| {
             let slot = slot & (self.slots.len() - 1);
             let row = (self.slots[slot] >> 8) as usize * UNIT_BYTES;
@@ -64,7 +64,8 @@ impl RowCache {
                 0 => Some((slot, tag, None)),
                 found
                     if found == tag
-                        && self.rows[row + HEADER_BYTES..][..self.header(row)[0]] == *key =>
+                        && self.rows[row + HEADER_BYTES..][..self.read_row_header(row)[0]]
+                            == *key =>
                 {
                     Some((slot, tag, Some(row)))
                 }
@@ -76,7 +77,9 @@ impl RowCache {
     /// Loads the rows of some keys into the processor's cache. The loads of a tight loop overlap, while separate lookups
     /// would each wait for memory twice.
     pub(super) fn prefetch(&self, keys: impl Iterator<Item: AsRef<[u8]>>) {
-        let mut places: SmallVec<[usize; 32]> = keys.map(|key| hash_key(key.as_ref()).1).collect();
+        let mut places: SmallVec<[usize; 32]> = keys
+            .map(|key| fingerprint_and_first_slot(key.as_ref()).1)
+            .collect();
         for place in &mut places {
             *place = (self.slots[*place & (self.slots.len() - 1)] >> 8) as usize * UNIT_BYTES;
         }
@@ -86,8 +89,8 @@ impl RowCache {
     }
 
     pub(super) fn get(&self, key: &[u8]) -> Option<&[u8]> {
-        let row = self.find(key)?.2?;
-        let [_, _, length] = self.header(row);
+        let row = self.find_slot_and_row(key)?.2?;
+        let [_, _, length] = self.read_row_header(row);
         (length != usize::from(STALE))
             .then(|| &self.rows[row + HEADER_BYTES + key.len()..][..length])
     }
@@ -103,7 +106,7 @@ impl RowCache {
             self.rows.clear();
             self.used_bytes = 0;
         }
-        let Some((slot, tag, _)) = self.find(key) else {
+        let Some((slot, tag, _)) = self.find_slot_and_row(key) else {
             return;
         };
         let row = self.rows.len();
@@ -121,11 +124,11 @@ impl RowCache {
     }
 
     /// Follows a write to the store, if the key is cached.
-    pub(super) fn update(&mut self, key: &[u8], value: Option<&[u8]>) {
-        let Some((_, _, Some(row))) = self.find(key) else {
+    pub(super) fn update_if_cached(&mut self, key: &[u8], value: Option<&[u8]>) {
+        let Some((_, _, Some(row))) = self.find_slot_and_row(key) else {
             return;
         };
-        let [_, capacity, _] = self.header(row);
+        let [_, capacity, _] = self.read_row_header(row);
         let mut length = STALE;
         if let Some(value) = value.filter(|value| value.len() <= capacity) {
             self.rows[row + HEADER_BYTES + key.len()..][..value.len()].copy_from_slice(value);

@@ -69,7 +69,7 @@ pub(super) struct MajorityClock {
     samples: BTreeMap<NodeId, ClockSample>,
 }
 
-fn to_origin(wall_ms: u64, mono_ms: u64) -> i64 {
+fn clock_origin(wall_ms: u64, mono_ms: u64) -> i64 {
     wall_ms.wrapping_sub(mono_ms).cast_signed()
 }
 
@@ -99,7 +99,7 @@ impl MajorityClock {
     }
 
     fn local_origin(&self) -> i64 {
-        to_origin(self.wall_ms, self.now.ms)
+        clock_origin(self.wall_ms, self.now.ms)
     }
 
     pub(super) fn is_known(&self) -> bool {
@@ -111,7 +111,7 @@ impl MajorityClock {
     }
 
     /// Returns the corrected Unix time in milliseconds.
-    pub(super) fn time_ms(&self) -> u64 {
+    pub(super) fn corrected_time_ms(&self) -> u64 {
         match self.is_known() && self.origin.abs_diff(self.local_origin()) > ROUNDING_MS {
             true => self.now.ms.saturating_add_signed(self.origin),
             false => self.wall_ms,
@@ -119,8 +119,11 @@ impl MajorityClock {
     }
 
     /// Returns how far the wall clock is ahead of the corrected time, or 0 if they agree.
-    pub(super) fn error_ms(&self) -> i64 {
-        let error_ms = self.wall_ms.wrapping_sub(self.time_ms()).cast_signed();
+    pub(super) fn wall_clock_error_ms(&self) -> i64 {
+        let error_ms = self
+            .wall_ms
+            .wrapping_sub(self.corrected_time_ms())
+            .cast_signed();
         if clocks_agree(error_ms, 0) {
             0
         } else {
@@ -134,12 +137,12 @@ impl MajorityClock {
         ClockReading {
             sent: self.now,
             wall_ms: self.wall_ms,
-            confirmed_ms: (self.trust == ClockTrust::Confirmed).then(|| self.time_ms()),
+            confirmed_ms: (self.trust == ClockTrust::Confirmed).then(|| self.corrected_time_ms()),
             echo: self.samples.get(&peer).map(echo),
         }
     }
 
-    pub(super) fn receive(&mut self, peer: NodeId, reading: ClockReading) {
+    pub(super) fn receive_reading(&mut self, peer: NodeId, reading: ClockReading) {
         // A reading that waited in a queue, or for a paused process, looks like one from a wrong clock.
         let delay_ms = reading.echo.and_then(|(asked, held_ms)| {
             let round_trip_ms = self.now.ms.checked_sub(asked.ms)?;
@@ -150,15 +153,15 @@ impl MajorityClock {
         let sample = ClockSample {
             sent: reading.sent,
             received_ms: self.now.ms,
-            origin: to_origin(reading.wall_ms, read_at_ms),
-            confirmed_origin: reading.confirmed_ms.map(|ms| to_origin(ms, read_at_ms)),
+            origin: clock_origin(reading.wall_ms, read_at_ms),
+            confirmed_origin: reading.confirmed_ms.map(|ms| clock_origin(ms, read_at_ms)),
             is_precise: delay_ms.is_some(),
         };
         self.samples.insert(peer, sample);
     }
 
     /// Adopts the time of a majority of this node and its `peers`. Without a majority, a confirmed time keeps running.
-    pub(super) fn count_votes(&mut self, peers: &BTreeSet<NodeId>, has_leader: bool) {
+    pub(super) fn adopt_majority_time(&mut self, peers: &BTreeSet<NodeId>, has_leader: bool) {
         let (now_ms, local) = (self.now.ms, self.local_origin());
         self.is_alone = peers.is_empty();
         self.has_leader_since_ms = has_leader.then(|| self.has_leader_since_ms.unwrap_or(now_ms));

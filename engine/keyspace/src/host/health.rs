@@ -21,7 +21,7 @@ use crate::shard::ShardReplica;
 
 impl ShardHost {
     /// Like [`set_time`](Self::set_time), but the node follows the wall clock only while a majority of the nodes agrees
-    /// with it. The driver must deliver the reports from [`take_reports`](Self::take_reports).
+    /// with it. The driver must deliver the reports from [`take_health_reports`](Self::take_health_reports).
     pub fn set_unverified_time(&mut self, now: Mono, wall_ms: u64) {
         self.services.set_time(now, wall_ms, false);
     }
@@ -29,7 +29,7 @@ impl ShardHost {
     /// Returns by how many milliseconds the wall clock is ahead of the time that this node uses, or 0 if they agree.
     #[must_use]
     pub fn clock_error_ms(&self) -> i64 {
-        self.services.clock.error_ms()
+        self.services.clock.wall_clock_error_ms()
     }
 
     /// Returns whether the node has had to guess the time, because no majority of the clocks has agreed since it started.
@@ -40,7 +40,7 @@ impl ShardHost {
 
     /// Describes the damage in this node's store, with the names of the node and the file.
     #[must_use]
-    pub fn damage(&self) -> Option<&str> {
+    pub fn damage_description(&self) -> Option<&str> {
         self.members
             .damaged
             .get(&self.options.id.node)
@@ -60,34 +60,38 @@ impl ShardHost {
     /// node with an empty store and a higher generation.
     #[must_use]
     pub fn should_replace_store(&self) -> bool {
-        let is_released = |replica: &ShardReplica| replica.is_released(self.now());
-        self.damage().is_some() && self.replicas.iter().all(is_released)
+        let is_released = |replica: &ShardReplica| replica.is_marked_removed(self.now());
+        self.damage_description().is_some() && self.replicas.iter().all(is_released)
     }
 
     /// Returns the reports that are due, each with its recipient. The driver calls this after [`poll`](Self::poll).
-    pub fn take_reports(&mut self) -> Vec<(NodeId, HealthReport)> {
+    pub fn take_health_reports(&mut self) -> Vec<(NodeId, HealthReport)> {
         if !core::mem::take(&mut self.are_reports_due) {
             return Vec::new();
         }
         let report = |peer| HealthReport {
             clock: self.services.clock.reading_for(peer),
-            damage: self.damage().map(str::to_owned),
+            damage: self.damage_description().map(str::to_owned),
             released: (self.replicas.iter().enumerate())
-                .filter(|_| self.members.next_to_replace(self.options.id.node) == Some(peer))
-                .filter_map(|(shard, replica)| Some((shard, replica.log_end_without(peer)?)))
+                .filter(|_| {
+                    self.members.next_damaged_to_replace(self.options.id.node) == Some(peer)
+                })
+                .filter_map(|(shard, replica)| {
+                    Some((shard, replica.log_end_if_node_removed(peer)?))
+                })
                 .collect(),
         };
-        self.recipients()
+        self.broadcast_recipients()
             .into_iter()
             .map(|peer| (peer, report(peer)))
             .collect()
     }
 
     /// Handles a report from another node.
-    pub fn receive_report(&mut self, from: NodeId, report: HealthReport) {
-        self.services.clock.receive(from, report.clock);
+    pub fn receive_health_report(&mut self, from: NodeId, report: HealthReport) {
+        self.services.clock.receive_reading(from, report.clock);
         if !self.services.clock.is_known() {
-            self.count_clock_votes();
+            self.update_majority_clock();
         }
         if let Some(damage) = report.damage {
             self.members.healthy.remove(&from);
@@ -105,7 +109,7 @@ impl ShardHost {
 
     pub(super) fn tick_health(&mut self) {
         self.are_reports_due = true;
-        self.count_clock_votes();
+        self.update_majority_clock();
         let here = self.options.id.node;
         self.members
             .healthy
@@ -113,12 +117,12 @@ impl ShardHost {
         self.members
             .damaged
             .retain(|node, _| *node == here || self.heard_at.contains_key(node));
-        if let Some(detail) = self.store.damage().map(str::to_owned) {
+        if let Some(detail) = self.store.first_corruption().map(str::to_owned) {
             self.set_damaged(&detail);
         }
     }
 
-    fn count_clock_votes(&mut self) {
+    fn update_majority_clock(&mut self) {
         let has_leader = self
             .replicas
             .iter()
@@ -132,7 +136,7 @@ impl ShardHost {
         if !peers.is_empty() {
             peers.extend(&self.members.nodes);
             peers.remove(&self.options.id.node);
-            self.services.clock.count_votes(&peers, has_leader);
+            self.services.clock.adopt_majority_time(&peers, has_leader);
         }
     }
 }

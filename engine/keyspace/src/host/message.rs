@@ -70,14 +70,14 @@ impl HostMessage {
                 generation,
                 cluster_clients,
             } => {
-                put_numbers(out, &[0, *generation, u64::from(*cluster_clients)]);
+                put_varints(out, &[0, *generation, u64::from(*cluster_clients)]);
             }
             Self::Raft {
                 shard,
                 generations: [from, to],
                 message,
             } => {
-                put_numbers(out, &[1, *shard as u64, *from, *to]);
+                put_varints(out, &[1, *shard as u64, *from, *to]);
                 message.encode(out);
             }
             Self::Forward {
@@ -86,7 +86,7 @@ impl HostMessage {
                 waited,
                 work,
             } => {
-                put_numbers(
+                put_varints(
                     out,
                     &[
                         2,
@@ -96,7 +96,7 @@ impl HostMessage {
                         work.db as u64,
                     ],
                 );
-                put_numbers(
+                put_varints(
                     out,
                     &[
                         u64::from(work.protocol == Protocol::Resp3),
@@ -106,22 +106,22 @@ impl HostMessage {
                 work.steps.iter().for_each(|step| put_step(out, step));
             }
             Self::Result(ticket, WorkResult::Done(done)) => {
-                put_numbers(out, &[3, *ticket, done.steps as u64, done.db as u64]);
+                put_varints(out, &[3, *ticket, done.steps as u64, done.db as u64]);
                 put_shard_position(out, done.mark);
                 put_slice(out, &done.replies);
             }
-            Self::Result(ticket, WorkResult::Blocked) => put_numbers(out, &[4, *ticket]),
-            Self::Result(ticket, WorkResult::Retry) => put_numbers(out, &[5, *ticket]),
-            Self::Result(ticket, WorkResult::Unknown) => put_numbers(out, &[6, *ticket]),
+            Self::Result(ticket, WorkResult::Blocked) => put_varints(out, &[4, *ticket]),
+            Self::Result(ticket, WorkResult::Retry) => put_varints(out, &[5, *ticket]),
+            Self::Result(ticket, WorkResult::Unknown) => put_varints(out, &[6, *ticket]),
             Self::Result(ticket, WorkResult::Rewritten(call)) => {
                 put_varint(out, 9);
-                put_tagged(out, *ticket, call.words());
+                put_tagged_strings(out, *ticket, call.words());
             }
-            Self::Cancel(ticket) => put_numbers(out, &[7, *ticket]),
+            Self::Cancel(ticket) => put_varints(out, &[7, *ticket]),
             Self::Subscriptions { complete, counts } => {
-                put_numbers(out, &[8, u64::from(*complete), counts.len() as u64]);
+                put_varints(out, &[8, u64::from(*complete), counts.len() as u64]);
                 for (key, count) in counts {
-                    put_numbers(out, &[u64::from(key.is_pattern), *count]);
+                    put_varints(out, &[u64::from(key.is_pattern), *count]);
                     put_slice(out, &key.name);
                 }
             }
@@ -133,7 +133,7 @@ impl HostMessage {
     /// # Errors
     /// Returns [`Error::Corruption`] if the input is truncated or malformed.
     pub fn decode(input: &Bytes) -> Result<Self> {
-        let mut fields = MessageFields {
+        let mut fields = MessageReader {
             input,
             reader: Reader::new(input),
         };
@@ -142,28 +142,28 @@ impl HostMessage {
     }
 }
 
-pub(super) fn put_numbers(out: &mut Vec<u8>, numbers: &[u64]) {
+pub(super) fn put_varints(out: &mut Vec<u8>, numbers: &[u64]) {
     numbers.iter().for_each(|number| put_varint(out, *number));
 }
 
 fn put_shard_position(out: &mut Vec<u8>, mark: ShardMark) {
-    put_numbers(out, &[mark.term, mark.step, mark.index]);
+    put_varints(out, &[mark.term, mark.step, mark.index]);
 }
 
-fn put_tagged(out: &mut Vec<u8>, tag: u64, strings: &[Bytes]) {
-    put_numbers(out, &[tag, strings.len() as u64]);
+fn put_tagged_strings(out: &mut Vec<u8>, tag: u64, strings: &[Bytes]) {
+    put_varints(out, &[tag, strings.len() as u64]);
     strings.iter().for_each(|string| put_slice(out, string));
 }
 
 fn put_step(out: &mut Vec<u8>, step: &WorkStep) {
     match step {
-        WorkStep::Command(call) => put_tagged(out, 0, call.words()),
-        WorkStep::Watch(keys) => put_tagged(out, 1, keys),
+        WorkStep::Command(call) => put_tagged_strings(out, 0, call.words()),
+        WorkStep::Watch(keys) => put_tagged_strings(out, 1, keys),
         WorkStep::Transaction(queued, watched) => {
-            put_numbers(out, &[2, queued.len() as u64]);
+            put_varints(out, &[2, queued.len() as u64]);
             for command in queued {
                 match command {
-                    QueuedCommand::Call(call) => put_tagged(out, 0, call.words()),
+                    QueuedCommand::Call(call) => put_tagged_strings(out, 0, call.words()),
                     QueuedCommand::Answered(reply) => {
                         put_varint(out, 1);
                         put_slice(out, reply);
@@ -181,18 +181,18 @@ fn put_step(out: &mut Vec<u8>, step: &WorkStep) {
 }
 
 /// Reads the fields of a message. Strings share the memory of the input.
-struct MessageFields<'a> {
+struct MessageReader<'a> {
     input: &'a Bytes,
     reader: Reader<'a>,
 }
 
-impl MessageFields<'_> {
-    fn read_number(&mut self) -> Result<u64> {
+impl MessageReader<'_> {
+    fn read_varint(&mut self) -> Result<u64> {
         self.reader.varint()
     }
 
-    fn read_index(&mut self, bound: usize) -> Result<usize> {
-        match self.read_number()? {
+    fn read_varint_below(&mut self, bound: usize) -> Result<usize> {
+        match self.read_varint()? {
             number if number < bound as u64 => Ok(number as usize),
             number => Err(Error::corruption(format!(
                 "a message has {number} in a field that must be below {bound}"
@@ -201,7 +201,7 @@ impl MessageFields<'_> {
     }
 
     fn read_bool(&mut self) -> Result<bool> {
-        Ok(self.read_index(2)? == 1)
+        Ok(self.read_varint_below(2)? == 1)
     }
 
     fn read_string(&mut self) -> Result<Bytes> {
@@ -210,16 +210,16 @@ impl MessageFields<'_> {
 
     fn read_list<T>(&mut self, item: fn(&mut Self) -> Result<T>) -> Result<Vec<T>> {
         // Every item has at least one byte.
-        (0..self.read_index(self.input.len())?)
+        (0..self.read_varint_below(self.input.len())?)
             .map(|_| item(self))
             .collect()
     }
 
     fn read_shard_position(&mut self) -> Result<ShardMark> {
         Ok(ShardMark {
-            term: self.read_number()?,
-            step: self.read_number()?,
-            index: self.read_number()?,
+            term: self.read_varint()?,
+            step: self.read_varint()?,
+            index: self.read_varint()?,
         })
     }
 
@@ -230,7 +230,7 @@ impl MessageFields<'_> {
     }
 
     fn read_step(&mut self) -> Result<WorkStep> {
-        Ok(match self.read_index(3)? {
+        Ok(match self.read_varint_below(3)? {
             0 => WorkStep::Command(self.read_call()?),
             1 => WorkStep::Watch(self.read_list(Self::read_string)?),
             _ => WorkStep::Transaction(
@@ -240,7 +240,7 @@ impl MessageFields<'_> {
                 })?,
                 self.read_list(|it| {
                     Ok(WatchedKey {
-                        db: it.read_index(DATABASES)?,
+                        db: it.read_varint_below(DATABASES)?,
                         key: it.read_string()?,
                         since: it.read_shard_position()?,
                     })
@@ -250,22 +250,22 @@ impl MessageFields<'_> {
     }
 
     fn read_message(&mut self) -> Result<HostMessage> {
-        Ok(match self.read_index(10)? {
+        Ok(match self.read_varint_below(10)? {
             0 => HostMessage::Alive {
-                generation: self.read_number()?,
+                generation: self.read_varint()?,
                 cluster_clients: self.read_bool()?,
             },
             1 => HostMessage::Raft {
-                shard: self.read_index(SHARDS_MAX)?,
-                generations: [self.read_number()?, self.read_number()?],
+                shard: self.read_varint_below(SHARDS_MAX)?,
+                generations: [self.read_varint()?, self.read_varint()?],
                 message: GroupMessage::decode(&mut self.reader)?,
             },
             2 => HostMessage::Forward {
-                ticket: self.read_number()?,
-                shard: self.read_index(SHARDS_MAX)?,
-                waited: Duration::from_millis(self.read_number()?),
+                ticket: self.read_varint()?,
+                shard: self.read_varint_below(SHARDS_MAX)?,
+                waited: Duration::from_millis(self.read_varint()?),
                 work: ClientWork {
-                    db: self.read_index(DATABASES)?,
+                    db: self.read_varint_below(DATABASES)?,
                     protocol: if self.read_bool()? {
                         Protocol::Resp3
                     } else {
@@ -275,26 +275,26 @@ impl MessageFields<'_> {
                 },
             },
             3 => HostMessage::Result(
-                self.read_number()?,
+                self.read_varint()?,
                 WorkResult::Done(WorkDone {
-                    steps: self.read_index(WORK_STEPS_MAX + 1)?,
-                    db: self.read_index(DATABASES)?,
+                    steps: self.read_varint_below(WORK_STEPS_MAX + 1)?,
+                    db: self.read_varint_below(DATABASES)?,
                     mark: self.read_shard_position()?,
                     replies: self.reader.slice(self.input.len())?.to_vec(),
                 }),
             ),
-            4 => HostMessage::Result(self.read_number()?, WorkResult::Blocked),
-            5 => HostMessage::Result(self.read_number()?, WorkResult::Retry),
-            6 => HostMessage::Result(self.read_number()?, WorkResult::Unknown),
-            7 => HostMessage::Cancel(self.read_number()?),
+            4 => HostMessage::Result(self.read_varint()?, WorkResult::Blocked),
+            5 => HostMessage::Result(self.read_varint()?, WorkResult::Retry),
+            6 => HostMessage::Result(self.read_varint()?, WorkResult::Unknown),
+            7 => HostMessage::Cancel(self.read_varint()?),
             9 => HostMessage::Result(
-                self.read_number()?,
+                self.read_varint()?,
                 WorkResult::Rewritten(self.read_call()?),
             ),
             _ => HostMessage::Subscriptions {
                 complete: self.read_bool()?,
                 counts: self.read_list(|it| {
-                    let (is_pattern, count) = (it.read_bool()?, it.read_number()?);
+                    let (is_pattern, count) = (it.read_bool()?, it.read_varint()?);
                     // The copy keeps the table of subscriptions from holding on to the whole input buffer.
                     Ok((
                         SubscriptionKey {

@@ -5,7 +5,7 @@
 //! 1. Wait for input, but no longer than [`ShardHost::wake_at`]. Then call [`ShardHost::set_unverified_time`].
 //! 2. Pass in whatever has happened, with [`ShardHost::submit`], [`ShardHost::receive`] and [`ShardHost::synced`].
 //! 3. Call [`ShardHost::poll`]. Everything since the last call shares one log entry and one fsync.
-//! 4. Empty the [`HostOutput`], send [`ShardHost::take_reports`], and check [`ShardHost::should_replace_store`].
+//! 4. Empty the [`HostOutput`], send [`ShardHost::take_health_reports`], and check [`ShardHost::should_replace_store`].
 //!
 //! One turn of this loop can take seconds. During such a turn, another thread should send [`ShardHost::busy_notice`].
 
@@ -129,12 +129,12 @@ impl HostServices {
             .set_local_time(now.0 / 1_000_000, wall_ms, is_trusted);
     }
 
-    fn with_context<T>(&self, run: impl FnOnce((Mono, CommandContext<'_>)) -> T) -> T {
+    fn with_command_context<T>(&self, run: impl FnOnce((Mono, CommandContext<'_>)) -> T) -> T {
         let subscribers = &|channel: &[u8]| self.subscriptions.receiver_count(channel);
         run((
             self.now,
             CommandContext {
-                now_ms: self.clock.time_ms(),
+                now_ms: self.clock.corrected_time_ms(),
                 is_time_known: self.clock.is_known(),
                 node: self.node,
                 slots: None,
@@ -327,16 +327,16 @@ impl ShardHost {
         });
         self.services
             .subscriptions
-            .set(self.options.id.node, key, count);
+            .set_subscriber_count(self.options.id.node, key, count);
     }
 
     /// Returns whether this node has heard from `node` within the election timeout.
     #[must_use]
     pub fn is_reachable(&self, node: NodeId) -> bool {
-        self.has_heard(node, self.options.election)
+        self.has_heard_from(node, self.options.election)
     }
 
-    fn has_heard(&self, node: NodeId, within: Duration) -> bool {
+    fn has_heard_from(&self, node: NodeId, within: Duration) -> bool {
         node == self.options.id.node
             || self
                 .heard_at
@@ -400,7 +400,7 @@ impl ShardHost {
         };
         match self.has_queued_work() {
             true => self.waiting.push_back((request, self.now())),
-            false => self.send(request),
+            false => self.send_request(request),
         }
     }
 
@@ -446,7 +446,7 @@ impl ShardHost {
                     .get_mut(shard)
                     .filter(|_| to == self.options.id.generation)
                 {
-                    replica.step(
+                    replica.on_raft_message(
                         now,
                         ReplicaId {
                             node: from,
@@ -464,7 +464,7 @@ impl ShardHost {
                 work,
             } => {
                 let origin = WorkOrigin { node: from, ticket };
-                self.on_forward(ForwardedWork {
+                self.on_forwarded_work(ForwardedWork {
                     origin,
                     shard,
                     waited,
@@ -477,20 +477,20 @@ impl ShardHost {
                     self.on_notice(from, notice);
                 }
             }
-            HostMessage::Result(ticket, result) => self.on_result(from, ticket, result),
+            HostMessage::Result(ticket, result) => self.on_work_result(from, ticket, result),
             HostMessage::Cancel(ticket) => {
                 self.deferred
                     .retain(|work| work.origin != WorkOrigin { node: from, ticket });
                 self.replicas
                     .iter_mut()
-                    .for_each(|replica| replica.cancel(WorkOrigin { node: from, ticket }));
+                    .for_each(|replica| replica.cancel_blocked(WorkOrigin { node: from, ticket }));
             }
             HostMessage::Subscriptions { complete, counts } => {
                 let subscriptions = &mut self.services.subscriptions;
-                subscriptions.retain(|node| !complete || node != from);
+                subscriptions.retain_nodes(|node| !complete || node != from);
                 counts
                     .into_iter()
-                    .for_each(|(key, count)| subscriptions.set(from, key, count));
+                    .for_each(|(key, count)| subscriptions.set_subscriber_count(from, key, count));
             }
         }
     }
@@ -518,7 +518,7 @@ impl ShardHost {
             Notice::Finished(finished) => {
                 self.replicas
                     .iter_mut()
-                    .for_each(|replica| replica.forget_finished(from, &finished));
+                    .for_each(|replica| replica.forget_finished_requests(from, &finished));
             }
             Notice::Transfer {
                 shard,
@@ -536,7 +536,7 @@ impl ShardHost {
                     .replicas
                     .get_mut(shard)
                     .filter(|_| to == here.generation)
-                    && let Some(answer) = replica.on_transfer(now, from, message)
+                    && let Some(answer) = replica.on_transfer_message(now, from, message)
                 {
                     self.output.send_transfer(shard, here, from, answer);
                 }
@@ -608,23 +608,24 @@ impl ShardHost {
             self.next_tick = now.after(self.options.heartbeat);
             self.tick();
         }
-        self.deferred_goes_first ^= !self.is_busy();
+        self.deferred_goes_first ^= !self.is_operation_budget_spent();
         if self.deferred_goes_first {
             self.run_deferred();
         }
         for _ in 0..self.waiting.len() {
             match self.waiting.pop_front() {
-                Some((request, at)) if at <= now => self.send(request),
+                Some((request, at)) if at <= now => self.send_request(request),
                 later => self.waiting.extend(later),
             }
         }
         self.run_deferred();
-        self.was_held_up |= self.is_busy();
+        self.was_held_up |= self.is_operation_budget_spent();
         self.services.turn_operations.set(0);
         self.from_replicas.ignores_room = now < self.room_retry_at;
         for (shard, replica) in self.replicas.iter_mut().enumerate() {
-            self.services
-                .with_context(|context| replica.drive(context, &mut self.from_replicas))?;
+            self.services.with_command_context(|context| {
+                replica.process_pending_work(context, &mut self.from_replicas)
+            })?;
             for (to, message) in self.from_replicas.transfers.drain(..) {
                 self.output.send_transfer(shard, here, to, message);
             }
@@ -644,7 +645,7 @@ impl ShardHost {
         let mut results = core::mem::take(&mut self.from_replicas.results);
         for (WorkOrigin { node, ticket }, result) in results.drain(..) {
             match node == here.node {
-                true => self.on_result(node, ticket, result),
+                true => self.on_work_result(node, ticket, result),
                 false => self
                     .output
                     .messages
@@ -681,14 +682,14 @@ impl ShardHost {
             cluster_clients,
         });
         if self.ticks.is_multiple_of(SUBSCRIPTION_REPORT_TICKS) {
-            for peer in self.recipients() {
+            for peer in self.broadcast_recipients() {
                 self.report_subscriptions(peer);
             }
         }
         self.heard_at.retain(|_, at| now.since(*at) < election);
         self.tick_health();
         let is_reachable = |node| node == id.node || self.heard_at.contains_key(&node);
-        self.services.subscriptions.retain(is_reachable);
+        self.services.subscriptions.retain_nodes(is_reachable);
         // A leader repeats `WorkResult::Blocked` for each blocked request several times per request timeout. Each of
         // these reminders extends the request's deadline.
         let reminds = self
@@ -696,11 +697,11 @@ impl ShardHost {
             .is_multiple_of((timeout.div_duration_f64(heartbeat) as u64 / 4).max(1));
         for replica in &mut self.replicas {
             let results = &mut self.from_replicas.results;
-            self.services.with_context(|context| {
+            self.services.with_command_context(|context| {
                 replica.tick(context, &self.members, &is_reachable, reminds, results)
             });
         }
-        self.check_requests();
+        self.retry_or_expire_requests();
         let finished = Notice::Finished(self.finished_requests());
         self.broadcast(|| finished.to_message());
         self.on_notice(id.node, finished);
@@ -715,7 +716,7 @@ impl ShardHost {
     }
 
     fn broadcast(&mut self, message: impl Fn() -> HostMessage) {
-        let nodes = self.recipients().into_iter();
+        let nodes = self.broadcast_recipients().into_iter();
         self.output
             .messages
             .extend(nodes.map(|node| (node, message())));
@@ -723,7 +724,7 @@ impl ShardHost {
 
     /// Returns the desired members, the current members, and all nodes heard from recently. The last group
     /// matters to a new node, which has no other way to know of a leader that is about to be removed.
-    fn recipients(&self) -> BTreeSet<NodeId> {
+    fn broadcast_recipients(&self) -> BTreeSet<NodeId> {
         let mut nodes = self.members.nodes.clone();
         nodes.extend(
             self.replicas
@@ -738,7 +739,7 @@ impl ShardHost {
 
     /// Returns whether commands have used up this turn's budget of operations. If so, heartbeats must be sent before
     /// another command runs.
-    fn is_busy(&self) -> bool {
+    fn is_operation_budget_spent(&self) -> bool {
         self.services.turn_operations.get() >= WORK_OPERATIONS_MAX
     }
 
@@ -746,8 +747,8 @@ impl ShardHost {
         !self.waiting.is_empty() || !self.deferred.is_empty()
     }
 
-    fn on_forward(&mut self, work: ForwardedWork) {
-        if !self.is_busy() && !self.has_queued_work() {
+    fn on_forwarded_work(&mut self, work: ForwardedWork) {
+        if !self.is_operation_budget_spent() && !self.has_queued_work() {
             self.run_forwarded(&work);
         } else if self.deferred.len() < DEFERRED_FORWARDS_MAX {
             self.deferred.push_back(work);
@@ -759,7 +760,7 @@ impl ShardHost {
     }
 
     fn run_deferred(&mut self) {
-        while !self.is_busy()
+        while !self.is_operation_budget_spent()
             && let Some(work) = self.deferred.pop_front()
         {
             self.run_forwarded(&work);
@@ -769,8 +770,8 @@ impl ShardHost {
     fn run_forwarded(&mut self, work: &ForwardedWork) {
         let results = &mut self.from_replicas.results;
         if let Some(replica) = self.replicas.get_mut(work.shard) {
-            self.services.with_context(|context| {
-                replica.run(context, work.origin, &work.work, work.waited, results)
+            self.services.with_command_context(|context| {
+                replica.run_work(context, work.origin, &work.work, work.waited, results)
             });
         }
     }

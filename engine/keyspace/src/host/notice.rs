@@ -7,7 +7,7 @@ use kvorum::base::codec::Reader;
 use kvorum::{Error, Result};
 
 use super::HostMessage;
-use super::message::put_numbers;
+use super::message::put_varints;
 use crate::shard::{FinishedRequests, ShardMark, TransferMessage, WorkDone, WorkResult};
 
 /// The ticket that marks a notice. No request has it.
@@ -42,7 +42,7 @@ impl Notice {
                 generations: [from, to],
                 message,
             } => {
-                put_numbers(&mut out, &[2, *shard as u64, *from, *to]);
+                put_varints(&mut out, &[2, *shard as u64, *from, *to]);
                 message.encode(&mut out);
             }
         }

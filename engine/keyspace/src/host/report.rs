@@ -5,7 +5,7 @@ use kvorum::base::codec::{Reader, put_slice};
 use kvorum::replication::LogPosition;
 
 use super::clock::{ClockReading, ProcessTime};
-use super::message::put_numbers;
+use super::message::put_varints;
 
 /// The first byte of a report. No [`HostMessage`](super::HostMessage) starts with it.
 const TAG: u8 = 127;
@@ -32,7 +32,7 @@ impl HealthReport {
             echo,
         } = self.clock;
         out.push(TAG);
-        put_numbers(
+        put_varints(
             out,
             &[
                 sent.process,
@@ -43,7 +43,7 @@ impl HealthReport {
             ],
         );
         if let Some((asked, held_ms)) = echo {
-            put_numbers(out, &[asked.process, asked.ms, held_ms]);
+            put_varints(out, &[asked.process, asked.ms, held_ms]);
         }
         put_slice(out, self.damage.as_deref().unwrap_or_default().as_bytes());
         for (shard, last) in &self.released {

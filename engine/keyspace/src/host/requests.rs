@@ -66,7 +66,7 @@ pub(super) struct ClientRequest {
 }
 
 impl ClientRequest {
-    pub(super) fn elapsed(&self, now: Mono) -> Duration {
+    pub(super) fn time_blocked(&self, now: Mono) -> Duration {
         self.blocked_since
             .map_or(Duration::ZERO, |since| now.since(since))
     }
@@ -79,7 +79,7 @@ impl ClientRequest {
         (self.resend_at, self.deadline) = (now.after(timeout / 2), now.after(timeout));
     }
 
-    pub(super) fn finish(mut self, done: WorkDone) -> WorkAnswer {
+    pub(super) fn into_answer(mut self, done: WorkDone) -> WorkAnswer {
         self.work
             .steps
             .drain(..done.steps.min(self.work.steps.len()));
@@ -93,7 +93,7 @@ impl ClientRequest {
     }
 
     /// Answers every step with an error. If the request is in doubt, a step that writes may still take effect.
-    pub(super) fn fail(mut self, why: &str) -> WorkAnswer {
+    pub(super) fn into_error_answer(mut self, why: &str) -> WorkAnswer {
         let mut replies = Vec::new();
         for step in self.work.steps.drain(..) {
             let error = match self.is_in_doubt && step.writes() {
@@ -122,9 +122,9 @@ impl ShardHost {
         let status = replica.status();
         let node = status.leader?.node;
         let is_ready = match node == self.options.id.node {
-            true => replica.accepts_work() && !self.is_busy(),
+            true => replica.can_accept_work() && !self.is_operation_budget_spent(),
             false => {
-                self.has_heard(node, self.options.heartbeat * SILENT_TICKS_MAX)
+                self.has_heard_from(node, self.options.heartbeat * SILENT_TICKS_MAX)
                     && !self.reconnected.contains(&node)
             }
         };
@@ -134,22 +134,23 @@ impl ShardHost {
         })
     }
 
-    pub(super) fn send(&mut self, mut request: ClientRequest) {
+    pub(super) fn send_request(&mut self, mut request: ClientRequest) {
         request.has_lost_contact = false;
         let (now, shard) = (self.now(), request.shard);
         let Some(to) = self.target_node(shard) else {
             return self.retry_later(request, now);
         };
         // A node without peers can't lose its own replies, so it doesn't pay for saving them.
-        let is_repeatable = to.node != self.options.id.node || !self.replicas[shard].is_alone();
+        let is_repeatable =
+            to.node != self.options.id.node || !self.replicas[shard].is_only_member();
         let origin = WorkOrigin::new(self.options.id.node, request.number, to.term, is_repeatable);
-        let (ticket, waited) = (origin.ticket, request.elapsed(now));
+        let (ticket, waited) = (origin.ticket, request.time_blocked(now));
         request.resend_at = now.after(self.options.timeout / 2);
         if to.node == self.options.id.node {
             let (replica, results) = (&mut self.replicas[shard], &mut self.from_replicas.results);
 
-            self.services.with_context(|context| {
-                replica.run(context, origin, &request.work, waited, results)
+            self.services.with_command_context(|context| {
+                replica.run_work(context, origin, &request.work, waited, results)
             });
         } else {
             let work = request.work.clone();
@@ -172,24 +173,24 @@ impl ShardHost {
         if (self.now() < request.deadline
             || self.was_held_up && request.can_wait_longer(self.now()))
             && !self.is_isolated(shard)
-            && !self.replicas[shard].is_stalled()
+            && !self.replicas[shard].is_write_stalled()
         {
             return self.waiting.push_back((request, until));
         }
-        self.fail(request, &self.why_unavailable(shard));
+        self.fail_request(request, &self.unavailable_reason(shard));
     }
 
-    fn fail(&mut self, request: ClientRequest, why: &str) {
+    fn fail_request(&mut self, request: ClientRequest, why: &str) {
         let damage = self.members.damaged.values().next();
         self.output
             .answers
             .push(match self.likely_cause.as_ref().or(damage) {
-                Some(cause) => request.fail(&format!("{cause}; {why}")),
-                None => request.fail(why),
+                Some(cause) => request.into_error_answer(&format!("{cause}; {why}")),
+                None => request.into_error_answer(why),
             });
     }
 
-    fn why_unavailable(&self, shard: usize) -> String {
+    fn unavailable_reason(&self, shard: usize) -> String {
         let (here, timeout, replica) = (
             self.options.id.node,
             Pretty(self.options.timeout),
@@ -198,7 +199,7 @@ impl ShardHost {
         match (
             replica
                 .problem()
-                .filter(|_| replica.is_stalled())
+                .filter(|_| replica.is_write_stalled())
                 .or(self.sync_problem.as_ref()),
             self.leader(shard),
         ) {
@@ -216,7 +217,7 @@ impl ShardHost {
     pub(super) fn send_cancel(&mut self, leader: NodeId, ticket: u64) {
         match leader == self.options.id.node {
             true => self.replicas.iter_mut().for_each(|replica| {
-                replica.cancel(WorkOrigin {
+                replica.cancel_blocked(WorkOrigin {
                     node: leader,
                     ticket,
                 })
@@ -228,13 +229,13 @@ impl ShardHost {
         }
     }
 
-    pub(super) fn on_result(&mut self, from: NodeId, ticket: u64, result: WorkResult) {
+    pub(super) fn on_work_result(&mut self, from: NodeId, ticket: u64, result: WorkResult) {
         let now = self.now();
         let Some((mut request, to)) = self.sent.remove(&ticket) else {
             return;
         };
         match result {
-            WorkResult::Done(done) => self.output.answers.push(request.finish(done)),
+            WorkResult::Done(done) => self.output.answers.push(request.into_answer(done)),
             WorkResult::Blocked => {
                 request.blocked_since.get_or_insert(now);
                 request.progressed_at = now;
@@ -252,14 +253,14 @@ impl ShardHost {
                     node: self.options.id.node,
                     ticket,
                 })
-                .is_repeatable()
+                .is_retryable()
                 {
                     return self.retry_later(request, now);
                 }
                 let why = format!(
                     "{from} stopped being the leader before a majority had confirmed the write"
                 );
-                self.fail(request, &why);
+                self.fail_request(request, &why);
             }
         }
     }
@@ -280,7 +281,7 @@ impl ShardHost {
     }
 
     /// Retries the requests whose result may have been lost, and ends those that have timed out.
-    pub(super) fn check_requests(&mut self) {
+    pub(super) fn retry_or_expire_requests(&mut self) {
         let (now, HostOptions { id, timeout, .. }) = (self.now(), self.options);
         if core::mem::take(&mut self.was_held_up) {
             // As in Redis, clients wait behind a slow command.
@@ -300,7 +301,9 @@ impl ShardHost {
             let replica = &self.replicas[request.shard];
             request.has_lost_contact |= replica.status().hard.term > to.term;
             let may_be_lost = request.has_lost_contact || now >= request.resend_at;
-            now >= request.deadline || replica.is_stalled() || may_be_lost && to.node != id.node
+            now >= request.deadline
+                || replica.is_write_stalled()
+                || may_be_lost && to.node != id.node
         };
         let mut overdue = Vec::from_iter(
             self.sent

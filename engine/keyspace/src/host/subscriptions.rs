@@ -21,7 +21,7 @@ pub struct SubscriptionKey {
 
 impl SubscriptionKey {
     /// Returns the entries of a table that receive a message on `channel`.
-    pub(crate) fn matching<'a, T>(
+    pub(crate) fn entries_matching_channel<'a, T>(
         table: &'a BTreeMap<Self, T>,
         channel: &[u8],
     ) -> impl Iterator<Item = (&'a Self, &'a T)> {
@@ -63,7 +63,7 @@ impl ClusterSubscriptions {
             .collect()
     }
 
-    pub(super) fn set(&mut self, node: NodeId, key: SubscriptionKey, count: u64) {
+    pub(super) fn set_subscriber_count(&mut self, node: NodeId, key: SubscriptionKey, count: u64) {
         let counts = self.0.entry(node).or_default();
         match count {
             0 => counts.remove(&key),
@@ -71,14 +71,15 @@ impl ClusterSubscriptions {
         };
     }
 
-    pub(super) fn retain(&mut self, keeps: impl Fn(NodeId) -> bool) {
+    pub(super) fn retain_nodes(&mut self, keeps: impl Fn(NodeId) -> bool) {
         self.0.retain(|node, _| keeps(*node));
     }
 
     /// Returns the number of subscriptions that a message on `channel` matches.
     pub(super) fn receiver_count(&self, channel: &[u8]) -> usize {
         let tables = self.0.values();
-        let matching = tables.flat_map(|counts| SubscriptionKey::matching(counts, channel));
+        let matching =
+            tables.flat_map(|counts| SubscriptionKey::entries_matching_channel(counts, channel));
         matching.map(|(_, count)| count).sum::<u64>() as usize
     }
 }

@@ -4,7 +4,7 @@ use bytes::Bytes;
 
 use self::TimeUnit::{Ms, Seconds, UnixMs, UnixSeconds};
 use super::Resp;
-use super::words::{integer, keyword, option, shown, syntax};
+use super::words::{display_argument, integer, keyword, lowercase_argument, syntax_error};
 
 /// How a command expresses an expiration time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,7 +33,7 @@ impl TimeUnit {
     }
 
     /// Returns the Unix time that this unit counts from and the length of one unit, both in milliseconds.
-    fn scale_ms(self, now_ms: i64) -> (i64, i64) {
+    fn origin_and_unit_ms(self, now_ms: i64) -> (i64, i64) {
         match self {
             Seconds => (now_ms, 1000),
             Ms => (now_ms, 1),
@@ -44,11 +44,11 @@ impl TimeUnit {
 
     /// Parses a time in this unit, and returns it in milliseconds of Unix time. Errors name `command`.
     pub fn deadline_ms(self, time: &[u8], now_ms: i64, command: &[u8]) -> Result<i64, Resp> {
-        let (origin, unit) = self.scale_ms(now_ms);
+        let (origin, unit) = self.origin_and_unit_ms(now_ms);
         let deadline = integer(time)?
             .checked_mul(unit)
             .and_then(|ms| ms.checked_add(origin));
-        deadline.ok_or_else(|| invalid_time(command))
+        deadline.ok_or_else(|| invalid_time_error(command))
     }
 
     /// Like [`deadline_ms`](Self::deadline_ms), for the commands that accept only a positive time.
@@ -60,22 +60,22 @@ impl TimeUnit {
     ) -> Result<i64, Resp> {
         match integer(time)? > 0 {
             true => self.deadline_ms(time, now_ms, command),
-            false => Err(invalid_time(command)),
+            false => Err(invalid_time_error(command)),
         }
     }
 
     /// Converts a deadline that hasn't passed to this unit, rounding to the nearest value.
     #[must_use]
-    pub fn express(self, deadline_ms: i64, now_ms: i64) -> i64 {
-        let (origin, unit) = self.scale_ms(now_ms);
+    pub fn convert_deadline(self, deadline_ms: i64, now_ms: i64) -> i64 {
+        let (origin, unit) = self.origin_and_unit_ms(now_ms);
         (deadline_ms - origin).saturating_add(unit / 2) / unit
     }
 }
 
-fn invalid_time(command: &[u8]) -> Resp {
+fn invalid_time_error(command: &[u8]) -> Resp {
     Resp::err(format_args!(
         "invalid expire time in '{}' command",
-        option(command)
+        lowercase_argument(command)
     ))
 }
 
@@ -103,7 +103,7 @@ impl<'a> StringOptions<'a> {
         let options = Self::parse(words, b"persist")?;
         (!options.gets && options.must_exist.is_none())
             .then_some(options)
-            .ok_or_else(syntax)
+            .ok_or_else(syntax_error)
     }
 
     fn parse(words: &'a [Bytes], opposite: &[u8]) -> Result<Self, Resp> {
@@ -115,13 +115,13 @@ impl<'a> StringOptions<'a> {
                 b"get" => options.gets = true,
                 word if word == opposite && options.expires.is_none() => options.is_opposite = true,
                 word => {
-                    let unit = TimeUnit::of_option(word).ok_or_else(syntax)?;
+                    let unit = TimeUnit::of_option(word).ok_or_else(syntax_error)?;
                     if options.is_opposite
                         || options.expires.is_some_and(|(other, _)| other != unit)
                     {
-                        return Err(syntax());
+                        return Err(syntax_error());
                     }
-                    options.expires = Some((unit, words.next().ok_or_else(syntax)?));
+                    options.expires = Some((unit, words.next().ok_or_else(syntax_error)?));
                 }
             }
         }
@@ -158,7 +158,7 @@ impl ExpireConditions {
                 _ => {
                     return Err(Resp::err(format_args!(
                         "Unsupported option {}",
-                        shown(word)
+                        display_argument(word)
                     )));
                 }
             }
@@ -183,5 +183,14 @@ impl ExpireConditions {
             Some(old_ms) => self.nx || self.gt && new_ms <= old_ms || self.lt && new_ms >= old_ms,
             None => self.xx || self.gt,
         }
+    }
+}
+
+impl TimeUnit {
+    /// The old name of [`Self::convert_deadline`].
+    #[deprecated(since = "0.2.0", note = "renamed to `convert_deadline`")]
+    #[must_use]
+    pub fn express(self, deadline_ms: i64, now_ms: i64) -> i64 {
+        self.convert_deadline(deadline_ms, now_ms)
     }
 }

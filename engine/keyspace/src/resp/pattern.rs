@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use super::words::{integer, option, syntax};
+use super::words::{integer, lowercase_argument, syntax_error};
 use crate::limits::PATTERN_BYTES_MAX;
 use crate::resp::Resp;
 
@@ -78,7 +78,7 @@ pub struct ScanWords {
 impl ScanWords {
     /// Parses the arguments, starting with the cursor.
     pub fn read(words: &[Bytes]) -> Result<Self, Resp> {
-        let cursor = option(&words[0])
+        let cursor = lowercase_argument(&words[0])
             .parse()
             .map_err(|_| Resp::err("invalid cursor"))?;
         let mut scan = Self {
@@ -88,31 +88,48 @@ impl ScanWords {
             pattern: None,
         };
         for pair in words[1..].chunks(2) {
-            match (&*option(&pair[0]), pair.get(1)) {
+            match (&*lowercase_argument(&pair[0]), pair.get(1)) {
                 ("match", Some(pattern)) => scan.pattern = Some(KeyPattern::new(pattern)?),
                 ("count", Some(count)) if integer(count)? > 0 => {
                     scan.count = integer(count)? as usize
                 }
-                ("type", Some(name)) => scan.of_type = Some(option(name)),
-                _ => return Err(syntax()),
+                ("type", Some(name)) => scan.of_type = Some(lowercase_argument(name)),
+                _ => return Err(syntax_error()),
             }
         }
         Ok(scan)
     }
 
     /// Returns whether a name passes the `MATCH` option.
-    pub fn wants(&self, name: &[u8]) -> bool {
+    pub fn matches(&self, name: &[u8]) -> bool {
         self.pattern
             .as_ref()
             .is_none_or(|pattern| pattern.matches(name))
     }
 
     /// Builds a scan reply with all matching elements in one page, for callers that always read a collection in full.
-    pub fn only_page<'a>(&self, all: impl Iterator<Item = (&'a Bytes, Option<Resp>)>) -> Resp {
-        let wanted = all.filter(|(name, _)| self.wants(name));
+    pub fn single_page_reply<'a>(
+        &self,
+        all: impl Iterator<Item = (&'a Bytes, Option<Resp>)>,
+    ) -> Resp {
+        let wanted = all.filter(|(name, _)| self.matches(name));
         let flat = wanted
             .flat_map(|(name, value)| [Some(name.into()), value])
             .flatten();
         Resp::array([Resp::text(0), Resp::array(flat)])
+    }
+}
+
+impl ScanWords {
+    /// The old name of [`Self::matches`].
+    #[deprecated(since = "0.2.0", note = "renamed to `matches`")]
+    pub fn wants(&self, name: &[u8]) -> bool {
+        self.matches(name)
+    }
+
+    /// The old name of [`Self::single_page_reply`].
+    #[deprecated(since = "0.2.0", note = "renamed to `single_page_reply`")]
+    pub fn only_page<'a>(&self, all: impl Iterator<Item = (&'a Bytes, Option<Resp>)>) -> Resp {
+        self.single_page_reply(all)
     }
 }

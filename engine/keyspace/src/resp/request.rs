@@ -29,7 +29,7 @@ impl RequestParser {
 
     /// Returns the memory that the finished arguments of an incomplete request use, in bytes.
     #[must_use]
-    pub fn held_bytes(&self) -> usize {
+    pub fn buffered_argument_bytes(&self) -> usize {
         match self.is_within_request() {
             true => self.bytes + self.words.capacity() * size_of::<Bytes>(),
             false => 0,
@@ -43,7 +43,7 @@ impl RequestParser {
     /// Returns a description of the protocol error. The rest of the stream can't be parsed after an error.
     pub fn parse(&mut self, input: &mut BytesMut) -> Result<Option<Vec<Bytes>>, String> {
         while self.missing == 0 {
-            let Some((text, length)) = split_line(input)? else {
+            let Some((text, length)) = first_line_and_len(input)? else {
                 return Ok(None);
             };
             match text.strip_prefix(b"*") {
@@ -80,7 +80,7 @@ impl RequestParser {
     }
 
     fn parse_bulk(&self, input: &mut BytesMut) -> Result<Option<Bytes>, String> {
-        let Some((text, head)) = split_line(input)? else {
+        let Some((text, head)) = first_line_and_len(input)? else {
             return Ok(None);
         };
         let Some(length) = text.strip_prefix(b"$") else {
@@ -109,7 +109,7 @@ impl RequestParser {
 }
 
 /// Returns the first line without its line ending, and the line's length including the ending.
-fn split_line(input: &[u8]) -> Result<Option<(&[u8], usize)>, String> {
+fn first_line_and_len(input: &[u8]) -> Result<Option<(&[u8], usize)>, String> {
     let mut bytes = input.iter().take(LINE_BYTES_MAX);
     match bytes.position(|byte| *byte == b'\n') {
         Some(end) => {

@@ -5,7 +5,7 @@ use core::ops::Bound;
 use bytes::Bytes;
 
 use super::Resp;
-use super::words::{float, integer, keyword, syntax};
+use super::words::{float, integer, keyword, syntax_error};
 
 /// The flags of `ZADD`, named as in Redis.
 #[derive(Clone, Copy, Debug, Default)]
@@ -45,7 +45,7 @@ impl ScoreOptions {
             words = rest;
         }
         let (pairs @ [_, ..], []) = words.as_chunks() else {
-            return Err(syntax());
+            return Err(syntax_error());
         };
         Err(Resp::err(if self.nx && self.xx {
             "XX and NX options at the same time are not compatible"
@@ -62,7 +62,7 @@ impl ScoreOptions {
     }
 
     /// Returns a member's new score, or `None` if the flags prevent the update.
-    pub fn next(self, old: Option<f64>, given: f64) -> Result<Option<f64>, Resp> {
+    pub fn updated_score(self, old: Option<f64>, given: f64) -> Result<Option<f64>, Resp> {
         let Some(old) = old else {
             return Ok((!self.xx).then_some(given));
         };
@@ -112,13 +112,13 @@ impl<'a> MemberRange<'a> {
     pub fn read(by: RangeBy, low: &'a [u8], high: &'a [u8]) -> Result<Self, Resp> {
         Ok(match by {
             RangeBy::Rank => Self::Ranks(integer(low)?, integer(high)?),
-            RangeBy::Score => Self::Scores(score_bound(low)?, score_bound(high)?),
-            RangeBy::Name => Self::Names(name_bound(low)?, name_bound(high)?),
+            RangeBy::Score => Self::Scores(parse_score_bound(low)?, parse_score_bound(high)?),
+            RangeBy::Name => Self::Names(parse_name_bound(low)?, parse_name_bound(high)?),
         })
     }
 }
 
-fn score_bound(word: &[u8]) -> Result<Bound<f64>, Resp> {
+fn parse_score_bound(word: &[u8]) -> Result<Bound<f64>, Resp> {
     // Redis is more lenient with a bound than with a score: it can be empty, start with spaces, or overflow.
     let score = |text: &[u8]| {
         let trimmed = text.trim_ascii_start();
@@ -142,7 +142,7 @@ fn score_bound(word: &[u8]) -> Result<Bound<f64>, Resp> {
     bound.ok_or_else(|| Resp::err("min or max is not a float"))
 }
 
-fn name_bound(word: &[u8]) -> Result<Bound<NameEdge<'_>>, Resp> {
+fn parse_name_bound(word: &[u8]) -> Result<Bound<NameEdge<'_>>, Resp> {
     match word {
         b"-" => Ok(Bound::Excluded(NameEdge::BeforeAll)),
         b"+" => Ok(Bound::Excluded(NameEdge::AfterAll)),
@@ -178,7 +178,7 @@ impl<'a> RangeQuery<'a> {
         let (mut by, mut is_reversed) = named.unzip();
         let (mut with_scores, mut skipped, mut most) = (false, 0, -1);
         let [first, second, options @ ..] = words else {
-            return Err(syntax());
+            return Err(syntax_error());
         };
         let mut options = options;
         while let [word, rest @ ..] = options {
@@ -191,7 +191,7 @@ impl<'a> RangeQuery<'a> {
                 (b"rev", _) if is_reversed.is_none() => is_reversed = Some(true),
                 (b"byscore", _) if by.is_none() => by = Some(RangeBy::Score),
                 (b"bylex", _) if by.is_none() => by = Some(RangeBy::Name),
-                _ => return Err(syntax()),
+                _ => return Err(syntax_error()),
             }
         }
         let (by, is_reversed) = (by.unwrap_or(RangeBy::Rank), is_reversed.unwrap_or(false));
@@ -228,5 +228,13 @@ impl<'a> RangeQuery<'a> {
             skipped,
             most,
         })
+    }
+}
+
+impl ScoreOptions {
+    /// The old name of [`Self::updated_score`].
+    #[deprecated(since = "0.2.0", note = "renamed to `updated_score`")]
+    pub fn next(self, old: Option<f64>, given: f64) -> Result<Option<f64>, Resp> {
+        self.updated_score(old, given)
     }
 }

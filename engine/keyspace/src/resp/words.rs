@@ -11,16 +11,16 @@ use crate::resp::{Resp, whole_number};
 const SHOWN_BYTES_MAX: usize = 128;
 
 /// Returns the start of an argument as text, for use in an error.
-pub fn shown(word: &[u8]) -> String {
+pub fn display_argument(word: &[u8]) -> String {
     String::from_utf8_lossy(&word[..word.len().min(SHOWN_BYTES_MAX)]).into_owned()
 }
 
 /// Converts an argument to lowercase for case-insensitive matching.
-pub fn option(word: &[u8]) -> String {
-    shown(word).to_ascii_lowercase()
+pub fn lowercase_argument(word: &[u8]) -> String {
+    display_argument(word).to_ascii_lowercase()
 }
 
-/// Like [`option`], without allocating. A long argument is cut to a length that no keyword has.
+/// Like [`lowercase_argument`], without allocating. A long argument is cut to a length that no keyword has.
 pub fn keyword(word: &[u8]) -> SmallVec<[u8; 16]> {
     word.iter().take(16).map(u8::to_ascii_lowercase).collect()
 }
@@ -29,20 +29,20 @@ pub fn keyword(word: &[u8]) -> SmallVec<[u8; 16]> {
 pub fn unknown_subcommand(command: &str, subcommand: &[u8]) -> Resp {
     Resp::err(format_args!(
         "unknown subcommand '{}'. Try {command} HELP.",
-        shown(subcommand)
+        display_argument(subcommand)
     ))
 }
 
 /// Returns the error for an unknown or misplaced option.
-pub fn syntax() -> Resp {
+pub fn syntax_error() -> Resp {
     Resp::err("syntax error")
 }
 
 /// Returns the error for a command with too few or too many arguments.
-pub fn wrong_count(command: &[u8]) -> Resp {
+pub fn wrong_arity_error(command: &[u8]) -> Resp {
     Resp::err(format_args!(
         "wrong number of arguments for '{}' command",
-        option(command)
+        lowercase_argument(command)
     ))
 }
 
@@ -91,7 +91,7 @@ pub fn float(word: &[u8]) -> Result<f64, Resp> {
 pub fn pairs(words: &[Bytes], from: usize) -> Result<&[[Bytes; 2]], Resp> {
     match words[from..].as_chunks() {
         (pairs, []) => Ok(pairs),
-        _ => Err(wrong_count(&words[0])),
+        _ => Err(wrong_arity_error(&words[0])),
     }
 }
 
@@ -99,23 +99,23 @@ pub fn pairs(words: &[Bytes], from: usize) -> Result<&[[Bytes; 2]], Resp> {
 pub fn optional(words: &[Bytes], place: usize) -> Result<Option<&Bytes>, Resp> {
     (words.len() <= place + 1)
         .then(|| words.get(place))
-        .ok_or_else(syntax)
+        .ok_or_else(syntax_error)
 }
 
 /// Converts the inclusive indexes `first` and `last` to a range within `0..length`. Negative indexes count from the
 /// end.
-pub fn places(first: i64, last: i64, length: usize) -> Range<usize> {
+pub fn resolve_index_range(first: i64, last: i64, length: usize) -> Range<usize> {
     let length = length as i64;
     let from_start = |place: i64| if place < 0 { place + length } else { place };
     let start = from_start(first).clamp(0, length);
     start as usize..from_start(last).saturating_add(1).clamp(start, length) as usize
 }
 
-/// Like [`places`], for `GETRANGE` and `BITCOUNT`, which treat an end before the start of the string as its first byte.
-pub fn string_places(first: i64, last: i64, length: usize) -> Range<usize> {
+/// Like [`resolve_index_range`], for `GETRANGE` and `BITCOUNT`, which treat an end before the start of the string as its first byte.
+pub fn resolve_string_range(first: i64, last: i64, length: usize) -> Range<usize> {
     match first < 0 && last < first {
         true => 0..0,
-        false => places(first, last.max(-(length as i64)), length),
+        false => resolve_index_range(first, last.max(-(length as i64)), length),
     }
 }
 
@@ -133,3 +133,27 @@ pub fn float_sum(number: f64, by: f64) -> Result<Bytes, Resp> {
         _ => Err(Resp::err("increment would produce NaN or Infinity")),
     }
 }
+
+/// The old name of [`display_argument`].
+#[deprecated(since = "0.2.0", note = "renamed to `display_argument`")]
+pub use display_argument as shown;
+
+/// The old name of [`lowercase_argument`].
+#[deprecated(since = "0.2.0", note = "renamed to `lowercase_argument`")]
+pub use lowercase_argument as option;
+
+/// The old name of [`syntax_error`].
+#[deprecated(since = "0.2.0", note = "renamed to `syntax_error`")]
+pub use syntax_error as syntax;
+
+/// The old name of [`wrong_arity_error`].
+#[deprecated(since = "0.2.0", note = "renamed to `wrong_arity_error`")]
+pub use wrong_arity_error as wrong_count;
+
+/// The old name of [`resolve_index_range`].
+#[deprecated(since = "0.2.0", note = "renamed to `resolve_index_range`")]
+pub use resolve_index_range as places;
+
+/// The old name of [`resolve_string_range`].
+#[deprecated(since = "0.2.0", note = "renamed to `resolve_string_range`")]
+pub use resolve_string_range as string_places;

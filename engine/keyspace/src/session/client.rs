@@ -14,7 +14,7 @@ use super::{REDIS_VERSION, SessionRequest, SessionStats};
 use crate::data::Fallible;
 use crate::host::SubscriptionKey;
 use crate::limits::{INPUT_AHEAD_BYTES_MAX, REPLY_BYTES_MAX};
-use crate::resp::words::{integer, option, shown, syntax};
+use crate::resp::words::{display_argument, integer, lowercase_argument, syntax_error};
 use crate::resp::{Protocol, RequestParser, Resp};
 use crate::shard::{WatchedKey, WorkStep};
 
@@ -23,7 +23,7 @@ pub(super) const KEPT_BYTES: usize = 16 << 10;
 
 /// What a session waits for. It takes no further commands in the meantime, which keeps them in order.
 #[derive(Debug, Default)]
-pub(super) enum Awaited {
+pub(super) enum SessionWait {
     #[default]
     Nothing,
     /// The replies to its pipelined commands.
@@ -90,12 +90,12 @@ pub struct ClientSession {
     /// The commands to submit next, and their shard.
     pub(super) steps: Vec<WorkStep>,
     pub(super) shard: usize,
-    pub(super) awaited: Awaited,
+    pub(super) awaited: SessionWait,
     /// Whether the submitted work includes a command that can block.
     pub(super) may_block: bool,
 }
 
-pub(super) fn authentication_required() -> Resp {
+pub(super) fn authentication_required_error() -> Resp {
     Resp::Error("NOAUTH Authentication required.".to_owned())
 }
 
@@ -127,21 +127,22 @@ impl ClientSession {
     pub fn wants_input(&self) -> bool {
         !self.input_ended
             && !self.is_closing
-            && (self.can_advance() || self.input.len() < INPUT_AHEAD_BYTES_MAX)
+            && (self.can_process_requests() || self.input.len() < INPUT_AHEAD_BYTES_MAX)
     }
 
     /// Returns whether the session waits for the client, in the middle of a request or with unread replies.
     #[must_use]
     pub fn waits_for_client(&self) -> bool {
         !self.unsent().is_empty()
-            || self.can_advance() && (self.parser.is_within_request() || !self.input.is_empty())
+            || self.can_process_requests()
+                && (self.parser.is_within_request() || !self.input.is_empty())
     }
 
     /// Returns whether the driver should close the connection once it has sent all replies.
     #[must_use]
     pub fn is_finished(&self) -> bool {
         // A blocked command must end with its client, or it would pop an element that nobody receives.
-        self.is_closing || self.input_ended && (self.may_block || self.can_advance())
+        self.is_closing || self.input_ended && (self.may_block || self.can_process_requests())
     }
 
     /// Returns whether the session has stopped taking commands, because the client has left too many replies unread.
@@ -152,12 +153,15 @@ impl ClientSession {
 
     /// Sends an error and ends the session.
     pub fn close_with(&mut self, why: &str) {
-        self.reply(&Resp::err(format_args!("Protocol error: {why}")));
+        self.queue_reply(&Resp::err(format_args!("Protocol error: {why}")));
         self.is_closing = true;
     }
 
     /// Returns the next request's arguments, or the reason why the input isn't RESP.
-    pub(super) fn parse(&mut self, stats: &mut SessionStats) -> Option<Result<Vec<Bytes>, String>> {
+    pub(super) fn parse_next_request(
+        &mut self,
+        stats: &mut SessionStats,
+    ) -> Option<Result<Vec<Bytes>, String>> {
         let words = match self.parser.parse(&mut self.input) {
             Ok(words) => words?,
             Err(why) => return Some(Err(why)),
@@ -182,16 +186,16 @@ impl ClientSession {
         Some(Ok(words))
     }
 
-    pub(super) fn can_advance(&self) -> bool {
-        matches!(self.awaited, Awaited::Nothing) && !self.is_closing && !self.is_output_full()
+    pub(super) fn can_process_requests(&self) -> bool {
+        matches!(self.awaited, SessionWait::Nothing) && !self.is_closing && !self.is_output_full()
     }
 
-    pub(super) fn reply(&mut self, reply: &Resp) {
+    pub(super) fn queue_reply(&mut self, reply: &Resp) {
         reply.encode(self.protocol, &mut self.output);
     }
 
     /// Returns whether the client can send only the commands that RESP2 allows during a subscription.
-    pub(super) fn is_listening(&self) -> bool {
+    pub(super) fn is_in_subscriber_mode(&self) -> bool {
         self.protocol == Protocol::Resp2 && !self.subscriptions.is_empty()
     }
 
@@ -215,7 +219,7 @@ impl ClientSession {
             }
             ([given], _) => (&b"default"[..], given),
             ([user, given], _) => (&user[..], given),
-            _ => return Err(syntax()),
+            _ => return Err(syntax_error()),
         };
         // Comparing digests keeps the time of the comparison from revealing a prefix of the password.
         let digest = |text: &Bytes| sha1_smol::Sha1::from(text).digest();
@@ -253,7 +257,7 @@ impl ClientSession {
         };
         let (mut options, mut new_name) = (words.get(1..).unwrap_or_default(), None);
         while let [word, rest @ ..] = options {
-            options = match (&*option(word), rest) {
+            options = match (&*lowercase_argument(word), rest) {
                 ("auth", [_, _, after @ ..]) => {
                     self.authenticate(password, &rest[..2]).map(|_| after)?
                 }
@@ -264,7 +268,7 @@ impl ClientSession {
                 _ => {
                     return Err(Resp::err(format_args!(
                         "Syntax error in HELLO option '{}'",
-                        shown(word)
+                        display_argument(word)
                     )));
                 }
             };
@@ -309,7 +313,7 @@ impl ClientSession {
     }
 
     /// Returns this client's line of `CLIENT LIST`.
-    pub(super) fn describe(&self) -> String {
+    pub(super) fn client_list_line(&self) -> String {
         let Self {
             id,
             address,
@@ -317,7 +321,7 @@ impl ClientSession {
             shard_channels,
             ..
         } = self;
-        let name = shown(self.name.as_deref().unwrap_or_default());
+        let name = display_argument(self.name.as_deref().unwrap_or_default());
         let patterns = self
             .subscriptions
             .iter()
@@ -337,21 +341,26 @@ impl ClientSession {
         words: &[Bytes],
         others: &BTreeMap<u64, Option<Box<Self>>>,
     ) -> Fallible<Resp> {
-        match (&*option(&words[1]), &words[2..]) {
+        match (&*lowercase_argument(&words[1]), &words[2..]) {
             ("id", []) => Ok(Resp::Integer(self.id as i64)),
             ("getname", []) => Ok(self.name.as_ref().into()),
             ("setname", [name]) => self.set_name(name),
             // Accept and ignore both subcommands. Client libraries send `SETINFO` to report their name and version, and
             // `NO-EVICT` has no effect because the memory limit applies to every client.
             ("setinfo", [_, _]) => Ok(Resp::OK),
-            ("no-evict", [mode]) => match &*option(mode) {
+            ("no-evict", [mode]) => match &*lowercase_argument(mode) {
                 "on" | "off" => Ok(Resp::OK),
-                _ => Err(crate::resp::words::syntax()),
+                _ => Err(crate::resp::words::syntax_error()),
             },
-            ("info", []) => Ok(Resp::text(self.describe())),
+            ("info", []) => Ok(Resp::text(self.client_list_line())),
             ("list", []) => {
-                let others = others.values().flatten().map(|other| other.describe());
-                Ok(Resp::text(String::from_iter(others) + &self.describe()))
+                let others = others
+                    .values()
+                    .flatten()
+                    .map(|other| other.client_list_line());
+                Ok(Resp::text(
+                    String::from_iter(others) + &self.client_list_line(),
+                ))
             }
             _ => Err(unknown_subcommand(words)),
         }

@@ -3,31 +3,34 @@
 
 use bytes::Bytes;
 
-use super::client::Awaited;
-use super::dispatch::SessionTurn;
+use super::client::SessionWait;
+use super::dispatch::SessionContext;
 use super::routing::ShardFanOut;
 use crate::commands::KeyspaceCall;
 use crate::data::{EVENTS_SETTING, EventFlags, Fallible};
 use crate::resp::Resp;
 use crate::resp::pattern::KeyPattern;
-use crate::resp::words::option;
+use crate::resp::words::lowercase_argument;
 use crate::shard::WorkStep;
 
-impl SessionTurn<'_> {
+impl SessionContext<'_> {
     pub(super) fn run_config(&mut self, words: &[Bytes]) -> Result<(), Resp> {
-        let (call, shards) = (self.config_call(words)?, self.host.options().shards);
+        let (call, shards) = (self.prepare_config_call(words)?, self.host.options().shards);
         if shards > 1 && call.command().writes {
             self.continue_fan_out(Box::new(ShardFanOut::for_setting(shards, call)));
         } else {
             // The last shard is changed last, so its value has reached all the others.
-            self.submit_one(shards - 1, WorkStep::Command(call), Awaited::Replies);
+            self.submit_step(shards - 1, WorkStep::Command(call), SessionWait::Replies);
         }
         Ok(())
     }
 
-    /// Like [`config_call`](Self::config_call), in a transaction.
-    pub(super) fn queued_config_call(&mut self, words: &[Bytes]) -> Result<KeyspaceCall, Resp> {
-        let call = self.config_call(words)?;
+    /// Like [`prepare_config_call`](Self::prepare_config_call), in a transaction.
+    pub(super) fn prepare_queued_config_call(
+        &mut self,
+        words: &[Bytes],
+    ) -> Result<KeyspaceCall, Resp> {
+        let call = self.prepare_config_call(words)?;
         if self.host.options().shards > 1 && call.command().writes {
             return Err(Resp::err(format_args!(
                 "{EVENTS_SETTING} applies to all shards; set it outside a transaction"
@@ -37,11 +40,11 @@ impl SessionTurn<'_> {
     }
 
     /// Returns the command for the leader, or the reply if the leader isn't needed.
-    fn config_call(&mut self, words: &[Bytes]) -> Result<KeyspaceCall, Resp> {
-        let (subcommand, arguments) = (option(&words[1]), &words[2..]);
+    fn prepare_config_call(&mut self, words: &[Bytes]) -> Result<KeyspaceCall, Resp> {
+        let (subcommand, arguments) = (lowercase_argument(&words[1]), &words[2..]);
         let mut call = vec![Bytes::from("config"), Bytes::from(subcommand.clone())];
         let matches = |word: &Bytes| {
-            KeyPattern::new(&option(word).into())
+            KeyPattern::new(&lowercase_argument(word).into())
                 .is_ok_and(|pattern| pattern.matches(EVENTS_SETTING.as_bytes()))
         };
         let (events, fixed): (Vec<_>, Vec<_>) = arguments
@@ -49,7 +52,7 @@ impl SessionTurn<'_> {
             .partition(|pair| pair[0].eq_ignore_ascii_case(EVENTS_SETTING.as_bytes()));
         match (&*subcommand, &events[..]) {
             ("get", _) if arguments.iter().any(matches) => {
-                if let Resp::Map(settings) = self.ask_node(words)? {
+                if let Resp::Map(settings) = self.run_config_on_node(words)? {
                     for setting in settings {
                         if let [Resp::Bulk(name), Resp::Bulk(value)] = setting
                             && name != EVENTS_SETTING
@@ -61,7 +64,7 @@ impl SessionTurn<'_> {
             }
             ("set", [[_, letters]]) => {
                 if !fixed.is_empty() {
-                    self.ask_node(&[&words[..2], &fixed.concat()].concat())?;
+                    self.run_config_on_node(&[&words[..2], &fixed.concat()].concat())?;
                 }
                 call.push(EventFlags::parse(letters)?.to_letters().into());
             }
@@ -70,12 +73,12 @@ impl SessionTurn<'_> {
                     "CONFIG SET failed (possibly related to argument '{EVENTS_SETTING}') - duplicate parameter"
                 )));
             }
-            _ => return Err(self.ask_node(words)?),
+            _ => return Err(self.run_config_on_node(words)?),
         }
         KeyspaceCall::new(call)
     }
 
-    fn ask_node(&mut self, words: &[Bytes]) -> Fallible<Resp> {
+    fn run_config_on_node(&mut self, words: &[Bytes]) -> Fallible<Resp> {
         match self.run_node_command("config", words)? {
             error @ Resp::Error(_) => Err(error),
             reply => Ok(reply),

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 
-use super::client::{Awaited, ClientSession, OpenTransaction, authentication_required};
-use super::memory::{copy_words, step_bytes, words_bytes};
-use super::routing::{ShardFanOut, common_slot, route, shard_for};
+use super::client::{ClientSession, OpenTransaction, SessionWait, authentication_required_error};
+use super::memory::{arguments_memory_bytes, copy_arguments, step_memory_bytes};
+use super::routing::{ShardFanOut, common_slot, shard_for, shard_or_redirect};
 use super::table::describe_commands;
 use super::{NodeCommands, SessionRequest, SharedSessionState};
 use crate::commands::KeyspaceCall;
@@ -16,14 +16,14 @@ use crate::limits::{
     KEY_BYTES_MAX, REQUEST_BYTES_MAX, WATCHED_KEYS_MAX, WORK_REQUEST_BYTES_MAX, WORK_STEPS_MAX,
 };
 use crate::resp::Resp;
-use crate::resp::words::{integer, wrong_count};
+use crate::resp::words::{integer, wrong_arity_error};
 use crate::shard::{ClientWork, QueuedCommand, WatchedKey, WorkStep};
 
 /// The bytes that each queued argument counts for in addition to its length, so that empty ones are bounded too.
 const WORD_OVERHEAD_BYTES: usize = 8;
 
 /// One session, together with everything that its commands can use.
-pub(super) struct SessionTurn<'a> {
+pub(super) struct SessionContext<'a> {
     pub(super) client: &'a mut ClientSession,
     pub(super) others: &'a BTreeMap<u64, Option<Box<ClientSession>>>,
     pub(super) shared: &'a mut SharedSessionState,
@@ -31,54 +31,60 @@ pub(super) struct SessionTurn<'a> {
     pub(super) node: &'a mut dyn NodeCommands,
 }
 
-impl SessionTurn<'_> {
+impl SessionContext<'_> {
     /// Handles requests until the input runs out or the session has to wait.
-    pub(super) fn advance(&mut self) {
+    pub(super) fn process_requests(&mut self) {
         let mut bytes = 0;
-        while self.client.can_advance()
+        while self.client.can_process_requests()
             && self.client.steps.len() < WORK_STEPS_MAX
             && bytes < WORK_REQUEST_BYTES_MAX
         {
             let before = self.client.input.len();
-            let Some(request) = self.client.held.take().or_else(|| self.parse()) else {
+            let Some(request) = self
+                .client
+                .held
+                .take()
+                .or_else(|| self.parse_next_request())
+            else {
                 break;
             };
             bytes += before - self.client.input.len();
-            let Some(request) = self.add_to_pipeline(request) else {
+            let Some(request) = self.try_add_to_pipeline(request) else {
                 continue;
             };
             if !self.client.steps.is_empty() {
                 self.client.held = Some(request);
                 break;
             }
-            match self.handle(request) {
+            match self.handle_request(request) {
                 Ok(None) => {}
-                Ok(Some(reply)) | Err(reply) => self.client.reply(&reply),
+                Ok(Some(reply)) | Err(reply) => self.client.queue_reply(&reply),
             }
         }
-        if self.client.can_advance() && !self.client.steps.is_empty() {
-            self.submit(Awaited::Replies);
+        if self.client.can_process_requests() && !self.client.steps.is_empty() {
+            self.submit_pipeline(SessionWait::Replies);
         }
     }
 
-    fn parse(&mut self) -> Option<SessionRequest> {
-        let parsed = self.client.parse(&mut self.shared.stats)?;
+    fn parse_next_request(&mut self) -> Option<SessionRequest> {
+        let parsed = self.client.parse_next_request(&mut self.shared.stats)?;
         Some(parsed.map_or_else(SessionRequest::Malformed, SessionRequest::new))
     }
 
     /// Adds an ordinary command to the steps that go to the leader next. Returns the request instead if it must be
     /// handled separately.
-    fn add_to_pipeline(&mut self, request: SessionRequest) -> Option<SessionRequest> {
+    fn try_add_to_pipeline(&mut self, request: SessionRequest) -> Option<SessionRequest> {
         let client = &mut *self.client;
-        let is_plain =
-            client.is_authenticated && client.transaction.is_none() && !client.is_listening();
+        let is_plain = client.is_authenticated
+            && client.transaction.is_none()
+            && !client.is_in_subscriber_mode();
         match request {
             SessionRequest::Call(call)
                 if is_plain
                     && !matches!(call.command().name, "ping" | "echo" | "select")
                     && !ShardFanOut::is_needed(self.host, &call) =>
             {
-                match route(self.host, self.node, &call) {
+                match shard_or_redirect(self.host, self.node, &call) {
                     Ok(shard) if client.steps.is_empty() || shard == client.shard => {
                         client.shard = shard;
                         client.steps.push(WorkStep::Command(call));
@@ -92,11 +98,11 @@ impl SessionTurn<'_> {
         }
     }
 
-    fn submit(&mut self, awaited: Awaited) {
+    fn submit_pipeline(&mut self, awaited: SessionWait) {
         let client = &mut *self.client;
         let blocks = |step: &WorkStep| matches!(step, WorkStep::Command(call) if call.command().waits_for.is_some());
         (client.awaited, client.may_block) = (awaited, client.steps.iter().any(blocks));
-        client.memory.submitted = client.steps.iter().map(step_bytes).sum();
+        client.memory.submitted = client.steps.iter().map(step_memory_bytes).sum();
         client.counts.on_submit(&client.steps);
         let work = ClientWork {
             db: client.db,
@@ -107,10 +113,10 @@ impl SessionTurn<'_> {
         self.shared.has_submitted = true;
     }
 
-    pub(super) fn submit_one(&mut self, shard: usize, step: WorkStep, awaited: Awaited) {
+    pub(super) fn submit_step(&mut self, shard: usize, step: WorkStep, awaited: SessionWait) {
         self.client.shard = shard;
         self.client.steps.push(step);
-        self.submit(awaited);
+        self.submit_pipeline(awaited);
     }
 
     pub(super) fn on_answer(
@@ -127,26 +133,26 @@ impl SessionTurn<'_> {
         client.counts.on_answer(&replies, client.steps.len());
         self.shared.stats.failed += u64::from(mark.is_none());
         match (core::mem::take(&mut client.awaited), mark) {
-            (Awaited::FanOut(mut fan_out), _) => {
-                fan_out.add(replies);
+            (SessionWait::FanOut(mut fan_out), _) => {
+                fan_out.add_shard_reply(replies);
                 self.continue_fan_out(fan_out);
             }
-            (Awaited::Marks(words, mut indexes), Some(mark)) => {
+            (SessionWait::Marks(words, mut indexes), Some(mark)) => {
                 indexes.push(mark.index);
-                self.collect_watch_positions(words, indexes);
+                self.collect_applied_indexes(words, indexes);
             }
-            (Awaited::Subscription(pending), _) => {
+            (SessionWait::Subscription(pending), _) => {
                 self.on_subscription_answer(pending, mark, &replies)
             }
             (awaited, _) => {
-                if let Awaited::Watch(keys) = awaited {
+                if let SessionWait::Watch(keys) = awaited {
                     // If the WATCH failed, the default mark makes the transaction abort.
                     let (db, since) = (client.db, mark.unwrap_or_default());
                     client
                         .watched
                         .extend(keys.into_iter().map(|key| WatchedKey { db, key, since }));
                     client.memory.watched =
-                        words_bytes(client.watched.iter().map(|watched| &watched.key));
+                        arguments_memory_bytes(client.watched.iter().map(|watched| &watched.key));
                 }
                 client.send(&replies);
             }
@@ -155,34 +161,34 @@ impl SessionTurn<'_> {
 
     pub(super) fn continue_fan_out(&mut self, mut fan_out: Box<ShardFanOut>) {
         match fan_out.shards.pop_front() {
-            Some(shard) => self.submit_one(
+            Some(shard) => self.submit_step(
                 shard,
                 WorkStep::Command(fan_out.call.clone()),
-                Awaited::FanOut(fan_out),
+                SessionWait::FanOut(fan_out),
             ),
-            None => fan_out.finish(&mut self.client.output),
+            None => fan_out.write_merged_reply(&mut self.client.output),
         }
     }
 
-    fn collect_watch_positions(&mut self, words: Vec<Bytes>, indexes: Vec<u64>) {
+    fn collect_applied_indexes(&mut self, words: Vec<Bytes>, indexes: Vec<u64>) {
         if indexes.len() < self.host.options().shards {
-            return self.submit_one(
+            return self.submit_step(
                 indexes.len(),
                 WorkStep::Watch(Vec::new()),
-                Awaited::Marks(words, indexes),
+                SessionWait::Marks(words, indexes),
             );
         }
-        self.client.awaited = Awaited::Applied(
+        self.client.awaited = SessionWait::Applied(
             words,
             indexes,
             self.host.now().after(self.host.options().timeout),
         );
-        self.check_applied();
+        self.resume_if_caught_up();
     }
 
     /// Runs a waiting `BACKUP` command or subscription if this node has caught up.
-    pub(super) fn check_applied(&mut self) {
-        let Awaited::Applied(words, indexes, deadline) = &self.client.awaited else {
+    pub(super) fn resume_if_caught_up(&mut self) {
+        let SessionWait::Applied(words, indexes, deadline) = &self.client.awaited else {
             return self.resume_subscription();
         };
         let reply = if self
@@ -199,12 +205,12 @@ impl SessionTurn<'_> {
         } else {
             return self.shared.catching_up.push(self.client.id);
         };
-        self.client.awaited = Awaited::Nothing;
-        self.client.reply(&reply);
+        self.client.awaited = SessionWait::Nothing;
+        self.client.queue_reply(&reply);
     }
 
     /// Handles a request after all earlier ones have been answered. Returns `None` if the reply comes some other way.
-    fn handle(&mut self, request: SessionRequest) -> Fallible<Option<Resp>> {
+    fn handle_request(&mut self, request: SessionRequest) -> Fallible<Option<Resp>> {
         let name = match &request {
             SessionRequest::Call(call) => call.command().name,
             SessionRequest::Local(command, _) => command.name,
@@ -221,9 +227,9 @@ impl SessionTurn<'_> {
             }
         };
         if !self.client.is_authenticated && !matches!(name, "auth" | "hello" | "quit" | "reset") {
-            return Err(authentication_required());
+            return Err(authentication_required_error());
         }
-        if self.client.is_listening()
+        if self.client.is_in_subscriber_mode()
             && !name.ends_with("subscribe")
             && !matches!(name, "ping" | "quit" | "reset")
         {
@@ -237,27 +243,29 @@ impl SessionTurn<'_> {
                 "multi" | "exec" | "discard" | "watch" | "quit" | "reset"
             )
         {
-            return self.queue(name, &request).map(Some);
+            return self.queue_in_transaction(name, &request).map(Some);
         }
         match request {
-            SessionRequest::Call(call) => self.run_call(call),
-            SessionRequest::Local(_, words) => self.run_local(name, words),
+            SessionRequest::Call(call) => self.run_keyspace_call(call),
+            SessionRequest::Local(_, words) => self.run_session_command(name, words),
             SessionRequest::Rejected(_) | SessionRequest::Malformed(_) => Ok(None),
         }
     }
 
-    fn run_call(&mut self, call: KeyspaceCall) -> Fallible<Option<Resp>> {
+    fn run_keyspace_call(&mut self, call: KeyspaceCall) -> Fallible<Option<Resp>> {
         let words = call.words();
         Ok(Some(match call.command().name {
-            "ping" if words.len() > 2 => return Err(wrong_count(&words[0])),
-            "ping" if self.client.is_listening() => Resp::array([
+            "ping" if words.len() > 2 => return Err(wrong_arity_error(&words[0])),
+            "ping" if self.client.is_in_subscriber_mode() => Resp::array([
                 Resp::text("pong"),
                 Resp::Bulk(words.get(1).cloned().unwrap_or_default()),
             ]),
             "ping" | "echo" => words.get(1).map_or(Resp::status("PONG"), Resp::from),
             "select" => {
-                self.client.db =
-                    crate::commands::selected_database(&words[1], self.host.options().shards > 1)?;
+                self.client.db = crate::commands::parse_select_argument(
+                    &words[1],
+                    self.host.options().shards > 1,
+                )?;
                 Resp::OK
             }
             _ => {
@@ -267,7 +275,11 @@ impl SessionTurn<'_> {
         }))
     }
 
-    fn run_local(&mut self, name: &'static str, words: Vec<Bytes>) -> Fallible<Option<Resp>> {
+    fn run_session_command(
+        &mut self,
+        name: &'static str,
+        words: Vec<Bytes>,
+    ) -> Fallible<Option<Resp>> {
         let (client, password) = (&mut *self.client, self.shared.password.as_ref());
         let reply = match name {
             "multi" if client.transaction.is_some() => {
@@ -285,7 +297,7 @@ impl SessionTurn<'_> {
                         .to_owned(),
                 ));
             }
-            "exec" => return self.execute().map(|()| None),
+            "exec" => return self.execute_transaction().map(|()| None),
             "discard" => {
                 client
                     .transaction
@@ -297,13 +309,13 @@ impl SessionTurn<'_> {
             "watch" if client.transaction.is_some() => {
                 return Err(Resp::err("WATCH inside MULTI is not allowed"));
             }
-            "watch" => return self.watch(copy_words(&words[1..])).map(|()| None),
+            "watch" => return self.watch(copy_arguments(&words[1..])).map(|()| None),
             _ if name.ends_with("subscribe") => {
                 return self.start_subscription(name, &words[1..]).map(|()| None);
             }
             "config" => return self.run_config(&words).map(|()| None),
             "backup" => {
-                self.collect_watch_positions(words, Vec::new());
+                self.collect_applied_indexes(words, Vec::new());
                 return Ok(None);
             }
             // Every node accepts writes, so each is a master.
@@ -316,7 +328,7 @@ impl SessionTurn<'_> {
             "auth" => client.authenticate(password, &words[1..])?,
             "reset" => {
                 client.reset(password);
-                self.shared.subscribers.remove_all(self.host, client);
+                self.shared.subscribers.unsubscribe_all(self.host, client);
                 Resp::status("RESET")
             }
             "quit" => {
@@ -343,7 +355,7 @@ impl SessionTurn<'_> {
             "pubsub" => self
                 .shared
                 .subscribers
-                .describe(self.host, self.client, words),
+                .pubsub_command(self.host, self.client, words),
             "command" => describe_commands(words),
             "client" => self.client.client_command(words, self.others),
             "wait" => {
@@ -370,11 +382,15 @@ impl SessionTurn<'_> {
                 "a client can watch at most {WATCHED_KEYS_MAX} keys, with {KEY_BYTES_MAX} bytes each and {WORK_REQUEST_BYTES_MAX} bytes in all"
             )));
         }
-        self.submit_one(shard, WorkStep::Watch(keys.clone()), Awaited::Watch(keys));
+        self.submit_step(
+            shard,
+            WorkStep::Watch(keys.clone()),
+            SessionWait::Watch(keys),
+        );
         Ok(())
     }
 
-    fn queue(&mut self, name: &str, request: &SessionRequest) -> Fallible<Resp> {
+    fn queue_in_transaction(&mut self, name: &str, request: &SessionRequest) -> Fallible<Resp> {
         let (words, is_allowed) = match request {
             SessionRequest::Call(call) => {
                 let changes_database = name == "select" && self.host.options().shards > 1;
@@ -401,15 +417,15 @@ impl SessionTurn<'_> {
                 "a transaction can have at most {REQUEST_BYTES_MAX} bytes; split it into smaller ones"
             ))
         } else {
-            open.memory_bytes += words_bytes(words);
-            open.queued.push(SessionRequest::new(copy_words(words)));
+            open.memory_bytes += arguments_memory_bytes(words);
+            open.queued.push(SessionRequest::new(copy_arguments(words)));
             return Ok(Resp::status("QUEUED"));
         };
         open.has_error = true;
         Err(error)
     }
 
-    fn execute(&mut self) -> Fallible<()> {
+    fn execute_transaction(&mut self) -> Fallible<()> {
         let open = self
             .client
             .transaction
@@ -427,7 +443,7 @@ impl SessionTurn<'_> {
                 SessionRequest::Call(call) => queued.push(QueuedCommand::Call(call)),
                 SessionRequest::Local(command, words) => {
                     let reply = match command.name {
-                        "config" => match self.queued_config_call(&words) {
+                        "config" => match self.prepare_queued_config_call(&words) {
                             Ok(call) => {
                                 answered_bytes +=
                                     call.words().iter().map(Bytes::len).sum::<usize>();
@@ -462,10 +478,10 @@ impl SessionTurn<'_> {
             self.host,
             keys.chain(watched.iter().map(|watched| &watched.key)),
         )?;
-        self.submit_one(
+        self.submit_step(
             shard_for(self.host, slot),
             WorkStep::Transaction(queued, watched),
-            Awaited::Replies,
+            SessionWait::Replies,
         );
         Ok(())
     }

@@ -5,8 +5,8 @@
 
 use bytes::Bytes;
 
-use super::client::{Awaited, ClientSession};
-use super::memory::words_bytes;
+use super::client::{ClientSession, SessionWait};
+use super::memory::arguments_memory_bytes;
 use super::{ClientSessions, SessionCommand, SessionStats};
 use crate::limits::REPLY_BYTES_MAX;
 use crate::resp::Resp;
@@ -47,7 +47,7 @@ pub(super) struct ExternalSession {
 }
 
 /// Returns the name of the command if the session answers it itself.
-fn connection_command(words: &[Bytes], is_in_transaction: bool) -> Option<&'static str> {
+fn connection_command_name(words: &[Bytes], is_in_transaction: bool) -> Option<&'static str> {
     let names: &[&str] = match is_in_transaction {
         true => &["quit", "reset"],
         false => &["quit", "reset", "hello", "auth", "client"],
@@ -62,7 +62,7 @@ fn connection_command(words: &[Bytes], is_in_transaction: bool) -> Option<&'stat
 impl ClientSessions {
     /// Like [`advance`](Self::advance), but `commands` runs the commands. The driver also calls this when a reply is
     /// ready. The ids of evicted clients are added to `changed`.
-    pub fn advance_external(
+    pub fn process_external_requests(
         &mut self,
         id: u64,
         commands: &mut dyn ExternalCommands,
@@ -75,49 +75,50 @@ impl ClientSessions {
             while let Some((reply, is_write)) = commands.take_reply() {
                 client.counts.writes += u64::from(is_write && !matches!(reply, Resp::Error(_)));
                 match reply.bytes() > REPLY_BYTES_MAX {
-                    true => client.reply(&Resp::too_long()),
-                    false => client.reply(&reply),
+                    true => client.queue_reply(&Resp::too_long()),
+                    false => client.queue_reply(&reply),
                 }
             }
             if client.is_closing || client.is_output_full() {
                 break;
             }
             let held = client.external.held.take();
-            let Some(request) = held.or_else(|| client.parse(&mut self.shared.stats)) else {
+            let Some(request) = held.or_else(|| client.parse_next_request(&mut self.shared.stats))
+            else {
                 break;
             };
-            client.external.held = self.start_external(&mut client, request, commands);
+            client.external.held = self.start_external_request(&mut client, request, commands);
             if client.external.held.is_some() {
                 break;
             }
         }
         let held = client.external.held.iter().flatten().flatten();
-        client.external.bytes = words_bytes(held) + commands.held_bytes();
+        client.external.bytes = arguments_memory_bytes(held) + commands.held_bytes();
         (client.counts.submitted, client.counts.uses_data) =
             (commands.running(), commands.uses_data());
         client.awaited = match commands.running() {
-            0 => Awaited::Nothing,
-            _ => Awaited::Replies,
+            0 => SessionWait::Nothing,
+            _ => SessionWait::Replies,
         };
-        self.return_session(client);
+        self.put_back_session(client);
         self.evict_clients(None);
         changed.append(&mut self.budget.evicted);
     }
 
-    /// Ends a session that [`advance_external`](Self::advance_external) has served.
+    /// Ends a session that [`process_external_requests`](Self::process_external_requests) has served.
     pub fn disconnect_external(&mut self, id: u64) {
         self.remove_session(id);
     }
 
     /// Starts or answers a request. Returns it if it must wait.
-    fn start_external(
+    fn start_external_request(
         &self,
         client: &mut ClientSession,
         request: Result<Vec<Bytes>, String>,
         commands: &mut dyn ExternalCommands,
     ) -> Option<Result<Vec<Bytes>, String>> {
         let name = (request.as_ref().ok())
-            .and_then(|words| connection_command(words, commands.is_in_transaction()));
+            .and_then(|words| connection_command_name(words, commands.is_in_transaction()));
         let words = match request {
             Ok(words) if name.is_none() && client.is_authenticated => {
                 return commands.start(words, &self.shared.stats).map(Ok);
@@ -142,10 +143,10 @@ impl ClientSessions {
                 commands.reset();
                 Ok(Resp::status("RESET"))
             }
-            _ if !client.is_authenticated => Err(super::client::authentication_required()),
+            _ if !client.is_authenticated => Err(super::client::authentication_required_error()),
             _ => client.client_command(&words, &self.sessions),
         };
-        client.reply(&reply.unwrap_or_else(|error| error));
+        client.queue_reply(&reply.unwrap_or_else(|error| error));
         None
     }
 }

@@ -3,7 +3,7 @@
 use bytes::{Bytes, BytesMut};
 use kvorum::Error;
 
-use super::client::{Awaited, ClientSession, KEPT_BYTES};
+use super::client::{ClientSession, KEPT_BYTES, SessionWait};
 use super::{ClientSessions, SessionRequest};
 use crate::host::ShardHost;
 use crate::limits::{CLIENT_MEMORY_BYTES_MAX, INPUT_AHEAD_BYTES_MAX};
@@ -54,13 +54,13 @@ impl Default for MemoryBudget {
 }
 
 impl MemoryBudget {
-    pub(super) fn recount_after_run(&mut self, client: &mut ClientSession) {
-        self.recount(client);
+    pub(super) fn update_usage_after_run(&mut self, client: &mut ClientSession) {
+        self.update_usage(client);
         self.runs += 1;
         client.memory.active_at = self.runs;
     }
 
-    pub(super) fn recount(&mut self, client: &mut ClientSession) {
+    pub(super) fn update_usage(&mut self, client: &mut ClientSession) {
         if core::mem::take(&mut client.memory.has_sent) {
             // The data was sent at some time before the latest run.
             client.memory.active_at = client.memory.active_at.max(self.runs.saturating_sub(1));
@@ -71,29 +71,30 @@ impl MemoryBudget {
     }
 }
 
-pub(super) fn words_bytes<'a>(words: impl IntoIterator<Item = &'a Bytes>) -> usize {
+pub(super) fn arguments_memory_bytes<'a>(words: impl IntoIterator<Item = &'a Bytes>) -> usize {
     words
         .into_iter()
         .map(|word| word.len() + ITEM_OVERHEAD_BYTES)
         .sum()
 }
 
-pub(super) fn step_bytes(step: &WorkStep) -> usize {
+pub(super) fn step_memory_bytes(step: &WorkStep) -> usize {
     match step {
-        WorkStep::Command(call) => words_bytes(call.words()),
-        WorkStep::Watch(keys) => words_bytes(keys),
+        WorkStep::Command(call) => arguments_memory_bytes(call.words()),
+        WorkStep::Watch(keys) => arguments_memory_bytes(keys),
         WorkStep::Transaction(queued, watched) => {
             let commands = queued.iter().map(|command| match command {
-                QueuedCommand::Call(call) => words_bytes(call.words()),
-                QueuedCommand::Answered(reply) => words_bytes([reply]),
+                QueuedCommand::Call(call) => arguments_memory_bytes(call.words()),
+                QueuedCommand::Answered(reply) => arguments_memory_bytes([reply]),
             });
-            commands.sum::<usize>() + words_bytes(watched.iter().map(|watched| &watched.key))
+            commands.sum::<usize>()
+                + arguments_memory_bytes(watched.iter().map(|watched| &watched.key))
         }
     }
 }
 
 /// Copies arguments that are kept for long, so that they don't hold on to a whole input buffer.
-pub(super) fn copy_words(words: &[Bytes]) -> Vec<Bytes> {
+pub(super) fn copy_arguments(words: &[Bytes]) -> Vec<Bytes> {
     words
         .iter()
         .map(|word| Bytes::copy_from_slice(word))
@@ -112,7 +113,7 @@ pub fn describe_eviction(limit_bytes: usize, held_bytes: usize) -> String {
 impl ClientSession {
     /// Returns the reason if the node has ended this session to free memory.
     #[must_use]
-    pub fn eviction(&self) -> Option<&str> {
+    pub fn eviction_reason(&self) -> Option<&str> {
         self.eviction.as_deref()
     }
 
@@ -124,17 +125,19 @@ impl ClientSession {
             _ => &[],
         };
         let work = match &self.awaited {
-            Awaited::Nothing if self.steps.is_empty() => 0,
-            Awaited::Marks(words, _) | Awaited::Applied(words, ..) => words_bytes(words),
-            Awaited::Subscription(pending) => pending.memory_bytes(),
+            SessionWait::Nothing if self.steps.is_empty() => 0,
+            SessionWait::Marks(words, _) | SessionWait::Applied(words, ..) => {
+                arguments_memory_bytes(words)
+            }
+            SessionWait::Subscription(pending) => pending.memory_bytes(),
             _ => memory.submitted,
         };
         // The parser replaces a larger buffer as soon as it has taken the large argument from it.
         self.input
             .len()
             .max(memory.input_peak.min(INPUT_AHEAD_BYTES_MAX))
-            + self.parser.held_bytes()
-            + words_bytes(request.iter().chain(&self.name))
+            + self.parser.buffered_argument_bytes()
+            + arguments_memory_bytes(request.iter().chain(&self.name))
             + work
             + self.external.bytes
             + self
@@ -151,9 +154,9 @@ impl ClientSession {
     }
 
     /// Frees a large input buffer once all of its requests are answered.
-    pub(super) fn shrink_input(&mut self) {
+    pub(super) fn shrink_input_buffer(&mut self) {
         if self.memory.input_peak > KEPT_BYTES
-            && self.can_advance()
+            && self.can_process_requests()
             && self.input.is_empty()
             && !self.parser.is_within_request()
         {
@@ -169,11 +172,11 @@ impl ClientSessions {
     }
 
     /// Returns the memory that the clients hold, in bytes.
-    pub fn count_memory(&mut self) -> usize {
+    pub fn count_memory_bytes(&mut self) -> usize {
         self.sessions
             .values_mut()
             .flatten()
-            .for_each(|client| self.budget.recount(client));
+            .for_each(|client| self.budget.update_usage(client));
         self.budget.used_bytes
     }
 
@@ -200,7 +203,7 @@ impl ClientSessions {
     /// Evicts large clients until the rest fit. Their memory is freed at once, without waiting for the driver.
     pub(super) fn evict_clients(&mut self, mut host: Option<&mut ShardHost>) {
         let limit_bytes = self.budget.limit_bytes;
-        while self.budget.used_bytes > limit_bytes && self.count_memory() > limit_bytes {
+        while self.budget.used_bytes > limit_bytes && self.count_memory_bytes() > limit_bytes {
             let Some(Some(client)) = self
                 .next_to_evict()
                 .and_then(|id| self.sessions.get_mut(&id))
@@ -209,15 +212,15 @@ impl ClientSessions {
             };
             if let Some(host) = &mut host {
                 host.cancel(client.id);
-                self.shared.subscribers.remove_all(host, client);
+                self.shared.subscribers.unsubscribe_all(host, client);
             }
             let old = core::mem::take(&mut **client);
             let why = describe_eviction(limit_bytes, old.memory.counted);
             match old.awaited {
                 // The client would read an error as a part of a discarded reply, or in place of one.
                 _ if !old.unsent().is_empty() => {}
-                Awaited::Nothing => client.reply(&Resp::err(&why)),
-                _ => client.reply(&Resp::from(Error::Ambiguous {
+                SessionWait::Nothing => client.queue_reply(&Resp::err(&why)),
+                _ => client.queue_reply(&Resp::from(Error::Ambiguous {
                     detail: format!("the unanswered commands may or may not take effect: {why}"),
                 })),
             }

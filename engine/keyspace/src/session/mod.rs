@@ -21,12 +21,12 @@ use bytes::Bytes;
 use kvorum::NodeId;
 
 pub use self::client::ClientSession;
-use self::dispatch::SessionTurn;
+use self::dispatch::SessionContext;
 pub use self::external::ExternalCommands;
 use self::memory::MemoryBudget;
 pub use self::memory::describe_eviction;
 pub use self::progress::SessionProgress;
-use self::pubsub::{LocalSubscribers, send_message};
+use self::pubsub::{LocalSubscribers, queue_published_message};
 pub use self::routing::advertised_leader;
 pub use self::table::{SESSION_COMMANDS, SessionCommand, unknown_subcommand};
 use crate::commands::{KeyspaceCall, KeyspaceCommand};
@@ -87,7 +87,7 @@ enum SessionRequest {
 impl SessionRequest {
     fn new(words: Vec<Bytes>) -> Self {
         let request = match KeyspaceCommand::named(&words[0]) {
-            Some(command) => KeyspaceCall::of(command, words).map(Self::Call),
+            Some(command) => KeyspaceCall::for_command(command, words).map(Self::Call),
             None => match SessionCommand::find(&words[0]) {
                 // `EXEC` checks its own arguments, because it ends the transaction even if they are wrong.
                 Some(command) if command.name == "exec" => Ok(Self::Local(command, words)),
@@ -161,10 +161,10 @@ impl ClientSessions {
     /// Ends a session, with its subscriptions and any command that it has blocked on.
     pub fn disconnect(&mut self, id: u64, host: &mut ShardHost, node: &mut dyn NodeCommands) {
         if let Some(mut client) = self.remove_session(id) {
-            if !matches!(client.awaited, client::Awaited::Nothing) {
+            if !matches!(client.awaited, client::SessionWait::Nothing) {
                 host.cancel(id);
             }
-            self.shared.subscribers.remove_all(host, &mut client);
+            self.shared.subscribers.unsubscribe_all(host, &mut client);
             node.disconnected(id);
         }
     }
@@ -205,7 +205,7 @@ impl ClientSessions {
             }
         }
         for [channel, message] in core::mem::take(&mut host.output.published) {
-            let subscribers = self.shared.subscribers.for_channel(&channel);
+            let subscribers = self.shared.subscribers.receivers_for_channel(&channel);
             for (id, pattern) in
                 Vec::from_iter(subscribers.map(|(id, pattern)| (id, pattern.cloned())))
             {
@@ -218,15 +218,15 @@ impl ClientSessions {
                 };
                 // As in Redis, a subscriber that falls far behind is disconnected, so it knows that it has missed messages.
                 client.is_closing = client.unsent().len() > REPLY_BYTES_MAX;
-                send_message(client, pattern.as_ref(), &channel, &message);
+                queue_published_message(client, pattern.as_ref(), &channel, &message);
                 changed.push(id);
-                self.budget.recount(client);
+                self.budget.update_usage(client);
                 self.enforce_memory_limit(host);
             }
         }
         for id in core::mem::take(&mut self.shared.catching_up) {
             changed.push(id);
-            self.process_session(id, host, node, |turn| turn.check_applied());
+            self.process_session(id, host, node, |turn| turn.resume_if_caught_up());
         }
         changed.append(&mut self.budget.evicted);
     }
@@ -241,9 +241,9 @@ impl ClientSessions {
         Some(client)
     }
 
-    fn return_session(&mut self, mut client: Box<ClientSession>) {
-        client.shrink_input();
-        self.budget.recount_after_run(&mut client);
+    fn put_back_session(&mut self, mut client: Box<ClientSession>) {
+        client.shrink_input_buffer();
+        self.budget.update_usage_after_run(&mut client);
         self.sessions.insert(client.id, Some(client));
     }
 
@@ -259,10 +259,10 @@ impl ClientSessions {
         id: u64,
         host: &mut ShardHost,
         node: &mut dyn NodeCommands,
-        first: impl FnOnce(&mut SessionTurn<'_>),
+        first: impl FnOnce(&mut SessionContext<'_>),
     ) {
         if let Some(mut client) = self.take_session(id) {
-            let mut turn = SessionTurn {
+            let mut turn = SessionContext {
                 client: &mut client,
                 others: &self.sessions,
                 shared: &mut self.shared,
@@ -270,8 +270,8 @@ impl ClientSessions {
                 node,
             };
             first(&mut turn);
-            turn.advance();
-            self.return_session(client);
+            turn.process_requests();
+            self.put_back_session(client);
             self.enforce_memory_limit(host);
         }
     }

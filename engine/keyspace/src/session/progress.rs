@@ -1,6 +1,6 @@
 //! How far a session has got with its commands. A driver uses this to measure latency and to inject faults.
 
-use super::client::{Awaited, ClientSession};
+use super::client::{ClientSession, SessionWait};
 use crate::commands::KeyspaceCall;
 use crate::shard::{QueuedCommand, WorkStep};
 
@@ -59,7 +59,7 @@ impl ClientSession {
     pub fn progress(&self) -> SessionProgress {
         let counts = &self.counts;
         let submitted = match self.awaited {
-            Awaited::Nothing => 0,
+            SessionWait::Nothing => 0,
             _ => counts.submitted,
         };
         let is_holding = self.held.is_some() || self.external.held.is_some();

@@ -6,14 +6,14 @@ use bytes::Bytes;
 use kvorum::ring::slot;
 
 use super::client::ClientSession;
-use super::memory::words_bytes;
+use super::memory::arguments_memory_bytes;
 use super::routing::{common_slot, shard_for};
 use super::table::unknown_subcommand;
 use crate::data::{ChannelKind, Fallible};
 use crate::host::{ShardHost, SubscriptionKey};
 use crate::limits::{KEY_BYTES_MAX, SUBSCRIPTIONS_MAX};
 use crate::resp::pattern::KeyPattern;
-use crate::resp::words::option;
+use crate::resp::words::lowercase_argument;
 use crate::resp::{Protocol, Resp};
 
 /// Encodes a message that the server sends unasked. RESP3 has a separate type for those.
@@ -26,7 +26,7 @@ fn encode_push(items: Vec<Resp>, protocol: Protocol, out: &mut Vec<u8>) {
 }
 
 /// Queues a published message for a client. `pattern` is the subscription that matches, unless the channel itself is.
-pub(super) fn send_message(
+pub(super) fn queue_published_message(
     client: &mut ClientSession,
     pattern: Option<&Bytes>,
     channel: &Bytes,
@@ -58,7 +58,7 @@ impl SubscriptionKind {
     const ORDINARY: Self = Self::Channel(ChannelKind::Ordinary);
     const SHARD: Self = Self::Channel(ChannelKind::Shard);
 
-    fn encode(self, name: &[u8]) -> SubscriptionKey {
+    fn key_for_name(self, name: &[u8]) -> SubscriptionKey {
         SubscriptionKey {
             is_pattern: self == Self::Pattern,
             name: match self {
@@ -69,7 +69,7 @@ impl SubscriptionKind {
     }
 
     /// Returns the name that clients use for `key`, if it has this kind.
-    fn decode(self, key: &SubscriptionKey) -> Option<Bytes> {
+    fn name_from_key(self, key: &SubscriptionKey) -> Option<Bytes> {
         let (kind, name) = ChannelKind::decode(&key.name);
         match key.is_pattern {
             true => (self == Self::Pattern).then(|| key.name.clone()),
@@ -106,7 +106,7 @@ impl SubscriptionChange {
             [] => client
                 .subscriptions
                 .iter()
-                .filter_map(|key| kind.decode(key))
+                .filter_map(|key| kind.name_from_key(key))
                 .collect(),
             names => names.to_vec(),
         };
@@ -114,15 +114,16 @@ impl SubscriptionChange {
             command,
             kind,
             adds: !command.ends_with("unsubscribe"),
-            memory_bytes: words_bytes(&names),
+            memory_bytes: arguments_memory_bytes(&names),
             names,
         })
     }
 
     /// Returns the shards whose messages the change affects. A script can publish to an ordinary channel from any shard.
-    pub(super) fn shards(&self, host: &ShardHost, client: &ClientSession) -> Vec<usize> {
-        let is_changed =
-            |name: &&Bytes| client.subscriptions.contains(&self.kind.encode(name)) != self.adds;
+    pub(super) fn affected_shards(&self, host: &ShardHost, client: &ClientSession) -> Vec<usize> {
+        let is_changed = |name: &&Bytes| {
+            client.subscriptions.contains(&self.kind.key_for_name(name)) != self.adds
+        };
         let mut changed = self.names.iter().filter(is_changed);
         if self.kind == SubscriptionKind::SHARD {
             let shards = changed.map(|name| shard_for(host, Some(slot(name))));
@@ -140,7 +141,7 @@ pub(super) struct LocalSubscribers(BTreeMap<SubscriptionKey, BTreeSet<u64>>);
 
 impl LocalSubscribers {
     /// Makes a change, and appends an error or one reply for each name to `out`.
-    pub(super) fn apply(
+    pub(super) fn apply_change(
         &mut self,
         host: &mut ShardHost,
         client: &mut ClientSession,
@@ -172,12 +173,12 @@ impl LocalSubscribers {
             confirm(client, None);
         }
         for name in names {
-            self.set_subscribed(host, client, &change.kind.encode(name), change.adds);
+            self.set_subscribed(host, client, &change.kind.key_for_name(name), change.adds);
             confirm(client, Some(name));
         }
     }
 
-    pub(super) fn remove_all(&mut self, host: &mut ShardHost, client: &mut ClientSession) {
+    pub(super) fn unsubscribe_all(&mut self, host: &mut ShardHost, client: &mut ClientSession) {
         for key in client.subscriptions.clone() {
             self.set_subscribed(host, client, &key, false);
         }
@@ -196,12 +197,12 @@ impl LocalSubscribers {
             false => client.subscriptions.remove(key) && clients.remove(&client.id),
         };
         if changed {
-            let shard_channels = usize::from(SubscriptionKind::SHARD.decode(key).is_some());
+            let shard_channels = usize::from(SubscriptionKind::SHARD.name_from_key(key).is_some());
             if adds {
-                client.memory.subscriptions += words_bytes([&key.name]);
+                client.memory.subscriptions += arguments_memory_bytes([&key.name]);
                 client.shard_channels += shard_channels;
             } else {
-                client.memory.subscriptions -= words_bytes([&key.name]);
+                client.memory.subscriptions -= arguments_memory_bytes([&key.name]);
                 client.shard_channels -= shard_channels;
             }
             host.set_subscribers(key.clone(), clients.len() as u64);
@@ -212,11 +213,11 @@ impl LocalSubscribers {
     }
 
     /// Returns the clients that receive a message on `channel`, each with the pattern that matches, if any.
-    pub(super) fn for_channel(
+    pub(super) fn receivers_for_channel(
         &self,
         channel: &Bytes,
     ) -> impl Iterator<Item = (u64, Option<&Bytes>)> {
-        SubscriptionKey::matching(&self.0, channel).flat_map(|(key, clients)| {
+        SubscriptionKey::entries_matching_channel(&self.0, channel).flat_map(|(key, clients)| {
             clients
                 .iter()
                 .map(|id| (*id, key.is_pattern.then_some(&key.name)))
@@ -228,13 +229,13 @@ impl LocalSubscribers {
     /// Cluster clients add up the replies of all nodes, so with several shards a node reports only its own clients. With
     /// one shard, ordinary clients expect any node to report all subscribers. A cluster client then gets them from the
     /// leader, and none from the followers, which recognize it by `READONLY`.
-    pub(super) fn describe(
+    pub(super) fn pubsub_command(
         &self,
         host: &ShardHost,
         client: &ClientSession,
         words: &[Bytes],
     ) -> Fallible<Resp> {
-        let subcommand = option(&words[1]);
+        let subcommand = lowercase_argument(&words[1]);
         let kind = match &*subcommand {
             "shardchannels" | "shardnumsub" => SubscriptionKind::SHARD,
             "numpat" => SubscriptionKind::Pattern,
@@ -242,7 +243,7 @@ impl LocalSubscribers {
         };
         let mut counts = BTreeMap::<Bytes, u64>::new();
         let add = |(key, count): (&SubscriptionKey, u64)| {
-            if let Some(name) = kind.decode(key) {
+            if let Some(name) = kind.name_from_key(key) {
                 *counts.entry(name).or_default() += count;
             }
         };

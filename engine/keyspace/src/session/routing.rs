@@ -11,7 +11,7 @@ use crate::commands::KeyspaceCall;
 use crate::data::{CURSOR_BYTES, Fallible};
 use crate::host::ShardHost;
 use crate::resp::Resp;
-use crate::resp::words::option;
+use crate::resp::words::lowercase_argument;
 use crate::shard::{shard_of_slot, slots_of_shard};
 
 /// Returns the node that cluster clients should use for a shard: its leader, or another member if this node knows none.
@@ -57,16 +57,16 @@ pub(super) fn common_slot<'a>(
 pub(super) fn shard_for(host: &ShardHost, slot: Option<usize>) -> usize {
     match slot {
         Some(slot) => shard_of_slot(slot, host.options().shards),
-        None => led_shards(host).next().unwrap_or(0),
+        None => locally_led_shards(host).next().unwrap_or(0),
     }
 }
 
-fn led_shards(host: &ShardHost) -> impl Iterator<Item = usize> {
+fn locally_led_shards(host: &ShardHost) -> impl Iterator<Item = usize> {
     (0..host.options().shards).filter(|shard| host.leader(*shard) == Some(host.options().id.node))
 }
 
 /// Returns the shard for a command, or the reply that sends its client elsewhere.
-pub(super) fn route(
+pub(super) fn shard_or_redirect(
     host: &ShardHost,
     node: &dyn NodeCommands,
     call: &KeyspaceCall,
@@ -139,13 +139,13 @@ impl ShardFanOut {
     }
 
     pub(super) fn new(host: &ShardHost, mut call: KeyspaceCall) -> Fallible<Self> {
-        let mut shards: VecDeque<_> = led_shards(host).collect();
+        let mut shards: VecDeque<_> = locally_led_shards(host).collect();
         let (merge, empty): (_, &[u8]) = match call.command().name {
             "dbsize" => (ReplyMerge::Sum, b""),
             "keys" => (ReplyMerge::Concatenate, b""),
             "randomkey" => (ReplyMerge::FirstFound, b"$-1\r\n"),
             "scan" => {
-                let cursor: u64 = option(&call.words()[1])
+                let cursor: u64 = lowercase_argument(&call.words()[1])
                     .parse()
                     .map_err(|_| Resp::err("invalid cursor"))?;
                 let (shard, within) = (
@@ -159,7 +159,7 @@ impl ShardFanOut {
                 words[1] = if first == Some(shard) { within } else { 0 }
                     .to_string()
                     .into();
-                call = KeyspaceCall::of(call.command(), words)?;
+                call = KeyspaceCall::for_command(call.command(), words)?;
                 (
                     ReplyMerge::Page {
                         shard: first.unwrap_or(0),
@@ -203,8 +203,8 @@ impl ShardFanOut {
     }
 
     /// Adds one shard's encoded reply. After an error, the remaining shards are skipped.
-    pub(super) fn add(&mut self, reply: Vec<u8>) {
-        let number = |line: &[u8]| option(line).trim().parse::<u64>().unwrap_or(0);
+    pub(super) fn add_shard_reply(&mut self, reply: Vec<u8>) {
+        let number = |line: &[u8]| lowercase_argument(line).trim().parse::<u64>().unwrap_or(0);
         let mut lines = reply.splitn(4, |byte| *byte == b'\n');
         let first = lines.next().unwrap_or_default();
         match (self.merge, first) {
@@ -215,7 +215,7 @@ impl ShardFanOut {
             (ReplyMerge::Versioned, [b':', version @ ..]) => {
                 let mut words = self.call.words().to_vec();
                 words.push(number(version).to_string().into());
-                self.call = KeyspaceCall::of(self.call.command(), words)
+                self.call = KeyspaceCall::for_command(self.call.command(), words)
                     .expect("a versioned command must accept a version");
                 (self.merge, self.body) = (ReplyMerge::Last, reply);
             }
@@ -242,7 +242,7 @@ impl ShardFanOut {
         }
     }
 
-    pub(super) fn finish(self, out: &mut Vec<u8>) {
+    pub(super) fn write_merged_reply(self, out: &mut Vec<u8>) {
         match self.merge {
             ReplyMerge::Sum => out.extend(format!(":{}\r\n", self.count).bytes()),
             ReplyMerge::Concatenate => out.extend(format!("*{}\r\n", self.count).bytes()),

@@ -13,8 +13,8 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use kvorum::base::time::Mono;
 
-use super::client::{Awaited, ClientSession};
-use super::dispatch::SessionTurn;
+use super::client::{ClientSession, SessionWait};
+use super::dispatch::SessionContext;
 use super::pubsub::SubscriptionChange;
 use crate::data::Fallible;
 use crate::resp::Resp;
@@ -45,13 +45,13 @@ impl ClientSession {
     /// Returns the buffer for the next message, which must not overtake a held reply.
     pub(super) fn message_buffer(&mut self) -> &mut Vec<u8> {
         match &mut self.awaited {
-            Awaited::Subscription(pending) if pending.change.is_none() => &mut pending.held,
+            SessionWait::Subscription(pending) if pending.change.is_none() => &mut pending.held,
             _ => &mut self.output,
         }
     }
 }
 
-impl SessionTurn<'_> {
+impl SessionContext<'_> {
     pub(super) fn start_subscription(
         &mut self,
         command: &'static str,
@@ -59,7 +59,7 @@ impl SessionTurn<'_> {
     ) -> Fallible<()> {
         let change = SubscriptionChange::new(self.host, self.client, command, names)?;
         self.continue_subscription(Box::new(PendingSubscription {
-            unasked: change.shards(self.host, self.client),
+            unasked: change.affected_shards(self.host, self.client),
             indexes: Vec::new(),
             deadline: self.host.now().after(self.host.options().timeout),
             change: Some(change),
@@ -76,7 +76,7 @@ impl SessionTurn<'_> {
         reply: &[u8],
     ) {
         let Some(mark) = mark else {
-            return self.stop_waiting(*pending, reply);
+            return self.end_subscription_wait(*pending, reply);
         };
         pending.indexes.push((self.client.shard, mark.index));
         pending.deadline = self.host.now().after(self.host.options().timeout);
@@ -86,17 +86,17 @@ impl SessionTurn<'_> {
     /// Continues a change that waits for this node to catch up.
     pub(super) fn resume_subscription(&mut self) {
         match core::mem::take(&mut self.client.awaited) {
-            Awaited::Subscription(pending) => self.continue_subscription(pending),
+            SessionWait::Subscription(pending) => self.continue_subscription(pending),
             other => self.client.awaited = other,
         }
     }
 
     fn continue_subscription(&mut self, mut pending: Box<PendingSubscription>) {
         if let Some(shard) = pending.unasked.pop() {
-            return self.submit_one(
+            return self.submit_step(
                 shard,
                 WorkStep::Watch(Vec::new()),
-                Awaited::Subscription(pending),
+                SessionWait::Subscription(pending),
             );
         }
         if pending.change.is_none() {
@@ -116,33 +116,36 @@ impl SessionTurn<'_> {
             let mut by_leader: BTreeMap<_, _> = shards.collect();
             by_leader.remove(&Some(host.options().id.node));
             pending.unasked = by_leader.into_values().collect();
-            self.make_change(&mut pending);
+            self.apply_subscription_change(&mut pending);
             self.continue_subscription(pending);
         } else if host.now() >= pending.deadline {
             let mut error = Vec::new();
             Resp::Error("TRYAGAIN this node is still catching up with the leader".to_owned())
                 .encode(self.client.protocol, &mut error);
-            self.stop_waiting(*pending, &error);
+            self.end_subscription_wait(*pending, &error);
         } else {
-            self.client.awaited = Awaited::Subscription(pending);
+            self.client.awaited = SessionWait::Subscription(pending);
             self.shared.catching_up.push(self.client.id);
         }
     }
 
-    fn make_change(&mut self, pending: &mut PendingSubscription) {
+    fn apply_subscription_change(&mut self, pending: &mut PendingSubscription) {
         if let Some(change) = pending.change.take() {
-            self.shared
-                .subscribers
-                .apply(self.host, self.client, &change, &mut pending.held);
+            self.shared.subscribers.apply_change(
+                self.host,
+                self.client,
+                &change,
+                &mut pending.held,
+            );
         }
     }
 
     /// Rejects a subscription that hasn't begun. Any other change succeeds, so a client can unsubscribe during an outage.
-    fn stop_waiting(&mut self, mut pending: PendingSubscription, error: &[u8]) {
+    fn end_subscription_wait(&mut self, mut pending: PendingSubscription, error: &[u8]) {
         if pending.change.as_ref().is_some_and(|change| change.adds) {
             return self.client.send(error);
         }
-        self.make_change(&mut pending);
+        self.apply_subscription_change(&mut pending);
         self.client.send(&pending.held);
     }
 }

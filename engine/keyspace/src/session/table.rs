@@ -5,7 +5,7 @@ use bytes::Bytes;
 use crate::commands::{COMMAND_GROUPS, KeyPositions, KeyspaceCall, KeyspaceCommand};
 use crate::data::Fallible;
 use crate::resp::Resp;
-use crate::resp::words::{option, shown, wrong_count};
+use crate::resp::words::{display_argument, lowercase_argument, wrong_arity_error};
 
 /// A command that doesn't go to a shard's leader.
 #[derive(Debug)]
@@ -20,7 +20,7 @@ pub struct SessionCommand {
     pub summary: &'static str,
 }
 
-const fn command(
+const fn session_command(
     name: &'static str,
     arity: i64,
     group: &'static str,
@@ -36,140 +36,140 @@ const fn command(
 
 /// The commands that a node answers itself.
 pub const SESSION_COMMANDS: &[SessionCommand] = &[
-    command("multi", 1, "transactions", "Starts a transaction."),
-    command(
+    session_command("multi", 1, "transactions", "Starts a transaction."),
+    session_command(
         "exec",
         1,
         "transactions",
         "Runs the queued commands atomically.",
     ),
-    command("discard", 1, "transactions", "Drops the queued commands."),
-    command(
+    session_command("discard", 1, "transactions", "Drops the queued commands."),
+    session_command(
         "watch",
         -2,
         "transactions",
         "Makes the next transaction abort if one of the keys changes.",
     ),
-    command("unwatch", 1, "transactions", "Stops watching all keys."),
-    command(
+    session_command("unwatch", 1, "transactions", "Stops watching all keys."),
+    session_command(
         "subscribe",
         -2,
         "pubsub",
         "Receives the messages of channels.",
     ),
-    command(
+    session_command(
         "unsubscribe",
         -1,
         "pubsub",
         "Stops receiving the messages of channels.",
     ),
-    command(
+    session_command(
         "psubscribe",
         -2,
         "pubsub",
         "Receives the messages of the channels that match patterns.",
     ),
-    command(
+    session_command(
         "punsubscribe",
         -1,
         "pubsub",
         "Stops receiving the messages that match patterns.",
     ),
-    command(
+    session_command(
         "ssubscribe",
         -2,
         "pubsub",
         "Receives the messages of shard channels.",
     ),
-    command(
+    session_command(
         "sunsubscribe",
         -1,
         "pubsub",
         "Stops receiving the messages of shard channels.",
     ),
-    command(
+    session_command(
         "pubsub",
         -2,
         "pubsub",
         "Lists the channels and counts their subscribers.",
     ),
-    command(
+    session_command(
         "hello",
         -1,
         "connection",
         "Selects the protocol version, and can also authenticate.",
     ),
-    command("auth", -2, "connection", "Authenticates the connection."),
-    command(
+    session_command("auth", -2, "connection", "Authenticates the connection."),
+    session_command(
         "client",
         -2,
         "connection",
         "Names or describes connections.",
     ),
-    command(
+    session_command(
         "reset",
         1,
         "connection",
         "Returns the connection to its initial state.",
     ),
-    command("quit", -1, "connection", "Closes the connection."),
-    command(
+    session_command("quit", -1, "connection", "Closes the connection."),
+    session_command(
         "readonly",
         1,
         "cluster",
         "Marks a cluster client's connection to a replica. The leader still serves all reads.",
     ),
-    command("readwrite", 1, "cluster", "Undoes READONLY."),
-    command(
+    session_command("readwrite", 1, "cluster", "Undoes READONLY."),
+    session_command(
         "asking",
         1,
         "cluster",
         "Has no effect, because hash slots never move.",
     ),
-    command(
+    session_command(
         "cluster",
         -2,
         "cluster",
         "Describes the shards and their leaders.",
     ),
-    command(
+    session_command(
         "wait",
         3,
         "server",
         "Returns the number of followers that are sure to have every acknowledged write.",
     ),
-    command("command", -1, "server", "Describes the commands."),
-    command(
+    session_command("command", -1, "server", "Describes the commands."),
+    session_command(
         "info",
         -1,
         "server",
         "Reports the node's state and statistics.",
     ),
-    command(
+    session_command(
         "config",
         -2,
         "server",
         "Reads the settings, and turns keyspace notifications on or off.",
     ),
-    command(
+    session_command(
         "role",
         1,
         "server",
         "Reports the node's role in replication.",
     ),
-    command(
+    session_command(
         "lastsave",
         1,
         "server",
         "Returns when the data was last made durable.",
     ),
-    command(
+    session_command(
         "backup",
         -2,
         "server",
         "Reads a consistent copy of the data, for `kvorum backup`.",
     ),
-    command(
+    session_command(
         "kvorum",
         -2,
         "server",
@@ -188,7 +188,7 @@ impl SessionCommand {
         let count = words.len() as i64;
         match count == self.arity || self.arity < 0 && count >= -self.arity {
             true => Ok(()),
-            false => Err(wrong_count(&words[0])),
+            false => Err(wrong_arity_error(&words[0])),
         }
     }
 }
@@ -198,16 +198,22 @@ impl SessionCommand {
 pub fn unknown_subcommand(words: &[Bytes]) -> Resp {
     Resp::err(format_args!(
         "unknown subcommand or wrong number of arguments for '{}'. `kvorum serve --commands` lists the commands.",
-        words.get(1).map(|word| shown(word)).unwrap_or_default()
+        words
+            .get(1)
+            .map(|word| display_argument(word))
+            .unwrap_or_default()
     ))
 }
 
 /// Returns every command's description, with its entry in the keyspace's table if it has one.
 fn all_commands() -> impl Iterator<Item = (SessionCommand, Option<&'static KeyspaceCommand>)> {
     let of_keyspace = COMMAND_GROUPS.iter().flat_map(|(group, commands)| {
-        commands
-            .iter()
-            .map(|one| (command(one.name, one.arity, group, one.summary), Some(one)))
+        commands.iter().map(|one| {
+            (
+                session_command(one.name, one.arity, group, one.summary),
+                Some(one),
+            )
+        })
     });
     of_keyspace.chain(
         SESSION_COMMANDS
@@ -220,21 +226,25 @@ pub(super) fn describe_commands(words: &[Bytes]) -> Fallible<Resp> {
     let named = |name: &Bytes| {
         all_commands().find(|(command, _)| name.eq_ignore_ascii_case(command.name.as_bytes()))
     };
-    let subcommand = words.get(1).map_or("info".to_owned(), |word| option(word));
+    let subcommand = words
+        .get(1)
+        .map_or("info".to_owned(), |word| lowercase_argument(word));
     Ok(match (&*subcommand, words.get(2..).unwrap_or_default()) {
         ("count", []) => all_commands().count().into(),
         ("list", []) => Resp::array(all_commands().map(|(command, _)| Resp::text(command.name))),
-        ("info", []) => Resp::array(all_commands().map(info)),
-        ("info", names) => Resp::array(names.iter().map(|name| named(name).map(info))),
-        ("docs", []) => Resp::fields(all_commands().map(docs)),
-        ("docs", names) => Resp::fields(names.iter().filter_map(named).map(docs)),
+        ("info", []) => Resp::array(all_commands().map(command_info_entry)),
+        ("info", names) => {
+            Resp::array(names.iter().map(|name| named(name).map(command_info_entry)))
+        }
+        ("docs", []) => Resp::fields(all_commands().map(command_docs_entry)),
+        ("docs", names) => Resp::fields(names.iter().filter_map(named).map(command_docs_entry)),
         ("getkeys", [watch, keys @ ..]) if watch.eq_ignore_ascii_case(b"watch") => {
             Resp::array(keys)
         }
         ("getkeys", call @ [name, ..]) => match named(name) {
             None => return Err(Resp::err("Invalid command specified")),
             Some((_, Some(command))) if command.keys != KeyPositions::None => {
-                let call = KeyspaceCall::of(command, call.to_vec())
+                let call = KeyspaceCall::for_command(command, call.to_vec())
                     .map_err(|_| Resp::err("Invalid number of arguments specified for command"))?;
                 if command.keys == KeyPositions::AfterStreams && call.keys().is_empty() {
                     return Err(Resp::err("Invalid arguments specified for command"));
@@ -247,7 +257,9 @@ pub(super) fn describe_commands(words: &[Bytes]) -> Fallible<Resp> {
     })
 }
 
-fn docs((command, _): (SessionCommand, Option<&KeyspaceCommand>)) -> (&'static str, Resp) {
+fn command_docs_entry(
+    (command, _): (SessionCommand, Option<&KeyspaceCommand>),
+) -> (&'static str, Resp) {
     let docs = [
         ("summary", command.summary),
         ("since", env!("CARGO_PKG_VERSION")),
@@ -260,7 +272,7 @@ fn docs((command, _): (SessionCommand, Option<&KeyspaceCommand>)) -> (&'static s
 }
 
 /// Builds a `COMMAND INFO` entry. Redis Cluster clients use it to find a command's keys.
-fn info((command, entry): (SessionCommand, Option<&KeyspaceCommand>)) -> Resp {
+fn command_info_entry((command, entry): (SessionCommand, Option<&KeyspaceCommand>)) -> Resp {
     let keys = match command.name {
         "watch" | "ssubscribe" | "sunsubscribe" => KeyPositions::Range {
             first: 1,

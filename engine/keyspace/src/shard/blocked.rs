@@ -33,7 +33,7 @@ impl BlockedTable {
         self.commands.len()
     }
 
-    pub(super) fn all(&self) -> impl Iterator<Item = (u64, &BlockedCommand)> {
+    pub(super) fn iter(&self) -> impl Iterator<Item = (u64, &BlockedCommand)> {
         self.commands.iter().map(|(step, command)| (*step, command))
     }
 
@@ -42,7 +42,7 @@ impl BlockedTable {
     }
 
     /// Returns the step in which a request arrived, if it is blocked.
-    pub(super) fn find(&self, origin: WorkOrigin) -> Option<u64> {
+    pub(super) fn find_step_by_origin(&self, origin: WorkOrigin) -> Option<u64> {
         self.by_origin.get(&origin).copied()
     }
 
@@ -81,7 +81,7 @@ impl BlockedTable {
         is_due: impl Fn(&BlockedCommand) -> bool,
     ) -> Vec<BlockedCommand> {
         let due: Vec<_> = self
-            .all()
+            .iter()
             .filter(|(_, command)| is_due(command))
             .map(|(step, _)| step)
             .collect();
@@ -89,11 +89,11 @@ impl BlockedTable {
     }
 
     /// Returns the first command that waits for a key and arrived in step `from` or later.
-    pub(super) fn next_waiter(&self, key: &(usize, Bytes), from: u64) -> Option<u64> {
+    pub(super) fn next_waiter_step(&self, key: &(usize, Bytes), from: u64) -> Option<u64> {
         self.by_key.get(key)?.range(from..).next().copied()
     }
 
-    pub(super) fn keys_in(&self, db: usize) -> impl Iterator<Item = (usize, Bytes)> {
+    pub(super) fn keys_in_database(&self, db: usize) -> impl Iterator<Item = (usize, Bytes)> {
         self.by_key.keys().filter(move |(of, _)| *of == db).cloned()
     }
 }

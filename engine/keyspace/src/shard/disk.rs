@@ -40,7 +40,7 @@ pub(super) struct StoredReplica {
 }
 
 impl StoredReplica {
-    fn put(&self, shard: u8, batch: &mut WriteBatch) {
+    fn add_to_batch(&self, shard: u8, batch: &mut WriteBatch) {
         let mut out = Vec::with_capacity(64);
         out.extend([VERSION, self.region]);
         self.hard.encode(&mut out);
@@ -85,7 +85,7 @@ pub fn create_shards(store: &Store, shards: usize, voters: &[ReplicaId]) -> Resu
         ..StoredReplica::default()
     };
     let mut batch = WriteBatch::new();
-    (0..shards as u8).for_each(|shard| state.put(shard, &mut batch));
+    (0..shards as u8).for_each(|shard| state.add_to_batch(shard, &mut batch));
     store.write(&batch, Durability::Fsync).map(drop)
 }
 
@@ -162,7 +162,7 @@ impl ShardDisk {
         key
     }
 
-    pub(super) fn append(&mut self, write: &LogWrite, durability: Durability) -> Result<()> {
+    pub(super) fn append_to_log(&mut self, write: &LogWrite, durability: Durability) -> Result<()> {
         self.batch.clear();
         let (mut state, mut last) = (self.state.clone(), self.last);
         if let Some(snapshot) = &write.snapshot {
@@ -176,7 +176,7 @@ impl ShardDisk {
         }
         if write.snapshot.is_some() || write.hard != state.hard {
             state.hard = write.hard;
-            state.put(self.shard, &mut self.batch);
+            state.add_to_batch(self.shard, &mut self.batch);
         }
         let mut encoded = Vec::new();
         for entry in &write.entries {
@@ -231,21 +231,21 @@ impl ShardDisk {
     }
 
     /// Marks the next `count` entries as applied, without applying them.
-    pub(super) fn skip(&mut self, count: usize) -> Result<()> {
+    pub(super) fn skip_entries(&mut self, count: usize) -> Result<()> {
         let applied = self.state.applied + count as u64;
         let state = StoredReplica {
             applied,
             ..self.state.clone()
         };
         self.batch.clear();
-        state.put(self.shard, &mut self.batch);
+        state.add_to_batch(self.shard, &mut self.batch);
         self.store.write(&self.batch, Durability::Memory)?;
         self.state = state;
         Ok(())
     }
 
     /// Applies committed entries atomically, and returns the messages that they publish.
-    pub(super) fn apply(&mut self, entries: &[LogEntry]) -> Result<Vec<[Bytes; 2]>> {
+    pub(super) fn apply_entries(&mut self, entries: &[LogEntry]) -> Result<Vec<[Bytes; 2]>> {
         self.batch.clear();
         self.write_changes(self.state.clone(), entries, Durability::Memory)
     }
@@ -289,14 +289,14 @@ impl ShardDisk {
             }
             state.applied = entry.position.index;
         }
-        state.put(self.shard, &mut self.batch);
+        state.add_to_batch(self.shard, &mut self.batch);
         self.store.write(&self.batch, durability)?;
         self.state = state;
         Ok(published)
     }
 
     /// Deletes the entries up to and including `base`.
-    pub(super) fn compact(&mut self, base: LogPosition) -> Result<()> {
+    pub(super) fn compact_log(&mut self, base: LogPosition) -> Result<()> {
         let state = StoredReplica {
             base,
             ..self.state.clone()
@@ -306,7 +306,7 @@ impl ShardDisk {
             self.log_key(self.state.base.index),
             self.log_key(base.index + 1),
         );
-        state.put(self.shard, &mut self.batch);
+        state.add_to_batch(self.shard, &mut self.batch);
         self.store.write(&self.batch, Durability::Memory)?;
         self.state = state;
         Ok(())

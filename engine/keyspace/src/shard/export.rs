@@ -52,13 +52,13 @@ impl ShardExport {
             Bound::Excluded(&end),
         )?;
         // No client of a restored cluster can retry a request to the original one.
-        self.next = read_pairs(range, CHUNK_BYTES, |key| key[0] != RECORD_TAG, out)?;
+        self.next = export_pairs(range, CHUNK_BYTES, |key| key[0] != RECORD_TAG, out)?;
         Ok(self.next.is_some())
     }
 }
 
 /// Appends about `bytes` bytes of a region's keys and values to `out`. Returns the key to continue at, if any are left.
-pub(super) fn read_pairs(
+pub(super) fn export_pairs(
     mut range: Range,
     bytes: usize,
     includes: fn(&[u8]) -> bool,
@@ -83,7 +83,7 @@ pub(super) fn import_pairs(region: StoreRegion<'_>, data: &[u8]) -> Result<()> {
     let (mut reader, mut batch) = (Reader::new(data), WriteBatch::new());
     while !reader.rest().is_empty() {
         batch.put(
-            region.key(reader.slice(ENTRY_BYTES_MAX)?),
+            region.prefixed_key(reader.slice(ENTRY_BYTES_MAX)?),
             reader.slice(ENTRY_BYTES_MAX)?,
         );
         if batch.record_bytes() >= CHUNK_BYTES || reader.rest().is_empty() {

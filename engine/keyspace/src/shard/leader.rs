@@ -143,8 +143,8 @@ impl ShardLeader {
         self.data.row_cache_hits
     }
 
-    pub(super) fn has_room(&self) -> bool {
-        self.data.overlay.open_bytes() + self.replies.open_bytes() < BATCH_BYTES_MAX
+    pub(super) fn can_accept_work(&self) -> bool {
+        self.data.overlay.open_batch_bytes() + self.replies.open_record_bytes() < BATCH_BYTES_MAX
             && self.held_bytes < HELD_REPLY_BYTES_MAX
             && self.successor.is_none()
     }
@@ -154,34 +154,36 @@ impl ShardLeader {
         self.data.overlay.is_empty() && self.held.iter().all(VecDeque::is_empty)
     }
 
-    pub(super) fn blocked_commands(&self) -> usize {
+    pub(super) fn blocked_command_count(&self) -> usize {
         self.blocked.len()
     }
 
     /// Returns whether the leader could do more right now, without any new input.
     pub(super) fn has_background_work(&self) -> bool {
-        (self.sweep_due || !self.ready_keys.is_empty()) && self.has_room()
+        (self.sweep_due || !self.ready_keys.is_empty()) && self.can_accept_work()
     }
 
-    fn proposed_batches(&self) -> u64 {
-        self.applied_batches + self.proposed.len() as u64 + u64::from(self.is_proposing())
+    fn proposed_batch_count(&self) -> u64 {
+        self.applied_batches
+            + self.proposed.len() as u64
+            + u64::from(self.has_partly_proposed_batch())
     }
 
     /// Returns whether a batch is only partly in the log. No other entry may come between its parts.
-    pub(super) fn is_proposing(&self) -> bool {
+    pub(super) fn has_partly_proposed_batch(&self) -> bool {
         !self.unproposed.is_empty()
     }
 
     /// Handles a request that this leader or an earlier one has already seen. Returns `false` if the request is new.
-    fn answer_retry(&mut self, origin: WorkOrigin, results: &mut WorkResults) -> bool {
-        if let Some(step) = self.blocked.find(origin) {
+    fn handle_if_duplicate(&mut self, origin: WorkOrigin, results: &mut WorkResults) -> bool {
+        if let Some(step) = self.blocked.find_step_by_origin(origin) {
             let call = self.blocked.get(step).call.clone();
             results.extend(
                 [WorkResult::Rewritten(call), WorkResult::Blocked].map(|result| (origin, result)),
             );
             return true;
         }
-        match self.replies.look_up(origin) {
+        match self.replies.request_history(origin) {
             RequestHistory::New => return false,
             RequestHistory::Answered(done) => self.hold_reply(origin, done, true, true),
             RequestHistory::Finished => {}
@@ -189,10 +191,12 @@ impl ShardLeader {
         true
     }
 
-    pub(super) fn forget_finished(&mut self, node: NodeId, finished: &FinishedRequests) {
-        self.blocked
-            .remove_if(|it| it.origin.node == node && finished.contains(it.origin.request()));
-        self.replies.on_report(node, finished, &mut self.data);
+    pub(super) fn forget_finished_requests(&mut self, node: NodeId, finished: &FinishedRequests) {
+        self.blocked.remove_if(|it| {
+            it.origin.node == node && finished.contains(it.origin.request_number())
+        });
+        self.replies
+            .forget_finished_requests(node, finished, &mut self.data);
     }
 
     pub(super) fn forget_removed_nodes(&mut self, members: &BTreeSet<NodeId>) {
@@ -200,7 +204,7 @@ impl ShardLeader {
     }
 
     /// Runs the first steps of `work`. `waited` is how long its first step has already been blocked on other leaders.
-    pub(super) fn run(
+    pub(super) fn run_work(
         &mut self,
         view: LeaderView<'_>,
         origin: WorkOrigin,
@@ -211,15 +215,15 @@ impl ShardLeader {
         if !origin.is_for_term(self.term) {
             return results.push((origin, WorkResult::Retry));
         }
-        if self.answer_retry(origin, results) {
+        if self.handle_if_duplicate(origin, results) {
             return;
         }
         let writes = work.writes();
-        let saves_reply = writes && origin.is_repeatable();
-        if saves_reply && !self.replies.has_room_for(origin.node) {
+        let saves_reply = writes && origin.is_retryable();
+        if saves_reply && !self.replies.has_capacity_for(origin.node) {
             return results.push((origin, WorkResult::Retry));
         }
-        let before = self.data.overlay.open_bytes();
+        let before = self.data.overlay.open_batch_bytes();
         let mut replies = Vec::with_capacity(REPLY_BYTES_RESERVED * work.steps.len());
         let (mut steps, mut db, mut read_uncommitted) = (0, work.db, false);
         let mut operations = 0;
@@ -238,7 +242,7 @@ impl ShardLeader {
             match step {
                 WorkStep::Command(call) => {
                     let reply =
-                        keyspace.atomically(|keyspace| check_reply_size(call.run(keyspace)));
+                        keyspace.run_atomically(|keyspace| check_reply_size(call.run(keyspace)));
                     match keyspace
                         .wait
                         .take()
@@ -249,9 +253,9 @@ impl ShardLeader {
                         Some(_) if steps > 0 => break,
                         Some(wait) => {
                             let left = |ms| Duration::from_millis(ms).saturating_sub(waited);
-                            let resumed = wait
-                                .resumed_as
-                                .and_then(|words| KeyspaceCall::of(call.command(), words).ok());
+                            let resumed = wait.resumed_as.and_then(|words| {
+                                KeyspaceCall::for_command(call.command(), words).ok()
+                            });
                             if let Some(resumed) = &resumed {
                                 results.push((origin, WorkResult::Rewritten(resumed.clone())));
                             }
@@ -285,11 +289,16 @@ impl ShardLeader {
                         Ok(Resp::OK)
                     };
                     keyspace
-                        .atomically(watch)
+                        .run_atomically(watch)
                         .encode(work.protocol, &mut replies);
                 }
                 WorkStep::Transaction(queued, watched) => {
-                    match is_unchanged(&mut keyspace, &mut self.watches, self.term, watched) {
+                    match are_watched_keys_unchanged(
+                        &mut keyspace,
+                        &mut self.watches,
+                        self.term,
+                        watched,
+                    ) {
                         true => run_transaction(&mut keyspace, queued, &mut replies),
                         false => Resp::NilArray.encode(work.protocol, &mut replies),
                     }
@@ -311,7 +320,7 @@ impl ShardLeader {
             // As in Redis, a blocked client gets a pushed element before any later command can take it.
             if matches!(step, WorkStep::Watch(_))
                 || !self.ready_keys.is_empty()
-                || !self.has_room()
+                || !self.can_accept_work()
                 || replies.len() >= WORK_REPLY_BYTES_MAX
                 || operations >= crate::limits::WORK_OPERATIONS_MAX
             {
@@ -321,12 +330,12 @@ impl ShardLeader {
         view.context
             .turn_operations
             .update(|used| used + operations);
-        let changed = self.data.overlay.open_bytes() > before;
+        let changed = self.data.overlay.open_batch_bytes() > before;
         let done = WorkDone {
             steps,
             db,
             replies,
-            mark: self.position(view),
+            mark: self.shard_position(view),
         };
         if saves_reply {
             self.replies.save(origin, &done, changed);
@@ -335,7 +344,7 @@ impl ShardLeader {
         self.serve_blocked(view);
     }
 
-    fn position(&self, view: LeaderView<'_>) -> ShardMark {
+    fn shard_position(&self, view: LeaderView<'_>) -> ShardMark {
         ShardMark {
             term: self.term,
             step: self.step,
@@ -351,9 +360,9 @@ impl ShardLeader {
         is_uncommitted: bool,
     ) {
         let is_uncommitted = is_uncommitted || self.layout_batch > self.applied_batches;
-        let has_open_batch = self.data.overlay.open_bytes() > 0;
+        let has_open_batch = self.data.overlay.open_batch_bytes() > 0;
         let batch = match is_uncommitted {
-            true => self.proposed_batches() + u64::from(has_open_batch),
+            true => self.proposed_batch_count() + u64::from(has_open_batch),
             false => 0,
         };
         // A reply that waits for the open batch needs no ReadIndex round. That batch is proposed after the command ran,
@@ -378,21 +387,23 @@ impl ShardLeader {
     /// Tells the watches and the blocked commands about the keys that the last step has changed.
     fn notify_key_changes(&mut self, view: LeaderView<'_>) {
         for db in core::mem::take(&mut self.data.replaced) {
-            self.layout_batch = self.proposed_batches() + 1;
-            self.ready_keys.extend(self.blocked.keys_in(db));
+            self.layout_batch = self.proposed_batch_count() + 1;
+            self.ready_keys.extend(self.blocked.keys_in_database(db));
             let mut keyspace = Keyspace::new(&mut self.data, view.region, view.context);
             keyspace.db = db;
-            for (key, state) in self.watches.in_database(db) {
+            for (key, state) in self.watches.watches_in_database(db) {
                 if state.existed || keyspace.get(key) != Ok(None) {
                     state.changed_in = self.step;
                 }
             }
         }
         for key in self.data.touched.drain(..) {
-            if let Some(state) = self.watches.get(&key) {
+            if let Some(state) = self.watches.get_mut(&key) {
                 state.changed_in = self.step;
             }
-            if self.blocked.next_waiter(&key, 0).is_some() && self.ready_keys.back() != Some(&key) {
+            if self.blocked.next_waiter_step(&key, 0).is_some()
+                && self.ready_keys.back() != Some(&key)
+            {
                 self.ready_keys.push_back(key);
             }
         }
@@ -403,8 +414,8 @@ impl ShardLeader {
     fn serve_blocked(&mut self, view: LeaderView<'_>) {
         while let Some(key) = self.ready_keys.pop_front() {
             let mut from = 0;
-            while let Some(arrived) = self.blocked.next_waiter(&key, from) {
-                if !self.has_room() {
+            while let Some(arrived) = self.blocked.next_waiter_step(&key, from) {
+                if !self.can_accept_work() {
                     return self.ready_keys.push_front(key);
                 }
                 from = arrived + 1;
@@ -428,8 +439,8 @@ impl ShardLeader {
                         break;
                     }
                 }
-                let reply =
-                    keyspace.atomically(|keyspace| check_reply_size(command.call.run(keyspace)));
+                let reply = keyspace
+                    .run_atomically(|keyspace| check_reply_size(command.call.run(keyspace)));
                 let waits_for_successor = keyspace.damage.is_some() && view.has_healthy_peer;
                 let is_served = keyspace.wait.is_none() && !waits_for_successor;
                 self.notify_key_changes(view);
@@ -454,20 +465,20 @@ impl ShardLeader {
             steps: 1,
             db: command.db,
             replies,
-            mark: self.position(view),
+            mark: self.shard_position(view),
         };
-        if command.call.command().writes && command.origin.is_repeatable() {
+        if command.call.command().writes && command.origin.is_retryable() {
             self.replies.save(
                 command.origin,
                 &done,
-                has_effect && self.data.overlay.open_bytes() > 0,
+                has_effect && self.data.overlay.open_batch_bytes() > 0,
             );
         }
         self.hold_reply(command.origin, done, has_effect, true);
     }
 
-    pub(super) fn cancel(&mut self, origin: WorkOrigin) {
-        if let Some(step) = self.blocked.find(origin) {
+    pub(super) fn cancel_blocked(&mut self, origin: WorkOrigin) {
+        if let Some(step) = self.blocked.find_step_by_origin(origin) {
             self.blocked.remove(step);
         }
     }
@@ -512,22 +523,22 @@ impl ShardLeader {
         if reminds {
             results.extend(
                 self.blocked
-                    .all()
+                    .iter()
                     .map(|(_, command)| (command.origin, WorkResult::Blocked)),
             );
         }
     }
 
     /// Deletes expired keys, and serves the blocked commands that had to wait for room in a batch.
-    pub(super) fn work_in_background(&mut self, view: LeaderView<'_>) {
-        if self.sweep_due && self.has_room() {
+    pub(super) fn run_background_work(&mut self, view: LeaderView<'_>) {
+        if self.sweep_due && self.can_accept_work() {
             let steps = (self.step - self.swept_at_step).min(SWEEP_KEYS_MAX as u64) as usize;
             self.step += 1;
             self.swept_at_step = self.step;
             let mut keyspace = Keyspace::new(&mut self.data, view.region, view.context);
             self.sweep_due = false;
             // If the store can't be read, the clients get that error too, and the next tick tries again.
-            keyspace.atomically(|keyspace| {
+            keyspace.run_atomically(|keyspace| {
                 self.sweep_due = keyspace.delete_expired(SWEEP_KEYS + steps, BATCH_BYTES_MAX)?;
                 Ok(Resp::OK)
             });
@@ -538,14 +549,20 @@ impl ShardLeader {
 
     /// Proposes the open batch and starts a ReadIndex round, if they are needed. Raft may reject either one when it is
     /// busy, and then a later call tries again.
-    pub(super) fn propose(&mut self, now: Mono, raft: &mut Raft, size_percent: usize) {
-        if self.data.overlay.open_bytes() > 0
+    pub(super) fn propose_batch_and_read_index(
+        &mut self,
+        now: Mono,
+        raft: &mut Raft,
+        size_percent: usize,
+    ) {
+        if self.data.overlay.open_batch_bytes() > 0
             && self.proposed.len() < BATCHES_IN_FLIGHT_MAX
-            && !self.is_proposing()
+            && !self.has_partly_proposed_batch()
         {
-            self.replies.write_record(&mut self.data);
-            self.data.encode_batch(size_percent, &mut self.unproposed);
-            self.data.overlay.seal();
+            self.replies.add_record_to_batch(&mut self.data);
+            self.data
+                .encode_open_batch(size_percent, &mut self.unproposed);
+            self.data.overlay.seal_batch();
         }
         // The parts of a large batch go out a few at a time, so that no single write or fsync is large.
         while let Some(entry) = self.unproposed.front()
@@ -564,12 +581,12 @@ impl ShardLeader {
     }
 
     /// Asks for a round of heartbeats, which tells the followers the commit index without waiting for the next tick.
-    pub(super) fn announce_commit(&mut self) {
+    pub(super) fn request_commit_heartbeat(&mut self) {
         self.wants_round = true;
     }
 
     /// Sends the replies that no longer wait for anything.
-    pub(super) fn release_replies(&mut self, applied: u64, results: &mut WorkResults) {
+    pub(super) fn send_ready_replies(&mut self, applied: u64, results: &mut WorkResults) {
         while self
             .proposed
             .pop_front_if(|index| *index <= applied)
@@ -591,10 +608,10 @@ impl ShardLeader {
 
     /// Gives up all unfinished work, because this replica is no longer the leader.
     pub(super) fn step_down(self, results: &mut WorkResults) {
-        let proposed = self.proposed_batches();
+        let proposed = self.proposed_batch_count();
         results.extend(
             self.blocked
-                .all()
+                .iter()
                 .map(|(_, command)| (command.origin, WorkResult::Retry)),
         );
         for held in self.held.into_iter().flatten() {
@@ -615,7 +632,7 @@ fn check_reply_size(reply: Resp) -> Fallible<Resp> {
 }
 
 /// Returns whether none of the keys has changed or expired since the client started watching it.
-fn is_unchanged(
+fn are_watched_keys_unchanged(
     keyspace: &mut Keyspace<'_>,
     watches: &mut WatchTable,
     term: u64,
@@ -626,7 +643,7 @@ fn is_unchanged(
     keyspace.read_uncommitted |= !watched.is_empty();
     let is_unchanged = watched.iter().all(|WatchedKey { db, key, since }| {
         keyspace.db = *db;
-        let state = watches.get(&(*db, key.clone()));
+        let state = watches.get_mut(&(*db, key.clone()));
         state.is_some_and(|state| {
             since.term == term
                 && state.changed_in <= since.step
@@ -642,7 +659,7 @@ fn is_unchanged(
 fn run_transaction(keyspace: &mut Keyspace<'_>, queued: &[QueuedCommand], replies: &mut Vec<u8>) {
     let (start, protocol): (usize, Protocol) = (replies.len(), keyspace.protocol);
     replies.extend_from_slice(format!("*{}\r\n", queued.len()).as_bytes());
-    let outcome = keyspace.atomically(|keyspace| {
+    let outcome = keyspace.run_atomically(|keyspace| {
         for command in queued {
             keyspace.charge(1);
             keyspace.check_time()?;

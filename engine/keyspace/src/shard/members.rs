@@ -25,7 +25,7 @@ pub(crate) struct WantedMembers {
 impl WantedMembers {
     /// Returns the damaged node that `leader` should remove from its groups. All leaders choose the same one, because a
     /// store holds a replica of every shard. A damaged leader removes no node, because it may be unable to refill it.
-    pub(crate) fn next_to_replace(&self, leader: NodeId) -> Option<NodeId> {
+    pub(crate) fn next_damaged_to_replace(&self, leader: NodeId) -> Option<NodeId> {
         let first = self.damaged.keys().find(|node| self.nodes.contains(node));
         first
             .copied()
@@ -41,7 +41,7 @@ pub(super) enum MemberChange {
 
 /// Returns what the leader `here` should do next. With `preferred`, it also hands over to the voter at that position, so
 /// that the leaders of different shards end up on different nodes.
-pub(super) fn next_change(
+pub(super) fn next_membership_change(
     raft: &Raft,
     now: Mono,
     here: ReplicaId,
@@ -95,8 +95,8 @@ pub(super) fn next_change(
         return Some(MemberChange::HandOver(successor.node));
     }
     // At least half of the nodes remain voters, so with three nodes, one refill ends before the next one starts.
-    let replaced = wanted.next_to_replace(here.node);
-    if let Some(gone) = replaced.and_then(|node| config.on(node))
+    let replaced = wanted.next_damaged_to_replace(here.node);
+    if let Some(gone) = replaced.and_then(|node| config.member_on_node(node))
         && (config.learners.contains(&gone)
             || can_spare(&gone) && 2 * config.voters.len() >= wanted.nodes.len() + 2)
     {
@@ -106,7 +106,7 @@ pub(super) fn next_change(
     for &node in wanted
         .nodes
         .iter()
-        .filter(|node| config.on(**node).is_none() && replaced != Some(**node))
+        .filter(|node| config.member_on_node(**node).is_none() && replaced != Some(**node))
     {
         if let Some(&generation) = wanted.generations.get(&node) {
             let new = ReplicaId { node, generation };

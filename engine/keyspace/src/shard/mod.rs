@@ -33,8 +33,8 @@ pub use self::disk::{create_shards, import_chunk};
 pub use self::export::ShardExport;
 use self::leader::{LeaderView, ShardLeader};
 pub(crate) use self::members::WantedMembers;
-use self::members::{MemberChange, next_change};
-use self::parts::{NextEntries, batch_part, continues_batch, next_entries};
+use self::members::{MemberChange, next_membership_change};
+use self::parts::{ApplyAction, batch_part, is_batch_continuation, next_apply_action};
 pub(crate) use self::replies::FinishedRequests;
 pub use self::salvage::{check_shards, last_log_position, latest_members, salvage_shard};
 pub(crate) use self::transfer::TransferMessage;
@@ -217,7 +217,7 @@ impl ShardReplica {
     pub fn blocked_commands(&self) -> usize {
         self.leader
             .as_ref()
-            .map_or(0, ShardLeader::blocked_commands)
+            .map_or(0, ShardLeader::blocked_command_count)
     }
 
     /// Returns what currently keeps this replica from working: a full disk, or a damaged SSTable that blocks compaction.
@@ -231,7 +231,7 @@ impl ShardReplica {
     /// # Errors
     /// Fails if the store can't be read.
     pub fn counts(&self) -> Result<[KeyCounts; DATABASES]> {
-        Ok(ShardHeader::load(self.disk.region())?.counts())
+        Ok(ShardHeader::load(self.disk.region())?.key_counts())
     }
 
     /// Starts reading the shard's data as of the last applied entry.
@@ -244,7 +244,7 @@ impl ShardReplica {
             .log()
             .after(self.applied())
             .next()
-            .is_some_and(continues_batch)
+            .is_some_and(is_batch_continuation)
         {
             let detail = format!(
                 "shard {} has applied only part of a large write; try again",
@@ -256,9 +256,9 @@ impl ShardReplica {
     }
 
     /// Returns the end of the log, if this replica leads a group whose committed members don't include `node`.
-    pub(crate) fn log_end_without(&self, node: NodeId) -> Option<LogPosition> {
+    pub(crate) fn log_end_if_node_removed(&self, node: NodeId) -> Option<LogPosition> {
         let (config, is_committed) = self.raft.config();
-        (self.leader.is_some() && is_committed && config.on(node).is_none())
+        (self.leader.is_some() && is_committed && config.member_on_node(node).is_none())
             .then(|| self.raft.log().last())
     }
 
@@ -269,30 +269,34 @@ impl ShardReplica {
         }
     }
 
-    pub(crate) fn is_released(&self, now: Mono) -> bool {
+    pub(crate) fn is_marked_removed(&self, now: Mono) -> bool {
         now < self.released_until
     }
 
     /// Returns whether `error` comes from a damaged SSTable, which the node can recover from without stopping.
-    fn is_damage(&self, error: &Error) -> bool {
-        matches!(error, Error::Corruption { .. }) && self.disk.store.damage().is_some()
+    fn is_sstable_damage(&self, error: &Error) -> bool {
+        matches!(error, Error::Corruption { .. }) && self.disk.store.first_corruption().is_some()
     }
 
     /// Returns whether the store rejects writes. The replica then ignores Raft's messages and timeouts, like a paused
     /// process, until its last write succeeds.
-    pub(crate) fn is_stalled(&self) -> bool {
+    pub(crate) fn is_write_stalled(&self) -> bool {
         matches!(
             self.problem,
             Some(Error::DiskFull { .. } | Error::Corruption { .. })
         )
     }
 
-    pub(crate) fn accepts_work(&self) -> bool {
-        !self.is_stalled() && self.leader.as_ref().is_some_and(ShardLeader::has_room)
+    pub(crate) fn can_accept_work(&self) -> bool {
+        !self.is_write_stalled()
+            && self
+                .leader
+                .as_ref()
+                .is_some_and(ShardLeader::can_accept_work)
     }
 
     pub(crate) fn has_background_work(&self) -> bool {
-        !self.is_stalled()
+        !self.is_write_stalled()
             && (self.sender.can_send()
                 || self
                     .leader
@@ -300,7 +304,7 @@ impl ShardReplica {
                     .is_some_and(ShardLeader::has_background_work))
     }
 
-    fn leader_state<'a>(
+    fn leader_and_view<'a>(
         &'a mut self,
         now: Mono,
         context: CommandContext<'a>,
@@ -323,7 +327,7 @@ impl ShardReplica {
         Some((self.leader.as_mut()?, view))
     }
 
-    pub(crate) fn run(
+    pub(crate) fn run_work(
         &mut self,
         (now, context): (Mono, CommandContext<'_>),
         origin: WorkOrigin,
@@ -331,16 +335,18 @@ impl ShardReplica {
         waited: Duration,
         results: &mut WorkResults,
     ) {
-        let accepts_work = self.accepts_work();
-        match self.leader_state(now, context) {
-            Some((leader, view)) if accepts_work => leader.run(view, origin, work, waited, results),
+        let accepts_work = self.can_accept_work();
+        match self.leader_and_view(now, context) {
+            Some((leader, view)) if accepts_work => {
+                leader.run_work(view, origin, work, waited, results)
+            }
             _ => results.push((origin, WorkResult::Retry)),
         }
     }
 
-    pub(crate) fn cancel(&mut self, origin: WorkOrigin) {
+    pub(crate) fn cancel_blocked(&mut self, origin: WorkOrigin) {
         if let Some(leader) = &mut self.leader {
-            leader.cancel(origin);
+            leader.cancel_blocked(origin);
         }
     }
 
@@ -350,7 +356,7 @@ impl ShardReplica {
         }
     }
 
-    pub(crate) fn step(
+    pub(crate) fn on_raft_message(
         &mut self,
         now: Mono,
         from: ReplicaId,
@@ -364,14 +370,14 @@ impl ShardReplica {
             message,
             GroupMessage::Raft(RaftMessage::InstallSnapshot { .. })
         );
-        if !self.is_stalled() && !is_snapshot {
+        if !self.is_write_stalled() && !is_snapshot {
             self.raft.step(now, from, message);
-            self.check_leadership(results);
+            self.step_down_if_deposed(results);
         }
     }
 
     /// Handles a message of a snapshot transfer, and returns the answer if there is one already.
-    pub(crate) fn on_transfer(
+    pub(crate) fn on_transfer_message(
         &mut self,
         now: Mono,
         from: ReplicaId,
@@ -382,7 +388,7 @@ impl ShardReplica {
                 return self.receiver.on_piece(now, from, *piece);
             }
             TransferMessage::Piece(_) => {}
-            TransferMessage::Receipt(id, stored) => self.sender.on_receipt(now, from, id, stored),
+            TransferMessage::Receipt(id, stored) => self.sender.on_ack(now, from, id, stored),
         }
         None
     }
@@ -396,7 +402,7 @@ impl ShardReplica {
         let term = hard.term;
         let (from, message) = match role {
             GroupRole::Leader => (
-                self.raft.config().0.on(node),
+                self.raft.config().0.member_on_node(node),
                 RaftMessage::Appended { term, matched: 0 },
             ),
             _ => {
@@ -414,18 +420,18 @@ impl ShardReplica {
                 )
             }
         };
-        if let Some(from) = from.filter(|from| from.node == node && !self.is_stalled()) {
+        if let Some(from) = from.filter(|from| from.node == node && !self.is_write_stalled()) {
             self.raft.step(now, from, GroupMessage::Raft(message));
         }
     }
 
-    pub(crate) fn forget_finished(&mut self, node: NodeId, finished: &FinishedRequests) {
+    pub(crate) fn forget_finished_requests(&mut self, node: NodeId, finished: &FinishedRequests) {
         if let Some(leader) = &mut self.leader {
-            leader.forget_finished(node, finished);
+            leader.forget_finished_requests(node, finished);
         }
     }
 
-    pub(crate) fn is_alone(&self) -> bool {
+    pub(crate) fn is_only_member(&self) -> bool {
         self.members().members().nth(1).is_none()
     }
 
@@ -433,11 +439,11 @@ impl ShardReplica {
         while let Some((_, id)) = self.unsynced.pop_front_if(|(write, _)| *write <= writes) {
             self.raft.persisted(now, id);
         }
-        self.check_leadership(results);
+        self.step_down_if_deposed(results);
     }
 
     /// Must follow every call that can depose the leader, so that a former leader never runs a command.
-    fn check_leadership(&mut self, results: &mut WorkResults) {
+    fn step_down_if_deposed(&mut self, results: &mut WorkResults) {
         let status = self.raft.status();
         let is_over = |leader: &mut ShardLeader| {
             status.role != GroupRole::Leader || status.hard.term != leader.term
@@ -455,11 +461,11 @@ impl ShardReplica {
         reminds: bool,
         results: &mut WorkResults,
     ) {
-        if self.is_stalled() {
+        if self.is_write_stalled() {
             return;
         }
         self.raft.tick(now);
-        self.check_leadership(results);
+        self.step_down_if_deposed(results);
         let voters = &self.raft.config().0.voters;
         let healthy_peer = voters
             .iter()
@@ -467,7 +473,7 @@ impl ShardReplica {
             .find(|id| wanted.healthy.contains(&id.node));
         let is_damaged = wanted.damaged.contains_key(&self.settings.id.node);
         self.has_healthy_peer = healthy_peer.is_some();
-        let Some((leader, view)) = self.leader_state(now, context) else {
+        let Some((leader, view)) = self.leader_and_view(now, context) else {
             if let Some(successor) = healthy_peer.filter(|_| is_damaged) {
                 // This replica may have won an election and be unable to read its header. If not, Raft rejects the call.
                 _ = self.raft.transfer(now, successor);
@@ -494,8 +500,8 @@ impl ShardReplica {
                 2 * election
             };
         let preferred = Some(self.shard).filter(|_| self.settings.shards > 1 && is_settled);
-        match next_change(&self.raft, now, self.settings.id, wanted, preferred) {
-            _ if leader.successor.is_some() || leader.is_proposing() => {}
+        match next_membership_change(&self.raft, now, self.settings.id, wanted, preferred) {
+            _ if leader.successor.is_some() || leader.has_partly_proposed_batch() => {}
             // If Raft is busy, the next tick proposes the change again.
             Some(MemberChange::Reconfigure(config)) => _ = self.raft.reconfigure(now, config),
             Some(MemberChange::HandOver(node)) if is_settled => {
@@ -506,16 +512,16 @@ impl ShardReplica {
     }
 
     /// Does all the work that is possible without further input.
-    pub(crate) fn drive(
+    pub(crate) fn process_pending_work(
         &mut self,
         (now, context): (Mono, CommandContext<'_>),
         out: &mut ShardOutput,
     ) -> Result<()> {
-        if let Some((leader, view)) = self.leader_state(now, context) {
-            leader.work_in_background(view);
+        if let Some((leader, view)) = self.leader_and_view(now, context) {
+            leader.run_background_work(view);
         }
         match self.drive_raft(now, context.is_time_known, out) {
-            Err(why) if matches!(why, Error::DiskFull { .. }) || self.is_damage(&why) => {
+            Err(why) if matches!(why, Error::DiskFull { .. }) || self.is_sstable_damage(&why) => {
                 self.problem = Some(why);
                 Ok(())
             }
@@ -523,7 +529,7 @@ impl ShardReplica {
             // full.
             Ok(()) if has_store_work(&self.ready) => Ok(()),
             driven => {
-                if self.is_stalled() {
+                if self.is_write_stalled() {
                     self.problem = None;
                 }
                 driven
@@ -532,17 +538,22 @@ impl ShardReplica {
     }
 
     fn drive_raft(&mut self, now: Mono, is_time_known: bool, out: &mut ShardOutput) -> Result<()> {
-        match self.sender.send(now, &self.raft, &self.disk, out) {
-            Err(why) if self.is_damage(&why) => self.sender.restart_at(now.after(SNAPSHOT_RETRY)),
+        match self
+            .sender
+            .send_next_pieces(now, &self.raft, &self.disk, out)
+        {
+            Err(why) if self.is_sstable_damage(&why) => {
+                self.sender.abort_and_pause_until(now.after(SNAPSHOT_RETRY))
+            }
             other => other?,
         }
         loop {
-            self.collect_ready(now, out);
-            let progressed = self.store_write(now, out)? | self.apply_committed(now, out)?;
-            self.check_leadership(&mut out.results);
+            self.collect_raft_output(now, out);
+            let progressed = self.persist_raft_write(now, out)? | self.apply_committed(now, out)?;
+            self.step_down_if_deposed(&mut out.results);
             if is_time_known
-                && let Err(why) = self.start_leading(now)
-                && !self.is_damage(&why)
+                && let Err(why) = self.start_leading_if_ready(now)
+                && !self.is_sstable_damage(&why)
             {
                 return Err(why);
             }
@@ -552,7 +563,7 @@ impl ShardReplica {
                 }
             }
             if let Some(leader) = &mut self.leader {
-                leader.release_replies(self.disk.state.applied, &mut out.results);
+                leader.send_ready_replies(self.disk.state.applied, &mut out.results);
             }
             if has_store_work(&self.ready) {
                 return Ok(());
@@ -560,17 +571,17 @@ impl ShardReplica {
             if progressed || !self.deferred.is_empty() {
                 continue;
             }
-            if !self.receiver.has_work(now) || !self.can_write(out) {
+            if !self.receiver.has_pending_write(now) || !self.check_write_capacity(out) {
                 return self.compact_log(now, out);
             }
             self.receiver
-                .store_next(now, &mut self.raft, &self.disk, out)?;
-            self.check_leadership(&mut out.results);
+                .store_next_piece(now, &mut self.raft, &self.disk, out)?;
+            self.step_down_if_deposed(&mut out.results);
         }
     }
 
     /// Takes Raft's output. Messages go out even while earlier work waits for room, so a slow disk delays no heartbeat.
-    fn collect_ready(&mut self, now: Mono, out: &mut ShardOutput) {
+    fn collect_raft_output(&mut self, now: Mono, out: &mut ShardOutput) {
         if !has_store_work(&self.ready)
             && let Some(next) = self.deferred.pop_front()
         {
@@ -578,14 +589,18 @@ impl ShardReplica {
             return;
         }
         let is_waiting = has_store_work(&self.ready);
-        if is_waiting && self.is_stalled() {
+        if is_waiting && self.is_write_stalled() {
             return;
         }
         if let Some(leader) = &mut self.leader {
-            leader.propose(now, &mut self.raft, self.settings.kept_log_percent);
+            leader.propose_batch_and_read_index(
+                now,
+                &mut self.raft,
+                self.settings.kept_log_percent,
+            );
             // Waiting until the leader is idle means that no client gets an unknown outcome from a handover.
             if let Some((node, _)) = leader.successor.filter(|_| leader.is_idle())
-                && let Some(successor) = self.raft.config().0.on(node)
+                && let Some(successor) = self.raft.config().0.member_on_node(node)
             {
                 // If the transfer can't start, `tick` gives up on it after one election timeout.
                 _ = self.raft.transfer(now, successor);
@@ -608,15 +623,20 @@ impl ShardReplica {
 
     /// Returns whether the store can accept a write without stalling. If not, asks the driver to call
     /// `Store::make_room`.
-    fn can_write(&self, out: &mut ShardOutput) -> bool {
+    fn check_write_capacity(&self, out: &mut ShardOutput) -> bool {
         let needs_room = !out.ignores_room && self.disk.store.needs_room();
         out.wants_room |= needs_room;
         !needs_room
     }
 
     /// Stores Raft's pending write, and returns whether Raft can go on without waiting for an fsync.
-    fn store_write(&mut self, now: Mono, out: &mut ShardOutput) -> Result<bool> {
-        let Some(write) = self.ready.write.as_ref().filter(|_| self.can_write(out)) else {
+    fn persist_raft_write(&mut self, now: Mono, out: &mut ShardOutput) -> Result<bool> {
+        let Some(write) = self
+            .ready
+            .write
+            .as_ref()
+            .filter(|_| self.check_write_capacity(out))
+        else {
             return Ok(false);
         };
         // Terms, votes and snapshots always wait for an fsync, because forgetting them could elect two leaders.
@@ -633,7 +653,7 @@ impl ShardReplica {
         ] = &write.entries[..]
             && !needs_fsync
             && self.leader.is_some()
-            && self.is_alone()
+            && self.is_only_member()
             && [self.applied() + 1, self.last_index()] == [entry.position.index; 2]
             && batch_part(entry).is_none()
         {
@@ -645,7 +665,7 @@ impl ShardReplica {
         }
         // If an fsync follows, leave the write in the store's buffer. The fsync flushes that buffer, which saves this
         // thread a `write` system call.
-        self.disk.append(
+        self.disk.append_to_log(
             write,
             if needs_fsync {
                 Durability::Memory
@@ -670,7 +690,7 @@ impl ShardReplica {
 
     /// Applies the committed entries, and returns whether there were any.
     fn apply_committed(&mut self, now: Mono, out: &mut ShardOutput) -> Result<bool> {
-        // `store_write` may already have applied an entry.
+        // `persist_raft_write` may already have applied an entry.
         self.ready
             .committed
             .retain(|entry| entry.position.index > self.disk.state.applied);
@@ -683,14 +703,14 @@ impl ShardReplica {
         let mut any = false;
         // All parts of a batch are applied in one turn, so that a backup can't start between them.
         while let Some(first) = self.ready.committed.first()
-            && (any && continues_batch(first) || self.can_write(out))
+            && (any && is_batch_continuation(first) || self.check_write_capacity(out))
         {
             any = true;
             out.is_busy |= batch_part(first).is_some();
-            let count = match next_entries(&self.ready.committed) {
-                NextEntries::Apply(count) => count,
-                NextEntries::Skip(count) => {
-                    self.disk.skip(count)?;
+            let count = match next_apply_action(&self.ready.committed) {
+                ApplyAction::Apply(count) => count,
+                ApplyAction::Skip(count) => {
+                    self.disk.skip_entries(count)?;
                     self.kept_bytes += self
                         .ready
                         .committed
@@ -698,10 +718,10 @@ impl ShardReplica {
                         .map(|it| it.command_bytes())
                         .sum::<usize>();
                     // A transfer in progress would pass the skipped entries on.
-                    self.sender.restart_at(now);
+                    self.sender.abort_and_pause_until(now);
                     continue;
                 }
-                NextEntries::Wait => {
+                ApplyAction::Wait => {
                     self.incomplete_batch.append(&mut self.ready.committed);
                     break;
                 }
@@ -710,11 +730,11 @@ impl ShardReplica {
                 .iter()
                 .map(LogEntry::command_bytes)
                 .sum();
-            let published = self.disk.apply(&self.ready.committed[..count])?;
+            let published = self.disk.apply_entries(&self.ready.committed[..count])?;
             self.ready.committed.drain(..count);
             self.kept_bytes += bytes;
             if let Some(leader) = self.leader.as_mut().filter(|_| !published.is_empty()) {
-                leader.announce_commit();
+                leader.request_commit_heartbeat();
             }
             out.published.extend(published);
         }
@@ -722,7 +742,7 @@ impl ShardReplica {
     }
 
     /// Starts running commands once this replica has won an election and its store reflects its whole log.
-    fn start_leading(&mut self, now: Mono) -> Result<()> {
+    fn start_leading_if_ready(&mut self, now: Mono) -> Result<()> {
         if self.leader.is_none() && self.applied() == self.last_index() {
             let status = self.raft.status();
             if status.role == GroupRole::Leader {
@@ -754,7 +774,7 @@ impl ShardReplica {
                 && kept.map(LogEntry::command_bytes).sum::<usize>() <= CATCH_UP_BYTES_MAX
         };
         matched
-            .chain(self.sender.indexes())
+            .chain(self.sender.needed_log_indexes())
             .filter(is_affordable)
             .fold(index, u64::min)
     }
@@ -763,7 +783,7 @@ impl ShardReplica {
     fn compact_log(&mut self, now: Mono, out: &mut ShardOutput) -> Result<()> {
         let (base, applied) = (self.raft.log().base().index, self.applied());
         // A replica without peers keeps little, because no follower can need its entries.
-        let divisor = match self.is_alone() {
+        let divisor = match self.is_only_member() {
             false => 100 * self.settings.shards.min(4),
             true => 800,
         };
@@ -785,9 +805,9 @@ impl ShardReplica {
         match self.raft.log().base() {
             base if base.index > self.disk.state.base.index
                 && base.index <= applied
-                && self.can_write(out) =>
+                && self.check_write_capacity(out) =>
             {
-                self.disk.compact(base)
+                self.disk.compact_log(base)
             }
             _ => Ok(()),
         }

@@ -10,7 +10,7 @@ use crate::data::BatchPart;
 
 /// What to do with the first of some committed entries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum NextEntries {
+pub(super) enum ApplyAction {
     /// Apply this many in one write.
     Apply(usize),
     /// Skip this many, which are the parts of an abandoned batch.
@@ -27,24 +27,24 @@ pub(super) fn batch_part(entry: &LogEntry) -> Option<BatchPart> {
 }
 
 /// Returns whether the data is inconsistent until this entry is applied.
-pub(super) fn continues_batch(entry: &LogEntry) -> bool {
+pub(super) fn is_batch_continuation(entry: &LogEntry) -> bool {
     batch_part(entry).is_some_and(|part| part.number > 0)
 }
 
-pub(super) fn next_entries(committed: &[LogEntry]) -> NextEntries {
+pub(super) fn next_apply_action(committed: &[LogEntry]) -> ApplyAction {
     let Some(first) = committed.first() else {
-        return NextEntries::Wait;
+        return ApplyAction::Wait;
     };
     match batch_part(first) {
         Some(BatchPart { number: 0, count }) => {
             let mut parts = committed.iter().take(count);
             match parts.position(|entry| entry.position.term != first.position.term) {
-                Some(proposed) => NextEntries::Skip(proposed),
-                None if committed.len() < count => NextEntries::Wait,
-                None => NextEntries::Apply(1),
+                Some(proposed) => ApplyAction::Skip(proposed),
+                None if committed.len() < count => ApplyAction::Wait,
+                None => ApplyAction::Apply(1),
             }
         }
-        Some(_) => NextEntries::Apply(1),
+        Some(_) => ApplyAction::Apply(1),
         None => {
             // A write to the store has a size limit, so a long backlog takes several.
             let mut bytes = 0;
@@ -52,7 +52,7 @@ pub(super) fn next_entries(committed: &[LogEntry]) -> NextEntries {
                 bytes += entry.command_bytes();
                 bytes <= ENTRY_BYTES_MAX && batch_part(entry).is_none()
             };
-            NextEntries::Apply(committed.iter().take_while(fits).count().max(1))
+            ApplyAction::Apply(committed.iter().take_while(fits).count().max(1))
         }
     }
 }

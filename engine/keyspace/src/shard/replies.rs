@@ -85,7 +85,7 @@ struct SavedReply {
 impl SavedReply {
     fn encode(&self, origin: WorkOrigin, out: &mut Vec<u8>) {
         let ShardMark { term, step, index } = self.mark;
-        let (node, request) = (origin.node.0.into(), origin.request());
+        let (node, request) = (origin.node.0.into(), origin.request_number());
         for number in [
             node,
             request,
@@ -177,8 +177,9 @@ impl ReplyTable {
         Ok(table)
     }
 
-    pub(super) fn look_up(&self, origin: WorkOrigin) -> RequestHistory {
-        let (Some(session), request) = (self.sessions.get(&origin.node), origin.request()) else {
+    pub(super) fn request_history(&self, origin: WorkOrigin) -> RequestHistory {
+        let (Some(session), request) = (self.sessions.get(&origin.node), origin.request_number())
+        else {
             return RequestHistory::New;
         };
         match session.replies.get(&request) {
@@ -199,14 +200,14 @@ impl ReplyTable {
         }
     }
 
-    pub(super) fn has_room_for(&self, node: NodeId) -> bool {
+    pub(super) fn has_capacity_for(&self, node: NodeId) -> bool {
         self.sessions
             .get(&node)
             .is_none_or(|session| session.bytes < SAVED_REPLIES_BYTES_MAX)
     }
 
     /// Returns the size of the open batch's record, in bytes.
-    pub(super) fn open_bytes(&self) -> usize {
+    pub(super) fn open_record_bytes(&self) -> usize {
         self.open.as_ref().map_or(0, |(_, record)| record.len())
     }
 
@@ -237,7 +238,7 @@ impl ReplyTable {
             saved.slot = Some(*slot);
             saved.encode(origin, record);
         }
-        self.insert(origin.node, origin.request(), saved);
+        self.insert(origin.node, origin.request_number(), saved);
     }
 
     fn insert(&mut self, node: NodeId, request: u64, saved: SavedReply) {
@@ -250,7 +251,7 @@ impl ReplyTable {
     }
 
     /// Adds the record to the open batch, which is about to be proposed.
-    pub(super) fn write_record(&mut self, data: &mut LeaderData) {
+    pub(super) fn add_record_to_batch(&mut self, data: &mut LeaderData) {
         if let Some((slot, record)) = self.open.take() {
             self.slots[slot as usize].bytes = record.len();
             data.overlay.write(record_key(slot), Some(record.into()));
@@ -258,7 +259,7 @@ impl ReplyTable {
     }
 
     /// Forgets the replies that a node no longer needs.
-    pub(super) fn on_report(
+    pub(super) fn forget_finished_requests(
         &mut self,
         node: NodeId,
         report: &FinishedRequests,
@@ -282,7 +283,7 @@ impl ReplyTable {
                 reports.push_front(report.clone());
             }
         }
-        self.forget(node, data, |request, saved| {
+        self.remove_replies_where(node, data, |request, saved| {
             // A request that the reports never mention comes from an earlier process of that node.
             saved.orphan_ticks += u32::from(!report.started.contains(&request));
             report.contains(request) || saved.orphan_ticks > ORPHAN_TICKS_MAX
@@ -297,14 +298,14 @@ impl ReplyTable {
     ) {
         let is_removed = |node: &NodeId| !members.is_empty() && !members.contains(node);
         for node in Vec::from_iter(self.sessions.keys().copied().filter(is_removed)) {
-            self.forget(node, data, |_, saved| {
+            self.remove_replies_where(node, data, |_, saved| {
                 saved.orphan_ticks += 1;
                 saved.orphan_ticks > ORPHAN_TICKS_MAX
             });
         }
     }
 
-    fn forget(
+    fn remove_replies_where(
         &mut self,
         node: NodeId,
         data: &mut LeaderData,

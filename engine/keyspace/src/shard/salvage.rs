@@ -8,7 +8,7 @@ use kvorum::storage::Store;
 
 use super::ShardExport;
 use super::disk::ShardDisk;
-use super::parts::{NextEntries, next_entries};
+use super::parts::{ApplyAction, next_apply_action};
 use crate::data::ShardHeader;
 
 /// Checks that the state and the log of each replica can be read.
@@ -71,14 +71,14 @@ pub fn salvage_shard(store: &Arc<Store>, shard: usize) -> Result<(ShardExport, u
         .collect();
     loop {
         let rest = &entries[(disk.state.applied + 1 - first) as usize..];
-        match next_entries(rest) {
-            NextEntries::Apply(count) => _ = disk.apply(&rest[..count])?,
-            NextEntries::Skip(count) => disk.skip(count)?,
-            NextEntries::Wait => break,
+        match next_apply_action(rest) {
+            ApplyAction::Apply(count) => _ = disk.apply_entries(&rest[..count])?,
+            ApplyAction::Skip(count) => disk.skip_entries(count)?,
+            ApplyAction::Wait => break,
         }
     }
     let keys = ShardHeader::load(disk.region())?
-        .counts()
+        .key_counts()
         .iter()
         .map(|counts| counts.keys)
         .sum();

@@ -19,7 +19,7 @@ use kvorum::replication::{GroupConfig, LogPosition, Payload, Raft, ReplicaId, Re
 
 use super::ShardOutput;
 use super::disk::ShardDisk;
-use super::export::read_pairs;
+use super::export::export_pairs;
 use crate::data::DataKey;
 use crate::limits::{BATCH_BYTES_MAX, SNAPSHOT_PIECE_BYTES, SNAPSHOT_PIECES_IN_FLIGHT_MAX};
 
@@ -45,7 +45,7 @@ pub(crate) struct SnapshotPiece {
 }
 
 impl SnapshotPiece {
-    fn bytes(&self) -> usize {
+    fn size_bytes(&self) -> usize {
         self.changes
             .iter()
             .chain([&self.pairs])
@@ -75,7 +75,7 @@ impl TransferMessage {
             put_varint(out, field);
         }
         if let Self::Piece(piece) = self {
-            out.reserve(piece.bytes());
+            out.reserve(piece.size_bytes());
             put_varint(out, piece.changes.len() as u64);
             for string in piece.changes.iter().chain([&piece.pairs]) {
                 put_slice(out, string);
@@ -132,7 +132,7 @@ impl OutgoingTransfer {
             && self
                 .in_flight
                 .iter()
-                .map(SnapshotPiece::bytes)
+                .map(SnapshotPiece::size_bytes)
                 .sum::<usize>()
                 < 2 * BATCH_BYTES_MAX
     }
@@ -162,7 +162,7 @@ impl OutgoingTransfer {
             // The copy must advance faster than clients can add data ahead of it.
             let bytes = piece_bytes.max(2 * bytes).min(2 * BATCH_BYTES_MAX);
             let range = disk.region().range(from, &[u8::MAX])?;
-            self.next_key = read_pairs(range, bytes, |_| true, &mut pairs)?;
+            self.next_key = export_pairs(range, bytes, |_| true, &mut pairs)?;
         }
         let term = raft
             .log()
@@ -212,18 +212,18 @@ impl SnapshotSender {
     }
 
     /// Returns, for each transfer, the index after which it still needs the log.
-    pub(super) fn indexes(&self) -> impl Iterator<Item = u64> {
+    pub(super) fn needed_log_indexes(&self) -> impl Iterator<Item = u64> {
         self.transfers.values().map(|transfer| transfer.index)
     }
 
     /// Abandons all transfers, and starts none before `time`.
-    pub(super) fn restart_at(&mut self, time: Mono) {
+    pub(super) fn abort_and_pause_until(&mut self, time: Mono) {
         self.transfers.clear();
         self.paused_until = time;
     }
 
     /// Starts and ends transfers as Raft needs them, and sends at most one new piece for each.
-    pub(super) fn send(
+    pub(super) fn send_next_pieces(
         &mut self,
         now: Mono,
         raft: &Raft,
@@ -278,7 +278,7 @@ impl SnapshotSender {
         Ok(())
     }
 
-    pub(super) fn on_receipt(&mut self, now: Mono, from: ReplicaId, id: TransferId, stored: u64) {
+    pub(super) fn on_ack(&mut self, now: Mono, from: ReplicaId, id: TransferId, stored: u64) {
         let Some(transfer) = self
             .transfers
             .get_mut(&from)
@@ -345,8 +345,8 @@ impl SnapshotReceiver {
         (transfer.stored > 0).then_some(TransferMessage::Receipt(id, transfer.stored))
     }
 
-    /// Returns whether [`store_next`](Self::store_next) has something to write.
-    pub(super) fn has_work(&self, now: Mono) -> bool {
+    /// Returns whether [`store_next_piece`](Self::store_next_piece) has something to write.
+    pub(super) fn has_pending_write(&self, now: Mono) -> bool {
         self.0
             .as_ref()
             .is_some_and(|it| !it.queue.is_empty() || now.since(it.heard_at) >= SILENCE_MAX)
@@ -354,7 +354,7 @@ impl SnapshotReceiver {
 
     /// Stores one piece, or deletes what an abandoned transfer has stored. After the last piece, Raft asks for the write
     /// that switches regions. The caller must make that write before it calls this again.
-    pub(super) fn store_next(
+    pub(super) fn store_next_piece(
         &mut self,
         now: Mono,
         raft: &mut Raft,

@@ -43,11 +43,11 @@ impl WatchTable {
         );
     }
 
-    pub(super) fn get(&mut self, key: &(usize, Bytes)) -> Option<&mut WatchState> {
+    pub(super) fn get_mut(&mut self, key: &(usize, Bytes)) -> Option<&mut WatchState> {
         self.0.iter_mut().find_map(|keys| keys.get_mut(key))
     }
 
-    pub(super) fn in_database(
+    pub(super) fn watches_in_database(
         &mut self,
         db: usize,
     ) -> impl Iterator<Item = (&Bytes, &mut WatchState)> {

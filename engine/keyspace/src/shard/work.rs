@@ -27,17 +27,17 @@ impl WorkOrigin {
     }
 
     /// Returns the number that all attempts of the request share.
-    pub(crate) fn request(self) -> u64 {
+    pub(crate) fn request_number(self) -> u64 {
         self.ticket & ((1 << Self::REQUEST_BITS) - 1)
     }
 
     /// Returns whether the node may send the request again without knowing its outcome, so the leader must save the reply.
-    pub(crate) fn is_repeatable(self) -> bool {
+    pub(crate) fn is_retryable(self) -> bool {
         self.ticket >> Self::REQUEST_BITS & 1 == 1
     }
 
     pub(super) fn is_for_term(self, term: u64) -> bool {
-        self == Self::new(self.node, self.request(), term, self.is_repeatable())
+        self == Self::new(self.node, self.request_number(), term, self.is_retryable())
     }
 }
 

@@ -10,7 +10,7 @@ use kvorum::storage::Store;
 use kvorum_keyspace::limits::{DRAWS_MAX, REPLY_BYTES_MAX};
 use kvorum_keyspace::resp::Resp;
 
-use crate::cluster::{Sim, shown};
+use crate::cluster::{Sim, format_reply};
 
 fn is_full() -> bool {
     std::env::var("FULL").is_ok_and(|full| full == "1")
@@ -23,16 +23,16 @@ fn seeded() -> Rng {
 }
 
 fn ask(sim: &mut Sim, line: &str) -> Resp {
-    sim.ask(&line.split(' ').collect::<Vec<_>>())
+    sim.run_command(&line.split(' ').collect::<Vec<_>>())
 }
 
 fn say(sim: &mut Sim, line: &str) -> String {
-    shown(&ask(sim, line))
+    format_reply(&ask(sim, line))
 }
 
 fn items(reply: Resp) -> Vec<String> {
     match reply {
-        Resp::Array(items) => items.iter().map(shown).collect(),
+        Resp::Array(items) => items.iter().map(format_reply).collect(),
         other => panic!("expected an array, got {other:?}"),
     }
 }
@@ -49,7 +49,7 @@ fn in_batches(sim: &mut Sim, command: &str, arguments: impl IntoIterator<Item = 
 }
 
 fn store(sim: &mut Sim) -> Arc<Store> {
-    sim.machine(1).process.as_ref().unwrap().store.clone()
+    sim.machine_mut(1).process.as_ref().unwrap().store.clone()
 }
 
 /// Counts the stored elements of all collections in database 0 by their tags.
@@ -181,7 +181,7 @@ fn flat(members: &[(i64, String)]) -> Vec<String> {
 
 #[test]
 fn a_sorted_set_matches_its_model_while_its_index_grows_to_four_levels_and_shrinks_to_one() {
-    let (mut sim, mut rng, mut model) = (Sim::single(), seeded(), SortedModel::default());
+    let (mut sim, mut rng, mut model) = (Sim::single_node(), seeded(), SortedModel::default());
     let size = if is_full() { 400_000 } else { 80_000 };
     let random = |rng: &mut Rng| (rng.below(200) as i64 - 100, name(rng.below(size)));
     for round in 0..4 {
@@ -212,7 +212,7 @@ fn a_sorted_set_matches_its_model_while_its_index_grows_to_four_levels_and_shrin
 
 #[test]
 fn a_hash_matches_its_model_and_leaves_no_element_behind() {
-    let (mut sim, mut rng, mut model) = (Sim::single(), seeded(), BTreeMap::new());
+    let (mut sim, mut rng, mut model) = (Sim::single_node(), seeded(), BTreeMap::new());
     for step in 0..if is_full() { 100_000 } else { 4000 } {
         let field = name(rng.below(300));
         if rng.chance(0.6) {
@@ -254,7 +254,7 @@ fn a_hash_matches_its_model_and_leaves_no_element_behind() {
 fn a_list_matches_its_model_and_drops_its_index_when_the_queue_has_moved_on() {
     let mut rng = seeded();
     for size in [3, 40, 3000] {
-        let mut sim = Sim::single();
+        let mut sim = Sim::single_node();
         let mut model: Vec<_> = (0..size).map(|number| format!("old{number}")).collect();
         in_batches(&mut sim, "rpush l", model.clone());
         for step in 0..if is_full() { 20_000 } else { 600 } {
@@ -303,7 +303,7 @@ fn a_list_matches_its_model_and_drops_its_index_when_the_queue_has_moved_on() {
 
 #[test]
 fn a_change_in_the_middle_of_a_list_moves_no_element() {
-    let mut sim = Sim::single();
+    let mut sim = Sim::single_node();
     let job = |number: u64| format!("{number:0200}");
     in_batches(&mut sim, "rpush l", (0..10_000).map(job));
     for (command, reply, bytes_max) in [
@@ -322,7 +322,7 @@ fn a_change_in_the_middle_of_a_list_moves_no_element() {
 
 #[test]
 fn a_sorted_set_that_was_built_in_bulk_matches_its_model() {
-    let (mut sim, mut rng, mut model) = (Sim::single(), seeded(), SortedModel::default());
+    let (mut sim, mut rng, mut model) = (Sim::single_node(), seeded(), SortedModel::default());
     let size = if is_full() { 1_000_000 } else { 5000 };
     model.add(
         &mut sim,
@@ -357,7 +357,7 @@ fn a_sorted_set_that_was_built_in_bulk_matches_its_model() {
 fn fill_pending(sim: &mut Sim, count: u64) {
     let script = "for n = 1, ARGV[1] do redis.call('xadd', 'x', n, 'f', n) end";
     assert_eq!(
-        sim.ask(&["eval", script, "0", &count.to_string()]),
+        sim.run_command(&["eval", script, "0", &count.to_string()]),
         Resp::Nil
     );
     ask(sim, "xgroup create x g 0");
@@ -366,7 +366,7 @@ fn fill_pending(sim: &mut Sim, count: u64) {
 
 #[test]
 fn a_stream_keeps_its_groups_when_it_is_trimmed_and_leaves_no_element_behind() {
-    let mut sim = Sim::single();
+    let mut sim = Sim::single_node();
     fill_pending(&mut sim, 3000);
     let multiples = |of: u64| (1..=3000 / of).map(move |n| (n * of).to_string());
     assert_eq!(in_batches(&mut sim, "xdel x", multiples(3)), 1000);
@@ -391,7 +391,7 @@ fn a_stream_keeps_its_groups_when_it_is_trimmed_and_leaves_no_element_behind() {
 #[test]
 fn a_consumer_group_does_not_read_the_tombstones_of_acknowledged_entries() {
     let [fresh, used] = [2, 5000].map(|count| {
-        let mut sim = Sim::single();
+        let mut sim = Sim::single_node();
         fill_pending(&mut sim, count);
         // The snapshot keeps compactions from dropping what is deleted.
         let _snapshot = store(&mut sim).snapshot().unwrap();
@@ -403,7 +403,7 @@ fn a_consumer_group_does_not_read_the_tombstones_of_acknowledged_entries() {
 
 #[test]
 fn memory_usage_is_close_to_the_size_of_the_data() {
-    let mut sim = Sim::single();
+    let mut sim = Sim::single_node();
     for add in [
         "append k",
         "rpush k",
@@ -436,7 +436,7 @@ fn a_scan_returns_every_member_that_stays_while_others_come_and_go() {
         ("sadd k", "srem k", "sscan k"),
         ("zadd k 1", "zrem k", "zscan k"),
     ] {
-        let mut sim = Sim::single();
+        let mut sim = Sim::single_node();
         let mut staying: BTreeSet<_> = (0..1000).map(name).collect();
         staying
             .iter()
@@ -449,7 +449,7 @@ fn a_scan_returns_every_member_that_stays_while_others_come_and_go() {
             items(page.remove(1))
                 .iter()
                 .for_each(|member| _ = staying.remove(member));
-            (cursor, pages) = (shown(&page[0]), pages + 1);
+            (cursor, pages) = (format_reply(&page[0]), pages + 1);
             for _ in 0..4 {
                 let leaving = name(rng.below(1500));
                 ask(&mut sim, &format!("{remove} {leaving}"));
@@ -522,7 +522,7 @@ fn the_work_for_an_add_a_rank_and_a_page_hardly_grows_with_the_size() {
         ("lpush l new:@", 2),
     ];
     let costs = |size: u64| {
-        let (mut sim, mut rng) = (Sim::single(), seeded());
+        let (mut sim, mut rng) = (Sim::single_node(), seeded());
         in_batches(
             &mut sim,
             "zadd z",
@@ -578,7 +578,7 @@ fn queues_do_not_read_the_tombstones_that_they_leave() {
         ),
     ];
     for (add, job, take, one_of_each) in queues {
-        let (mut sim, mut rng) = (Sim::single(), seeded());
+        let (mut sim, mut rng) = (Sim::single_node(), seeded());
         let jobs = |numbers: core::ops::Range<u64>| {
             numbers.map(|number| job.replace('#', &number.to_string()))
         };
@@ -601,7 +601,7 @@ fn queues_do_not_read_the_tombstones_that_they_leave() {
 
 #[test]
 fn trimming_most_of_a_collection_writes_only_what_remains_and_keeps_the_ttl() {
-    let mut sim = Sim::single();
+    let mut sim = Sim::single_node();
     in_batches(
         &mut sim,
         "rpush l",
@@ -613,15 +613,15 @@ fn trimming_most_of_a_collection_writes_only_what_remains_and_keeps_the_ttl() {
         (0..20_000).map(|number| format!("{number} {number}")),
     );
     let client = sim.connect(1);
-    sim.say(client, "expire l 100;expire z 100");
+    sim.run_pipeline(client, "expire l 100;expire z 100");
     let before = store(&mut sim).stats().user_bytes;
     assert_eq!(
-        sim.say(client, "ltrim l 7 8;zremrangebyrank z 1 -2"),
+        sim.run_pipeline(client, "ltrim l 7 8;zremrangebyrank z 1 -2"),
         "OK; 19998"
     );
     assert!(store(&mut sim).stats().user_bytes - before < 2000);
     assert_eq!(
-        sim.say(client, "lrange l 0 -1;zrange z 0 -1;ttl l;ttl z"),
+        sim.run_pipeline(client, "lrange l 0 -1;zrange z 0 -1;ttl l;ttl z"),
         "[7 8]; [0 19999]; 100; 100"
     );
     assert_eq!(
@@ -632,7 +632,7 @@ fn trimming_most_of_a_collection_writes_only_what_remains_and_keeps_the_ttl() {
 
 #[test]
 fn random_picks_are_uniform_and_distinct_unless_the_count_is_negative() {
-    let mut sim = Sim::single();
+    let mut sim = Sim::single_node();
     in_batches(&mut sim, "sadd s", (0..50).map(name));
     in_batches(
         &mut sim,
@@ -678,7 +678,7 @@ fn random_picks_are_uniform_and_distinct_unless_the_count_is_negative() {
 
 #[test]
 fn a_reply_that_is_too_large_is_an_error_and_pops_nothing() {
-    let (mut sim, large) = (Sim::single(), "x".repeat(REPLY_BYTES_MAX / 8));
+    let (mut sim, large) = (Sim::single_node(), "x".repeat(REPLY_BYTES_MAX / 8));
     for number in 0..9 {
         ask(&mut sim, &format!("rpush l {number}{large}"));
     }
@@ -696,7 +696,7 @@ fn a_reply_that_is_too_large_is_an_error_and_pops_nothing() {
 
 #[test]
 fn blocked_commands_are_served_in_order_or_time_out() {
-    let mut sim = Sim::single();
+    let mut sim = Sim::single_node();
     let waits = [
         "blmove a b left right 0",
         "brpop x b 0",
@@ -706,15 +706,15 @@ fn blocked_commands_are_served_in_order_or_time_out() {
     ];
     let clients = waits.map(|command| {
         let client = sim.connect(1);
-        sim.send(client, command);
+        sim.send_commands(client, command);
         sim.run_ms(2000);
-        assert_eq!(sim.reply(client), None);
+        assert_eq!(sim.poll_reply(client), None);
         client
     });
     ask(&mut sim, "rpush a 1 2 3");
     ask(&mut sim, "zadd z 1 low 2 high");
     assert_eq!(
-        clients.map(|client| shown(&sim.wait(client))),
+        clients.map(|client| format_reply(&sim.wait_for_reply(client))),
         ["1", "[b 1]", "[a [2 3]]", "[z high 2]", "[z [[low 1]]]"]
     );
     assert_eq!(say(&mut sim, "dbsize"), "0");

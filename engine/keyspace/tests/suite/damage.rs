@@ -18,18 +18,18 @@ fn value(key: usize) -> String {
 fn ask_leader(sim: &mut Sim, words: &[&str]) -> Resp {
     let shard = shard_of_slot(slot(words[1].as_bytes()), sim.host(1).options().shards);
     let client = sim.connect(sim.leader(shard).unwrap());
-    sim.send(client, &format!("'{}'", words.join("' '")));
-    sim.wait(client)
+    sim.send_commands(client, &format!("'{}'", words.join("' '")));
+    sim.wait_for_reply(client)
 }
 
 fn filled(nodes: u32, shards: usize) -> Sim {
-    let mut sim = Sim::with_store(nodes, shards, 5, || Options {
+    let mut sim = Sim::with_store_options(nodes, shards, 5, || Options {
         memtable_bytes: 64 << 10,
         cache_bytes: 0,
         compression: Compression::None,
         ..Options::default()
     });
-    sim.run_until(Sim::is_settled);
+    sim.run_until(Sim::has_membership_converged);
     for key in 0..KEYS {
         assert_eq!(
             ask_leader(&mut sim, &["SET", &format!("key{key}"), &value(key)]),
@@ -42,7 +42,7 @@ fn filled(nodes: u32, shards: usize) -> Sim {
 
 /// Damages the stored value of `key7`, which comes before its copy in the Raft log.
 fn damage_key7(sim: &mut Sim, node: u32) -> String {
-    sim.flip_bit(node, |bytes| {
+    sim.flip_sstable_bit(node, |bytes| {
         bytes
             .windows(9)
             .position(|part| part == b"<value 7>")
@@ -60,7 +60,7 @@ fn generations(sim: &Sim) -> Vec<u64> {
 #[track_caller]
 fn assert_recovers(sim: &mut Sim) {
     sim.run_until(|sim| {
-        sim.is_settled()
+        sim.has_membership_converged()
             && sim
                 .machines
                 .values()
@@ -86,8 +86,8 @@ fn a_command_that_hits_damage_on_the_leader_runs_once_on_the_next_leader() {
         let mut sim = filled(3, 1);
         damage_key7(&mut sim, 1);
         let client = sim.connect(2);
-        assert_eq!(sim.say(client, commands), replies);
-        assert_eq!(sim.say(client, "GET n"), "1");
+        assert_eq!(sim.run_pipeline(client, commands), replies);
+        assert_eq!(sim.run_pipeline(client, "GET n"), "1");
         assert_recovers(&mut sim);
         assert_eq!(generations(&sim), [1, 0, 0]);
     }
@@ -97,15 +97,15 @@ fn a_command_that_hits_damage_on_the_leader_runs_once_on_the_next_leader() {
 fn damage_that_a_compaction_or_a_snapshot_finds_is_repaired() {
     let mut sim = filled(3, 1);
     damage_key7(&mut sim, 2);
-    sim.ask(&["PUBLISH", "channel", "message"]);
+    sim.run_command(&["PUBLISH", "channel", "message"]);
     sim.run_ms(100);
-    assert!(sim.process(2).store.compact(b"", None).is_err());
+    assert!(sim.process_mut(2).store.compact(b"", None).is_err());
     assert_recovers(&mut sim);
 
     assert_eq!(sim.leader(0), Some(1));
     damage_key7(&mut sim, 1);
     sim.lose_disk(3);
-    sim.start(3);
+    sim.start_node(3);
     assert_recovers(&mut sim);
 }
 
@@ -128,11 +128,11 @@ fn a_damaged_node_keeps_voting_while_the_majority_needs_it() {
     sim.kill(3);
     sim.run_ms(1000);
     damage_key7(&mut sim, 1);
-    assert_eq!(sim.ask(&["STRLEN", "key7"]), Resp::Integer(18_000));
+    assert_eq!(sim.run_command(&["STRLEN", "key7"]), Resp::Integer(18_000));
     sim.run_ms(5000);
-    assert_eq!(sim.ask(&["INCR", "n"]), Resp::Integer(1));
+    assert_eq!(sim.run_command(&["INCR", "n"]), Resp::Integer(1));
     assert_eq!((sim.leader(0), generations(&sim)), (Some(2), vec![0; 3]));
-    sim.start(3);
+    sim.start_node(3);
     assert_recovers(&mut sim);
 }
 
@@ -145,14 +145,14 @@ fn without_a_healthy_node_every_store_is_kept_and_errors_name_the_file() {
         sim.run_ms(5000);
         let leader = sim.leader(0).unwrap();
         let place = format!("n{leader} is damaged ({}", files[leader as usize - 1]);
-        let reply = sim.ask(&["GET", "key7"]);
+        let reply = sim.run_command(&["GET", "key7"]);
         assert!(
             matches!(&reply, Resp::Error(why) if why.contains(&place)),
             "{reply:?}"
         );
         let client = sim.connect(1);
         assert_eq!(
-            sim.say(client, "MULTI;DEL key1;GET key7;EXEC;STRLEN key1"),
+            sim.run_pipeline(client, "MULTI;DEL key1;GET key7;EXEC;STRLEN key1"),
             "OK; QUEUED; QUEUED; -ERR; 18000"
         );
         assert_eq!(generations(&sim), vec![0; nodes as usize]);
@@ -163,7 +163,7 @@ fn without_a_healthy_node_every_store_is_kept_and_errors_name_the_file() {
 fn a_node_that_cannot_compact_rejects_writes_and_says_why() {
     let mut sim = filled(1, 1);
     let file = damage_key7(&mut sim, 1);
-    let mut replies = (0..2000).map(|_| sim.ask(&["SET", "key1", &value(1)]));
+    let mut replies = (0..2000).map(|_| sim.run_command(&["SET", "key1", &value(1)]));
     let error = replies.find(|reply| *reply != Resp::OK);
     assert!(
         matches!(&error, Some(Resp::Error(why)) if why.contains(&file)),

@@ -8,9 +8,12 @@ const LIMIT_BYTES: usize = 1 << 20;
 const CLIENTS: usize = 40;
 
 fn limited() -> Sim {
-    let mut sim = Sim::single();
-    sim.process(1).sessions.set_memory_limit(LIMIT_BYTES);
-    assert_eq!(sim.ask(&["SET", "large", &"x".repeat(50_000)]), Resp::OK);
+    let mut sim = Sim::single_node();
+    sim.process_mut(1).sessions.set_memory_limit(LIMIT_BYTES);
+    assert_eq!(
+        sim.run_command(&["SET", "large", &"x".repeat(50_000)]),
+        Resp::OK
+    );
     sim
 }
 
@@ -30,17 +33,17 @@ fn the_largest_clients_are_disconnected_whatever_they_hold() {
     ] {
         let (mut sim, name) = (limited(), &input[..9]);
         let small = sim.connect(1);
-        assert_eq!(sim.say(small, "MULTI;INCR n"), "OK; QUEUED");
+        assert_eq!(sim.run_pipeline(small, "MULTI;INCR n"), "OK; QUEUED");
         let (mut clients, mut replies) = (Vec::new(), Vec::new());
         for _ in 0..CLIENTS {
             clients.push(sim.connect(1));
             sim.send_bytes(clients[clients.len() - 1], input.as_bytes());
-            sim.step();
+            sim.advance_one_ms();
             for client in clients.iter().filter(|_| name != "GET large") {
-                replies.extend(core::iter::from_fn(|| sim.reply(*client)));
+                replies.extend(core::iter::from_fn(|| sim.poll_reply(*client)));
             }
             assert!(
-                sim.process(1).sessions.count_memory() <= LIMIT_BYTES,
+                sim.process_mut(1).sessions.count_memory_bytes() <= LIMIT_BYTES,
                 "{name}"
             );
         }
@@ -51,11 +54,14 @@ fn the_largest_clients_are_disconnected_whatever_they_hold() {
         assert!((10..30).contains(&open), "{name}: {open} clients are left");
         let explains = |reply: &Resp| matches!(reply, Resp::Error(why) if why.starts_with(code) && why.contains("bytes of memory"));
         assert!(code.is_empty() || replies.iter().any(explains), "{name}");
-        assert_eq!(sim.say(small, "EXEC"), "[1]");
+        assert_eq!(sim.run_pipeline(small, "EXEC"), "[1]");
         clients
             .into_iter()
             .for_each(|client| sim.disconnect(client));
-        assert!(sim.process(1).sessions.count_memory() < 100, "{name}");
+        assert!(
+            sim.process_mut(1).sessions.count_memory_bytes() < 100,
+            "{name}"
+        );
         assert_eq!(sim.host(1).replicas()[0].blocked_commands(), 0);
     }
 }
@@ -65,13 +71,15 @@ fn one_message_for_many_subscribers_stays_within_the_limit() {
     let mut sim = limited();
     for _ in 0..CLIENTS {
         let client = sim.connect(1);
-        sim.say(client, "SUBSCRIBE news");
+        sim.run_pipeline(client, "SUBSCRIBE news");
     }
     assert_eq!(
-        sim.ask(&["PUBLISH", "news", &"x".repeat(100_000)]),
+        sim.run_command(&["PUBLISH", "news", &"x".repeat(100_000)]),
         Resp::Integer(CLIENTS as i64)
     );
-    assert!((LIMIT_BYTES / 2..=LIMIT_BYTES).contains(&sim.process(1).sessions.count_memory()));
+    assert!(
+        (LIMIT_BYTES / 2..=LIMIT_BYTES).contains(&sim.process_mut(1).sessions.count_memory_bytes())
+    );
 }
 
 #[test]
@@ -79,7 +87,7 @@ fn finished_requests_do_not_count() {
     let mut sim = limited();
     let clients = Vec::from_iter((0..CLIENTS).map(|_| sim.connect(1)));
     for client in &clients {
-        sim.say(
+        sim.run_pipeline(
             *client,
             &format!("MULTI;SET key {};EXEC;GET key", "x".repeat(50_000)),
         );

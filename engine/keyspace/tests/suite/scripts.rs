@@ -2,10 +2,10 @@
 
 use kvorum_keyspace::resp::Resp;
 
-use crate::cluster::{Sim, shown};
+use crate::cluster::{Sim, format_reply};
 
 fn eval(sim: &mut Sim, script: &str) -> Resp {
-    sim.ask(&["EVAL", script, "0"])
+    sim.run_command(&["EVAL", script, "0"])
 }
 
 #[track_caller]
@@ -18,7 +18,7 @@ fn assert_fails(reply: &Resp, message: &str, script: &str) {
 
 #[track_caller]
 fn assert_stopped(limit: &str, scripts: &[&str]) {
-    let mut sim = Sim::single();
+    let mut sim = Sim::single_node();
     for script in scripts {
         let reply = eval(
             &mut sim,
@@ -30,7 +30,7 @@ fn assert_stopped(limit: &str, scripts: &[&str]) {
             Resp::Integer(0),
             "{script}"
         );
-        assert_eq!(sim.ask(&["GET", "written"]), Resp::Nil, "{script}");
+        assert_eq!(sim.run_command(&["GET", "written"]), Resp::Nil, "{script}");
     }
 }
 
@@ -102,7 +102,10 @@ fn a_long_list_is_joined_like_a_short_one() {
     let script = "local t, s = {}, '2' for i = 1, 5000 do t[i] = i % 2 == 0 and i or 'x' end
         for i = 3, 4000 do s = s .. ',' .. t[i] end
         return {table.concat(t, ',', 2, 4000) == s, #table.concat(t), (pcall(table.concat, t, '', 1, 5001))}";
-    assert_eq!(shown(&eval(&mut Sim::single(), script)), "[1 11948 nil]");
+    assert_eq!(
+        format_reply(&eval(&mut Sim::single_node(), script)),
+        "[1 11948 nil]"
+    );
 }
 
 #[test]
@@ -111,22 +114,25 @@ fn the_limits_leave_room_for_real_work() {
         for i = 1, 20000 do redis.call('set', 'key' .. i, i) end
         local words = {} for i = 1, 7000 do words[i] = 'key' .. i end
         return redis.call('del', unpack(words))";
-    assert_eq!(eval(&mut Sim::single(), script), Resp::Integer(7000));
+    assert_eq!(eval(&mut Sim::single_node(), script), Resp::Integer(7000));
 }
 
 #[test]
 fn the_scripts_of_one_transaction_share_a_limit() {
-    let mut sim = Sim::single();
-    sim.ask(&["MULTI"]);
+    let mut sim = Sim::single_node();
+    sim.run_command(&["MULTI"]);
     for _ in 0..8 {
         eval(&mut sim, "for i = 1, 1.2e7 do end return 1");
     }
-    assert_eq!(shown(&sim.ask(&["EXEC"])), "[1 1 1 1 1 -ERR -ERR -ERR]");
+    assert_eq!(
+        format_reply(&sim.run_command(&["EXEC"])),
+        "[1 1 1 1 1 -ERR -ERR -ERR]"
+    );
 }
 
 #[test]
 fn a_script_cannot_leave_the_sandbox_or_change_it() {
-    let mut sim = Sim::single();
+    let mut sim = Sim::single_node();
     for name in [
         "os",
         "io",
@@ -166,7 +172,7 @@ fn a_script_cannot_leave_the_sandbox_or_change_it() {
 
 #[test]
 fn extreme_scripts_get_an_error_instead_of_crashing_the_node() {
-    let mut sim = Sim::single();
+    let mut sim = Sim::single_node();
     for (script, message) in [
         (
             "local function f() return 1 + f() end f()",
@@ -219,13 +225,13 @@ fn extreme_scripts_get_an_error_instead_of_crashing_the_node() {
             &script[..script.len().min(100)],
         );
     }
-    assert!(shown(&eval(&mut sim, "local t = {} t[1] = t return t")).contains("[[-ERR]]"));
+    assert!(format_reply(&eval(&mut sim, "local t = {} t[1] = t return t")).contains("[[-ERR]]"));
 }
 
 #[test]
 fn a_stored_script_outlasts_the_cache_of_compiled_scripts() {
-    let mut sim = Sim::single();
-    let Resp::Bulk(digest) = sim.ask(&["SCRIPT", "LOAD", "return 7"]) else {
+    let mut sim = Sim::single_node();
+    let Resp::Bulk(digest) = sim.run_command(&["SCRIPT", "LOAD", "return 7"]) else {
         panic!("no digest")
     };
     for number in 0..30 {
@@ -234,5 +240,8 @@ fn a_stored_script_outlasts_the_cache_of_compiled_scripts() {
             Resp::Integer(number)
         );
     }
-    assert_eq!(sim.ask(&[&b"EVALSHA"[..], &digest, b"0"]), Resp::Integer(7));
+    assert_eq!(
+        sim.run_command(&[&b"EVALSHA"[..], &digest, b"0"]),
+        Resp::Integer(7)
+    );
 }

@@ -20,13 +20,13 @@ fn refill(interrupt: fn(&mut Sim)) -> usize {
     sim.run_ms(1000);
     for keys in Vec::from_iter(0..KEYS).chunks(50) {
         let writes = Vec::from_iter(keys.iter().map(|key| format!("SETRANGE k{key} 700 x")));
-        sim.say(client, &writes.join(";"));
+        sim.run_pipeline(client, &writes.join(";"));
     }
-    sim.start(3);
+    sim.start_node(3);
     let (loaded, mut writes) = (sim.host(2).replicas()[0].applied(), 0);
     while sim.host(3).replicas()[0].applied() < loaded {
         let [a, b] = [(); 2].map(|()| sim.rng.below(KEYS));
-        let replies = sim.say(
+        let replies = sim.run_pipeline(
             client,
             &format!("DEL k{a};SET k{b} {writes};RPUSH list {a}"),
         );
@@ -65,9 +65,9 @@ fn a_transfer_survives_lost_messages() {
 fn a_transfer_starts_over_when_the_receiver_crashes() {
     refill(|sim| {
         sim.crash(3);
-        sim.start(3);
+        sim.start_node(3);
         assert!(
-            sim.process(3)
+            sim.process_mut(3)
                 .store
                 .prefix(b"\x001")
                 .unwrap()
@@ -88,17 +88,20 @@ fn a_leader_that_needs_the_receiver_for_its_majority_can_still_refill_it() {
 
 #[test]
 fn a_single_node_that_stores_no_log_restarts_and_refills_a_new_member() {
-    let mut sim = Sim::single();
+    let mut sim = Sim::single_node();
     sim.fsyncs_entries = false;
     for round in 0..3 {
         // The process ends without a power failure.
-        sim.machine(1).process = None;
-        sim.start(1);
+        sim.machine_mut(1).process = None;
+        sim.start_node(1);
         for count in 1..=20 {
-            assert_eq!(sim.ask(&["INCR", "n"]), Resp::Integer(20 * round + count));
+            assert_eq!(
+                sim.run_command(&["INCR", "n"]),
+                Resp::Integer(20 * round + count)
+            );
         }
         assert!(
-            sim.process(1)
+            sim.process_mut(1)
                 .store
                 .prefix(b"\0l")
                 .unwrap()
@@ -108,10 +111,13 @@ fn a_single_node_that_stores_no_log_restarts_and_refills_a_new_member() {
         );
     }
     sim.members.insert(2);
-    sim.start(2);
-    while !sim.is_settled() {
-        assert!(matches!(sim.ask(&["INCR", "n"]), Resp::Integer(..10_000)));
-        sim.step();
+    sim.start_node(2);
+    while !sim.has_membership_converged() {
+        assert!(matches!(
+            sim.run_command(&["INCR", "n"]),
+            Resp::Integer(..10_000)
+        ));
+        sim.advance_one_ms();
     }
     sim.run_ms(200);
     assert!(contents(&sim, 1) == contents(&sim, 2));

@@ -4,22 +4,22 @@ use kvorum::base::codec::put_slice;
 use kvorum::base::hash::hash64;
 use kvorum_keyspace::resp::Resp;
 
-use crate::cluster::{Connection, START_WALL_MS, Sim, shown};
+use crate::cluster::{Connection, START_WALL_MS, Sim, format_reply};
 
 /// Connects a client, and sends a command that has to wait.
 fn blocked(sim: &mut Sim, node: u32, command: &str) -> Connection {
     let client = sim.connect(node);
-    sim.send(client, command);
+    sim.send_commands(client, command);
     sim.run_ms(500);
-    assert_eq!(sim.reply(client), None, "{command}");
+    assert_eq!(sim.poll_reply(client), None, "{command}");
     client
 }
 
 #[test]
 fn every_blocked_reader_gets_the_entries_after_its_id() {
-    let mut sim = Sim::single();
+    let mut sim = Sim::single_node();
     let writer = sim.connect(1);
-    sim.say(writer, "xadd a 1 old 1");
+    sim.run_pipeline(writer, "xadd a 1 old 1");
     let readers = [
         "xread block 0 streams a $",
         "xread count 1 block 0 streams b a $ 1",
@@ -27,20 +27,26 @@ fn every_blocked_reader_gets_the_entries_after_its_id() {
     ]
     .map(|command| blocked(&mut sim, 1, command));
     // Neither a key of another type nor a deletion ends a wait.
-    sim.say(writer, "set b text;del b;del a");
-    sim.say(writer, "multi;xadd a 2 f 2;xadd a 3 f 3;exec");
+    sim.run_pipeline(writer, "set b text;del b;del a");
+    sim.run_pipeline(writer, "multi;xadd a 2 f 2;xadd a 3 f 3;exec");
     assert_eq!(
-        shown(&sim.wait(readers[0])),
+        format_reply(&sim.wait_for_reply(readers[0])),
         "[[a [[2-0 [f 2]] [3-0 [f 3]]]]]"
     );
-    assert_eq!(shown(&sim.wait(readers[1])), "[[a [[2-0 [f 2]]]]]");
-    sim.say(writer, "xadd a maxlen 0 4 f 4");
-    sim.run_ms(500);
-    assert_eq!(sim.reply(readers[2]), None);
-    sim.say(writer, "xadd other 5 f 5;rename other a");
-    assert_eq!(shown(&sim.wait(readers[2])), "[[a [[5-0 [f 5]]]]]");
     assert_eq!(
-        sim.ask(&["xread", "block", "20", "streams", "a", "$"]),
+        format_reply(&sim.wait_for_reply(readers[1])),
+        "[[a [[2-0 [f 2]]]]]"
+    );
+    sim.run_pipeline(writer, "xadd a maxlen 0 4 f 4");
+    sim.run_ms(500);
+    assert_eq!(sim.poll_reply(readers[2]), None);
+    sim.run_pipeline(writer, "xadd other 5 f 5;rename other a");
+    assert_eq!(
+        format_reply(&sim.wait_for_reply(readers[2])),
+        "[[a [[5-0 [f 5]]]]]"
+    );
+    assert_eq!(
+        sim.run_command(&["xread", "block", "20", "streams", "a", "$"]),
         Resp::NilArray
     );
 }
@@ -48,36 +54,39 @@ fn every_blocked_reader_gets_the_entries_after_its_id() {
 #[test]
 fn a_reader_that_waits_for_new_entries_misses_none_during_a_failover() {
     let mut sim = Sim::new(5, 1, 1);
-    sim.run_until(Sim::is_settled);
+    sim.run_until(Sim::has_membership_converged);
     let old = sim.leader(0).unwrap();
     let follower = old % 5 + 1;
     let writer = sim.connect(follower % 5 + 1);
-    sim.say(writer, "xadd a 1 f old");
+    sim.run_pipeline(writer, "xadd a 1 f old");
     let reader = blocked(&mut sim, follower, "xread block 0 streams a $");
     sim.crash(old);
     // The pause makes the write reach the new leader before the read is sent again.
-    sim.machine(follower).is_paused = true;
+    sim.machine_mut(follower).is_paused = true;
     sim.run_ms(300);
-    assert_eq!(sim.say(writer, "xadd a 2 f new"), "2-0");
-    sim.machine(follower).is_paused = false;
-    assert_eq!(shown(&sim.wait(reader)), "[[a [[2-0 [f new]]]]]");
+    assert_eq!(sim.run_pipeline(writer, "xadd a 2 f new"), "2-0");
+    sim.machine_mut(follower).is_paused = false;
+    assert_eq!(
+        format_reply(&sim.wait_for_reply(reader)),
+        "[[a [[2-0 [f new]]]]]"
+    );
 }
 
 #[test]
 fn automatic_ids_follow_the_clock_and_grow_when_it_goes_back() {
-    let mut sim = Sim::single();
+    let mut sim = Sim::single_node();
     let add = |sim: &mut Sim| {
-        let id = shown(&sim.ask(&["xadd", "a", "maxlen", "0", "*", "f", "v"]));
+        let id = format_reply(&sim.run_command(&["xadd", "a", "maxlen", "0", "*", "f", "v"]));
         let (ms, sequence) = id.split_once('-').unwrap();
         (ms.parse::<u64>().unwrap(), sequence.parse::<u64>().unwrap())
     };
     let (ms, sequence) = add(&mut sim);
     assert!((START_WALL_MS..=START_WALL_MS + sim.now_ms).contains(&ms) && sequence == 0);
-    sim.machine(1).skew_ms = -60_000;
-    sim.step();
+    sim.machine_mut(1).skew_ms = -60_000;
+    sim.advance_one_ms();
     assert_eq!([add(&mut sim), add(&mut sim)], [(ms, 1), (ms, 2)]);
-    sim.machine(1).skew_ms = 60_000;
-    sim.step();
+    sim.machine_mut(1).skew_ms = 60_000;
+    sim.advance_one_ms();
     assert!(matches!(add(&mut sim), (later, 0) if later >= ms + 60_000));
 }
 
@@ -94,7 +103,7 @@ fn restore_rejects_a_stream_whose_entries_or_groups_are_invalid() {
             [group.clone(), consumers.concat()].concat(),
         ]
     };
-    let mut sim = Sim::single();
+    let mut sim = Sim::single_node();
     for (strings, expected) in [
         (vec![body.clone(), entry(1, pair), entry(2, pair)], "OK"),
         (vec![body.clone()], "OK"),
@@ -119,16 +128,16 @@ fn restore_rejects_a_stream_whose_entries_or_groups_are_invalid() {
             .iter()
             .for_each(|string| put_slice(&mut payload, string));
         payload.extend(hash64(&payload).to_be_bytes());
-        let reply = sim.ask(&[&b"restore"[..], b"a", b"0", &payload, b"replace"]);
-        assert_eq!(shown(&reply), expected, "{strings:?}");
+        let reply = sim.run_command(&[&b"restore"[..], b"a", b"0", &payload, b"replace"]);
+        assert_eq!(format_reply(&reply), expected, "{strings:?}");
     }
 }
 
 #[test]
 fn each_group_delivers_an_entry_to_the_consumer_that_has_waited_longest() {
-    let mut sim = Sim::single();
+    let mut sim = Sim::single_node();
     let writer = sim.connect(1);
-    sim.say(writer, "xgroup create a g $ mkstream;xgroup create a h $");
+    sim.run_pipeline(writer, "xgroup create a g $ mkstream;xgroup create a h $");
     let [ann, bob, other] = ["g ann", "g bob", "h ann"].map(|member| {
         blocked(
             &mut sim,
@@ -136,13 +145,13 @@ fn each_group_delivers_an_entry_to_the_consumer_that_has_waited_longest() {
             &format!("xreadgroup group {member} block 0 streams a >"),
         )
     });
-    sim.say(writer, "xadd a 1 f 1;xadd a 2 f 2");
+    sim.run_pipeline(writer, "xadd a 1 f 1;xadd a 2 f 2");
     assert_eq!(
-        [ann, bob, other].map(|reader| shown(&sim.wait(reader))),
+        [ann, bob, other].map(|reader| format_reply(&sim.wait_for_reply(reader))),
         [1, 2, 1].map(|n| format!("[[a [[{n}-0 [f {n}]]]]]"))
     );
     assert_eq!(
-        sim.say(
+        sim.run_pipeline(
             writer,
             "xpending a g;xreadgroup group g ann block 20 streams a >"
         ),
@@ -160,25 +169,29 @@ fn a_blocked_consumer_fails_when_its_group_is_gone() {
         ("flushall", "-NOGROUP"),
         ("set a text", "-WRONGTYPE"),
     ] {
-        let mut sim = Sim::single();
+        let mut sim = Sim::single_node();
         let writer = sim.connect(1);
-        sim.say(writer, "xgroup create a g $ mkstream");
+        sim.run_pipeline(writer, "xgroup create a g $ mkstream");
         let reader = blocked(&mut sim, 1, "xread block 0 streams a $");
         let consumer = blocked(&mut sim, 1, "xreadgroup group g ann block 0 streams a >");
-        sim.say(writer, command);
-        assert_eq!(shown(&sim.wait(consumer)), error, "{command}");
-        assert_eq!(sim.reply(reader), None, "{command}");
+        sim.run_pipeline(writer, command);
+        assert_eq!(
+            format_reply(&sim.wait_for_reply(consumer)),
+            error,
+            "{command}"
+        );
+        assert_eq!(sim.poll_reply(reader), None, "{command}");
     }
 }
 
 #[test]
 fn a_new_leader_continues_a_group_with_its_pending_entries() {
     let mut sim = Sim::three_nodes(1);
-    sim.run_until(Sim::is_settled);
+    sim.run_until(Sim::has_membership_converged);
     let old = sim.leader(0).unwrap();
     let follower = old % 3 + 1;
     let client = sim.connect(follower);
-    sim.say(
+    sim.run_pipeline(
         client,
         "xadd a 1 f 1;xgroup create a g 0;xreadgroup group g ann streams a >",
     );
@@ -189,10 +202,13 @@ fn a_new_leader_continues_a_group_with_its_pending_entries() {
     );
     sim.crash(old);
     sim.run_ms(5000);
-    assert_eq!(sim.say(client, "xadd a 2 f 2"), "2-0");
-    assert_eq!(shown(&sim.wait(bob)), "[[a [[2-0 [f 2]]]]]");
+    assert_eq!(sim.run_pipeline(client, "xadd a 2 f 2"), "2-0");
     assert_eq!(
-        sim.say(client, "xautoclaim a g carol 4000 0 justid;xpending a g"),
+        format_reply(&sim.wait_for_reply(bob)),
+        "[[a [[2-0 [f 2]]]]]"
+    );
+    assert_eq!(
+        sim.run_pipeline(client, "xautoclaim a g carol 4000 0 justid;xpending a g"),
         "[0-0 [1-0] []]; [2 1-0 2-0 [[bob 1] [carol 1]]]"
     );
 }

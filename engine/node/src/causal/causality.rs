@@ -77,7 +77,7 @@ impl Resolve for KeepStanding {
 
 impl Cell {
     /// Adds a version, letting the custom causality policy `own` decide which versions remain.
-    pub(super) fn update_with_causality(
+    pub(super) fn update_with_policy(
         &mut self,
         own: &dyn Causality,
         (dot, version): (Dot, Version),
@@ -95,7 +95,7 @@ impl Cell {
         self.tokens.merge(&other.tokens);
         self.live.retain_mut(|dot, version| {
             if let Some(theirs) = other.live.get(dot) {
-                version.copy_expiration_from(theirs);
+                version.drop_value_if_dropped_in(theirs);
             }
             true
         });
@@ -120,7 +120,7 @@ impl Cell {
         standing: Standing,
         more: impl Iterator<Item = (Dot, Version)>,
     ) {
-        self.live.add(more, &KeepSiblings);
+        self.live.add_and_resolve(more, &KeepSiblings);
         self.live.retain(|dot, _| standing.live.contains(&dot));
         self.seen.join(&standing.seen);
         let tokens = self.tokens.records().iter().map(|known| known.dot);

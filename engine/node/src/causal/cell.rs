@@ -96,7 +96,7 @@ impl Cell {
             self.tokens.insert(TokenUse { stamp, token, dot });
         }
         if let Some(own) = resolve.causality() {
-            self.update_with_causality(own, (dot, version), context);
+            self.update_with_policy(own, (dot, version), context);
         } else {
             record_dot(&mut self.seen, dot, context, resolve);
             add_version(&mut self.live, dot, version, context, resolve);
@@ -177,7 +177,7 @@ impl Cell {
         self.live
             .retain_mut(|dot, version| match other.live.get(dot) {
                 Some(theirs) => {
-                    news |= version.copy_expiration_from(theirs);
+                    news |= version.drop_value_if_dropped_in(theirs);
                     true
                 }
                 None => !other.seen.covers(dot),
@@ -187,12 +187,12 @@ impl Cell {
         // different conflict resolution policy.
         let before = self.live.len();
         if self.seen == other.seen {
-            self.live.add(core::iter::empty(), resolve);
+            self.live.add_and_resolve(core::iter::empty(), resolve);
         } else {
             let seen = &self.seen;
             let unseen = other.live.iter().filter(|(dot, _)| !seen.covers(*dot));
             let unseen = unseen.map(|(dot, version)| (dot, version.clone()));
-            self.live.add(unseen, resolve);
+            self.live.add_and_resolve(unseen, resolve);
             news |= self.seen.merge_and_report_change(&other.seen);
         }
         if news || self.live.len() < before {
@@ -204,20 +204,20 @@ impl Cell {
 
     /// Returns the cell's values in byte order, including expired values whose bytes have not been discarded yet.
     #[must_use]
-    pub fn shown_values(&self) -> Vec<Bytes> {
+    pub fn values_ignoring_expiry(&self) -> Vec<Bytes> {
         self.values(Wall(0))
     }
 
     /// Returns the timestamp of the most recent write that had an idempotency key, if the cell remembers one.
     #[must_use]
-    pub fn latest_token(&self) -> Option<Stamp> {
+    pub fn latest_token_stamp(&self) -> Option<Stamp> {
         self.tokens.records().last().map(|known| known.stamp)
     }
 
     /// Returns the cell with each expiry time replaced by the result of `deadline`. Only an injected bug uses this.
     #[must_use]
     pub fn with_deadlines(mut self, deadline: impl Fn(Wall, Stamp) -> Wall) -> Self {
-        self.live.change_deadlines(deadline);
+        self.live.map_deadlines(deadline);
         self
     }
 
@@ -227,7 +227,7 @@ impl Cell {
     pub fn values(&self, now: Wall) -> Vec<Bytes> {
         // Deduplicate by both value and timestamp. The timestamp alone is not enough, because a node that restarts
         // within one millisecond can give two different writes the same timestamp.
-        let valued = self.shown().filter_map(|(_, version)| {
+        let valued = self.deduplicated_versions().filter_map(|(_, version)| {
             let value = version.value_at(now)?.clone();
             Some((value, version.stamp))
         });
@@ -250,7 +250,7 @@ impl Cell {
     /// If these rules would hide every version, all versions are returned. So idempotency keys have no effect here
     /// under last-write-wins, which keeps a single version, and a client that retries with a different context cannot
     /// make a key disappear.
-    pub fn shown(&self) -> impl Iterator<Item = (Dot, &Version)> {
+    pub fn deduplicated_versions(&self) -> impl Iterator<Item = (Dot, &Version)> {
         let all = self.tokens.records().is_empty()
             || self
                 .live
@@ -278,7 +278,7 @@ impl Cell {
     pub fn is_dead(&self, now: Wall) -> bool {
         !self.is_empty()
             && self
-                .shown()
+                .deduplicated_versions()
                 .all(|(_, version)| version.value_at(now).is_none())
     }
 
@@ -323,7 +323,7 @@ impl Cell {
 
     /// Returns the actor under which the local replica has written this key, or `None` if it has not written it.
     #[must_use]
-    pub fn own(&self) -> Option<Actor> {
+    pub fn local_actor(&self) -> Option<Actor> {
         self.own
     }
 
@@ -385,5 +385,34 @@ pub(super) fn add_version(
     if resolve.keeps_siblings() {
         live.retain(|dot, _| !context.covers(dot));
     }
-    live.add([(dot, version)].into_iter(), resolve);
+    live.add_and_resolve([(dot, version)].into_iter(), resolve);
+}
+
+impl Cell {
+    /// The old name of [`Self::values_ignoring_expiry`].
+    #[deprecated(since = "0.2.0", note = "renamed to `values_ignoring_expiry`")]
+    #[must_use]
+    pub fn shown_values(&self) -> Vec<Bytes> {
+        self.values_ignoring_expiry()
+    }
+
+    /// The old name of [`Self::latest_token_stamp`].
+    #[deprecated(since = "0.2.0", note = "renamed to `latest_token_stamp`")]
+    #[must_use]
+    pub fn latest_token(&self) -> Option<Stamp> {
+        self.latest_token_stamp()
+    }
+
+    /// The old name of [`Self::deduplicated_versions`].
+    #[deprecated(since = "0.2.0", note = "renamed to `deduplicated_versions`")]
+    pub fn shown(&self) -> impl Iterator<Item = (Dot, &Version)> {
+        self.deduplicated_versions()
+    }
+
+    /// The old name of [`Self::local_actor`].
+    #[deprecated(since = "0.2.0", note = "renamed to `local_actor`")]
+    #[must_use]
+    pub fn own(&self) -> Option<Actor> {
+        self.local_actor()
+    }
 }

@@ -18,7 +18,7 @@ struct WordHash {
 }
 
 impl WordHash {
-    fn put(&mut self, word: u64) {
+    fn put_u64(&mut self, word: u64) {
         if self.filled == BLOCK_BYTES {
             self.hash = hash64_with(self.hash, &self.block);
             self.filled = 0;
@@ -30,14 +30,14 @@ impl WordHash {
 
     fn put_dot(&mut self, dot: Dot) {
         let Dot { actor, counter } = dot;
-        self.put(u64::from(actor.node.0) << 32 | u64::from(actor.incarnation));
-        self.put(u64::from(actor.epoch));
-        self.put(counter);
+        self.put_u64(u64::from(actor.node.0) << 32 | u64::from(actor.incarnation));
+        self.put_u64(u64::from(actor.epoch));
+        self.put_u64(counter);
     }
 
     fn put_stamp(&mut self, stamp: Stamp) {
-        self.put(stamp.wall_ms);
-        self.put(u64::from(stamp.logical) << 32 | u64::from(stamp.node.0));
+        self.put_u64(stamp.wall_ms);
+        self.put_u64(u64::from(stamp.logical) << 32 | u64::from(stamp.node.0));
     }
 
     fn finish(self) -> u64 {
@@ -55,23 +55,23 @@ pub(super) fn cell_digest(cell: &Cell) -> u64 {
     };
     let (seen, live, tokens) = (cell.seen(), cell.live(), cell.tokens.records());
     let counters = seen.counters().count() as u64;
-    words.put(counters << 32 | (seen.len() as u64 - counters));
-    words.put((live.len() as u64) << 32 | tokens.len() as u64);
+    words.put_u64(counters << 32 | (seen.len() as u64 - counters));
+    words.put_u64((live.len() as u64) << 32 | tokens.len() as u64);
     for (actor, counter) in seen.counters() {
         words.put_dot(Dot { actor, counter });
     }
-    for dot in seen.beyond() {
+    for dot in seen.dots_after_gaps() {
         words.put_dot(dot);
     }
     for (dot, version) in live.iter() {
         words.put_dot(dot);
         words.put_stamp(version.stamp);
-        words.put(u64::from(version.is_delete()) << 1 | u64::from(version.deadline.is_some()));
-        words.put(version.deadline.map_or(0, |deadline| deadline.0));
+        words.put_u64(u64::from(version.is_delete()) << 1 | u64::from(version.deadline.is_some()));
+        words.put_u64(version.deadline.map_or(0, |deadline| deadline.0));
     }
     for known in tokens {
         words.put_stamp(known.stamp);
-        words.put(known.token.0);
+        words.put_u64(known.token.0);
         words.put_dot(known.dot);
     }
     words.finish()

@@ -116,7 +116,7 @@ fn decode(bytes: &[u8], own_value: impl Fn(&[u8]) -> Bytes) -> Result<Cell> {
     for _ in 0..count {
         let dot = Dot::decode(&mut input)?;
         let version = decode_version(&mut input, &own_value)?;
-        if !seen.covers(dot) || !live.push(dot, version) {
+        if !seen.covers(dot) || !live.push_if_in_order(dot, version) {
             return Err(Error::corruption(format!(
                 "version {dot} is duplicated, out of order, or missing from the key's version vector"
             )));

@@ -100,7 +100,7 @@ impl Version {
 
     /// Discards this version's value if `copy`, the same write on another replica, has discarded it. Returns `true` if
     /// a value was discarded.
-    pub(super) fn copy_expiration_from(&mut self, copy: &Self) -> bool {
+    pub(super) fn drop_value_if_dropped_in(&mut self, copy: &Self) -> bool {
         copy.is_dropped() && self.value.take().is_some()
     }
 
@@ -128,7 +128,7 @@ impl Clone for Live {
 }
 
 impl Live {
-    pub(super) fn change_deadlines(&mut self, deadline: impl Fn(Wall, Stamp) -> Wall) {
+    pub(super) fn map_deadlines(&mut self, deadline: impl Fn(Wall, Stamp) -> Wall) {
         for (_, version) in &mut self.0 {
             if !version.is_delete() {
                 version.deadline = version.deadline.map(|at| deadline(at, version.stamp));
@@ -194,7 +194,7 @@ impl Live {
     }
 
     /// Adds `versions`, whose dots must not be present yet, and then lets `resolve` remove the versions that lose.
-    pub(super) fn add(
+    pub(super) fn add_and_resolve(
         &mut self,
         versions: impl Iterator<Item = (Dot, Version)>,
         resolve: &dyn Resolve,
@@ -213,7 +213,7 @@ impl Live {
         self.sort_and_resolve(resolve);
     }
 
-    /// The part of [`Self::add`] that is not generic, so that the sort is compiled only once.
+    /// The part of [`Self::add_and_resolve`] that is not generic, so that the sort is compiled only once.
     fn sort_and_resolve(&mut self, resolve: &dyn Resolve) {
         // Sort once at the end, rather than shifting elements for every inserted version.
         if !self.0.is_sorted_by_key(|entry| entry.0) {
@@ -225,7 +225,7 @@ impl Live {
     }
 
     /// Appends a version if its dot is greater than every existing dot. Otherwise returns `false` and changes nothing.
-    pub(super) fn push(&mut self, dot: Dot, version: Version) -> bool {
+    pub(super) fn push_if_in_order(&mut self, dot: Dot, version: Version) -> bool {
         let ascends = self.0.last().is_none_or(|last| last.0 < dot);
         if ascends {
             self.0.push((dot, version));

@@ -80,7 +80,7 @@ impl VersionVector {
     }
 
     /// Iterates in ascending order over the individual dots, which a gap separates from their actor's counter.
-    pub fn beyond(&self) -> impl Iterator<Item = Dot> + '_ {
+    pub fn dots_after_gaps(&self) -> impl Iterator<Item = Dot> + '_ {
         self.beyond.iter().copied()
     }
 
@@ -217,7 +217,7 @@ impl VersionVector {
     pub(crate) fn encoded_len(&self) -> usize {
         let counters = self.counters();
         let counters = counters.map(|(actor, counter)| Dot { actor, counter }.encoded_len());
-        let beyond = self.beyond().map(Dot::encoded_len);
+        let beyond = self.dots_after_gaps().map(Dot::encoded_len);
         varint_len(self.counters.len() as u64)
             + varint_len(self.beyond.len() as u64)
             + counters.chain(beyond).sum::<usize>()
@@ -262,5 +262,13 @@ impl fmt::Display for VersionVector {
             write!(f, " +{dot}")?;
         }
         f.write_str("}")
+    }
+}
+
+impl VersionVector {
+    /// The old name of [`Self::dots_after_gaps`].
+    #[deprecated(since = "0.2.0", note = "renamed to `dots_after_gaps`")]
+    pub fn beyond(&self) -> impl Iterator<Item = Dot> + '_ {
+        self.dots_after_gaps()
     }
 }

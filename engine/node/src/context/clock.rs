@@ -91,7 +91,7 @@ impl NodeClock {
     }
 
     /// Returns whether writes must wait until peers have reported the time or that wait has timed out.
-    pub(crate) fn awaits_peer_times(&self) -> bool {
+    pub(crate) fn is_waiting_for_peer_times(&self) -> bool {
         self.unsure
     }
 
@@ -208,14 +208,14 @@ impl NodeContext {
                 self.clock.replies.retain(|(node, ..)| *node != from);
                 self.clock.replies.push((from, shown, corrected));
                 let mono = self.now.mono;
-                self.set_clock(clock_origin(Now { mono, wall: raw }));
+                self.adopt_majority_time(clock_origin(Now { mono, wall: raw }));
             }
         }
     }
 
     /// Adopts the time that a majority of the members agrees on, if there is one, and records which peers are too far
     /// behind.
-    fn set_clock(&mut self, local: i64) {
+    fn adopt_majority_time(&mut self, local: i64) {
         let members = 1 + self.other_members().count();
         let clock = &mut self.clock;
         let agreed = clock.majority_clock_origin(local, members / 2 + 1);
@@ -235,8 +235,10 @@ impl NodeContext {
 
     /// Returns a new timestamp for a write to `key`, using the clock that the key's table is configured with.
     pub(crate) fn new_timestamp(&mut self, key: &[u8]) -> Stamp {
-        let stamped_by =
-            injected_bugs::timestamp_source_with_bug(self, self.tables.of(key).stamped_by);
+        let stamped_by = injected_bugs::timestamp_source_with_bug(
+            self,
+            self.tables.table_for_key(key).stamped_by,
+        );
         let clock = &mut self.clock;
         match stamped_by {
             StampedBy::Hybrid => clock.stamps.stamp(self.now.wall, self.id),
@@ -250,7 +252,7 @@ impl NodeContext {
     /// # Errors
     /// Returns the errors of [`StampClock::observe`].
     pub(crate) fn observe_stamp(&mut self, key: &[u8], stamp: Stamp) -> Result<()> {
-        match self.tables.of(key).stamped_by {
+        match self.tables.table_for_key(key).stamped_by {
             StampedBy::Hybrid => self.clock.stamps.observe(stamp, self.now.wall),
             StampedBy::Wall => Ok(()),
         }
@@ -259,7 +261,7 @@ impl NodeContext {
     /// Returns whether the write's timestamp is so far in the future that peers would reject it. This happens when the
     /// hybrid logical clock has continued from a wall clock that was ahead.
     pub(crate) fn is_timestamp_too_far_ahead(&self, write: &StampedWrite) -> bool {
-        self.tables.of(&write.key).stamped_by == StampedBy::Hybrid
+        self.tables.table_for_key(&write.key).stamped_by == StampedBy::Hybrid
             && write.stamp.wall_ms.saturating_sub(self.now.wall.0) > HLC_AHEAD_MS_MAX
     }
 
@@ -268,7 +270,7 @@ impl NodeContext {
     ///
     /// # Errors
     /// Returns [`Error::Unavailable`] in that case. The write has not been sent to any replica.
-    pub(crate) fn check_clock(&mut self, level: Level, owners: &[NodeId]) -> Result<()> {
+    pub(crate) fn check_clock_skew(&mut self, level: Level, owners: &[NodeId]) -> Result<()> {
         let behind = &self.clock.behind;
         let Some(slow) = behind.first().copied() else {
             return Ok(());
@@ -297,7 +299,7 @@ pub(crate) fn expiry_for_write(
     key: &[u8],
     ttl: Option<Duration>,
 ) -> Result<Option<Wall>> {
-    let Some(ttl) = ttl.or(cx.tables.of(key).ttl) else {
+    let Some(ttl) = ttl.or(cx.tables.table_for_key(key).ttl) else {
         return Ok(None);
     };
     let ms = u64::try_from(ttl.as_millis()).unwrap_or(u64::MAX);

@@ -35,14 +35,14 @@ pub(crate) fn ttl_ms_with_bug(cx: &NodeContext, ms: u64) -> u64 {
 }
 
 /// Makes a write wait for one acknowledgment too few, if the `ShortQuorum` bug is enabled.
-pub(crate) fn quorums_to_write(cx: &NodeContext, quorums: &mut Quorums) {
+pub(crate) fn alter_write_quorums(cx: &NodeContext, quorums: &mut Quorums) {
     if cx.settings.has(Mutant::ShortQuorum) {
         quorums.lower_by_one();
     }
 }
 
 /// Makes the read that precedes a removal wait for only one replica, if the `HastyRemove` bug is enabled.
-pub(crate) fn quorums_to_pre_read(cx: &NodeContext, request: &Request, quorums: &mut Quorums) {
+pub(crate) fn alter_pre_read_quorums(cx: &NodeContext, request: &Request, quorums: &mut Quorums) {
     if cx.settings.has(Mutant::HastyRemove)
         && let Ok(one) = cx.quorums_for_key(
             &request.key,

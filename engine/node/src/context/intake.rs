@@ -6,12 +6,12 @@ use bytes::Bytes;
 use super::NodeContext;
 use super::continuations::Continuation;
 use crate::causal::Cell;
-use crate::replica::{StoreOp, is_cell};
+use crate::replica::{StoreOp, is_cell_key};
 
 impl NodeContext {
     /// Merges the valid cells into local storage in the background, without sending an acknowledgment.
     pub(crate) fn merge_in_background(&mut self, mut cells: Vec<(Bytes, Cell)>) {
-        cells.retain(|(key, cell)| self.accepts_cell(key, cell));
+        cells.retain(|(key, cell)| self.try_admit_cell(key, cell));
         if !cells.is_empty() {
             self.submit_storage_op(StoreOp::Merge(cells), Continuation::Nothing);
         }
@@ -19,8 +19,8 @@ impl NodeContext {
 
     /// Returns whether to accept a peer's cell: this node must replicate the key, and the cell's timestamp must not be
     /// too far in the future.
-    pub(crate) fn accepts_cell(&mut self, key: &[u8], cell: &Cell) -> bool {
-        if !is_cell(key) || !self.accepts_key(key) {
+    pub(crate) fn try_admit_cell(&mut self, key: &[u8], cell: &Cell) -> bool {
+        if !is_cell_key(key) || !self.accepts_key(key) {
             self.add_trace_note("refused a key that is not owned here");
             return false;
         }

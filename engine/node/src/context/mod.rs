@@ -27,7 +27,7 @@ use crate::replica::StoreOp;
 use crate::types::{Answer, Promise, Request, Settings, Stats, Tables, TopologyView};
 use crate::{Error, NodeId, Result, Zone};
 use operations::PendingOperations;
-use peers::Peers;
+use peers::PeerObservations;
 
 pub(crate) use clock::{NodeClock, expiry_for_write};
 pub(crate) use continuations::{
@@ -74,7 +74,7 @@ pub(crate) struct NodeContext {
     pub(crate) now: Now,
     pub(crate) clock: NodeClock,
     pub(crate) detector: Box<dyn Detector>,
-    pub(crate) peers: Peers,
+    pub(crate) peers: PeerObservations,
     pub(crate) stats: Stats,
     /// The current topology: its epoch and the placement of keys on replicas.
     pub(crate) view: TopologyView,
@@ -119,7 +119,7 @@ impl NodeContext {
             now,
             clock: of.clock,
             detector: of.detector,
-            peers: Peers::default(),
+            peers: PeerObservations::default(),
             stats: Stats::default(),
             zones,
             view: of.view,
@@ -181,7 +181,7 @@ impl NodeContext {
         self.events.push(event);
     }
 
-    pub(crate) fn next_event(&mut self) -> Option<ProtocolEvent> {
+    pub(crate) fn pop_event(&mut self) -> Option<ProtocolEvent> {
         match self.events.is_empty() {
             true => None,
             false => Some(self.events.remove(0)),
@@ -195,7 +195,11 @@ impl NodeContext {
 
     /// Issues a storage operation whose result is valid only in the current topology epoch. If the epoch changes before
     /// the operation completes, `step` never runs.
-    pub(crate) fn store_in_epoch(&mut self, op: StoreOp, step: impl Into<Continuation>) {
+    pub(crate) fn submit_storage_op_in_epoch(
+        &mut self,
+        op: StoreOp,
+        step: impl Into<Continuation>,
+    ) {
         self.issue_storage_op(op, step.into(), Some(self.epoch()));
     }
 
@@ -248,7 +252,7 @@ impl NodeContext {
         number ^ u64::from(self.actor.incarnation).rotate_right(16)
     }
 
-    pub(crate) fn is_dead(&self, node: NodeId) -> bool {
+    pub(crate) fn is_peer_dead(&self, node: NodeId) -> bool {
         // A non-member receives no gossip, so it doesn't consider any node down.
         node != self.id && self.is_member() && self.detector.liveness(node) == Liveness::Dead
     }
@@ -258,7 +262,7 @@ impl NodeContext {
 /// the local consistency levels cover the coordinator's whole region.
 pub(crate) fn member_zones(view: &TopologyView, tables: &Tables) -> Vec<Zone> {
     let (mut zones, regions) = (Vec::new(), tables.leaders().regions);
-    for member in view.topology.everybody() {
+    for member in view.topology.current_and_joining_members() {
         let place = member.node.0 as usize;
         if place >= zones.len() {
             zones.resize(place + 1, Zone(0));

@@ -15,7 +15,9 @@ impl NodeContext {
 
     /// Returns the N replicas of a table-prefixed key, primary replica first.
     pub(crate) fn replicas_for_key(&self, key: &[u8]) -> Nodes {
-        let copies = self.view.copies(key, self.tables.of(key).replication);
+        let copies = self
+            .view
+            .copies(key, self.tables.table_for_key(key).replication);
         self.preference_list(key, copies)
     }
 
@@ -35,7 +37,7 @@ impl NodeContext {
     /// empty if no change is in progress.
     pub(crate) fn pending_replicas_for_key(&self, key: &[u8]) -> Nodes {
         self.view
-            .pending_owners_of(key, self.tables.of(key).replication)
+            .pending_owners_of(key, self.tables.table_for_key(key).replication)
     }
 
     /// Returns the current replicas of a table-prefixed key, followed by its pending replicas.
@@ -50,7 +52,7 @@ impl NodeContext {
     }
 
     /// Returns whether this node is a current or pending replica of a table-prefixed key.
-    pub(crate) fn holds_key(&self, key: &[u8]) -> bool {
+    pub(crate) fn is_current_or_pending_replica(&self, key: &[u8]) -> bool {
         self.is_replica_for_key(key) || self.pending_replicas_for_key(key).contains(&self.id)
     }
 
@@ -67,7 +69,7 @@ impl NodeContext {
 
     /// Returns all other members, including members that are joining.
     pub(crate) fn other_members(&self) -> impl Iterator<Item = NodeId> + '_ {
-        let members = self.view.topology.everybody();
+        let members = self.view.topology.current_and_joining_members();
         members
             .map(|member| member.node)
             .filter(|node| *node != self.id)
@@ -75,11 +77,11 @@ impl NodeContext {
 
     /// Returns whether this node is a current or joining member of the cluster.
     pub(crate) fn is_member(&self) -> bool {
-        self.view.topology.knows(self.id)
+        self.view.topology.is_current_or_pending_member(self.id)
     }
 
     /// Rejects a client request unless this node is a full member of the cluster.
-    pub(crate) fn check_member(&self) -> Result<()> {
+    pub(crate) fn require_full_membership(&self) -> Result<()> {
         if self.view.topology.has(self.id) {
             return Ok(());
         }
@@ -193,7 +195,7 @@ impl NodeContext {
             is_log_key(key),
             !self.rebuilding && !self.awaiting_readmission,
         );
-        let is_register = of_log || matches!(self.tables.of(key).policy, Policy::Cas);
+        let is_register = of_log || matches!(self.tables.table_for_key(key).policy, Policy::Cas);
         let takes = || of_log || self.accepts_key(key);
         is_register && intact && self.paxos_acceptors(key).contains(self.id) && takes()
     }

@@ -28,7 +28,7 @@ const BUCKETS: usize = 4 * 32;
 
 /// A histogram of reply latencies in which old samples decay.
 #[derive(Debug)]
-struct Latency {
+struct LatencyHistogram {
     buckets: [u16; BUCKETS],
     count: u32,
     until_fresh: u32,
@@ -49,7 +49,7 @@ fn bucket_upper_bound(bucket: usize) -> Duration {
     Duration::from_micros(((5 + quarter as u64) << top) >> 2)
 }
 
-impl Latency {
+impl LatencyHistogram {
     fn record_sample(&mut self, took: Duration) {
         let bucket = &mut self.buckets[latency_bucket_index(took)];
         *bucket = bucket.saturating_add(1);
@@ -82,17 +82,17 @@ impl Latency {
 
 /// This node's observations of its peers: which are unresponsive, and a histogram of reply latencies.
 #[derive(Debug)]
-pub(crate) struct Peers {
+pub(crate) struct PeerObservations {
     /// The peers that failed to reply to a message and have sent nothing since.
     silent: BTreeSet<NodeId>,
-    latency: Latency,
+    latency: LatencyHistogram,
 }
 
-impl Default for Peers {
+impl Default for PeerObservations {
     fn default() -> Self {
         Self {
             silent: BTreeSet::new(),
-            latency: Latency {
+            latency: LatencyHistogram {
                 buckets: [0; BUCKETS],
                 count: 0,
                 until_fresh: SAMPLES_MIN,
@@ -102,8 +102,8 @@ impl Default for Peers {
     }
 }
 
-impl Peers {
-    pub(crate) fn on_message(&mut self, node: NodeId) {
+impl PeerObservations {
+    pub(crate) fn mark_responsive(&mut self, node: NodeId) {
         if !self.silent.is_empty() {
             self.silent.remove(&node);
         }
@@ -113,7 +113,7 @@ impl Peers {
         self.silent.insert(node);
     }
 
-    pub(crate) fn is_silent(&self, node: NodeId) -> bool {
+    pub(crate) fn is_unresponsive(&self, node: NodeId) -> bool {
         self.silent.contains(&node)
     }
 
@@ -122,7 +122,7 @@ impl Peers {
     }
 
     /// Returns the 99th percentile of recent reply latencies.
-    pub(crate) fn percentile99(&self) -> Duration {
+    pub(crate) fn p99_latency(&self) -> Duration {
         self.latency.percentile99
     }
 }
@@ -133,10 +133,10 @@ mod tests {
 
     #[test]
     fn percentile_tracks_recent_latencies() {
-        let mut peers = Peers::default();
-        assert_eq!(peers.percentile99(), HEDGE_USUAL);
+        let mut peers = PeerObservations::default();
+        assert_eq!(peers.p99_latency(), HEDGE_USUAL);
         (0..1_000).for_each(|_| peers.record_latency(Duration::from_millis(3)));
-        let fast = peers.percentile99();
+        let fast = peers.p99_latency();
         assert!(
             fast >= Duration::from_millis(3) && fast < Duration::from_millis(4),
             "{fast:?}"
@@ -144,7 +144,7 @@ mod tests {
         (0..20_000).for_each(|number| {
             peers.record_latency(Duration::from_millis(if number % 20 == 0 { 90 } else { 3 }));
         });
-        let slow = peers.percentile99();
+        let slow = peers.p99_latency();
         assert!(
             slow >= Duration::from_millis(90) && slow < Duration::from_millis(120),
             "{slow:?}"

@@ -56,7 +56,7 @@ impl Quorums {
         self.need.count()
     }
 
-    pub(crate) fn hint_suffices(&self) -> bool {
+    pub(crate) fn is_hint_sufficient(&self) -> bool {
         self.need.hint_suffices
     }
 
@@ -110,24 +110,24 @@ pub(crate) enum Participants<'a> {
 
 impl NodeContext {
     /// Returns the quorums that a write needs when a replica coordinates it.
-    pub(crate) fn quorums_to_write(&self, write: &StampedWrite) -> Result<Quorums> {
+    pub(crate) fn write_quorums(&self, write: &StampedWrite) -> Result<Quorums> {
         let terms = (write.level, write.zone);
         let mut quorums =
             self.quorums_for_key(&write.key, terms, Participants::Pinned(&write.pinned))?;
-        injected_bugs::quorums_to_write(self, &mut quorums);
+        injected_bugs::alter_write_quorums(self, &mut quorums);
         Ok(quorums)
     }
 
     /// Returns the quorums that a read needs. During a topology change, these include a quorum of the pending replicas.
     /// The change may have completed without this node knowing, and a later write may have reached only the new
     /// replicas.
-    pub(crate) fn quorums_to_read(&self, request: &Request) -> Result<Quorums> {
+    pub(crate) fn read_quorums(&self, request: &Request) -> Result<Quorums> {
         let terms = (request.level, self.zone_of(self.id));
         let mut quorums =
             self.quorums_for_key(&request.key, terms, Participants::Pinned(&request.pinned))?;
         if self.needs_pre_read(request) {
-            quorums = self.with_pre_read(request, quorums);
-            injected_bugs::quorums_to_pre_read(self, request, &mut quorums);
+            quorums = self.pre_read_quorums(request, quorums);
+            injected_bugs::alter_pre_read_quorums(self, request, &mut quorums);
         }
         Ok(quorums)
     }

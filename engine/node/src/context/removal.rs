@@ -32,7 +32,7 @@ impl NodeContext {
     /// Returns whether a request is a removal that must read the key first, because it lacks a sufficient causal
     /// context.
     pub(crate) fn needs_pre_read(&self, request: &Request) -> bool {
-        let Policy::Crdt(kind) = &self.tables.of(&request.key).policy else {
+        let Policy::Crdt(kind) = &self.tables.table_for_key(&request.key).policy else {
             return matches!(request.kind, RequestKind::Delete { context: None });
         };
         match &request.kind {
@@ -41,7 +41,7 @@ impl NodeContext {
             // amounts, so a read is still needed.
             RequestKind::Delete {
                 context: Some(context),
-            } => kind.counts() && context.counted.is_empty() && !context.seen.is_empty(),
+            } => kind.is_counter() && context.counted.is_empty() && !context.seen.is_empty(),
             RequestKind::Update(change) => change.removes(),
             _ => false,
         }
@@ -49,7 +49,7 @@ impl NodeContext {
 
     /// Returns the quorums for the read that precedes a removal: the request's own `quorums` and, if R + W > N, also a
     /// default read quorum. The request's own level alone might not overlap the replicas of an acknowledged write.
-    pub(crate) fn with_pre_read(&self, request: &Request, quorums: Quorums) -> Quorums {
+    pub(crate) fn pre_read_quorums(&self, request: &Request, quorums: Quorums) -> Quorums {
         let local = self.zone_of(self.id);
         let needed = |level| self.quorums_for_key(&request.key, (level, local), Participants::Both);
         let Some((read, write)) = self.tables.levels().filter(|_| request.pinned.is_empty()) else {
@@ -76,25 +76,31 @@ impl NodeContext {
 
     /// Returns `false` if a forwarded removal carries a cell that was read in an earlier repair epoch, and `true` for
     /// any other write.
-    pub(crate) fn accepts_pre_read(&mut self, from: NodeId, write: &StampedWrite) -> bool {
+    pub(crate) fn admit_pre_read_or_reply_stale(
+        &mut self,
+        from: NodeId,
+        write: &StampedWrite,
+    ) -> bool {
         let WriteChange::Remove(removal) = &write.change else {
             return true;
         };
         let learnt = removal.learnt.as_ref();
-        learnt.is_none_or(|learnt| self.is_current_epoch(from, learnt.epoch, None))
+        learnt.is_none_or(|learnt| self.admit_epoch_or_reply_stale(from, learnt.epoch, None))
     }
 
     /// Returns the values that a client sees for a cell, after applying the conflict policy of the key's table.
     pub(crate) fn visible_values(&self, key: &[u8], cell: &Cell) -> Result<Vec<Bytes>> {
-        self.tables.of(key).shown(cell, self.now.wall)
+        self.tables
+            .table_for_key(key)
+            .visible_values(cell, self.now.wall)
     }
 
     /// Returns the causal context to give a client that has read `cell`. For a CRDT that counts, the context includes
     /// the state that was read.
     pub(crate) fn client_context(&self, key: &[u8], cell: &Cell) -> Result<Seen> {
         let mut context = cell.context();
-        if let Policy::Crdt(kind) = self.tables.of(key).policy
-            && kind.counts()
+        if let Policy::Crdt(kind) = self.tables.table_for_key(key).policy
+            && kind.is_counter()
         {
             let mut versions = cell.live().versions();
             let only = versions.next().filter(|_| cell.live().len() == 1);

@@ -73,7 +73,7 @@ impl NodeContext {
     /// Returns whether a message with cells was sent in the current repair epoch or a later one. If not, replies with
     /// `Stale`, naming `write` so that the sender resends it. A node that doesn't know its epoch yet rejects all such
     /// messages and omits `write`, because the resends would otherwise loop forever.
-    pub(crate) fn is_current_epoch(
+    pub(crate) fn admit_epoch_or_reply_stale(
         &mut self,
         from: NodeId,
         epoch: u64,

@@ -141,7 +141,7 @@ impl<W: Dotted> DotStore<W> {
 
     /// Removes the writes that `context` covers. They are also marked as seen, so a later merge cannot bring them in
     /// from another replica.
-    pub(super) fn clear(&mut self, context: &VersionVector) {
+    pub(super) fn remove_observed(&mut self, context: &VersionVector) {
         self.remove_where(|_, write| context.covers(write.dot()));
         self.seen.join(&SeenWrites::from(context));
     }

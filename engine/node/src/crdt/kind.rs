@@ -58,7 +58,7 @@ impl Kind {
 
     /// Returns `true` for G-counters and PN-counters.
     #[must_use]
-    pub fn counts(self) -> bool {
+    pub fn is_counter(self) -> bool {
         matches!(self, Self::GCounter | Self::PnCounter)
     }
 
@@ -104,5 +104,14 @@ impl FromStr for Kind {
             let names = Self::ALL.map(Self::name).join(", ");
             Error::invalid(format!("'{text}' is not a data type: use one of {names}"))
         })
+    }
+}
+
+impl Kind {
+    /// The old name of [`Self::is_counter`].
+    #[deprecated(since = "0.2.0", note = "renamed to `is_counter`")]
+    #[must_use]
+    pub fn counts(self) -> bool {
+        self.is_counter()
     }
 }

@@ -25,7 +25,7 @@ pub(super) struct StampedValue {
 
 /// A map from keys to last-write-wins values. Losing concurrent writes are kept until the next change.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Latest(pub(super) DotStore<StampedValue>);
+pub(super) struct LwwStore(pub(super) DotStore<StampedValue>);
 
 impl Dotted for StampedValue {
     fn dot(&self) -> Dot {
@@ -78,7 +78,7 @@ impl StampedValue {
     }
 }
 
-impl Latest {
+impl LwwStore {
     /// Iterates over each key and its winning write, sorted by key.
     pub(super) fn winning_writes(&self) -> impl ExactSizeIterator<Item = (&Bytes, &StampedValue)> {
         let writes = self.0.writes.iter();

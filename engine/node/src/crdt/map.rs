@@ -7,7 +7,7 @@ use bytes::{Bytes, BytesMut};
 
 use super::change::Origin;
 use super::dot_store::DotStore;
-use super::latest::{Latest, StampedValue};
+use super::latest::{LwwStore, StampedValue};
 use super::wire::VARINT_BYTES_MAX;
 use crate::base::codec::{Reader, put_slice, put_varint};
 use crate::base::limits::{CRDT_ENTRIES_MAX, VALUE_BYTES_MAX};
@@ -18,7 +18,7 @@ use crate::{Error, Result};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Map {
     /// Every field that has been set or removed since the key was last deleted.
-    pub(super) fields: Latest,
+    pub(super) fields: LwwStore,
 }
 
 impl Map {
@@ -101,7 +101,7 @@ impl Map {
             let written = StampedValue::decode(input, whole)?;
             winners.writes.insert(field, vec![written]);
         }
-        let fields = Latest(winners).decode_context_and_losing_writes(input, whole)?;
+        let fields = LwwStore(winners).decode_context_and_losing_writes(input, whole)?;
         Ok(Self { fields })
     }
 }

@@ -66,7 +66,7 @@ impl OrSet {
     }
 
     /// Removes the inserts of `element` that `context` covers, including any that have not reached this replica yet.
-    pub(super) fn remove_seen(&mut self, element: &Bytes, context: &VersionVector) {
+    pub(super) fn remove_observed_element(&mut self, element: &Bytes, context: &VersionVector) {
         let seen = SeenWrites::from(context);
         self.awaited.entry(element.clone()).or_default().join(&seen);
         self.apply_deferred_removes();
@@ -98,7 +98,7 @@ impl OrSet {
     }
 
     pub(super) fn remove_observed(&mut self, context: &VersionVector) {
-        self.inserts.clear(context);
+        self.inserts.remove_observed(context);
         self.apply_deferred_removes();
     }
 

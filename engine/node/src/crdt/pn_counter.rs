@@ -1,6 +1,6 @@
 //! A PN-counter (increments and decrements) that deduplicates retries.
 //!
-//! Each actor has a [`Share`] that only that actor adds to, and the value is the sum of all shares (Shapiro et al.
+//! Each actor has a [`ActorContribution`] that only that actor adds to, and the value is the sum of all shares (Shapiro et al.
 //! 2011, "A comprehensive study", section 3.1.3). In the paper, a PN-counter is two G-counters, one for increments and
 //! one for decrements. Here an actor's two sums are kept in one share with one sequence number, so that a delete cannot
 //! leave one sum without the other.
@@ -30,7 +30,7 @@ use core::ops::Bound;
 use std::collections::BTreeMap;
 
 use super::change::Origin;
-use super::share::{Deleted, Share, TokenIncrement};
+use super::share::{ActorContribution, DeleteMarker, TokenIncrement};
 use super::wire::{DOT_BYTES_MAX, VARINT_BYTES_MAX};
 use crate::base::codec::{Reader, put_varint};
 use crate::base::limits::{
@@ -42,16 +42,20 @@ use crate::{Error, Result};
 /// A counter CRDT that supports increments and decrements (a PN-counter).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PnCounter {
-    shares: BTreeMap<Actor, Share>,
+    shares: BTreeMap<Actor, ActorContribution>,
 }
 
 impl PnCounter {
     /// Returns the counter's value. Each actor's share fits in a signed 65-bit integer, so the sum cannot overflow.
     #[must_use]
     pub fn sum(&self) -> i128 {
-        let settled: i128 = self.shares.values().map(Share::folded_total).sum();
+        let settled: i128 = self
+            .shares
+            .values()
+            .map(ActorContribution::folded_total)
+            .sum();
         let counting = self.effective_dot_per_token();
-        let entries = self.entries().filter(|(dot, entry)| {
+        let entries = self.recent_entries().filter(|(dot, entry)| {
             // Skip entries marked as duplicates even if the original entry is gone, because it has been folded into the
             // sums.
             !entry.copy && counting.get(&entry.token) == Some(dot) && !self.has_deleted(*dot)
@@ -62,10 +66,10 @@ impl PnCounter {
                 .sum::<i128>()
     }
 
-    fn entries(&self) -> impl Iterator<Item = (Dot, &TokenIncrement)> {
+    fn recent_entries(&self) -> impl Iterator<Item = (Dot, &TokenIncrement)> {
         self.shares.iter().flat_map(|(&actor, share)| {
             let dot = move |counter| Dot { actor, counter };
-            let entries = share.recent().iter();
+            let entries = share.recent_entries().iter();
             entries.map(move |(&counter, entry)| (dot(counter), entry))
         })
     }
@@ -75,7 +79,7 @@ impl PnCounter {
     /// deleted too.
     fn effective_dot_per_token(&self) -> BTreeMap<Token, Dot> {
         let mut counting = BTreeMap::new();
-        for (dot, entry) in self.entries() {
+        for (dot, entry) in self.recent_entries() {
             // Entries are visited in ascending dot order, so the first one for each key is the lowest.
             let first = counting.entry(entry.token).or_insert(dot);
             if self.has_deleted(dot) && !self.has_deleted(*first) {
@@ -92,32 +96,38 @@ impl PnCounter {
 
     /// Returns `true` if every increment has been deleted.
     pub(super) fn is_fully_deleted(&self) -> bool {
-        self.shares.values().all(Share::is_deleted)
+        self.shares
+            .values()
+            .all(ActorContribution::is_fully_deleted)
     }
 
     /// Marks every increment so far as deleted.
     pub(super) fn clear(&mut self) {
         self.mark_duplicates();
-        self.shares.values_mut().for_each(Share::delete);
+        self.shares
+            .values_mut()
+            .for_each(ActorContribution::mark_all_deleted);
     }
 
     pub(super) fn add(&mut self, delta: i64, origin: &Origin) -> Result<()> {
         let Dot { actor, counter } = origin.dot;
-        if self.entries().count() >= COUNTER_RECENT_MAX {
+        if self.recent_entries().count() >= COUNTER_RECENT_MAX {
             // The entry limit has been reached, so first free space by folding the deleted entries.
             self.shares
                 .values_mut()
-                .for_each(Share::fold_deleted_entries);
+                .for_each(ActorContribution::fold_deleted_entries);
         }
         let share = self.shares.get(&actor);
-        if share.map_or(0, Share::latest_counter) >= counter {
+        if share.map_or(0, ActorContribution::latest_counter) >= counter {
             return Err(Error::invalid(format!(
                 "dot {} was given before: a change needs a fresh one",
                 origin.dot
             )));
         }
         if let Some(token) = origin.token
-            && let Some((_, first)) = self.entries().find(|(_, entry)| entry.token == token)
+            && let Some((_, first)) = self
+                .recent_entries()
+                .find(|(_, entry)| entry.token == token)
         {
             return reject_amount_mismatch(first, delta);
         }
@@ -127,7 +137,7 @@ impl PnCounter {
         }
         self.mark_duplicates();
         for (&of, share) in &mut self.shares {
-            share.fold_entries_before(fold_before_ms(of, origin));
+            share.fold_entries_before(fold_cutoff_ms(of, origin));
         }
         let entry = origin.token.map(|token| TokenIncrement {
             token,
@@ -137,7 +147,7 @@ impl PnCounter {
         });
         let share = self.shares.entry(actor);
         share
-            .or_insert_with(|| Share::starting_at(counter))
+            .or_insert_with(|| ActorContribution::starting_at(counter))
             .add(counter, delta, entry);
         Ok(())
     }
@@ -150,8 +160,8 @@ impl PnCounter {
         if origin.token.is_none() {
             return Ok(());
         }
-        let left = |(&of, share): (&Actor, &Share)| {
-            share.recent().len() - share.foldable_count(fold_before_ms(of, origin))
+        let left = |(&of, share): (&Actor, &ActorContribution)| {
+            share.recent_entries().len() - share.foldable_count(fold_cutoff_ms(of, origin))
         };
         if self.shares.iter().map(left).sum::<usize>() >= COUNTER_RECENT_MAX {
             return overloaded(format!(
@@ -168,7 +178,7 @@ impl PnCounter {
     fn mark_duplicates(&mut self) {
         let counting = self.effective_dot_per_token();
         for (&actor, share) in &mut self.shares {
-            let (deleted, recent) = share.recent_entries_mut();
+            let (deleted, recent) = share.deleted_counter_and_entries_mut();
             // Skip deleted entries. The delete recorded their total, so their duplicate flags must not change.
             for (&counter, entry) in recent.range_mut((Bound::Excluded(deleted), Bound::Unbounded))
             {
@@ -180,7 +190,7 @@ impl PnCounter {
     }
 
     pub(super) fn is_grow_only(&self) -> bool {
-        self.shares.values().all(Share::is_grow_only)
+        self.shares.values().all(ActorContribution::is_grow_only)
     }
 
     pub(super) fn merge(&mut self, other: &Self) {
@@ -193,7 +203,7 @@ impl PnCounter {
     }
 
     pub(super) fn max_encoded_len(&self) -> usize {
-        let share = |share: &Share| DOT_BYTES_MAX + share.max_encoded_len();
+        let share = |share: &ActorContribution| DOT_BYTES_MAX + share.max_encoded_len();
         VARINT_BYTES_MAX + self.shares.values().map(share).sum::<usize>()
     }
 
@@ -204,10 +214,10 @@ impl PnCounter {
             share.encode(out);
         }
         // Delete markers come last, and are written only for the actors that have one.
-        let deleted = |(_, share): &(&Actor, &Share)| !share.deleted().is_none();
+        let deleted = |(_, share): &(&Actor, &ActorContribution)| !share.delete_marker().is_empty();
         for (actor, share) in self.shares.iter().filter(deleted) {
             actor.encode(out);
-            share.deleted().encode(out);
+            share.delete_marker().encode(out);
         }
     }
 
@@ -215,16 +225,16 @@ impl PnCounter {
         let mut shares = BTreeMap::new();
         for _ in 0..input.varint()? {
             let actor = Actor::decode(input)?;
-            shares.insert(actor, Share::decode(input)?);
+            shares.insert(actor, ActorContribution::decode(input)?);
         }
         while !input.rest().is_empty() {
-            let (actor, deleted) = (Actor::decode(input)?, Deleted::decode(input)?);
+            let (actor, deleted) = (Actor::decode(input)?, DeleteMarker::decode(input)?);
             let Some(share) = shares.remove(&actor) else {
                 return Err(Error::corruption(
                     "a counter records a delete for an actor that has no entry in the counter",
                 ));
             };
-            shares.insert(actor, share.with_deleted(deleted));
+            shares.insert(actor, share.with_delete_marker(deleted));
         }
         Ok(Self { shares })
     }
@@ -232,7 +242,7 @@ impl PnCounter {
 
 /// Returns the cutoff time in milliseconds for actor `of`: the update `origin` folds that actor's older entries into
 /// its sums. An actor folds its own entries sooner than those of other actors.
-fn fold_before_ms(of: Actor, origin: &Origin) -> u64 {
+fn fold_cutoff_ms(of: Actor, origin: &Origin) -> u64 {
     let age_ms = if of == origin.dot.actor {
         IDEMPOTENCY_WINDOW_MS
     } else {

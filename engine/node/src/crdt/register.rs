@@ -4,7 +4,7 @@ use bytes::Bytes;
 
 use super::change::Origin;
 use super::dot_store::DotStore;
-use super::latest::{Latest, StampedValue};
+use super::latest::{LwwStore, StampedValue};
 use crate::base::codec::Reader;
 use crate::causal::{Actor, Dot, Stamp};
 use crate::{Error, NodeId, Result};
@@ -15,7 +15,7 @@ const KEY: Bytes = Bytes::new();
 /// A register CRDT: a single value, resolved by last-write-wins.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Register {
-    pub(super) value: Latest,
+    pub(super) value: LwwStore,
 }
 
 impl Register {
@@ -57,7 +57,7 @@ impl Register {
                 ));
             }
         }
-        let value = Latest(winner).decode_context_and_losing_writes(input, whole)?;
+        let value = LwwStore(winner).decode_context_and_losing_writes(input, whole)?;
         Ok(Self { value })
     }
 }

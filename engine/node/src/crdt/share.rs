@@ -25,20 +25,20 @@ use crate::{Error, Result};
 
 /// Separate totals of increments and decrements. Both totals only grow.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct PlusMinus {
+struct CounterTotals {
     plus: u64,
     minus: u64,
 }
 
 /// A delete marker, which records that all of an actor's increments up to a given dot were deleted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Deleted {
+pub(super) struct DeleteMarker {
     /// The counter of the last deleted dot.
     upto: u64,
     /// The total of the deleted increments that had no idempotency key.
-    direct: PlusMinus,
+    direct: CounterTotals,
     /// The total of the deleted increments that had an idempotency key, whether folded or not, excluding duplicates.
-    tokened: PlusMinus,
+    tokened: CounterTotals,
 }
 
 /// An increment that has an idempotency key, stored individually so that retries can be detected.
@@ -54,23 +54,23 @@ pub(super) struct TokenIncrement {
 
 /// One actor's contribution to a counter.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Share {
+pub(super) struct ActorContribution {
     /// The counter of the actor's latest dot (write ID) in this share.
     at: u64,
     /// The total of the increments that had no idempotency key.
-    direct: PlusMinus,
+    direct: CounterTotals,
     /// The dot counter up to which individual entries have been summed into `folded`.
     upto: u64,
     /// The total of the entries up to `upto`, excluding duplicates.
-    folded: PlusMinus,
+    folded: CounterTotals,
     /// The increments with an idempotency key that have not been folded into a sum yet, keyed by dot counter.
     recent: BTreeMap<u64, TokenIncrement>,
-    deleted: Deleted,
+    deleted: DeleteMarker,
 }
 
-impl PlusMinus {
+impl CounterTotals {
     fn add(&mut self, delta: i64) {
-        // `Share::check_overflow` has already checked valid input. Saturate so that corrupt sums cannot wrap.
+        // `ActorContribution::check_overflow` has already checked valid input. Saturate so that corrupt sums cannot wrap.
         let side = if delta < 0 {
             &mut self.minus
         } else {
@@ -112,7 +112,7 @@ impl PlusMinus {
     }
 }
 
-impl Deleted {
+impl DeleteMarker {
     /// Keeps the delete marker with the higher dot. On a tie, keeps the smaller sums, which exclude more duplicates.
     fn merge(&mut self, other: &Self) {
         if other.upto > self.upto {
@@ -123,7 +123,7 @@ impl Deleted {
         }
     }
 
-    pub(super) fn is_none(&self) -> bool {
+    pub(super) fn is_empty(&self) -> bool {
         self.upto == 0
     }
 
@@ -136,24 +136,24 @@ impl Deleted {
     pub(super) fn decode(input: &mut Reader<'_>) -> Result<Self> {
         Ok(Self {
             upto: input.varint()?,
-            direct: PlusMinus::decode(input)?,
-            tokened: PlusMinus::decode(input)?,
+            direct: CounterTotals::decode(input)?,
+            tokened: CounterTotals::decode(input)?,
         })
     }
 }
 
-impl Share {
+impl ActorContribution {
     /// Creates the share for an actor whose first change in this state has dot `counter`. The actor's earlier writes
     /// were deleted, so they are recorded as folded with a sum of zero and cannot come back.
     pub(super) fn starting_at(counter: u64) -> Self {
         let before = counter.saturating_sub(1);
         Self {
             at: before,
-            direct: PlusMinus::default(),
+            direct: CounterTotals::default(),
             upto: before,
-            folded: PlusMinus::default(),
+            folded: CounterTotals::default(),
             recent: BTreeMap::new(),
-            deleted: Deleted::default(),
+            deleted: DeleteMarker::default(),
         }
     }
 
@@ -161,34 +161,36 @@ impl Share {
         self.at
     }
 
-    pub(super) fn recent(&self) -> &BTreeMap<u64, TokenIncrement> {
+    pub(super) fn recent_entries(&self) -> &BTreeMap<u64, TokenIncrement> {
         &self.recent
     }
 
     /// Returns the counter of the last deleted dot, and mutable access to the unfolded entries.
-    pub(super) fn recent_entries_mut(&mut self) -> (u64, &mut BTreeMap<u64, TokenIncrement>) {
+    pub(super) fn deleted_counter_and_entries_mut(
+        &mut self,
+    ) -> (u64, &mut BTreeMap<u64, TokenIncrement>) {
         (self.deleted.upto, &mut self.recent)
     }
 
     /// Returns this share's contribution to the counter, excluding deleted amounts and the entries in `recent`.
     pub(super) fn folded_total(&self) -> i128 {
-        let Deleted {
+        let DeleteMarker {
             upto,
             direct,
             tokened,
         } = self.deleted;
-        let left = |sums: PlusMinus, at, deleted| match at > upto {
+        let left = |sums: CounterTotals, at, deleted| match at > upto {
             true => sums.subtract(deleted).net_total(),
             false => 0,
         };
         left(self.direct, self.at, direct) + left(self.folded, self.upto, tokened)
     }
 
-    pub(super) fn deleted(&self) -> &Deleted {
+    pub(super) fn delete_marker(&self) -> &DeleteMarker {
         &self.deleted
     }
 
-    pub(super) fn with_deleted(self, deleted: Deleted) -> Self {
+    pub(super) fn with_delete_marker(self, deleted: DeleteMarker) -> Self {
         Self { deleted, ..self }
     }
 
@@ -198,16 +200,16 @@ impl Share {
     }
 
     /// Returns `true` if every increment in this share has been deleted.
-    pub(super) fn is_deleted(&self) -> bool {
+    pub(super) fn is_fully_deleted(&self) -> bool {
         self.has_deleted(self.at)
     }
 
     /// Marks every increment in this share as deleted.
-    pub(super) fn delete(&mut self) {
+    pub(super) fn mark_all_deleted(&mut self) {
         let mut tokened = self.folded;
         let counted = self.recent.values().filter(|entry| !entry.copy);
         counted.for_each(|entry| tokened.add(entry.delta));
-        self.deleted = Deleted {
+        self.deleted = DeleteMarker {
             upto: self.at,
             direct: self.direct,
             tokened,
@@ -223,7 +225,7 @@ impl Share {
     /// Returns an error if adding `delta` would make this share's total increments or total decrements overflow a
     /// `u64`.
     pub(super) fn check_overflow(&self, delta: i64) -> Result<()> {
-        let side = |sums: PlusMinus| if delta < 0 { sums.minus } else { sums.plus };
+        let side = |sums: CounterTotals| if delta < 0 { sums.minus } else { sums.plus };
         let same_side = |entry: &&TokenIncrement| (entry.delta < 0) == (delta < 0);
         let recent = self.recent.values().filter(same_side);
         let total = recent
@@ -254,7 +256,7 @@ impl Share {
         }
     }
 
-    /// Returns the number of entries that [`Share::fold_entries_before`] would fold into the sum.
+    /// Returns the number of entries that [`ActorContribution::fold_entries_before`] would fold into the sum.
     pub(super) fn foldable_count(&self, before_ms: u64) -> usize {
         let old = |entry: &&TokenIncrement| entry.stamp.wall_ms < before_ms;
         self.recent.values().take_while(old).count()
@@ -314,7 +316,7 @@ impl Share {
     pub(super) fn max_encoded_len(&self) -> usize {
         // The seven fixed varints are `at`, `upto`, four sums and the entry count. Each entry adds its counter,
         // idempotency key, delta, timestamp and duplicate flag.
-        let deleted = match self.deleted.is_none() {
+        let deleted = match self.deleted.is_empty() {
             true => 0,
             false => 5 * VARINT_BYTES_MAX + DOT_BYTES_MAX,
         };
@@ -340,9 +342,9 @@ impl Share {
 
     pub(super) fn decode(input: &mut Reader<'_>) -> Result<Self> {
         let at = input.varint()?;
-        let direct = PlusMinus::decode(input)?;
+        let direct = CounterTotals::decode(input)?;
         let upto = input.varint()?;
-        let folded = PlusMinus::decode(input)?;
+        let folded = CounterTotals::decode(input)?;
         let mut recent = BTreeMap::new();
         for _ in 0..input.varint()? {
             let counter = input.varint()?;
@@ -372,7 +374,7 @@ impl Share {
             upto,
             folded,
             recent,
-            deleted: Deleted::default(),
+            deleted: DeleteMarker::default(),
         })
     }
 }

@@ -79,9 +79,9 @@ impl State {
         let limit = self.size_limit_after_change(change);
         let bytes_at_most = self.max_encoded_len() + change.bytes() + CHANGE_BYTES_MAX;
         if bytes_at_most <= limit {
-            return self.apply_change(change, origin);
+            return self.apply_without_size_limit(change, origin);
         }
-        self.apply_within_limit(limit, |next| next.apply_change(change, origin))
+        self.apply_within_limit(limit, |next| next.apply_without_size_limit(change, origin))
     }
 
     /// Applies `change` to a copy of the state, and keeps the result only if it encodes to at most `limit` bytes.
@@ -119,7 +119,7 @@ impl State {
         }
     }
 
-    fn apply_change(&mut self, change: &Change, origin: &Origin) -> Result<()> {
+    fn apply_without_size_limit(&mut self, change: &Change, origin: &Origin) -> Result<()> {
         match (&mut *self, change) {
             (Self::GCounter(counter), Change::Add(delta)) => counter.add(*delta, origin),
             (Self::PnCounter(counter), Change::Add(delta)) => counter.add(*delta, origin),
@@ -158,13 +158,13 @@ impl State {
         let seen = &context.seen;
         self.apply_within_limit(VALUE_BYTES_MAX, |next| match (&mut *next, change) {
             (Self::OrSet(set), Change::Remove(element)) => {
-                set.remove_seen(element, seen);
+                set.remove_observed_element(element, seen);
                 Ok(())
             }
             (Self::Map(map), Change::Unset { field }) => {
                 map.remove_field(field, Some(seen), origin)
             }
-            _ => next.apply_change(change, origin),
+            _ => next.apply_without_size_limit(change, origin),
         })
     }
 
@@ -198,7 +198,7 @@ impl State {
                 Ok(())
             }
             Self::Map(Map { fields: latest }) | Self::Register(Register { value: latest }) => {
-                latest.0.clear(&context.seen);
+                latest.0.remove_observed(&context.seen);
                 Ok(())
             }
         }

@@ -26,7 +26,7 @@ pub(crate) struct WaitingWrite {
 impl Node {
     pub(super) fn admit_request(&mut self, id: RequestId, request: Request) -> Result<()> {
         self.check_capacity()?;
-        self.cx.check_member()?;
+        self.cx.require_full_membership()?;
         if let RequestKind::Reshape(reshape) = &request.kind {
             return self
                 .topology_protocol()
@@ -37,7 +37,7 @@ impl Node {
             if let Some(partitions) = &mut self.protocols.partitions {
                 return partitions.on_request(&mut self.cx, id, request);
             }
-            return self.protocols.scans.start(&mut self.cx, id, request);
+            return self.protocols.scans.start_scan(&mut self.cx, id, request);
         }
         // A service's query isn't a key, and its cursor can be as long as one.
         if request.key.first() != Some(&PARTITION_CALLS) || self.protocols.partitions.is_none() {
@@ -49,7 +49,7 @@ impl Node {
             true => self.cx.stats.writes += 1,
             false => self.cx.stats.reads += 1,
         }
-        if writes && self.cx.clock.awaits_peer_times() {
+        if writes && self.cx.clock.is_waiting_for_peer_times() {
             let since = self.cx.now.mono;
             self.waiting.push(WaitingWrite { id, request, since });
             return Ok(());
@@ -97,16 +97,19 @@ impl Node {
             check_write_sizes(&request.kind)?;
             return partitions.on_request(cx, id, request);
         }
-        if is_serial(cx, &request)? {
-            return self.protocols.registers.start(cx, id, request);
+        if requires_paxos(cx, &request)? {
+            return self.protocols.registers.start_request(cx, id, request);
         }
         let owners = cx.eligible_replicas(&request)?;
         // Reject an unsatisfiable consistency level before sending anything.
         cx.required_responses(cx.zone_of(cx.id), request.level, &owners)?;
         if matches!(request.kind, RequestKind::Get) || cx.needs_pre_read(&request) {
-            return self.protocols.reads.start(cx, id, request);
+            return self.protocols.reads.start_read(cx, id, request);
         }
-        let plain = !matches!(cx.tables.of(&request.key).policy, Policy::Crdt(_));
+        let plain = !matches!(
+            cx.tables.table_for_key(&request.key).policy,
+            Policy::Crdt(_)
+        );
         let removal = |part| {
             let learnt = None;
             WriteChange::Remove(Box::new(Removal { part, learnt }))
@@ -174,7 +177,7 @@ impl Node {
         (change, context): (WriteChange, Seen),
     ) -> Result<()> {
         let cx = &mut self.cx;
-        check_change(cx, &request.key, &change)?;
+        validate_change_for_table(cx, &request.key, &change)?;
         let expires = match &change {
             WriteChange::Value(None) => false,
             WriteChange::Remove(removal) => removal.part.is_some(),
@@ -185,7 +188,7 @@ impl Node {
             false => None,
         };
         cx.observe_stamp(&request.key, context.stamp)?;
-        cx.check_clock(request.level, &owners)?;
+        cx.check_clock_skew(request.level, &owners)?;
         let mut write = StampedWrite {
             stamp: cx.new_timestamp(&request.key),
             key: request.key,
@@ -201,7 +204,10 @@ impl Node {
         let steps_back =
             cx.is_timestamp_too_far_ahead(&write) && owners.iter().any(|node| *node != cx.id);
         if owners.contains(&cx.id) && !cx.rebuilding && !steps_back {
-            return self.protocols.writes.start(cx, Client::Here, id, write);
+            return self
+                .protocols
+                .writes
+                .start_write(cx, Client::Here, id, write);
         }
         cx.stats.forwarded += 1;
         if steps_back {
@@ -218,8 +224,8 @@ impl Node {
 ///
 /// # Errors
 /// Returns [`Error::InvalidArgument`] if the operation or consistency level is not valid for the key's table.
-fn is_serial(cx: &NodeContext, request: &Request) -> Result<bool> {
-    let register = matches!(cx.tables.of(&request.key).policy, Policy::Cas);
+fn requires_paxos(cx: &NodeContext, request: &Request) -> Result<bool> {
+    let register = matches!(cx.tables.table_for_key(&request.key).policy, Policy::Cas);
     let problem = match (&request.kind, register) {
         (RequestKind::Cas { .. }, false) => {
             "this table holds plain values and does not use consensus: if= and compare-and-set require a table with \
@@ -234,7 +240,7 @@ fn is_serial(cx: &NodeContext, request: &Request) -> Result<bool> {
         }
         (RequestKind::Reshape(_), _) => return Ok(false),
         (RequestKind::Get | RequestKind::Cas { .. }, true) => {
-            return check_register(request).map(|()| true);
+            return validate_register_request(request).map(|()| true);
         }
         (_, true) => {
             "this table holds registers, and a plain write would bypass consensus; use cas or incr"
@@ -247,7 +253,7 @@ fn is_serial(cx: &NodeContext, request: &Request) -> Result<bool> {
     Err(Error::invalid(problem))
 }
 
-fn check_register(request: &Request) -> Result<()> {
+fn validate_register_request(request: &Request) -> Result<()> {
     if !request.floor.seen.is_empty() {
         return Err(Error::invalid(
             "a session token doesn't apply to a register; read it at serial to see the latest value",
@@ -290,8 +296,8 @@ fn check_write_sizes(kind: &RequestKind) -> Result<()> {
 }
 
 /// Checks that `change` is valid for the key's table: CRDT updates for CRDT tables, and plain values for the others.
-fn check_change(cx: &NodeContext, key: &[u8], change: &WriteChange) -> Result<()> {
-    match (&cx.tables.of(key).policy, change) {
+fn validate_change_for_table(cx: &NodeContext, key: &[u8], change: &WriteChange) -> Result<()> {
+    match (&cx.tables.table_for_key(key).policy, change) {
         (
             Policy::Crdt(_),
             WriteChange::Crdt(_) | WriteChange::Remove(_) | WriteChange::Value(None),

@@ -37,7 +37,7 @@ use crate::types::{Ballot, Hints, Purge, Settings, Vote};
 #[cold]
 pub(crate) fn deliver_with_bug(node: &mut Node, bug: Mutant, from: NodeId, mut message: Message) {
     match (bug, &mut message) {
-        (Mutant::DeafToDead, Message::Gossip(_)) if node.cx.is_dead(from) => return,
+        (Mutant::DeafToDead, Message::Gossip(_)) if node.cx.is_peer_dead(from) => return,
         // Create a new reservation even if the original was already used, so that a duplicated message is applied
         // twice.
         (Mutant::ForwardTwice, Message::Write(WriteMessage::Forward(id, number, _))) => {
@@ -59,12 +59,17 @@ pub(crate) fn deliver_with_bug(node: &mut Node, bug: Mutant, from: NodeId, mut m
 
 /// Delivers the result of a storage operation, unless `bug` drops it or changes how it is handled.
 #[cold]
-pub(crate) fn on_stored(node: &mut Node, bug: Mutant, step: Continuation, result: StoreResult) {
+pub(crate) fn on_storage_result_with_bug(
+    node: &mut Node,
+    bug: Mutant,
+    step: Continuation,
+    result: StoreResult,
+) {
     match (bug, &step, &result) {
-        (Mutant::PurgeEarly, Continuation::Purge(_), _) => with_settings(
+        (Mutant::PurgeEarly, Continuation::Purge(_), _) => with_temporary_settings(
             node,
             |settings| settings.purge = Purge::Grace,
-            |node| node.on_stored(step, result),
+            |node| node.on_storage_result(step, result),
         ),
         // Also drop rejections from the local acceptor, which arrive as storage results instead of messages.
         (
@@ -75,15 +80,15 @@ pub(crate) fn on_stored(node: &mut Node, bug: Mutant, step: Continuation, result
             )),
             StoreResult::Voted(Vote::Refused(promised), _),
         ) if *to == node.cx.id && has_same_proposer(*under, *promised) => {}
-        _ => node.on_stored(step, result),
+        _ => node.on_storage_result(step, result),
     }
 }
 
 /// Delivers a timer that has fired, with altered settings if `bug` applies to that timer.
 #[cold]
-pub(crate) fn on_timer(node: &mut Node, bug: Mutant, timer: NodeTimer) {
+pub(crate) fn on_timer_with_bug(node: &mut Node, bug: Mutant, timer: NodeTimer) {
     match (bug, &timer) {
-        (Mutant::DropHints, NodeTimer::Write(WriteTimer::Deadline(_))) => with_settings(
+        (Mutant::DropHints, NodeTimer::Write(WriteTimer::Deadline(_))) => with_temporary_settings(
             node,
             |settings| settings.hints = Hints::Off,
             |node| node.on_timer(timer),
@@ -99,7 +104,7 @@ fn has_same_proposer(under: Ballot, promised: Ballot) -> bool {
 }
 
 /// Runs `take` with the node's settings temporarily modified by `change`.
-fn with_settings(
+fn with_temporary_settings(
     node: &mut Node,
     change: impl FnOnce(&mut Settings),
     take: impl FnOnce(&mut Node),

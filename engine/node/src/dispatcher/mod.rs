@@ -21,7 +21,7 @@ use crate::protocols::leaderless::{
     HintQueues, HintStore, InFlightWork, Purger, ReadCoordinator, Repair, ResolveRead,
     ScanCoordinator, Streams, WriteCoordinator,
 };
-use crate::protocols::partitioned::{HostedReplica, Partitioned};
+use crate::protocols::partitioned::{HostedReplica, PartitionedProtocol};
 use crate::protocols::paxos::RegisterProposer;
 use crate::protocols::topology::{TopologyProtocol, TopologyState};
 use crate::replica::{Content, Recovered, StoreResult};
@@ -87,14 +87,14 @@ pub(crate) struct DataProtocols {
     pub(crate) purge: Purger,
     pub(crate) gossip: Gossiper,
     /// Present in the leader-based modes, where it serves all client requests.
-    pub(crate) partitions: Option<Box<Partitioned>>,
+    pub(crate) partitions: Option<Box<PartitionedProtocol>>,
 }
 
 impl DataProtocols {
     fn partition_call_count(&self) -> usize {
         self.partitions
             .as_ref()
-            .map_or(0, |partitions| partitions.len())
+            .map_or(0, |partitions| partitions.in_flight_call_count())
     }
 }
 
@@ -158,7 +158,7 @@ impl Node {
 
     fn start_incarnation(&mut self, incarnation: u32) {
         if self.cx.tables.leaders().mode.has_leaders() {
-            self.protocols.partitions = Some(Box::new(Partitioned::start(&mut self.cx)));
+            self.protocols.partitions = Some(Box::new(PartitionedProtocol::start(&mut self.cx)));
         } else {
             self.protocols.repair.schedule_next_round(&mut self.cx);
             self.protocols.hints.schedule_replay(&mut self.cx);
@@ -169,7 +169,7 @@ impl Node {
             self.protocols.streams.start_rebuild(&mut self.cx);
         }
         self.topology_protocol().request_rejoin();
-        self.topology_protocol().advance_change();
+        self.topology_protocol().advance_topology_change();
         if incarnation > 1 {
             self.cx.start_clock_check();
         }
@@ -188,14 +188,16 @@ impl Node {
                 }
             }
             Input::Peer(from, epoch, message) => {
-                self.cx.peers.on_message(from);
+                self.cx.peers.mark_responsive(from);
                 self.receive_message(from, epoch, message);
             }
             Input::Stored(op, result) => {
                 if let Some(step) = self.cx.complete_storage_op(op) {
                     match self.cx.settings.mutant {
-                        None => self.on_stored(step, result),
-                        Some(bug) => injected_bugs::on_stored(self, bug, step, result),
+                        None => self.on_storage_result(step, result),
+                        Some(bug) => {
+                            injected_bugs::on_storage_result_with_bug(self, bug, step, result)
+                        }
                     }
                 }
             }
@@ -203,20 +205,20 @@ impl Node {
                 if let Some(timer) = self.cx.take_fired_timer(timer) {
                     match self.cx.settings.mutant {
                         None => self.on_timer(timer),
-                        Some(bug) => injected_bugs::on_timer(self, bug, timer),
+                        Some(bug) => injected_bugs::on_timer_with_bug(self, bug, timer),
                     }
                 }
             }
-            Input::Admin(command) => self.handle_command(command),
+            Input::Admin(command) => self.handle_admin_command(command),
         }
         self.dispatch_events();
         self.cx.swap_outbox(out);
     }
 
-    fn handle_command(&mut self, command: AdminCommand) {
+    fn handle_admin_command(&mut self, command: AdminCommand) {
         match command {
             AdminCommand::Repair => self.protocols.repair.start_with_all_peers(&mut self.cx),
-            AdminCommand::Purge => self.protocols.purge.start(&mut self.cx),
+            AdminCommand::Purge => self.protocols.purge.start_pass(&mut self.cx),
             AdminCommand::Partition(command) => {
                 if let Some(partitions) = &mut self.protocols.partitions {
                     partitions.handle_command(&mut self.cx, command);
@@ -248,7 +250,10 @@ impl Node {
 
     /// Handles a peer's message if it passes the topology epoch check, then dispatches any events that it raised.
     fn receive_message(&mut self, from: NodeId, epoch: u64, message: Message) {
-        let Some(message) = self.topology_protocol().check_epoch(from, epoch, message) else {
+        let Some(message) = self
+            .topology_protocol()
+            .filter_message_by_epoch(from, epoch, message)
+        else {
             return;
         };
         match self.cx.settings.mutant {
@@ -271,17 +276,17 @@ impl Node {
             Message::Hint(message) => hints.receive(cx, from, message),
             Message::Scan(message) => {
                 if let Some((id, page)) = self.protocols.scans.receive(cx, from, message) {
-                    self.protocols.registers.read_page(cx, id, page);
+                    self.protocols.registers.resolve_scan_page(cx, id, page);
                 }
             }
             Message::Paxos(message) => self.protocols.registers.receive(cx, from, message),
-            Message::Repair(epoch, message) => self.on_repair(from, epoch, message),
+            Message::Repair(epoch, message) => self.on_repair_message(from, epoch, message),
             Message::Purge(message) => self.protocols.purge.receive(cx, from, message),
             Message::Stale(epoch, write) => {
                 if cx.on_stale_rejection(from, epoch, write)
                     && let Some(id) = write
                 {
-                    self.protocols.writes.send_again(cx, id, from);
+                    self.protocols.writes.resend_write(cx, id, from);
                 }
             }
             Message::Topology(message) => self.topology_protocol().receive(from, message),
@@ -306,11 +311,12 @@ impl Node {
 
     /// Dispatches a repair message, rejecting cells from an earlier repair epoch. Pages streamed to a rebuilding node
     /// are exempt from that check, because they answer requests from its current incarnation.
-    fn on_repair(&mut self, from: NodeId, epoch: u64, message: RepairMessage) {
+    fn on_repair_message(&mut self, from: NodeId, epoch: u64, message: RepairMessage) {
         let cx = &mut self.cx;
         cx.recover_repair_epoch(&message, epoch);
         let streamed = cx.rebuilding && matches!(message, RepairMessage::StreamPage { .. });
-        if !message.carries_cells() || streamed || cx.is_current_epoch(from, epoch, None) {
+        if !message.carries_cells() || streamed || cx.admit_epoch_or_reply_stale(from, epoch, None)
+        {
             match message {
                 RepairMessage::StreamPage {
                     life,
@@ -330,34 +336,45 @@ impl Node {
     }
 
     /// Passes the result of a storage operation to the protocol that issued it.
-    fn on_stored(&mut self, step: Continuation, result: StoreResult) {
+    fn on_storage_result(&mut self, step: Continuation, result: StoreResult) {
         let (cx, hints) = (&mut self.cx, &mut self.protocols.hints);
         match step {
-            Continuation::Write(step) => self.protocols.writes.on_stored(cx, hints, step, result),
-            Continuation::Read(step) => self.protocols.reads.on_stored(cx, step, result),
+            Continuation::Write(step) => self
+                .protocols
+                .writes
+                .on_storage_result(cx, hints, step, result),
+            Continuation::Read(step) => self.protocols.reads.on_storage_result(cx, step, result),
             Continuation::Scan(step) => {
-                if let Some((id, page)) = self.protocols.scans.on_stored(cx, step, result) {
-                    self.protocols.registers.read_page(cx, id, page);
+                if let Some((id, page)) = self.protocols.scans.on_storage_result(cx, step, result) {
+                    self.protocols.registers.resolve_scan_page(cx, id, page);
                 }
             }
             Continuation::Hint(step) => {
-                if let Some(outcome) = hints.on_stored(cx, step, result) {
-                    self.protocols.writes.on_local_hint(cx, hints, outcome);
+                if let Some(outcome) = hints.on_storage_result(cx, step, result) {
+                    self.protocols
+                        .writes
+                        .on_local_hint_outcome(cx, hints, outcome);
                 }
             }
-            Continuation::Register(step) => self.protocols.registers.on_stored(cx, step, result),
-            Continuation::Repair(step) => self.protocols.repair.on_stored(cx, step, result),
-            Continuation::Stream(step) => self.protocols.streams.on_stored(cx, step, result),
+            Continuation::Register(step) => {
+                self.protocols.registers.on_storage_result(cx, step, result)
+            }
+            Continuation::Repair(step) => self.protocols.repair.on_storage_result(cx, step, result),
+            Continuation::Stream(step) => {
+                self.protocols.streams.on_storage_result(cx, step, result)
+            }
             Continuation::Purge(step) => {
                 let work = InFlightWork {
                     writes: &self.protocols.writes,
                     reads: &self.protocols.reads,
                     hints,
                 };
-                self.protocols.purge.on_stored(cx, step, result, &work);
+                self.protocols
+                    .purge
+                    .on_storage_result(cx, step, result, &work);
             }
             Continuation::Topology(step) => {
-                if self.topology_protocol().on_stored(step, result) {
+                if self.topology_protocol().on_storage_result(step, result) {
                     self.replay_buffered_messages();
                 }
             }
@@ -365,14 +382,14 @@ impl Node {
                 Ok(()) => {
                     cx.repair_epoch.advance_to(epoch);
                     if let Some((peer, id)) = resend {
-                        self.protocols.writes.send_again(cx, id, peer);
+                        self.protocols.writes.resend_write(cx, id, peer);
                     }
                 }
                 Err(error) => cx.trace_disk_error(&error),
             },
             Continuation::Partition(sequence) => {
                 if let Some(partitions) = &mut self.protocols.partitions {
-                    partitions.on_stored(cx, sequence, result);
+                    partitions.on_storage_result(cx, sequence, result);
                 }
             }
             Continuation::Saved => {
@@ -404,7 +421,7 @@ impl Node {
             NodeTimer::Repair => self.protocols.repair.on_timer(cx),
             NodeTimer::Stream => self.protocols.streams.on_timer(cx),
             NodeTimer::Purge(PurgeTimer::Scan) => {
-                self.protocols.purge.start(cx);
+                self.protocols.purge.start_pass(cx);
                 self.protocols.registers.start_purge_pass(cx);
                 self.protocols.purge.schedule_next_pass(cx);
             }
@@ -434,7 +451,7 @@ impl Node {
 
     /// Dispatches the events that protocols have raised, until none are left.
     fn dispatch_events(&mut self) {
-        while let Some(event) = self.cx.next_event() {
+        while let Some(event) = self.cx.pop_event() {
             match event {
                 ProtocolEvent::Learnt(id, learnt) => {
                     let (request, cell, promise) = *learnt;
@@ -443,9 +460,9 @@ impl Node {
                     }
                 }
                 ProtocolEvent::Decided(id, result) => {
-                    self.topology_protocol().on_decided(id, *result)
+                    self.topology_protocol().on_proposal_decided(id, *result)
                 }
-                ProtocolEvent::Rebuilt => self.topology_protocol().advance_change(),
+                ProtocolEvent::Rebuilt => self.topology_protocol().advance_topology_change(),
                 ProtocolEvent::Gained(since) => {
                     self.topology_protocol().on_gained_ranges_durable(since)
                 }
@@ -463,7 +480,7 @@ impl Node {
         let plain =
             self.protocols.writes.len() + self.protocols.reads.len() + self.protocols.scans.len();
         plain
-            + self.protocols.registers.len()
+            + self.protocols.registers.client_request_count()
             + self.protocols.partition_call_count()
             + self.waiting.len()
     }
@@ -494,7 +511,7 @@ impl Node {
 
     /// Returns whether a custom [`OwnNode`] replaces the built-in logic.
     #[must_use]
-    pub fn is_own(&self) -> bool {
+    pub fn has_custom_logic(&self) -> bool {
         self.custom.is_some()
     }
 
@@ -555,12 +572,12 @@ impl Node {
         self.protocols
             .partitions
             .as_ref()
-            .is_none_or(|partitions| partitions.is_settled(&self.cx))
+            .is_none_or(|partitions| partitions.are_partitions_led_and_placed(&self.cx))
     }
 
     /// Returns the name, current size and limit of each bounded queue, so that callers can check the limits.
     #[must_use]
-    pub fn bounds(&self) -> [(&'static str, usize, usize); 3] {
+    pub fn queue_sizes_and_limits(&self) -> [(&'static str, usize, usize); 3] {
         [
             (
                 "requests",
@@ -578,5 +595,21 @@ impl Node {
                 REQUESTS_PENDING_MAX,
             ),
         ]
+    }
+}
+
+impl Node {
+    /// The old name of [`Self::has_custom_logic`].
+    #[deprecated(since = "0.2.0", note = "renamed to `has_custom_logic`")]
+    #[must_use]
+    pub fn is_own(&self) -> bool {
+        self.has_custom_logic()
+    }
+
+    /// The old name of [`Self::queue_sizes_and_limits`].
+    #[deprecated(since = "0.2.0", note = "renamed to `queue_sizes_and_limits`")]
+    #[must_use]
+    pub fn bounds(&self) -> [(&'static str, usize, usize); 3] {
+        self.queue_sizes_and_limits()
     }
 }

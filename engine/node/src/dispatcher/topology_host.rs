@@ -38,7 +38,7 @@ impl TopologyHost for DataProtocols {
 
     fn stop_background_work(&mut self, cx: &mut NodeContext) {
         self.repair.reset_exchanges();
-        self.purge.stop(cx);
+        self.purge.abort_round(cx);
     }
 
     fn restart_requests(&mut self, cx: &mut NodeContext, skipped_epoch: bool) {
@@ -51,7 +51,7 @@ impl TopologyHost for DataProtocols {
     }
 
     fn on_earlier_ack(&mut self, cx: &mut NodeContext, id: RequestId, from: NodeId) {
-        self.writes.on_earlier_ack(cx, id, from);
+        self.writes.on_previous_epoch_ack(cx, id, from);
     }
 
     fn on_hints_counted(&mut self, cx: &mut NodeContext, hints: &BTreeMap<NodeId, HintCount>) {
@@ -72,7 +72,7 @@ impl TopologyHost for DataProtocols {
     fn partitions_have_moved(&self, cx: &NodeContext) -> bool {
         self.partitions
             .as_ref()
-            .is_none_or(|partitions| partitions.is_settled(cx))
+            .is_none_or(|partitions| partitions.are_partitions_led_and_placed(cx))
     }
 
     fn start_receiving_ranges(

@@ -31,7 +31,7 @@ impl Incarnation {
 
     /// Returns the next higher incarnation, which a node adopts to refute a report made at this one.
     #[must_use]
-    pub fn above(self) -> Self {
+    pub fn successor(self) -> Self {
         match self.refuted.checked_add(1) {
             Some(refuted) => Self {
                 life: self.life,
@@ -103,4 +103,13 @@ impl MemberState {
 #[must_use]
 pub fn merge_member(a: MemberState, b: MemberState) -> MemberState {
     a.max(b)
+}
+
+impl Incarnation {
+    /// The old name of [`Self::successor`].
+    #[deprecated(since = "0.2.0", note = "renamed to `successor`")]
+    #[must_use]
+    pub fn above(self) -> Self {
+        self.successor()
+    }
 }

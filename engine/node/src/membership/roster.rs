@@ -40,7 +40,7 @@ impl Roster {
         self.me
     }
 
-    pub(super) fn id(&self, place: usize) -> NodeId {
+    pub(super) fn id_at(&self, place: usize) -> NodeId {
         self.ids[place]
     }
 

@@ -65,11 +65,15 @@ pub(crate) fn describe_missed_cells(cells: &[(Bytes, Cell)]) -> MessageContents<
 }
 
 /// Formats bytes for a trace as a single line, truncated to `SHOWN_CHARS_MAX` characters.
-pub fn shown(bytes: &[u8]) -> String {
+pub fn display_bytes(bytes: &[u8]) -> String {
     format_on_one_line(bytes, SHOWN_CHARS_MAX)
 }
 
 /// Formats a table-prefixed key for a trace, omitting the prefix.
 pub(crate) fn display_key(key: &[u8]) -> String {
-    shown(client_key(key))
+    display_bytes(client_key(key))
 }
+
+/// The old name of [`display_bytes`].
+#[deprecated(since = "0.2.0", note = "renamed to `display_bytes`")]
+pub use display_bytes as shown;

@@ -35,7 +35,7 @@ impl HintMessage {
     }
 
     /// Returns whether the message is valid in any topology epoch. See
-    /// [`Message::is_of_every_epoch`](crate::node::Message::is_of_every_epoch).
+    /// [`Message::is_valid_in_any_epoch`](crate::node::Message::is_valid_in_any_epoch).
     pub(crate) fn is_valid_in_any_epoch(&self) -> bool {
         matches!(self, Self::Replayed(..))
     }

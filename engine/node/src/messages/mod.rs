@@ -18,12 +18,12 @@ use bytes::Bytes;
 
 use crate::base::id::RequestId;
 use crate::membership::Gossip;
-use contents::{MessageContents, from_description, shown};
+use contents::{MessageContents, display_bytes, from_description};
 
 pub use hints::HintMessage;
 pub use partition::PartitionMessage;
 pub(crate) use partition::{
-    CallId, CallWork, ForwardedCall, GroupEnvelope, PartitionPacket, Refusal, Route,
+    CallId, CallRejection, CallWork, ForwardedCall, GroupEnvelope, PartitionPacket, Route,
 };
 pub use paxos::PaxosMessage;
 pub use purge::{PurgeMessage, Tombstone};
@@ -109,7 +109,7 @@ impl Message {
             Self::Topology(_) => from_description("cluster membership and rebalancing status"),
             Self::Gossip(_) => from_description("gossip about which nodes are alive"),
             Self::Time(_) => from_description("a clock reading"),
-            Self::Own(bytes) => from_description(shown(bytes)),
+            Self::Own(bytes) => from_description(display_bytes(bytes)),
         }
     }
 
@@ -147,7 +147,7 @@ impl Message {
     /// a message either doesn't depend on which nodes replicate a key, or asks the receiver to act on its own topology,
     /// for example to coordinate a write.
     #[must_use]
-    pub fn is_of_every_epoch(&self) -> bool {
+    pub fn is_valid_in_any_epoch(&self) -> bool {
         match self {
             Self::Write(message) => message.is_valid_in_any_epoch(),
             Self::Hint(message) => message.is_valid_in_any_epoch(),
@@ -177,5 +177,14 @@ impl Message {
             | Self::Gossip(_)
             | Self::Time(_) => true,
         }
+    }
+}
+
+impl Message {
+    /// The old name of [`Self::is_valid_in_any_epoch`].
+    #[deprecated(since = "0.2.0", note = "renamed to `is_valid_in_any_epoch`")]
+    #[must_use]
+    pub fn is_of_every_epoch(&self) -> bool {
+        self.is_valid_in_any_epoch()
     }
 }

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use kvorum_replication::primary::{FailoverRequest, FailoverVote};
 use kvorum_replication::{GroupConfig, GroupMessage, LogPosition};
 
-use super::contents::{MessageContents, display_key, from_description, shown};
+use super::contents::{MessageContents, display_bytes, display_key, from_description};
 use super::wire::{self, Wire};
 use crate::Result;
 use crate::base::codec::Reader;
@@ -33,7 +33,7 @@ pub(crate) enum PartitionPacket {
     /// The result of a call, and the range of the partition that produced it.
     Reply(CallId, PartitionRange, Result<Answer>),
     /// The attempt with this number had no effect and never will.
-    Reject(CallId, u64, Refusal),
+    Reject(CallId, u64, CallRejection),
     /// Asks the receiver to create a replica.
     Invite(PartitionId),
     /// Answers an invitation with the generation of the sender's replica.
@@ -96,7 +96,7 @@ pub(crate) enum CallWork {
 
 /// The reason why a node rejected a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Refusal {
+pub(crate) enum CallRejection {
     /// The node doesn't lead the key's partition or, for an eventually consistent read, has no replica of it.
     WrongNode,
     /// Leadership is changing.
@@ -168,9 +168,11 @@ impl PartitionMessage {
                 .values
                 .first()
                 .filter(|_| answer.page.is_none())
-                .map_or("ok".to_owned(), |value| shown(value)),
+                .map_or("ok".to_owned(), |value| display_bytes(value)),
             PartitionPacket::Reply(_, _, Err(error)) => format!("error {}", error.code().name()),
-            PartitionPacket::Reject(_, _, refusal) => format!("the sender {}", refusal.explain()),
+            PartitionPacket::Reject(_, _, refusal) => {
+                format!("the sender {}", refusal.reason_phrase())
+            }
             PartitionPacket::Invite(partition) => format!("create a replica of {partition}"),
             PartitionPacket::Offer(partition, _) => {
                 format!("the sender has created a replica of {partition}")
@@ -188,9 +190,9 @@ impl PartitionMessage {
     }
 }
 
-impl Refusal {
+impl CallRejection {
     /// Completes a sentence whose subject is the node that rejected the call.
-    pub(crate) fn explain(self) -> &'static str {
+    pub(crate) fn reason_phrase(self) -> &'static str {
         match self {
             Self::WrongNode => "no longer serves this key",
             Self::Busy => "is in the middle of a leadership change",
@@ -251,7 +253,7 @@ wire::enums! {
     }
     CallWork { 0 Write(write, replicas, timeout), 1 Read(query), 2 EventualRead(query), }
     KeyQuery { 0 Get(key), 1 Scan { from, to, limit }, }
-    Refusal { 0 WrongNode, 1 Busy, 2 Overloaded, 3 TooFewReplicas, 4 Isolated, }
+    CallRejection { 0 WrongNode, 1 Busy, 2 Overloaded, 3 TooFewReplicas, 4 Isolated, }
 }
 
 wire::structs! {

@@ -86,7 +86,7 @@ impl WriteMessage {
     }
 
     /// Returns whether the message is valid in any topology epoch. See
-    /// [`Message::is_of_every_epoch`](crate::node::Message::is_of_every_epoch).
+    /// [`Message::is_valid_in_any_epoch`](crate::node::Message::is_valid_in_any_epoch).
     pub(crate) fn is_valid_in_any_epoch(&self) -> bool {
         !matches!(
             self,

@@ -8,7 +8,7 @@ use bytes::Bytes;
 
 use super::cells::StoredCell;
 use super::hints::{HintCount, HintIndex};
-use super::keyspace::{HINTS, Keyspace, METADATA, REGISTERS, is_cell};
+use super::keyspace::{HINTS, Keyspace, METADATA, REGISTERS, is_cell_key};
 use super::merkle::{MerkleTrees, PlaceByPlace};
 use super::metadata::{IDENTITY, INCARNATION, Metadata};
 use super::op::{Content, StoreOp};
@@ -112,7 +112,7 @@ impl Replica {
 impl Replica {
     /// Rolls the replica back to its state at the last successful fsync.
     pub(super) fn discard_unsynced(&mut self) -> Result<()> {
-        self.partitions.halt();
+        self.partitions.halt_until_reload();
         self.store.return_to(&self.durable)?;
         if let Some(view) = self.view_before.take() {
             self.keys = self.keys.with_topology_view(view);
@@ -159,13 +159,15 @@ impl StoreSummary {
             match key.first() {
                 Some(&HINTS) => {
                     let (target, number) = hints::parse_hint_key(key)?;
-                    let hint = hints::decode(number, value)?;
-                    hints.add(target, number, (key.len() + value.len()) as u64);
+                    let hint = hints::decode_hint(number, value)?;
+                    hints.record_stored_hint(target, number, (key.len() + value.len()) as u64);
                     found.stamp = found.stamp.max(hint.cell.stamp());
                 }
-                Some(&METADATA) => metadata.parse_record(key, value)?,
-                Some(&REGISTERS) => registers::add_to_trees(&mut trees, keys, &key[1..], value)?,
-                _ if is_cell(key) => {
+                Some(&METADATA) => metadata.load_record(key, value)?,
+                Some(&REGISTERS) => {
+                    registers::add_register_to_merkle_trees(&mut trees, keys, &key[1..], value)?
+                }
+                _ if is_cell_key(key) => {
                     let held = StoredCell::from_stored(value)?;
                     trees.apply_digest_change(keys, key, None, held.digest);
                     found.stamp = found.stamp.max(held.cell.stamp());
@@ -200,7 +202,7 @@ pub(super) fn build_trees(store: &Store, keys: &Keyspace, here: NodeId) -> Resul
         Bound::Excluded(&[REGISTERS + 1]),
     )?;
     while let Some((key, value)) = range.next()? {
-        registers::add_to_trees(&mut trees, keys, &key[1..], value)?;
+        registers::add_register_to_merkle_trees(&mut trees, keys, &key[1..], value)?;
     }
     Ok(trees)
 }

@@ -48,7 +48,7 @@ impl StoredCell {
 }
 
 /// Clears `out` and serializes `cell` into it.
-pub(super) fn encode(cell: &Cell, out: &mut Vec<u8>) {
+pub(super) fn encode_cell_into(cell: &Cell, out: &mut Vec<u8>) {
     out.clear();
     cell.encode_into(out);
 }
@@ -65,7 +65,7 @@ pub(super) fn all_versions_dead_since(cell: &Cell, now: Wall) -> Option<Wall> {
     };
     let last = cell.live().versions().map(ended).max();
     let token = cell
-        .latest_token()
+        .latest_token_stamp()
         .map(|stamp| Wall(stamp.wall_ms.saturating_add(IDEMPOTENCY_WINDOW_MS)));
     last.max(token).filter(|_| cell.is_dead(now))
 }

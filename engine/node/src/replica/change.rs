@@ -5,9 +5,9 @@ use bytes::Bytes;
 
 use super::cells::StoredCell;
 use super::hints::HintCount;
-use super::metadata::{CONTENT, CUSTOM_NODE, REPAIR_EPOCH, encode_content_state};
+use super::metadata::{CONTENT, CUSTOM_NODE, REPAIR_EPOCH, encode_rebuild_state};
 use super::op::{Content, Disk, Hinted, Writer};
-use super::removal::remove;
+use super::removal::apply_removal_to_cell;
 use super::result::StoreResult;
 use super::{Replica, cells, hints};
 use crate::base::time::Wall;
@@ -35,7 +35,7 @@ impl Replica {
         supersedes: &VersionVector,
         writer: Writer,
     ) -> Result<(StoreResult, Disk)> {
-        self.keys.check(&key)?;
+        self.keys.validate_key(&key)?;
         let held = StoredCell::read(&self.store, &key)?;
         let version = Version {
             value,
@@ -78,7 +78,7 @@ impl Replica {
         change: &crdt::Change,
         writer: Writer,
     ) -> Result<(StoreResult, Disk)> {
-        self.keys.check(&key)?;
+        self.keys.validate_key(&key)?;
         let Policy::Crdt(kind) = *self.keys.conflict_policy(&key) else {
             return Err(Error::invalid("this table holds plain values: put them"));
         };
@@ -101,19 +101,19 @@ impl Replica {
         self.write_version(key, held, version, &seen, writer)
     }
 
-    pub(super) fn remove(
+    pub(super) fn apply_removal(
         &mut self,
         key: Bytes,
         removal: &Removal,
         context: &Context,
         writer: Writer,
     ) -> Result<(StoreResult, Disk)> {
-        self.keys.check(&key)?;
+        self.keys.validate_key(&key)?;
         let StoredCell {
             mut cell, digest, ..
         } = StoredCell::read(&self.store, &key)?;
         let kept = (self.keys.conflict_policy(&key), self.keys.resolve(&key));
-        let (wrote, learnt) = remove(&mut cell, kept, removal, context, writer)?;
+        let (wrote, learnt) = apply_removal_to_cell(&mut cell, kept, removal, context, writer)?;
         // Even a retried removal must be written if its read brought in new versions, because this replica's
         // acknowledgment covers them too.
         let disk = match wrote.repeated && learnt == Merged::Nothing {
@@ -127,9 +127,12 @@ impl Replica {
         Ok((StoreResult::Written(wrote, cell), disk))
     }
 
-    pub(super) fn merge(&mut self, mut cells: Vec<(Bytes, Cell)>) -> Result<(StoreResult, Disk)> {
+    pub(super) fn merge_cells(
+        &mut self,
+        mut cells: Vec<(Bytes, Cell)>,
+    ) -> Result<(StoreResult, Disk)> {
         for (key, _) in &cells {
-            self.keys.check(key)?;
+            self.keys.validate_key(key)?;
         }
         // Sort by key so that multiple cells for the same key are merged before anything is written.
         cells.sort_by(|(a, _), (b, _)| a.cmp(b));
@@ -142,7 +145,7 @@ impl Replica {
     }
 
     pub(super) fn merge_cell(&mut self, key: Bytes, other: &Cell) -> Result<(StoreResult, Disk)> {
-        self.keys.check(&key)?;
+        self.keys.validate_key(&key)?;
         let StoredCell {
             mut cell, digest, ..
         } = StoredCell::read(&self.store, &key)?;
@@ -190,9 +193,9 @@ impl Replica {
         keys.sort();
         keys.dedup();
         for (key, _) in &keys {
-            self.keys.check(key)?;
+            self.keys.validate_key(key)?;
         }
-        let same = self.tombstones_unchanged(&keys, Wall(u64::MAX))?;
+        let same = self.unchanged_tombstone_flags(&keys, Wall(u64::MAX))?;
         let going = keys.into_iter().zip(same).filter(|(_, same)| *same);
         for ((key, digest), _) in going {
             self.batch.delete(&key);
@@ -215,15 +218,15 @@ impl Replica {
         cell: &Cell,
         at: Wall,
     ) -> Result<(StoreResult, Disk)> {
-        self.keys.check(key)?;
+        self.keys.validate_key(key)?;
         let mut value = Vec::new();
-        cells::encode(cell, &mut self.scratch);
-        hints::encode(at, key, &self.scratch, &mut value);
+        cells::encode_cell_into(cell, &mut self.scratch);
+        hints::encode_hint(at, key, &self.scratch, &mut value);
         let bytes = (hints::hint_key(target, 0).len() + value.len()) as u64;
         let number = self.hints.next_sequence(target, bytes)?;
         self.batch.put(hints::hint_key(target, number), value);
         self.commit_staged()?;
-        self.hints.add(target, number, bytes);
+        self.hints.record_stored_hint(target, number, bytes);
         Ok((StoreResult::Hinted(Hinted { number, bytes }), Disk::Dirty))
     }
 
@@ -247,7 +250,7 @@ impl Replica {
             self.batch.delete(key);
         }
         self.commit_staged()?;
-        self.hints.remove(target, dropped);
+        self.hints.record_dropped_hints(target, dropped);
         let disk = if keys.is_empty() {
             Disk::Clean
         } else {
@@ -263,14 +266,14 @@ impl Replica {
         Ok((StoreResult::Done, Disk::Dirty))
     }
 
-    pub(super) fn save_content_state(&mut self, content: Content) -> Result<(StoreResult, Disk)> {
-        self.batch.put(CONTENT, [encode_content_state(content)]);
+    pub(super) fn save_rebuild_state(&mut self, content: Content) -> Result<(StoreResult, Disk)> {
+        self.batch.put(CONTENT, [encode_rebuild_state(content)]);
         self.commit_staged()?;
         self.metadata.content = Some(content);
         Ok((StoreResult::Done, Disk::Dirty))
     }
 
-    pub(super) fn save_metadata(
+    pub(super) fn save_custom_node_record(
         &mut self,
         key: &[u8],
         value: &[u8],
@@ -281,14 +284,14 @@ impl Replica {
     }
 
     pub(super) fn stage_cell(&mut self, key: Bytes, old: Option<u64>, cell: &Cell) {
-        cells::encode(cell, &mut self.scratch);
+        cells::encode_cell_into(cell, &mut self.scratch);
         self.batch.put(&key, &self.scratch);
         let new = Some(cell.digest());
         self.staged.push(StagedChange { key, old, new });
     }
 
     /// Has the next commit update the Merkle trees for a register.
-    pub(super) fn stage_digest(&mut self, key: &Bytes, old: Option<u64>, new: Option<u64>) {
+    pub(super) fn stage_digest_change(&mut self, key: &Bytes, old: Option<u64>, new: Option<u64>) {
         if old != new {
             self.staged.push(StagedChange {
                 key: key.clone(),

@@ -35,12 +35,12 @@ pub struct HintCount {
 /// An in-memory summary of the stored hints: counts, sizes and sequence numbers per target.
 #[derive(Debug, Default)]
 pub(super) struct HintIndex {
-    targets: BTreeMap<NodeId, Target>,
+    targets: BTreeMap<NodeId, TargetHintSummary>,
     bytes: u64,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
-struct Target {
+struct TargetHintSummary {
     kept: HintCount,
     /// The highest hint sequence number seen for this target.
     last: u64,
@@ -59,7 +59,8 @@ impl HintIndex {
     /// # Errors
     /// Returns [`Error::Overloaded`] if the hint would exceed the per-target count limit or the total size limit.
     pub(super) fn next_sequence(&self, target: NodeId, bytes: u64) -> Result<u64> {
-        let Target { kept, last } = self.targets.get(&target).copied().unwrap_or_default();
+        let TargetHintSummary { kept, last } =
+            self.targets.get(&target).copied().unwrap_or_default();
         if kept.count >= HINTS_PER_TARGET_MAX {
             return Err(queue_full_error(format!(
                 "{HINTS_PER_TARGET_MAX} hints for {target} are kept already"
@@ -75,7 +76,7 @@ impl HintIndex {
             .ok_or_else(|| queue_full_error(format!("hints for {target} have no number left")))
     }
 
-    pub(super) fn add(&mut self, target: NodeId, number: u64, bytes: u64) {
+    pub(super) fn record_stored_hint(&mut self, target: NodeId, number: u64, bytes: u64) {
         let entry = self.targets.entry(target).or_default();
         entry.kept.count += 1;
         entry.kept.bytes += bytes;
@@ -83,7 +84,7 @@ impl HintIndex {
         self.bytes += bytes;
     }
 
-    pub(super) fn remove(&mut self, target: NodeId, dropped: HintCount) {
+    pub(super) fn record_dropped_hints(&mut self, target: NodeId, dropped: HintCount) {
         if let Some(entry) = self.targets.get_mut(&target) {
             entry.kept.count -= dropped.count;
             entry.kept.bytes -= dropped.bytes;
@@ -117,14 +118,14 @@ pub(super) fn parse_hint_key(key: &[u8]) -> Result<(NodeId, u64)> {
 }
 
 /// Clears `out` and serializes a hint's stored value into it. `cell` is the already encoded cell.
-pub(super) fn encode(at: Wall, key: &[u8], cell: &[u8], out: &mut Vec<u8>) {
+pub(super) fn encode_hint(at: Wall, key: &[u8], cell: &[u8], out: &mut Vec<u8>) {
     out.clear();
     put_varint(out, at.0);
     put_slice(out, key);
     out.extend_from_slice(cell);
 }
 
-pub(super) fn decode(number: u64, value: &[u8]) -> Result<Hint> {
+pub(super) fn decode_hint(number: u64, value: &[u8]) -> Result<Hint> {
     let mut input = Reader::new(value);
     let at = Wall(input.varint()?);
     let key = Bytes::copy_from_slice(input.slice(STORED_KEY_BYTES_MAX)?);
@@ -153,7 +154,7 @@ pub(super) fn read_hints(
         if bytes > bytes_max && !hints.is_empty() {
             break;
         }
-        hints.push(decode(parse_hint_key(key)?.1, value)?);
+        hints.push(decode_hint(parse_hint_key(key)?.1, value)?);
     }
     Ok(hints)
 }

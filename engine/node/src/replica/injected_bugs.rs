@@ -50,7 +50,7 @@ impl Replica {
                 if removal.part.is_none()
                     && matches!(self.keys.conflict_policy(key), Policy::Crdt(_)) =>
             {
-                let table = self.keys.tables.of(key).clone();
+                let table = self.keys.tables.table_for_key(key).clone();
                 return self.run_as_plain_values(table, op);
             }
             (Mutant::EraseAtOnce, StoreOp::Register(RegisterOp::Erase(key, _))) => {
@@ -96,7 +96,7 @@ impl Replica {
     ) -> Result<(StoreResult, Disk)> {
         let changed = cells.len();
         for (key, cell) in cells {
-            self.keys.check(&key)?;
+            self.keys.validate_key(&key)?;
             let digest = StoredCell::read(&self.store, &key)?.digest;
             self.stage_cell(key, digest, &cell);
             self.commit_staged()?;
@@ -120,7 +120,7 @@ impl Replica {
                 .cells
                 .extract_if(.., |(key, _)| self.tail.contains(key))
             {
-                cells::encode(&cell, &mut self.scratch);
+                cells::encode_cell_into(&cell, &mut self.scratch);
                 *bytes = bytes.saturating_sub(key.len() + self.scratch.len());
             }
         }

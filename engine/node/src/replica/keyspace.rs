@@ -67,7 +67,7 @@ impl Keyspace {
     }
 
     fn replication_factor(&self, key: &[u8]) -> usize {
-        self.tables.of(key).replication
+        self.tables.table_for_key(key).replication
     }
 
     /// Returns whether `node` is a current or pending replica of the key.
@@ -94,15 +94,15 @@ impl Keyspace {
 
     /// Returns the conflict policy of the key's table.
     pub(super) fn conflict_policy(&self, key: &[u8]) -> &Policy {
-        &self.tables.of(key).policy
+        &self.tables.table_for_key(key).policy
     }
 
     /// Checks that `key` belongs to a table, so that a peer can't overwrite the replica's internal records.
     ///
     /// # Errors
     /// Returns [`Error::InvalidArgument`] if the key is empty or its first byte is not in the range of table ids.
-    pub fn check(&self, key: &[u8]) -> Result<()> {
-        if is_cell(key) {
+    pub fn validate_key(&self, key: &[u8]) -> Result<()> {
+        if is_cell_key(key) {
             return Ok(());
         }
         Err(Error::invalid(
@@ -146,11 +146,19 @@ fn placement_key(key: &[u8]) -> &[u8] {
 }
 
 /// Returns the table-prefixed key of a register, if `stored` is the stored key of one.
-pub(crate) fn register_key(stored: &[u8]) -> Option<&[u8]> {
+pub(crate) fn parse_register_key(stored: &[u8]) -> Option<&[u8]> {
     stored.strip_prefix(&[REGISTERS])
 }
 
 /// Returns whether a stored key holds a table's cell, as opposed to an internal record.
-pub(crate) fn is_cell(key: &[u8]) -> bool {
+pub(crate) fn is_cell_key(key: &[u8]) -> bool {
     key.first().is_some_and(|table| *table < RECORDS)
+}
+
+impl Keyspace {
+    /// The old name of [`Self::validate_key`].
+    #[deprecated(since = "0.2.0", note = "renamed to `validate_key`")]
+    pub fn check(&self, key: &[u8]) -> Result<()> {
+        self.validate_key(key)
+    }
 }

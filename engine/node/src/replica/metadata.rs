@@ -55,7 +55,7 @@ pub(super) struct Metadata {
 
 impl Metadata {
     /// Parses one stored metadata record into the matching field. Ignores records with unknown keys.
-    pub(super) fn parse_record(&mut self, key: &[u8], value: &[u8]) -> Result<()> {
+    pub(super) fn load_record(&mut self, key: &[u8], value: &[u8]) -> Result<()> {
         match key {
             REPAIR_EPOCH => {
                 let number = value.try_into().map_err(|_| corruption_error(key))?;
@@ -113,7 +113,7 @@ fn corruption_error(key: &[u8]) -> Error {
     ))
 }
 
-pub(super) fn encode_content_state(content: Content) -> u8 {
+pub(super) fn encode_rebuild_state(content: Content) -> u8 {
     match content {
         Content::Whole => 0,
         Content::Rebuilding => 1,

@@ -55,14 +55,14 @@ use cells::StoredCell;
 use change::StagedChange;
 use hints::HintIndex;
 use metadata::Metadata;
-use pages::KeysWanted;
+use pages::LeafKeyQuery;
 use partitions::PartitionStorage;
 
 pub use boot::Recovered;
 pub use cells::{read_cell, scan_cells};
 pub use hints::HintCount;
 pub use keyspace::Keyspace;
-pub(crate) use keyspace::{REGISTERS, is_cell, register_key};
+pub(crate) use keyspace::{REGISTERS, is_cell_key, parse_register_key};
 pub use merkle::{
     DiffRows, LeafSet, Leaves, MerkleTree, MerkleTrees, OwnerGroup, PlaceByPlace, TreeRow,
 };
@@ -81,7 +81,7 @@ pub use partitions::{
     scan_partition,
 };
 pub use registers::{read_acceptor, read_low_water_mark, scan_acceptors};
-pub(crate) use removal::remove;
+pub(crate) use removal::apply_removal_to_cell;
 pub use result::StoreResult;
 pub use topology_change::read_topology;
 
@@ -217,8 +217,8 @@ impl Replica {
                 removal,
                 context,
                 writer,
-            } => return self.remove(key, &removal, &context, writer),
-            StoreOp::Merge(cells) => return self.merge(cells),
+            } => return self.apply_removal(key, &removal, &context, writer),
+            StoreOp::Merge(cells) => return self.merge_cells(cells),
             StoreOp::MergeOne(key, cell) => return self.merge_cell(key, &cell),
             StoreOp::Overwrite(cells) => return self.overwrite_cells(cells),
             StoreOp::Hint {
@@ -230,25 +230,25 @@ impl Replica {
             StoreOp::DropHints { target, numbers } => return self.drop_hints(target, numbers),
             StoreOp::Purge(keys) => return self.purge_tombstones(keys),
             StoreOp::SetRepairEpoch(epoch) => return self.set_repair_epoch(epoch),
-            StoreOp::SetContent(content) => return self.save_content_state(content),
+            StoreOp::SetContent(content) => return self.save_rebuild_state(content),
             StoreOp::Adopt(view) => return self.adopt_topology(view),
             StoreOp::DropStrangers => return self.delete_unowned_keys(),
             StoreOp::Import(page, progress) => return self.import_page(page, progress),
             StoreOp::SetMoved(since) => return self.save_ranges_moved(since),
             StoreOp::Register(op) => return self.run_register_op(op),
-            StoreOp::Save(key, value) => return self.save_metadata(&key, &value),
+            StoreOp::Save(key, value) => return self.save_custom_node_record(&key, &value),
             StoreOp::Partition(op) => {
                 let (result, disk) = self.partitions.execute(&self.store, &self.keys, op)?;
                 return Ok((StoreResult::Partition(result), disk));
             }
             StoreOp::Read(key) => StoreResult::Cell(read_cell(&self.store, &key)?),
-            StoreOp::ReadMany { keys, bytes_max } => self.read_many(keys, bytes_max)?,
+            StoreOp::ReadMany { keys, bytes_max } => self.read_cells(keys, bytes_max)?,
             StoreOp::Scan {
                 from,
                 to,
                 keys_max,
                 bytes_max,
-            } => pages::read_page(&self.store, &from, &to, keys_max, bytes_max)?,
+            } => pages::read_cell_page(&self.store, &from, &to, keys_max, bytes_max)?,
             StoreOp::Hints {
                 target,
                 after,
@@ -258,16 +258,16 @@ impl Replica {
                 after,
                 keys_max,
                 now,
-            } => pages::scan_deleted(&self.store, after.as_deref(), keys_max, now)?,
+            } => pages::scan_deleted_cells(&self.store, after.as_deref(), keys_max, now)?,
             StoreOp::Same { cells, now } => {
-                StoreResult::Same(self.tombstones_unchanged(&cells, now)?)
+                StoreResult::Same(self.unchanged_tombstone_flags(&cells, now)?)
             }
-            StoreOp::Tree(op) => StoreResult::Tree(self.read_tree(op)?),
+            StoreOp::Tree(op) => StoreResult::Tree(self.run_merkle_tree_op(op)?),
         };
         Ok((found, Disk::Clean))
     }
 
-    fn read_many(&self, keys: Vec<Bytes>, bytes_max: usize) -> Result<StoreResult> {
+    fn read_cells(&self, keys: Vec<Bytes>, bytes_max: usize) -> Result<StoreResult> {
         let (mut cells, mut bytes) = (Vec::with_capacity(keys.len()), 0);
         let mut keys = keys.into_iter();
         let mut unread = Vec::new();
@@ -292,7 +292,7 @@ impl Replica {
         })
     }
 
-    fn tombstones_unchanged(&self, keys: &[(Bytes, u64)], now: Wall) -> Result<Vec<bool>> {
+    fn unchanged_tombstone_flags(&self, keys: &[(Bytes, u64)], now: Wall) -> Result<Vec<bool>> {
         let here = |(key, digest): &(Bytes, u64)| {
             let held = StoredCell::read(&self.store, key)?;
             Ok(held.digest == Some(*digest) && held.cell.is_dead(now))
@@ -300,7 +300,7 @@ impl Replica {
         keys.iter().map(here).collect()
     }
 
-    fn read_tree(&mut self, op: TreeOp) -> Result<TreeResult> {
+    fn run_merkle_tree_op(&mut self, op: TreeOp) -> Result<TreeResult> {
         let (store, keys, trees) = (&self.store, &self.keys, &mut self.trees);
         let diff = &mut *self.diff;
         Ok(match op {
@@ -327,7 +327,7 @@ impl Replica {
                 keys_max,
                 looks_max,
             } => {
-                let wanted = KeysWanted {
+                let wanted = LeafKeyQuery {
                     leaves: &leaves,
                     after: after.as_deref(),
                     upto: upto.as_deref(),

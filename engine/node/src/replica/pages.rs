@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 
 use super::cells::{all_versions_dead_since, cells_after, cells_in_range};
-use super::keyspace::{Keyspace, RECORDS, REGISTERS, register_key};
+use super::keyspace::{Keyspace, RECORDS, REGISTERS, parse_register_key};
 use super::merkle::{LeafSet, Leaves, MerkleTrees, leaf_index};
 use super::op::{KeyDigest, TreeResult};
 use super::registers::register_digest;
@@ -18,7 +18,7 @@ use crate::causal::Cell;
 use crate::storage::Store;
 use crate::types::{Acceptor, is_log_key};
 
-fn as_slice(bound: &Bound<Bytes>) -> Bound<&[u8]> {
+fn bound_as_slice(bound: &Bound<Bytes>) -> Bound<&[u8]> {
     match bound {
         Bound::Included(key) => Bound::Included(key),
         Bound::Excluded(key) => Bound::Excluded(key),
@@ -46,14 +46,14 @@ impl ScanCursor {
 }
 
 /// Reads a page of cells in key order. Implements [`StoreOp::Scan`](crate::node::StoreOp::Scan).
-pub(super) fn read_page(
+pub(super) fn read_cell_page(
     store: &Store,
     from: &Bound<Bytes>,
     to: &Bound<Bytes>,
     keys_max: usize,
     bytes_max: usize,
 ) -> Result<StoreResult> {
-    let mut range = cells_in_range(store, as_slice(from), as_slice(to))?;
+    let mut range = cells_in_range(store, bound_as_slice(from), bound_as_slice(to))?;
     let (mut cells, mut bytes, mut more) = (Vec::new(), 0, false);
     while let Some((key, stored)) = range.next()? {
         bytes += key.len() + stored.len();
@@ -67,7 +67,7 @@ pub(super) fn read_page(
 }
 
 /// Scans a batch of keys for deleted or expired cells. Implements [`StoreOp::Dead`](crate::node::StoreOp::Dead).
-pub(super) fn scan_deleted(
+pub(super) fn scan_deleted_cells(
     store: &Store,
     after: Option<&[u8]>,
     keys_max: usize,
@@ -90,7 +90,7 @@ pub(super) fn scan_deleted(
 }
 
 /// The parameters of `list_keys_in_leaves`: the Merkle tree leaves to list, the key range, and the page limits.
-pub(super) struct KeysWanted<'a> {
+pub(super) struct LeafKeyQuery<'a> {
     pub(super) leaves: &'a Leaves,
     pub(super) after: Option<&'a [u8]>,
     pub(super) upto: Option<&'a [u8]>,
@@ -104,7 +104,7 @@ pub(super) fn list_keys_in_leaves(
     store: &Store,
     keyspace: &Keyspace,
     trees: &mut MerkleTrees,
-    wanted: &KeysWanted<'_>,
+    wanted: &LeafKeyQuery<'_>,
 ) -> Result<TreeResult> {
     let sets: BTreeMap<usize, LeafSet> = trees.leaves_by_group_index(wanted.leaves);
     if sets.is_empty() {
@@ -139,7 +139,7 @@ pub(super) fn list_keys_in_leaves(
             to.map_or(Bound::Excluded(end), Bound::Included),
         )?;
         while let Some((key, stored)) = range.next()? {
-            let register = register_key(key);
+            let register = parse_register_key(key);
             if register.is_some_and(is_log_key) {
                 continue;
             }

@@ -35,10 +35,10 @@ pub(super) fn acceptor_key(key: &[u8]) -> Vec<u8> {
 /// # Errors
 /// Returns [`Error::Corruption`](crate::Error::Corruption) if the stored state is malformed.
 pub fn read_acceptor(store: &Store, key: &[u8], mark: LowWaterMark) -> Result<Acceptor> {
-    Ok(with_low_water_mark(read_stored(store, key)?, mark))
+    Ok(with_low_water_mark(read_stored_acceptor(store, key)?, mark))
 }
 
-fn read_stored(store: &Store, key: &[u8]) -> Result<Option<Acceptor>> {
+fn read_stored_acceptor(store: &Store, key: &[u8]) -> Result<Option<Acceptor>> {
     let stored = store.get(&acceptor_key(key))?;
     stored.map(|stored| Acceptor::decode(&stored)).transpose()
 }
@@ -67,7 +67,7 @@ pub(super) fn register_digest(acceptor: &Acceptor) -> Option<u64> {
 }
 
 /// Adds a stored register to Merkle trees that are being built.
-pub(super) fn add_to_trees(
+pub(super) fn add_register_to_merkle_trees(
     trees: &mut MerkleTrees,
     keys: &Keyspace,
     key: &[u8],
@@ -132,8 +132,8 @@ impl Replica {
             }
             (_, None) => unreachable!("every register operation except a scan must have a key"),
         };
-        self.keys.check(&key)?;
-        let stored = read_stored(&self.store, &key)?;
+        self.keys.validate_key(&key)?;
+        let stored = read_stored_acceptor(&self.store, &key)?;
         let asks = matches!(op, RegisterOp::Query(_));
         let mut mark = self.metadata.low_water_mark;
         if asks {
@@ -167,7 +167,9 @@ impl Replica {
                 }
                 (Vote::Taken, changed)
             }
-            RegisterOp::Erase(_, ballot) => return self.erase_register(&key, ballot, acceptor),
+            RegisterOp::Erase(_, ballot) => {
+                return self.erase_register_if_unchanged(&key, ballot, acceptor);
+            }
         };
         if dirty {
             self.put_acceptor(&key, old_digest, &acceptor);
@@ -182,7 +184,7 @@ impl Replica {
 
     /// Erases a register, unless another proposal has been promised or accepted since its tombstone was accepted under
     /// `ballot`.
-    fn erase_register(
+    fn erase_register_if_unchanged(
         &mut self,
         key: &Bytes,
         ballot: Ballot,
@@ -211,7 +213,7 @@ impl Replica {
             &acceptor.state,
         ));
         self.batch.delete(acceptor_key(key));
-        self.stage_digest(key, register_digest(&acceptor), None);
+        self.stage_digest_change(key, register_digest(&acceptor), None);
         self.put_low_water_mark(mark);
         self.commit_staged()?;
         Ok((
@@ -322,7 +324,7 @@ impl Replica {
         acceptor: &Acceptor,
     ) {
         if !is_log_key(key) {
-            self.stage_digest(key, old_digest, register_digest(acceptor));
+            self.stage_digest_change(key, old_digest, register_digest(acceptor));
         }
         acceptor.encode(&mut self.scratch);
         self.batch.put(acceptor_key(key), &self.scratch);

@@ -8,7 +8,7 @@ use crate::{Error, Result, crdt};
 
 /// Applies a removal to `cell`, after merging in the cell that was read for the removal. Returns the result of the
 /// write and whether that merge changed anything.
-pub(crate) fn remove(
+pub(crate) fn apply_removal_to_cell(
     cell: &mut Cell,
     (policy, resolve): (&Policy, &dyn Resolve),
     removal: &Removal,
@@ -20,7 +20,9 @@ pub(crate) fn remove(
         None => Merged::Nothing,
     };
     let (version, superseded) = match (policy, &removal.part) {
-        (Policy::Crdt(kind), _) => apply_removal(*kind, cell, removal, context, writer)?,
+        (Policy::Crdt(kind), _) => {
+            crdt_version_after_removal(*kind, cell, removal, context, writer)?
+        }
         (_, None) => (Version::tombstone(writer.stamp), context.clone()),
         (_, Some(_)) => return Err(Error::invalid("this table holds plain values: put them")),
     };
@@ -30,7 +32,7 @@ pub(crate) fn remove(
 }
 
 /// Returns the new version of a CRDT with the removal applied, and the causal context that this version supersedes.
-fn apply_removal(
+fn crdt_version_after_removal(
     kind: crdt::Kind,
     cell: &Cell,
     removal: &Removal,

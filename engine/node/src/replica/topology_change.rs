@@ -8,7 +8,7 @@ use bytes::Bytes;
 
 use super::cells::{StoredCell, cells_after};
 use super::hints::HintCount;
-use super::keyspace::{REGISTERS, is_cell};
+use super::keyspace::{REGISTERS, is_cell_key};
 use super::metadata::{DROPPING, MOVED, PROGRESS, TOPOLOGY};
 use super::op::{Disk, Page, StreamProgress, StreamWhy, TreeResult};
 use super::result::StoreResult;
@@ -56,7 +56,7 @@ impl Replica {
     /// earlier topology and could resurrect stale data.
     pub(super) fn delete_unowned_keys(&mut self) -> Result<(StoreResult, Disk)> {
         if !self.keys.is_partitioned() {
-            self.remove_unowned()?;
+            self.delete_or_hand_off_unowned()?;
         }
         self.batch.delete(DROPPING);
         self.commit_staged()?;
@@ -64,7 +64,7 @@ impl Replica {
         Ok((StoreResult::Dropped(self.hint_counts()), Disk::Dirty))
     }
 
-    fn remove_unowned(&mut self) -> Result<()> {
+    fn delete_or_hand_off_unowned(&mut self) -> Result<()> {
         let here = self.trees.local_node();
         let topology = &self.keys.topology_view().topology;
         // A draining member may hold the only copy of some writes, so it converts the deleted cells into hints for
@@ -80,23 +80,23 @@ impl Replica {
                 examined += 1;
                 let full = match key.first() {
                     Some(&REGISTERS) => Some(&key[1..]),
-                    _ if is_cell(key) => Some(key),
+                    _ if is_cell_key(key) => Some(key),
                     _ => None,
                 };
                 if full.is_some_and(|full| {
                     !is_log_key(full) && !self.keys.is_current_replica(here, full)
                 }) {
                     batch.delete(key);
-                    if is_handing_off && is_cell(key) {
+                    if is_handing_off && is_cell_key(key) {
                         let owner = self.keys.owners(key).first().copied();
-                        hints::encode(AGELESS, key, stored, &mut self.scratch);
+                        hints::encode_hint(AGELESS, key, stored, &mut self.scratch);
                         let bytes = (hints::KEY_BYTES + self.scratch.len()) as u64;
                         // If the hint limit is reached, drop the cell, as with any other hint.
                         if let Some(owner) = owner
                             && let Ok(number) = self.hints.next_sequence(owner, bytes)
                         {
                             batch.put(hints::hint_key(owner, number), &self.scratch);
-                            self.hints.add(owner, number, bytes);
+                            self.hints.record_stored_hint(owner, number, bytes);
                             kept.push((owner, HintCount { count: 1, bytes }));
                         }
                     }
@@ -110,7 +110,7 @@ impl Replica {
             let written = self.store.write(&batch, crate::storage::Durability::Os);
             if let Err(error) = written {
                 for (owner, hint) in kept {
-                    self.hints.remove(owner, hint);
+                    self.hints.record_dropped_hints(owner, hint);
                 }
                 return Err(error);
             }
@@ -150,7 +150,7 @@ impl Replica {
             }
             self.batch.put(stream_progress_key(*peer), value);
         }
-        let merged = self.merge(page.cells);
+        let merged = self.merge_cells(page.cells);
         if let (Ok(_), Some(StreamProgress { since, peer, place })) = (&merged, progress) {
             self.metadata.progress.insert(peer, (since, place));
         }
@@ -190,14 +190,14 @@ impl Replica {
         if self.keys.is_partitioned() {
             return Ok(page.into_result());
         }
-        let in_cells = after.is_none_or(is_cell);
+        let in_cells = after.is_none_or(is_cell_key);
         if in_cells {
             let mut range = cells_after(&self.store, after, None)?;
             while let Some((key, stored)) = range.next()? {
-                if !page.try_count_key(key) {
+                if !page.try_consume_key_budget(key) {
                     return Ok(page.into_result());
                 }
-                if wanted(key) && !page.try_reserve(key, stored.len()) {
+                if wanted(key) && !page.try_reserve_bytes(key, stored.len()) {
                     return Ok(page.into_result());
                 }
                 if wanted(key) {
@@ -213,11 +213,11 @@ impl Replica {
         let mut range = self.store.range(from, Bound::Excluded(&[REGISTERS + 1]))?;
         while let Some((key, stored)) = range.next()? {
             let full = &key[1..];
-            if !page.try_count_key(key) {
+            if !page.try_consume_key_budget(key) {
                 return Ok(page.into_result());
             }
             if !is_log_key(full) && wanted(full) {
-                if !page.try_reserve(key, stored.len()) {
+                if !page.try_reserve_bytes(key, stored.len()) {
                     return Ok(page.into_result());
                 }
                 let acceptor = Acceptor::decode(stored)?;
@@ -255,7 +255,7 @@ impl StreamPageBuilder {
         }
     }
 
-    fn try_count_key(&mut self, _key: &[u8]) -> bool {
+    fn try_consume_key_budget(&mut self, _key: &[u8]) -> bool {
         let more = self.keys_left > 0;
         self.keys_left = self.keys_left.saturating_sub(1);
         more
@@ -263,7 +263,7 @@ impl StreamPageBuilder {
 
     /// Reserves space for an entry of `stored` bytes plus its key, and returns whether it fits. The first entry always
     /// fits.
-    fn try_reserve(&mut self, key: &[u8], stored: usize) -> bool {
+    fn try_reserve_bytes(&mut self, key: &[u8], stored: usize) -> bool {
         let more = key.len() + stored;
         let first = self.cells.is_empty() && self.registers.is_empty();
         if self.bytes + more > self.bytes_max && !first {

@@ -62,7 +62,7 @@ impl Ring {
     /// count is out of range.
     pub fn new(members: Vec<Member>, tokens_per_node: u32, seed: u64) -> Result<Self> {
         let members = MemberList::new(members)?;
-        check_count(&members, tokens_per_node, Allocation::Random)?;
+        validate_token_settings(&members, tokens_per_node, Allocation::Random)?;
         let tokens = members
             .as_slice()
             .iter()
@@ -94,7 +94,7 @@ impl Ring {
     ) -> Result<Self> {
         let members = MemberList::new(members)?;
         let allocation = Allocation::Even { copies };
-        check_count(&members, tokens_per_node, allocation)?;
+        validate_token_settings(&members, tokens_per_node, allocation)?;
         let tokens = allocate::choose_all_tokens(&members, tokens_per_node, copies, seed)?;
         Ok(Self::from_parts(
             members,
@@ -119,9 +119,9 @@ impl Ring {
         seed: u64,
     ) -> Result<Self> {
         let members = MemberList::new(members)?;
-        check_count(&members, tokens_per_node, allocation)?;
-        check_total(tokens.len() as u64, allocation)?;
-        let ring = Self::sort_tokens(&members, tokens)?;
+        validate_token_settings(&members, tokens_per_node, allocation)?;
+        check_total_token_limit(tokens.len() as u64, allocation)?;
+        let ring = Self::validate_and_sort_tokens(&members, tokens)?;
         Ok(Self::from_parts(
             members,
             ring,
@@ -131,7 +131,7 @@ impl Ring {
         ))
     }
 
-    fn sort_tokens(
+    fn validate_and_sort_tokens(
         members: &MemberList,
         mut tokens: Vec<(Token, NodeId)>,
     ) -> Result<Vec<(Token, NodeId)>> {
@@ -205,7 +205,7 @@ impl Ring {
     /// Returns the same errors as [`Ring::new`] or [`Ring::allocated`].
     pub fn with(&self, member: Member) -> Result<Self> {
         let members = self.members.with_member(member)?;
-        check_count(&members, self.tokens_per_node, self.allocation)?;
+        validate_token_settings(&members, self.tokens_per_node, self.allocation)?;
         let mut tokens = self.tokens.clone();
         match self.allocation {
             Allocation::Random => {
@@ -220,7 +220,7 @@ impl Ring {
                 self.seed,
             )),
         }
-        check_total(tokens.len() as u64, self.allocation)?;
+        check_total_token_limit(tokens.len() as u64, self.allocation)?;
         Ok(self.with_members_and_tokens(members, tokens))
     }
 
@@ -325,7 +325,11 @@ fn balanced_tokens(
         .collect()
 }
 
-fn check_count(members: &MemberList, tokens_per_node: u32, allocation: Allocation) -> Result<()> {
+fn validate_token_settings(
+    members: &MemberList,
+    tokens_per_node: u32,
+    allocation: Allocation,
+) -> Result<()> {
     if !(1..=TOKENS_PER_NODE_MAX).contains(&tokens_per_node) {
         return Err(Error::invalid(format!(
             "{tokens_per_node} tokens per node: use 1 to {TOKENS_PER_NODE_MAX}"
@@ -337,10 +341,10 @@ fn check_count(members: &MemberList, tokens_per_node: u32, allocation: Allocatio
         ));
     }
     let count = |member: &Member| u64::from(tokens_per_node) * u64::from(member.weight);
-    check_total(members.as_slice().iter().map(count).sum(), allocation)
+    check_total_token_limit(members.as_slice().iter().map(count).sum(), allocation)
 }
 
-fn check_total(total: u64, allocation: Allocation) -> Result<()> {
+fn check_total_token_limit(total: u64, allocation: Allocation) -> Result<()> {
     let (limit, what) = match allocation {
         Allocation::Random => (RING_TOKENS_MAX, "the limit"),
         Allocation::Even { .. } => (ALLOCATION_TOKENS_MAX, "the limit for allocated tokens"),

@@ -3,7 +3,7 @@
 
 use super::Token;
 use super::members::MemberList;
-use super::sweep::{ZoneRule, for_each_segment};
+use super::sweep::{ZoneRule, for_each_preference_list};
 use crate::NodeId;
 use crate::base::id::Nodes;
 
@@ -58,7 +58,7 @@ impl SegmentTable {
         let count = members.as_slice().len();
         let listed = count.min(LISTED);
         let mut lists = vec![0; tokens.len() * listed];
-        for_each_segment(
+        for_each_preference_list(
             &owners,
             count,
             &ZoneRule::from_members(members),

@@ -14,7 +14,7 @@ use super::members::MemberList;
 pub(super) type MemberIndex = u8;
 
 /// A preference list, stored as member indices.
-pub(super) type Indices = SmallVec<[MemberIndex; 8]>;
+pub(super) type ReplicaIndexList = SmallVec<[MemberIndex; 8]>;
 
 /// The zone of each member and the number of zones, as needed for zone-aware replica selection.
 #[derive(Clone, Debug)]
@@ -57,10 +57,10 @@ impl ZoneRule {
         &self,
         order: impl Iterator<Item = MemberIndex>,
         wanted: usize,
-        list: &mut Indices,
+        list: &mut ReplicaIndexList,
     ) -> Option<usize> {
         list.clear();
-        let mut passed_over = Indices::new();
+        let mut passed_over = ReplicaIndexList::new();
         let (mut used, mut looked_at) = (0_u128, None);
         for (index, member) in order.enumerate() {
             let zone = 1 << self.zone_of[usize::from(member)];
@@ -91,7 +91,7 @@ impl ZoneRule {
 /// they may exceed the number of tokens. A walk that finds too few replicas ends after one full lap.
 ///
 /// `owners` holds the member index of each token in ring order, and `members` is the number of members.
-pub(super) fn for_each_segment(
+pub(super) fn for_each_preference_list(
     owners: &[MemberIndex],
     members: usize,
     rule: &ZoneRule,
@@ -103,7 +103,7 @@ pub(super) fn for_each_segment(
     for owner in owners.iter().rev() {
         move_member_to_front(&mut order, *owner);
     }
-    let mut list = Indices::new();
+    let mut list = ReplicaIndexList::new();
     for (token, owner) in owners.iter().enumerate().rev() {
         move_member_to_front(&mut order, *owner);
         rule.select_replicas(order.iter().copied(), wanted, &mut list);

@@ -35,7 +35,7 @@ struct Quotas {
 
 /// The rules for which nodes a joining node may take a replica from, in the order they are tried.
 #[derive(Clone, Copy)]
-enum Take {
+enum ReplicaTransferRule {
     /// Take from nodes above their replica quota, and take a primary only from nodes also above their primary quota.
     Gently,
     /// Take from any node above its replica quota.
@@ -186,7 +186,11 @@ impl CellTable {
                 .iter_mut()
                 .for_each(|list| list.push(member.node)),
             false => {
-                for take in [Take::Gently, Take::Surplus, Take::Anything] {
+                for take in [
+                    ReplicaTransferRule::Gently,
+                    ReplicaTransferRule::Surplus,
+                    ReplicaTransferRule::Anything,
+                ] {
                     table.transfer_replicas(member.node, &mut quotas, &order, take);
                 }
             }
@@ -204,7 +208,7 @@ impl CellTable {
         joiner: NodeId,
         quotas: &mut Quotas,
         order: &[usize],
-        take: Take,
+        take: ReplicaTransferRule,
     ) {
         let own = self.index_of(joiner);
         let zone = self.members.as_slice()[own].zone;
@@ -224,14 +228,17 @@ impl CellTable {
             }
             let moves_first = quotas.surplus_primaries(self.index_of(self.cells[*cell][0])) > 0
                 && quotas.surplus_primaries(own) < 0;
-            let Some(rank) = self.most_loaded_replica(*cell, joiner, quotas, moves_first) else {
+            let Some(rank) = self.replica_index_to_replace(*cell, joiner, quotas, moves_first)
+            else {
                 continue;
             };
             let from = self.index_of(self.cells[*cell][rank]);
             let may = match take {
-                Take::Gently => quotas.surplus_replicas(from) > 0 && (rank > 0 || moves_first),
-                Take::Surplus => quotas.surplus_replicas(from) > 0,
-                Take::Anything => quotas.surplus_replicas(from) >= 0,
+                ReplicaTransferRule::Gently => {
+                    quotas.surplus_replicas(from) > 0 && (rank > 0 || moves_first)
+                }
+                ReplicaTransferRule::Surplus => quotas.surplus_replicas(from) > 0,
+                ReplicaTransferRule::Anything => quotas.surplus_replicas(from) >= 0,
             };
             if !must && !may {
                 continue;
@@ -249,7 +256,7 @@ impl CellTable {
     /// Returns the position in the cell's list of the replica that `joiner` should replace: the most loaded one that
     /// can go without losing zone diversity. The primary is chosen only if `moves_first` is set or no other replica
     /// qualifies.
-    fn most_loaded_replica(
+    fn replica_index_to_replace(
         &self,
         cell: usize,
         joiner: NodeId,

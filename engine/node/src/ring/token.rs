@@ -35,7 +35,7 @@ impl Token {
 
     /// Returns the position as a fraction of the whole ring, from 0 to 1.
     #[must_use]
-    pub fn turn(self) -> f64 {
+    pub fn ring_fraction(self) -> f64 {
         self.0 as f64 / RING
     }
 }
@@ -46,6 +46,15 @@ pub(super) const RING: f64 = (1_u128 << 64) as f64;
 impl fmt::Display for Token {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:016x}", self.0)
+    }
+}
+
+impl Token {
+    /// The old name of [`Self::ring_fraction`].
+    #[deprecated(since = "0.2.0", note = "renamed to `ring_fraction`")]
+    #[must_use]
+    pub fn turn(self) -> f64 {
+        self.ring_fraction()
     }
 }
 

@@ -46,7 +46,7 @@ fn requests_over_the_in_flight_limit_are_overloaded() {
     assert_eq!(one.node.stats().overloaded, 1);
     assert!(
         one.node
-            .bounds()
+            .queue_sizes_and_limits()
             .iter()
             .all(|(_, count, most)| count <= most)
     );

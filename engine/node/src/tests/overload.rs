@@ -39,7 +39,7 @@ fn overloaded_node_replies_busy_until_its_disk_catches_up() {
     assert_eq!(one.waiting.len(), OPERATIONS_PENDING_MAX);
     assert!(
         one.node
-            .bounds()
+            .queue_sizes_and_limits()
             .iter()
             .all(|(_, count, most)| count <= most)
     );

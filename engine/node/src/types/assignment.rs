@@ -95,7 +95,7 @@ impl PartitionAssignment {
         let mut chosen = Vec::new();
         while chosen.len() < self.replication {
             let free = ranked.iter().filter(|member| !chosen.contains(*member));
-            let best = free.min_by_key(|member| self.in_same_zone(&chosen, **member));
+            let best = free.min_by_key(|member| self.count_in_same_zone(&chosen, **member));
             chosen.extend(best);
         }
         self.to_node_ids(&chosen)
@@ -105,7 +105,7 @@ impl PartitionAssignment {
         members.iter().map(|at| self.members[*at].node).collect()
     }
 
-    fn in_same_zone(&self, chosen: &[usize], member: usize) -> usize {
+    fn count_in_same_zone(&self, chosen: &[usize], member: usize) -> usize {
         let zones = chosen.iter().map(|other| self.members[*other].zone);
         zones
             .filter(|zone| *zone == self.members[member].zone)
@@ -140,7 +140,7 @@ impl PartitionAssignment {
                     let chosen = &mut placed[partition];
                     if chosen.len() == self.replication
                         || chosen.contains(&member)
-                        || self.in_same_zone(chosen, member) >= per_zone
+                        || self.count_in_same_zone(chosen, member) >= per_zone
                     {
                         continue;
                     }

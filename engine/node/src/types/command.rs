@@ -89,8 +89,8 @@ impl KeyWrite {
                 put_signed(out, *by);
             }
         }
-        put_optional(out, self.idempotency_key);
-        put_optional(out, self.ttl_ms);
+        put_optional_varint(out, self.idempotency_key);
+        put_optional_varint(out, self.ttl_ms);
         out.push(u8::from(self.renews));
     }
 
@@ -261,7 +261,7 @@ pub fn describe_entry(entry: &LogEntry) -> String {
     }
 }
 
-pub(crate) fn put_optional(out: &mut Vec<u8>, number: Option<u64>) {
+pub(crate) fn put_optional_varint(out: &mut Vec<u8>, number: Option<u64>) {
     out.push(u8::from(number.is_some()));
     if let Some(number) = number {
         put_varint(out, number);

@@ -18,7 +18,9 @@ mod write;
 
 pub(crate) use assignment::PartitionAssignment;
 pub use command::describe_entry;
-pub(crate) use command::{KeyWrite, LogCommand, WriteOrigin, put_optional, read_optional_varint};
+pub(crate) use command::{
+    KeyWrite, LogCommand, WriteOrigin, put_optional_varint, read_optional_varint,
+};
 #[allow(deprecated)]
 pub use deprecated::{Floor, Shape};
 pub use level::{Level, Need};

@@ -10,7 +10,7 @@
 
 use bytes::Bytes;
 
-use super::command::{put_optional, read_optional_varint};
+use super::command::{put_optional_varint, read_optional_varint};
 use super::partition::PartitionId;
 use super::register::{Condition, Edit, RegisterState};
 use super::request::RequestKind;
@@ -265,7 +265,7 @@ impl ServiceWrite {
         };
         let mut out = vec![tag];
         put_varint(&mut out, number);
-        put_optional(&mut out, option);
+        put_optional_varint(&mut out, option);
         strings.iter().for_each(|it| put_slice(&mut out, it));
         let conditions = [&[Condition::Value(out.into())], conditions].concat();
         RequestKind::Cas { conditions, edit }

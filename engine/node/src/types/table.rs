@@ -74,7 +74,7 @@ impl Table {
     ///
     /// # Errors
     /// Returns [`Error::Corruption`] if a stored value is not a valid state of the table's CRDT.
-    pub fn shown(&self, cell: &Cell, now: Wall) -> Result<Vec<Bytes>> {
+    pub fn visible_values(&self, cell: &Cell, now: Wall) -> Result<Vec<Bytes>> {
         if let Policy::Crdt(kind) = &self.policy {
             // Consider every stored state, including those written by retries, because they may also contain other
             // updates.
@@ -189,7 +189,7 @@ impl Tables {
     /// one.
     #[must_use]
     pub fn resolve(&self, key: &[u8]) -> &dyn Resolve {
-        let table = self.of(key);
+        let table = self.table_for_key(key);
         match (&self.causality, &table.policy) {
             (Some(custom), Policy::Siblings | Policy::Merge(_)) => custom,
             _ => table.resolve(),
@@ -247,7 +247,7 @@ impl Tables {
 
     /// Returns the table that a table-prefixed key belongs to, or the default table if the key's table id is unknown.
     #[must_use]
-    pub fn of(&self, key: &[u8]) -> &Table {
+    pub fn table_for_key(&self, key: &[u8]) -> &Table {
         let id = key.first().copied().unwrap_or(0);
         self.all.get(usize::from(id)).unwrap_or(&self.all[0])
     }
@@ -302,5 +302,22 @@ impl Tables {
     #[must_use]
     pub fn asked_at(self, read: Level, write: Level) -> Self {
         self.with_default_levels(read, write)
+    }
+}
+
+impl Table {
+    /// The old name of [`Self::visible_values`].
+    #[deprecated(since = "0.2.0", note = "renamed to `visible_values`")]
+    pub fn shown(&self, cell: &Cell, now: Wall) -> Result<Vec<Bytes>> {
+        self.visible_values(cell, now)
+    }
+}
+
+impl Tables {
+    /// The old name of [`Self::table_for_key`].
+    #[deprecated(since = "0.2.0", note = "renamed to `table_for_key`")]
+    #[must_use]
+    pub fn of(&self, key: &[u8]) -> &Table {
+        self.table_for_key(key)
     }
 }

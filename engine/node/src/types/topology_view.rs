@@ -75,7 +75,7 @@ impl TopologyView {
     ///
     /// # Errors
     /// Returns the errors of [`derive_placement`] if the document's members don't form a valid placement.
-    pub fn of(&self, topology: Topology) -> Result<Self> {
+    pub fn for_topology(&self, topology: Topology) -> Result<Self> {
         let owners = match self.matching_placement(&topology) {
             Some(owners) => Arc::clone(owners),
             None => {
@@ -186,6 +186,14 @@ pub fn log_epoch(key: &[u8]) -> Option<u64> {
     number.try_into().ok().map(u64::from_be_bytes)
 }
 
+impl TopologyView {
+    /// The old name of [`Self::for_topology`].
+    #[deprecated(since = "0.2.0", note = "renamed to `for_topology`")]
+    pub fn of(&self, topology: Topology) -> Result<Self> {
+        self.for_topology(topology)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -212,8 +220,8 @@ mod tests {
             let founding = TopologyView::founding(placement);
             let mut view = founding.clone();
             let mut follow = |document: Topology| {
-                let alone = founding.of(document.clone()).unwrap();
-                view = view.of(document).unwrap();
+                let alone = founding.for_topology(document.clone()).unwrap();
+                view = view.for_topology(document).unwrap();
                 for key in 0..200_u32 {
                     let key = key.to_be_bytes();
                     let both = |view: &TopologyView| {

@@ -63,7 +63,7 @@ pub enum WriteChange {
 impl WriteChange {
     /// Returns whether the read that preceded a removal reached a strict quorum. Returns `None` if this change involved
     /// no such read.
-    pub(crate) fn pre_read_promise(&self) -> Option<Promise> {
+    pub(crate) fn pre_read_quorum_guarantee(&self) -> Option<Promise> {
         match self {
             Self::Remove(removal) => removal.learnt.as_ref().map(|learnt| learnt.promise),
             Self::Value(_) | Self::Crdt(_) => None,

@@ -167,12 +167,13 @@ impl FailoverElection {
         self.nodes.len() / 2 + 1
     }
 
-    fn kind(&self) -> Option<FailoverKind> {
+    fn current_attempt_kind(&self) -> Option<FailoverKind> {
         self.attempt.as_ref().map(|attempt| attempt.request.kind)
     }
 
     pub fn is_candidate(&self) -> bool {
-        self.kind().is_some_and(|kind| kind != FailoverKind::Poll)
+        self.current_attempt_kind()
+            .is_some_and(|kind| kind != FailoverKind::Poll)
     }
 
     /// Returns when the next poll starts, unless a poll or an election is in progress.
@@ -184,7 +185,7 @@ impl FailoverElection {
     pub fn reset_primary_timeout(&mut self, now: Mono) {
         self.poll_at = now.after(self.options.election);
         self.failed_since = None;
-        if self.kind() != Some(FailoverKind::Manual) {
+        if self.current_attempt_kind() != Some(FailoverKind::Manual) {
             self.attempt = None;
         }
     }
@@ -200,7 +201,7 @@ impl FailoverElection {
         self.reset_primary_timeout(now);
     }
 
-    pub fn start(&mut self, now: Mono, kind: FailoverKind, position: LogPosition) {
+    pub fn start_attempt(&mut self, now: Mono, kind: FailoverKind, position: LogPosition) {
         let epoch = match kind {
             FailoverKind::Poll => 0,
             _ => self.used_epoch.saturating_add(1),
@@ -222,7 +223,7 @@ impl FailoverElection {
     pub fn tick(&mut self, now: Mono, position: LogPosition, config: &GroupConfig) {
         let Some(attempt) = &self.attempt else {
             if now >= self.poll_at {
-                self.start(now, FailoverKind::Poll, position);
+                self.start_attempt(now, FailoverKind::Poll, position);
             }
             return;
         };
@@ -246,7 +247,7 @@ impl FailoverElection {
                 0 => FailoverKind::Automatic,
                 _ => FailoverKind::LastResort,
             };
-            self.start(now, kind, position);
+            self.start_attempt(now, kind, position);
         } else if expired || lost {
             if polling {
                 self.failed_since = None;
@@ -260,7 +261,7 @@ impl FailoverElection {
         }
     }
 
-    pub fn take_request(&mut self) -> Option<FailoverRequest> {
+    pub fn take_request_to_send(&mut self) -> Option<FailoverRequest> {
         let due = core::mem::take(&mut self.send);
         let attempt = self.attempt.as_ref().filter(|_| due)?;
         Some(attempt.request.clone())

@@ -175,7 +175,7 @@ impl Primary {
     }
 
     /// Appends an entry and commits it in the same step. This is what makes the replication asynchronous.
-    fn append(&mut self, entry: LogEntry) {
+    fn append_and_commit(&mut self, entry: LogEntry) {
         if let Payload::Config(config) = &entry.payload {
             self.config.clone_from(config);
         }
@@ -189,7 +189,7 @@ impl Primary {
             term: self.history.term,
             index: self.log.last().index + 1,
         };
-        self.append(LogEntry { position, payload });
+        self.append_and_commit(LogEntry { position, payload });
         position
     }
 
@@ -240,13 +240,14 @@ impl Primary {
             heartbeat_due: true,
             snapshot_requested: false,
         });
-        self.update_streams();
+        self.sync_streams_with_members();
     }
 
-    fn update_streams(&mut self) {
+    fn sync_streams_with_members(&mut self) {
         let Some(role) = &mut self.role else { return };
         let (config, last) = (&self.config, self.log.last().index);
-        role.streams.retain(|&id, _| config.on(id.node) == Some(id));
+        role.streams
+            .retain(|&id, _| config.member_on_node(id.node) == Some(id));
         for member in config.members().filter(|&member| member != self.id) {
             let stream = || ReplicaStream::new(member, self.history.term, self.options, last);
             role.streams.entry(member).or_insert_with(stream);
@@ -329,7 +330,7 @@ impl Primary {
             self.bump_epoch(now);
             return self.ancestors.clear();
         }
-        if !stream.on_regression(now) || self.durable.history != self.history {
+        if !stream.on_regressed_ack(now) || self.durable.history != self.history {
             return;
         }
         let backlog = self.log.base().index;
@@ -362,7 +363,7 @@ impl Primary {
                 let heartbeat = GroupMessage::Primary(PrimaryMessage::Heartbeat { epoch });
                 ready.heartbeats.push((to, heartbeat));
             }
-            stream.send(now, &self.log, self.durable.index, &mut ready.messages);
+            stream.send_pending_data(now, &self.log, self.durable.index, &mut ready.messages);
             if stream.wants_snapshot() && !role.snapshot_requested {
                 (role.snapshot_requested, ready.snapshot_wanted) = (true, true);
             }
@@ -381,7 +382,7 @@ impl Primary {
     // The replica's side.
 
     /// Returns whether `from` is the newest known primary. If not, sends `from` the newest primary's id and epoch.
-    fn accept_primary(&mut self, now: Mono, from: ReplicaId, epoch: u64) -> bool {
+    fn accept_or_redirect_primary(&mut self, now: Mono, from: ReplicaId, epoch: u64) -> bool {
         self.observe_primary(now, epoch, from);
         let current = self.newest.term == epoch && self.current_primary() == Some(from);
         if current {
@@ -412,7 +413,7 @@ impl Primary {
         {
             for entry in batch.remove() {
                 if entry.position.index == self.log.last().index + 1 {
-                    self.append(entry);
+                    self.append_and_commit(entry);
                 }
             }
         }
@@ -421,7 +422,7 @@ impl Primary {
         }
     }
 
-    fn on_chunk(&mut self, from: ReplicaId, chunk: SnapshotChunk) {
+    fn on_snapshot_chunk(&mut self, from: ReplicaId, chunk: SnapshotChunk) {
         // Within one history, a replica never moves backward, so what it has acknowledged stays true.
         if self.history == self.newest && chunk.last.index <= self.log.last().index {
             return self.send(from, self.build_ack());
@@ -468,7 +469,7 @@ impl Replicator for Primary {
             return;
         };
         if let Some(epoch) = message.claimed_epoch()
-            && !self.accept_primary(now, from, epoch)
+            && !self.accept_or_redirect_primary(now, from, epoch)
         {
             return;
         }
@@ -486,11 +487,11 @@ impl Replicator for Primary {
                 }
             }
             PrimaryMessage::Append { entries, .. } => self.on_append(now, from, entries),
-            PrimaryMessage::Snapshot { chunk, .. } => self.on_chunk(from, *chunk),
+            PrimaryMessage::Snapshot { chunk, .. } => self.on_snapshot_chunk(from, *chunk),
             PrimaryMessage::Handover { index, .. } => {
                 let caught_up = self.history == self.newest && last.index == index;
                 if caught_up && !self.election.is_candidate() {
-                    self.election.start(now, FailoverKind::Manual, last);
+                    self.election.start_attempt(now, FailoverKind::Manual, last);
                 }
             }
             PrimaryMessage::Ack { history, index } => {
@@ -498,7 +499,7 @@ impl Replicator for Primary {
             }
             PrimaryMessage::SnapshotAck(receipt) => {
                 if let Some(stream) = self.role.as_mut().and_then(|r| r.streams.get_mut(&from)) {
-                    stream.on_receipt(now, receipt);
+                    stream.on_snapshot_receipt(now, receipt);
                 }
             }
             PrimaryMessage::Superseded { epoch, primary } => {
@@ -553,7 +554,7 @@ impl Replicator for Primary {
             return Err(Rejected::Invalid);
         }
         self.append_new_entry(Payload::Config(Box::new(config)));
-        self.update_streams();
+        self.sync_streams_with_members();
         Ok(())
     }
 
@@ -578,7 +579,7 @@ impl Replicator for Primary {
         if self.log.term_at(snapshot.last.index) == Some(snapshot.last.term) {
             let sender = SnapshotSender::new(snapshot);
             for stream in role.streams.values_mut() {
-                stream.offer_snapshot(&sender);
+                stream.start_snapshot_if_needed(&sender);
             }
         }
     }
@@ -675,7 +676,7 @@ impl Replicator for Primary {
     }
 
     fn take_failover_request(&mut self) -> Option<FailoverRequest> {
-        self.election.take_request()
+        self.election.take_request_to_send()
     }
 
     fn on_failover_vote(&mut self, now: Mono, from: NodeId, vote: FailoverVote) {

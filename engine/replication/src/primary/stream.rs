@@ -89,7 +89,7 @@ impl ReplicaStream {
 
     /// Handles an acknowledgment of this primary's history.
     pub fn on_ack(&mut self, now: Mono, index: u64, log: &ReplicatedLog) {
-        if index < self.matched && !self.on_regression(now) {
+        if index < self.matched && !self.on_regressed_ack(now) {
             return;
         }
         let advanced = index > self.matched;
@@ -105,7 +105,7 @@ impl ReplicaStream {
                 }
             }
             StreamPhase::SendingSnapshot(sender)
-                if index < sender.last().index && index < log.base().index => {}
+                if index < sender.last_included_position().index && index < log.base().index => {}
             phase => {
                 *phase = StreamPhase::Streaming {
                     in_flight: VecDeque::new(),
@@ -117,7 +117,7 @@ impl ReplicaStream {
 
     /// Handles an acknowledgment that is below `matched` or belongs to another history. Returns whether the stream must
     /// restart. No restart is needed if the message may just be late, or if a snapshot is already on its way.
-    pub fn on_regression(&mut self, now: Mono) -> bool {
+    pub fn on_regressed_ack(&mut self, now: Mono) -> bool {
         self.heard_at = Some(now);
         if self.is_recent(now, self.matched_at) {
             return false;
@@ -137,21 +137,21 @@ impl ReplicaStream {
         matches!(self.phase, StreamPhase::WantsSnapshot)
     }
 
-    pub fn offer_snapshot(&mut self, sender: &SnapshotSender) {
+    pub fn start_snapshot_if_needed(&mut self, sender: &SnapshotSender) {
         if self.wants_snapshot() {
             self.phase = StreamPhase::SendingSnapshot(sender.clone());
         }
     }
 
-    pub fn on_receipt(&mut self, now: Mono, receipt: SnapshotReceipt) {
+    pub fn on_snapshot_receipt(&mut self, now: Mono, receipt: SnapshotReceipt) {
         self.heard_at = Some(now);
         if let StreamPhase::SendingSnapshot(sender) = &mut self.phase {
-            sender.acknowledge(receipt);
+            sender.on_receipt(receipt);
         }
     }
 
     /// Sends as much of the log up to index `durable` as flow control allows.
-    pub fn send(
+    pub fn send_pending_data(
         &mut self,
         now: Mono,
         log: &ReplicatedLog,
@@ -187,7 +187,9 @@ impl ReplicaStream {
                     send(PrimaryMessage::Append { epoch, entries });
                 }
             }
-            StreamPhase::SendingSnapshot(sender) if sender.last().index <= durable => {
+            StreamPhase::SendingSnapshot(sender)
+                if sender.last_included_position().index <= durable =>
+            {
                 if let Some(chunk) = sender
                     .next_chunk_to_send(now, self.options.heartbeat)
                     .map(Box::new)

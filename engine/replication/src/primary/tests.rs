@@ -298,7 +298,8 @@ fn a_lost_race_is_retried_in_a_higher_epoch() {
     c.isolate(1);
     for n in [1, 2] {
         c.with(n, |r, now| {
-            r.election.start(now, FailoverKind::Manual, r.log.last());
+            r.election
+                .start_attempt(now, FailoverKind::Manual, r.log.last());
         });
     }
     c.run(10);

@@ -69,7 +69,7 @@ impl RaftDisk {
 
 impl Raft {
     /// Returns everything that has changed since the last write, unless it can wait for a larger batch.
-    pub(super) fn next_write(&mut self) -> Option<LogWrite> {
+    pub(super) fn take_next_disk_write(&mut self) -> Option<LogWrite> {
         let disk = &mut self.disk;
         let written = *disk.in_flight.back().unwrap_or(&disk.durable);
         let last = self.log.last().index;

@@ -57,7 +57,7 @@ impl Raft {
         } else if let RaftRole::Candidate(candidate) = &mut self.role {
             candidate.yielding = false;
             self.request_votes();
-            self.count_votes(now);
+            self.advance_election_if_won(now);
         }
     }
 
@@ -85,7 +85,7 @@ impl Raft {
         self.attempts += 1;
         self.reset_election_timer(now);
         self.request_votes();
-        self.count_votes(now);
+        self.advance_election_if_won(now);
     }
 
     /// Asks every voter that hasn't answered yet.
@@ -118,8 +118,8 @@ impl Raft {
 
     /// The election restriction (§3.6.1). A committed entry is on a majority, so a candidate whose log is at least as up
     /// to date as those of a majority has every committed entry.
-    fn is_up_to_date(&self, last: LogPosition) -> bool {
-        last >= self.log.last() || self.bugs.vote_for_stale_log()
+    fn is_candidate_log_up_to_date(&self, last: LogPosition) -> bool {
+        last >= self.log.last() || self.bugs.votes_for_stale_log()
     }
 
     pub(super) fn on_request_pre_vote(
@@ -129,7 +129,7 @@ impl Raft {
         term: u64,
         last: LogPosition,
     ) {
-        let granted = term > self.hard.term && self.is_up_to_date(last);
+        let granted = term > self.hard.term && self.is_candidate_log_up_to_date(last);
         // Two replicas that time out together would both pass the pre-vote and then split the real vote, which costs
         // another timeout. So one of them yields. The tie-break lasts for one tick, in case its winner can't be elected.
         if granted
@@ -160,7 +160,7 @@ impl Raft {
     ) {
         let has_leader = matches!(&self.role, RaftRole::Follower(f) if f.leader.is_some());
         let available = self.hard.vote.map_or(!has_leader, |vote| vote == from);
-        let granted = term == self.hard.term && available && self.is_up_to_date(last);
+        let granted = term == self.hard.term && available && self.is_candidate_log_up_to_date(last);
         if granted && self.hard.vote.is_none() {
             self.hard.vote = Some(from);
             self.become_follower(now);
@@ -192,19 +192,21 @@ impl Raft {
                 Ok(known) => candidate.answers[known].1 |= granted,
                 Err(place) => candidate.answers.insert(place, (from, granted)),
             }
-            self.count_votes(now);
+            self.advance_election_if_won(now);
         }
     }
 
-    pub(super) fn count_votes(&mut self, now: Mono) {
+    pub(super) fn advance_election_if_won(&mut self, now: Mono) {
         let RaftRole::Candidate(candidate) = &self.role else {
             return;
         };
-        let won = self.configs.majority(|voter| match voter == self.id {
-            // The candidate's own vote counts only once it is on disk, like any other.
-            true => candidate.pre_vote || self.disk.is_durable(self.hard),
-            false => candidate.answers.contains(&(voter, true)),
-        });
+        let won = self
+            .configs
+            .highest_majority_value(|voter| match voter == self.id {
+                // The candidate's own vote counts only once it is on disk, like any other.
+                true => candidate.pre_vote || self.disk.is_durable(self.hard),
+                false => candidate.answers.contains(&(voter, true)),
+            });
         match (won && !candidate.yielding, candidate.pre_vote) {
             (true, true) => self.start_election(now, false, false),
             (true, false) => self.become_leader(now),
@@ -213,14 +215,16 @@ impl Raft {
     }
 
     /// Steps down if a majority has been silent for an election timeout, so that clients look for another leader.
-    pub(super) fn check_quorum(&mut self, now: Mono) {
+    pub(super) fn step_down_if_quorum_lost(&mut self, now: Mono) {
         let RaftRole::Leader(leader) = &self.role else {
             return;
         };
-        let heard_at = self.configs.majority(|voter| match leader.peer(voter) {
-            Some(peer) => peer.heard_at.unwrap_or(peer.added_at),
-            None => now,
-        });
+        let heard_at = self
+            .configs
+            .highest_majority_value(|voter| match leader.peer(voter) {
+                Some(peer) => peer.heard_at.unwrap_or(peer.added_at),
+                None => now,
+            });
         if self.options.check_quorum && now.since(heard_at) >= self.options.election {
             self.become_follower(now);
         }
@@ -228,7 +232,7 @@ impl Raft {
 
     /// Steps down if the leader's disk hangs while the followers keep committing. The host can't apply entries or serve
     /// reads until its write finishes, and the leader's heartbeats would keep a healthy replica from taking over.
-    pub(super) fn check_own_disk(&mut self, now: Mono) {
+    pub(super) fn step_down_if_disk_stalled(&mut self, now: Mono) {
         let RaftRole::Leader(leader) = &mut self.role else {
             return;
         };
@@ -247,7 +251,11 @@ impl Raft {
     }
 
     /// Starts a transfer. The leader stops accepting commands, so that its successor can catch up.
-    pub(super) fn start_transfer(&mut self, now: Mono, to: ReplicaId) -> Result<(), Rejected> {
+    pub(super) fn start_leadership_transfer(
+        &mut self,
+        now: Mono,
+        to: ReplicaId,
+    ) -> Result<(), Rejected> {
         let RaftRole::Leader(leader) = &mut self.role else {
             return Err(Rejected::NotLeader);
         };

@@ -38,7 +38,7 @@ impl Raft {
     }
 
     /// Returns whether the log contains an entry of the leader's log, and therefore also all entries before it.
-    fn contains(&mut self, position: LogPosition) -> bool {
+    fn check_log_matches_leader_at(&mut self, position: LogPosition) -> bool {
         let base = self.log.base();
         let found = match position.index < base.index {
             // Compacted entries are committed, so every leader has the same ones.
@@ -56,8 +56,8 @@ impl Raft {
         if self.configs.latest().voters.is_empty() {
             return false;
         }
-        (self.bugs.skip_log_check() && previous.index <= self.log.last().index)
-            || self.contains(previous)
+        (self.bugs.skips_log_consistency_check() && previous.index <= self.log.last().index)
+            || self.check_log_matches_leader_at(previous)
     }
 
     pub(super) fn on_append_entries(
@@ -79,14 +79,14 @@ impl Raft {
             }
         } else {
             self.append_after(leader, previous, entries);
-            while let Some((previous, entries)) = self.take_early_append() {
+            while let Some((previous, entries)) = self.take_ready_buffered_append() {
                 self.append_after(leader, previous, entries);
             }
         }
         self.adopt_leader_commit(commit);
     }
 
-    fn take_early_append(&mut self) -> Option<(LogPosition, Vec<LogEntry>)> {
+    fn take_ready_buffered_append(&mut self) -> Option<(LogPosition, Vec<LogEntry>)> {
         let RaftRole::Follower(follower) = &mut self.role else {
             return None;
         };
@@ -102,7 +102,7 @@ impl Raft {
         let last = previous.index + entries.len() as u64;
         for entry in entries {
             // Only a conflict truncates the log. A delayed append must not remove the entries that came after it.
-            if self.contains(entry.position) {
+            if self.check_log_matches_leader_at(entry.position) {
                 continue;
             }
             if self.diverged {
@@ -159,7 +159,7 @@ impl Raft {
 
     /// Returns the highest index that matches the leader's log and would survive a crash.
     fn durable_match_index(&self, follower: &RaftFollower) -> u64 {
-        match self.bugs.early_append_ack() {
+        match self.bugs.acks_append_before_durable() {
             false => follower.verified.min(self.disk.durable_index()),
             true => follower.verified,
         }
@@ -238,7 +238,7 @@ impl Raft {
     pub(super) fn on_install_snapshot(&mut self, leader: ReplicaId, chunk: SnapshotChunk) {
         let last = chunk.last;
         // If the log already covers the snapshot, installing it would discard entries that may have been acknowledged.
-        let covered = self.contains(last);
+        let covered = self.check_log_matches_leader_at(last);
         let RaftRole::Follower(follower) = &mut self.role else {
             return;
         };

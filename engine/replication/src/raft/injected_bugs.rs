@@ -8,7 +8,7 @@ pub(super) struct RaftBugs(pub(super) Option<Mutant>);
 
 impl RaftBugs {
     /// The leader appends no no-op entry, and commits entries of earlier terms by counting replicas.
-    pub(super) fn commit_old_term(self) -> bool {
+    pub(super) fn commits_old_term_entries(self) -> bool {
         self.0 == Some(Mutant::CommitOldTerm)
     }
 
@@ -18,7 +18,7 @@ impl RaftBugs {
     }
 
     /// The leader serves reads without confirming that it is still the leader.
-    pub(super) fn deposed_read(self) -> bool {
+    pub(super) fn reads_without_confirming_leadership(self) -> bool {
         self.0 == Some(Mutant::DeposedRead)
     }
 
@@ -33,22 +33,22 @@ impl RaftBugs {
     }
 
     /// A voter doesn't compare the candidate's log with its own.
-    pub(super) fn vote_for_stale_log(self) -> bool {
+    pub(super) fn votes_for_stale_log(self) -> bool {
         self.0 == Some(Mutant::VoteForStaleLog)
     }
 
     /// A follower acknowledges entries before they are on disk.
-    pub(super) fn early_append_ack(self) -> bool {
+    pub(super) fn acks_append_before_durable(self) -> bool {
         self.0 == Some(Mutant::EarlyAppendAck)
     }
 
     /// A follower doesn't compare the term of the entry before an append.
-    pub(super) fn skip_log_check(self) -> bool {
+    pub(super) fn skips_log_consistency_check(self) -> bool {
         self.0 == Some(Mutant::SkipLogCheck)
     }
 
     /// A new leader serves reads before it has committed an entry of its own term.
-    pub(super) fn read_before_commit(self) -> bool {
+    pub(super) fn reads_before_first_commit(self) -> bool {
         self.0 == Some(Mutant::ReadBeforeCommit)
     }
 }

@@ -174,7 +174,7 @@ impl Raft {
         let others = self.configs.latest().members().filter(|&id| id != self.id);
         let peers = others.map(|id| RaftPeer::new(id, next, now)).collect();
         // The leader can't tell which of its entries are committed until it commits one of its own term (§6.4).
-        if !self.bugs.commit_old_term() {
+        if !self.bugs.commits_old_term_entries() {
             self.append_new_entry(Payload::Noop);
         }
         self.role = RaftRole::Leader(RaftLeader {
@@ -300,7 +300,7 @@ impl Raft {
         Some(peer)
     }
 
-    pub(super) fn on_appended(&mut self, now: Mono, from: ReplicaId, index: u64) {
+    pub(super) fn on_append_ack(&mut self, now: Mono, from: ReplicaId, index: u64) {
         let (base, last) = (self.log.base().index, self.log.last().index);
         let Some(peer) = self.record_reply_from(now, from) else {
             return;
@@ -315,7 +315,7 @@ impl Raft {
                 peer.in_flight.first().map_or(peer.next - 1, |a| a.previous)
             }
             PeerFlow::NeedsSnapshot => base,
-            PeerFlow::Snapshot(sender) => base.min(sender.last().index),
+            PeerFlow::Snapshot(sender) => base.min(sender.last_included_position().index),
         };
         if index >= needed {
             peer.flow = PeerFlow::Pipeline;
@@ -334,13 +334,17 @@ impl Raft {
         let RaftRole::Leader(leader) = &mut self.role else {
             return;
         };
-        let index = self.configs.majority(|voter| match leader.peer(voter) {
-            Some(peer) => peer.matched,
-            None => self.disk.durable_index(),
-        });
+        let index = self
+            .configs
+            .highest_majority_value(|voter| match leader.peer(voter) {
+                Some(peer) => peer.matched,
+                None => self.disk.durable_index(),
+            });
         // An entry of an earlier term can be overwritten even when a majority has it (§3.6.2, figure 3.7). It commits
         // only together with an entry of the current term.
-        if index <= self.commit || (index < leader.term_start && !self.bugs.commit_old_term()) {
+        if index <= self.commit
+            || (index < leader.term_start && !self.bugs.commits_old_term_entries())
+        {
             return;
         }
         let own = self.log.after(self.commit.max(leader.term_start));
@@ -388,7 +392,7 @@ impl Raft {
     /// Retransmits an append that the follower still lacks when it answers a heartbeat sent at least one tick later.
     ///
     /// A plain timeout would also retransmit to followers that are down, or are only waiting for a slow disk.
-    pub(super) fn detect_lost_append(
+    pub(super) fn retransmit_if_append_lost(
         &mut self,
         now: Mono,
         from: ReplicaId,
@@ -453,7 +457,7 @@ impl Raft {
         };
         let catching_up = leader.peers.iter().filter(|peer| peer.catching_up);
         let needed = catching_up.map(|peer| match &peer.flow {
-            PeerFlow::Snapshot(sender) => sender.last().index,
+            PeerFlow::Snapshot(sender) => sender.last_included_position().index,
             _ => peer.matched,
         });
         let affordable = needed.filter(|&after| {
@@ -466,7 +470,7 @@ impl Raft {
         affordable.fold(index, u64::min)
     }
 
-    pub(super) fn on_snapshot_received(
+    pub(super) fn on_snapshot_receipt(
         &mut self,
         now: Mono,
         from: ReplicaId,
@@ -475,7 +479,7 @@ impl Raft {
         if let Some(peer) = self.record_reply_from(now, from)
             && let PeerFlow::Snapshot(sender) = &mut peer.flow
         {
-            sender.acknowledge(receipt);
+            sender.on_receipt(receipt);
         }
     }
 }

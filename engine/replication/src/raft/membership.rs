@@ -67,7 +67,10 @@ impl ConfigHistory {
     }
 
     /// Returns the highest value that a majority of the voters has reached.
-    pub(super) fn majority<T: Copy + Default + Ord>(&self, value: impl Fn(ReplicaId) -> T) -> T {
+    pub(super) fn highest_majority_value<T: Copy + Default + Ord>(
+        &self,
+        value: impl Fn(ReplicaId) -> T,
+    ) -> T {
         let voters = self.latest().voters.iter();
         let mut values: SmallVec<[T; 7]> = voters.map(|&voter| value(voter)).collect();
         values.sort_unstable_by(|a, b| b.cmp(a));

@@ -131,7 +131,7 @@ impl Raft {
     }
 
     /// Applies the rules for terms (§3.3), and returns whether the message should be handled.
-    fn check_term(&mut self, now: Mono, from: ReplicaId, message: &RaftMessage) -> bool {
+    fn apply_term_rules(&mut self, now: Mono, from: ReplicaId, message: &RaftMessage) -> bool {
         let term = self.hard.term;
         match *message {
             RaftMessage::RequestVote {
@@ -231,8 +231,8 @@ impl Replicator for Raft {
         match self.role {
             _ if self.diverged => {}
             RaftRole::Leader(_) => {
-                self.check_quorum(now);
-                self.check_own_disk(now);
+                self.step_down_if_quorum_lost(now);
+                self.step_down_if_disk_stalled(now);
                 self.tick_leadership_transfer(now);
                 self.send_heartbeats(now, false);
             }
@@ -248,7 +248,7 @@ impl Replicator for Raft {
         if self.diverged || from == self.id || !message.is_well_formed() {
             return;
         }
-        if !self.check_term(now, from, &message) {
+        if !self.apply_term_rules(now, from, &message) {
             return;
         }
         match message {
@@ -294,7 +294,7 @@ impl Replicator for Raft {
                 self.on_install_snapshot(from, *chunk);
             }
 
-            RaftMessage::Appended { matched, .. } => self.on_appended(now, from, matched),
+            RaftMessage::Appended { matched, .. } => self.on_append_ack(now, from, matched),
             RaftMessage::AppendRejected { previous, hint, .. } => {
                 self.on_append_rejected(now, from, previous, hint);
             }
@@ -305,12 +305,12 @@ impl Replicator for Raft {
                 sent_at,
                 ..
             } => {
-                self.confirm_leadership(now, from, round, sent_at);
-                self.on_appended(now, from, matched);
-                self.detect_lost_append(now, from, received, sent_at);
+                self.record_heartbeat_ack(now, from, round, sent_at);
+                self.on_append_ack(now, from, matched);
+                self.retransmit_if_append_lost(now, from, received, sent_at);
             }
             RaftMessage::SnapshotReceived { receipt, .. } => {
-                self.on_snapshot_received(now, from, receipt);
+                self.on_snapshot_receipt(now, from, receipt);
             }
             RaftMessage::StaleTerm { .. } => {}
         }
@@ -323,7 +323,7 @@ impl Replicator for Raft {
             // This replica's vote or vote requests were held until the write finished. Restart the timer, so that the
             // wait for the disk doesn't count against the election timeout.
             self.reset_election_timer(now);
-            self.count_votes(now);
+            self.advance_election_if_won(now);
         }
         self.advance_commit(now);
     }
@@ -341,7 +341,7 @@ impl Replicator for Raft {
     }
 
     fn transfer(&mut self, now: Mono, to: ReplicaId) -> Result<(), Rejected> {
-        self.start_transfer(now, to)
+        self.start_leadership_transfer(now, to)
     }
 
     fn campaign(&mut self, now: Mono) {
@@ -370,7 +370,7 @@ impl Replicator for Raft {
             RaftRole::Leader(_) => {
                 ready.snapshot_wanted = self.replicate(now);
                 self.continue_leadership_transfer();
-                self.advance_reads(now);
+                self.process_pending_reads(now);
             }
             RaftRole::Follower(_) => self.acknowledge_durable_entries(),
             RaftRole::Candidate(_) => {}
@@ -380,7 +380,7 @@ impl Replicator for Raft {
             return;
         }
 
-        ready.write = self.next_write();
+        ready.write = self.take_next_disk_write();
         let committed = self.log.after(self.applied);
         let committed = committed.take_while(|entry| entry.position.index <= self.commit);
         ready.committed.extend(committed.cloned());

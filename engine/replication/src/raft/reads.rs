@@ -44,11 +44,11 @@ impl Raft {
 
     /// Returns whether the commit index covers everything that earlier leaders committed.
     fn knows_commit_index(&self, leader: &RaftLeader) -> bool {
-        self.commit >= leader.term_start || self.bugs.read_before_commit()
+        self.commit >= leader.term_start || self.bugs.reads_before_first_commit()
     }
 
     /// Records that a member still followed this leader when it received a round of heartbeats.
-    pub(super) fn confirm_leadership(
+    pub(super) fn record_heartbeat_ack(
         &mut self,
         now: Mono,
         from: ReplicaId,
@@ -64,17 +64,21 @@ impl Raft {
     }
 
     /// Finishes the reads whose round a majority has answered, and starts a round for the others.
-    pub(super) fn advance_reads(&mut self, now: Mono) {
+    pub(super) fn process_pending_reads(&mut self, now: Mono) {
         let RaftRole::Leader(leader) = &self.role else {
             return;
         };
         if leader.reads.is_empty() || !self.knows_commit_index(leader) {
             return;
         }
-        let confirmed = self.configs.majority(|voter| match leader.peer(voter) {
-            Some(peer) if !self.bugs.deposed_read() => peer.confirmed.map_or(0, |(round, _)| round),
-            _ => u64::MAX,
-        });
+        let confirmed = self
+            .configs
+            .highest_majority_value(|voter| match leader.peer(voter) {
+                Some(peer) if !self.bugs.reads_without_confirming_leadership() => {
+                    peer.confirmed.map_or(0, |(round, _)| round)
+                }
+                _ => u64::MAX,
+            });
         let RaftRole::Leader(leader) = &mut self.role else {
             return;
         };
@@ -98,10 +102,12 @@ impl Raft {
         }
         // A follower's promise not to vote starts when a heartbeat arrives. The leader doesn't know the arrival time,
         // so it conservatively starts the lease at the time when it sent the heartbeat.
-        let start = self.configs.majority(|voter| match leader.peer(voter) {
-            Some(peer) => peer.confirmed.map(|(_, sent_at)| sent_at),
-            None => Some(now),
-        });
+        let start = self
+            .configs
+            .highest_majority_value(|voter| match leader.peer(voter) {
+                Some(peer) => peer.confirmed.map(|(_, sent_at)| sent_at),
+                None => Some(now),
+            });
         start.is_some_and(|start| now.since(start) < self.lease_duration())
     }
 

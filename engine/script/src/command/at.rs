@@ -1,12 +1,12 @@
 //! The `at` command, which schedules a fault or a request to occur while later lines run. Example: `at 4ms kill n2`.
 
-use super::words::{LineWords, Parsed};
-use super::{ClusterAct, Instruction, parse_instruction, print_ok_after};
+use super::words::{ArgumentCursor, Parsed};
+use super::{ClusterAction, Instruction, action_printing_ok, parse_instruction};
 use crate::base::time::Mono;
 use crate::blocking::{Cluster, Ticket};
 use crate::nodes::{LineNodes, NAMING_VERBS, NodeLabels};
-use crate::send::send;
-use crate::syntax::{ScriptLine, SourcePlace};
+use crate::send::send_request;
+use crate::syntax::{ScriptLine, SourceLocation};
 use crate::values::duration;
 use crate::variables::Variables;
 use crate::{Code, Error, Result};
@@ -27,12 +27,13 @@ struct ScheduledLine {
 }
 
 impl ScheduledLine {
-    fn parse(&self, nodes: &LineNodes) -> Result<ClusterAct> {
-        let place = SourcePlace { file: "", line: 0 };
-        parse_scheduled(place, &self.line, nodes).map_err(|wrong| Error::invalid(wrong.message))
+    fn parse(&self, nodes: &LineNodes) -> Result<ClusterAction> {
+        let place = SourceLocation { file: "", line: 0 };
+        parse_scheduled_action(place, &self.line, nodes)
+            .map_err(|wrong| Error::invalid(wrong.message))
     }
 
-    fn fire(mut self, cluster: &mut Cluster) -> Result<()> {
+    fn run_or_reschedule(mut self, cluster: &mut Cluster) -> Result<()> {
         let nodes = LineNodes::new(&self.labels);
         drop(self.parse(&nodes)?);
         if !nodes.awaits_election(cluster)? {
@@ -46,38 +47,42 @@ impl ScheduledLine {
             ),
         })?;
         let interval = cluster.config().leaders.election / CHECKS_PER_ELECTION_TIMEOUT;
-        cluster.schedule_action_at(cluster.now().after(interval), |cluster| self.fire(cluster))
+        cluster.schedule_action_at(cluster.now().after(interval), |cluster| {
+            self.run_or_reschedule(cluster)
+        })
     }
 }
 
-pub(super) fn parse_at_command(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
+pub(super) fn parse_at_command(words: &mut ArgumentCursor<'_>) -> Parsed<ClusterAction> {
     let at = Mono(0).after(words.parse_next("a time", duration)?);
     let line = ScriptLine {
         verb: words.next_word("the command to schedule")?.clone(),
-        arguments: core::iter::from_fn(|| words.next()).cloned().collect(),
+        arguments: core::iter::from_fn(|| words.next_argument())
+            .cloned()
+            .collect(),
         start: None,
         ..words.line.clone()
     };
     let labels = words.nodes.labels().clone();
     let nodes = LineNodes::new(&labels);
-    drop(parse_scheduled(words.place, &line, &nodes)?);
+    drop(parse_scheduled_action(words.place, &line, &nodes)?);
     let scheduled = ScheduledLine {
         line,
         labels,
         checks_left: CHECKS_PER_ELECTION_TIMEOUT * ELECTION_TIMEOUTS_MAX,
     };
-    Ok(print_ok_after(move |cluster| {
+    Ok(action_printing_ok(move |cluster| {
         // Report a leader in leaderless mode on this line, and not on the later one during which the action fires.
         nodes.awaits_election(cluster)?;
-        cluster.schedule_action_at(at, |cluster| scheduled.fire(cluster))
+        cluster.schedule_action_at(at, |cluster| scheduled.run_or_reschedule(cluster))
     }))
 }
 
-fn parse_scheduled(
-    place: SourcePlace<'_>,
+fn parse_scheduled_action(
+    place: SourceLocation<'_>,
     line: &ScriptLine,
     nodes: &LineNodes,
-) -> Parsed<ClusterAct> {
+) -> Parsed<ClusterAction> {
     let refusal = || {
         let message = "only a fault, or a single-key request without variables, can be scheduled; for example: at 4ms kill n2";
         place.error(line.verb.column, message)
@@ -89,16 +94,16 @@ fn parse_scheduled(
     match parse_instruction(place, line, nodes)? {
         Instruction::Act(act) => Ok(act),
         Instruction::Request(request)
-            if request.can_start()
+            if request.can_run_async()
                 && request.bind.is_none()
                 && request.variables_read().next().is_none() =>
         {
-            Ok(print_ok_after(move |cluster| {
-                let sent = send(cluster, &Variables::default(), *request);
+            Ok(action_printing_ok(move |cluster| {
+                let sent = send_request(cluster, &Variables::default(), *request);
                 discard_result(cluster, sent.map(|sent| sent.ticket))
             }))
         }
-        Instruction::Service(command) => Ok(print_ok_after(move |cluster| {
+        Instruction::Service(command) => Ok(action_printing_ok(move |cluster| {
             let sent = cluster.services().start(*command);
             discard_result(cluster, sent)
         })),

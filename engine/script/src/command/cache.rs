@@ -1,8 +1,8 @@
 //! The commands `cache` and `show cache`.
 
-use super::routing::{format_table, up_or_down};
-use super::words::{LineWords, Parsed, accept_off_as_none, parse_choice};
-use super::{ClusterAct, print_ok_after};
+use super::routing::{format_table, format_up_or_down};
+use super::words::{ArgumentCursor, Parsed, accept_off_as_none, parse_choice};
+use super::{ClusterAction, action_printing_ok};
 use crate::Result;
 use crate::blocking::{CacheSettings, CacheWritePolicy, Cluster};
 use crate::values::{count, duration, switch};
@@ -12,12 +12,12 @@ const POLICIES: &[(&str, CacheWritePolicy)] = &[
     ("through", CacheWritePolicy::Through),
 ];
 
-pub(super) fn parse_cache(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
+pub(super) fn parse_cache_command(words: &mut ArgumentCursor<'_>) -> Parsed<ClusterAction> {
     if words.remaining_count() > 0 {
         let restarts = words.parse_next("a fault", |text| {
             parse_choice(text, &[("kill", false), ("restart", true)])
         })?;
-        return Ok(print_ok_after(move |cluster| match restarts {
+        return Ok(action_printing_ok(move |cluster| match restarts {
             true => cluster.cache().restart(),
             false => cluster.cache().kill(),
         }));
@@ -37,7 +37,7 @@ pub(super) fn parse_cache(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
     words.parse_setting_into("leases", switch, &mut settings.leases)?;
     words.parse_setting_into("coalesce", switch, &mut settings.coalesce)?;
     words.parse_setting_into("filldelay", duration, &mut settings.fill_delay)?;
-    Ok(print_ok_after(move |cluster| {
+    Ok(action_printing_ok(move |cluster| {
         cluster.cache().create(&settings)
     }))
 }
@@ -47,7 +47,7 @@ pub(super) fn render_cache(cluster: &mut Cluster) -> Result<String> {
     let cache = handle.state()?;
     let counters = cache.counters();
     Ok(format_table([
-        ("state", up_or_down(cache.is_up())),
+        ("state", format_up_or_down(cache.is_up())),
         ("entries", cache.entry_count(now).to_string()),
         ("hits", counters.hits.to_string()),
         (

@@ -1,21 +1,24 @@
 //! Parses the settings of the `cluster` and `table` commands.
 
 use super::show_partitions::require_leaderless;
-use super::words::{LineWords, Parsed, parse_choice, parse_value};
-use super::{ClusterAct, print_ok_after, request};
+use super::words::{ArgumentCursor, Parsed, parse_choice, parse_setting_value};
+use super::{ClusterAction, action_printing_ok, request};
 use crate::blocking::{ClusterConfig, Conflict, SETTING_SPECS, SETTINGS, SettingValue};
 use crate::nearest::unknown_word_message;
 use crate::node::{Hedge, Level};
-use crate::syntax::{ScriptLine, SourcePlace};
+use crate::syntax::{ScriptLine, SourceLocation};
 use crate::values::{count, duration, share, size, span_range, switch};
 
-pub(super) fn parse_cluster(place: SourcePlace<'_>, line: &ScriptLine) -> Parsed<ClusterConfig> {
+pub(super) fn parse_cluster_config(
+    place: SourceLocation<'_>,
+    line: &ScriptLine,
+) -> Parsed<ClusterConfig> {
     let mut config = ClusterConfig::default();
     let named = |name: &str| line.settings.iter().any(|setting| setting.name == name);
     for given in &line.settings {
         if let Some(setting) = SETTINGS.iter().find(|known| known.name == given.name) {
-            parse_value(place, given, |text| {
-                parse_setting((setting.value)(&mut config), text)
+            parse_setting_value(place, given, |text| {
+                parse_and_store_setting((setting.value)(&mut config), text)
             })?;
         }
     }
@@ -54,12 +57,12 @@ pub fn set_cluster(config: &mut ClusterConfig, name: &str, text: &str) -> crate:
         let names: Vec<&str> = SETTINGS.iter().map(|setting| setting.name).collect();
         crate::Error::invalid(unknown_word_message("cluster setting", name, &names))
     })?;
-    let set = parse_setting((setting.value)(config), text);
+    let set = parse_and_store_setting((setting.value)(config), text);
     set.map_err(|wrong| crate::Error::invalid(format!("{name}: {wrong}")))
 }
 
 /// Parses `text` according to the setting's type and stores the result in `value`.
-fn parse_setting(value: SettingValue<'_>, text: &str) -> Result<(), String> {
+fn parse_and_store_setting(value: SettingValue<'_>, text: &str) -> Result<(), String> {
     match value {
         SettingValue::Small(value) => *value = count(text)?,
         SettingValue::Count(value) => *value = count(text)?,
@@ -105,12 +108,12 @@ fn parse_setting(value: SettingValue<'_>, text: &str) -> Result<(), String> {
     Ok(())
 }
 
-pub(super) fn parse_table(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
+pub(super) fn parse_table_command(words: &mut ArgumentCursor<'_>) -> Parsed<ClusterAction> {
     let name = words.next_word("a name")?.text();
     let conflict = words.parse_setting("conflict", |text| parse_choice(text, Conflict::NAMED))?;
     let replication = words.parse_setting("replication", count)?;
     let ttl = words.parse_setting("ttl", duration)?;
-    Ok(print_ok_after(move |cluster| {
+    Ok(action_printing_ok(move |cluster| {
         // `add_table` can't tell an explicit `conflict=siblings` from the default.
         if conflict == Some(Conflict::Siblings) {
             require_leaderless(

@@ -4,7 +4,7 @@ use core::time::Duration;
 
 use super::SAMPLE_KEYS_USUAL;
 use super::show_partitions::require_leaderless;
-use super::words::{LineWords, Parsed, parse_choice};
+use super::words::{ArgumentCursor, Parsed, parse_choice};
 use crate::base::time::{Pretty, nanos};
 use crate::blocking::{
     CheckKind, Cluster, DISKS_UNREADABLE, GetOptions, ServiceCheck, format_skipped_note,
@@ -13,8 +13,8 @@ use crate::check::{NOT_DECIDED, Verdict};
 use crate::draw::timeline_text;
 use crate::nearest::unknown_word_message;
 use crate::node::{Node, Stats, full_key};
-use crate::nodes::require_leader;
-use crate::printed::Printed;
+use crate::nodes::require_leader_based_mode;
+use crate::printed::LineOutput;
 use crate::syntax::format_script_word;
 use crate::values::{count, duration};
 use crate::{Error, NodeId, Result};
@@ -36,10 +36,10 @@ pub(crate) struct Expectation {
 type ClusterCheck = Box<dyn FnOnce(&mut Cluster) -> Result<CheckOutcome>>;
 
 /// What a check skipped if it passed, or why it failed.
-type CheckOutcome = core::result::Result<Vec<String>, Refutation>;
+type CheckOutcome = core::result::Result<Vec<String>, CheckFailure>;
 
 /// The explanation of a failed check, with a timeline of the operations involved, if any.
-struct Refutation {
+struct CheckFailure {
     words: String,
     picture: Option<String>,
     /// True if the check failed because it couldn't reach a verdict.
@@ -48,7 +48,7 @@ struct Refutation {
     note: Option<String>,
 }
 
-impl From<String> for Refutation {
+impl From<String> for CheckFailure {
     fn from(words: String) -> Self {
         Self {
             words,
@@ -61,7 +61,7 @@ impl From<String> for Refutation {
 
 impl Expectation {
     /// Runs the check and returns the text to print: `ok`, or the reason for the failure.
-    pub(crate) fn evaluate(self, cluster: &mut Cluster) -> Result<Printed> {
+    pub(crate) fn evaluate(self, cluster: &mut Cluster) -> Result<LineOutput> {
         let verdict = (self.check)(cluster)?;
         let unheard = || match self.name {
             "no-lost-writes" => describe_discarded_write(cluster),
@@ -70,20 +70,20 @@ impl Expectation {
         Ok(match verdict {
             Ok(skipped) => {
                 let notes = format_skipped_note(&skipped).into_iter().chain(unheard());
-                Printed {
+                LineOutput {
                     detail: notes.reduce(|first, second| format!("{first}. {second}")),
-                    ..Printed::from_text("ok")
+                    ..LineOutput::from_text("ok")
                 }
             }
-            Err(Refutation {
+            Err(CheckFailure {
                 words,
                 picture,
                 note,
                 ..
-            }) => Printed {
+            }) => LineOutput {
                 held: false,
                 detail: note,
-                ..Printed::from_text(match picture {
+                ..LineOutput::from_text(match picture {
                     Some(picture) => format!("failed: {words}\n{}", picture.trim_end()),
                     None => format!("failed: {words}"),
                 })
@@ -101,18 +101,20 @@ fn describe_discarded_write(cluster: &Cluster) -> Option<String> {
 }
 
 /// A checker's verdict, with the operations that it names drawn.
-fn to_outcome(
+fn verdict_to_outcome(
     cluster: &Cluster,
     verdict: Verdict,
     skipped: impl FnOnce() -> Vec<String>,
 ) -> CheckOutcome {
-    verdict.map(|()| skipped()).map_err(|violation| Refutation {
-        words: violation.to_string(),
-        picture: (!violation.operations.is_empty())
-            .then(|| timeline_text(cluster.history(), &violation.operations, TEXT_COLUMNS)),
-        undecided: [NOT_DECIDED, DISKS_UNREADABLE].contains(&violation.rule),
-        note: None,
-    })
+    verdict
+        .map(|()| skipped())
+        .map_err(|violation| CheckFailure {
+            words: violation.to_string(),
+            picture: (!violation.operations.is_empty())
+                .then(|| timeline_text(cluster.history(), &violation.operations, TEXT_COLUMNS)),
+            undecided: [NOT_DECIDED, DISKS_UNREADABLE].contains(&violation.rule),
+            note: None,
+        })
 }
 
 fn build_verdict_check(
@@ -121,7 +123,9 @@ fn build_verdict_check(
 ) -> ClusterCheck {
     Box::new(move |cluster| {
         let verdict = check(cluster)?;
-        Ok(to_outcome(cluster, verdict, || cluster.skipped(kind)))
+        Ok(verdict_to_outcome(cluster, verdict, || {
+            cluster.skipped(kind)
+        }))
     })
 }
 
@@ -130,7 +134,10 @@ fn build_simple_check(kind: CheckKind, check: fn(&Cluster) -> Verdict) -> Cluste
 }
 
 /// `expect linearizable [K] [table=T]`.
-fn parse_linearizable(words: &mut LineWords<'_>, table: Option<String>) -> Parsed<ClusterCheck> {
+fn parse_linearizable_check(
+    words: &mut ArgumentCursor<'_>,
+    table: Option<String>,
+) -> Parsed<ClusterCheck> {
     let key = match words.remaining_count() {
         0 => None,
         _ => Some(words.next_bytes("a key")?),
@@ -158,7 +165,7 @@ fn parse_linearizable(words: &mut LineWords<'_>, table: Option<String>) -> Parse
             None => cluster.check_linearizable_table(&table.unwrap_or_default())?,
         };
         let skipped = || cluster.skipped_by_linearizable(Some(id), key.as_ref());
-        Ok(to_outcome(cluster, verdict, skipped))
+        Ok(verdict_to_outcome(cluster, verdict, skipped))
     }))
 }
 
@@ -166,7 +173,7 @@ fn parse_linearizable(words: &mut LineWords<'_>, table: Option<String>) -> Parse
 fn negate_expectation(denied: Expectation) -> ClusterCheck {
     Box::new(move |cluster| {
         Ok(match (denied.check)(cluster)? {
-            Ok(skipped) => Err(Refutation {
+            Ok(skipped) => Err(CheckFailure {
                 note: format_skipped_note(&skipped),
                 .."it holds".to_owned().into()
             }),
@@ -179,14 +186,14 @@ fn negate_expectation(denied: Expectation) -> ClusterCheck {
     })
 }
 
-pub(super) fn parse_expectation(words: &mut LineWords<'_>) -> Parsed<Expectation> {
+pub(super) fn parse_expectation(words: &mut ArgumentCursor<'_>) -> Parsed<Expectation> {
     let name = words.next_subcommand("a check")?;
     let takes_table = matches!(
         name,
         "linearizable" | "scan" | "available" | "version" | "owners"
     );
     let table = takes_table.then(|| words.setting_text("table")).flatten();
-    let within = |words: &LineWords<'_>| words.parse_setting("within", duration);
+    let within = |words: &ArgumentCursor<'_>| words.parse_setting("within", duration);
     let check: ClusterCheck = match name {
         "converged" => {
             let within = within(words)?.unwrap_or_default();
@@ -197,7 +204,7 @@ pub(super) fn parse_expectation(words: &mut LineWords<'_>) -> Parsed<Expectation
         "no-lost-writes" => {
             build_simple_check(CheckKind::NoLostWrites, Cluster::check_no_lost_writes)
         }
-        "linearizable" => parse_linearizable(words, table)?,
+        "linearizable" => parse_linearizable_check(words, table)?,
         "sessions" => build_simple_check(CheckKind::Sessions, Cluster::check_sessions),
         "causal" => build_simple_check(CheckKind::Causal, Cluster::check_causal),
         "no-resurrection" => {
@@ -216,28 +223,28 @@ pub(super) fn parse_expectation(words: &mut LineWords<'_>) -> Parsed<Expectation
         }
         "scan" => Box::new(move |cluster| {
             let (verdict, skipped) = cluster.check_scan_with_skips(table.as_deref())?;
-            Ok(to_outcome(cluster, verdict, || skipped))
+            Ok(verdict_to_outcome(cluster, verdict, || skipped))
         }),
         "available" => {
             let key = words.next_bytes("a key")?;
             Box::new(move |cluster| {
                 let verdict = cluster.check_available(table.as_deref(), &key)?;
-                Ok(to_outcome(cluster, verdict, Vec::new))
+                Ok(verdict_to_outcome(cluster, verdict, Vec::new))
             })
         }
         "raft-safe" => build_simple_check(CheckKind::RaftSafe, Cluster::raft_safety),
         _ if let Ok(check) = parse_choice(name, ServiceCheck::NAMED) => {
             let within = within(words)?.unwrap_or_default();
             Box::new(move |cluster| {
-                let (verdict, skipped) = cluster.services().check(check, within)?;
-                Ok(to_outcome(cluster, verdict, || skipped))
+                let (verdict, skipped) = cluster.services().check_within(check, within)?;
+                Ok(verdict_to_outcome(cluster, verdict, || skipped))
             })
         }
-        "leader" => parse_leader(words)?,
-        "owners" => parse_owners(words, table)?,
-        "version" => parse_version(words, table)?,
-        "member" => parse_member(words)?,
-        "stat" => parse_stat(words)?,
+        "leader" => parse_leader_check(words)?,
+        "owners" => parse_owners_check(words, table)?,
+        "version" => parse_version_check(words, table)?,
+        "member" => parse_member_liveness_check(words)?,
+        "stat" => parse_statistic_check(words)?,
         "took" => {
             let sign = parse_comparison(words)?;
             let bound = sign(nanos(words.parse_next("a time", duration)?) as f64);
@@ -245,7 +252,7 @@ pub(super) fn parse_expectation(words: &mut LineWords<'_>) -> Parsed<Expectation
                 let none = || Error::invalid("no request has completed yet");
                 let took = cluster.took().ok_or_else(none)?;
                 let words = format!("it took {}", Pretty(took));
-                Ok(bound.check(nanos(took) as f64, words))
+                Ok(bound.check_within_bound(nanos(took) as f64, words))
             })
         }
         _ if words.next_is("not") => {
@@ -271,10 +278,10 @@ fn wait_for_convergence(cluster: &mut Cluster, within: Duration) -> Result<Verdi
 }
 
 /// Parses `expect leader K n1`, which checks a key's current leader without waiting for an election.
-fn parse_leader(words: &mut LineWords<'_>) -> Parsed<ClusterCheck> {
+fn parse_leader_check(words: &mut ArgumentCursor<'_>) -> Parsed<ClusterCheck> {
     let (key, expected) = (words.next_bytes("a key")?, words.parse_node()?);
     Ok(Box::new(move |cluster| {
-        require_leader(cluster, &key)?;
+        require_leader_based_mode(cluster, &key)?;
         Ok(match cluster.partition_of(&key)?.leader {
             Some(leader) if leader == expected => Ok(Vec::new()),
             Some(leader) => Err(format!("the leader is {leader}, not {expected}").into()),
@@ -284,7 +291,10 @@ fn parse_leader(words: &mut LineWords<'_>) -> Parsed<ClusterCheck> {
 }
 
 /// Parses `expect owners K n1 n2`, which checks the replicas of a key.
-fn parse_owners(words: &mut LineWords<'_>, table: Option<String>) -> Parsed<ClusterCheck> {
+fn parse_owners_check(
+    words: &mut ArgumentCursor<'_>,
+    table: Option<String>,
+) -> Parsed<ClusterCheck> {
     let (key, expected) = (words.next_bytes("a key")?, words.parse_nodes()?);
     Ok(Box::new(move |cluster| {
         let owners = cluster.owners_in(&key, table.as_deref())?;
@@ -300,7 +310,10 @@ pub(super) fn format_nodes(nodes: &[NodeId]) -> String {
 }
 
 /// Parses `expect version K 3`, which checks a register's version with a SERIAL read.
-fn parse_version(words: &mut LineWords<'_>, table: Option<String>) -> Parsed<ClusterCheck> {
+fn parse_version_check(
+    words: &mut ArgumentCursor<'_>,
+    table: Option<String>,
+) -> Parsed<ClusterCheck> {
     let (key, version) = (
         words.next_bytes("a key")?,
         words.parse_next("a version", count)?,
@@ -326,7 +339,7 @@ fn parse_version(words: &mut LineWords<'_>, table: Option<String>) -> Parsed<Clu
 
 /// Parses `expect member n3 dead via n1`, which checks how n1 sees n3. Without `via`, the check applies to every other
 /// node that is up.
-fn parse_member(words: &mut LineWords<'_>) -> Parsed<ClusterCheck> {
+fn parse_member_liveness_check(words: &mut ArgumentCursor<'_>) -> Parsed<ClusterCheck> {
     const LIVENESS: &[(&str, &str)] =
         &[("alive", "alive"), ("suspect", "suspect"), ("dead", "dead")];
     let of = words.parse_node()?;
@@ -376,15 +389,15 @@ fn check_liveness(
 
 /// A comparison of a statistic with a fixed number.
 #[derive(Clone, Copy, Debug, PartialEq)]
-enum FigureBound {
+enum StatisticBound {
     Below(f64),
     Above(f64),
     Exactly(f64),
 }
 
-impl FigureBound {
+impl StatisticBound {
     /// Whether a figure is within it; otherwise these words say what it is.
-    fn check(self, found: f64, words: String) -> CheckOutcome {
+    fn check_within_bound(self, found: f64, words: String) -> CheckOutcome {
         let holds = match self {
             Self::Below(bound) => found < bound,
             Self::Above(bound) => found > bound,
@@ -398,20 +411,20 @@ impl FigureBound {
     }
 }
 
-type MakeBound = fn(f64) -> FigureBound;
+type MakeBound = fn(f64) -> StatisticBound;
 
 /// Parses the operator `<`, `>` or `is`, and returns the constructor of the matching bound.
-fn parse_comparison(words: &mut LineWords<'_>) -> Parsed<MakeBound> {
+fn parse_comparison(words: &mut ArgumentCursor<'_>) -> Parsed<MakeBound> {
     const SIGNS: &[(&str, MakeBound)] = &[
-        ("<", FigureBound::Below),
-        (">", FigureBound::Above),
-        ("is", FigureBound::Exactly),
+        ("<", StatisticBound::Below),
+        (">", StatisticBound::Above),
+        ("is", StatisticBound::Exactly),
     ];
     words.parse_next("<, > or is", |text| parse_choice(text, SIGNS))
 }
 
 /// Parses `expect stat NAME < 5`, which checks a statistic of the whole cluster or, with `via`, of one node.
-fn parse_stat(words: &mut LineWords<'_>) -> Parsed<ClusterCheck> {
+fn parse_statistic_check(words: &mut ArgumentCursor<'_>) -> Parsed<ClusterCheck> {
     let word = words.next_word("a statistic")?;
     let counted = Stats::default();
     let names = counted.named().map(|(name, _)| name);
@@ -433,18 +446,18 @@ fn parse_stat(words: &mut LineWords<'_>) -> Parsed<ClusterCheck> {
             Box::new(move |cluster| {
                 require_leaderless(cluster, "expect stat balance", "use 'show balance'")?;
                 let found = cluster.balance(keys)?.max_over_mean;
-                Ok(bound.check(found, format!("balance is {found:.3}")))
+                Ok(bound.check_within_bound(found, format!("balance is {found:.3}")))
             })
         }
         "behind" => Box::new(move |cluster| {
             let found = cluster.copies_behind()?;
-            Ok(bound.check(found as f64, format!("behind is {found}")))
+            Ok(bound.check_within_bound(found as f64, format!("behind is {found}")))
         }),
         _ => {
             let via = words.parse_via()?;
             Box::new(move |cluster| {
                 let found = read_statistic(cluster, via, name)?;
-                let outcome = bound.check(found as f64, format!("{name} is {found}"));
+                let outcome = bound.check_within_bound(found as f64, format!("{name} is {found}"));
                 Ok(outcome.map(|none| match via {
                     Some(_) => none,
                     None => cluster.describe_skipped_down_nodes("the statistics"),

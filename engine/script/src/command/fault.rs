@@ -1,7 +1,7 @@
 //! Parses the commands that inject faults into nodes, regions, links, clocks and disks.
 
-use super::words::{LineWords, Parsed, parse_choice};
-use super::{ClusterAct, print_ok_after};
+use super::words::{ArgumentCursor, Parsed, parse_choice};
+use super::{ClusterAction, action_printing_ok};
 use crate::blocking::Cluster;
 use crate::node::RegionId;
 use crate::sim::trace::MessageId;
@@ -9,7 +9,7 @@ use crate::sim::{ClockFault, Delay, DiskFault, LinkConfig};
 use crate::values::{duration, share, span_range};
 use crate::{NodeId, Result};
 
-pub(super) fn parse_fault(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
+pub(super) fn parse_fault(words: &mut ArgumentCursor<'_>) -> Parsed<ClusterAction> {
     if let Some(act) = parse_region_fault(words) {
         return Ok(act);
     }
@@ -19,69 +19,69 @@ pub(super) fn parse_fault(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
         "wipe" => parse_node_fault(words, Cluster::wipe)?,
         "pause" => {
             let (node, span) = (words.parse_node()?, words.parse_next("a time", duration)?);
-            print_ok_after(move |cluster| cluster.pause(node, span))
+            action_printing_ok(move |cluster| cluster.pause(node, span))
         }
         "partition" => {
-            let groups = words.parse_groups()?;
-            print_ok_after(move |cluster| cluster.partition(&groups))
+            let groups = words.parse_node_groups()?;
+            action_printing_ok(move |cluster| cluster.partition(&groups))
         }
         "oneway" => parse_link_fault(words, Cluster::oneway)?,
         "isolate" => {
             let node = words.parse_node()?;
-            print_ok_after(move |cluster| cluster.isolate(node))
+            action_printing_ok(move |cluster| cluster.isolate(node))
         }
         "bridge" => {
             let (node, groups) = (
-                words.parse_node_as("the bridge node")?,
-                words.parse_groups()?,
+                words.parse_node_described_as("the bridge node")?,
+                words.parse_node_groups()?,
             );
             let Ok([left, right]) = <[Vec<NodeId>; 2]>::try_from(groups) else {
-                return Err(words.missing_error("a second group of nodes"));
+                return Err(words.missing_argument_error("a second group of nodes"));
             };
-            print_ok_after(move |cluster| cluster.bridge(node, &left, &right))
+            action_printing_ok(move |cluster| cluster.bridge(node, &left, &right))
         }
-        "heal" => print_ok_after(Cluster::heal),
+        "heal" => action_printing_ok(Cluster::heal),
         "hold" => parse_link_fault(words, Cluster::hold)?,
         "release" => parse_link_fault(words, Cluster::release)?,
         "drop" => {
             let message = words.parse_next("a message", parse_message_id)?;
-            print_ok_after(move |cluster| cluster.world_mut().drop_message(message))
+            action_printing_ok(move |cluster| cluster.world_mut().drop_message(message))
         }
         "delay" => {
             let (message, by) = (
                 words.parse_next("a message", parse_message_id)?,
                 words.parse_next("a time", duration)?,
             );
-            print_ok_after(move |cluster| cluster.world_mut().delay_message(message, by))
+            action_printing_ok(move |cluster| cluster.world_mut().delay_message(message, by))
         }
         "link" => {
             let ((from, to), config) = (words.parse_link()?, parse_link_config(words)?);
-            print_ok_after(move |cluster| {
+            action_printing_ok(move |cluster| {
                 cluster.link(from, to, config)?;
                 cluster.link(to, from, config)
             })
         }
         "network" => {
             let config = parse_link_config(words)?;
-            print_ok_after(move |cluster| {
+            action_printing_ok(move |cluster| {
                 let network = cluster.world().network_config().with(&config);
                 cluster.network(network)
             })
         }
         "clock" => {
             let (node, fault) = (words.parse_node()?, parse_clock_fault(words)?);
-            print_ok_after(move |cluster| cluster.clock(node, fault))
+            action_printing_ok(move |cluster| cluster.clock(node, fault))
         }
         "disk" => {
             let (node, fault) = (words.parse_node()?, parse_disk_fault(words)?);
-            print_ok_after(move |cluster| cluster.disk(node, fault))
+            action_printing_ok(move |cluster| cluster.disk(node, fault))
         }
         other => unreachable!("'{other}' is in the table of verbs, but has no parser"),
     })
 }
 
 /// Parses a fault that strikes a whole region, such as `wipe region1`, if the line is one.
-fn parse_region_fault(words: &mut LineWords<'_>) -> Option<ClusterAct> {
+fn parse_region_fault(words: &mut ArgumentCursor<'_>) -> Option<ClusterAction> {
     let strike: fn(&mut Cluster, RegionId) -> Result<()> = match words.verb.name {
         "kill" => |cluster, region| cluster.regions().kill(region),
         "restart" => |cluster, region| cluster.regions().restart(region),
@@ -90,27 +90,27 @@ fn parse_region_fault(words: &mut LineWords<'_>) -> Option<ClusterAct> {
         _ => return None,
     };
     let region = words.take_region()?;
-    Some(print_ok_after(move |cluster| strike(cluster, region)))
+    Some(action_printing_ok(move |cluster| strike(cluster, region)))
 }
 
 /// Parses a list of nodes and returns an action that applies `strike` to each in turn. If it fails for one node, the
 /// earlier nodes stay affected.
 fn parse_node_fault(
-    words: &mut LineWords<'_>,
+    words: &mut ArgumentCursor<'_>,
     strike: fn(&mut Cluster, NodeId) -> Result<()>,
-) -> Parsed<ClusterAct> {
+) -> Parsed<ClusterAction> {
     let nodes = words.parse_nodes()?;
-    Ok(print_ok_after(move |cluster| {
+    Ok(action_printing_ok(move |cluster| {
         nodes.into_iter().try_for_each(|node| strike(cluster, node))
     }))
 }
 
 fn parse_link_fault(
-    words: &mut LineWords<'_>,
+    words: &mut ArgumentCursor<'_>,
     strike: fn(&mut Cluster, NodeId, NodeId) -> Result<()>,
-) -> Parsed<ClusterAct> {
+) -> Parsed<ClusterAction> {
     let (from, to) = words.parse_link()?;
-    Ok(print_ok_after(move |cluster| strike(cluster, from, to)))
+    Ok(action_printing_ok(move |cluster| strike(cluster, from, to)))
 }
 
 /// Parses a message id, such as `m12`.
@@ -123,7 +123,7 @@ fn parse_message_id(text: &str) -> core::result::Result<MessageId, String> {
         .ok_or_else(|| format!("'{text}' is not a message ID: use one like m12"))
 }
 
-fn parse_link_config(words: &LineWords<'_>) -> Parsed<LinkConfig> {
+fn parse_link_config(words: &ArgumentCursor<'_>) -> Parsed<LinkConfig> {
     Ok(LinkConfig {
         delay: words.parse_setting("delay", parse_delay)?,
         loss: words.parse_setting("loss", share)?,
@@ -153,7 +153,7 @@ fn parse_delay(text: &str) -> core::result::Result<Delay, String> {
 }
 
 /// Parses a clock fault, such as `+30s`, `-1s`, `drift=200ppm` or `fine`.
-fn parse_clock_fault(words: &mut LineWords<'_>) -> Parsed<ClockFault> {
+fn parse_clock_fault(words: &mut ArgumentCursor<'_>) -> Parsed<ClockFault> {
     let drift = words.parse_setting("drift", |text| {
         let ppm = text.strip_suffix("ppm").unwrap_or(text).parse();
         ppm.map_err(|_| format!("'{text}' is not a clock drift: use a rate like 200ppm or -50ppm"))
@@ -176,7 +176,7 @@ fn parse_clock_fault(words: &mut LineWords<'_>) -> Parsed<ClockFault> {
 }
 
 /// Parses a disk fault: either `slow=20ms` or a keyword such as `full`.
-fn parse_disk_fault(words: &mut LineWords<'_>) -> Parsed<DiskFault> {
+fn parse_disk_fault(words: &mut ArgumentCursor<'_>) -> Parsed<DiskFault> {
     const FAULTS: &[(&str, DiskFault)] = &[
         ("full", DiskFault::Full),
         ("room", DiskFault::Room),

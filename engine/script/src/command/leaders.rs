@@ -1,13 +1,13 @@
 //! Parses the commands that find a key's leader, move its leadership or split its partition.
 
-use super::words::{LineWords, Parsed};
-use super::{ClusterAct, print_ok_after};
+use super::words::{ArgumentCursor, Parsed};
+use super::{ClusterAction, action_printing_ok};
 use crate::Error;
-use crate::nodes::{KeyRole, NodeLabels, require_leader};
-use crate::printed::Printed;
+use crate::nodes::{KeyRole, NodeLabels, require_leader_based_mode};
+use crate::printed::LineOutput;
 
 /// Parses `leader K`, `follower K`, `owner K` and `node NODE`, which print one node.
-pub(super) fn parse_node_query(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
+pub(super) fn parse_node_query(words: &mut ArgumentCursor<'_>) -> Parsed<ClusterAction> {
     let label = words.line.label.as_deref();
     if let Some(label) = label.filter(|label| !NodeLabels::is_valid_label(label)) {
         let message = format!("'{label}' can't name a node: choose another label, like old");
@@ -16,13 +16,13 @@ pub(super) fn parse_node_query(words: &mut LineWords<'_>) -> Parsed<ClusterAct> 
     if let Some(role) = KeyRole::from_name(words.verb.name) {
         let key = words.next_bytes("a key")?;
         return Ok(Box::new(move |cluster| {
-            Ok(Printed::from_nodes(role.find_replicas(cluster, &key)?))
+            Ok(LineOutput::from_nodes(role.find_replicas(cluster, &key)?))
         }));
     }
     let node = words.parse_node()?;
     Ok(Box::new(move |cluster| {
         match cluster.nodes().contains(&node) {
-            true => Ok(Printed::from_nodes(vec![node])),
+            true => Ok(LineOutput::from_nodes(vec![node])),
             false => Err(Error::invalid(format!(
                 "there is no {node}: list the nodes with 'show members'"
             ))),
@@ -31,15 +31,15 @@ pub(super) fn parse_node_query(words: &mut LineWords<'_>) -> Parsed<ClusterAct> 
 }
 
 /// Parses `split K`, which prints the name of the new partition.
-pub(super) fn parse_split(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
+pub(super) fn parse_split_command(words: &mut ArgumentCursor<'_>) -> Parsed<ClusterAction> {
     let key = words.next_bytes("a key")?;
     Ok(Box::new(move |cluster| {
-        cluster.split(&key).map(Printed::from_text)
+        cluster.split(&key).map(LineOutput::from_text)
     }))
 }
 
 /// Parses `transfer K to NODE`.
-pub(super) fn parse_transfer(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
+pub(super) fn parse_transfer_command(words: &mut ArgumentCursor<'_>) -> Parsed<ClusterAction> {
     let key = words.next_bytes("a key")?;
     words.parse_next("'to' and a node", |text| match text {
         "to" => Ok(()),
@@ -48,8 +48,8 @@ pub(super) fn parse_transfer(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
         )),
     })?;
     let node = words.parse_node()?;
-    Ok(print_ok_after(move |cluster| {
-        require_leader(cluster, &key)?;
+    Ok(action_printing_ok(move |cluster| {
+        require_leader_based_mode(cluster, &key)?;
         cluster.transfer(&key, node)
     }))
 }

@@ -3,7 +3,7 @@
 use core::time::Duration;
 
 use super::request::parse_options;
-use super::words::{LineWords, Parsed};
+use super::words::{ArgumentCursor, Parsed};
 use crate::blocking::PutOptions;
 
 /// An operation on a lease. `Acquire` and `Renew` carry the requested TTL.
@@ -23,7 +23,7 @@ pub(crate) struct LeaseLine {
     pub(crate) options: PutOptions,
 }
 
-pub(super) fn parse_lease(words: &mut LineWords<'_>) -> Parsed<LeaseLine> {
+pub(super) fn parse_lease(words: &mut ArgumentCursor<'_>) -> Parsed<LeaseLine> {
     let step = words.next_subcommand("acquire, renew or release")?;
     let name = words.next_word("the lease name")?.text();
     let holder = words.next_word("the lease holder")?.text();
@@ -36,7 +36,7 @@ pub(super) fn parse_lease(words: &mut LineWords<'_>) -> Parsed<LeaseLine> {
                 .place
                 .error(column, "release does not take a TTL: remove ttl="));
         }
-        (_, None) => return Err(words.missing_error("the lease duration (ttl=)")),
+        (_, None) => return Err(words.missing_argument_error("the lease duration (ttl=)")),
         ("acquire", Some(ttl)) => LeaseStep::Acquire(ttl),
         (_, Some(ttl)) => LeaseStep::Renew(ttl),
     };

@@ -3,10 +3,10 @@
 use core::time::Duration;
 
 use super::show_partitions::require_leaderless;
-use super::words::{LineWords, Parsed, parse_choice};
-use super::{ClusterAct, SAMPLE_KEYS_USUAL};
+use super::words::{ArgumentCursor, Parsed, parse_choice};
+use super::{ClusterAction, SAMPLE_KEYS_USUAL};
 use crate::blocking::{Cluster, PlacementKind};
-use crate::printed::Printed;
+use crate::printed::LineOutput;
 use crate::ring::{Member, TopologyChange};
 use crate::values::{count, duration, name};
 use crate::{NodeId, Result, Zone};
@@ -22,14 +22,14 @@ pub(crate) struct TopologyChangeLine {
     pub(crate) timeout: Option<Duration>,
 }
 
-pub(super) fn parse_topology_change(words: &mut LineWords<'_>) -> Parsed<TopologyChangeLine> {
+pub(super) fn parse_topology_change(words: &mut ArgumentCursor<'_>) -> Parsed<TopologyChangeLine> {
     let zone = words.parse_setting("zone", name)?;
     let weight = words.parse_setting("weight", count)?;
     Ok(TopologyChangeLine {
         change: match words.verb.name {
             "join" => {
                 let node = words.parse_node()?;
-                Box::new(move |cluster| cluster.joining(node, zone, weight))
+                Box::new(move |cluster| cluster.prepare_join(node, zone, weight))
             }
             "leave" => {
                 let choice = |text: &str| parse_choice(text, &[("yes", true), ("no", false)]);
@@ -41,11 +41,11 @@ pub(super) fn parse_topology_change(words: &mut LineWords<'_>) -> Parsed<Topolog
             }
             "replace" => {
                 let (old, new) = words.parse_link()?;
-                Box::new(move |cluster| cluster.replacing(old, new))
+                Box::new(move |cluster| cluster.prepare_replacement(old, new))
             }
             "change" => {
                 let node = words.parse_node()?;
-                Box::new(move |cluster| cluster.changing(node, zone, weight))
+                Box::new(move |cluster| cluster.prepare_member_update(node, zone, weight))
             }
             "copies" => {
                 let copies = words.parse_next("a replication factor", count)?;
@@ -65,7 +65,7 @@ pub(super) fn parse_topology_change(words: &mut LineWords<'_>) -> Parsed<Topolog
     })
 }
 
-pub(super) fn parse_plan(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
+pub(super) fn parse_plan_command(words: &mut ArgumentCursor<'_>) -> Parsed<ClusterAction> {
     let keys = words
         .parse_setting("keys", count)?
         .unwrap_or(SAMPLE_KEYS_USUAL);
@@ -87,7 +87,10 @@ pub(super) fn parse_plan(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
             "make the change, and compare 'show partitions' before and after it",
         )?;
         let kind = kind.unwrap_or(cluster.config().placement);
-        let moved = cluster.estimate_movement(&change, kind, keys)?.share();
-        Ok(Printed::from_text(format!("moved {:.1}%", moved * 100.0)))
+        let moved = cluster.estimate_data_movement(&change, kind, keys)?.share();
+        Ok(LineOutput::from_text(format!(
+            "moved {:.1}%",
+            moved * 100.0
+        )))
     }))
 }

@@ -24,20 +24,20 @@ use core::time::Duration;
 use crate::blocking::{Cluster, ClusterConfig, LoadPlan, ServiceCommand};
 use crate::nearest::unknown_word_message;
 use crate::nodes::{LineNodes, NAMING_VERBS};
-use crate::printed::Printed;
-use crate::syntax::{ScriptLine, SourcePlace};
+use crate::printed::LineOutput;
+use crate::syntax::{ScriptLine, SourceLocation};
 use crate::values::{count, duration, share, size};
 use crate::verbs;
 use crate::{Code, Result};
 
 pub use cluster::set_cluster;
-pub(crate) use condition::If;
+pub(crate) use condition::ScriptCondition;
 pub(crate) use expect::Expectation;
 pub(crate) use lease::{LeaseLine, LeaseStep};
 pub(crate) use members::TopologyChangeLine;
 pub(crate) use request::{Action, RequestLine, Variable};
 pub(crate) use show_services::format_reply;
-use words::{LineWords, Parsed};
+use words::{ArgumentCursor, Parsed};
 
 /// The default number of keys to sample when estimating balance or data movement.
 const SAMPLE_KEYS_USUAL: u64 = 100_000;
@@ -54,17 +54,17 @@ pub(crate) enum Instruction {
     Load(LoadPlan),
     Run(Duration),
     /// Performs any other action on the cluster, such as injecting a fault.
-    Act(ClusterAct),
+    Act(ClusterAction),
     Expect(Expectation),
-    Show(ClusterAct),
+    Show(ClusterAction),
 }
 
 /// A function that acts on a cluster and returns the output of its script line.
-pub(crate) type ClusterAct = Box<dyn FnOnce(&mut Cluster) -> Result<Printed>>;
+pub(crate) type ClusterAction = Box<dyn FnOnce(&mut Cluster) -> Result<LineOutput>>;
 
 /// Wraps `act` in an action that prints `ok` on success.
-fn print_ok_after(act: impl FnOnce(&mut Cluster) -> Result<()> + 'static) -> ClusterAct {
-    Box::new(move |cluster| act(cluster).map(|()| Printed::from_text("ok")))
+fn action_printing_ok(act: impl FnOnce(&mut Cluster) -> Result<()> + 'static) -> ClusterAction {
+    Box::new(move |cluster| act(cluster).map(|()| LineOutput::from_text("ok")))
 }
 
 /// Returns the line's label if it names the node that the line prints.
@@ -76,7 +76,7 @@ pub(crate) fn node_label(line: &ScriptLine) -> Option<&str> {
 /// Validates a script line and converts it into an instruction. The instruction may be run only if the line's `nodes`
 /// [are fixed](LineNodes::are_all_literal) or have been [resolved](LineNodes::resolve).
 pub(crate) fn parse_instruction(
-    place: SourcePlace<'_>,
+    place: SourceLocation<'_>,
     line: &ScriptLine,
     nodes: &LineNodes,
 ) -> Parsed<Instruction> {
@@ -98,8 +98,8 @@ pub(crate) fn parse_instruction(
             return Err(place.error(setting.column, message));
         }
     }
-    check_expected(place, line)?;
-    let mut words = LineWords {
+    validate_expected_error_name(place, line)?;
+    let mut words = ArgumentCursor {
         place,
         line,
         verb,
@@ -107,7 +107,7 @@ pub(crate) fn parse_instruction(
         next: 0,
         used: RefCell::default(),
     };
-    let instruction = parse(&mut words)?;
+    let instruction = parse_by_verb(&mut words)?;
     words.expect_end()?;
     // These verbs read their settings directly from the line.
     if !matches!(verb.name, "at" | "cluster" | "transact") {
@@ -115,7 +115,7 @@ pub(crate) fn parse_instruction(
     }
     let can_start = match &instruction {
         Instruction::TopologyChange(_) | Instruction::Lease(_) | Instruction::Service(_) => true,
-        Instruction::Request(request) => request.can_start(),
+        Instruction::Request(request) => request.can_run_async(),
         _ => false,
     };
     if line.start.is_some() && !can_start {
@@ -128,10 +128,10 @@ pub(crate) fn parse_instruction(
     Ok(instruction)
 }
 
-fn parse(words: &mut LineWords<'_>) -> Parsed<Instruction> {
+fn parse_by_verb(words: &mut ArgumentCursor<'_>) -> Parsed<Instruction> {
     let (place, line) = (words.place, words.line);
     Ok(match words.verb.name {
-        "cluster" => Instruction::Cluster(Box::new(cluster::parse_cluster(place, line)?)),
+        "cluster" => Instruction::Cluster(Box::new(cluster::parse_cluster_config(place, line)?)),
         "put" | "get" | "delete" | "cas" | "incr" | "add" | "remove" | "set" | "unset" | "scan"
         | "mget" | "mput" => Instruction::Request(Box::new(request::parse_request(words)?)),
         "join" | "leave" | "replace" | "change" | "copies" | "cancel" => {
@@ -142,12 +142,12 @@ fn parse(words: &mut LineWords<'_>) -> Parsed<Instruction> {
         | "blob" | "migration" | "target" => {
             Instruction::Service(Box::new(services::parse_service_command(words)?))
         }
-        "changes" => Instruction::Show(show_services::parse_changes(words)?),
+        "changes" => Instruction::Show(show_services::parse_changes_command(words)?),
         "wait" => Instruction::Wait(words.next_word("the name of a started request")?.text()),
-        "load" => Instruction::Load(parse_load(words)?),
+        "load" => Instruction::Load(parse_load_plan(words)?),
         "traffic" => {
             let span = words.parse_next("a time", duration)?;
-            Instruction::Act(print_ok_after(move |cluster| cluster.traffic(span)))
+            Instruction::Act(action_printing_ok(move |cluster| cluster.traffic(span)))
         }
         "run" => Instruction::Run(words.parse_next("a time", duration)?),
         "expect" => Instruction::Expect(expect::parse_expectation(words)?),
@@ -162,41 +162,41 @@ fn parse(words: &mut LineWords<'_>) -> Parsed<Instruction> {
     })
 }
 
-fn parse_action(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
+fn parse_action(words: &mut ArgumentCursor<'_>) -> Parsed<ClusterAction> {
     Ok(match words.verb.name {
         "at" => at::parse_at_command(words)?,
-        "cache" => cache::parse_cache(words)?,
-        "balancer" => routing::parse_balancer(words)?,
-        "metadata" => routing::parse_metadata(words)?,
-        "clients" => routing::parse_clients(words)?,
+        "cache" => cache::parse_cache_command(words)?,
+        "balancer" => routing::parse_balancer_command(words)?,
+        "metadata" => routing::parse_metadata_command(words)?,
+        "clients" => routing::parse_clients_command(words)?,
         "from" => {
             let region = words.parse_region()?;
-            print_ok_after(move |cluster| cluster.regions().send_from(region))
+            action_printing_ok(move |cluster| cluster.regions().set_client_region(region))
         }
         "promote" => {
             let region = words.parse_region()?;
-            print_ok_after(move |cluster| cluster.regions().promote(region))
+            action_printing_ok(move |cluster| cluster.regions().promote(region))
         }
-        "table" => cluster::parse_table(words)?,
-        "plan" => members::parse_plan(words)?,
+        "table" => cluster::parse_table_command(words)?,
+        "plan" => members::parse_plan_command(words)?,
         name if NAMING_VERBS.contains(&name) => leaders::parse_node_query(words)?,
-        "split" => leaders::parse_split(words)?,
-        "transfer" => leaders::parse_transfer(words)?,
-        "settle" => print_ok_after(Cluster::settle),
+        "split" => leaders::parse_split_command(words)?,
+        "transfer" => leaders::parse_transfer_command(words)?,
+        "settle" => action_printing_ok(Cluster::settle),
         "repair" => {
             let node = words.parse_node_or_all()?;
-            print_ok_after(move |cluster| cluster.repair(node))
+            action_printing_ok(move |cluster| cluster.repair(node))
         }
         "purge" => {
             let node = words.parse_node_or_all()?;
-            print_ok_after(move |cluster| cluster.purge(node))
+            action_printing_ok(move |cluster| cluster.purge(node))
         }
         _ => fault::parse_fault(words)?,
     })
 }
 
 /// If the line expects an error, checks that the error name exists.
-fn check_expected(place: SourcePlace<'_>, line: &ScriptLine) -> Parsed<()> {
+fn validate_expected_error_name(place: SourceLocation<'_>, line: &ScriptLine) -> Parsed<()> {
     let expected = line.expected.as_deref().unwrap_or_default();
     let Some(name) = expected.strip_prefix("error ") else {
         return Ok(());
@@ -213,7 +213,7 @@ fn check_expected(place: SourcePlace<'_>, line: &ScriptLine) -> Parsed<()> {
     ))
 }
 
-fn parse_load(words: &mut LineWords<'_>) -> Parsed<LoadPlan> {
+fn parse_load_plan(words: &mut ArgumentCursor<'_>) -> Parsed<LoadPlan> {
     let usual = LoadPlan::default();
     Ok(LoadPlan {
         operations: words.parse_next("a number of requests", count)?,

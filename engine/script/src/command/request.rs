@@ -2,8 +2,8 @@
 
 use bytes::Bytes;
 
-use super::condition::{If, parse_conditions};
-use super::words::{LineWords, Parsed, parse_choice, parse_variable};
+use super::condition::{ScriptCondition, parse_conditions};
+use super::words::{ArgumentCursor, Parsed, parse_choice, parse_variable};
 use crate::blocking::PutOptions;
 use crate::crdt::Change;
 use crate::node::{Condition, Level};
@@ -41,7 +41,7 @@ pub(crate) struct RequestLine {
     /// The variable named by `context=$c`, which supplies the causal context.
     pub(crate) context: Option<Variable>,
     /// The compare-and-set conditions from `if=`, or `None` if the line has none.
-    pub(crate) conditions: Option<Vec<If>>,
+    pub(crate) conditions: Option<Vec<ScriptCondition>>,
     /// The variable named by `as $c`, which receives the response's context or version.
     pub(crate) bind: Option<String>,
     /// The number of replicas from `wait=`, which the primary waits for before it acknowledges the write.
@@ -52,7 +52,7 @@ pub(crate) struct RequestLine {
 
 impl RequestLine {
     /// Returns whether the request can be sent asynchronously with `start`.
-    pub(super) fn can_start(&self) -> bool {
+    pub(super) fn can_run_async(&self) -> bool {
         matches!(
             self.action,
             Action::Put(..) | Action::Get(_) | Action::Delete(_) | Action::Update(..)
@@ -63,20 +63,20 @@ impl RequestLine {
     pub(crate) fn variables_read(&self) -> impl Iterator<Item = &Variable> {
         let versions = self.conditions.iter().flatten();
         let versions = versions.filter_map(|condition| match condition {
-            If::VersionOf(variable) => Some(variable),
-            If::Holds(_) => None,
+            ScriptCondition::VersionOf(variable) => Some(variable),
+            ScriptCondition::Holds(_) => None,
         });
         self.context.iter().chain(versions)
     }
 }
 
-pub(super) fn parse_request(words: &mut LineWords<'_>) -> Parsed<RequestLine> {
+pub(super) fn parse_request(words: &mut ArgumentCursor<'_>) -> Parsed<RequestLine> {
     let mut old = None;
     let action = match words.verb.name {
         "scan" => parse_scan(words)?,
-        "mget" => Action::GetMany(parse_arguments(words, 1)?),
+        "mget" => Action::GetMany(parse_argument_groups(words, 1)?),
         "mput" => {
-            let all = parse_arguments(words, 2)?;
+            let all = parse_argument_groups(words, 2)?;
             let pairs = all.chunks(2).map(|pair| (pair[0].clone(), pair[1].clone()));
             Action::PutMany(pairs.collect())
         }
@@ -84,7 +84,7 @@ pub(super) fn parse_request(words: &mut LineWords<'_>) -> Parsed<RequestLine> {
             let key = words.next_bytes("a key")?;
             if words.verb.name == "cas" {
                 let value = words.next_bytes("the expected value")?;
-                old = Some(vec![If::Holds(Condition::Value(value.into()))]);
+                old = Some(vec![ScriptCondition::Holds(Condition::Value(value.into()))]);
             }
             parse_single_key_action(key, words)?
         }
@@ -95,7 +95,7 @@ pub(super) fn parse_request(words: &mut LineWords<'_>) -> Parsed<RequestLine> {
         let message = "'as' saves the context of a single key; remove it, or use get or put";
         return Err(words.place.error(column, message));
     }
-    let bind = words.parse_binding()?;
+    let bind = words.parse_variable_binding()?;
     let column = words
         .find_assignment("context")
         .map_or(0, |c| c.value.column);
@@ -126,7 +126,7 @@ pub(super) fn parse_request(words: &mut LineWords<'_>) -> Parsed<RequestLine> {
 }
 
 /// Parses the request options: the optional `via` clause and the `name=value` settings.
-pub(super) fn parse_options(words: &mut LineWords<'_>) -> Parsed<PutOptions> {
+pub(super) fn parse_options(words: &mut ArgumentCursor<'_>) -> Parsed<PutOptions> {
     let read = words.parse_setting("read", parse_level)?;
     Ok(PutOptions {
         via: words.parse_via()?,
@@ -144,7 +144,7 @@ pub(super) fn parse_options(words: &mut LineWords<'_>) -> Parsed<PutOptions> {
     })
 }
 
-fn parse_single_key_action(key: Vec<u8>, words: &mut LineWords<'_>) -> Parsed<Action> {
+fn parse_single_key_action(key: Vec<u8>, words: &mut ArgumentCursor<'_>) -> Parsed<Action> {
     let verb = words.verb.name;
     let mut bytes = |what: &str| -> Parsed<Bytes> { Ok(words.next_bytes(what)?.into()) };
     let change = match verb {
@@ -175,19 +175,19 @@ fn parse_single_key_action(key: Vec<u8>, words: &mut LineWords<'_>) -> Parsed<Ac
 }
 
 /// Parses the arguments up to `via` or `as`. Their number must be a nonzero multiple of `group`.
-fn parse_arguments(words: &mut LineWords<'_>, group: usize) -> Parsed<Vec<Vec<u8>>> {
+fn parse_argument_groups(words: &mut ArgumentCursor<'_>, group: usize) -> Parsed<Vec<Vec<u8>>> {
     let mut all = Vec::new();
     while words.has_more_arguments() {
         all.push(words.next_bytes("a key")?);
     }
     if all.is_empty() || !all.len().is_multiple_of(group) {
-        return Err(words.missing_error(if group == 1 { "a key" } else { "a value" }));
+        return Err(words.missing_argument_error(if group == 1 { "a key" } else { "a value" }));
     }
     Ok(all)
 }
 
 /// `scan`, `scan FROM..TO`, `scan prefix=P`; `from=`, `limit=`, `pages=`. A key must satisfy all the bounds.
-fn parse_scan(words: &mut LineWords<'_>) -> Parsed<Action> {
+fn parse_scan(words: &mut ArgumentCursor<'_>) -> Parsed<Action> {
     let (mut from, mut to) = (Vec::new(), None);
     if words.has_more_arguments() {
         let word = words.next_word("a range")?;

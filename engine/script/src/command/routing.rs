@@ -1,7 +1,7 @@
 //! The commands `balancer`, `metadata` and `clients`, and the tables that `show` prints for them.
 
-use super::words::{LineWords, Parsed, accept_off_as_none, parse_choice};
-use super::{ClusterAct, print_ok_after};
+use super::words::{ArgumentCursor, Parsed, accept_off_as_none, parse_choice};
+use super::{ClusterAction, action_printing_ok};
 use crate::Result;
 use crate::base::time::Pretty;
 use crate::blocking::{BalancerSettings, ClientSettings, Cluster, MetadataSettings};
@@ -10,15 +10,15 @@ use crate::values::{count, duration, share, switch};
 type ServiceFault = fn(&mut Cluster) -> Result<()>;
 
 fn parse_service_fault(
-    words: &mut LineWords<'_>,
+    words: &mut ArgumentCursor<'_>,
     faults: &[(&str, ServiceFault)],
-) -> Parsed<ClusterAct> {
-    Ok(print_ok_after(words.parse_next("a fault", |text| {
+) -> Parsed<ClusterAction> {
+    Ok(action_printing_ok(words.parse_next("a fault", |text| {
         parse_choice(text, faults)
     })?))
 }
 
-pub(super) fn parse_balancer(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
+pub(super) fn parse_balancer_command(words: &mut ArgumentCursor<'_>) -> Parsed<ClusterAction> {
     const FAULTS: &[(&str, ServiceFault)] = &[
         ("kill", |cluster| cluster.balancer().kill()),
         ("restart", |cluster| cluster.balancer().restart()),
@@ -28,28 +28,28 @@ pub(super) fn parse_balancer(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
     }
     let mut settings = BalancerSettings::default();
     words.parse_setting_into("healthcheck", duration, &mut settings.health_check)?;
-    Ok(print_ok_after(move |cluster| {
+    Ok(action_printing_ok(move |cluster| {
         cluster.balancer().create(&settings)
     }))
 }
 
-pub(super) fn parse_metadata(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
+pub(super) fn parse_metadata_command(words: &mut ArgumentCursor<'_>) -> Parsed<ClusterAction> {
     const FAULTS: &[(&str, ServiceFault)] = &[
         ("kill", |cluster| cluster.metadata().kill()),
         ("restart", |cluster| cluster.metadata().restart()),
-        ("forget", |cluster| cluster.metadata().forget()),
+        ("forget", |cluster| cluster.metadata().discard_client_map()),
     ];
     if words.remaining_count() > 0 {
         return parse_service_fault(words, FAULTS);
     }
     let mut settings = MetadataSettings::default();
     words.parse_setting_into("refresh", duration, &mut settings.refresh)?;
-    Ok(print_ok_after(move |cluster| {
+    Ok(action_printing_ok(move |cluster| {
         cluster.metadata().create(&settings)
     }))
 }
 
-pub(super) fn parse_clients(words: &LineWords<'_>) -> Parsed<ClusterAct> {
+pub(super) fn parse_clients_command(words: &ArgumentCursor<'_>) -> Parsed<ClusterAction> {
     let mut settings = ClientSettings::default();
     settings.timeout = words.parse_setting("timeout", duration)?;
     words.parse_setting_into("retries", count, &mut settings.retries)?;
@@ -58,7 +58,7 @@ pub(super) fn parse_clients(words: &LineWords<'_>) -> Parsed<ClusterAct> {
     words.parse_setting_into("budget", accept_off_as_none(share), &mut settings.budget)?;
     words.parse_setting_into("hedge", accept_off_as_none(duration), &mut settings.hedge)?;
     words.parse_setting_into("idempotent", switch, &mut settings.idempotent)?;
-    Ok(print_ok_after(move |cluster| {
+    Ok(action_printing_ok(move |cluster| {
         cluster.clients().configure(&settings)
     }))
 }
@@ -73,7 +73,7 @@ pub(super) fn format_table<N: core::fmt::Display>(
     rows.collect::<Vec<_>>().join("\n")
 }
 
-pub(super) fn up_or_down(is_up: bool) -> String {
+pub(super) fn format_up_or_down(is_up: bool) -> String {
     if is_up { "up" } else { "down" }.to_owned()
 }
 
@@ -92,7 +92,7 @@ pub(super) fn render_balancer(cluster: &mut Cluster) -> Result<String> {
             format!("{state:<9}requests: {requests}"),
         )
     });
-    let state = ("state".to_owned(), up_or_down(balancer.is_up()));
+    let state = ("state".to_owned(), format_up_or_down(balancer.is_up()));
     Ok(format_table([state].into_iter().chain(nodes)))
 }
 
@@ -104,7 +104,7 @@ pub(super) fn render_metadata(cluster: &mut Cluster) -> Result<String> {
         .fetched_at()
         .map(|at| format!("{} old", Pretty(now.since(at))));
     Ok(format_table([
-        ("state", up_or_down(service.is_up())),
+        ("state", format_up_or_down(service.is_up())),
         ("clients' map", age.unwrap_or_else(|| "none".to_owned())),
         (
             "fetches",

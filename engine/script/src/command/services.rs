@@ -4,8 +4,8 @@ use core::cell::RefCell;
 
 use bytes::Bytes;
 
-use super::condition::{If, parse_conditions};
-use super::words::{LineWords, Parsed, parse_choice};
+use super::condition::{ScriptCondition, parse_conditions};
+use super::words::{ArgumentCursor, Parsed, parse_choice};
 use crate::base::hash::hash64_with;
 use crate::base::limits::BLOB_BYTES_MAX;
 use crate::blocking::{
@@ -17,15 +17,15 @@ use crate::node::{Condition, Edit};
 use crate::syntax::{Argument, ScriptLine, Word};
 use crate::values::{count, duration, name, size, switch};
 
-pub(super) fn parse_service_command(words: &mut LineWords<'_>) -> Parsed<ServiceCommand> {
+pub(super) fn parse_service_command(words: &mut ArgumentCursor<'_>) -> Parsed<ServiceCommand> {
     Ok(match words.verb.name {
         "transact" => parse_transaction(words)?,
-        "coordinator" => parse_coordinator(words)?,
+        "coordinator" => parse_coordinator_command(words)?,
         "stream" => {
             let retention = words.parse_setting("retention", duration)?;
             ServiceCommand::ConfigureStream(retention.unwrap_or(ServiceStatus::default().retention))
         }
-        "consumer" | "index" => parse_reader(words)?,
+        "consumer" | "index" => parse_consumer_or_index_command(words)?,
         "query" => ServiceCommand::Query(
             words.next_word("an index")?.text(),
             words.next_bytes("a value")?.into(),
@@ -38,19 +38,19 @@ pub(super) fn parse_service_command(words: &mut LineWords<'_>) -> Parsed<Service
             words.parse_setting_into("grace", duration, &mut settings.grace)?;
             ServiceCommand::ConfigureBlobs(settings)
         }
-        "blob" => parse_blob(words)?,
-        "migration" => parse_migration(words)?,
+        "blob" => parse_blob_command(words)?,
+        "migration" => parse_migration_command(words)?,
         _ => {
             let (fault, mut nodes) = (words.next_subcommand("a fault")?, Vec::new());
             while nodes.is_empty() || words.remaining_count() > 0 {
                 nodes.push(words.parse_next("a node", name)?);
             }
-            to_fault(fault, ServiceProcess::TargetNodes(nodes))
+            kill_or_restart_command(fault, ServiceProcess::TargetNodes(nodes))
         }
     })
 }
 
-fn to_fault(fault: &str, process: ServiceProcess) -> ServiceCommand {
+fn kill_or_restart_command(fault: &str, process: ServiceProcess) -> ServiceCommand {
     match fault {
         "kill" => ServiceCommand::Kill(process),
         _ => ServiceCommand::Restart(process),
@@ -58,12 +58,12 @@ fn to_fault(fault: &str, process: ServiceProcess) -> ServiceCommand {
 }
 
 /// Removes a comma from the end of an unquoted word, and returns whether there was one.
-fn strip_comma(word: &mut Word) -> bool {
+fn strip_trailing_comma(word: &mut Word) -> bool {
     !word.quoted && word.bytes.pop_if(|last| *last == b',').is_some()
 }
 
 /// Splits a `transact` line at its commas. Each item gets its own arguments and settings.
-fn split_items(line: &ScriptLine) -> Vec<ScriptLine> {
+fn split_transaction_items(line: &ScriptLine) -> Vec<ScriptLine> {
     let mut line = line.clone();
     let (mut arguments, mut settings) = (
         core::mem::take(&mut line.arguments),
@@ -75,7 +75,7 @@ fn split_items(line: &ScriptLine) -> Vec<ScriptLine> {
     });
     let words = words.chain(settings.iter_mut().map(|setting| &mut setting.value));
     let mut ends: Vec<usize> = words
-        .filter_map(|word| strip_comma(word).then_some(word.column))
+        .filter_map(|word| strip_trailing_comma(word).then_some(word.column))
         .collect();
     ends.push(line.end);
     ends.sort();
@@ -101,7 +101,7 @@ fn split_items(line: &ScriptLine) -> Vec<ScriptLine> {
     items
 }
 
-fn parse_transaction(words: &mut LineWords<'_>) -> Parsed<ServiceCommand> {
+fn parse_transaction(words: &mut ArgumentCursor<'_>) -> Parsed<ServiceCommand> {
     let (mut items, mut reads, mut token, mut timeout) = (Vec::new(), Vec::new(), None, None);
     for name in ["token", "timeout"] {
         if let Some(second) = words
@@ -117,8 +117,8 @@ fn parse_transaction(words: &mut LineWords<'_>) -> Parsed<ServiceCommand> {
             ));
         }
     }
-    for line in split_items(words.line) {
-        let mut item = LineWords {
+    for line in split_transaction_items(words.line) {
+        let mut item = ArgumentCursor {
             line: &line,
             next: 0,
             used: RefCell::default(),
@@ -129,7 +129,7 @@ fn parse_transaction(words: &mut LineWords<'_>) -> Parsed<ServiceCommand> {
         if operation == "get" {
             reads.push(key);
         } else {
-            items.push(parse_item(&mut item, operation, key)?);
+            items.push(parse_transaction_item(&mut item, operation, key)?);
             token = item.parse_setting("token", count)?.or(token);
         }
         timeout = item.parse_setting("timeout", duration)?.or(timeout);
@@ -151,7 +151,11 @@ fn parse_transaction(words: &mut LineWords<'_>) -> Parsed<ServiceCommand> {
     }
 }
 
-fn parse_item(words: &mut LineWords<'_>, operation: &str, key: Bytes) -> Parsed<TransactionItem> {
+fn parse_transaction_item(
+    words: &mut ArgumentCursor<'_>,
+    operation: &str,
+    key: Bytes,
+) -> Parsed<TransactionItem> {
     let mut item = TransactionItem::new(key, None);
     if operation == "cas" {
         item.conditions.push(Condition::Value(
@@ -159,7 +163,7 @@ fn parse_item(words: &mut LineWords<'_>, operation: &str, key: Bytes) -> Parsed<
         ));
     } else if let Some(setting) = words.find_assignment("if") {
         for condition in parse_conditions(words, setting)? {
-            let If::Holds(condition) = condition else {
+            let ScriptCondition::Holds(condition) = condition else {
                 let message = "a transaction can't use a variable; write the version as a number, or use if=value:V";
                 return Err(words.place.error(setting.value.column, message));
             };
@@ -177,7 +181,7 @@ fn parse_item(words: &mut LineWords<'_>, operation: &str, key: Bytes) -> Parsed<
     Ok(item)
 }
 
-fn parse_coordinator(words: &mut LineWords<'_>) -> Parsed<ServiceCommand> {
+fn parse_coordinator_command(words: &mut ArgumentCursor<'_>) -> Parsed<ServiceCommand> {
     if words.remaining_count() == 0 {
         let mut settings = CoordinatorSettings::default();
         words.parse_setting_into("recovery", switch, &mut settings.recovery)?;
@@ -196,7 +200,7 @@ fn parse_coordinator(words: &mut LineWords<'_>) -> Parsed<ServiceCommand> {
     ))
 }
 
-fn parse_reader(words: &mut LineWords<'_>) -> Parsed<ServiceCommand> {
+fn parse_consumer_or_index_command(words: &mut ArgumentCursor<'_>) -> Parsed<ServiceCommand> {
     let (action, name) = (
         words.next_subcommand("an action")?,
         words.next_word("a name")?.text(),
@@ -209,7 +213,7 @@ fn parse_reader(words: &mut LineWords<'_>) -> Parsed<ServiceCommand> {
             words.parse_setting_into("invalidate", switch, &mut settings.invalidate)?;
             ServiceCommand::CreateConsumer(name, settings)
         }
-        ("consumer", fault) => to_fault(fault, ServiceProcess::Consumer(name)),
+        ("consumer", fault) => kill_or_restart_command(fault, ServiceProcess::Consumer(name)),
         (_, "create") => {
             let mut settings = IndexSettings::default();
             let is_local = |text: &str| parse_choice(text, &[("global", false), ("local", true)]);
@@ -225,11 +229,11 @@ fn parse_reader(words: &mut LineWords<'_>) -> Parsed<ServiceCommand> {
             }
             ServiceCommand::CreateIndex(name, settings)
         }
-        (_, fault) => to_fault(fault, ServiceProcess::Index(name)),
+        (_, fault) => kill_or_restart_command(fault, ServiceProcess::Index(name)),
     })
 }
 
-fn parse_blob(words: &mut LineWords<'_>) -> Parsed<ServiceCommand> {
+fn parse_blob_command(words: &mut ArgumentCursor<'_>) -> Parsed<ServiceCommand> {
     let action = words.next_subcommand("an action")?;
     if action == "collect" {
         return Ok(ServiceCommand::CollectChunks);
@@ -261,7 +265,7 @@ fn parse_blob(words: &mut LineWords<'_>) -> Parsed<ServiceCommand> {
     })
 }
 
-fn parse_migration(words: &mut LineWords<'_>) -> Parsed<ServiceCommand> {
+fn parse_migration_command(words: &mut ArgumentCursor<'_>) -> Parsed<ServiceCommand> {
     Ok(match words.next_subcommand("an action")? {
         "start" => {
             let mut settings = MigrationSettings::default();
@@ -277,6 +281,6 @@ fn parse_migration(words: &mut LineWords<'_>) -> Parsed<ServiceCommand> {
         }
         "verify" => ServiceCommand::VerifyMigration,
         "cutover" => ServiceCommand::CutOver(words.parse_setting("timeout", duration)?),
-        fault => to_fault(fault, ServiceProcess::Migration),
+        fault => kill_or_restart_command(fault, ServiceProcess::Migration),
     })
 }

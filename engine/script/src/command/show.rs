@@ -2,8 +2,8 @@
 
 use super::expect::format_nodes;
 use super::show_partitions::{self, require_leaderless};
-use super::words::{LineWords, Parsed};
-use super::{ClusterAct, SAMPLE_KEYS_USUAL, cache, routing, show_services};
+use super::words::{ArgumentCursor, Parsed};
+use super::{ClusterAction, SAMPLE_KEYS_USUAL, cache, routing, show_services};
 use crate::base::time::Pretty;
 use crate::blocking::Cluster;
 use crate::check::{Asked, Outcome, describe_cas};
@@ -12,7 +12,7 @@ use crate::draw::{
     timeline_text,
 };
 use crate::node::{Ballot, Edit, client_key};
-use crate::printed::{Printed, join_or_nothing};
+use crate::printed::{LineOutput, join_or_placeholder};
 use crate::script::Picture;
 use crate::syntax::format_script_word;
 use crate::values::count;
@@ -27,8 +27,8 @@ const HISTORY_LINES_MAX: usize = 200;
 /// What to use in place of the views of hinted handoff and anti-entropy in the leader-based modes.
 const CATCH_UP_BY_LOG: &str = "replicas catch up from the leader's log, so use 'show log KEY'";
 
-pub(super) fn parse_show(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
-    let key = |words: &mut LineWords<'_>| words.next_bytes("a key");
+pub(super) fn parse_show(words: &mut ArgumentCursor<'_>) -> Parsed<ClusterAction> {
+    let key = |words: &mut ArgumentCursor<'_>| words.next_bytes("a key");
     Ok(match words.next_subcommand("what to show")? {
         "ring" if words.remaining_count() == 0 => Box::new(|cluster| render_ring(cluster, None)),
         "ring" => {
@@ -37,7 +37,7 @@ pub(super) fn parse_show(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
         }
         "key" => {
             let (key, table) = (key(words)?, words.setting_text("table"));
-            Box::new(move |cluster| show_preference_list(cluster, &key, table.as_deref()))
+            Box::new(move |cluster| render_preference_list(cluster, &key, table.as_deref()))
         }
         "balance" => {
             let keys = words.parse_setting("keys", count)?;
@@ -60,42 +60,44 @@ pub(super) fn parse_show(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
         "timeline" => Box::new(|cluster| Ok(render_timeline(cluster))),
         "history" => action_printing_text(|cluster| Ok(render_history(cluster))),
         "outcome" => action_printing_text(|cluster| Ok(cluster.outcome()?.to_string())),
-        "cache" => action_printing_result(cache::render_cache),
-        "balancer" => action_printing_result(routing::render_balancer),
-        "metadata" => action_printing_result(routing::render_metadata),
-        "clients" => action_printing_result(routing::render_clients),
-        "regions" => action_printing_result(|cluster| Ok(cluster.regions().report()?.to_string())),
+        "cache" => action_printing_text_mut(cache::render_cache),
+        "balancer" => action_printing_text_mut(routing::render_balancer),
+        "metadata" => action_printing_text_mut(routing::render_metadata),
+        "clients" => action_printing_text_mut(routing::render_clients),
+        "regions" => {
+            action_printing_text_mut(|cluster| Ok(cluster.regions().report()?.to_string()))
+        }
         topic @ ("transactions" | "stream" | "indexes" | "blobs" | "migration") => {
             Box::new(move |cluster| {
-                show_services::render_service(cluster, topic).map(Printed::from_text)
+                show_services::render_service(cluster, topic).map(LineOutput::from_text)
             })
         }
         "hints" => action_printing_text(render_hints),
         "stats" => action_printing_text(|cluster| Ok(render_stats(cluster))),
         "faults" => action_printing_text(|cluster| Ok(render_faults(cluster))),
-        "tree" => action_printing_text(show_merkle_trees),
+        "tree" => action_printing_text(render_merkle_roots),
         other => unreachable!("'{other}' is in the table of verbs, but has no parser"),
     })
 }
 
-fn action_printing_text(show: impl FnOnce(&Cluster) -> Result<String> + 'static) -> ClusterAct {
-    Box::new(move |cluster| show(cluster).map(Printed::from_text))
+fn action_printing_text(show: impl FnOnce(&Cluster) -> Result<String> + 'static) -> ClusterAction {
+    Box::new(move |cluster| show(cluster).map(LineOutput::from_text))
 }
 
-fn action_printing_result(show: fn(&mut Cluster) -> Result<String>) -> ClusterAct {
-    Box::new(move |cluster| show(cluster).map(Printed::from_text))
+fn action_printing_text_mut(show: fn(&mut Cluster) -> Result<String>) -> ClusterAction {
+    Box::new(move |cluster| show(cluster).map(LineOutput::from_text))
 }
 
 /// Builds the output for a diagram from its text and SVG forms.
-fn diagram_output(text: &str, title: impl Into<String>, svg: String) -> Printed {
+fn diagram_output(text: &str, title: impl Into<String>, svg: String) -> LineOutput {
     let title = title.into();
-    Printed {
+    LineOutput {
         picture: Some(Picture { title, svg }),
-        ..Printed::from_text(text.trim_end())
+        ..LineOutput::from_text(text.trim_end())
     }
 }
 
-fn render_ring(cluster: &Cluster, key: Option<&[u8]>) -> Result<Printed> {
+fn render_ring(cluster: &Cluster, key: Option<&[u8]>) -> Result<LineOutput> {
     require_leaderless(
         cluster,
         "show ring",
@@ -111,10 +113,14 @@ fn render_ring(cluster: &Cluster, key: Option<&[u8]>) -> Result<Printed> {
     Ok(diagram_output(&text, title, ring_svg(placement, key)))
 }
 
-fn show_preference_list(cluster: &Cluster, key: &[u8], table: Option<&str>) -> Result<Printed> {
+fn render_preference_list(
+    cluster: &Cluster,
+    key: &[u8],
+    table: Option<&str>,
+) -> Result<LineOutput> {
     let owners = cluster.owners_in(key, table)?;
     if cluster.mode().has_leaders() {
-        return Ok(Printed::from_nodes(owners));
+        return Ok(LineOutput::from_nodes(owners));
     }
     let (text, nodes) = match cluster.holds_registers(table)? {
         true => (render_register(cluster, key, table)?, Vec::new()),
@@ -122,20 +128,20 @@ fn show_preference_list(cluster: &Cluster, key: &[u8], table: Option<&str>) -> R
     };
     let title = format!("The preference list of {}", format_script_word(key));
     let svg = ring_svg(cluster.placement(), Some((key, owners.len())));
-    Ok(Printed {
+    Ok(LineOutput {
         nodes,
         ..diagram_output(&text, title, svg)
     })
 }
 
-fn render_trace(cluster: &Cluster) -> Printed {
+fn render_trace(cluster: &Cluster) -> LineOutput {
     let options = SpacetimeOptions::default();
     let text = spacetime_text(cluster.trace(), &options, TEXT_COLUMNS);
     let svg = spacetime_svg(cluster.trace(), &options);
     diagram_output(&text, "Space-time diagram (time runs downward)", svg)
 }
 
-fn render_timeline(cluster: &Cluster) -> Printed {
+fn render_timeline(cluster: &Cluster) -> LineOutput {
     let text = timeline_text(cluster.history(), &[], TEXT_COLUMNS);
     let svg = timeline_svg(cluster.history(), &[]);
     diagram_output(&text, "Timeline of client requests", svg)
@@ -195,7 +201,7 @@ fn render_balance(cluster: &Cluster, keys: Option<u64>) -> Result<String> {
 
 fn render_members(cluster: &Cluster) -> String {
     let waited_for = cluster.move_waits_for();
-    let members = cluster.topology().everybody();
+    let members = cluster.topology().current_and_joining_members();
     let members = members.filter(|member| {
         // A joining node is not a member yet, so list it only if the topology change is waiting for it.
         cluster.topology().has(member.node) || waited_for.contains(&member.node)
@@ -219,7 +225,9 @@ fn render_members(cluster: &Cluster) -> String {
         )
     });
     let draining = cluster.topology().draining.iter();
-    let stuck = draining.filter(|node| !cluster.topology().knows(**node) && !cluster.is_up(**node));
+    let stuck = draining.filter(|node| {
+        !cluster.topology().is_current_or_pending_member(**node) && !cluster.is_up(**node)
+    });
     let stuck = stuck.map(NodeId::to_string).map(|node| {
         format!("{node:<4} down while leaving: restart it, or use `leave {node} dead=yes`")
     });
@@ -249,7 +257,7 @@ fn render_hints(cluster: &Cluster) -> Result<String> {
     let rows = hints
         .iter()
         .map(|(on, target, count)| format!("{on} keeps {count} for {target}"));
-    Ok(join_or_nothing(rows, "\n"))
+    Ok(join_or_placeholder(rows, "\n"))
 }
 
 /// Lists the cluster's nonzero counters and its hot keys.
@@ -263,7 +271,7 @@ fn render_stats(cluster: &Cluster) -> String {
             format_script_word(client_key(key))
         )
     });
-    join_or_nothing(counted.chain(hot), "\n")
+    join_or_placeholder(counted.chain(hot), "\n")
 }
 
 fn render_faults(cluster: &Cluster) -> String {
@@ -271,7 +279,7 @@ fn render_faults(cluster: &Cluster) -> String {
         .fault_counts()
         .iter()
         .filter(|(_, count)| *count > 0);
-    join_or_nothing(
+    join_or_placeholder(
         struck.map(|(name, count)| format!("{name:<12} {count}")),
         "\n",
     )
@@ -279,7 +287,7 @@ fn render_faults(cluster: &Cluster) -> String {
 
 /// Lists the root hashes of each node's Merkle trees, one per replica set. Equal roots mean that the replicas are in
 /// sync.
-fn show_merkle_trees(cluster: &Cluster) -> Result<String> {
+fn render_merkle_roots(cluster: &Cluster) -> Result<String> {
     require_leaderless(cluster, "show tree", CATCH_UP_BY_LOG)?;
     let mut rows = Vec::new();
     for node in cluster.nodes() {
@@ -291,7 +299,7 @@ fn show_merkle_trees(cluster: &Cluster) -> Result<String> {
             ));
         }
     }
-    Ok(join_or_nothing(rows, "\n"))
+    Ok(join_or_placeholder(rows, "\n"))
 }
 
 fn render_history(cluster: &Cluster) -> String {
@@ -320,7 +328,7 @@ fn render_history(cluster: &Cluster) -> String {
         let outcome = match &operation.outcome {
             Outcome::Open => "no response yet".to_owned(),
             Outcome::Failed(code) => format!("error {}", code.name()),
-            Outcome::Done(answer) if matches!(operation.asked, Asked::Get) => join_or_nothing(
+            Outcome::Done(answer) if matches!(operation.asked, Asked::Get) => join_or_placeholder(
                 answer.values.iter().map(|value| format_script_word(value)),
                 ", ",
             ),
@@ -337,5 +345,5 @@ fn render_history(cluster: &Cluster) -> String {
     });
     let more = operations.len().saturating_sub(HISTORY_LINES_MAX);
     let more = (more > 0).then(|| format!("... and {more} more"));
-    join_or_nothing(rows.chain(more), "\n")
+    join_or_placeholder(rows.chain(more), "\n")
 }

@@ -6,8 +6,8 @@ use super::show::TEXT_COLUMNS;
 use crate::blocking::{Cluster, EntryReport, PartitionReport, ReplicaReport};
 use crate::draw::text::{display_width, fit_to_width};
 use crate::node::ReplicationMode;
-use crate::nodes::require_leader;
-use crate::printed::Printed;
+use crate::nodes::require_leader_based_mode;
+use crate::printed::LineOutput;
 use crate::syntax::format_script_word;
 use crate::{Error, NodeId, Result};
 
@@ -28,7 +28,7 @@ pub(super) fn require_leaderless(cluster: &Cluster, what: &str, instead: &str) -
     }
 }
 
-fn require_partitions(cluster: &Cluster, what: &str, instead: &str) -> Result<()> {
+fn require_partitioned_cluster(cluster: &Cluster, what: &str, instead: &str) -> Result<()> {
     if cluster.mode().has_leaders() {
         return Ok(());
     }
@@ -82,7 +82,7 @@ fn node_or_dash(node: Option<NodeId>) -> String {
 }
 
 /// Returns the mode's words for the leader and for the other replicas.
-fn role_names(cluster: &Cluster) -> (&'static str, &'static str) {
+fn leader_and_follower_names(cluster: &Cluster) -> (&'static str, &'static str) {
     match cluster.mode() {
         ReplicationMode::Primary => ("primary", "replicas"),
         _ => ("leader", "followers"),
@@ -90,25 +90,25 @@ fn role_names(cluster: &Cluster) -> (&'static str, &'static str) {
 }
 
 /// Prints the current leader of `key` without waiting for an election.
-pub(super) fn render_leader(cluster: &Cluster, key: &[u8]) -> Result<Printed> {
-    require_leader(cluster, key)?;
+pub(super) fn render_leader(cluster: &Cluster, key: &[u8]) -> Result<LineOutput> {
+    require_leader_based_mode(cluster, key)?;
     let partition = cluster.partition_of(key)?;
     let Some(node) = partition.leader else {
-        return Ok(Printed::from_text("(nothing)"));
+        return Ok(LineOutput::from_text("(nothing)"));
     };
-    Ok(Printed {
+    Ok(LineOutput {
         text: format!(
             "{node} (partition {}, term {})",
             partition.name, partition.term
         ),
-        ..Printed::from_nodes(vec![node])
+        ..LineOutput::from_nodes(vec![node])
     })
 }
 
 /// Lists every partition with its part of the hash space, its replicas and its size.
 pub(super) fn render_partitions(cluster: &Cluster) -> Result<String> {
-    require_partitions(cluster, "show partitions", "show ring")?;
-    let (leader, followers) = role_names(cluster);
+    require_partitioned_cluster(cluster, "show partitions", "show ring")?;
+    let (leader, followers) = leader_and_follower_names(cluster);
     let mut rows = vec![header_row(&[
         "partition",
         "range",
@@ -172,7 +172,7 @@ pub(super) fn render_balance(cluster: &Cluster) -> Result<String> {
     Ok(format_table(&rows, &[1, 2, 3]))
 }
 
-fn last_index(replica: &ReplicaReport) -> u64 {
+fn last_log_index(replica: &ReplicaReport) -> u64 {
     replica
         .log
         .last()
@@ -209,7 +209,8 @@ impl EntryRisk<'_> {
 
     fn legend(&self) -> &'static str {
         let mut replicas = self.partition.replicas.iter();
-        let has_marks = replicas.any(|replica| last_index(replica) > self.last_safe_index(replica));
+        let has_marks =
+            replicas.any(|replica| last_log_index(replica) > self.last_safe_index(replica));
         match (self.mode, has_marks) {
             (ReplicationMode::Raft, true) => "* = not committed, as far as that replica knows",
             (ReplicationMode::Raft, false) => "every entry is committed",
@@ -228,7 +229,7 @@ fn entry_at(replica: &ReplicaReport, index: u64) -> Option<&EntryReport> {
 
 /// Lists the state of each replica of `key`'s partition, and then their logs side by side.
 pub(super) fn render_log(cluster: &Cluster, key: &[u8]) -> Result<String> {
-    require_partitions(cluster, "show log", "show key KEY")?;
+    require_partitioned_cluster(cluster, "show log", "show key KEY")?;
     let partition = cluster.partition_of(key)?;
     let mut states = vec![header_row(&[
         "node",
@@ -245,7 +246,7 @@ pub(super) fn render_log(cluster: &Cluster, key: &[u8]) -> Result<String> {
             replica.role.clone(),
             replica.term.to_string(),
             node_or_dash(replica.vote),
-            last_index(replica).to_string(),
+            last_log_index(replica).to_string(),
             replica.commit.to_string(),
             replica.applied.to_string(),
         ]
@@ -279,10 +280,10 @@ pub(super) fn render_log(cluster: &Cluster, key: &[u8]) -> Result<String> {
 /// last entry. A replica that lags or has diverged therefore stays visible however long the other logs grow.
 fn log_indexes_to_list(risk: &EntryRisk<'_>) -> BTreeSet<u64> {
     let replicas = &risk.partition.replicas;
-    let end = replicas.iter().map(last_index).max().unwrap_or(0);
+    let end = replicas.iter().map(last_log_index).max().unwrap_or(0);
     let mut indexes = BTreeSet::new();
     for replica in replicas {
-        let edges = [risk.last_safe_index(replica) + 1, last_index(replica)];
+        let edges = [risk.last_safe_index(replica) + 1, last_log_index(replica)];
         let stored = replica.log.iter().map(|entry| entry.index);
         indexes
             .extend(stored.filter(|index| edges.contains(index) || index + LOG_TAIL_ENTRIES > end));

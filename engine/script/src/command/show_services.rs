@@ -2,27 +2,28 @@
 
 use bytes::Bytes;
 
-use super::ClusterAct;
-use super::routing::{format_table, up_or_down};
-use super::words::{LineWords, Parsed};
+use super::ClusterAction;
+use super::routing::{format_table, format_up_or_down};
+use super::words::{ArgumentCursor, Parsed};
 use crate::Result;
 use crate::base::time::{Mono, Pretty};
 use crate::blocking::{Cluster, MigrationMethod, ServiceReply, WorkerKind, WorkerStatus};
-use crate::printed::{Printed, join_or_nothing};
+use crate::printed::{LineOutput, join_or_placeholder};
 use crate::syntax::format_script_word;
 
 /// The size above which `blob get` prints a value's size instead of its contents, in bytes.
 const PRINTED_BLOB_BYTES_MAX: usize = 256;
 
 pub(crate) fn format_reply(reply: &ServiceReply) -> String {
-    let value =
-        |value: &Option<Bytes>| join_or_nothing(value.iter().map(|it| format_script_word(it)), "");
+    let value = |value: &Option<Bytes>| {
+        join_or_placeholder(value.iter().map(|it| format_script_word(it)), "")
+    };
     match reply {
         ServiceReply::Values(values) => {
-            join_or_nothing(values.iter().map(|it| value(&it.value)), "; ")
+            join_or_placeholder(values.iter().map(|it| value(&it.value)), "; ")
         }
         ServiceReply::Keys(keys) => {
-            join_or_nothing(keys.iter().map(|key| format_script_word(key)), ", ")
+            join_or_placeholder(keys.iter().map(|key| format_script_word(key)), ", ")
         }
         ServiceReply::Blob(Some(blob)) if blob.len() > PRINTED_BLOB_BYTES_MAX => {
             format!("({} bytes)", blob.len())
@@ -34,7 +35,7 @@ pub(crate) fn format_reply(reply: &ServiceReply) -> String {
 }
 
 /// Parses `changes NAME [K]`.
-pub(super) fn parse_changes(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
+pub(super) fn parse_changes_command(words: &mut ArgumentCursor<'_>) -> Parsed<ClusterAction> {
     let name = words.next_word("a consumer")?.text();
     let key = (words.remaining_count() > 0)
         .then(|| words.next_bytes("a key"))
@@ -42,7 +43,7 @@ pub(super) fn parse_changes(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
     Ok(Box::new(move |cluster| {
         let mut services = cluster.services();
         let changes = services
-            .changes(&name)?
+            .delivered_changes(&name)?
             .iter()
             .filter(|it| key.as_ref().is_none_or(|key| it.key == key));
         let records = changes.map(|change| {
@@ -51,7 +52,7 @@ pub(super) fn parse_changes(words: &mut LineWords<'_>) -> Parsed<ClusterAct> {
                 .map_or("(deleted)".to_owned(), |it| format_script_word(it));
             format!("{}={value}", format_script_word(&change.key))
         });
-        Ok(Printed::from_text(join_or_nothing(records, ", ")))
+        Ok(LineOutput::from_text(join_or_placeholder(records, ", ")))
     }))
 }
 
@@ -60,7 +61,7 @@ pub(super) fn render_service(cluster: &mut Cluster, topic: &str) -> Result<Strin
     let mut rows = Vec::new();
     match topic {
         "transactions" => {
-            let (coordinator, locks) = (&status.coordinator, cluster.services().locks()?);
+            let (coordinator, locks) = (&status.coordinator, cluster.services().locked_keys()?);
             let locks = locks
                 .iter()
                 .map(|(key, number)| format!("{} (T{number})", format_script_word(key)));
@@ -72,10 +73,10 @@ pub(super) fn render_service(cluster: &mut Cluster, topic: &str) -> Result<Strin
                 false => "off".to_owned(),
             };
             rows.extend([
-                ("coordinator", up_or_down(!coordinator.is_down)),
+                ("coordinator", format_up_or_down(!coordinator.is_down)),
                 ("recovery", recovery),
                 ("transactions", coordinator.last_transaction.to_string()),
-                ("locked keys", join_or_nothing(locks, ", ")),
+                ("locked keys", join_or_placeholder(locks, ", ")),
             ]);
         }
         "blobs" => rows.extend([
@@ -129,7 +130,7 @@ pub(super) fn render_service(cluster: &mut Cluster, topic: &str) -> Result<Strin
             }
             _ => continue,
         }
-        rows.extend(describe_progress(worker, now));
+        rows.extend(worker_progress_rows(worker, now));
     }
     Ok(if rows.is_empty() {
         "(nothing)".to_owned()
@@ -138,8 +139,8 @@ pub(super) fn render_service(cluster: &mut Cluster, topic: &str) -> Result<Strin
     })
 }
 
-fn describe_progress(worker: &WorkerStatus, now: Mono) -> Vec<(&'static str, String)> {
-    let mut rows = vec![("  worker", up_or_down(!worker.is_down))];
+fn worker_progress_rows(worker: &WorkerStatus, now: Mono) -> Vec<(&'static str, String)> {
+    let mut rows = vec![("  worker", format_up_or_down(!worker.is_down))];
     if !matches!(worker.kind, WorkerKind::Consumer(_)) {
         let state = if worker.is_backfilled {
             "done"

@@ -7,12 +7,12 @@ use crate::nearest::unknown_word_message;
 use crate::node::RegionId;
 use crate::nodes::{LineNodes, NodeSlot};
 use crate::script::ScriptError;
-use crate::syntax::{Argument, Assignment, ScriptLine, SourcePlace, Word};
+use crate::syntax::{Argument, Assignment, ScriptLine, SourceLocation, Word};
 use crate::verbs::Verb;
 
 /// A cursor over the arguments of a script line that also gives access to its `name=value` settings.
-pub(super) struct LineWords<'a> {
-    pub(super) place: SourcePlace<'a>,
+pub(super) struct ArgumentCursor<'a> {
+    pub(super) place: SourceLocation<'a>,
     pub(super) line: &'a ScriptLine,
     pub(super) verb: &'static Verb,
     pub(super) nodes: &'a LineNodes,
@@ -23,17 +23,17 @@ pub(super) struct LineWords<'a> {
 
 pub(super) type Parsed<T> = Result<T, ScriptError>;
 
-impl<'a> LineWords<'a> {
-    pub(super) fn next(&mut self) -> Option<&'a Argument> {
+impl<'a> ArgumentCursor<'a> {
+    pub(super) fn next_argument(&mut self) -> Option<&'a Argument> {
         let argument = self.line.arguments.get(self.next)?;
         self.next += 1;
         Some(argument)
     }
 
     pub(super) fn next_word(&mut self, what: &str) -> Parsed<&'a Word> {
-        match self.next() {
+        match self.next_argument() {
             Some(Argument::Word(word)) => Ok(word),
-            Some(Argument::Bar) | None => Err(self.missing_error(what)),
+            Some(Argument::Bar) | None => Err(self.missing_argument_error(what)),
         }
     }
 
@@ -41,7 +41,7 @@ impl<'a> LineWords<'a> {
         Ok(self.next_word(what)?.bytes.clone())
     }
 
-    pub(super) fn missing_error(&self, what: &str) -> ScriptError {
+    pub(super) fn missing_argument_error(&self, what: &str) -> ScriptError {
         self.place.error(
             self.line.end,
             format!("{what} is missing; usage: {}", self.verb.usage),
@@ -100,19 +100,19 @@ impl<'a> LineWords<'a> {
     }
 
     pub(super) fn parse_node(&mut self) -> Parsed<NodeId> {
-        self.parse_node_as("a node")
+        self.parse_node_described_as("a node")
     }
 
     /// Parses one node. `what` describes it in the error if it's missing.
-    pub(super) fn parse_node_as(&mut self, what: &str) -> Parsed<NodeId> {
+    pub(super) fn parse_node_described_as(&mut self, what: &str) -> Parsed<NodeId> {
         let nodes = self.nodes;
-        self.parse_next(what, |text| nodes.parse_one(text))
+        self.parse_next(what, |text| nodes.parse_single_node(text))
     }
 
     /// Parses a node expression that may mean several nodes, and appends them to `list`.
-    fn append_nodes(&mut self, slot: NodeSlot, list: &mut Vec<NodeId>) -> Parsed<()> {
+    fn parse_nodes_into(&mut self, slot: NodeSlot, list: &mut Vec<NodeId>) -> Parsed<()> {
         let nodes = self.nodes;
-        self.parse_next("a node", |text| nodes.append(text, slot, list))
+        self.parse_next("a node", |text| nodes.parse_nodes_into(text, slot, list))
     }
 
     /// Parses the two nodes at the ends of a link.
@@ -131,24 +131,24 @@ impl<'a> LineWords<'a> {
     pub(super) fn parse_nodes(&mut self) -> Parsed<Vec<NodeId>> {
         let mut nodes = Vec::new();
         while nodes.is_empty() || self.remaining_count() > 0 {
-            self.append_nodes(NodeSlot::List, &mut nodes)?;
+            self.parse_nodes_into(NodeSlot::List, &mut nodes)?;
         }
         Ok(nodes)
     }
 
     /// Parses groups of nodes separated by `|`, such as `n1 n2 | n3`.
-    pub(super) fn parse_groups(&mut self) -> Parsed<Vec<Vec<NodeId>>> {
+    pub(super) fn parse_node_groups(&mut self) -> Parsed<Vec<Vec<NodeId>>> {
         let mut groups = vec![Vec::new()];
         while self.remaining_count() > 0 {
             if let Some(Argument::Bar) = self.line.arguments.get(self.next) {
                 self.next += 1;
                 groups.push(Vec::new());
             } else if let Some(group) = groups.last_mut() {
-                self.append_nodes(NodeSlot::Group, group)?;
+                self.parse_nodes_into(NodeSlot::Group, group)?;
             }
         }
         if groups.iter().any(Vec::is_empty) {
-            return Err(self.missing_error("a group of nodes"));
+            return Err(self.missing_argument_error("a group of nodes"));
         }
         Ok(groups)
     }
@@ -159,7 +159,7 @@ impl<'a> LineWords<'a> {
             .transpose()
     }
 
-    pub(super) fn parse_binding(&mut self) -> Parsed<Option<String>> {
+    pub(super) fn parse_variable_binding(&mut self) -> Parsed<Option<String>> {
         let bound = self.take_keyword("as");
         bound
             .then(|| self.parse_next("a variable", parse_variable))
@@ -194,7 +194,7 @@ impl<'a> LineWords<'a> {
         name: &str,
         read: impl FnOnce(&str) -> Result<T, String>,
     ) -> Parsed<Option<T>> {
-        let read = |setting| parse_value(self.place, setting, read);
+        let read = |setting| parse_setting_value(self.place, setting, read);
         self.find_assignment(name).map(read).transpose()
     }
 
@@ -236,8 +236,8 @@ impl<'a> LineWords<'a> {
     }
 }
 
-pub(super) fn parse_value<T>(
-    place: SourcePlace<'_>,
+pub(super) fn parse_setting_value<T>(
+    place: SourceLocation<'_>,
     setting: &Assignment,
     read: impl FnOnce(&str) -> Result<T, String>,
 ) -> Parsed<T> {

@@ -5,7 +5,7 @@ use core::f64::consts::TAU;
 use super::legend::{KEYS_SAMPLED, Legend, format_percent};
 use super::style::node_css_class;
 use super::svg::{Anchor, Point, Svg, format_number, point_at};
-use super::text::{display_width, format_key, format_ordinal, pluralize, wrap_text};
+use super::text::{display_width, format_count_with_noun, format_key, format_ordinal, wrap_text};
 use super::walk::{KeyWalk, TokenRole};
 use crate::NodeId;
 use crate::ring::{Placement, Ring, Token};
@@ -49,7 +49,7 @@ const NOTE_COLUMNS_MAX: usize = 45;
 pub fn ring_svg(placement: &dyn Placement, key: Option<(&[u8], usize)>) -> String {
     match placement.as_ring() {
         Some(ring) => render_ring(ring, key),
-        None => render_bars(placement, key),
+        None => render_ownership_bars(placement, key),
     }
 }
 
@@ -62,17 +62,17 @@ fn render_ring(ring: &Ring, key: Option<(&[u8], usize)>) -> String {
     svg.draw_text("kv-head", point_at(20.0, 30.0), Anchor::Start, &heading);
     svg.end_panel();
 
-    draw_band(&mut svg, ring);
+    draw_ownership_arcs(&mut svg, ring);
     draw_token_labels(&mut svg, ring);
     let mut description = format!("{heading}. {}", describe_legend(&legend));
     match (key, &walk) {
         (Some((key, _)), Some(walk)) => {
-            draw_walk(&mut svg, walk);
+            draw_key_walk(&mut svg, walk);
             draw_center_key(&mut svg, &format_key(key, KEY_COLUMNS_MAX), walk);
-            description.push_str(&describe_key(ring, key, &walk.owners));
+            description.push_str(&describe_key_replicas(ring, key, &walk.owners));
         }
         _ => {
-            let tokens = pluralize(ring.tokens().len(), "token");
+            let tokens = format_count_with_noun(ring.tokens().len(), "token");
             svg.draw_text(
                 "kv-soft",
                 point_at(CENTRE.x, CENTRE.y - 4.0),
@@ -103,7 +103,7 @@ fn render_ring(ring: &Ring, key: Option<(&[u8], usize)>) -> String {
             format!("Preference list of {}", format_key(key, KEY_COLUMNS_MAX)),
         ));
         notes.extend(preference_list_lines(ring, &walk.owners));
-        let skipped = wrap_text(&walk.describe_skipped(), NOTE_COLUMNS_MAX, 3);
+        let skipped = wrap_text(&walk.describe_skipped_tokens(), NOTE_COLUMNS_MAX, 3);
         notes.extend(skipped.into_iter().map(|line| ("kv-soft kv-small", line)));
     }
     if ring.tokens().len() > TOKENS_DRAWN_MAX {
@@ -111,7 +111,7 @@ fn render_ring(ring: &Ring, key: Option<(&[u8], usize)>) -> String {
             "kv-soft kv-small",
             format!(
                 "drawn as {TOKENS_DRAWN_MAX} slices for {}",
-                pluralize(ring.tokens().len(), "token")
+                format_count_with_noun(ring.tokens().len(), "token")
             ),
         ));
     }
@@ -129,10 +129,10 @@ fn render_ring(ring: &Ring, key: Option<(&[u8], usize)>) -> String {
 }
 
 fn ring_heading(placement: &dyn Placement) -> String {
-    let nodes = pluralize(placement.members().len(), "node");
+    let nodes = format_count_with_noun(placement.members().len(), "node");
     match placement.as_ring() {
         Some(ring) => {
-            let tokens = pluralize(ring.tokens_per_node() as usize, "token");
+            let tokens = format_count_with_noun(ring.tokens_per_node() as usize, "token");
             let weighted = placement.members().iter().any(|member| member.weight > 1);
             let each = if weighted {
                 "per unit of weight"
@@ -154,7 +154,7 @@ fn describe_legend(legend: &Legend) -> String {
     words.join(", ") + "."
 }
 
-fn describe_key(placement: &dyn Placement, key: &[u8], owners: &[NodeId]) -> String {
+fn describe_key_replicas(placement: &dyn Placement, key: &[u8], owners: &[NodeId]) -> String {
     let list = KeyWalk::format_preference_list(placement, owners);
     format!(" Key {}: {list}.", format_key(key, KEY_COLUMNS_MAX))
 }
@@ -222,7 +222,7 @@ fn owned_ranges(ring: &Ring) -> Vec<(f64, f64, NodeId)> {
     let mut ends: Vec<(f64, NodeId)> = match tokens.len() {
         0..=TOKENS_DRAWN_MAX => tokens
             .iter()
-            .map(|(token, node)| (token.turn(), *node))
+            .map(|(token, node)| (token.ring_fraction(), *node))
             .collect(),
         _ => (0..TOKENS_DRAWN_MAX)
             .map(|slice| {
@@ -247,9 +247,9 @@ fn owned_ranges(ring: &Ring) -> Vec<(f64, f64, NodeId)> {
         .collect()
 }
 
-fn draw_band(svg: &mut Svg, ring: &Ring) {
+fn draw_ownership_arcs(svg: &mut Svg, ring: &Ring) {
     for (start, turns, node) in owned_ranges(ring) {
-        svg.path(
+        svg.draw_path(
             &format!("kv-arc {}", node_css_class(node)),
             &arc_path(start, turns, RADIUS),
         );
@@ -257,7 +257,7 @@ fn draw_band(svg: &mut Svg, ring: &Ring) {
     if ring.tokens().len() <= TICKS_MAX {
         for (token, _) in ring.tokens() {
             let (inner, outer) = (RADIUS - BAND / 2.0, RADIUS + BAND / 2.0);
-            let turn = token.turn();
+            let turn = token.ring_fraction();
             svg.draw_line(
                 "kv-walk",
                 point_on_circle(turn, inner - 1.0),
@@ -277,7 +277,7 @@ fn draw_token_labels(svg: &mut Svg, ring: &Ring) {
     let mut placed: Vec<Point> = Vec::new();
     for (token, node) in ring.tokens() {
         let label = node.to_string();
-        let turn = token.turn();
+        let turn = token.ring_fraction();
         let width = 7.0 * display_width(&label) as f64 + 3.0;
         let free = TIERS.iter().enumerate().find_map(|(tier, out)| {
             let point = point_on_circle(turn, RADIUS + BAND / 2.0 + out);
@@ -304,12 +304,12 @@ fn draw_token_labels(svg: &mut Svg, ring: &Ring) {
     }
 }
 
-fn draw_walk(svg: &mut Svg, walk: &KeyWalk) {
-    let start = walk.position.turn();
+fn draw_key_walk(svg: &mut Svg, walk: &KeyWalk) {
+    let start = walk.position.ring_fraction();
     if let Some(last) = walk.steps.last() {
-        let turn = last.token.turn() - start;
+        let turn = last.token.ring_fraction() - start;
         let turns = if turn < 0.0 { turn + 1.0 } else { turn };
-        svg.path("kv-walk", &arc_path(start, turns, LANE));
+        svg.draw_path("kv-walk", &arc_path(start, turns, LANE));
     }
     let inside = RADIUS - BAND / 2.0 - 1.0;
     svg.draw_line(
@@ -322,13 +322,17 @@ fn draw_walk(svg: &mut Svg, walk: &KeyWalk) {
         .iter()
         .filter(|step| !matches!(step.met, TokenRole::Owner(_)));
     for step in skips.take(SKIPS_DRAWN_MAX) {
-        draw_skip_marker(svg, point_on_circle(step.token.turn(), LANE), step.met);
+        draw_skip_marker(
+            svg,
+            point_on_circle(step.token.ring_fraction(), LANE),
+            step.met,
+        );
     }
     let mut badges: Vec<Point> = Vec::new();
     let mut places = Vec::new();
     for step in &walk.steps {
         if let TokenRole::Owner(place) = step.met {
-            let turn = step.token.turn();
+            let turn = step.token.ring_fraction();
             let centre = badge_position(turn, &badges);
             svg.draw_line("kv-walk", centre, point_on_circle(turn, inside));
             svg.draw_arrow_head("kv-solid", centre, point_on_circle(turn, inside));
@@ -337,13 +341,13 @@ fn draw_walk(svg: &mut Svg, walk: &KeyWalk) {
         }
     }
     for (centre, place) in badges.into_iter().zip(places) {
-        draw_badge(svg, centre, place);
+        draw_replica_badge(svg, centre, place);
     }
     let Point { x, y } = point_on_circle(start, RADIUS);
     let diamond = [(0.0, -8.0), (8.0, 0.0), (0.0, 8.0), (-8.0, 0.0)];
     let corners =
         diamond.map(|(dx, dy)| format!("{},{}", format_number(x + dx), format_number(y + dy)));
-    svg.path("kv-badge", &format!("M{}Z", corners.join("L")));
+    svg.draw_path("kv-badge", &format!("M{}Z", corners.join("L")));
 }
 
 /// Returns the position for a replica's numbered badge: on the walk arc, or nearby if another badge is in the way.
@@ -363,7 +367,7 @@ fn badge_position(turn: f64, others: &[Point]) -> Point {
         .unwrap_or_else(|| point_on_circle(turn, LANE))
 }
 
-fn draw_badge(svg: &mut Svg, centre: Point, place: usize) {
+fn draw_replica_badge(svg: &mut Svg, centre: Point, place: usize) {
     svg.draw_circle("kv-badge", centre, 9.0, "");
     let below = point_at(centre.x, centre.y + 4.0);
     svg.draw_text("kv-badge-text", below, Anchor::Middle, &place.to_string());
@@ -472,7 +476,7 @@ fn draw_legend(svg: &mut Svg, legend: &Legend, corner: Point, width: f64) -> f64
             &format_percent(row.share),
         );
         if let Some(place) = row.place {
-            draw_badge(svg, point_at(bar_left + 12.0, middle), place);
+            draw_replica_badge(svg, point_at(bar_left + 12.0, middle), place);
         }
         y += ROW;
     }
@@ -483,7 +487,7 @@ fn draw_legend(svg: &mut Svg, legend: &Legend, corner: Point, width: f64) -> f64
     y - ROW
 }
 
-fn render_bars(placement: &dyn Placement, key: Option<(&[u8], usize)>) -> String {
+fn render_ownership_bars(placement: &dyn Placement, key: Option<(&[u8], usize)>) -> String {
     const ROWS_MAX: usize = 32;
     let owners = key.map_or(Vec::new(), |(key, copies)| placement.owners(key, copies));
     let legend = Legend::new(placement, &owners, ROWS_MAX);
@@ -500,7 +504,7 @@ fn render_bars(placement: &dyn Placement, key: Option<(&[u8], usize)>) -> String
     );
     let mut y = draw_legend(&mut svg, &legend, point_at(20.0, TOP + 18.0), WIDTH - 40.0);
     if let Some((key, _)) = key {
-        description.push_str(&describe_key(placement, key, &owners));
+        description.push_str(&describe_key_replicas(placement, key, &owners));
         y += 30.0;
         let title = format!("Preference list of {}", format_key(key, KEY_COLUMNS_MAX));
         svg.draw_text("kv-bold", point_at(20.0, y), Anchor::Start, &title);

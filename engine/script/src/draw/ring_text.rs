@@ -3,7 +3,7 @@
 use core::f64::consts::TAU;
 
 use super::legend::{KEYS_SAMPLED, Legend, format_percent};
-use super::text::{fit_to_width, format_key, format_ordinal, pluralize, wrap_text};
+use super::text::{fit_to_width, format_count_with_noun, format_key, format_ordinal, wrap_text};
 use super::walk::{KeyWalk, TokenRole};
 use crate::NodeId;
 use crate::ring::{Placement, Ring};
@@ -41,7 +41,7 @@ pub fn ring_text(placement: &dyn Placement, key: Option<(&[u8], usize)>, width: 
 
     let mut lines = vec![ring_heading(placement), String::new()];
     match beside && !picture.is_empty() {
-        true => lines.extend(side_by_side(&picture, &legend)),
+        true => lines.extend(join_side_by_side(&picture, &legend)),
         false => lines.extend(picture.into_iter().chain(legend)),
     }
     if let Some((key, copies)) = key {
@@ -57,12 +57,12 @@ pub fn ring_text(placement: &dyn Placement, key: Option<(&[u8], usize)>, width: 
 }
 
 fn ring_heading(placement: &dyn Placement) -> String {
-    let nodes = pluralize(placement.members().len(), "node");
+    let nodes = format_count_with_noun(placement.members().len(), "node");
     match placement.as_ring() {
         Some(ring) => format!(
             "{}: {nodes}, {}",
             placement.name(),
-            pluralize(ring.tokens().len(), "token")
+            format_count_with_noun(ring.tokens().len(), "token")
         ),
         None => format!(
             "{}: {nodes}, shares of {KEYS_SAMPLED} sampled keys",
@@ -71,7 +71,7 @@ fn ring_heading(placement: &dyn Placement) -> String {
     }
 }
 
-fn side_by_side(picture: &[String], legend: &[String]) -> Vec<String> {
+fn join_side_by_side(picture: &[String], legend: &[String]) -> Vec<String> {
     let above = picture.len().saturating_sub(legend.len()) / 2;
     (0..picture.len().max(above + legend.len()))
         .map(|index| {
@@ -101,14 +101,14 @@ impl CharGrid {
 
     /// Returns the grid cell that is `turn` full turns clockwise from the top, and `further` lines (or twice as many
     /// columns) outside the ring.
-    fn cell_at(turn: f64, further: f64) -> (usize, usize) {
+    fn cell_at_ring_position(turn: f64, further: f64) -> (usize, usize) {
         let angle = turn * TAU;
         let x = (FIELD_COLUMNS as f64 - 1.0) / 2.0 + (RADIUS_COLUMNS + 2.0 * further) * angle.sin();
         let y = (FIELD_LINES as f64 - 1.0) / 2.0 - (RADIUS_LINES + further) * angle.cos();
         (x.round().max(0.0) as usize, y.round().max(0.0) as usize)
     }
 
-    fn put(&mut self, (x, y): (usize, usize), c: char) {
+    fn set_char(&mut self, (x, y): (usize, usize), c: char) {
         if let Some(cell) = self.cells.get_mut(y).and_then(|line| line.get_mut(x)) {
             *cell = c;
         }
@@ -142,18 +142,27 @@ impl CharGrid {
 fn render_ring_grid(ring: &Ring, key: Option<(&[u8], usize)>) -> Vec<String> {
     let mut field = CharGrid::new();
     for step in 0..360 {
-        field.put(CharGrid::cell_at(f64::from(step) / 360.0, 0.0), '·');
+        field.set_char(
+            CharGrid::cell_at_ring_position(f64::from(step) / 360.0, 0.0),
+            '·',
+        );
     }
     let walk = key.map(|(key, copies)| KeyWalk::new(ring, key, copies));
     for (token, _) in ring.tokens() {
-        field.put(CharGrid::cell_at(token.turn(), 0.0), '•');
+        field.set_char(
+            CharGrid::cell_at_ring_position(token.ring_fraction(), 0.0),
+            '•',
+        );
     }
     if let Some(walk) = &walk {
-        field.put(CharGrid::cell_at(walk.position.turn(), 0.0), '◆');
+        field.set_char(
+            CharGrid::cell_at_ring_position(walk.position.ring_fraction(), 0.0),
+            '◆',
+        );
         for step in &walk.steps {
             if let TokenRole::Owner(place) = step.met {
                 let label = format!("{}({place})", step.node);
-                label_token(&mut field, step.token.turn(), &label);
+                label_token(&mut field, step.token.ring_fraction(), &label);
             }
         }
         let (key, _) = key.unwrap_or_default();
@@ -167,7 +176,7 @@ fn render_ring_grid(ring: &Ring, key: Option<(&[u8], usize)>) -> Vec<String> {
         );
     }
     for (token, node) in ring.tokens() {
-        label_token(&mut field, token.turn(), &node.to_string());
+        label_token(&mut field, token.ring_fraction(), &node.to_string());
     }
     field
         .cells
@@ -179,14 +188,14 @@ fn render_ring_grid(ring: &Ring, key: Option<(&[u8], usize)>) -> Vec<String> {
 fn write_centered(field: &mut CharGrid, line: usize, text: &str) {
     let x = (FIELD_COLUMNS.saturating_sub(text.chars().count())) / 2;
     for (offset, c) in text.chars().enumerate() {
-        field.put((x + offset, line), c);
+        field.set_char((x + offset, line), c);
     }
 }
 
 /// Writes a token's label just outside the ring, aligned so that it extends away from the ring.
 fn label_token(field: &mut CharGrid, turn: f64, label: &str) {
     let length = label.chars().count();
-    let (x, y) = CharGrid::cell_at(turn, 1.0);
+    let (x, y) = CharGrid::cell_at_ring_position(turn, 1.0);
     let sine = (turn * TAU).sin();
     let start = match sine {
         right if right > 0.3 => x,
@@ -257,7 +266,7 @@ fn key_replica_lines(
     let mut lines = wrap_text(&format!("{name} -> {list}"), width, 6);
     if let Some(ring) = placement.as_ring() {
         let walk = KeyWalk::new(ring, key, copies);
-        let passed = walk.describe_skipped();
+        let passed = walk.describe_skipped_tokens();
         let mut path = format!("at {}", walk.position);
         if !passed.is_empty() {
             path = format!("{path}; {passed}");

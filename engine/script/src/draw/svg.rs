@@ -130,7 +130,7 @@ impl Svg {
         self.finish_element(written);
     }
 
-    pub(super) fn path(&mut self, class: &str, d: &str) {
+    pub(super) fn draw_path(&mut self, class: &str, d: &str) {
         let written = write!(self.body, r#"<path class="{class}" d="{d}"/>"#);
         self.finish_element(written);
     }
@@ -154,7 +154,7 @@ impl Svg {
             format_number(tip.x),
             format_number(tip.y)
         );
-        self.path(class, &d);
+        self.draw_path(class, &d);
     }
 
     pub(super) fn draw_text(&mut self, class: &str, point: Point, anchor: Anchor, text: &str) {
@@ -202,14 +202,14 @@ impl Svg {
 <rect class="kv-card" x="0.5" y="0.5" width="{}" height="{}" rx="8"/>
 {body}</svg>
 "#,
-            inset_size(&width),
-            inset_size(&height),
+            size_minus_border(&width),
+            size_minus_border(&height),
         )
     }
 }
 
 /// Subtracts one pixel from `size`, to leave half a pixel for the border on each side.
-fn inset_size(size: &str) -> String {
+fn size_minus_border(size: &str) -> String {
     format_number(size.parse::<f64>().unwrap_or(1.0) - 1.0)
 }
 

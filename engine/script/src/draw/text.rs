@@ -2,7 +2,7 @@
 
 use unicode_width::UnicodeWidthChar as _;
 
-pub(super) use crate::base::time::clock;
+pub(super) use crate::base::time::format_instant;
 
 /// Returns the width of a character in terminal columns.
 fn char_width(c: char) -> usize {
@@ -89,7 +89,7 @@ pub(super) fn format_ordinal(number: usize) -> String {
 }
 
 /// Formats a count with a singular or plural noun, such as `1 message` or `2 messages`.
-pub(super) fn pluralize(number: usize, what: &str) -> String {
+pub(super) fn format_count_with_noun(number: usize, what: &str) -> String {
     let ending = if number == 1 { "" } else { "s" };
     format!("{number} {what}{ending}")
 }
@@ -138,7 +138,7 @@ mod tests {
 
     #[test]
     fn time_labels_keep_sub_millisecond_precision_late_in_a_run() {
-        assert_eq!(clock(Mono(1_250_000)), "1.25ms");
-        assert_eq!(clock(Mono(10_001_200_000)), "10.0012s");
+        assert_eq!(format_instant(Mono(1_250_000)), "1.25ms");
+        assert_eq!(format_instant(Mono(10_001_200_000)), "10.0012s");
     }
 }

@@ -65,7 +65,7 @@ impl KeyWalk {
     }
 
     /// Describes how many tokens the walk skipped, and why. Returns an empty string if it skipped none.
-    pub(super) fn describe_skipped(&self) -> String {
+    pub(super) fn describe_skipped_tokens(&self) -> String {
         let count = |met: TokenRole| self.steps.iter().filter(|step| step.met == met).count();
         let reasons = [
             (count(TokenRole::SameNode), "on a node already chosen"),

@@ -11,10 +11,10 @@ const REST: &str = "180s";
 
 /// Returns the scenario's lines followed by the epilogue that heals all faults and runs the checks.
 pub(super) fn with_epilogue(lines: &[String]) -> Vec<String> {
-    [lines, &closing_script_lines(lines)].concat()
+    [lines, &epilogue_lines(lines)].concat()
 }
 
-fn closing_script_lines(lines: &[String]) -> Vec<String> {
+fn epilogue_lines(lines: &[String]) -> Vec<String> {
     // Include up to three nodes that join later. They have no link settings of their own, but may have clock faults.
     let nodes = cluster_setting(lines, "nodes").unwrap_or(5) + 3;
     let (mut touched, mut spoiled, mut poisoned) =

@@ -12,7 +12,7 @@ type ChangeSpan = (Moment, Option<Moment>, NodeId);
 
 /// Returns the number of compare-and-set requests in `history`, and how many of them overlapped another one on the same
 /// key through a different node. A request that never completed overlaps all later ones.
-pub(super) fn count_contended_cas_requests(history: &History) -> (u64, u64) {
+pub(super) fn count_total_and_contended_cas(history: &History) -> (u64, u64) {
     let mut changes: BTreeMap<&Bytes, Vec<ChangeSpan>> = BTreeMap::new();
     for (place, operation) in history.operations().iter().enumerate() {
         if let Asked::Cas { .. } = operation.asked {
@@ -78,6 +78,6 @@ mod tests {
         ] {
             history.open(operation).unwrap();
         }
-        assert_eq!(count_contended_cas_requests(&history), (8, 4));
+        assert_eq!(count_total_and_contended_cas(&history), (8, 4));
     }
 }

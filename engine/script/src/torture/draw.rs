@@ -3,10 +3,10 @@
 use core::fmt::Write as _;
 
 use super::leases::LeaseClients;
-use super::moves::Moves;
-use super::registers::{BURSTS, REGISTERS, Registers};
-use super::requests::Requests;
-use super::settings::{FaultMix, ScenarioKind, is_register_bug, random_settings};
+use super::moves::TopologyChangeGenerator;
+use super::registers::{BURSTS, REGISTERS, RegisterRequestGenerator};
+use super::requests::RequestGenerator;
+use super::settings::{FaultMix, ScenarioKind, is_register_bug, random_cluster_line_and_faults};
 use super::{Plan, episodes, targeted, types};
 use crate::base::mutant::Mutant;
 use crate::base::rng::Rng;
@@ -29,7 +29,7 @@ pub(super) fn generate_scenario(seed: u64, plan: &Plan) -> Vec<String> {
         _ => *plan,
     };
     let mut rng = Rng::from_seed(seed);
-    let (cluster, mix) = random_settings(&mut rng, seed, plan);
+    let (cluster, mix) = random_cluster_line_and_faults(&mut rng, seed, plan);
     let leases = LeaseClients::new(seed, plan, Some(REGISTERS)).filter(|_| mix.registers);
     generate_lines(&mut rng, plan, cluster, &mix, leases)
 }
@@ -58,9 +58,9 @@ pub(super) fn generate_lines(
         return lines;
     }
     let mut down = vec![false; plan.nodes as usize];
-    let mut requests = Requests::default();
-    let mut moves = Moves::new(plan.nodes as usize);
-    let mut registers = Registers::default();
+    let mut requests = RequestGenerator::default();
+    let mut moves = TopologyChangeGenerator::new(plan.nodes as usize);
+    let mut registers = RegisterRequestGenerator::default();
     let mut full = None;
     let mut kept = 0;
     while kept < plan.steps {
@@ -79,7 +79,9 @@ pub(super) fn generate_lines(
             lines.push(format!("disk n{} backup", node + 1));
         }
         if mix.registers && plan.mutant.is_none() && rng.chance(episodes::EPISODE_PROBABILITY) {
-            lines.extend(episodes::generate_episode(rng, mix, &down, kept));
+            lines.extend(episodes::generate_timeout_or_expiry_case(
+                rng, mix, &down, kept,
+            ));
             continue;
         }
         if mix.registers && rng.chance(BURSTS) {

@@ -12,7 +12,7 @@ pub(super) const EPISODE_PROBABILITY: f64 = 0.04;
 const SHARED_KEYS: u64 = 3;
 
 /// Draws a timed-out write or an expiring value, followed by the requests that would see it change its fate.
-pub(super) fn generate_episode(
+pub(super) fn generate_timeout_or_expiry_case(
     rng: &mut Rng,
     mix: &FaultMix,
     down: &[bool],
@@ -25,8 +25,8 @@ pub(super) fn generate_episode(
     let mut take = || up.swap_remove(rng.index(up.len()));
     let nodes = [take(), take(), take()];
     match (mix.cut || mix.hold) && rng.chance(0.7) {
-        true => timed_out_write(rng, mix, down.len(), nodes, turn),
-        false => expiry_with_clock_skew(rng, nodes, turn),
+        true => generate_timed_out_write(rng, mix, down.len(), nodes, turn),
+        false => generate_skewed_expiry(rng, nodes, turn),
     }
 }
 
@@ -44,7 +44,7 @@ fn random_probe_request(rng: &mut Rng, key: &str, value: &str, via: usize) -> St
 }
 
 /// The writer is cut off while it sends its proposal. Its messages are either lost or delivered after the probe.
-fn timed_out_write(
+fn generate_timed_out_write(
     rng: &mut Rng,
     mix: &FaultMix,
     nodes: usize,
@@ -83,7 +83,7 @@ fn timed_out_write(
 }
 
 /// A node with a fast clock sees a value expire before the other nodes do.
-fn expiry_with_clock_skew(
+fn generate_skewed_expiry(
     rng: &mut Rng,
     [writer, fast, slow]: [usize; 3],
     turn: usize,

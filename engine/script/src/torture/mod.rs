@@ -25,7 +25,7 @@ mod types;
 
 use crate::base::limits::{NODES_MAX, TORTURE_STEPS_MAX};
 use crate::base::mutant::Mutant;
-use crate::base::shrink::leave_out;
+use crate::base::shrink::shrink_list;
 use crate::base::time::Mono;
 use crate::blocking::{Cluster, mutant_modes};
 use crate::check::{History, Outcome};
@@ -131,14 +131,15 @@ fn run_and_minimize(mode: ReplicationMode, seed: u64, lines: Vec<String>) -> Res
     let (mut outcomes, broken) = run_and_check(mode, &lines)?;
     if let Some(mut message) = broken {
         // One Raft bug fails several checks. Keeping to the first one preserves the part that clients can see.
-        let is_same =
-            |other: String| !mode.has_leaders() || check_name(&other) == check_name(&message);
+        let is_same = |other: String| {
+            !mode.has_leaders() || failed_check_name(&other) == failed_check_name(&message)
+        };
         let still = |fewer: &[String]| {
             Ok::<bool, Error>(run_with_epilogue(mode, fewer)?.broken.is_some_and(is_same))
         };
         // Always keep the first line, which creates the cluster.
-        let shortest = run_with_epilogue(mode, &leave_out(lines, 1, SHRINK_RUNS_MAX, still)?)?;
-        let script = as_script(&shortest);
+        let shortest = run_with_epilogue(mode, &shrink_list(lines, 1, SHRINK_RUNS_MAX, still)?)?;
+        let script = format_as_script(&shortest);
         if let Some(shorter) = shortest.broken.filter(|_| mode.has_leaders()) {
             message = shorter;
         }
@@ -152,7 +153,7 @@ fn run_and_minimize(mode: ReplicationMode, seed: u64, lines: Vec<String>) -> Res
 }
 
 /// Returns the start of a violation's message, which names the `expect` check or the verb of the line that failed.
-fn check_name(message: &str) -> Option<&str> {
+fn failed_check_name(message: &str) -> Option<&str> {
     let line = message.strip_prefix("expect ").unwrap_or(message);
     line.split([' ', ':']).next()
 }
@@ -188,7 +189,7 @@ pub fn script(seed: u64, plan: &Plan) -> Result<String> {
 /// # Errors
 /// Returns the same errors as [`run_seed_in`].
 pub fn script_in(mode: ReplicationMode, seed: u64, plan: &Plan) -> Result<String> {
-    Ok(as_script(&run_with_epilogue(
+    Ok(format_as_script(&run_with_epilogue(
         mode,
         &generate_scenario(mode, seed, plan)?,
     )?))
@@ -240,7 +241,7 @@ fn run_with_epilogue(mode: ReplicationMode, lines: &[String]) -> Result<Ran> {
 }
 
 /// Returns the lines that ran as a standalone script.
-fn as_script(ran: &Ran) -> String {
+fn format_as_script(ran: &Ran) -> String {
     ran.script.iter().map(|line| format!("{line}\n")).collect()
 }
 
@@ -312,7 +313,7 @@ fn run_and_check(mode: ReplicationMode, lines: &[String]) -> Result<(Outcomes, O
     let done = operations
         .iter()
         .filter(|operation| matches!(operation.outcome, Outcome::Done(_)));
-    let (cas, contended) = contended::count_contended_cas_requests(cluster.history());
+    let (cas, contended) = contended::count_total_and_contended_cas(cluster.history());
     let outcomes = Outcomes {
         operations: operations.len() as u64,
         acknowledged: done.count() as u64,

@@ -11,7 +11,7 @@ const MEMBERS_MIN: usize = 4;
 
 /// The scenario generator's model of cluster membership. It reflects the changes requested, which the cluster may not
 /// have committed.
-pub(super) struct Moves {
+pub(super) struct TopologyChangeGenerator {
     founded: usize,
     /// For each node, by zero-based index, whether the requested changes make it a member.
     members: Vec<bool>,
@@ -20,7 +20,7 @@ pub(super) struct Moves {
     number: u64,
 }
 
-impl Moves {
+impl TopologyChangeGenerator {
     pub(super) fn new(nodes: usize) -> Self {
         Self {
             founded: nodes,

@@ -23,7 +23,7 @@ pub(super) fn register_keys() -> impl Iterator<Item = String> {
 
 /// The state of the generator of compare-and-set requests.
 #[derive(Debug, Default)]
-pub(super) struct Registers {
+pub(super) struct RegisterRequestGenerator {
     number: u64,
     /// The estimated version of each key, used to guess version conditions.
     versions: [u64; (WORDS + NUMBERS) as usize],
@@ -31,7 +31,7 @@ pub(super) struct Registers {
     retry: Option<(String, u64)>,
 }
 
-impl Registers {
+impl RegisterRequestGenerator {
     /// Generates a burst of requests on one or two keys. Most are sent without waiting, so that they overlap.
     pub(super) fn generate_burst(
         &mut self,

@@ -11,14 +11,14 @@ const CLIENTS: u64 = 4;
 
 /// The state of the request generator. `bound` records which keys have a context variable.
 #[derive(Debug, Default)]
-pub(super) struct Requests {
+pub(super) struct RequestGenerator {
     bound: [bool; KEYS],
     number: u64,
     /// The most recent write with an idempotency key, saved for a retry.
     retry: Option<String>,
 }
 
-impl Requests {
+impl RequestGenerator {
     pub(super) fn generate_request(
         &mut self,
         rng: &mut Rng,
@@ -33,7 +33,7 @@ impl Requests {
         self.number += 1;
         if mix.kind == ScenarioKind::Register {
             return Some(match rng.chance(0.8) {
-                true => self.single_writer_request(rng, via),
+                true => self.random_single_writer_request(rng, via),
                 false => self.random_crdt_request(rng, mix, via),
             });
         }
@@ -102,7 +102,7 @@ impl Requests {
 
     /// Generates a request on a CRDT table: an update, a removal or a read.
     fn random_crdt_request(&mut self, rng: &mut Rng, mix: &FaultMix, via: usize) -> String {
-        let (request, again) = types::random_request(rng, mix, self.number);
+        let (request, again) = types::random_crdt_request(rng, mix, self.number);
         if again {
             self.retry = Some(request.clone());
         }
@@ -119,7 +119,7 @@ impl Requests {
 
     /// Generates a request for a single-writer workload. Each put uses the context of the key's previous put, and reads
     /// may overlap the writes.
-    fn single_writer_request(&mut self, rng: &mut Rng, via: usize) -> String {
+    fn random_single_writer_request(&mut self, rng: &mut Rng, via: usize) -> String {
         let key = rng.index(KEYS);
         let number = self.number;
         let client = 1 + rng.below(CLIENTS);

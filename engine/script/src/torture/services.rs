@@ -1,6 +1,6 @@
 //! Raft scenarios that also run transactions, stream consumers, indexes, large values and migrations, and crash them.
 
-use super::{Outcomes, Plan, as_script, check_plan, leaders, run_and_minimize};
+use super::{Outcomes, Plan, check_plan, format_as_script, leaders, run_and_minimize};
 use crate::Result;
 use crate::check::History;
 use crate::node::ReplicationMode::Raft;
@@ -23,7 +23,7 @@ pub fn run_seed(seed: u64, plan: &Plan) -> Result<Outcomes> {
 /// # Errors
 /// Returns the same errors as [`run_seed`].
 pub fn script(seed: u64, plan: &Plan) -> Result<String> {
-    Ok(as_script(&leaders::run_leader_scenario(
+    Ok(format_as_script(&leaders::run_leader_scenario(
         &generate_scenario(seed, plan)?,
     )?))
 }

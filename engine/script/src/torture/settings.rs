@@ -195,7 +195,11 @@ pub(super) fn is_register_bug(mutant: Mutant) -> bool {
 }
 
 /// Randomly generates a `cluster` line and the matching set of enabled faults.
-pub(super) fn random_settings(rng: &mut Rng, seed: u64, plan: &Plan) -> (String, FaultMix) {
+pub(super) fn random_cluster_line_and_faults(
+    rng: &mut Rng,
+    seed: u64,
+    plan: &Plan,
+) -> (String, FaultMix) {
     let kind = match plan.mutant {
         Some(Mutant::DropHints) => ScenarioKind::HintsAlone,
         Some(_) => ScenarioKind::Any,
@@ -244,7 +248,7 @@ pub(super) fn random_settings(rng: &mut Rng, seed: u64, plan: &Plan) -> (String,
     );
     for setting in [
         random_maintenance_settings(rng, kind, plan.mutant),
-        read_settings(rng, kind, plan.mutant),
+        random_read_settings(rng, kind, plan.mutant),
         random_network_settings(rng, &mix, plan.mutant),
     ] {
         line.push(' ');
@@ -302,7 +306,7 @@ fn random_maintenance_settings(
     )
 }
 
-fn read_settings(rng: &mut Rng, kind: ScenarioKind, mutant: Option<Mutant>) -> String {
+fn random_read_settings(rng: &mut Rng, kind: ScenarioKind, mutant: Option<Mutant>) -> String {
     let repair = match (kind, mutant) {
         (ScenarioKind::HintsAlone, _) | (_, Some(Mutant::StaleLeaf)) => "off",
         (_, Some(Mutant::NewQuorumOnly | Mutant::StreamWithoutTail)) => "off",

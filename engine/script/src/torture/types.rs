@@ -25,7 +25,7 @@ pub(super) fn crdt_table_lines() -> impl Iterator<Item = String> {
 
 /// Generates a request on a random CRDT table. The flag is true if the request has an idempotency key and so may be
 /// retried.
-pub(super) fn random_request(rng: &mut Rng, mix: &FaultMix, number: u64) -> (String, bool) {
+pub(super) fn random_crdt_request(rng: &mut Rng, mix: &FaultMix, number: u64) -> (String, bool) {
     // Choose counters most often, because a sum has more ways to go wrong.
     let (table, _, changes, removal) = TYPES[rng.index(TYPES.len() + 2).saturating_sub(2)];
     let key = format!("{}{}", &table[..1], rng.below(KEYS));

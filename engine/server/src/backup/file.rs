@@ -70,7 +70,7 @@ impl BackupWriter {
             },
         };
         let (version, shards) = (VERSION.to_le_bytes(), (shards as u32).to_le_bytes());
-        writer.write(&[
+        writer.write_with_checksum(&[
             &MAGIC,
             &version,
             &shards,
@@ -80,8 +80,8 @@ impl BackupWriter {
         Ok(writer)
     }
 
-    pub(super) fn add(&mut self, shard: u32, chunk: &[u8]) -> Result<()> {
-        self.write(&[
+    pub(super) fn write_chunk(&mut self, shard: u32, chunk: &[u8]) -> Result<()> {
+        self.write_with_checksum(&[
             &shard.to_le_bytes(),
             &(chunk.len() as u32).to_le_bytes(),
             chunk,
@@ -89,7 +89,7 @@ impl BackupWriter {
     }
 
     pub(super) fn finish(mut self) -> Result<BackupSummary> {
-        self.add(END, &[])?;
+        self.write_chunk(END, &[])?;
         let persist = || {
             kvorum::vfs::sync_all(self.draft.as_file())?;
             self.draft.persist_noclobber(&self.path)?;
@@ -100,7 +100,7 @@ impl BackupWriter {
     }
 
     /// Writes the parts and then a checksum.
-    fn write(&mut self, parts: &[&[u8]]) -> Result<()> {
+    fn write_with_checksum(&mut self, parts: &[&[u8]]) -> Result<()> {
         parts.iter().for_each(|part| self.checksum.update(part));
         let checksum = self.checksum.clone().finalize().to_le_bytes();
         for part in parts.iter().copied().chain([&checksum[..]]) {
@@ -156,7 +156,7 @@ impl BackupReader {
         reader.summary.shards = u32::from_le_bytes(reader.read_array()?) as usize;
         reader.summary.keys = u64::from_le_bytes(reader.read_array()?);
         reader.summary.taken_at_seconds = u64::from_le_bytes(reader.read_array()?);
-        reader.verify()?;
+        reader.verify_checksum()?;
         match (1..=SHARDS_MAX).contains(&reader.summary.shards) {
             true => Ok(reader),
             false => Err(reader.corruption_error("its number of shards is invalid")),
@@ -186,7 +186,7 @@ impl BackupReader {
         let mut chunk = vec![0; length];
         self.read(&mut chunk)?;
         self.checksum.update(&chunk);
-        self.verify()?;
+        self.verify_checksum()?;
         match shard {
             END if self.read(&mut [0]).is_ok() => {
                 Err(self.corruption_error("it has data after its end"))
@@ -203,7 +203,7 @@ impl BackupReader {
         Ok(bytes)
     }
 
-    fn verify(&mut self) -> Result<()> {
+    fn verify_checksum(&mut self) -> Result<()> {
         let mut stored = [0; 4];
         self.read(&mut stored)?;
         match u32::from_le_bytes(stored) == self.checksum.clone().finalize() {

@@ -54,7 +54,7 @@ pub fn back_up_running(
         let [Resp::Integer(shard), Resp::Bulk(chunk)] = reply else {
             return Err(malformed());
         };
-        writer.add(shard as u32, &chunk)?;
+        writer.write_chunk(shard as u32, &chunk)?;
         progress(writer.summary.bytes);
     }
     writer.finish()
@@ -111,7 +111,7 @@ pub fn restore_with_shards(
     let settings = BTreeMap::from(settings.map(|(name, value)| (name.to_owned(), value)));
     folder.create_from_backup(settings, |plan| {
         plan.nodes().zip(0..).try_for_each(|(node, done)| {
-            fill_store(path, folder, plan, node, resharding.as_ref(), &|bytes| {
+            restore_node_store(path, folder, plan, node, resharding.as_ref(), &|bytes| {
                 progress(done * summary.bytes + bytes)
             })
         })
@@ -119,7 +119,7 @@ pub fn restore_with_shards(
     Ok(summary)
 }
 
-fn fill_store(
+fn restore_node_store(
     path: &Path,
     folder: &ClusterFolder,
     plan: &LivePlan,
@@ -127,8 +127,11 @@ fn fill_store(
     resharding: Option<&ReshardPlan>,
     progress: &dyn Fn(u64),
 ) -> Result<()> {
-    folder.recovery(node).write_identity(plan)?;
-    let store = live::open(&folder.store(node), store_options(FileBudget::acquire()))?;
+    folder.recovery_files(node).write_identity(plan)?;
+    let store = live::open(
+        &folder.store(node),
+        store_options(FileBudget::raise_limit_and_allocate()),
+    )?;
     let reader = BackupReader::open(path)?;
     if let Some(resharding) = resharding {
         let mut resharder = Resharder::new(resharding, &store)?;
@@ -140,7 +143,7 @@ fn fill_store(
             &|bytes| progress(summary.bytes.midpoint(bytes)),
             |shard, chunk| resharder.copy_elements(shard, chunk),
         )?;
-        resharder.finish()?;
+        resharder.write_headers_and_clean_up()?;
     } else {
         reader.for_each_chunk(progress, |shard, chunk| import_chunk(&store, shard, chunk))?;
     }

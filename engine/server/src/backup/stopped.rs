@@ -15,7 +15,7 @@ use kvorum_keyspace::shard::{ShardExport, last_log_position, latest_members, sal
 use super::file::{BackupSummary, BackupWriter, parent_folder, write_error};
 use crate::cluster::{ClusterFolder, LivePlan, io_error};
 use crate::driver::{FileBudget, store_options};
-use crate::raft::is_intact;
+use crate::raft::is_store_intact;
 
 /// The result of backing up a stopped cluster.
 #[derive(Debug)]
@@ -88,10 +88,10 @@ pub fn back_up_stopped(
             let copy = match copies.entry(&source.path) {
                 Entry::Occupied(entry) => Ok(entry.into_mut()),
                 Entry::Vacant(entry) => {
-                    open_copy(&source.path, scratch.path()).map(|copy| entry.insert(copy))
+                    copy_and_open_store(&source.path, scratch.path()).map(|copy| entry.insert(copy))
                 }
             };
-            match copy.and_then(|copy| verified_export(copy, shard)) {
+            match copy.and_then(|copy| salvage_and_verify_shard(copy, shard)) {
                 Ok(salvaged) => break (source, salvaged),
                 // The store isn't at fault, so an older one must not take its place.
                 Err(Error::DiskFull { .. }) => {
@@ -112,7 +112,7 @@ pub fn back_up_stopped(
         while has_more {
             let mut chunk = Vec::new();
             has_more = export.read_chunk(&mut chunk)?;
-            writer.add(shard, &chunk)?;
+            writer.write_chunk(shard, &chunk)?;
             progress(writer.summary.bytes);
         }
     }
@@ -133,20 +133,20 @@ fn find_replicas(
 ) -> Result<Vec<Vec<BackupSource>>> {
     let mut shards = Vec::from_iter((0..plan.shards()).map(|_| Vec::new()));
     for node in plan.nodes() {
-        let recovery = folder.recovery(node);
+        let recovery = folder.recovery_files(node);
         let paths = [folder.store(node)]
             .into_iter()
             .chain(recovery.quarantined_stores()?);
         for path in paths.filter(|path| recovery.owns_store(path, plan)) {
-            let store = match open(&path) {
+            let store = match open_store(&path) {
                 Ok(store) => store,
                 Err(why) => {
                     unreadable.insert(path, why);
                     continue;
                 }
             };
-            let is_intact =
-                path == folder.store(node) && is_intact(folder, node, &store).unwrap_or(false);
+            let is_intact = path == folder.store(node)
+                && is_store_intact(folder, node, &store).unwrap_or(false);
             for (shard, replicas) in shards.iter_mut().enumerate() {
                 let last = last_log_position(store.store(), shard);
                 match last.and_then(|last| Ok((last, latest_members(store.store(), shard)?))) {
@@ -154,7 +154,7 @@ fn find_replicas(
                     Ok((last, members)) => replicas.push(BackupSource {
                         path: path.clone(),
                         is_repaired: path.join(REPAIRED_FILE).exists(),
-                        intact_as: members.on(node).filter(|_| is_intact),
+                        intact_as: members.member_on_node(node).filter(|_| is_intact),
                         last_entry: (last.term, last.index),
                         members,
                     }),
@@ -170,17 +170,17 @@ fn find_replicas(
 }
 
 /// Salvages a shard and reads all of it once, so that damage shows before any of it is in the backup.
-fn verified_export(copy: &LiveStore, shard: usize) -> Result<(ShardExport, u64)> {
+fn salvage_and_verify_shard(copy: &LiveStore, shard: usize) -> Result<(ShardExport, u64)> {
     let (mut export, _) = salvage_shard(copy.store(), shard)?;
     while export.read_chunk(&mut Vec::new())? {}
     salvage_shard(copy.store(), shard)
 }
 
-fn open(path: &Path) -> Result<LiveStore> {
-    live::open(path, store_options(FileBudget::acquire()))
+fn open_store(path: &Path) -> Result<LiveStore> {
+    live::open(path, store_options(FileBudget::raise_limit_and_allocate()))
 }
 
-fn open_copy(store: &Path, scratch: &Path) -> Result<LiveStore> {
+fn copy_and_open_store(store: &Path, scratch: &Path) -> Result<LiveStore> {
     let copy = scratch.join(store.file_name().unwrap_or_default());
     let copy_files = || -> io::Result<()> {
         fs::create_dir_all(&copy)?;
@@ -198,7 +198,7 @@ fn open_copy(store: &Path, scratch: &Path) -> Result<LiveStore> {
         },
         _ => io_error(store)(why),
     })?;
-    open(&copy)
+    open_store(&copy)
 }
 
 fn no_readable_copy_error(folder: &ClusterFolder, unreadable: &BTreeMap<PathBuf, Error>) -> Error {

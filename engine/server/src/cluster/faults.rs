@@ -12,7 +12,7 @@ use kvorum::{Error, NodeId, Result};
 use super::{LivePlan, format_nodes};
 use crate::limits::TIMEOUT_MAX;
 
-/// Help text that lists the commands that [`LiveFaults::strike`] accepts.
+/// Help text that lists the commands that [`LiveFaults::apply_command`] accepts.
 pub const FAULT_WORDS: &str = "Faults:
   kill n2                  kill -9 the node and keep it down
   restart n2               start the node again
@@ -45,10 +45,10 @@ impl LiveFaults {
     ///
     /// # Errors
     /// Returns [`Error::InvalidArgument`] for an invalid command, and leaves the faults unchanged.
-    pub fn strike(&mut self, line: &str, plan: &LivePlan) -> Result<()> {
+    pub fn apply_command(&mut self, line: &str, plan: &LivePlan) -> Result<()> {
         let node = |word: &&str| match name(word).map_err(Error::invalid)? {
             node if plan.has(node) => Ok(node),
-            node => Err(no_such_node(node, plan)),
+            node => Err(no_such_node_error(node, plan)),
         };
         let nodes = |words: &[&str]| words.iter().map(node).collect::<Result<BTreeSet<_>>>();
         match &line.split_whitespace().collect::<Vec<_>>()[..] {
@@ -70,7 +70,9 @@ impl LiveFaults {
                 (self.cut, self.slow, self.slow_clients, self.drop_reply) = Default::default()
             }
             ["clock", one, "fine"] => drop(self.clock_ms.remove(&node(one)?)),
-            ["clock", one, jump] => self.clock_ms.extend([(node(one)?, parse_jump_ms(jump)?)]),
+            ["clock", one, jump] => self
+                .clock_ms
+                .extend([(node(one)?, parse_clock_jump_ms(jump)?)]),
             _ => {
                 return Err(Error::invalid(format!(
                     "'{line}' is not a fault that a live cluster supports\n{FAULT_WORDS}"
@@ -88,7 +90,7 @@ impl LiveFaults {
 
     /// Returns whether messages between two nodes are dropped, in either direction.
     #[must_use]
-    pub fn separates(&self, one: NodeId, other: NodeId) -> bool {
+    pub fn is_link_cut(&self, one: NodeId, other: NodeId) -> bool {
         self.cut.contains(&(one, other)) || self.cut.contains(&(other, one))
     }
 
@@ -113,7 +115,7 @@ impl LiveFaults {
     }
 }
 
-pub(super) fn no_such_node(node: NodeId, plan: &LivePlan) -> Error {
+pub(super) fn no_such_node_error(node: NodeId, plan: &LivePlan) -> Error {
     let nodes = match plan.nodes().last() {
         Some(last) if last.0 as usize == plan.nodes().count() => format!("n1 to {last}"),
         _ => format_nodes(plan.nodes()).replace(' ', ", "),
@@ -131,7 +133,7 @@ fn parse_delay(text: &str) -> Result<Duration> {
     }
 }
 
-fn parse_jump_ms(text: &str) -> Result<i64> {
+fn parse_clock_jump_ms(text: &str) -> Result<i64> {
     let (sign, span) = match text.split_at_checked(1) {
         Some(("+", span)) => (1, span),
         Some(("-", span)) => (-1, span),
@@ -168,5 +170,13 @@ impl fmt::Display for LiveFaults {
         self.clock_ms
             .iter()
             .try_for_each(|(node, ms)| writeln!(f, "clock {node} {ms:+}ms"))
+    }
+}
+
+impl LiveFaults {
+    /// The old name of [`Self::apply_command`].
+    #[deprecated(since = "0.2.0", note = "renamed to `apply_command`")]
+    pub fn strike(&mut self, line: &str, plan: &LivePlan) -> Result<()> {
+        self.apply_command(line, plan)
     }
 }

@@ -51,9 +51,9 @@ impl ClusterFolder {
         let plan = self.plan()?.for_restart(asked)?;
         let lock = self.lock()?;
         if plan.requires_password() {
-            self.make_private()?;
+            self.restrict_permissions()?;
         }
-        self.set_plan(&plan)?;
+        self.write_plan(&plan)?;
         self.set_faults(&LiveFaults::default())?;
         Ok((plan, lock))
     }
@@ -68,12 +68,12 @@ impl ClusterFolder {
         self.create_folders()?;
         let lock = self.lock()?;
         if plan.is_raft() || plan.requires_password() {
-            self.make_private()?;
+            self.restrict_permissions()?;
         }
         plan.nodes()
-            .try_for_each(|node| self.set_last_incarnation(node, 0))?;
+            .try_for_each(|node| self.write_last_incarnation(node, 0))?;
         fill(&plan)?;
-        self.set_plan(&plan)?;
+        self.write_plan(&plan)?;
         self.set_faults(&LiveFaults::default())?;
         Ok((plan, lock))
     }
@@ -101,7 +101,7 @@ impl ClusterFolder {
     /// Deletes what an unfinished restore has created, and nothing else. The caller must hold the lock.
     fn discard_restore(&self) -> Result<()> {
         let pending = self.0.join(RESTORING);
-        let plan = LivePlan::parse(&read(&pending)?).map_err(io_error(&pending))?;
+        let plan = LivePlan::parse(&read_text_file(&pending)?).map_err(io_error(&pending))?;
         let stores = plan.nodes().map(|node| self.store(node));
         for created in stores.chain(["recovery", "lives"].map(|name| self.0.join(name))) {
             if created.exists() {
@@ -118,12 +118,12 @@ impl ClusterFolder {
         self.0.join("cluster").exists()
     }
 
-    pub(super) fn set_plan(&self, plan: &LivePlan) -> Result<()> {
+    pub(super) fn write_plan(&self, plan: &LivePlan) -> Result<()> {
         replace_atomically(&self.0.join("cluster"), &plan.to_string())
     }
 
     /// Keeps other users from reading the data, and the cluster ID that would let them connect as a peer.
-    fn make_private(&self) -> Result<()> {
+    fn restrict_permissions(&self) -> Result<()> {
         #[cfg(unix)]
         {
             use std::os::unix::fs::PermissionsExt as _;
@@ -189,7 +189,7 @@ impl ClusterFolder {
     /// Returns [`Error::Io`] if the settings can't be read or are invalid.
     pub fn plan(&self) -> Result<LivePlan> {
         let path = self.0.join("cluster");
-        LivePlan::parse(&read(&path)?).map_err(io_error(&path))
+        LivePlan::parse(&read_text_file(&path)?).map_err(io_error(&path))
     }
 
     /// Reads the currently injected faults.
@@ -202,9 +202,9 @@ impl ClusterFolder {
             // A fault can outlive a node that has been removed.
             let is_removed =
                 |word: &str| name(word).is_ok_and(|node| plan.is_raft() && !plan.has(node));
-            let text = read(&path)?;
+            let text = read_text_file(&path)?;
             for line in text.lines().filter(|line| !line.split(' ').any(is_removed)) {
-                faults.strike(line, plan).map_err(io_error(&path))?;
+                faults.apply_command(line, plan).map_err(io_error(&path))?;
             }
             faults.drop_reply.extend(
                 plan.nodes()
@@ -240,12 +240,15 @@ impl ClusterFolder {
         fs::remove_file(self.reply_drop_file(node)).is_ok()
     }
 
-    pub(crate) fn last_incarnation(&self, node: NodeId) -> Result<u32> {
+    pub(crate) fn read_last_incarnation(&self, node: NodeId) -> Result<u32> {
         let path = self.0.join(format!("lives/{node}"));
-        read(&path)?.trim().parse().map_err(io_error(&path))
+        read_text_file(&path)?
+            .trim()
+            .parse()
+            .map_err(io_error(&path))
     }
 
-    pub(crate) fn set_last_incarnation(&self, node: NodeId, incarnation: u32) -> Result<()> {
+    pub(crate) fn write_last_incarnation(&self, node: NodeId, incarnation: u32) -> Result<()> {
         replace_atomically(
             &self.0.join(format!("lives/{node}")),
             &format!("{incarnation}\n"),
@@ -273,11 +276,15 @@ impl ClusterFolder {
     /// Returns a node's process ID, or `None` if the node isn't serving.
     #[must_use]
     pub fn pid(&self, node: NodeId) -> Option<u32> {
-        read(&self.pid_file(node)).ok()?.trim().parse().ok()
+        read_text_file(&self.pid_file(node))
+            .ok()?
+            .trim()
+            .parse()
+            .ok()
     }
 
     /// Writes this process's ID to the node's PID file, which signals that the node is serving.
-    pub(crate) fn set_pid(&self, node: NodeId) -> Result<()> {
+    pub(crate) fn write_pid_file(&self, node: NodeId) -> Result<()> {
         replace_atomically(&self.pid_file(node), &format!("{}\n", std::process::id()))
     }
 
@@ -291,7 +298,7 @@ pub(crate) fn io_error<E: core::fmt::Display>(path: &Path) -> impl Fn(E) -> Erro
     move |why| Error::io(format!("{}: {why}", path.display()))
 }
 
-fn read(path: &Path) -> Result<String> {
+fn read_text_file(path: &Path) -> Result<String> {
     fs::read_to_string(path).map_err(io_error(path))
 }
 

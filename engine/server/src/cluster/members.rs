@@ -9,7 +9,7 @@ use std::net::TcpListener;
 
 use kvorum::{Error, NodeId, Result};
 
-use super::faults::no_such_node;
+use super::faults::no_such_node_error;
 use super::{ClusterFolder, LivePlan, io_error};
 use crate::limits::PROCESSES_MAX;
 
@@ -104,7 +104,7 @@ impl MembershipChange {
     pub fn remove(&mut self, node: NodeId) -> Result<()> {
         let one = BTreeSet::from([node]);
         if !self.plan.has(node) {
-            return Err(no_such_node(node, &self.plan));
+            return Err(no_such_node_error(node, &self.plan));
         }
         if *self.plan.members() == one {
             return Err(Error::invalid(format!(
@@ -124,16 +124,16 @@ impl MembershipChange {
     pub fn start(&mut self) -> Result<()> {
         for node in self.added.drain(..) {
             // An interrupted removal may have left the store of an earlier node with this name.
-            self.folder.recovery(node).delete_node_files()?;
+            self.folder.recovery_files(node).delete_node_files()?;
             // The count continues from that of any earlier node, so the new replicas get a higher generation. It is
             // never 0, which stands for a founding member that has yet to start.
             let last = match self.folder.log(node).exists() {
-                true => self.folder.last_incarnation(node)?,
-                false => self.folder.last_incarnation(node).unwrap_or(0),
+                true => self.folder.read_last_incarnation(node)?,
+                false => self.folder.read_last_incarnation(node).unwrap_or(0),
             };
-            self.folder.set_last_incarnation(node, last.max(1))?;
+            self.folder.write_last_incarnation(node, last.max(1))?;
         }
-        self.folder.set_plan(&self.plan)
+        self.folder.write_plan(&self.plan)
     }
 
     /// Tells the supervisor to stop the nodes that were leaving, and returns them. Call it only when no Raft group has
@@ -150,7 +150,7 @@ impl MembershipChange {
             .with_nodes(self.plan.members(), &BTreeSet::new())?;
         if !left.is_empty() {
             // The plan goes first, or the supervisor would restart a removed node that a fault has kept down.
-            self.folder.set_plan(&self.plan)?;
+            self.folder.write_plan(&self.plan)?;
             self.folder.set_faults(&faults)?;
         }
         Ok(left)
@@ -165,7 +165,7 @@ impl MembershipChange {
             true => Err(Error::invalid(format!(
                 "{node} is still in the cluster; remove it first"
             ))),
-            false => self.folder.recovery(node).delete_node_files(),
+            false => self.folder.recovery_files(node).delete_node_files(),
         }
     }
 }

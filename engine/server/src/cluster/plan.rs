@@ -74,7 +74,7 @@ impl LivePlan {
     /// Builds the configuration of a new cluster, filling in defaults for missing settings.
     pub(super) fn for_new_cluster(mut words: BTreeMap<String, String>, id: u64) -> Result<Self> {
         words.insert("id".into(), id.to_string());
-        let table = leaderless_setting(&words).map_or(RAFT, |_| "cas");
+        let table = find_leaderless_only_setting(&words).map_or(RAFT, |_| "cas");
         let is_raft = words.entry("table".into()).or_insert(table.into()) == RAFT;
         let nodes = words.entry("nodes".into()).or_insert("3".into());
         let nodes = nodes.parse().unwrap_or(3).min(PROCESSES_MAX);
@@ -159,16 +159,16 @@ impl LivePlan {
             plan.config.timeout = RAFT_TIMEOUT;
         }
         for (name, value) in &words {
-            plan.set(name, value)?;
+            plan.apply_setting(name, value)?;
         }
-        plan.check()?;
+        plan.validate()?;
         if !plan.is_raft() {
             plan.members = (1..=plan.config.nodes).map(NodeId).collect();
         }
         Ok(plan)
     }
 
-    fn set(&mut self, name: &str, value: &str) -> Result<()> {
+    fn apply_setting(&mut self, name: &str, value: &str) -> Result<()> {
         let wrong = |right: &str| Error::invalid(format!("{name}={value}: {right}"));
         match (name, value) {
             ("format", FORMAT | RAFT_FORMAT) | ("table", RAFT) => {}
@@ -220,7 +220,7 @@ impl LivePlan {
         Ok(())
     }
 
-    fn check(&self) -> Result<()> {
+    fn validate(&self) -> Result<()> {
         let ClusterConfig {
             nodes,
             read,
@@ -293,7 +293,7 @@ impl LivePlan {
     /// Returns the name of a given setting that only the `cas`, `lww` and `siblings` tables have, if there is one.
     #[must_use]
     pub fn leaderless_setting(&self) -> Option<&'static str> {
-        leaderless_setting(&self.words)
+        find_leaderless_only_setting(&self.words)
     }
 
     /// Returns the table type as given to `--table`: `raft`, `cas`, `lww` or `siblings`.
@@ -360,7 +360,7 @@ fn creation_only_settings(words: &BTreeMap<String, String>) -> &'static [&'stati
     }
 }
 
-fn leaderless_setting(words: &BTreeMap<String, String>) -> Option<&'static str> {
+fn find_leaderless_only_setting(words: &BTreeMap<String, String>) -> Option<&'static str> {
     // `replication` comes last, because these tables get it by default.
     let mut names = LIVE_SETTINGS.into_iter().rev();
     names.find(|name| *name != "timeout" && words.contains_key(*name))

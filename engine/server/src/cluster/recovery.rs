@@ -61,7 +61,7 @@ pub(crate) struct HighWaterFile {
 impl HighWaterFile {
     /// Records a write without an fsync. The page cache survives `kill -9`, and a mark that a power failure leaves
     /// too low never causes a refill.
-    pub(crate) fn advance(&mut self, sequence: u64) -> io::Result<()> {
+    pub(crate) fn record_sequence(&mut self, sequence: u64) -> io::Result<()> {
         let mark = HighWaterMark {
             incarnation: self.incarnation,
             sequence,
@@ -132,7 +132,7 @@ impl RecoveryFiles {
     pub(crate) fn check_identity(&self, plan: &LivePlan) -> Result<()> {
         let (store, node) = (self.folder.store(self.node), self.node);
         let problem = match read_if_present(&store.join(IDENTITY))? {
-            Some(found) if found == self.identity(plan) => return Ok(()),
+            Some(found) if found == self.identity_text(plan) => return Ok(()),
             Some(found) => match found.trim().split_once("\nnode=") {
                 Some((cluster, owner)) if cluster == format!("cluster={}", plan.id) => {
                     format!("it belongs to {owner}, not to {node}")
@@ -155,10 +155,10 @@ impl RecoveryFiles {
             return Ok(());
         }
         make_folder(&store)?;
-        replace_atomically(&store.join(IDENTITY), &self.identity(plan))
+        replace_atomically(&store.join(IDENTITY), &self.identity_text(plan))
     }
 
-    fn identity(&self, plan: &LivePlan) -> String {
+    fn identity_text(&self, plan: &LivePlan) -> String {
         format!("cluster={}\nnode={}\n", plan.id, self.node)
     }
 
@@ -172,7 +172,7 @@ impl RecoveryFiles {
     /// finish earlier, because a refill needs an answer from every node.
     pub(crate) fn start_refill(&self, plan: &LivePlan) -> Result<bool> {
         self.set_refilling()?;
-        let all = plan.nodes().map(|node| self.folder.recovery(node));
+        let all = plan.nodes().map(|node| self.folder.recovery_files(node));
         let lost: Vec<Self> = all.filter(Self::is_refilling).collect();
         if lost.len() >= copies_of_acknowledged_write(plan) {
             let record = self.folder.0.join(DATA_LOSS);
@@ -205,7 +205,7 @@ impl RecoveryFiles {
     }
 
     /// Records that the Raft groups no longer need this node's damaged store.
-    pub(crate) fn release_damaged_store(&self, damage: &str) -> Result<()> {
+    pub(crate) fn mark_damaged_store_released(&self, damage: &str) -> Result<()> {
         self.write("damaged", damage)?;
         self.write("released", "")
     }
@@ -269,7 +269,7 @@ impl RecoveryFiles {
     /// Returns whether the store in `path` belongs to this node.
     pub(crate) fn owns_store(&self, path: &Path, plan: &LivePlan) -> bool {
         let found = fs::read_to_string(path.join(IDENTITY));
-        contains_store(path) && found.is_ok_and(|found| found == self.identity(plan))
+        contains_store(path) && found.is_ok_and(|found| found == self.identity_text(plan))
     }
 
     pub(crate) fn must_salvage(&self) -> bool {
@@ -324,7 +324,7 @@ impl RecoveryFiles {
 }
 
 impl ClusterFolder {
-    pub(crate) fn recovery(&self, node: NodeId) -> RecoveryFiles {
+    pub(crate) fn recovery_files(&self, node: NodeId) -> RecoveryFiles {
         RecoveryFiles {
             folder: self.clone(),
             node,
@@ -334,7 +334,7 @@ impl ClusterFolder {
     /// What was wrong with a node's store when the node last started, and what the node did about it.
     #[must_use]
     pub fn recovery_notice(&self, node: NodeId) -> Option<String> {
-        fs::read_to_string(self.recovery(node).path("notice")).ok()
+        fs::read_to_string(self.recovery_files(node).path("notice")).ok()
     }
 
     /// A warning if so many nodes lost data at once that acknowledged writes may be gone. It applies until the
@@ -366,12 +366,12 @@ impl ClusterFolder {
     pub(crate) fn describe_lost_majority(&self, plan: &LivePlan) -> Option<String> {
         let lost = plan
             .nodes()
-            .filter(|node| self.recovery(*node).is_refilling());
+            .filter(|node| self.recovery_files(*node).is_refilling());
         let (lost, nodes) = (Vec::from_iter(lost), plan.nodes().count());
         // A released node had already stopped being a voter.
         let released = lost
             .iter()
-            .filter(|node| self.recovery(**node).path("released").exists())
+            .filter(|node| self.recovery_files(**node).path("released").exists())
             .count();
         (plan.is_raft() && 2 * (lost.len() - released) >= nodes - released).then(|| {
             format!(

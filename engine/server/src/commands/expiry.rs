@@ -34,7 +34,7 @@ fn expire(keys: &mut KeyGroup, words: &[Bytes], unit: TimeUnit) -> CommandResult
 
 fn get_expiry(keys: &KeyGroup, words: &[Bytes], unit: TimeUnit) -> CommandResult {
     Ok(Resp::Integer(match keys.deadline_ms(&words[1]) {
-        Some(ms) => unit.express(ms, keys.now_ms),
+        Some(ms) => unit.convert_deadline(ms, keys.now_ms),
         None if keys.contains_key(&words[1]) => -1,
         None => -2,
     }))

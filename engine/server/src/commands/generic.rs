@@ -2,8 +2,8 @@
 
 use bytes::Bytes;
 
-use super::AcrossRegisters::{Gathered, KeyByKey, Moved};
-use super::words::{integer, option, syntax};
+use super::CrossRegisterStrategy::{Gathered, KeyByKey, Moved};
+use super::words::{integer, lowercase_argument, syntax_error};
 use super::{CommandResult, RedisCommand, read_command, write_command};
 use crate::keys::KeyGroup;
 use crate::resp::Resp;
@@ -62,11 +62,11 @@ fn rename_if_absent(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
 fn copy(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
     let (mut replaces, mut options) = (false, words[3..].iter());
     while let Some(word) = options.next() {
-        match &*option(word) {
+        match &*lowercase_argument(word) {
             "replace" => replaces = true,
-            "db" if integer(options.next().ok_or_else(syntax)?)? == 0 => {}
+            "db" if integer(options.next().ok_or_else(syntax_error)?)? == 0 => {}
             "db" => return Err(Resp::err("DB index is out of range")),
-            _ => return Err(syntax()),
+            _ => return Err(syntax_error()),
         }
     }
     if words[1] == words[2] {

@@ -25,7 +25,7 @@ use crate::resp::Resp;
 pub(crate) type CommandResult = Result<Resp, Resp>;
 /// The implementation of a command on keys. The slice holds the command name and then its arguments, and its length has
 /// been checked against the command's arity.
-type OnKeys = fn(&mut KeyGroup, &[Bytes]) -> CommandResult;
+type KeyCommandHandler = fn(&mut KeyGroup, &[Bytes]) -> CommandResult;
 
 /// The command table, organized by Redis command group.
 pub const GROUPS: [(&str, &[&[RedisCommand]]); 9] = [
@@ -45,7 +45,7 @@ pub const GROUPS: [(&str, &[&[RedisCommand]]); 9] = [
 
 /// How a command runs when its keys are stored in different registers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum AcrossRegisters {
+pub(crate) enum CrossRegisterStrategy {
     /// The command runs once per key, and the replies are combined.
     KeyByKey,
     /// The server reads all of the registers, runs the command, and writes back the registers that changed.
@@ -70,9 +70,9 @@ pub struct RedisCommand {
     /// first key is always at index 1.
     pub(crate) last_key: i64,
     pub(crate) key_step: usize,
-    pub(crate) across: AcrossRegisters,
+    pub(crate) across: CrossRegisterStrategy,
     /// The command's implementation, or `None` if the front end handles the command itself.
-    pub(crate) on_keys: Option<OnKeys>,
+    pub(crate) on_keys: Option<KeyCommandHandler>,
 }
 
 const fn front_end_command(name: &'static str, arity: i64, summary: &'static str) -> RedisCommand {
@@ -83,7 +83,7 @@ const fn front_end_command(name: &'static str, arity: i64, summary: &'static str
         writes: false,
         last_key: 0,
         key_step: 1,
-        across: AcrossRegisters::Refused,
+        across: CrossRegisterStrategy::Refused,
         on_keys: None,
     }
 }
@@ -92,7 +92,7 @@ const fn read_command(
     name: &'static str,
     arity: i64,
     summary: &'static str,
-    run: OnKeys,
+    run: KeyCommandHandler,
 ) -> RedisCommand {
     RedisCommand {
         last_key: 1,
@@ -105,7 +105,7 @@ const fn write_command(
     name: &'static str,
     arity: i64,
     summary: &'static str,
-    run: OnKeys,
+    run: KeyCommandHandler,
 ) -> RedisCommand {
     read_command(name, arity, summary, run).with_write_flag()
 }
@@ -118,7 +118,12 @@ impl RedisCommand {
         }
     }
 
-    const fn with_keys(self, last_key: i64, key_step: usize, across: AcrossRegisters) -> Self {
+    const fn with_keys(
+        self,
+        last_key: i64,
+        key_step: usize,
+        across: CrossRegisterStrategy,
+    ) -> Self {
         Self {
             last_key,
             key_step,
@@ -160,9 +165,9 @@ pub(crate) struct CommandCall {
 impl CommandCall {
     pub(crate) fn new(words: Vec<Bytes>) -> Result<Self, Resp> {
         let Some(command) = RedisCommand::find(&words[0]) else {
-            let quoted = |word: &Bytes| format!("'{}' ", words::shown(word));
+            let quoted = |word: &Bytes| format!("'{}' ", words::display_argument(word));
             let first: String = words[1..].iter().take(4).map(quoted).collect();
-            let name = words::shown(&words[0]);
+            let name = words::display_argument(&words[0]);
             return Err(Resp::err(format_args!(
                 "unknown command '{name}', with args beginning with: {first}"
             )));
@@ -170,7 +175,7 @@ impl CommandCall {
         let count = words.len() as i64;
         match count == command.arity || command.arity < 0 && count >= -command.arity {
             true => Ok(Self { command, words }),
-            false => Err(words::wrong_count(&words[0])),
+            false => Err(words::wrong_arity_error(&words[0])),
         }
     }
 
@@ -183,7 +188,7 @@ impl CommandCall {
     }
 
     /// Returns whether this is a blind write: neither its reply nor its effect depends on the key's previous value.
-    pub(crate) fn is_blind(&self) -> bool {
+    pub(crate) fn is_blind_write(&self) -> bool {
         match (self.command.name, &self.words[..]) {
             ("set" | "mset", [_, _, _]) | ("setex" | "psetex", _) => true,
             ("set", [_, _, _, unit, _]) => {

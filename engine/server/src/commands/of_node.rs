@@ -1,6 +1,6 @@
 //! The commands that need no register queue, because they concern a connection, the node or the whole keyspace.
 
-use super::AcrossRegisters::Refused;
+use super::CrossRegisterStrategy::Refused;
 use super::{RedisCommand, front_end_command};
 
 #[rustfmt::skip]

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use super::AcrossRegisters::{Gathered, Moved};
+use super::CrossRegisterStrategy::{Gathered, Moved};
 use super::pattern::ScanWords;
 use super::words::{count, integer, optional};
 use super::{CommandResult, RedisCommand, read_command, write_command};
@@ -18,14 +18,14 @@ const FIRST: SetOperation = |one, other| one - other;
 
 #[rustfmt::skip]
 pub(super) const COMMANDS: &[RedisCommand] = &[
-    write_command("sadd", -3, "Adds members", |keys, words| add(keys, &words[1], &words[2..])),
-    write_command("srem", -3, "Removes members", |keys, words| remove(keys, &words[1], &words[2..])),
+    write_command("sadd", -3, "Adds members", |keys, words| add_members(keys, &words[1], &words[2..])),
+    write_command("srem", -3, "Removes members", |keys, words| remove_members(keys, &words[1], &words[2..])),
     read_command("smembers", 2, "Returns all members", |keys, words| combine_and_reply(keys, words, EITHER)),
     read_command("sismember", 3, "Checks whether a member is in a set", contains_member),
-    read_command("smismember", -3, "SISMEMBER for several members", has_each),
-    read_command("scard", 2, "Counts the members", |keys, words| keys.view(&words[1], SetMembers::len)),
+    read_command("smismember", -3, "SISMEMBER for several members", contains_each_member),
+    read_command("scard", 2, "Counts the members", |keys, words| keys.reply_from_value(&words[1], SetMembers::len)),
     write_command("spop", -2, "Removes and returns random members", pop),
-    read_command("srandmember", -2, "Returns random members", sample),
+    read_command("srandmember", -2, "Returns random members", sample_members),
     write_command("smove", 4, "Moves a member to another set", move_member).with_keys(2, 1, Moved),
     read_command("sinter", -2, "Returns the intersection of sets", |keys, words| combine_and_reply(keys, words, BOTH)).with_keys(-1, 1, Gathered),
     read_command("sunion", -2, "Returns the union of sets", |keys, words| combine_and_reply(keys, words, EITHER)).with_keys(-1, 1, Gathered),
@@ -36,8 +36,8 @@ pub(super) const COMMANDS: &[RedisCommand] = &[
     read_command("sscan", -3, "Returns the matching members in a single page", scan),
 ];
 
-fn add(keys: &mut KeyGroup, key: &Bytes, members: &[Bytes]) -> CommandResult {
-    keys.edit(key, |all: &mut SetMembers| {
+fn add_members(keys: &mut KeyGroup, key: &Bytes, members: &[Bytes]) -> CommandResult {
+    keys.edit_collection(key, |all: &mut SetMembers| {
         members
             .iter()
             .filter(|&one| all.insert(one.clone()))
@@ -46,18 +46,18 @@ fn add(keys: &mut KeyGroup, key: &Bytes, members: &[Bytes]) -> CommandResult {
     })
 }
 
-fn remove(keys: &mut KeyGroup, key: &Bytes, members: &[Bytes]) -> CommandResult {
-    keys.edit(key, |all: &mut SetMembers| {
+fn remove_members(keys: &mut KeyGroup, key: &Bytes, members: &[Bytes]) -> CommandResult {
+    keys.edit_collection(key, |all: &mut SetMembers| {
         members.iter().filter(|&one| all.remove(one)).count().into()
     })
 }
 
 fn contains_member(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
-    keys.view(&words[1], |all: &SetMembers| all.contains(&words[2]))
+    keys.reply_from_value(&words[1], |all: &SetMembers| all.contains(&words[2]))
 }
 
-fn has_each(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
-    keys.view(&words[1], |all: &SetMembers| {
+fn contains_each_member(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
+    keys.reply_from_value(&words[1], |all: &SetMembers| {
         Resp::array(words[2..].iter().map(|one| all.contains(one)))
     })
 }
@@ -74,14 +74,14 @@ fn random_members(keys: &mut KeyGroup, key: &Bytes, count: usize) -> Result<Vec<
 fn pop(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
     let asked = optional(words, 2)?.map(|word| count(word)).transpose()?;
     let drawn = random_members(keys, &words[1], asked.unwrap_or(1))?;
-    remove(keys, &words[1], &drawn)?;
+    remove_members(keys, &words[1], &drawn)?;
     Ok(match asked {
         Some(_) => Resp::Set(drawn.into_iter().map(Resp::Bulk).collect()),
         None => drawn.first().into(),
     })
 }
 
-fn sample(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
+fn sample_members(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
     match optional(words, 2)?.map(|word| integer(word)).transpose()? {
         None => Ok(random_members(keys, &words[1], 1)?.first().into()),
         Some(count @ 0..) => Ok(Resp::array(&random_members(
@@ -107,8 +107,8 @@ fn move_member(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
     keys.get::<SetMembers>(&words[2])?;
     let is_member = source.contains(&words[3]);
     if is_member && words[1] != words[2] {
-        remove(keys, &words[1], &words[3..])?;
-        add(keys, &words[2], &words[3..])?;
+        remove_members(keys, &words[1], &words[3..])?;
+        add_members(keys, &words[2], &words[3..])?;
     }
     Ok(is_member.into())
 }
@@ -143,7 +143,7 @@ fn combine_and_store(
 
 fn scan(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
     let scan = ScanWords::read(&words[2..])?;
-    keys.view(&words[1], |all: &SetMembers| {
-        scan.only_page(all.iter().map(|one| (one, None)))
+    keys.reply_from_value(&words[1], |all: &SetMembers| {
+        scan.single_page_reply(all.iter().map(|one| (one, None)))
     })
 }

@@ -7,8 +7,8 @@ use kvorum_keyspace::resp::scores::RangeBy::{Name, Rank, Score};
 use kvorum_keyspace::resp::scores::{MemberRange, NameEdge, RangeBy, RangeQuery};
 
 use self::ScoreOrder::{Falling, Rising};
-use super::sorted::remove;
-use super::words::{count, optional, places};
+use super::sorted::remove_members;
+use super::words::{count, optional, resolve_index_range};
 use super::{CommandResult, RedisCommand, read_command, write_command};
 use crate::keys::{KeyGroup, MemberScores};
 use crate::resp::Resp;
@@ -57,7 +57,7 @@ fn members_in_range(
     let all = ranked_members(keys, key, Rising)?.into_iter();
     Ok(match range {
         MemberRange::Ranks(first, last) => {
-            let range = places(first, last, all.len());
+            let range = resolve_index_range(first, last, all.len());
             all.take(range.end).skip(range.start).collect()
         }
         MemberRange::Scores(low, high) => all
@@ -80,7 +80,7 @@ fn members_between(keys: &KeyGroup, words: &[Bytes], by: RangeBy) -> Result<Rank
     )
 }
 
-fn with_score((member, score): (Bytes, f64)) -> [Resp; 2] {
+fn member_and_score_reply((member, score): (Bytes, f64)) -> [Resp; 2] {
     [Resp::Bulk(member), Resp::Double(score)]
 }
 
@@ -98,22 +98,22 @@ fn range_command(
     }
     let found = found.into_iter().skip(query.skipped).take(query.most);
     Ok(match query.with_scores {
-        true => Resp::Pairs(found.map(with_score).collect()),
+        true => Resp::Pairs(found.map(member_and_score_reply).collect()),
         false => Resp::array(found.map(|(member, _)| Resp::Bulk(member))),
     })
 }
 
 fn remove_between(keys: &mut KeyGroup, words: &[Bytes], by: RangeBy) -> CommandResult {
     let found = members_between(keys, words, by)?;
-    remove(keys, &words[1], found.iter().map(|(member, _)| member))
+    remove_members(keys, &words[1], found.iter().map(|(member, _)| member))
 }
 
 fn pop(keys: &mut KeyGroup, words: &[Bytes], order: ScoreOrder) -> CommandResult {
     let asked = optional(words, 2)?.map(|word| count(word)).transpose()?;
     let mut found = ranked_members(keys, &words[1], order)?;
     found.truncate(asked.unwrap_or(1));
-    remove(keys, &words[1], found.iter().map(|(member, _)| member))?;
-    let pairs = found.into_iter().map(with_score);
+    remove_members(keys, &words[1], found.iter().map(|(member, _)| member))?;
+    let pairs = found.into_iter().map(member_and_score_reply);
     Ok(match asked {
         Some(_) => Resp::Pairs(pairs.collect()),
         None => Resp::array(pairs.flatten()),

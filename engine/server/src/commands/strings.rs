@@ -4,8 +4,8 @@ use bytes::Bytes;
 use kvorum::base::limits::VALUE_BYTES_MAX;
 use kvorum_keyspace::resp::deadlines::{StringOptions, TimeUnit};
 
-use super::AcrossRegisters::{KeyByKey, Refused};
-use super::words::{float, float_sum, integer, pairs, string_places, sum};
+use super::CrossRegisterStrategy::{KeyByKey, Refused};
+use super::words::{float, float_sum, integer, pairs, resolve_string_range, sum};
 use super::{CommandResult, RedisCommand, read_command, write_command};
 use crate::keys::{KeyGroup, RedisValue};
 use crate::resp::Resp;
@@ -14,25 +14,25 @@ use crate::resp::Resp;
 pub(super) const COMMANDS: &[RedisCommand] = &[
     read_command("get", 2, "Returns a key's string value", get),
     write_command("set", -3, "Sets a key's string value; NX, XX, GET, EX, PX, EXAT, PXAT, KEEPTTL", set),
-    write_command("setnx", 3, "SET, only if the key does not exist", set_all_if_absent),
-    write_command("setex", 4, "SET with a TTL in seconds", |keys, words| set_for(keys, words, TimeUnit::Seconds)),
-    write_command("psetex", 4, "SET with a TTL in milliseconds", |keys, words| set_for(keys, words, TimeUnit::Ms)),
+    write_command("setnx", 3, "SET, only if the key does not exist", set_many_if_absent),
+    write_command("setex", 4, "SET with a TTL in seconds", |keys, words| set_with_ttl(keys, words, TimeUnit::Seconds)),
+    write_command("psetex", 4, "SET with a TTL in milliseconds", |keys, words| set_with_ttl(keys, words, TimeUnit::Ms)),
     write_command("getset", 3, "GET, then SET", get_and_set),
     write_command("getdel", 2, "GET, then DEL", get_and_delete),
     write_command("getex", -2, "GET, and sets or removes the TTL", get_and_expire),
-    read_command("mget", -2, "Returns the string values of several keys", get_all).with_keys(-1, 1, KeyByKey),
-    write_command("mset", -3, "SET for several keys", set_all).with_keys(-1, 2, KeyByKey),
-    write_command("msetnx", -3, "MSET, only if none of the keys exists", set_all_if_absent).with_keys(-1, 2, Refused),
+    read_command("mget", -2, "Returns the string values of several keys", get_many).with_keys(-1, 1, KeyByKey),
+    write_command("mset", -3, "SET for several keys", set_many).with_keys(-1, 2, KeyByKey),
+    write_command("msetnx", -3, "MSET, only if none of the keys exists", set_many_if_absent).with_keys(-1, 2, Refused),
     write_command("append", 3, "Appends bytes to a string", append),
-    read_command("strlen", 2, "Returns a string's length", |keys, words| keys.view(&words[1], Bytes::len)),
+    read_command("strlen", 2, "Returns a string's length", |keys, words| keys.reply_from_value(&words[1], Bytes::len)),
     read_command("getrange", 4, "Returns the bytes in an offset range", get_range),
     write_command("setrange", 4, "Overwrites the bytes starting at an offset", set_range),
     write_command("incr", 2, "Adds 1", |keys, words| increment_by(keys, &words[1], 1)),
     write_command("decr", 2, "Subtracts 1", |keys, words| increment_by(keys, &words[1], -1)),
     write_command("incrby", 3, "Adds an integer", |keys, words| increment_by(keys, &words[1], integer(&words[2])?)),
     write_command("decrby", 3, "Subtracts an integer", decrement_by),
-    write_command("incrbyfloat", 3, "Adds a floating-point number", add_float),
-    read_command("siblings", 2, "Returns all concurrent values (siblings) of a key", siblings),
+    write_command("incrbyfloat", 3, "Adds a floating-point number", increment_by_float),
+    read_command("siblings", 2, "Returns all concurrent values (siblings) of a key", get_siblings),
 ];
 
 fn get(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
@@ -56,7 +56,7 @@ fn set(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
     Ok(before.unwrap_or(Resp::OK))
 }
 
-fn set_for(keys: &mut KeyGroup, words: &[Bytes], unit: TimeUnit) -> CommandResult {
+fn set_with_ttl(keys: &mut KeyGroup, words: &[Bytes], unit: TimeUnit) -> CommandResult {
     let deadline_ms = unit.positive_deadline_ms(&words[2], keys.now_ms, &words[0])?;
     keys.set(
         &words[1],
@@ -86,7 +86,7 @@ fn get_and_expire(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
     Ok(value)
 }
 
-fn get_all(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
+fn get_many(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
     let string = |key| match keys.entries.get(key).map(|entry| &entry.value) {
         Some(RedisValue::String(value)) => Ok(value.into()),
         Some(siblings @ RedisValue::Siblings(_)) => Err(siblings.wrong_type_error()),
@@ -99,29 +99,34 @@ fn get_all(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
         .map(Resp::Array)
 }
 
-fn set_all(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
+fn set_many(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
     for [key, value] in pairs(words, 1)? {
         keys.set(key, RedisValue::String(value.clone()), None);
     }
     Ok(Resp::OK)
 }
 
-fn set_all_if_absent(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
+fn set_many_if_absent(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
     let are_absent = pairs(words, 1)?
         .iter()
         .all(|[key, _]| !keys.contains_key(key));
     if are_absent {
-        set_all(keys, words)?;
+        set_many(keys, words)?;
     }
     Ok(are_absent.into())
 }
 
 /// Replaces a key's string value and keeps its TTL.
-fn replace(keys: &mut KeyGroup, key: &Bytes, value: impl Into<Bytes>) {
+fn set_keeping_ttl(keys: &mut KeyGroup, key: &Bytes, value: impl Into<Bytes>) {
     keys.set(key, RedisValue::String(value.into()), keys.deadline_ms(key));
 }
 
-fn overwrite(keys: &mut KeyGroup, key: &Bytes, from: usize, bytes: &[u8]) -> CommandResult {
+fn overwrite_at_offset(
+    keys: &mut KeyGroup,
+    key: &Bytes,
+    from: usize,
+    bytes: &[u8],
+) -> CommandResult {
     let mut value = keys
         .get::<Bytes>(key)?
         .map_or(Vec::new(), |value| value.to_vec());
@@ -134,28 +139,28 @@ fn overwrite(keys: &mut KeyGroup, key: &Bytes, from: usize, bytes: &[u8]) -> Com
     let length = value.len().max(end);
     value.resize(length, 0);
     value[from..end].copy_from_slice(bytes);
-    replace(keys, key, value);
+    set_keeping_ttl(keys, key, value);
     Ok(length.into())
 }
 
 fn append(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
     let end = keys.get(&words[1])?.map_or(0, Bytes::len);
-    overwrite(keys, &words[1], end, &words[2])
+    overwrite_at_offset(keys, &words[1], end, &words[2])
 }
 
 fn set_range(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
     let from =
         usize::try_from(integer(&words[2])?).map_err(|_| Resp::err("offset is out of range"))?;
     match words[3].is_empty() {
-        true => keys.view(&words[1], Bytes::len),
-        false => overwrite(keys, &words[1], from, &words[3]),
+        true => keys.reply_from_value(&words[1], Bytes::len),
+        false => overwrite_at_offset(keys, &words[1], from, &words[3]),
     }
 }
 
 fn get_range(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
     let (first, last) = (integer(&words[2])?, integer(&words[3])?);
-    keys.view(&words[1], |value: &Bytes| {
-        Resp::Bulk(value.slice(string_places(first, last, value.len())))
+    keys.reply_from_value(&words[1], |value: &Bytes| {
+        Resp::Bulk(value.slice(resolve_string_range(first, last, value.len())))
     })
 }
 
@@ -165,7 +170,7 @@ fn increment_by(keys: &mut KeyGroup, key: &Bytes, by: i64) -> CommandResult {
             .map_or(Ok(0), |value| integer(value))?,
         by,
     )?;
-    replace(keys, key, sum.to_string());
+    set_keeping_ttl(keys, key, sum.to_string());
     Ok(Resp::Integer(sum))
 }
 
@@ -178,16 +183,16 @@ fn decrement_by(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
     )
 }
 
-fn add_float(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
+fn increment_by_float(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
     let before = keys
         .get::<Bytes>(&words[1])?
         .map_or(Ok(0.0), |value| float(value))?;
     let sum = float_sum(before, float(&words[2])?)?;
-    replace(keys, &words[1], sum.clone());
+    set_keeping_ttl(keys, &words[1], sum.clone());
     Ok(Resp::Bulk(sum))
 }
 
-fn siblings(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
+fn get_siblings(keys: &mut KeyGroup, words: &[Bytes]) -> CommandResult {
     match keys.entries.get(&words[1]).map(|entry| &entry.value) {
         Some(RedisValue::Siblings(all)) => Ok(Resp::array(all)),
         _ => Ok(Resp::array(keys.get::<Bytes>(&words[1])?)),

@@ -17,7 +17,7 @@ use kvorum::vfs::{OsDisk, Vfs as _};
 use kvorum::{Error, NodeId, Result};
 
 use super::disk::LiveDisk;
-use super::refill::{PendingRefill, run};
+use super::refill::{PendingRefill, execute_store_op};
 use super::{FileBudget, log};
 use crate::cluster::{ClusterFolder, HighWaterMark, LivePlan};
 
@@ -44,7 +44,7 @@ struct OpenedStore {
 }
 
 /// Opens a node's store, starts a refill if the store has lost data, and begins the next incarnation.
-pub(super) fn open(
+pub(super) fn prepare_boot(
     folder: &ClusterFolder,
     plan: &LivePlan,
     id: NodeId,
@@ -57,10 +57,10 @@ pub(super) fn open(
     let keys =
         Keyspace::new(placement, Arc::clone(&settings.tables), None).with_topology_view(founding);
     let open = || open_store(folder, plan, id, &keys, options.clone());
-    let (mut opened, recovery) = (open()?, folder.recovery(id));
+    let (mut opened, recovery) = (open()?, folder.recovery_files(id));
     let has_peers = config.nodes > 1;
 
-    let loss = find_loss(folder, id, &opened, has_peers)?;
+    let loss = detect_data_loss(folder, id, &opened, has_peers)?;
     let mut notice = loss.map(|loss| format!("The store {} {loss}.", folder.store(id).display()));
     if let Some(notice) = &mut notice {
         let is_irreplaceable = recovery.start_refill(plan)?;
@@ -82,7 +82,7 @@ pub(super) fn open(
             true => Content::Rebuilding,
             false => Content::Whole,
         };
-        run(&mut opened.replica, StoreOp::SetContent(content))?;
+        execute_store_op(&mut opened.replica, StoreOp::SetContent(content))?;
         opened.replica.sync()?;
         opened.recovered.content = Some(content);
         let disk = OsDisk::open(folder.store(id))?;
@@ -112,14 +112,14 @@ pub(super) fn open(
         mut recovered,
         pool,
     } = opened;
-    let incarnation = next_incarnation(folder, id, &mut replica, &mut recovered)?;
+    let incarnation = begin_next_incarnation(folder, id, &mut replica, &mut recovered)?;
     let mark = recovery.create_high_water_file(HighWaterMark {
         incarnation,
-        sequence: replica.store().visible(),
+        sequence: replica.store().visible_sequence(),
     })?;
     let parts = Parts {
         clock: Box::new(Hlc::starting_after(recovered.stamp)),
-        detector: Box::new(create_detector(plan, id, incarnation)),
+        detector: Box::new(create_failure_detector(plan, id, incarnation)),
         reads: None,
         hints: Box::new(HintWindow(settings.hint_window)),
         whole: None,
@@ -146,7 +146,7 @@ pub(crate) fn store_options(files: FileBudget) -> Options {
 }
 
 /// Returns the error for a store that belongs to another node or cluster.
-pub(crate) fn reject_store(folder: &ClusterFolder, id: NodeId, why: &str) -> Error {
+pub(crate) fn foreign_store_error(folder: &ClusterFolder, id: NodeId, why: &str) -> Error {
     Error::io(format!(
         "{CANNOT_OPEN_STORE} {}: {why}. Put the store of {id} back, or move this folder away to give {id} an empty \
          store",
@@ -161,10 +161,10 @@ fn open_store(
     keys: &Keyspace,
     options: Options,
 ) -> Result<OpenedStore> {
-    let (path, recovery) = (folder.store(id), folder.recovery(id));
-    let explain = |error, store| explain_failure(error, store, folder, plan, id);
+    let (path, recovery) = (folder.store(id), folder.recovery_files(id));
+    let explain = |error, store| add_recovery_advice(error, store, folder, plan, id);
     let reject = |error, store| match error {
-        Error::InvalidArgument { detail } => reject_store(folder, id, &detail),
+        Error::InvalidArgument { detail } => foreign_store_error(folder, id, &detail),
         other => explain(other, store),
     };
     recovery
@@ -175,7 +175,7 @@ fn open_store(
     let pool = Pool::start(&store, PoolOptions::default())?;
     let mut view = keys.topology_view().clone();
     if let Some(topology) = read_topology(&store).map_err(|error| explain(error, Some(&store)))? {
-        view = view.of(topology)?;
+        view = view.for_topology(topology)?;
     }
     let (replica, recovered) = Replica::open(Arc::clone(&store), id, keys.with_topology_view(view))
         .map_err(|error| reject(error, Some(&store)))?;
@@ -188,7 +188,7 @@ fn open_store(
 }
 
 /// Says why the store may lack writes that this node has acknowledged, if it may.
-fn find_loss(
+fn detect_data_loss(
     folder: &ClusterFolder,
     id: NodeId,
     opened: &OpenedStore,
@@ -197,15 +197,15 @@ fn find_loss(
     if folder.store(id).join(REPAIRED_FILE).exists() {
         return Ok(Some(REPAIRED));
     }
-    let last = folder.last_incarnation(id)?;
+    let last = folder.read_last_incarnation(id)?;
     let Some(incarnation) = opened.recovered.life else {
         return Ok((last > 0).then_some(EMPTY));
     };
     let reached = HighWaterMark {
         incarnation,
-        sequence: opened.replica.store().visible(),
+        sequence: opened.replica.store().visible_sequence(),
     };
-    if incarnation < last || Some(reached) < folder.recovery(id).read_high_water_mark()? {
+    if incarnation < last || Some(reached) < folder.recovery_files(id).read_high_water_mark()? {
         return Ok(Some(OLD_COPY));
     }
     let is_whole = opened.recovered.content == Some(Content::Whole);
@@ -213,7 +213,7 @@ fn find_loss(
 }
 
 /// Names the store and its damaged files in an error, and says how to recover.
-pub(crate) fn explain_failure(
+pub(crate) fn add_recovery_advice(
     error: Error,
     store: Option<&Store>,
     folder: &ClusterFolder,
@@ -252,13 +252,13 @@ pub(crate) fn explain_failure(
     }
 }
 
-fn next_incarnation(
+fn begin_next_incarnation(
     folder: &ClusterFolder,
     id: NodeId,
     replica: &mut Replica,
     recovered: &mut Recovered,
 ) -> Result<u32> {
-    let last = folder.last_incarnation(id)?;
+    let last = folder.read_last_incarnation(id)?;
     if last == 0 && recovered.content.is_none() {
         recovered.content = Some(replica.format()?);
     }
@@ -269,11 +269,11 @@ fn next_incarnation(
         Error::corruption(format!("{id} has reached the maximum number of restarts"))
     })?;
     replica.begin_incarnation(incarnation)?;
-    folder.set_last_incarnation(id, incarnation)?;
+    folder.write_last_incarnation(id, incarnation)?;
     Ok(incarnation)
 }
 
-fn create_detector(plan: &LivePlan, id: NodeId, incarnation: u32) -> Swim {
+fn create_failure_detector(plan: &LivePlan, id: NodeId, incarnation: u32) -> Swim {
     let period = plan.config.gossip;
     let settings = SwimSettings {
         period,

@@ -64,7 +64,7 @@ impl LiveDisk {
         let (mut has_changed, mut is_refilled) = (false, false);
         for (id, op) in self.queue.drain(..) {
             if let Some(refill) = &mut self.refill {
-                refill.prepare_for(&op, &mut self.replica)?;
+                refill.salvage_if_needed_before(&op, &mut self.replica)?;
             }
             let ends_refill = PendingRefill::is_completed_by(&op);
             let (result, disk) = self.replica.execute(op);
@@ -110,7 +110,9 @@ impl LiveDisk {
     /// Records the latest write outside the store before it is acknowledged, so that any older copy of the store is
     /// detected. A failure only weakens that detection, so the node keeps serving.
     fn advance_high_water_mark(&mut self) {
-        let result = self.mark.advance(self.replica.store().visible());
+        let result = self
+            .mark
+            .record_sequence(self.replica.store().visible_sequence());
         if let Err(why) = &result
             && !self.is_mark_failing
         {

@@ -27,10 +27,10 @@ const HEADER_BYTES: usize = 8;
 /// Builds the handshake message that a node sends when it connects to a peer.
 #[must_use]
 pub fn greeting(cluster: u64, from: NodeId, to: NodeId) -> Vec<u8> {
-    greeting_for_version(WIRE_VERSION, cluster, from, to)
+    encode_greeting_for_version(WIRE_VERSION, cluster, from, to)
 }
 
-pub(crate) fn greeting_for_version(
+pub(crate) fn encode_greeting_for_version(
     version: u32,
     cluster: u64,
     from: NodeId,
@@ -49,7 +49,7 @@ pub(crate) fn greeting_for_version(
 ///
 /// # Errors
 /// Returns [`Error::InvalidArgument`] if the magic bytes, protocol version, cluster ID or target node don't match.
-pub fn greeted_by(bytes: &[u8; GREETING_BYTES], cluster: u64, here: NodeId) -> Result<NodeId> {
+pub fn parse_greeting(bytes: &[u8; GREETING_BYTES], cluster: u64, here: NodeId) -> Result<NodeId> {
     parse_greeting_for_version(WIRE_VERSION, bytes, cluster, here)
 }
 
@@ -80,7 +80,7 @@ pub(crate) fn parse_greeting_for_version(
 
 /// Encodes a message as a frame and appends it to `out`.
 pub fn put_frame(epoch: u64, message: &Message, out: &mut Vec<u8>) {
-    put_body(out, |out| encode_message(epoch, message, out));
+    put_frame_with(out, |out| encode_message(epoch, message, out));
 }
 
 pub(crate) fn encode_message(epoch: u64, message: &Message, out: &mut Vec<u8>) {
@@ -94,7 +94,7 @@ pub(crate) fn decode_message(body: &[u8]) -> Result<(u64, Message)> {
 }
 
 /// Appends a frame, whose body `encode` appends.
-pub(crate) fn put_body(out: &mut Vec<u8>, encode: impl FnOnce(&mut Vec<u8>)) {
+pub(crate) fn put_frame_with(out: &mut Vec<u8>, encode: impl FnOnce(&mut Vec<u8>)) {
     let start = out.len();
     out.put_bytes(0, HEADER_BYTES);
     encode(out);
@@ -109,13 +109,13 @@ pub(crate) fn put_body(out: &mut Vec<u8>, encode: impl FnOnce(&mut Vec<u8>)) {
 /// # Errors
 /// Returns [`Error::Corruption`] if the frame is too long or damaged.
 pub fn take_frame(input: &mut BytesMut) -> Result<Option<(u64, Message)>> {
-    take_body(input)?
+    take_frame_body(input)?
         .map(|body| decode_message(&body))
         .transpose()
 }
 
 /// Like [`take_frame`], but returns the body without decoding it.
-pub(crate) fn take_body(input: &mut BytesMut) -> Result<Option<Bytes>> {
+pub(crate) fn take_frame_body(input: &mut BytesMut) -> Result<Option<Bytes>> {
     let Some((mut header, rest)) = input.split_at_checked(HEADER_BYTES) else {
         return Ok(None);
     };
@@ -134,3 +134,7 @@ pub(crate) fn take_body(input: &mut BytesMut) -> Result<Option<Bytes>> {
     input.advance(HEADER_BYTES);
     Ok(Some(input.split_to(length).freeze()))
 }
+
+/// The old name of [`parse_greeting`].
+#[deprecated(since = "0.2.0", note = "renamed to `parse_greeting`")]
+pub use parse_greeting as greeted_by;

@@ -30,7 +30,8 @@ use tokio::sync::oneshot;
 use crate::cluster::LivePlan;
 use crate::front::{FrameKind, FrontEnd};
 pub(crate) use boot::{
-    CANNOT_OPEN_STORE, EMPTY, OLD_COPY, REPAIRED, explain_failure, reject_store, store_options,
+    CANNOT_OPEN_STORE, EMPTY, OLD_COPY, REPAIRED, add_recovery_advice, foreign_store_error,
+    store_options,
 };
 use disk::LiveDisk;
 pub(crate) use resources::{FileBudget, free_disk_bytes};
@@ -69,14 +70,14 @@ impl LiveNode {
     /// Opens the node's store and starts a new incarnation of the node.
     pub(crate) fn boot(front: &Rc<FrontEnd>, plan: LivePlan) -> Result<Self> {
         let id = front.id;
-        let (boot, disk) = boot::open(&front.folder, &plan, id, front.files)?;
+        let (boot, disk) = boot::prepare_boot(&front.folder, &plan, id, front.files)?;
         let (incarnation, mut out) = (boot.incarnation, Outbox::default());
         let now = Now {
             mono: Mono(0),
             wall: Wall(unix_time().as_millis() as u64),
         };
         let peers = plan.nodes().filter(|peer| *peer != id);
-        peers.for_each(|peer| front.links.lock().keep_open(peer));
+        peers.for_each(|peer| front.links.lock().ensure_link(peer));
         Ok(Self {
             id,
             incarnation,
@@ -95,10 +96,10 @@ impl LiveNode {
     }
 
     /// Runs the queued storage operations, and reports their results to the node. This fails only if the disk does.
-    pub(crate) fn run_storage(&self) -> Result<()> {
+    pub(crate) fn run_queued_storage_ops(&self) -> Result<()> {
         let mut done = Vec::new();
         self.disk.borrow_mut().run_queued(&mut done)?;
-        self.read_clock();
+        self.refresh_clock();
         for (op, result) in done {
             self.handle_input(Input::Stored(op, result));
         }
@@ -106,7 +107,7 @@ impl LiveNode {
     }
 
     /// Returns the time until the next timer, storage operation or periodic fsync is due.
-    pub(crate) fn idle_time(&self) -> Duration {
+    pub(crate) fn time_until_next_work(&self) -> Duration {
         let disk = self.disk.borrow();
         if !disk.queue.is_empty() {
             return Duration::ZERO;
@@ -148,7 +149,7 @@ impl LiveNode {
     }
 
     /// Reads the system clocks and caches the result, so that many inputs can share one reading.
-    pub(crate) fn read_clock(&self) -> Now {
+    pub(crate) fn refresh_clock(&self) -> Now {
         let off_us = self.front.clock_skew_ms().saturating_mul(1000);
         let wall_us = (unix_time().as_micros() as u64).saturating_add_signed(off_us);
         let mono = Mono(nanos(self.uptime.elapsed()));
@@ -183,7 +184,7 @@ impl LiveNode {
             Output::Reply(id, result) => {
                 if let Some(asker) = self.asked.borrow_mut().remove(&id) {
                     // The requester may no longer be waiting for the result.
-                    drop(asker.send(result.map_err(|error| self.explain_full_disk(error))));
+                    drop(asker.send(result.map_err(|error| self.add_full_disk_hint(error))));
                 }
             }
             Output::Cancel(_) => {}
@@ -194,7 +195,7 @@ impl LiveNode {
                     self.front
                         .links
                         .lock()
-                        .push(to, FrameKind::Protocol, encode);
+                        .queue_frame(to, FrameKind::Protocol, encode);
                 }
             }
             Output::Store(id, op) => self.disk.borrow_mut().queue.push((id, op)),
@@ -204,7 +205,7 @@ impl LiveNode {
 
     /// Mentions a full disk in the message of a timeout error, because an acceptor that can't write doesn't respond.
     /// The kind of error stays the same, since another replica may have stored the write.
-    fn explain_full_disk(&self, mut error: Error) -> Error {
+    fn add_full_disk_hint(&self, mut error: Error) -> Error {
         if let Error::Ambiguous { detail } | Error::Unavailable { detail } = &mut error {
             let was_full = self.disk.borrow().last_full;
             let state = if was_full.is_some_and(|at| at.elapsed() <= self.plan.config.timeout) {
@@ -240,7 +241,7 @@ impl LiveNode {
     }
 
     /// Whether the cluster may have lost acknowledged writes, and the operator hasn't dismissed the warning.
-    pub(crate) fn warns_of_data_loss(&self) -> bool {
+    pub(crate) fn has_data_loss_warning(&self) -> bool {
         self.front.folder.data_loss_warning(&self.plan).is_some()
     }
 

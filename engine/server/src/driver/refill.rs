@@ -35,7 +35,11 @@ impl PendingRefill {
     }
 
     /// Salvages, if necessary, before this node streams its data to a peer or starts to vote.
-    pub(super) fn prepare_for(&mut self, op: &StoreOp, replica: &mut Replica) -> Result<()> {
+    pub(super) fn salvage_if_needed_before(
+        &mut self,
+        op: &StoreOp,
+        replica: &mut Replica,
+    ) -> Result<()> {
         let needs_all =
             Self::is_completed_by(op) || matches!(op, StoreOp::Tree(TreeOp::Stream { .. }));
         if !needs_all || self.has_salvaged || !self.files.must_salvage() {
@@ -43,7 +47,7 @@ impl PendingRefill {
         }
         for path in self.files.quarantined_stores()? {
             let name = path.display();
-            self.merge(&path, replica).map_err(|why| {
+            self.import_old_store(&path, replica).map_err(|why| {
                 Error::io(format!(
                     "cannot merge {name}: {why}; to continue without its data, move it out of the cluster's folder"
                 ))
@@ -54,7 +58,7 @@ impl PendingRefill {
         Ok(())
     }
 
-    fn merge(&self, path: &Path, replica: &mut Replica) -> Result<()> {
+    fn import_old_store(&self, path: &Path, replica: &mut Replica) -> Result<()> {
         let store = Store::open(Arc::new(OsDisk::open(path)?), self.options.clone())?;
         let (mut old, _) = Replica::open(store, self.id, self.keys.clone())?;
         let mut after = None;
@@ -66,11 +70,12 @@ impl PendingRefill {
                 looks_max: REPAIR_LOOKS_MAX,
                 bytes_max: REPAIR_BYTES_MAX,
             });
-            let StoreResult::Tree(TreeResult::Stream { page, next, .. }) = run(&mut old, read)?
+            let StoreResult::Tree(TreeResult::Stream { page, next, .. }) =
+                execute_store_op(&mut old, read)?
             else {
                 unreachable!("a stream operation must return a page");
             };
-            run(replica, StoreOp::Import(page, None))?;
+            execute_store_op(replica, StoreOp::Import(page, None))?;
             replica.sync()?;
             if next.is_none() {
                 return old.store().close();
@@ -81,7 +86,7 @@ impl PendingRefill {
 }
 
 /// Executes one operation, and turns its failure into an error.
-pub(super) fn run(replica: &mut Replica, op: StoreOp) -> Result<StoreResult> {
+pub(super) fn execute_store_op(replica: &mut Replica, op: StoreOp) -> Result<StoreResult> {
     match replica.execute(op).0 {
         StoreResult::Failed(why) | StoreResult::Undurable(why) => Err(why),
         result => Ok(result),

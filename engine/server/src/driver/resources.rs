@@ -20,7 +20,7 @@ pub(crate) struct FileBudget {
 
 impl FileBudget {
     /// Raises the limit on open files as far as needed and allowed, and divides the result.
-    pub(crate) fn acquire() -> Self {
+    pub(crate) fn raise_limit_and_allocate() -> Self {
         let files = raise_file_limit();
         let available = files - FILES_RESERVED.min(files / 2);
         let tables = (available / 4).clamp(1, TABLES_OPEN_MAX);
@@ -34,7 +34,7 @@ impl FileBudget {
     }
 
     /// Logs a warning if the limit on open files has lowered the number of clients.
-    pub(crate) fn log_shortage(self) {
+    pub(crate) fn warn_if_limit_is_low(self) {
         if self.clients < CLIENTS_MAX {
             super::log(format_args!(
                 "the limit on open files allows only {} clients; raise it to {FILES_WANTED} (ulimit -n) to allow {CLIENTS_MAX}",

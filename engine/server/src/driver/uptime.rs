@@ -14,17 +14,19 @@ pub(super) struct UptimeClock {
 
 impl UptimeClock {
     pub(super) fn start() -> Self {
-        Self { started: read() }
+        Self {
+            started: read_monotonic_clock(),
+        }
     }
 
     pub(super) fn elapsed(&self) -> Duration {
-        read().saturating_sub(self.started)
+        read_monotonic_clock().saturating_sub(self.started)
     }
 }
 
 /// On macOS, `CLOCK_MONOTONIC` includes suspends. On Linux, only `CLOCK_BOOTTIME` does.
 #[cfg(unix)]
-fn read() -> Duration {
+fn read_monotonic_clock() -> Duration {
     use rustix::time::{ClockId, clock_gettime};
 
     #[cfg(target_os = "linux")]
@@ -36,7 +38,7 @@ fn read() -> Duration {
 
 /// On Windows, `Instant` uses the performance counter, which includes suspends.
 #[cfg(not(unix))]
-fn read() -> Duration {
+fn read_monotonic_clock() -> Duration {
     use std::sync::LazyLock;
     use std::time::Instant;
 

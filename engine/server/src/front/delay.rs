@@ -19,7 +19,12 @@ pub(super) struct DelayedReplies {
 impl DelayedReplies {
     /// Holds back `new_bytes` more, releases the pieces that are due, and returns the number of bytes that are still held.
     /// Without a delay, this releases everything.
-    pub(super) fn update(&mut self, now: Mono, delay: Option<Duration>, new_bytes: usize) -> usize {
+    pub(super) fn update_held_bytes(
+        &mut self,
+        now: Mono,
+        delay: Option<Duration>,
+        new_bytes: usize,
+    ) -> usize {
         let Some(delay) = delay else {
             *self = Self::default();
             return 0;
@@ -37,7 +42,7 @@ impl DelayedReplies {
         self.bytes
     }
 
-    pub(super) fn next_release(&self) -> Option<Mono> {
+    pub(super) fn next_release_time(&self) -> Option<Mono> {
         self.pieces.front().map(|(at, _)| *at)
     }
 }

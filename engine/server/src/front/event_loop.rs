@@ -40,7 +40,7 @@ fn event_loop_error(why: io::Error) -> Error {
 }
 
 /// Returns whether a periodic task is due, and if so schedules its next run.
-pub(crate) fn is_due(at: &mut Mono, now: Mono, every: Duration) -> bool {
+pub(crate) fn reschedule_if_due(at: &mut Mono, now: Mono, every: Duration) -> bool {
     let is_due = now >= *at;
     if is_due {
         *at = now.after(every);
@@ -75,7 +75,7 @@ fn read_password(plan: &LivePlan) -> Result<Option<Bytes>> {
     }
 }
 
-fn watch_input(waker: Arc<Waker>) -> io::Result<Arc<AtomicBool>> {
+fn watch_stdin_close(waker: Arc<Waker>) -> io::Result<Arc<AtomicBool>> {
     let ended = Arc::new(AtomicBool::new(false));
     let flag = Arc::clone(&ended);
     std::thread::Builder::new().spawn(move || {
@@ -107,10 +107,10 @@ impl<T: LiveTable> NodeEventLoop<T> {
             ))
         })?;
         let (files, poll) = (
-            FileBudget::acquire(),
+            FileBudget::raise_limit_and_allocate(),
             Poll::new().map_err(event_loop_error)?,
         );
-        files.log_shortage();
+        files.warn_if_limit_is_low();
         let registry = poll.registry().try_clone().map_err(event_loop_error)?;
         registry
             .register(&mut listener, LISTENER, Interest::READABLE)
@@ -146,14 +146,14 @@ impl<T: LiveTable> NodeEventLoop<T> {
         if let Some(notice) = self.node.table.busy_notice() {
             watchdog.start(&front, notice).map_err(event_loop_error)?;
         }
-        let input_ended = watch_input(Arc::clone(&front.waker)).map_err(event_loop_error)?;
+        let input_ended = watch_stdin_close(Arc::clone(&front.waker)).map_err(event_loop_error)?;
         let mut events = Events::with_capacity(EVENTS_PER_TURN);
         front.reload_faults(&front.folder.plan()?)?;
         self.run_once(&events)?;
-        front.folder.set_pid(front.id)?;
+        front.folder.write_pid_file(front.id)?;
         while !input_ended.load(Ordering::Relaxed) {
             self.wait_for_events(&mut events)?;
-            watchdog.watch(|| self.run_once(&events))?;
+            watchdog.run_monitored(|| self.run_once(&events))?;
         }
         Ok(())
     }
@@ -175,17 +175,17 @@ impl<T: LiveTable> NodeEventLoop<T> {
             }
         }
         node.table.begin_turn(node.now)?;
-        sockets.read_all(node);
+        sockets.read_ready_sockets(node);
         node.table
             .finish_turn(&mut node.sessions, &mut sockets.to_flush)?;
         sockets.flush_all(node);
         // This comes last, so that a connection doesn't look stalled after the node itself was.
-        if is_due(&mut self.check_sockets_at, node.now, CHECK_SOCKETS_EVERY) {
+        if reschedule_if_due(&mut self.check_sockets_at, node.now, CHECK_SOCKETS_EVERY) {
             sockets.close_stalled(node);
             sockets.accept(node.now, poll.registry());
             let mut figures = node.front.figures.borrow_mut();
-            figures.memory_bytes = node.sessions.count_memory();
-            if is_due(&mut self.next_window_at, node.now, LATENCY_WINDOW) {
+            figures.memory_bytes = node.sessions.count_memory_bytes();
+            if reschedule_if_due(&mut self.next_window_at, node.now, LATENCY_WINDOW) {
                 figures.latencies.start_window();
             }
         }
@@ -221,10 +221,10 @@ impl<T: LiveTable> NodeEventLoop<T> {
         }
         let for_sockets = self
             .sockets
-            .next_release()
+            .next_reply_release_time()
             .into_iter()
             .fold(self.check_sockets_at, Mono::min);
-        let for_links = node.front.links.lock().flush_at();
+        let for_links = node.front.links.lock().next_flush_time();
         let for_links = for_links.map_or(Duration::MAX, |at| at.saturating_duration_since(now));
         node.table
             .idle_time()

@@ -41,8 +41,8 @@ impl CommandLatencies {
     }
 
     /// Returns each bucket's upper bound, and the number of commands that took at most that long.
-    pub(super) fn cumulative(&self) -> impl Iterator<Item = (u64, u64)> {
-        accumulate(self.counts)
+    pub(super) fn cumulative_buckets(&self) -> impl Iterator<Item = (u64, u64)> {
+        accumulate_buckets(self.counts)
     }
 
     /// Returns the bound of the bucket that holds a percentile of the recent commands, or 0 if there are none.
@@ -50,14 +50,14 @@ impl CommandLatencies {
         let recent: BucketCounts = core::array::from_fn(|at| self.counts[at] - self.windows[0][at]);
         match recent.iter().sum::<u64>() {
             0 => 0,
-            all => accumulate(recent)
+            all => accumulate_buckets(recent)
                 .find(|(_, count)| count * 1000 >= all * per_thousand)
                 .map_or(BUCKETS_US[BUCKETS_US.len() - 1], |(end_us, _)| end_us),
         }
     }
 }
 
-fn accumulate(counts: BucketCounts) -> impl Iterator<Item = (u64, u64)> {
+fn accumulate_buckets(counts: BucketCounts) -> impl Iterator<Item = (u64, u64)> {
     BUCKETS_US
         .into_iter()
         .zip(counts)
@@ -78,7 +78,7 @@ pub(super) struct CommandTimer {
 
 impl CommandTimer {
     /// Records the commands that were answered in the turn from `began` to `ended`.
-    pub(super) fn update(
+    pub(super) fn record_answered_commands(
         &mut self,
         progress: SessionProgress,
         [began, ended]: [Mono; 2],

@@ -10,7 +10,7 @@ use std::time::Instant;
 use mio::net::TcpStream;
 use mio::{Interest, Registry, Token};
 
-use crate::driver::frame::put_body;
+use crate::driver::frame::put_frame_with;
 use crate::driver::log;
 use crate::limits::{FORWARD_QUEUE_BYTES_MAX, LINE_BYTES_MAX, PEER_QUEUE_BYTES_MAX};
 
@@ -73,7 +73,7 @@ impl PeerLink {
     }
 
     /// Queues a frame. With a `delay`, it is held back for that long.
-    pub(super) fn push(
+    pub(super) fn queue_frame(
         &mut self,
         kind: FrameKind,
         delay: Option<Duration>,
@@ -91,10 +91,10 @@ impl PeerLink {
             return;
         }
         let Some(delay) = delay else {
-            return put_body(&mut self.queue, encode);
+            return put_frame_with(&mut self.queue, encode);
         };
         let mut frame = Vec::new();
-        put_body(&mut frame, encode);
+        put_frame_with(&mut frame, encode);
         self.delayed_bytes += frame.len();
         self.delayed.push_back((Instant::now() + delay, frame));
     }
@@ -103,19 +103,19 @@ impl PeerLink {
         self.queue.len() - self.sent + self.delayed_bytes
     }
 
-    pub(super) fn is_accepted(&self, wire_version: u32) -> bool {
+    pub(super) fn is_handshake_accepted(&self, wire_version: u32) -> bool {
         self.answer == wire_version.to_le_bytes()
     }
 
     /// Returns the time of the next attempt to connect, or else of the next release of a delayed frame.
-    pub(super) fn flush_at(&self) -> Option<Instant> {
+    pub(super) fn next_flush_time(&self) -> Option<Instant> {
         match self.stream {
             None => Some(self.retry_at),
             Some(_) => self.delayed.front().map(|(at, _)| *at),
         }
     }
 
-    pub(super) fn retry_now(&mut self) {
+    pub(super) fn reset_reconnect_delay(&mut self) {
         self.retry_at = Instant::now();
     }
 
@@ -127,14 +127,14 @@ impl PeerLink {
         }
         let flushed = match self.stream {
             None if Instant::now() >= self.retry_at => self.connect(registry),
-            _ => self.write(),
+            _ => self.write_queued_bytes(),
         };
         self.close_on_error(flushed);
     }
 
     /// Handles an event on the socket: the end of a connection attempt, the peer's answer, or a disconnection.
     pub(super) fn on_event(&mut self, has_input: bool) {
-        let checked = self.check(has_input);
+        let checked = self.poll_connection(has_input);
         self.close_on_error(checked);
     }
 
@@ -149,7 +149,7 @@ impl PeerLink {
         Ok(())
     }
 
-    fn check(&mut self, has_input: bool) -> io::Result<()> {
+    fn poll_connection(&mut self, has_input: bool) -> io::Result<()> {
         let Some(stream) = &mut self.stream else {
             return Ok(());
         };
@@ -184,7 +184,7 @@ impl PeerLink {
         }
     }
 
-    fn write(&mut self) -> io::Result<()> {
+    fn write_queued_bytes(&mut self) -> io::Result<()> {
         let Some(stream) = self.stream.as_mut().filter(|_| self.is_connected) else {
             return Ok(());
         };

@@ -10,7 +10,7 @@ use mio::{Registry, Token};
 
 use super::link::{FrameKind, PeerLink};
 use crate::cluster::{LiveFaults, LivePlan};
-use crate::driver::frame::greeting_for_version;
+use crate::driver::frame::encode_greeting_for_version;
 
 /// The links, which the event loop shares with the watchdog. Both add only whole frames while they hold the lock.
 #[derive(Clone, Debug)]
@@ -52,24 +52,30 @@ pub(crate) struct PeerLinks {
 }
 
 impl PeerLinks {
-    fn link(&mut self, peer: NodeId) -> &mut PeerLink {
+    fn get_or_create_link(&mut self, peer: NodeId) -> &mut PeerLink {
         self.links.entry(peer).or_insert_with(|| {
-            let greeting = greeting_for_version(self.wire_version, self.plan.id, self.here, peer);
+            let greeting =
+                encode_greeting_for_version(self.wire_version, self.plan.id, self.here, peer);
             PeerLink::new(self.plan.address(peer), Token(peer.0 as usize), greeting)
         })
     }
 
     /// Opens a link before its first message. While this link is down, it keeps messages for its next attempt to connect,
     /// so a peer that has just restarted gets the answers to its first requests.
-    pub(crate) fn keep_open(&mut self, peer: NodeId) {
-        self.link(peer).queues_for_next_attempt = true;
+    pub(crate) fn ensure_link(&mut self, peer: NodeId) {
+        self.get_or_create_link(peer).queues_for_next_attempt = true;
     }
 
     /// Queues one frame, whose body `encode` appends to a buffer.
-    pub(crate) fn push(&mut self, to: NodeId, kind: FrameKind, encode: impl FnOnce(&mut Vec<u8>)) {
+    pub(crate) fn queue_frame(
+        &mut self,
+        to: NodeId,
+        kind: FrameKind,
+        encode: impl FnOnce(&mut Vec<u8>),
+    ) {
         if !self.faults.cut.contains(&(self.here, to)) {
             let delay = self.faults.slow.get(&self.here).copied();
-            self.link(to).push(kind, delay, encode);
+            self.get_or_create_link(to).queue_frame(kind, delay, encode);
         }
     }
 
@@ -88,7 +94,7 @@ impl PeerLinks {
     pub(crate) fn is_connected(&self, peer: NodeId) -> bool {
         self.links
             .get(&peer)
-            .is_some_and(|link| link.is_accepted(self.wire_version))
+            .is_some_and(|link| link.is_handshake_accepted(self.wire_version))
     }
 
     pub(super) fn peers(&self) -> Vec<NodeId> {
@@ -96,11 +102,11 @@ impl PeerLinks {
     }
 
     /// Makes the next flush connect at once, because the peer has just connected to this node.
-    pub(super) fn retry_now(&mut self, peer: NodeId) {
+    pub(super) fn reset_reconnect_delay(&mut self, peer: NodeId) {
         self.links
             .get_mut(&peer)
             .into_iter()
-            .for_each(PeerLink::retry_now);
+            .for_each(PeerLink::reset_reconnect_delay);
     }
 
     pub(super) fn on_event(&mut self, event: &Event) {
@@ -115,8 +121,11 @@ impl PeerLinks {
     }
 
     /// Returns when the links need the next flush, even if nothing is pushed.
-    pub(super) fn flush_at(&self) -> Option<Instant> {
-        self.links.values().filter_map(PeerLink::flush_at).min()
+    pub(super) fn next_flush_time(&self) -> Option<Instant> {
+        self.links
+            .values()
+            .filter_map(PeerLink::next_flush_time)
+            .min()
     }
 
     pub(super) fn queued_bytes(&self) -> usize {

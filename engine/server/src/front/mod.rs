@@ -32,11 +32,11 @@ use kvorum::{NodeId, Result};
 use kvorum_keyspace::session::{ClientSessions, SessionStats};
 use mio::Waker;
 
-pub(crate) use self::event_loop::{is_due, serve};
+pub(crate) use self::event_loop::{reschedule_if_due, serve};
 pub(crate) use self::link::FrameKind;
 use self::links::SharedLinks;
-use self::report::ClientFigures;
-pub(crate) use self::report::{NodeMetric, info_field, replica_fields};
+use self::report::ClientMetrics;
+pub(crate) use self::report::{NodeMetric, info_field, replica_info_fields};
 pub(crate) use self::watchdog::BusyNotice;
 use crate::cluster::{ClusterFolder, LiveFaults, LivePlan};
 use crate::driver::FileBudget;
@@ -101,7 +101,7 @@ pub(crate) struct FrontEnd {
     plan: LivePlan,
     started: Instant,
     faults: RefCell<LiveFaults>,
-    figures: RefCell<ClientFigures>,
+    figures: RefCell<ClientMetrics>,
 }
 
 impl FrontEnd {

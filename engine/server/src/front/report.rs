@@ -6,7 +6,7 @@ use core::net::SocketAddr;
 use bytes::Bytes;
 use kvorum::Result;
 use kvorum_keyspace::resp::Resp;
-use kvorum_keyspace::resp::words::option;
+use kvorum_keyspace::resp::words::lowercase_argument;
 use kvorum_keyspace::session::{REDIS_VERSION, SessionStats};
 
 use super::FrontEnd;
@@ -28,7 +28,7 @@ const INFO_SECTIONS: [&str; 11] = [
 
 /// What the event loop measures about the clients.
 #[derive(Debug, Default)]
-pub(super) struct ClientFigures {
+pub(super) struct ClientMetrics {
     pub(super) memory_bytes: usize,
     pub(super) unread_bytes: usize,
     pub(super) evicted: u64,
@@ -60,7 +60,7 @@ pub(crate) fn info_field(name: impl Display, value: impl Display) -> String {
 }
 
 /// Returns the fields of `INFO replication` for a node that cluster clients see as a replica.
-pub(crate) fn replica_fields(master: SocketAddr, is_link_up: bool) -> String {
+pub(crate) fn replica_info_fields(master: SocketAddr, is_link_up: bool) -> String {
     [
         info_field("role", "slave"),
         info_field("master_host", master.ip()),
@@ -73,7 +73,7 @@ pub(crate) fn replica_fields(master: SocketAddr, is_link_up: bool) -> String {
 
 impl FrontEnd {
     /// Runs `INFO`. `table_fields` returns the table's part of the section with a title, if it has one.
-    pub(crate) fn info(
+    pub(crate) fn info_command(
         &self,
         stats: &SessionStats,
         asked: &[Bytes],
@@ -83,12 +83,16 @@ impl FrontEnd {
         let mut shown = Vec::new();
         for title in INFO_SECTIONS {
             let names = ["all", "default", "everything", &title.to_lowercase()];
-            if !asked.is_empty() && !asked.iter().any(|word| names.contains(&&*option(word))) {
+            if !asked.is_empty()
+                && !asked
+                    .iter()
+                    .any(|word| names.contains(&&*lowercase_argument(word)))
+            {
                 continue;
             }
             let mut fields = match title {
-                "Kvorum" => metric_fields(&self.add_metrics(table_metrics()?, stats)),
-                _ => self.shared_fields(title, stats),
+                "Kvorum" => metric_info_fields(&self.with_common_metrics(table_metrics()?, stats)),
+                _ => self.common_info_fields(title, stats),
             };
             fields.extend(table_fields(title)?);
             if !fields.is_empty() {
@@ -98,7 +102,7 @@ impl FrontEnd {
         Ok(Resp::text(shown.join("\r\n")))
     }
 
-    fn shared_fields(&self, title: &str, stats: &SessionStats) -> Vec<String> {
+    fn common_info_fields(&self, title: &str, stats: &SessionStats) -> Vec<String> {
         let (uptime, latencies) = (
             self.started.elapsed().as_secs(),
             &self.figures.borrow().latencies,
@@ -136,7 +140,7 @@ impl FrontEnd {
             ],
             "Cluster" => vec![info_field("cluster_enabled", 1)],
             "Latency" => latencies
-                .cumulative()
+                .cumulative_buckets()
                 .map(|(end_us, count)| info_field(format_args!("within_us_{end_us}"), count))
                 .chain([info_field("timed_commands", latencies.count())])
                 .collect(),
@@ -146,7 +150,7 @@ impl FrontEnd {
 
     /// Adds the metrics that every node has to those of its table.
     #[rustfmt::skip]
-    fn add_metrics(&self, mut metrics: Vec<NodeMetric>, stats: &SessionStats) -> Vec<NodeMetric> {
+    fn with_common_metrics(&self, mut metrics: Vec<NodeMetric>, stats: &SessionStats) -> Vec<NodeMetric> {
         let (figures, links) = (self.figures.borrow(), self.links.lock());
         let percentile = |per_thousand| figures.latencies.recent_percentile_us(per_thousand);
         metrics.extend([
@@ -178,7 +182,7 @@ impl FrontEnd {
         let is_metrics = path.split(|byte| *byte == b'?').next() == Some(b"/metrics");
         let (status, body) = match is_metrics.then(table_metrics) {
             Some(Ok(metrics)) => {
-                let metrics = self.add_metrics(metrics, stats);
+                let metrics = self.with_common_metrics(metrics, stats);
                 (
                     "200 OK",
                     prometheus_text(&metrics, &self.figures.borrow().latencies),
@@ -198,7 +202,7 @@ impl FrontEnd {
     }
 }
 
-fn metric_fields(metrics: &[NodeMetric]) -> Vec<String> {
+fn metric_info_fields(metrics: &[NodeMetric]) -> Vec<String> {
     let field = |metric: &NodeMetric| {
         let (_, value) = metric
             .samples
@@ -234,7 +238,7 @@ fn prometheus_text(metrics: &[NodeMetric], latencies: &CommandLatencies) -> Stri
         text,
         "# HELP {LATENCY} The time taken to answer a command.\n# TYPE {LATENCY} histogram"
     );
-    for (end_us, count) in latencies.cumulative() {
+    for (end_us, count) in latencies.cumulative_buckets() {
         _ = writeln!(
             text,
             "{LATENCY}_bucket{{le=\"{}\"}} {count}",

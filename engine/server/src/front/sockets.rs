@@ -17,7 +17,7 @@ use mio::{Interest, Registry, Token};
 use super::delay::DelayedReplies;
 use super::latency::CommandTimer;
 use super::{FrontEnd, LiveTable, PeerInput};
-use crate::driver::frame::{GREETING_BYTES, MAGIC, parse_greeting_for_version, take_body};
+use crate::driver::frame::{GREETING_BYTES, MAGIC, parse_greeting_for_version, take_frame_body};
 use crate::driver::log;
 use crate::limits::{SILENCE_MAX, STALL_MAX};
 
@@ -91,7 +91,7 @@ pub(super) struct IncomingSockets {
     delayed: BTreeMap<u64, Mono>,
 }
 
-fn token(id: u64) -> Token {
+fn socket_token(id: u64) -> Token {
     Token(FIRST_SOCKET + id as usize)
 }
 
@@ -111,7 +111,7 @@ impl IncomingSockets {
         }
     }
 
-    pub(super) fn next_release(&self) -> Option<Mono> {
+    pub(super) fn next_reply_release_time(&self) -> Option<Mono> {
         self.delayed.values().min().copied()
     }
 
@@ -135,7 +135,7 @@ impl IncomingSockets {
             self.last_id += 1;
             let registered = registry.register(
                 &mut stream,
-                token(self.last_id),
+                socket_token(self.last_id),
                 Interest::READABLE | Interest::WRITABLE,
             );
             if registered.and_then(|()| stream.set_nodelay(true)).is_ok() {
@@ -176,11 +176,11 @@ impl IncomingSockets {
     }
 
     /// Reads once from each socket that has input.
-    pub(super) fn read_all(&mut self, node: &mut ServingNode<impl LiveTable>) {
+    pub(super) fn read_ready_sockets(&mut self, node: &mut ServingNode<impl LiveTable>) {
         for list in 0..self.to_read.len() {
             let mut ids = core::mem::take(&mut self.to_read[list]);
             ids.retain(|&id| {
-                self.read(id, node).unwrap_or_else(|why| {
+                self.read_socket(id, node).unwrap_or_else(|why| {
                     self.close(id, node, Some(why));
                     false
                 })
@@ -190,7 +190,7 @@ impl IncomingSockets {
     }
 
     /// Returns whether the socket must be read again without a further event.
-    fn read(&mut self, id: u64, node: &mut ServingNode<impl LiveTable>) -> io::Result<bool> {
+    fn read_socket(&mut self, id: u64, node: &mut ServingNode<impl LiveTable>) -> io::Result<bool> {
         let Some(socket) = self
             .sockets
             .get_mut(&id)
@@ -289,7 +289,7 @@ impl IncomingSockets {
         let mut figures = front.figures.borrow_mut();
         socket
             .timer
-            .update(progress, [node.now, now], &mut figures.latencies);
+            .record_answered_commands(progress, [node.now, now], &mut figures.latencies);
         let drops_reply = core::mem::replace(&mut socket.writes, progress.writes) < progress.writes
             && front.take_reply_drop();
         let (waiting, was_paused) = (session.unsent().len(), session.is_output_full());
@@ -306,17 +306,19 @@ impl IncomingSockets {
                 front.reply_delay().filter(|_| progress.uses_data),
             )?;
             self.delayed
-                .extend(socket.delayed.next_release().map(|at| (id, at)));
+                .extend(socket.delayed.next_release_time().map(|at| (id, at)));
         }
         let unread = session.unsent().len();
         let (resumes, is_finished) = (
             was_paused && !session.is_output_full(),
-            unread == 0 && session.is_finished() || session.eviction().is_some() || drops_reply,
+            unread == 0 && session.is_finished()
+                || session.eviction_reason().is_some()
+                || drops_reply,
         );
         figures.unread_bytes -= socket.unread;
         socket.unread = if is_finished { 0 } else { unread };
         figures.unread_bytes += socket.unread;
-        if let Some(why) = session.eviction() {
+        if let Some(why) = session.eviction_reason() {
             log(format_args!("client {}: {why}", socket.from));
             figures.evicted += 1;
         }
@@ -414,7 +416,7 @@ impl IncomingSocket {
         delay: Option<Duration>,
     ) -> io::Result<()> {
         let new_bytes = session.unsent().len().saturating_sub(self.unread);
-        let held = self.delayed.update(now, delay, new_bytes);
+        let held = self.delayed.update_held_bytes(now, delay, new_bytes);
         while let due @ 1.. = session.unsent().len().saturating_sub(held) {
             match self.stream.write(&session.unsent()[..due]) {
                 Ok(count) => session.mark_sent(count),
@@ -454,7 +456,7 @@ impl IncomingSocket {
             }) {
                 Ok(from) => {
                     *peer = Some(from);
-                    node.front.links.lock().retry_now(from);
+                    node.front.links.lock().reset_reconnect_delay(from);
                 }
                 Err(why) => {
                     log(format_args!(
@@ -469,7 +471,7 @@ impl IncomingSocket {
             self.stream.write_all(&T::WIRE_VERSION.to_le_bytes())?;
         }
         while let Some(from) = *peer
-            && let Some(body) = take_body(received).map_err(io::Error::other)?
+            && let Some(body) = take_frame_body(received).map_err(io::Error::other)?
         {
             node.table
                 .on_peer(from, PeerInput::Frame(body))

@@ -38,8 +38,8 @@ impl TurnWatchdog {
                 since: Instant::now(),
             };
             while let Some(count) = count.upgrade().map(|count| count.load(Ordering::Relaxed)) {
-                if seen.is_busy(count, Instant::now()) {
-                    send_notices(&links, &folder, &notice.body);
+                if seen.update_and_check_busy(count, Instant::now()) {
+                    send_busy_notices(&links, &folder, &notice.body);
                 }
                 std::thread::sleep(notice.every);
             }
@@ -51,7 +51,7 @@ impl TurnWatchdog {
     }
 
     /// Runs one turn of the event loop.
-    pub(super) fn watch<T>(&self, turn: impl FnOnce() -> T) -> T {
+    pub(super) fn run_monitored<T>(&self, turn: impl FnOnce() -> T) -> T {
         let count = self.0.load(Ordering::Relaxed);
         self.0.store(count + 1, Ordering::Relaxed);
         let result = turn();
@@ -67,7 +67,7 @@ struct SeenTurn {
 
 impl SeenTurn {
     /// Returns whether the node is in the same turn as at the last call, and hasn't been for too long.
-    fn is_busy(&mut self, count: u64, now: Instant) -> bool {
+    fn update_and_check_busy(&mut self, count: u64, now: Instant) -> bool {
         if count != self.count {
             *self = Self { count, since: now };
             return false;
@@ -76,7 +76,7 @@ impl SeenTurn {
     }
 }
 
-fn send_notices(links: &SharedLinks, folder: &ClusterFolder, body: &[u8]) {
+fn send_busy_notices(links: &SharedLinks, folder: &ClusterFolder, body: &[u8]) {
     // The event loop can't notice a network partition that is injected during its turn.
     let faults = folder.plan().and_then(|plan| folder.faults(&plan));
     let mut links = links.lock();
@@ -84,7 +84,7 @@ fn send_notices(links: &SharedLinks, folder: &ClusterFolder, body: &[u8]) {
         links.faults = faults;
     }
     for peer in links.peers() {
-        links.push(peer, FrameKind::Protocol, |out| out.extend_from_slice(body));
+        links.queue_frame(peer, FrameKind::Protocol, |out| out.extend_from_slice(body));
     }
     links.flush();
 }
@@ -111,7 +111,7 @@ mod tests {
             (limit + 4, 5, true),
         ] {
             assert_eq!(
-                seen.is_busy(count, start + Duration::from_secs(seconds)),
+                seen.update_and_check_busy(count, start + Duration::from_secs(seconds)),
                 is_busy,
                 "at {seconds}s"
             );

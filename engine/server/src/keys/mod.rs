@@ -36,7 +36,7 @@ pub(crate) fn without_placeholder(values: &[Bytes]) -> &[Bytes] {
 }
 
 /// Returns a key's Redis Cluster hash tag, including the braces, or `None` if the key has no tag.
-pub(crate) fn braced_tag(key: &[u8]) -> Option<&[u8]> {
+pub(crate) fn hash_tag_with_braces(key: &[u8]) -> Option<&[u8]> {
     let from = &key[key.iter().position(|byte| *byte == b'{')?..];
     let close = from.iter().position(|byte| *byte == b'}')?;
     (close > 1).then(|| &from[..=close])
@@ -95,7 +95,7 @@ impl KeyGroup {
     }
 
     /// Moves the group's clock forward and removes the keys that have expired in the meantime.
-    pub(crate) fn advance_to(&mut self, now: Now) {
+    pub(crate) fn advance_clock_and_expire(&mut self, now: Now) {
         let now_ms = self.now_ms.max(Self::empty(now).now_ms);
         self.now_ms = now_ms;
         self.entries
@@ -129,7 +129,7 @@ impl KeyGroup {
 
     /// Returns the time until the last key expires, which the engine uses as the register's TTL. Returns `None` if any
     /// key never expires.
-    pub(crate) fn ttl(&self) -> Option<Duration> {
+    pub(crate) fn longest_ttl(&self) -> Option<Duration> {
         let later = |last: i64, entry: &KeyEntry| Some(last.max(entry.deadline_ms?));
         let left_ms = (self.entries.values().try_fold(self.now_ms, later)? - self.now_ms) as u64;
         (1..=TTL_MS_MAX)
@@ -153,7 +153,7 @@ impl KeyGroup {
     }
 
     /// Calls `look` on a key's value and converts the result to a reply. A missing key is treated as an empty value.
-    pub(crate) fn view<T: ValueType, R: Into<Resp>>(
+    pub(crate) fn reply_from_value<T: ValueType, R: Into<Resp>>(
         &self,
         key: &Bytes,
         look: impl FnOnce(&T) -> R,
@@ -163,7 +163,7 @@ impl KeyGroup {
 
     /// Applies `change` to a collection. The key is created if it is missing, and deleted if the collection ends up
     /// empty.
-    pub(crate) fn edit<T: ValueType, R>(
+    pub(crate) fn edit_collection<T: ValueType, R>(
         &mut self,
         key: &Bytes,
         change: impl FnOnce(&mut T) -> R,

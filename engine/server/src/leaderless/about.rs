@@ -7,14 +7,17 @@ use kvorum::node::full_key;
 use super::table;
 use crate::cluster::SyncWhen;
 use crate::commands::pattern::KeyPattern;
-use crate::commands::words::{integer, option, shown};
+use crate::commands::words::{display_argument, integer, lowercase_argument};
 use crate::commands::{CommandCall, CommandResult, RedisCommand};
 use crate::driver::LiveNode;
 use crate::limits::REQUEST_BYTES_MAX;
 use crate::resp::Resp;
 
-pub(super) fn unknown_subcommand(words: &[Bytes]) -> Resp {
-    let (command, asked) = (shown(&words[0]).to_uppercase(), shown(&words[1]));
+pub(super) fn unknown_subcommand_error(words: &[Bytes]) -> Resp {
+    let (command, asked) = (
+        display_argument(&words[0]).to_uppercase(),
+        display_argument(&words[1]),
+    );
     Resp::err(format_args!(
         "unknown subcommand or wrong number of arguments for '{asked}'. Try COMMAND DOCS {command}."
     ))
@@ -33,18 +36,18 @@ pub(super) fn wait_command(node: &LiveNode, words: &[Bytes]) -> CommandResult {
         .into())
 }
 
-pub(super) fn time(node: &LiveNode) -> Resp {
+pub(super) fn time_command(node: &LiveNode) -> Resp {
     let ms = node.now().wall.0;
     Resp::array([ms / 1000, ms % 1000 * 1000].map(Resp::text))
 }
 
 pub(super) fn config_command(node: &LiveNode, words: &[Bytes]) -> CommandResult {
-    if option(&words[1]) != "get" || words.len() < 3 {
-        return Err(unknown_subcommand(words));
+    if lowercase_argument(&words[1]) != "get" || words.len() < 3 {
+        return Err(unknown_subcommand_error(words));
     }
     let patterns = words[2..]
         .iter()
-        .map(|word| KeyPattern::new(&option(word).into()));
+        .map(|word| KeyPattern::new(&lowercase_argument(word).into()));
     let patterns = patterns.collect::<Result<Vec<_>, _>>()?;
     let sync = match node.plan.sync {
         SyncWhen::Always => "always",
@@ -75,7 +78,9 @@ pub(super) fn config_command(node: &LiveNode, words: &[Bytes]) -> CommandResult 
 
 pub(super) fn command_command(words: &[Bytes]) -> CommandResult {
     let all = || RedisCommand::all().map(|(_, command)| command);
-    let asked = words.get(1).map_or("info".to_owned(), |word| option(word));
+    let asked = words
+        .get(1)
+        .map_or("info".to_owned(), |word| lowercase_argument(word));
     Ok(match (&*asked, words.get(2..).unwrap_or_default()) {
         ("count", []) => all().count().into(),
         ("list", []) => Resp::array(all().map(|command| Resp::text(command.name))),
@@ -112,7 +117,7 @@ pub(super) fn command_command(words: &[Bytes]) -> CommandResult {
                 )
             }))
         }
-        _ => return Err(unknown_subcommand(words)),
+        _ => return Err(unknown_subcommand_error(words)),
     })
 }
 
@@ -136,7 +141,7 @@ fn command_info(command: &RedisCommand) -> Resp {
 }
 
 pub(super) fn kvorum_command(node: &LiveNode, words: &[Bytes]) -> CommandResult {
-    match (&*option(&words[1]), &words[2..]) {
+    match (&*lowercase_argument(&words[1]), &words[2..]) {
         ("owners", [key]) => {
             let key = full_key(0, table::register_name(node, key));
             let owners = node
@@ -146,6 +151,6 @@ pub(super) fn kvorum_command(node: &LiveNode, words: &[Bytes]) -> CommandResult 
             Ok(Resp::array(owners.iter().map(Resp::text)))
         }
         ("faults", []) => Ok(node.front.reload_faults(&node.plan).map(|()| Resp::OK)?),
-        _ => Err(unknown_subcommand(words)),
+        _ => Err(unknown_subcommand_error(words)),
     }
 }

@@ -8,10 +8,10 @@ use bytes::Bytes;
 use kvorum::Error;
 use kvorum::base::time::Mono;
 
-use super::queue::{AtomicStep, PendingReply, submit};
+use super::queue::{AtomicStep, PendingReply, enqueue_step};
 use super::{SharedCommandState, moves, table};
-use crate::commands::words::wrong_count;
-use crate::commands::{AcrossRegisters, CommandCall, CommandResult};
+use crate::commands::words::wrong_arity_error;
+use crate::commands::{CommandCall, CommandResult, CrossRegisterStrategy};
 use crate::driver::LiveNode;
 use crate::keys::KeyGroup;
 use crate::limits::{PIPELINE_COMMANDS_MAX, REGISTERS_GATHERED_MAX, REPLY_BYTES_MAX};
@@ -22,17 +22,17 @@ pub(super) async fn execute_across_registers(
     call: &CommandCall,
 ) -> CommandResult {
     if !(call.words.len() - 1).is_multiple_of(call.command.key_step) {
-        return Err(wrong_count(&call.words[0]));
+        return Err(wrong_arity_error(&call.words[0]));
     }
     match call.command.across {
-        AcrossRegisters::KeyByKey => execute_per_key(shared, call).await,
-        AcrossRegisters::Moved if shared.node.plan.has_registers() => {
+        CrossRegisterStrategy::KeyByKey => execute_per_key(shared, call).await,
+        CrossRegisterStrategy::Moved if shared.node.plan.has_registers() => {
             Ok(moves::execute_move(shared, call).await?)
         }
-        AcrossRegisters::Gathered | AcrossRegisters::Moved => {
+        CrossRegisterStrategy::Gathered | CrossRegisterStrategy::Moved => {
             gather_and_execute(&shared.node, call).await
         }
-        AcrossRegisters::Refused => Err(table::cross_slot_error()),
+        CrossRegisterStrategy::Refused => Err(table::cross_slot_error()),
     }
 }
 
@@ -47,7 +47,7 @@ async fn execute_per_key(shared: &Rc<SharedCommandState>, call: &CommandCall) ->
     let begin = |part: &[Bytes]| {
         let name = part[0].slice_ref(table::register_name(&shared.node, &part[0]));
         let words = [&call.words[..1], part].concat();
-        submit(
+        enqueue_step(
             shared,
             name,
             AtomicStep::One(CommandCall { command, words }),
@@ -77,7 +77,7 @@ async fn execute_per_key(shared: &Rc<SharedCommandState>, call: &CommandCall) ->
 }
 
 async fn gather_and_execute(node: &LiveNode, call: &CommandCall) -> CommandResult {
-    let (mut known, until) = (BTreeSet::new(), table::deadline(node));
+    let (mut known, until) = (BTreeSet::new(), table::command_deadline(node));
     let names = call
         .keys()
         .map(|key| key.slice_ref(table::register_name(node, key)));
@@ -90,7 +90,7 @@ async fn gather_and_execute(node: &LiveNode, call: &CommandCall) -> CommandResul
     // RENAME and SMOVE list the source key first. Writing it last means that a failure can't lose the data.
     names.reverse();
     loop {
-        if let Some(reply) = try_gathered(node, call, &names, until).await? {
+        if let Some(reply) = try_gather_and_execute(node, call, &names, until).await? {
             return Ok(reply);
         }
     }
@@ -98,7 +98,7 @@ async fn gather_and_execute(node: &LiveNode, call: &CommandCall) -> CommandResul
 
 /// Reads the registers, runs the command and writes back the changes. Returns `None` if a concurrent write caused a
 /// conflict before anything was written, so the caller can retry.
-async fn try_gathered(
+async fn try_gather_and_execute(
     node: &LiveNode,
     call: &CommandCall,
     names: &[Bytes],
@@ -127,7 +127,7 @@ async fn try_gathered(
             continue;
         }
         let change = table::build_write(node, Some(&seen), after.encode(name));
-        match table::submit(node, name, change, after.ttl(), until).await {
+        match table::submit_request(node, name, change, after.longest_ttl(), until).await {
             Ok(_) => has_written = true,
             Err(why) if has_written => return Err(partial_failure_error(why.code().name())),
             Err(Error::Conflict { .. }) => return Ok(None),

@@ -10,7 +10,7 @@ use kvorum::node::{RequestKind, client_key};
 
 use super::{SharedCommandState, across, moves, table};
 use crate::commands::pattern::{KeyPattern, ScanWords};
-use crate::commands::words::{option, syntax};
+use crate::commands::words::{lowercase_argument, syntax_error};
 use crate::commands::{CommandCall, CommandResult};
 use crate::driver::LiveNode;
 use crate::keys::KeyGroup;
@@ -40,7 +40,7 @@ impl ScanCursors {
         }
     }
 
-    fn register(&mut self, from: Vec<u8>) -> u64 {
+    fn create_cursor(&mut self, from: Vec<u8>) -> u64 {
         if self.unused.len() >= CURSORS_MAX
             && let Some(oldest) = self.unused.pop_first()
         {
@@ -80,7 +80,7 @@ impl RegisterWalk {
             return Ok(None);
         };
         let scan = RequestKind::Scan { to: None, limit };
-        let page = table::submit(node, from, scan, None, table::deadline(node))
+        let page = table::submit_request(node, from, scan, None, table::command_deadline(node))
             .await?
             .page
             .unwrap_or_default();
@@ -88,12 +88,12 @@ impl RegisterWalk {
         let mut found = Vec::new();
         for (full, values) in &page.rows {
             let name = full.slice_ref(client_key(full));
-            if moves::is_record(node, &name) {
+            if moves::is_commit_record(node, &name) {
                 continue;
             }
             let values = match moves::is_locked(values) {
                 true => {
-                    &moves::read_unlocked(node, &name, table::deadline(node))
+                    &moves::read_unlocked(node, &name, table::command_deadline(node))
                         .await?
                         .values
                 }
@@ -122,12 +122,12 @@ pub(super) async fn scan(shared: &SharedCommandState, words: &[Bytes]) -> Comman
         Resp::err("invalid cursor: it has expired or belongs to another node; start again at 0")
     })?;
     found.retain(|(key, kind)| {
-        scan.wants(key) && scan.of_type.as_ref().is_none_or(|wanted| wanted == kind)
+        scan.matches(key) && scan.of_type.as_ref().is_none_or(|wanted| wanted == kind)
     });
     shared.cursors.borrow_mut().mark_used(scan.cursor);
     let cursor = walk
         .0
-        .map_or(0, |from| shared.cursors.borrow_mut().register(from));
+        .map_or(0, |from| shared.cursors.borrow_mut().create_cursor(from));
     Ok(Resp::array([
         Resp::text(cursor),
         Resp::array(found.iter().map(|(key, _)| key)),
@@ -152,7 +152,7 @@ pub(super) async fn keys(node: &LiveNode, pattern: &Bytes) -> CommandResult {
 }
 
 /// Scans the keyspace, and returns the number of keys and one uniformly random key.
-pub(super) async fn count_and_draw(node: &LiveNode) -> Result<(usize, Resp), Resp> {
+pub(super) async fn count_keys_and_pick_random(node: &LiveNode) -> Result<(usize, Resp), Resp> {
     let (mut rng, mut walk) = (Rng::from_seed(node.now().mono.0), RegisterWalk::FROM_START);
     let (mut count, mut drawn) = (0, Resp::Nil);
     while let Some(page) = walk.next_page(node, SCAN_KEYS_MAX).await? {
@@ -164,11 +164,14 @@ pub(super) async fn count_and_draw(node: &LiveNode) -> Result<(usize, Resp), Res
     Ok((count, drawn))
 }
 
-pub(super) async fn flush(shared: &Rc<SharedCommandState>, words: &[Bytes]) -> CommandResult {
+pub(super) async fn delete_all_keys(
+    shared: &Rc<SharedCommandState>,
+    words: &[Bytes],
+) -> CommandResult {
     match words {
         [_] => {}
-        [_, mode] if matches!(&*option(mode), "sync" | "async") => {}
-        _ => return Err(syntax()),
+        [_, mode] if matches!(&*lowercase_argument(mode), "sync" | "async") => {}
+        _ => return Err(syntax_error()),
     }
     let mut walk = RegisterWalk::FROM_START;
     while let Some(page) = walk.next_page(&shared.node, SCAN_KEYS_MAX).await? {

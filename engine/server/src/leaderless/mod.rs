@@ -35,7 +35,7 @@ struct SharedCommandState {
     node: LiveNode,
     tasks: LocalTasks,
     queues: queue::RegisterQueues,
-    moves: moves::Moves,
+    moves: moves::ActiveKeyMoves,
     cursors: RefCell<keyspace::ScanCursors>,
     errors: Cell<u64>,
 }
@@ -45,7 +45,7 @@ impl SharedCommandState {
         Self {
             tasks: LocalTasks::default(),
             queues: queue::RegisterQueues::new(),
-            moves: moves::Moves::new(&node),
+            moves: moves::ActiveKeyMoves::new(&node),
             cursors: keyspace::ScanCursors::new(&node).into(),
             errors: Cell::default(),
             node,

@@ -50,7 +50,7 @@ const PAUSE_MAX: Duration = Duration::from_millis(16);
 
 /// The moves that this node coordinates.
 #[derive(Debug)]
-pub(super) struct Moves {
+pub(super) struct ActiveKeyMoves {
     running: Cell<usize>,
     rng: RefCell<Rng>,
     /// The names of the records that belong to running moves.
@@ -59,7 +59,7 @@ pub(super) struct Moves {
     stripes: Vec<Mutex<()>>,
 }
 
-impl Moves {
+impl ActiveKeyMoves {
     pub(super) fn new(node: &LiveNode) -> Self {
         Self {
             running: Cell::new(0),
@@ -69,13 +69,13 @@ impl Moves {
         }
     }
 
-    pub(super) fn are_running(&self) -> bool {
+    pub(super) fn is_any_running(&self) -> bool {
         self.running.get() > 0
     }
 }
 
 /// Keeps the sweep away from a record until it is dropped.
-struct RecordReservation<'a>(&'a Moves, Bytes);
+struct RecordReservation<'a>(&'a ActiveKeyMoves, Bytes);
 
 impl Drop for RecordReservation<'_> {
     fn drop(&mut self) {
@@ -84,7 +84,7 @@ impl Drop for RecordReservation<'_> {
 }
 
 /// Returns whether a register is a commit record, which holds no keys.
-pub(super) fn is_record(node: &LiveNode, name: &[u8]) -> bool {
+pub(super) fn is_commit_record(node: &LiveNode, name: &[u8]) -> bool {
     table::register_name(node, name) != name
 }
 
@@ -136,10 +136,15 @@ impl CommitRecord {
     }
 
     /// Returns the destination's new value if the move committed. A move that is pending at `abort_at` is aborted.
-    async fn outcome(&self, node: &LiveNode, abort_at: Mono, until: Mono) -> Result<Option<Bytes>> {
+    async fn await_outcome_or_abort(
+        &self,
+        node: &LiveNode,
+        abort_at: Mono,
+        until: Mono,
+    ) -> Result<Option<Bytes>> {
         let mut pause = PAUSE_MIN;
         loop {
-            let seen = table::read(node, &self.name, until).await?;
+            let seen = table::read_register(node, &self.name, until).await?;
             if seen.version != self.version {
                 let committed = seen
                     .values
@@ -234,12 +239,20 @@ impl MoveLock {
                     let member = all.iter().nth(*position).cloned();
                     member.map(|member| all.remove(&member))
                 };
-                keys.edit(key, remove)
+                keys.edit_collection(key, remove)
                     .map_err(|_| Error::corruption("the source of an SMOVE is not a set"))?;
             }
         }
         loop {
-            match compare_and_swap(node, name, version, keys.encode(name), keys.ttl(), until).await
+            match compare_and_swap(
+                node,
+                name,
+                version,
+                keys.encode(name),
+                keys.longest_ttl(),
+                until,
+            )
+            .await
             {
                 Ok(_) | Err(Error::Conflict { .. }) => return Ok(()),
                 Err(Error::Ambiguous { .. }) => {}
@@ -262,7 +275,9 @@ pub(super) async fn compare_and_swap(
         conditions: vec![Condition::Version(version)],
         edit: value.map_or(Edit::Delete, Edit::Put),
     };
-    Ok(table::submit(node, name, change, ttl, until).await?.version)
+    Ok(table::submit_request(node, name, change, ttl, until)
+        .await?
+        .version)
 }
 
 /// Turns a lost race or an unknown result into `None`. Use it only for a write that is safe to try again.
@@ -283,7 +298,7 @@ pub(super) fn read_unlocked<'a>(
     name: &'a Bytes,
     until: Mono,
 ) -> impl Future<Output = Result<Answer>> {
-    let first = table::read(node, name, until);
+    let first = table::read_register(node, name, until);
     async move {
         let mut seen = first.await?;
         while is_locked(&seen.values) {
@@ -291,10 +306,13 @@ pub(super) fn read_unlocked<'a>(
             // Wait for the move for only half of the remaining time. If its coordinator has crashed, this command still
             // has time to run.
             let abort_at = now.after(until.since(now) / 2);
-            let outcome = lock.record.outcome(node, abort_at, until).await?;
+            let outcome = lock
+                .record
+                .await_outcome_or_abort(node, abort_at, until)
+                .await?;
             lock.release(node, name, seen.version, outcome.as_ref(), until)
                 .await?;
-            seen = table::read(node, name, until).await?;
+            seen = table::read_register(node, name, until).await?;
         }
         Ok(seen)
     }
@@ -302,7 +320,7 @@ pub(super) fn read_unlocked<'a>(
 
 /// Runs a command that moves data from its first key to its second key, which is in another register.
 pub(super) async fn execute_move(shared: &SharedCommandState, call: &CommandCall) -> Result<Resp> {
-    let (running, until) = (&shared.moves.running, table::deadline(&shared.node));
+    let (running, until) = (&shared.moves.running, table::command_deadline(&shared.node));
     let stripes: BTreeSet<_> = call.keys().map(|key| slot(key) % STRIPES).collect();
     let mut turns = Vec::new();
     for stripe in stripes {
@@ -331,9 +349,9 @@ async fn try_move(
 
     // A command that changes nothing takes no locks, because a lock would abort transactions that watch the keys.
     // Its reply is valid only if a second read shows that both registers had these values at the same time.
-    let (versions, keys) = read_both(node, &names, until).await?;
-    if let (reply, None) = run(node, call, keys)
-        && read_both(node, &names, until).await?.0 == versions
+    let (versions, keys) = read_both_registers(node, &names, until).await?;
+    if let (reply, None) = compute_move(node, call, keys)
+        && read_both_registers(node, &names, until).await?.0 == versions
     {
         return Ok(Some(reply));
     }
@@ -344,7 +362,7 @@ async fn try_move(
         return Ok(None);
     };
     let mut held = Vec::new();
-    let prepared = prepare(node, call, &names, &record, &mut held, until).await;
+    let prepared = lock_and_compute_move(node, call, &names, &record, &mut held, until).await;
     // The remaining steps get their own time limits, so that a slow move still releases its locks.
     let (result, value) = match none_if_retryable(prepared) {
         Ok(Some(Some((reply, value)))) => (Ok(Some(reply)), value),
@@ -358,7 +376,7 @@ async fn try_move(
             .as_ref()
             .map(|value| CommitRecord::encode_committed(&names, value)),
         None,
-        table::deadline(node),
+        table::command_deadline(node),
     )
     .await;
     let (result, outcome) = match commit {
@@ -366,7 +384,7 @@ async fn try_move(
         Err(_) if value.is_none() => (result, None),
         Err(Error::Conflict { .. }) => (Ok(None), None),
         Err(why) => match record
-            .outcome(node, node.now().mono, table::deadline(node))
+            .await_outcome_or_abort(node, node.now().mono, table::command_deadline(node))
             .await
         {
             Ok(Some(value)) => (result, Some(value)),
@@ -376,7 +394,7 @@ async fn try_move(
     };
 
     // The outcome is final. If a step below fails, the next command that finds the lock releases it.
-    let until = table::deadline(node);
+    let until = table::command_deadline(node);
     let mut is_released = true;
     for (name, version, lock) in held {
         is_released &= lock
@@ -391,7 +409,7 @@ async fn try_move(
 }
 
 /// Reads the versions and the keys of both registers, without locking them.
-async fn read_both(
+async fn read_both_registers(
     node: &LiveNode,
     names: &[Bytes; 2],
     until: Mono,
@@ -409,8 +427,8 @@ async fn read_both(
     Ok((versions, keys))
 }
 
-/// Locks both registers and returns the result of calling [`run`] on their keys, or `None` if a lock was lost.
-async fn prepare<'a>(
+/// Locks both registers and returns the result of calling [`compute_move`] on their keys, or `None` if a lock was lost.
+async fn lock_and_compute_move<'a>(
     node: &LiveNode,
     call: &CommandCall,
     names: &'a [Bytes; 2],
@@ -456,14 +474,14 @@ async fn prepare<'a>(
     }
     // A plain SET doesn't read, so it can overwrite a lock. If it does so after both locks were held at the same time,
     // the result is the same as if it had run after the move.
-    let is_held = table::read(node, &names[0], until).await?.version == held[0].1;
+    let is_held = table::read_register(node, &names[0], until).await?.version == held[0].1;
     // A key of the first register may have expired while the second one was being locked.
-    all.advance_to(node.now());
-    Ok(is_held.then(|| run(node, call, all)))
+    all.advance_clock_and_expire(node.now());
+    Ok(is_held.then(|| compute_move(node, call, all)))
 }
 
 /// Returns the command's reply and, if it moved anything, the new value of the destination register.
-fn run(node: &LiveNode, call: &CommandCall, mut keys: KeyGroup) -> (Resp, Option<Bytes>) {
+fn compute_move(node: &LiveNode, call: &CommandCall, mut keys: KeyGroup) -> (Resp, Option<Bytes>) {
     let before = keys.entries.get(&call.words[1]).cloned();
     let reply = call.run(&mut keys);
     if keys.entries.get(&call.words[1]) == before.as_ref() {

@@ -25,7 +25,7 @@ use tokio::sync::{Semaphore, oneshot};
 use super::watch::{Watch, WatchedVersion};
 use super::{SharedCommandState, moves, table};
 use crate::commands::CommandCall;
-use crate::keys::{KeyGroup, braced_tag, without_placeholder};
+use crate::keys::{KeyGroup, hash_tag_with_braces, without_placeholder};
 use crate::limits::{REGISTERS_AT_WORK_MAX, REPLY_BYTES_MAX};
 use crate::resp::Resp;
 
@@ -38,7 +38,7 @@ pub(super) enum AtomicStep {
 }
 
 impl AtomicStep {
-    fn writes(&self) -> bool {
+    fn has_writes(&self) -> bool {
         match self {
             Self::One(call) => call.command.writes,
             Self::All(calls, _) => calls.iter().any(|call| call.command.writes),
@@ -111,7 +111,7 @@ impl RegisterQueues {
 
     /// Takes all pending commands for a register. If there are none, this removes the queue and returns `None`, which
     /// ends the register's task.
-    fn take(&self, name: &Bytes) -> Option<Vec<WaitingStep>> {
+    fn take_batch(&self, name: &Bytes) -> Option<Vec<WaitingStep>> {
         match self.waiting.borrow_mut().entry(name.clone()) {
             Entry::Occupied(queue) if !queue.get().is_empty() => {
                 return Some(core::mem::take(queue.into_mut()));
@@ -155,12 +155,12 @@ impl PendingReply {
 }
 
 /// Adds a command or transaction to its register's queue, and starts a task for the queue if there is none.
-pub(super) fn submit(
+pub(super) fn enqueue_step(
     shared: &Rc<SharedCommandState>,
     name: Bytes,
     step: AtomicStep,
 ) -> PendingReply {
-    let ((client, reply), until) = (oneshot::channel(), table::deadline(&shared.node));
+    let ((client, reply), until) = (oneshot::channel(), table::command_deadline(&shared.node));
     let step = WaitingStep {
         step,
         until,
@@ -179,7 +179,7 @@ pub(super) fn submit(
 }
 
 async fn process_queue(shared: Rc<SharedCommandState>, name: Bytes) {
-    while let Some(batch) = shared.queues.take(&name) {
+    while let Some(batch) = shared.queues.take_batch(&name) {
         let _place = shared.queues.room.acquire().await;
         match execute_batch(&shared, &name, &batch).await {
             // Retry the commands one at a time, so that only those that exceed the register's size limit are rejected.
@@ -209,14 +209,13 @@ async fn execute_batch(
     batch: &[WaitingStep],
 ) -> Result<Vec<Resp>> {
     let (node, until) = (&shared.node, batch[0].until);
-    let is_blind =
-        |waiting: &WaitingStep| matches!(&waiting.step, AtomicStep::One(call) if call.is_blind());
+    let is_blind = |waiting: &WaitingStep| matches!(&waiting.step, AtomicStep::One(call) if call.is_blind_write());
     let must_read = match node.plan.config.conflict {
         // Always read first, because a write without a causal context would create another sibling.
         Conflict::Siblings => true,
-        Conflict::Cas if braced_tag(name).is_some() => true,
+        Conflict::Cas if hash_tag_with_braces(name).is_some() => true,
         // A write that skips the read would overwrite a move's lock and force the move to start again.
-        Conflict::Cas if shared.moves.are_running() => true,
+        Conflict::Cas if shared.moves.is_any_running() => true,
         _ => !batch.iter().all(is_blind),
     };
     loop {
@@ -228,14 +227,14 @@ async fn execute_batch(
             .as_ref()
             .map_or(&[][..], |seen| without_placeholder(&seen.values));
         let mut keys = KeyGroup::decode(name, before, node.now())?;
-        let replies = run(
+        let replies = apply_batch_to_keys(
             batch,
             &mut keys,
             seen.as_ref().map(WatchedVersion::from_answer).transpose()?,
         );
         // A read removes an expired key before it replies, or a node with a slower clock would still return the key.
         let must_expire = keys.holds_expired_key && node.plan.has_registers();
-        if !must_expire && !batch.iter().any(|waiting| waiting.step.writes()) {
+        if !must_expire && !batch.iter().any(|waiting| waiting.step.has_writes()) {
             return Ok(replies);
         }
         let after = keys.encode(name);
@@ -243,17 +242,21 @@ async fn execute_batch(
             return Ok(replies);
         }
         let change = table::build_write(node, seen.as_ref(), after);
-        match table::submit(node, name, change, keys.ttl(), until).await {
+        match table::submit_request(node, name, change, keys.longest_ttl(), until).await {
             Err(Error::Conflict { .. }) if node.plan.has_registers() => {}
             written => return written.map(|_| replies),
         }
     }
 }
 
-fn run(batch: &[WaitingStep], keys: &mut KeyGroup, mut stamp: Option<WatchedVersion>) -> Vec<Resp> {
+fn apply_batch_to_keys(
+    batch: &[WaitingStep],
+    keys: &mut KeyGroup,
+    mut stamp: Option<WatchedVersion>,
+) -> Vec<Resp> {
     let run = |(index, waiting): (usize, &WaitingStep)| {
         let reply = waiting.step.run(keys, stamp, index + 1 == batch.len());
-        if waiting.step.writes() && reply != Resp::NilArray {
+        if waiting.step.has_writes() && reply != Resp::NilArray {
             stamp = None;
         }
         reply

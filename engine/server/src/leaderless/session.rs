@@ -9,10 +9,10 @@ use std::rc::Rc;
 use bytes::Bytes;
 use kvorum_keyspace::session::{ExternalCommands, SessionStats};
 
-use super::queue::{AtomicStep, PendingReply, submit};
+use super::queue::{AtomicStep, PendingReply, enqueue_step};
 use super::transaction::RedisTransaction;
 use super::{SharedCommandState, about, across, keyspace, metrics, shard, table};
-use crate::commands::words::{integer, wrong_count};
+use crate::commands::words::{integer, wrong_arity_error};
 use crate::commands::{CommandCall, CommandResult};
 use crate::limits::{PIPELINE_COMMANDS_MAX, REQUEST_BYTES_MAX};
 use crate::resp::Resp;
@@ -50,13 +50,18 @@ impl ClientCommands {
         }
     }
 
-    fn start_alone(&self, call: CommandCall, bytes: usize, stats: SessionStats) -> RunningCommand {
+    fn start_exclusive_command(
+        &self,
+        call: CommandCall,
+        bytes: usize,
+        stats: SessionStats,
+    ) -> RunningCommand {
         let (shared, place) = (Rc::clone(&self.shared), Rc::clone(&self.transaction));
         let mut transaction = place.take();
         RunningCommand {
             bytes: bytes + transaction.held_bytes,
             writes: match transaction.is_open() {
-                true => call.command.name == "exec" && transaction.writes(),
+                true => call.command.name == "exec" && transaction.has_writes(),
                 false => call.command.writes,
             },
             runs_alone: true,
@@ -81,7 +86,7 @@ impl ExternalCommands for ClientCommands {
             .iter()
             .map(|word| size_of::<Bytes>() + word.len())
             .sum();
-        let command = match CommandCall::new(words).and_then(table::check_keys) {
+        let command = match CommandCall::new(words).and_then(table::check_key_lengths) {
             Ok(call) => {
                 let is_on_keys = call.command.on_keys.is_some();
                 self.uses_data |= is_on_keys
@@ -95,9 +100,11 @@ impl ExternalCommands for ClientCommands {
                         bytes,
                         writes: call.command.writes,
                         runs_alone: false,
-                        reply: submit(&self.shared, name, AtomicStep::One(call)),
+                        reply: enqueue_step(&self.shared, name, AtomicStep::One(call)),
                     },
-                    _ if self.running.is_empty() => self.start_alone(call, bytes, *stats),
+                    _ if self.running.is_empty() => {
+                        self.start_exclusive_command(call, bytes, *stats)
+                    }
                     _ => return Some(call.words),
                 }
             }
@@ -147,7 +154,7 @@ impl ExternalCommands for ClientCommands {
     }
 
     fn role(&self) -> &'static str {
-        match shard::master(&self.shared.node) == self.shared.node.id {
+        match shard::reported_master(&self.shared.node) == self.shared.node.id {
             true => "master",
             false => "replica",
         }
@@ -164,32 +171,32 @@ async fn execute_call(
     let (node, words) = (&shared.node, &call.words[..]);
     let is_queueing = transaction.is_open();
     match call.command.name {
-        "multi" => transaction.open(),
+        "multi" => transaction.begin(),
         "watch" => transaction.watch(node, &call).await,
         "exec" if !is_queueing => Err(Resp::err("EXEC without MULTI")),
         "exec" => Ok(core::mem::take(transaction).execute(shared).await),
         "discard" if !is_queueing => Err(Resp::err("DISCARD without MULTI")),
         "discard" => Ok(discard(transaction)),
         _ if is_queueing => transaction
-            .queue(node, call)
+            .queue_command(node, call)
             .inspect_err(|_| transaction.mark_failed()),
         "unwatch" => Ok(discard(transaction)),
-        "ping" if words.len() > 2 => Err(wrong_count(&words[0])),
+        "ping" if words.len() > 2 => Err(wrong_arity_error(&words[0])),
         "ping" | "echo" => Ok(words.get(1).map_or(Resp::status("PONG"), Resp::from)),
         "select" if integer(&words[1])? != 0 => Err(Resp::err("DB index is out of range")),
         "select" | "readonly" | "readwrite" => Ok(Resp::OK),
         "scan" => keyspace::scan(shared, words).await,
         "keys" => keyspace::keys(node, &words[1]).await,
-        "dbsize" => Ok(keyspace::count_and_draw(node).await?.0.into()),
-        "randomkey" => Ok(keyspace::count_and_draw(node).await?.1),
-        "flushdb" | "flushall" => keyspace::flush(shared, words).await,
+        "dbsize" => Ok(keyspace::count_keys_and_pick_random(node).await?.0.into()),
+        "randomkey" => Ok(keyspace::count_keys_and_pick_random(node).await?.1),
+        "flushdb" | "flushall" => keyspace::delete_all_keys(shared, words).await,
         "wait" => about::wait_command(node, words),
-        "time" => Ok(about::time(node)),
+        "time" => Ok(about::time_command(node)),
         "config" => about::config_command(node, words),
         "command" => about::command_command(words),
         "kvorum" => about::kvorum_command(node, words),
         "cluster" => shard::cluster_command(node, words),
-        "info" => metrics::info(shared, stats, &words[1..]),
+        "info" => metrics::info_command(shared, stats, &words[1..]),
         _ => across::execute_across_registers(shared, &call).await,
     }
 }

@@ -9,9 +9,9 @@ use kvorum::NodeId;
 use kvorum::membership::Liveness;
 use kvorum::ring::{SLOTS, slot};
 
-use super::about::unknown_subcommand;
+use super::about::unknown_subcommand_error;
 use crate::commands::CommandResult;
-use crate::commands::words::option;
+use crate::commands::words::lowercase_argument;
 use crate::driver::LiveNode;
 use crate::resp::Resp;
 
@@ -28,14 +28,14 @@ pub(super) fn members_up(node: &LiveNode) -> Vec<NodeId> {
 }
 
 /// Returns the member that this node reports as the master of the shard.
-pub(super) fn master(node: &LiveNode) -> NodeId {
+pub(super) fn reported_master(node: &LiveNode) -> NodeId {
     members_up(node)[0]
 }
 
 pub(super) fn cluster_command(node: &LiveNode, words: &[Bytes]) -> CommandResult {
     let up = members_up(node);
     let all_slots = [0, SLOTS - 1].map(Resp::from);
-    Ok(match (&*option(&words[1]), &words[2..]) {
+    Ok(match (&*lowercase_argument(&words[1]), &words[2..]) {
         ("keyslot", [key]) => slot(key).into(),
         ("myid", []) => Resp::text(node.plan.redis_id(node.id)),
         ("info", []) => Resp::text(cluster_info(node, &up)),
@@ -68,7 +68,7 @@ pub(super) fn cluster_command(node: &LiveNode, words: &[Bytes]) -> CommandResult
                 ("nodes", members),
             ])])
         }
-        _ => return Err(unknown_subcommand(words)),
+        _ => return Err(unknown_subcommand_error(words)),
     })
 }
 

@@ -11,13 +11,13 @@ use kvorum::{Error, Result};
 
 use crate::commands::CommandCall;
 use crate::driver::LiveNode;
-use crate::keys::braced_tag;
+use crate::keys::hash_tag_with_braces;
 use crate::resp::Resp;
 
 /// Returns the name of the register that stores `key`. Keys with the same hash tag share a register only in a `cas`
 /// table, because without compare-and-set, a write to one key could undo a write to another.
 pub(super) fn register_name<'a>(node: &LiveNode, key: &'a [u8]) -> &'a [u8] {
-    braced_tag(key)
+    hash_tag_with_braces(key)
         .filter(|_| node.plan.has_registers())
         .unwrap_or(key)
 }
@@ -31,7 +31,7 @@ pub(super) fn common_register(node: &LiveNode, call: &CommandCall) -> Option<Byt
         .then(|| first.slice_ref(name))
 }
 
-pub(super) fn check_keys(call: CommandCall) -> core::result::Result<CommandCall, Resp> {
+pub(super) fn check_key_lengths(call: CommandCall) -> core::result::Result<CommandCall, Resp> {
     let wrong = call
         .keys()
         .map(Bytes::len)
@@ -50,13 +50,13 @@ pub(super) fn cross_slot_error() -> Resp {
 }
 
 /// Returns the deadline for a command that starts now.
-pub(super) fn deadline(node: &LiveNode) -> Mono {
+pub(super) fn command_deadline(node: &LiveNode) -> Mono {
     node.now().mono.after(node.plan.config.timeout)
 }
 
 /// Submits a request to the node immediately. If the deadline `until` has already passed, the future returns an error
 /// instead.
-pub(super) fn submit(
+pub(super) fn submit_request(
     node: &LiveNode,
     name: &[u8],
     kind: RequestKind,
@@ -90,12 +90,12 @@ pub(super) fn submit(
     async move { asked.ok_or_else(too_late)?.await }
 }
 
-pub(super) fn read(
+pub(super) fn read_register(
     node: &LiveNode,
     name: &[u8],
     until: Mono,
 ) -> impl Future<Output = Result<Answer>> + use<> {
-    submit(node, name, RequestKind::Get, None, until)
+    submit_request(node, name, RequestKind::Get, None, until)
 }
 
 /// Builds a write that replaces the version in `seen` with `value`, or deletes it if `value` is `None`. Without `seen`,

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use bytes::Bytes;
 
-use super::queue::{AtomicStep, submit};
+use super::queue::{AtomicStep, enqueue_step};
 use super::watch::Watch;
 use super::{SharedCommandState, table};
 use crate::commands::{CommandCall, CommandResult};
@@ -30,7 +30,7 @@ impl RedisTransaction {
         self.queued.is_some()
     }
 
-    pub(super) fn writes(&self) -> bool {
+    pub(super) fn has_writes(&self) -> bool {
         self.queued.iter().flatten().any(|call| call.command.writes)
     }
 
@@ -39,7 +39,7 @@ impl RedisTransaction {
         self.is_spoilt |= self.is_open();
     }
 
-    pub(super) fn open(&mut self) -> CommandResult {
+    pub(super) fn begin(&mut self) -> CommandResult {
         if self.is_open() {
             return Err(Resp::err("MULTI calls can not be nested"));
         }
@@ -47,7 +47,7 @@ impl RedisTransaction {
         Ok(Resp::OK)
     }
 
-    fn same_register(&self, node: &LiveNode, call: &CommandCall) -> Result<Bytes, Resp> {
+    fn require_same_register(&self, node: &LiveNode, call: &CommandCall) -> Result<Bytes, Resp> {
         let is_same = |name: &Bytes| self.register.as_ref().is_none_or(|own| own == name);
         table::common_register(node, call)
             .filter(is_same)
@@ -63,14 +63,18 @@ impl RedisTransaction {
                 "WATCH requires consensus among the replicas: serve with --table cas",
             ));
         }
-        let name = self.same_register(node, call)?;
+        let name = self.require_same_register(node, call)?;
         let watch = Watch::start(node, &name, call).await?;
         self.watch = Some(self.watch.map_or(watch, |earlier| earlier.merge(watch)));
         self.register = Some(Bytes::copy_from_slice(&name));
         Ok(Resp::OK)
     }
 
-    pub(super) fn queue(&mut self, node: &LiveNode, mut call: CommandCall) -> CommandResult {
+    pub(super) fn queue_command(
+        &mut self,
+        node: &LiveNode,
+        mut call: CommandCall,
+    ) -> CommandResult {
         if call.command.on_keys.is_none() {
             return Err(Resp::err(
                 "Command not allowed inside a transaction: only commands on keys can be queued",
@@ -80,7 +84,7 @@ impl RedisTransaction {
         for word in &mut call.words {
             *word = Bytes::copy_from_slice(word);
         }
-        self.register = Some(self.same_register(node, &call)?);
+        self.register = Some(self.require_same_register(node, &call)?);
         self.queued_bytes += call
             .words
             .iter()
@@ -103,7 +107,7 @@ impl RedisTransaction {
             _ if self.is_spoilt => Resp::Error(
                 "EXECABORT Transaction discarded because of previous errors.".to_owned(),
             ),
-            Some(name) => submit(shared, name, step).wait().await,
+            Some(name) => enqueue_step(shared, name, step).wait().await,
             None => Resp::Array(Vec::new()),
         }
     }

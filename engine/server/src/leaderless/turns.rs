@@ -46,7 +46,7 @@ impl LeaderlessTable {
             }
             for client in answered {
                 if let Some(commands) = self.clients.get_mut(&client) {
-                    sessions.advance_external(client, commands, &mut self.changed);
+                    sessions.process_external_requests(client, commands, &mut self.changed);
                     self.changed.push(client);
                 }
             }
@@ -87,12 +87,12 @@ impl LiveTable for LeaderlessTable {
     }
 
     fn idle_time(&self) -> Duration {
-        self.shared.node.idle_time()
+        self.shared.node.time_until_next_work()
     }
 
     fn begin_turn(&mut self, _: Mono) -> Result<()> {
         self.messages = 0;
-        self.shared.node.read_clock();
+        self.shared.node.refresh_clock();
         Ok(())
     }
 
@@ -110,7 +110,7 @@ impl LiveTable for LeaderlessTable {
                 node.handle_input(Input::Peer(peer, epoch, message));
                 self.messages += 1;
                 if self.messages.is_multiple_of(MESSAGES_AT_ONCE) {
-                    self.failure = node.run_storage().err();
+                    self.failure = node.run_queued_storage_ops().err();
                 }
             }
             _ => {}
@@ -121,7 +121,7 @@ impl LiveTable for LeaderlessTable {
     fn advance(&mut self, sessions: &mut ClientSessions, client: u64) {
         let new = || ClientCommands::new(Rc::clone(&self.shared), self.answered.waker(client));
         let commands = self.clients.entry(client).or_insert_with(new);
-        sessions.advance_external(client, commands, &mut self.changed);
+        sessions.process_external_requests(client, commands, &mut self.changed);
     }
 
     fn disconnect(&mut self, sessions: &mut ClientSessions, client: u64) {
@@ -136,7 +136,7 @@ impl LiveTable for LeaderlessTable {
         // Replies that are ready leave before the fsync. They delay it by one turn at most.
         self.has_deferred_storage = !self.has_deferred_storage && !self.changed.is_empty();
         if !self.has_deferred_storage {
-            self.shared.node.run_storage()?;
+            self.shared.node.run_queued_storage_ops()?;
             self.run_commands(sessions);
         }
         changed.append(&mut self.changed);
@@ -144,7 +144,7 @@ impl LiveTable for LeaderlessTable {
     }
 
     fn metrics(&self, _: &SessionStats) -> Result<Vec<NodeMetric>> {
-        Ok(metrics::metrics(&self.shared))
+        Ok(metrics::collect_metrics(&self.shared))
     }
 
     fn close(self) -> Result<()> {

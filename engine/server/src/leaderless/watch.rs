@@ -73,7 +73,7 @@ pub(super) struct Watch {
 impl Watch {
     /// Watches the keys of `call`, which are all in the register `name`.
     pub(super) async fn start(node: &LiveNode, name: &Bytes, call: &CommandCall) -> Result<Self> {
-        let until = table::deadline(node);
+        let until = table::command_deadline(node);
         loop {
             let (seen, now) = (moves::read_unlocked(node, name, until).await?, node.now());
             let (keys, old) = (

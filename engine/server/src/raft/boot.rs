@@ -21,7 +21,8 @@ use super::admin::RaftAdmin;
 use super::scrubber::summarize_damage;
 use crate::cluster::{ClusterFolder, HighWaterFile, HighWaterMark, LivePlan, SyncWhen};
 use crate::driver::{
-    EMPTY, FileBudget, OLD_COPY, REPAIRED, explain_failure, log, reject_store, store_options,
+    EMPTY, FileBudget, OLD_COPY, REPAIRED, add_recovery_advice, foreign_store_error, log,
+    store_options,
 };
 use crate::front::FrontEnd;
 
@@ -31,7 +32,7 @@ const ELECTION: Duration = Duration::from_millis(750);
 const PEER_START_WAIT: Duration = Duration::from_secs(3);
 /// The key of the [`StoredNode`]. It can't collide with a shard's keys, which start with a shard number below `0xff`.
 const NODE_KEY: &[u8] = b"\xffn";
-/// One of the reasons that `find_loss` returns. Each reason completes the sentence "The store ...".
+/// One of the reasons that `detect_data_loss` returns. Each reason completes the sentence "The store ...".
 const DIVERGED: &str = "has a Raft log that contradicts the leader's";
 
 /// Everything that the event loop needs to run a node.
@@ -76,20 +77,20 @@ impl StoredNode {
         put_varint(&mut value, self.incarnation.into());
         batch.put(NODE_KEY, value);
         store.write(&batch, Durability::Fsync)?;
-        folder.set_last_incarnation(id, self.incarnation)?;
+        folder.write_last_incarnation(id, self.incarnation)?;
         let mark = HighWaterMark {
             incarnation: self.incarnation,
-            sequence: store.visible(),
+            sequence: store.visible_sequence(),
         };
-        folder.recovery(id).create_high_water_file(mark)
+        folder.recovery_files(id).create_high_water_file(mark)
     }
 }
 
 pub(super) fn boot(front: &Rc<FrontEnd>, plan: LivePlan) -> Result<BootedNode> {
     let (folder, id, files) = (&front.folder, front.id, front.files);
-    let recovery = folder.recovery(id);
+    let recovery = folder.recovery_files(id);
     let (mut store, mut stored, was_damaged) = open_or_replace_store(folder, &plan, id, files)?;
-    let last = folder.last_incarnation(id)?;
+    let last = folder.read_last_incarnation(id)?;
     let incarnation = last
         .max(stored.map_or(0, |node| node.incarnation))
         .checked_add(1);
@@ -98,7 +99,7 @@ pub(super) fn boot(front: &Rc<FrontEnd>, plan: LivePlan) -> Result<BootedNode> {
     })?;
 
     let mut notice = None;
-    if let Some(loss) = find_loss(folder, id, &store, stored)? {
+    if let Some(loss) = detect_data_loss(folder, id, &store, stored)? {
         recovery.set_refilling()?;
         let mut text = format!(
             "The store {} {loss}. The node doesn't vote until the leader has refilled it.",
@@ -177,11 +178,11 @@ pub(crate) fn initialize_restored_store(
 }
 
 /// Returns whether a node's store has every entry that the node has ever acknowledged.
-pub(crate) fn is_intact(folder: &ClusterFolder, id: NodeId, store: &Store) -> Result<bool> {
+pub(crate) fn is_store_intact(folder: &ClusterFolder, id: NodeId, store: &Store) -> Result<bool> {
     let stored = StoredNode::read(store)?;
     Ok(stored.is_some()
-        && !folder.recovery(id).is_refilling()
-        && find_loss(folder, id, store, stored)?.is_none())
+        && !folder.recovery_files(id).is_refilling()
+        && detect_data_loss(folder, id, store, stored)?.is_none())
 }
 
 fn initial_members(plan: &LivePlan) -> Vec<ReplicaId> {
@@ -200,8 +201,8 @@ fn open_or_replace_store(
     id: NodeId,
     files: FileBudget,
 ) -> Result<(LiveStore, Option<StoredNode>, bool)> {
-    let (recovery, explain) = (folder.recovery(id), |error| {
-        explain_failure(error, None, folder, plan, id)
+    let (recovery, explain) = (folder.recovery_files(id), |error| {
+        add_recovery_advice(error, None, folder, plan, id)
     });
     let damage = match recovery.pending_damage()? {
         Some(damage) => damage,
@@ -227,7 +228,7 @@ fn wait_for_other_majority(folder: &ClusterFolder, plan: &LivePlan, id: NodeId) 
     let is_majority = |count: usize| 2 * count > plan.nodes().count();
     let complete = || {
         plan.nodes()
-            .filter(|node| *node != id && !folder.recovery(*node).is_refilling())
+            .filter(|node| *node != id && !folder.recovery_files(*node).is_refilling())
     };
     let started = Instant::now();
     while is_majority(complete().count()) && started.elapsed() < PEER_START_WAIT {
@@ -248,11 +249,11 @@ fn open_store(
     files: FileBudget,
 ) -> Result<Result<(LiveStore, Option<StoredNode>)>> {
     folder
-        .recovery(id)
+        .recovery_files(id)
         .check_identity(plan)
         .map_err(|error| match error {
-            Error::InvalidArgument { detail } => reject_store(folder, id, &detail),
-            other => explain_failure(other, None, folder, plan, id),
+            Error::InvalidArgument { detail } => foreign_store_error(folder, id, &detail),
+            other => add_recovery_advice(other, None, folder, plan, id),
         })?;
     let path = folder.store(id);
     Ok(live::open(&path, store_options(files)).and_then(|store| {
@@ -262,25 +263,26 @@ fn open_store(
             false => check_shards(store.store(), plan.shards()),
         };
         let stored = checked.and_then(|()| StoredNode::read(&store));
-        let stored = stored.map_err(|error| store.damage().map_or(error, Error::corruption))?;
+        let stored =
+            stored.map_err(|error| store.first_corruption().map_or(error, Error::corruption))?;
         Ok((store, stored))
     }))
 }
 
 /// Returns the reason why the store may lack votes or entries that this node has acknowledged, or `None` if the store
 /// is intact.
-fn find_loss(
+fn detect_data_loss(
     folder: &ClusterFolder,
     id: NodeId,
     store: &Store,
     stored: Option<StoredNode>,
 ) -> Result<Option<&'static str>> {
-    let recovery = folder.recovery(id);
+    let recovery = folder.recovery_files(id);
     if folder.store(id).join(REPAIRED_FILE).exists() {
         return Ok(Some(REPAIRED));
     }
     let Some(StoredNode { incarnation, .. }) = stored else {
-        return Ok(match store.visible() {
+        return Ok(match store.visible_sequence() {
             _ if !recovery.has_started() => None,
             0 => Some(EMPTY),
             _ => Some(OLD_COPY),
@@ -288,9 +290,9 @@ fn find_loss(
     };
     let reached = HighWaterMark {
         incarnation,
-        sequence: store.visible(),
+        sequence: store.visible_sequence(),
     };
-    if incarnation < folder.last_incarnation(id)?
+    if incarnation < folder.read_last_incarnation(id)?
         || Some(reached) < recovery.read_high_water_mark()?
     {
         return Ok(Some(OLD_COPY));

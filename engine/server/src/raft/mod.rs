@@ -14,5 +14,5 @@ mod scrubber;
 mod syncer;
 mod turns;
 
-pub(crate) use self::boot::{initialize_restored_store, is_intact};
+pub(crate) use self::boot::{initialize_restored_store, is_store_intact};
 pub(crate) use self::turns::RaftTable;

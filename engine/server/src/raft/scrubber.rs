@@ -57,7 +57,7 @@ impl StoreScrubber {
         self.progress.passes.load(Ordering::Relaxed)
     }
 
-    pub(super) fn damage(&self) -> Option<&str> {
+    pub(super) fn detected_damage(&self) -> Option<&str> {
         self.progress.damage.get().map(String::as_str)
     }
 }

@@ -42,8 +42,8 @@ pub(super) struct FinishedSync {
     took: Duration,
 }
 
-fn run(store: &Store, reason: SyncReason, syncs_often: bool) -> FinishedSync {
-    let (started, sequence) = (Instant::now(), store.visible());
+fn run_sync_request(store: &Store, reason: SyncReason, syncs_often: bool) -> FinishedSync {
+    let (started, sequence) = (Instant::now(), store.visible_sequence());
     // Call `expect_syncs` every time, because it applies only to the current WAL segment.
     if syncs_often {
         store.expect_syncs();
@@ -72,7 +72,9 @@ impl StoreSyncer {
             .name("fsync".into())
             .spawn(move || {
                 for reason in asked {
-                    if done.send(run(&shared, reason, syncs_often)).is_err()
+                    if done
+                        .send(run_sync_request(&shared, reason, syncs_often))
+                        .is_err()
                         || waker.wake().is_err()
                     {
                         return;
@@ -97,17 +99,23 @@ impl StoreSyncer {
     /// Runs the host's fsync on the calling thread, unless the last one was slow or the other thread is busy.
     pub(super) fn sync_inline_if_fast(&mut self) -> Option<FinishedSync> {
         let is_fast = self.is_disk_fast && self.outstanding == 0;
-        is_fast.then(|| self.record_finished(run(&self.store, SyncReason::Host, self.syncs_often)))
+        is_fast.then(|| {
+            self.record_disk_speed(run_sync_request(
+                &self.store,
+                SyncReason::Host,
+                self.syncs_often,
+            ))
+        })
     }
 
     /// Returns the next request that has finished, if any.
     pub(super) fn take_finished(&mut self) -> Option<FinishedSync> {
         let finished = self.results.try_recv().ok()?;
         self.outstanding -= 1;
-        Some(self.record_finished(finished))
+        Some(self.record_disk_speed(finished))
     }
 
-    fn record_finished(&mut self, finished: FinishedSync) -> FinishedSync {
+    fn record_disk_speed(&mut self, finished: FinishedSync) -> FinishedSync {
         self.is_disk_fast = finished.took <= FAST_SYNC_MAX;
         finished
     }

@@ -16,7 +16,9 @@ use super::boot::{BootedNode, boot};
 use super::syncer::{FinishedSync, StoreSyncer, SyncReason};
 use crate::cluster::LivePlan;
 use crate::driver::log;
-use crate::front::{BusyNotice, FrameKind, FrontEnd, LiveTable, NodeMetric, PeerInput, is_due};
+use crate::front::{
+    BusyNotice, FrameKind, FrontEnd, LiveTable, NodeMetric, PeerInput, reschedule_if_due,
+};
 
 const REFRESH_EVERY: Duration = Duration::from_millis(50);
 /// The interval between fsyncs with `--sync second`, and between attempts while the disk is full.
@@ -92,7 +94,7 @@ impl LiveTable for RaftTable {
     }
 
     fn begin_turn(&mut self, now: Mono) -> Result<()> {
-        self.admin.stop_if_replaced(&self.host)?;
+        self.admin.fail_if_replaced(&self.host)?;
         let now = Mono(now.0 - self.opened_at.0);
         let wall_ms = SystemTime::UNIX_EPOCH
             .elapsed()
@@ -105,8 +107,10 @@ impl LiveTable for RaftTable {
         while let Some(finished) = self.syncer.take_finished() {
             self.on_synced(now, finished)?;
         }
-        if is_due(&mut self.refresh_at, now, REFRESH_EVERY) || self.admin.wants_refresh() {
-            self.admin.refresh(&mut self.host)?;
+        if reschedule_if_due(&mut self.refresh_at, now, REFRESH_EVERY)
+            || self.admin.should_refresh()
+        {
+            self.admin.refresh_cluster_state(&mut self.host)?;
         }
         Ok(())
     }
@@ -115,7 +119,7 @@ impl LiveTable for RaftTable {
         match input {
             PeerInput::Connected => self.host.peer_reconnected(peer),
             PeerInput::Frame(body) => match HealthReport::decode(&body)? {
-                Some(report) => self.host.receive_report(peer, report),
+                Some(report) => self.host.receive_health_report(peer, report),
                 None => self.host.receive(peer, HostMessage::decode(&body)?),
             },
             PeerInput::Disconnected => self.host.peer_disconnected(peer),
@@ -147,7 +151,7 @@ impl LiveTable for RaftTable {
 
     fn close(mut self) -> Result<()> {
         self.store.sync()?;
-        self.admin.record_synced(self.store.visible());
+        self.admin.record_synced(self.store.visible_sequence());
         drop((self.host, self.admin, self.syncer));
         self.store.close()
     }
@@ -156,15 +160,15 @@ impl LiveTable for RaftTable {
 impl RaftTable {
     fn send_to_peers(&mut self) {
         let mut links = self.front.links.lock();
-        for (to, report) in self.host.take_reports() {
-            links.push(to, FrameKind::Protocol, |out| report.encode(out));
+        for (to, report) in self.host.take_health_reports() {
+            links.queue_frame(to, FrameKind::Protocol, |out| report.encode(out));
         }
         for (to, message) in self.host.output.messages.drain(..) {
             let kind = match message {
                 HostMessage::Forward { .. } | HostMessage::Result(..) => FrameKind::Client,
                 _ => FrameKind::Protocol,
             };
-            links.push(to, kind, |out| message.encode(out));
+            links.queue_frame(to, kind, |out| message.encode(out));
         }
         links.flush();
     }

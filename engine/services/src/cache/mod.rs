@@ -14,7 +14,7 @@ use kvorum_base::id::RequestId;
 use kvorum_base::limits::TICKETS_MAX;
 use kvorum_base::time::Mono;
 use kvorum_base::{Error, Result};
-use kvorum_node::node::contents::shown;
+use kvorum_node::node::contents::display_bytes;
 use kvorum_node::node::{Answer, Edit, Request, RequestKind, client_key};
 
 use crate::{Service, ServiceCall, ServiceInput, ServiceOutput, reply_output};
@@ -59,9 +59,9 @@ impl Service for Cache {
                 out.push(reply_output(client, Err(Error::Overloaded { detail })));
             }
             ServiceInput::Client(client, call) if call.request.kind.writes() => {
-                self.send(client, call, out);
+                self.send_to_store(client, call, out);
             }
-            ServiceInput::Client(client, call) => self.read(now, client, call, out),
+            ServiceInput::Client(client, call) => self.handle_read(now, client, call, out),
             ServiceInput::StoreReply(tag, result) => {
                 let is_read = self
                     .calls
@@ -71,12 +71,14 @@ impl Service for Cache {
                     Ok(answer) if is_read => {
                         self.set_timer(self.settings.fill_delay, CacheTimer::Fill(tag, answer), out)
                     }
-                    result => self.finish(now, tag, &result, out),
+                    result => self.handle_store_result(now, tag, &result, out),
                 }
             }
             ServiceInput::Timer(tag) => match self.timers.remove(&tag) {
                 Some(CacheTimer::Hit(client, answer)) => out.push(reply_output(client, Ok(answer))),
-                Some(CacheTimer::Fill(call, answer)) => self.finish(now, call, &Ok(answer), out),
+                Some(CacheTimer::Fill(call, answer)) => {
+                    self.handle_store_result(now, call, &Ok(answer), out)
+                }
                 Some(CacheTimer::Deadline(call, client)) => self.time_out_call(call, client, out),
                 None => {}
             },
@@ -133,7 +135,7 @@ impl Cache {
         self.entries.count_live(now)
     }
 
-    fn read(
+    fn handle_read(
         &mut self,
         now: Mono,
         client: RequestId,
@@ -173,12 +175,12 @@ impl Cache {
                 call.clients.insert(client);
                 *tag
             }
-            None => self.send(client, call, out),
+            None => self.send_to_store(client, call, out),
         };
         self.set_timer(timeout, CacheTimer::Deadline(tag, client), out);
     }
 
-    fn send(
+    fn send_to_store(
         &mut self,
         client: RequestId,
         call: Box<ServiceCall>,
@@ -214,7 +216,7 @@ impl Cache {
     }
 
     /// Updates the cache with the result of a store request, and answers the clients that wait for it.
-    fn finish(
+    fn handle_store_result(
         &mut self,
         now: Mono,
         tag: u64,
@@ -317,5 +319,5 @@ impl Cache {
 }
 
 fn trace_note(event: &str, key: &Bytes) -> ServiceOutput {
-    ServiceOutput::Note(format!("cache: {event} {}", shown(client_key(key))))
+    ServiceOutput::Note(format!("cache: {event} {}", display_bytes(client_key(key))))
 }

@@ -6,7 +6,7 @@ use core::time::Duration;
 use kvorum_base::time::ExactMicros;
 use kvorum_base::{Error, Result};
 
-use crate::on_off;
+use crate::format_on_off;
 
 /// The largest capacity, in keys, which is also the default.
 const CAPACITY_KEYS_MAX: usize = 1_000_000;
@@ -89,7 +89,7 @@ impl fmt::Display for CacheSettings {
             ("leases", self.leases),
             ("coalesce", self.coalesce),
         ] {
-            write!(f, " {name}={}", on_off(is_on))?;
+            write!(f, " {name}={}", format_on_off(is_on))?;
         }
         if let Some(ttl) = self.ttl {
             write!(f, " ttl={}", ExactMicros(ttl))?;

@@ -13,7 +13,7 @@ use kvorum_base::rng::Rng;
 use kvorum_base::time::{Mono, Pretty, nanos};
 use kvorum_base::{Code, Error, Result};
 use kvorum_node::causal::Token;
-use kvorum_node::node::contents::shown;
+use kvorum_node::node::contents::display_bytes;
 use kvorum_node::node::{Answer, RequestKind, client_key};
 
 use crate::{Service, ServiceCall, ServiceInput, ServiceOutput, reply_output};
@@ -63,15 +63,15 @@ pub struct RetryingClient {
 impl Service for RetryingClient {
     fn handle(&mut self, _: Mono, input: ServiceInput, out: &mut Vec<ServiceOutput>) {
         match input {
-            ServiceInput::Client(id, call) => self.start(id, call, out),
+            ServiceInput::Client(id, call) => self.start_request(id, call, out),
             ServiceInput::StoreReply(tag, result) => {
                 if let Some((id, _)) = self.timers.remove(&tag) {
-                    self.end_attempt(id, tag, *result, out);
+                    self.handle_attempt_result(id, tag, *result, out);
                 }
             }
             ServiceInput::Timer(tag) => match self.timers.remove(&tag) {
                 Some((id, ClientTimer::Deadline)) => self.time_out_attempt(id, tag, out),
-                Some((id, ClientTimer::Retry)) => self.send(id, out),
+                Some((id, ClientTimer::Retry)) => self.send_attempt(id, out),
                 Some((id, ClientTimer::Hedge)) => self.send_hedged_read(id, out),
                 None => {}
             },
@@ -117,7 +117,12 @@ impl RetryingClient {
         self.counters
     }
 
-    fn start(&mut self, id: RequestId, mut call: Box<ServiceCall>, out: &mut Vec<ServiceOutput>) {
+    fn start_request(
+        &mut self,
+        id: RequestId,
+        mut call: Box<ServiceCall>,
+        out: &mut Vec<ServiceOutput>,
+    ) {
         self.counters.requests += 1;
         let earned = self.settings.budget.unwrap_or(0.0) * CREDITS_PER_RETRY as f64;
         self.credits =
@@ -139,13 +144,13 @@ impl RetryingClient {
             may_take_effect: false,
         };
         self.calls.insert(id, pending);
-        self.send(id, out);
+        self.send_attempt(id, out);
         if let Some(delay) = hedge {
             self.set_timer(id, ClientTimer::Hedge, delay, out);
         }
     }
 
-    fn send(&mut self, id: RequestId, out: &mut Vec<ServiceOutput>) {
+    fn send_attempt(&mut self, id: RequestId, out: &mut Vec<ServiceOutput>) {
         let Some(pending) = self.calls.get_mut(&id) else {
             return;
         };
@@ -175,7 +180,7 @@ impl RetryingClient {
         if is_slow && self.try_spend_retry_budget(id, out) {
             self.counters.hedges += 1;
             self.add_trace_note(id, "sends a hedged read", out);
-            self.send(id, out);
+            self.send_attempt(id, out);
         }
     }
 
@@ -195,10 +200,10 @@ impl RetryingClient {
         };
         self.counters.timeouts += 1;
         self.add_trace_note(id, "abandons an attempt", out);
-        self.end_attempt(id, tag, Err(error), out);
+        self.handle_attempt_result(id, tag, Err(error), out);
     }
 
-    fn end_attempt(
+    fn handle_attempt_result(
         &mut self,
         id: RequestId,
         tag: u64,
@@ -264,7 +269,7 @@ impl RetryingClient {
 
     fn add_trace_note(&self, id: RequestId, event: &str, out: &mut Vec<ServiceOutput>) {
         if let Some(pending) = self.calls.get(&id) {
-            let key = shown(client_key(&pending.call.request.key));
+            let key = display_bytes(client_key(&pending.call.request.key));
             out.push(ServiceOutput::Note(format!("client of {key}: {event}")));
         }
     }

@@ -7,7 +7,7 @@ use kvorum_base::limits::RUN_SECONDS_MAX;
 use kvorum_base::time::ExactMicros;
 use kvorum_base::{Error, Result};
 
-use crate::on_off;
+use crate::format_on_off;
 
 const RETRIES_MAX: u32 = 10;
 /// The longest backoff or hedge delay. Doubling the backoff stops here too.
@@ -69,8 +69,8 @@ impl fmt::Display for ClientSettings {
             "retries={} backoff={} jitter={} idempotent={}",
             self.retries,
             ExactMicros(self.backoff),
-            on_off(self.jitter),
-            on_off(self.idempotent)
+            format_on_off(self.jitter),
+            format_on_off(self.idempotent)
         )?;
         for (name, span) in [("timeout", self.timeout), ("hedge", self.hedge)] {
             if let Some(span) = span {

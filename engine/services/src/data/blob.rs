@@ -12,11 +12,11 @@ use kvorum_base::mutant::Mutant;
 use kvorum_base::time::Mono;
 use kvorum_base::{Error, Result};
 use kvorum_node::node::Edit;
-use kvorum_node::node::contents::shown;
+use kvorum_node::node::contents::display_bytes;
 
-use super::migration::connect_to_current;
+use super::migration::connect_to_active_cluster;
 use super::runtime::Io;
-use super::store::{ATTEMPTS_MAX, query_for_folder};
+use super::store::{ATTEMPTS_MAX, record_prefix_query};
 
 const CHUNKS: &str = "chunk/";
 /// The upload id of the naive design, in which every upload overwrites the same chunks.
@@ -53,9 +53,9 @@ fn manifest_name(key: &[u8]) -> Vec<u8> {
 }
 
 /// Returns a key's manifest and its version.
-async fn load(io: &Io, key: &[u8]) -> Result<(Manifest, u64)> {
+async fn load_manifest_and_version(io: &Io, key: &[u8]) -> Result<(Manifest, u64)> {
     let answer = io
-        .send_with_retries(io.get_record(&manifest_name(key)), ATTEMPTS_MAX)
+        .send_with_retries(io.build_record_read(&manifest_name(key)), ATTEMPTS_MAX)
         .await?;
     let Some(mut input) = answer.values.first().map(|it| Reader::new(it)) else {
         return Ok(Default::default());
@@ -75,7 +75,7 @@ async fn update_manifest(
     change: &(dyn Fn(Manifest) -> Result<Manifest> + Sync),
 ) -> Result<Manifest> {
     loop {
-        let (old, version) = load(io, key).await?;
+        let (old, version) = load_manifest_and_version(io, key).await?;
         let new = change(old)?;
         if new == old {
             return Ok(new);
@@ -86,7 +86,7 @@ async fn update_manifest(
             .for_each(|it| put_varint(&mut out, it));
         match io
             .send_with_retries(
-                io.write_record(&manifest_name(key), Some(version), Edit::Put(out.into())),
+                io.build_record_write(&manifest_name(key), Some(version), Edit::Put(out.into())),
                 1,
             )
             .await
@@ -111,7 +111,10 @@ async fn publish_manifest(io: &Io, key: &[u8], upload: u64, chunks: u64) -> Resu
         }),
     };
     update_manifest(io, key, &change).await?;
-    io.add_trace_note(format!("blob: writes the manifest of {}", shown(key)));
+    io.add_trace_note(format!(
+        "blob: writes the manifest of {}",
+        display_bytes(key)
+    ));
     Ok(())
 }
 
@@ -141,7 +144,7 @@ pub(super) async fn put(
         .zip(value.chunks(settings.chunk_bytes))
         .take(crash_after.unwrap_or(usize::MAX))
     {
-        let write = io.write_record(
+        let write = io.build_record_write(
             &chunk_name(key, upload, number),
             None,
             Edit::Put(value.slice_ref(chunk)),
@@ -159,7 +162,7 @@ pub(super) async fn put(
         }
         io.add_trace_note(format!(
             "blob: writes chunk {number} of {count} of {}",
-            shown(key)
+            display_bytes(key)
         ));
     }
     if let Some(written) = crash_after {
@@ -174,10 +177,10 @@ pub(super) async fn put(
 }
 
 pub(super) async fn get(io: &Io, key: &[u8]) -> Result<Option<Bytes>> {
-    let (mut manifest, _) = load(io, key).await?;
+    let (mut manifest, _) = load_manifest_and_version(io, key).await?;
     while manifest.upload != 0 {
         let reads = (1..=manifest.chunks)
-            .map(|number| io.get_record(&chunk_name(key, manifest.upload, number)));
+            .map(|number| io.build_record_read(&chunk_name(key, manifest.upload, number)));
         let answers = io
             .send_all_with_retries(reads.collect(), ATTEMPTS_MAX)
             .await?;
@@ -186,12 +189,12 @@ pub(super) async fn get(io: &Io, key: &[u8]) -> Result<Option<Bytes>> {
             return Ok(Some(chunks.concat().into()));
         }
         // The value may have been replaced and collected during the read.
-        let (latest, _) = load(io, key).await?;
+        let (latest, _) = load_manifest_and_version(io, key).await?;
         if latest.upload == manifest.upload {
             let (listed, found) = (manifest.chunks, chunks.len());
             return Err(Error::corruption(format!(
                 "the manifest of {} lists {listed} chunks, but the store has {found}",
-                shown(key)
+                display_bytes(key)
             )));
         }
         manifest = latest;
@@ -215,8 +218,8 @@ pub(super) async fn delete(io: &Io, key: &[u8]) -> Result<()> {
 /// Deletes the chunks that no manifest lists and whose upload is older than the grace period. Returns their number.
 pub(super) async fn delete_orphaned_chunks(io: &Io) -> Result<u64> {
     let (now, grace) = (io.now(), io.service_status().blobs.grace);
-    let pages = connect_to_current(io)
-        .query_all_partitions(query_for_folder(CHUNKS), ATTEMPTS_MAX)
+    let pages = connect_to_active_cluster(io)
+        .query_all_partitions(record_prefix_query(CHUNKS), ATTEMPTS_MAX)
         .await?;
     let mut names: Vec<Bytes> = pages
         .into_iter()
@@ -232,19 +235,20 @@ pub(super) async fn delete_orphaned_chunks(io: &Io) -> Result<u64> {
     let mut deleted = 0;
     for of_upload in chunks.chunk_by(|one, other| (one.0, one.1) == (other.0, other.1)) {
         let (key, upload, _) = of_upload[0];
-        let fence =
-            |old: Manifest| match old.upload == upload || io.has_bug(Mutant::CollectWithoutFence) {
-                true => Ok(old),
-                false => Ok(Manifest {
-                    fence: old.fence.max(upload),
-                    ..old
-                }),
-            };
+        let fence = |old: Manifest| match old.upload == upload
+            || io.has_injected_bug(Mutant::CollectWithoutFence)
+        {
+            true => Ok(old),
+            false => Ok(Manifest {
+                fence: old.fence.max(upload),
+                ..old
+            }),
+        };
         let manifest = update_manifest(io, key, &fence).await?;
         let mut deletes = Vec::new();
         for (.., number) in of_upload {
             if manifest.upload != upload || *number > manifest.chunks {
-                deletes.push(io.write_record(
+                deletes.push(io.build_record_write(
                     &chunk_name(key, upload, *number),
                     None,
                     Edit::Delete,

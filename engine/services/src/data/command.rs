@@ -17,7 +17,7 @@ use super::{
     BlobSettings, ConsumerSettings, CoordinatorSettings, CrashPoint, IndexSettings,
     MigrationMethod, MigrationSettings,
 };
-use crate::on_off;
+use crate::format_on_off;
 
 /// One key's part of a write transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,7 +46,7 @@ impl TransactionItem {
     }
 
     /// Checks the item's limits, and returns its size in bytes.
-    fn validate(&self) -> Result<usize> {
+    fn validated_size_bytes(&self) -> Result<usize> {
         // A service's call takes the place of one condition.
         if self.conditions.len() >= REGISTER_CONDITIONS_MAX {
             return Err(Error::invalid(format!(
@@ -204,7 +204,7 @@ fn check_size(what: &'static str, actual: usize, limit: usize) -> Result<()> {
     }
 }
 
-fn check_name(what: &'static str, name: &[u8], limit: usize) -> Result<()> {
+fn check_name_length(what: &'static str, name: &[u8], limit: usize) -> Result<()> {
     match name.len() {
         0 => Err(Error::invalid(format!(
             "a {what} must have at least one byte"
@@ -213,7 +213,7 @@ fn check_name(what: &'static str, name: &[u8], limit: usize) -> Result<()> {
     }
 }
 
-fn check_span(name: &str, span: Option<Duration>, min_ms: u64) -> Result<()> {
+fn check_duration_range(name: &str, span: Option<Duration>, min_ms: u64) -> Result<()> {
     let allowed = Duration::from_millis(min_ms)..=Duration::from_secs(RUN_SECONDS_MAX);
     match span.is_none_or(|span| allowed.contains(&span)) {
         true => Ok(()),
@@ -223,7 +223,7 @@ fn check_span(name: &str, span: Option<Duration>, min_ms: u64) -> Result<()> {
     }
 }
 
-fn check_keys(keys: &[&Bytes]) -> Result<()> {
+fn check_transaction_keys(keys: &[&Bytes]) -> Result<()> {
     if !(1..=TRANSACTION_KEYS_MAX).contains(&keys.len()) {
         let count = keys.len();
         return Err(Error::invalid(format!(
@@ -231,7 +231,7 @@ fn check_keys(keys: &[&Bytes]) -> Result<()> {
         )));
     }
     for (index, key) in keys.iter().enumerate() {
-        check_name("key", key, KEY_BYTES_MAX)?;
+        check_name_length("key", key, KEY_BYTES_MAX)?;
         if keys[..index].contains(key) {
             return Err(Error::invalid(format!(
                 "a transaction can use the key {} only once; combine its items",
@@ -247,19 +247,19 @@ impl ServiceCommand {
     pub(super) fn validate(&self) -> Result<()> {
         match self {
             Self::Transact { items, timeout, .. } => {
-                check_keys(&items.iter().map(|item| &item.key).collect::<Vec<_>>())?;
+                check_transaction_keys(&items.iter().map(|item| &item.key).collect::<Vec<_>>())?;
                 let bytes = items
                     .iter()
-                    .map(TransactionItem::validate)
+                    .map(TransactionItem::validated_size_bytes)
                     .sum::<Result<usize>>()?;
                 check_size("transaction", bytes, TRANSACTION_BYTES_MAX)?;
-                check_span("timeout", *timeout, 1)
+                check_duration_range("timeout", *timeout, 1)
             }
             Self::TransactRead(keys, timeout) => {
-                check_keys(&keys.iter().collect::<Vec<_>>())?;
-                check_span("timeout", *timeout, 1)
+                check_transaction_keys(&keys.iter().collect::<Vec<_>>())?;
+                check_duration_range("timeout", *timeout, 1)
             }
-            Self::CutOver(timeout) => check_span("timeout", *timeout, 1),
+            Self::CutOver(timeout) => check_duration_range("timeout", *timeout, 1),
             Self::ConfigureCoordinator(it)
                 if !it.recovery && it.takeover != CoordinatorSettings::default().takeover =>
             {
@@ -268,13 +268,15 @@ impl ServiceCommand {
                 ))
             }
             Self::ConfigureCoordinator(settings) => {
-                check_span("takeover", Some(settings.takeover), 1)
+                check_duration_range("takeover", Some(settings.takeover), 1)
             }
-            Self::ConfigureStream(retention) => check_span("retention", Some(*retention), 1),
+            Self::ConfigureStream(retention) => {
+                check_duration_range("retention", Some(*retention), 1)
+            }
             Self::CreateConsumer(name, settings) => {
-                check_name("name", name.as_bytes(), SERVICE_NAME_BYTES_MAX)?;
-                check_span("poll", Some(settings.poll), 1)?;
-                check_span("checkpoint", Some(settings.checkpoint), 0)
+                check_name_length("name", name.as_bytes(), SERVICE_NAME_BYTES_MAX)?;
+                check_duration_range("poll", Some(settings.poll), 1)?;
+                check_duration_range("checkpoint", Some(settings.checkpoint), 0)
             }
             Self::CreateIndex(_, IndexSettings { rate: 0, .. })
             | Self::StartMigration(MigrationSettings { rate: 0, .. }) => {
@@ -292,9 +294,9 @@ impl ServiceCommand {
                         "an index has one field, so field= can't contain a comma",
                     ));
                 }
-                check_name("name", name.as_bytes(), SERVICE_NAME_BYTES_MAX)?;
+                check_name_length("name", name.as_bytes(), SERVICE_NAME_BYTES_MAX)?;
                 check_size("field", settings.field.len(), SERVICE_NAME_BYTES_MAX)?;
-                check_span("poll", Some(settings.poll), 1)
+                check_duration_range("poll", Some(settings.poll), 1)
             }
             Self::ConfigureBlobs(settings)
                 if !(1..=VALUE_BYTES_MAX).contains(&settings.chunk_bytes) =>
@@ -303,12 +305,14 @@ impl ServiceCommand {
                     "chunk must be between 1 and {VALUE_BYTES_MAX} bytes"
                 )))
             }
-            Self::ConfigureBlobs(settings) => check_span("grace", Some(settings.grace), 0),
+            Self::ConfigureBlobs(settings) => {
+                check_duration_range("grace", Some(settings.grace), 0)
+            }
             Self::PutBlob { value, .. } if value.len() > BLOB_BYTES_MAX => {
                 check_size("large value", value.len(), BLOB_BYTES_MAX)
             }
             Self::PutBlob { key, .. } | Self::GetBlob(key) | Self::DeleteBlob(key) => {
-                check_name("key", key, SERVICE_NAME_BYTES_MAX)
+                check_name_length("key", key, SERVICE_NAME_BYTES_MAX)
             }
             _ => Ok(()),
         }
@@ -394,7 +398,7 @@ impl fmt::Display for ServiceCommand {
                 write!(
                     f,
                     "coordinator recovery={}{}",
-                    on_off(it.recovery),
+                    format_on_off(it.recovery),
                     span("takeover", it.recovery.then_some(it.takeover))
                 )
             }
@@ -412,7 +416,7 @@ impl fmt::Display for ServiceCommand {
                     f,
                     "consumer create {}{spans} invalidate={}",
                     word(name),
-                    on_off(it.invalidate)
+                    format_on_off(it.invalidate)
                 )
             }
             Self::CreateIndex(name, it) => {

@@ -6,7 +6,7 @@
 
 use bytes::Bytes;
 use kvorum_base::{Error, Result};
-use kvorum_node::node::contents::shown;
+use kvorum_node::node::contents::display_bytes;
 use kvorum_node::node::service_call::{
     KeyChange, ServiceQuery, ServiceWrite, extract_indexed_field, index_list_name,
 };
@@ -60,8 +60,8 @@ pub(super) async fn apply_changes_to_index(
             io.add_trace_note(format!(
                 "index {}: {verb} {} under {}",
                 index.0,
-                shown(&key),
-                shown(term)
+                display_bytes(&key),
+                display_bytes(term)
             ));
             let entry = ServiceWrite::IndexEntry {
                 list,
@@ -69,7 +69,7 @@ pub(super) async fn apply_changes_to_index(
                 revision: change.revision(),
                 is_live,
             };
-            writes.push(io.partition_call_request(point, &entry));
+            writes.push(io.build_partition_write_request(point, &entry));
         }
     }
     io.send_all_with_retries(writes, UNTIL_DONE).await.map(drop)
@@ -102,7 +102,7 @@ pub(super) async fn query_index(
         while let Some(from) = next {
             let page = PartitionPage::decode(
                 point,
-                io.send_with_retries(io.query_request(&query, point, &from), ATTEMPTS_MAX)
+                io.send_with_retries(io.build_query_request(&query, point, &from), ATTEMPTS_MAX)
                     .await?,
             )?;
             next = page.next.clone();

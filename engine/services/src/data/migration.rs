@@ -14,7 +14,7 @@ use bytes::Bytes;
 use kvorum_base::mutant::Mutant;
 use kvorum_base::time::{Mono, Pretty};
 use kvorum_base::{Error, Result};
-use kvorum_node::node::contents::shown;
+use kvorum_node::node::contents::display_bytes;
 use kvorum_node::node::service_call::{KeyChange, SERVICE_DATA, ServiceQuery, ServiceWrite};
 use kvorum_node::node::{Condition, Edit, Request, TableId};
 
@@ -29,7 +29,7 @@ fn connect_to_target(io: &Io, settings: &MigrationSettings) -> Io {
 }
 
 /// Returns a connection to the cluster that has the data now, for reads that address its partitions.
-pub(super) fn connect_to_current(io: &Io) -> Io {
+pub(super) fn connect_to_active_cluster(io: &Io) -> Io {
     let status = io.service_status();
     match status.workers.get(MIGRATION_WORKER).map(|it| &it.kind) {
         Some(WorkerKind::Migration(settings)) if status.cutover_took.is_some() => {
@@ -65,7 +65,7 @@ pub(super) async fn copy_changes_to_target(
     // A dual write has no revision to compare with, so the backfill can only leave existing keys alone.
     let condition = (settings.method == MigrationMethod::DualWrites).then_some(Condition::Absent);
     for change in changes {
-        io.add_trace_note(format!("migration: copies {}", shown(&change.key)));
+        io.add_trace_note(format!("migration: copies {}", display_bytes(&change.key)));
         imports.push(build_import_request(
             &target,
             0,
@@ -82,7 +82,7 @@ pub(super) async fn copy_changes_to_target(
 /// Sends the second half of a dual write. The application ignores its result.
 pub(super) fn mirror_write_to_target(io: &Io, settings: &MigrationSettings, request: Request) {
     connect_to_target(io, settings).spawn(Process::Client, |target| async move {
-        let key = shown(&request.key[1..]);
+        let key = display_bytes(&request.key[1..]);
         let outcome = if target.send_with_retries(request, 1).await.is_ok() {
             "accepts"
         } else {
@@ -232,7 +232,7 @@ async fn prepare_cutover(
     }
     io.add_trace_note("migration: blocks writes to the old cluster".to_owned());
     let raise_fence = |number| {
-        let number = if io.has_bug(Mutant::CutoverWithoutFence) {
+        let number = if io.has_injected_bug(Mutant::CutoverWithoutFence) {
             0
         } else {
             number
@@ -262,7 +262,7 @@ async fn prepare_cutover(
     if let Some(key) = differing.first() {
         let detail = format!(
             "clients stay on the old cluster, because the new one differs on {}; 'migration verify' lists all such keys",
-            shown(key)
+            display_bytes(key)
         );
         return Err(Error::Conflict { detail });
     }

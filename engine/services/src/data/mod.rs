@@ -130,7 +130,7 @@ impl DataServices {
         let io = &self.0.io;
         let (process, timeout) = admit_command(io, &command)?;
         let may_write = !matches!(command, ServiceCommand::TransactRead(..));
-        io.open(id, process.clone(), may_write, timeout);
+        io.register_command(id, process.clone(), may_write, timeout);
         io.spawn(process, |io| async move {
             io.reply(id, run_command(&io, id, command).await);
             Ok(())
@@ -201,12 +201,12 @@ fn admit_command(io: &Io, command: &ServiceCommand) -> Result<(Process, Option<D
         ServiceCommand::StartMigration(it) => {
             add_worker(io, MIGRATION_WORKER, WorkerKind::Migration(*it))?
         }
-        other => return check_state(io, other).map(|()| (Process::Client, None)),
+        other => return check_command_preconditions(io, other).map(|()| (Process::Client, None)),
     }
     Ok((Process::Client, Some(TIMEOUT_DEFAULT)))
 }
 
-fn check_state(io: &Io, command: &ServiceCommand) -> Result<()> {
+fn check_command_preconditions(io: &Io, command: &ServiceCommand) -> Result<()> {
     match command {
         ServiceCommand::Query(name, _) => find_index(io, name).map(drop),
         ServiceCommand::PutBlob {
@@ -236,7 +236,7 @@ fn check_state(io: &Io, command: &ServiceCommand) -> Result<()> {
             ServiceProcess::Consumer(name) => {
                 match io.service_status().workers.get(name).map(|it| &it.kind) {
                     Some(WorkerKind::Consumer(_)) => Ok(()),
-                    _ => Err(missing_error("consumer", name)),
+                    _ => Err(not_found_error("consumer", name)),
                 }
             }
             ServiceProcess::Migration => find_migration(io).map(drop),
@@ -303,7 +303,7 @@ async fn run_command(io: &Io, id: RequestId, command: ServiceCommand) -> Result<
             let stays_down = matches!(command, ServiceCommand::Kill(_));
             match process {
                 ServiceProcess::Coordinator if stays_down => transaction::kill_coordinator(io),
-                ServiceProcess::Coordinator => transaction::start(io, "restarts"),
+                ServiceProcess::Coordinator => transaction::start_coordinator(io, "restarts"),
                 ServiceProcess::Consumer(name) | ServiceProcess::Index(name) => {
                     stream::crash_worker(io, name, stays_down)
                 }
@@ -320,7 +320,7 @@ async fn run_command(io: &Io, id: RequestId, command: ServiceCommand) -> Result<
 fn add_worker(io: &Io, name: &str, kind: WorkerKind) -> Result<()> {
     let workers = &mut io.service_status().workers;
     let problem = if let Some(worker) = workers.get(name) {
-        format!("the {} already exists", worker.title(name))
+        format!("the {} already exists", worker.display_name(name))
     } else if workers.contains_key(MIGRATION_WORKER)
         || name == MIGRATION_WORKER && !workers.is_empty()
     {
@@ -334,7 +334,7 @@ fn add_worker(io: &Io, name: &str, kind: WorkerKind) -> Result<()> {
     Err(Error::invalid(problem))
 }
 
-fn missing_error(kind: &str, name: &str) -> Error {
+fn not_found_error(kind: &str, name: &str) -> Error {
     Error::invalid(format!(
         "there is no {kind} '{name}'; create it first, like: {kind} create {name}"
     ))
@@ -343,7 +343,7 @@ fn missing_error(kind: &str, name: &str) -> Error {
 fn find_index(io: &Io, name: &str) -> Result<IndexSettings> {
     match io.service_status().workers.get(name).map(|it| &it.kind) {
         Some(WorkerKind::Index(settings)) => Ok(settings.clone()),
-        _ => Err(missing_error("index", name)),
+        _ => Err(not_found_error("index", name)),
     }
 }
 

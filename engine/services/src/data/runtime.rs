@@ -35,7 +35,7 @@ enum Wait {
     Timer(Duration),
 }
 
-enum Control {
+enum ExecutorCommand {
     Spawn(Process, TaskFuture),
     Crash(Process),
 }
@@ -46,7 +46,7 @@ struct Mailbox {
     now: Mono,
     wait: Option<Wait>,
     results: Vec<Result<Answer>>,
-    controls: VecDeque<Control>,
+    controls: VecDeque<ExecutorCommand>,
     effects: Vec<ServiceEffect>,
     /// The commands that have no reply yet, with the process that serves each and whether it may change data.
     open: BTreeMap<RequestId, (Process, bool)>,
@@ -77,7 +77,7 @@ impl Io {
         lock_uncontended(&self.status)
     }
 
-    pub(super) fn has_bug(&self, bug: Mutant) -> bool {
+    pub(super) fn has_injected_bug(&self, bug: Mutant) -> bool {
         self.store.mutant == Some(bug)
     }
 
@@ -94,7 +94,7 @@ impl Io {
     where
         F: Future<Output = Result<()>> + Send + Sync + 'static,
     {
-        let spawn = Control::Spawn(process, Box::pin(job(self.clone())));
+        let spawn = ExecutorCommand::Spawn(process, Box::pin(job(self.clone())));
         lock_uncontended(&self.mailbox).controls.push_back(spawn);
     }
 
@@ -102,11 +102,11 @@ impl Io {
     pub(super) fn crash_process(&self, process: Process) {
         lock_uncontended(&self.mailbox)
             .controls
-            .push_back(Control::Crash(process));
+            .push_back(ExecutorCommand::Crash(process));
     }
 
     /// Registers a command, which fails unless it gets its reply within `timeout`. Its task continues after that.
-    pub(super) fn open(
+    pub(super) fn register_command(
         &self,
         id: RequestId,
         process: Process,
@@ -225,12 +225,12 @@ impl Executor {
         loop {
             let control = lock_uncontended(&self.io.mailbox).controls.pop_front();
             match control {
-                Some(Control::Spawn(process, future)) => self.resume_task(Task {
+                Some(ExecutorCommand::Spawn(process, future)) => self.resume_task(Task {
                     process,
                     future,
                     results: Vec::new(),
                 }),
-                Some(Control::Crash(process)) => {
+                Some(ExecutorCommand::Crash(process)) => {
                     self.tasks.retain(|_, task| task.process != process);
                     let open = lock_uncontended(&self.io.mailbox).open.clone();
                     for (id, _) in open.iter().filter(|(_, (owner, _))| *owner == process) {

@@ -231,7 +231,7 @@ impl WorkerStatus {
 
     /// Returns how messages refer to the worker with this name, such as `index byvalue`.
     #[must_use]
-    pub fn title(&self, name: &str) -> String {
+    pub fn display_name(&self, name: &str) -> String {
         match self.kind {
             WorkerKind::Consumer(_) => format!("consumer {name}"),
             WorkerKind::Index(_) => format!("index {name}"),

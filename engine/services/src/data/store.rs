@@ -55,19 +55,19 @@ impl PartitionPage {
 }
 
 /// A read of all partitions, page by page, that also finds the partitions that split off while it runs.
-pub(super) struct Sweep {
+pub(super) struct PartitionScan {
     query: ServiceQuery,
     cursors: Vec<Cursor>,
     known: Vec<PartitionId>,
 }
 
-impl Sweep {
+impl PartitionScan {
     pub(super) fn new(io: &Io, query: ServiceQuery) -> Self {
-        Self::starting_at(PartitionId::initial(io.store.partitions).collect(), query)
+        Self::for_partitions(PartitionId::initial(io.store.partitions).collect(), query)
     }
 
     /// Reads only these initial partitions, and those that have split off them.
-    pub(super) fn starting_at(known: Vec<PartitionId>, query: ServiceQuery) -> Self {
+    pub(super) fn for_partitions(known: Vec<PartitionId>, query: ServiceQuery) -> Self {
         let cursors = known.iter().map(|id| (*id, Bytes::new())).collect();
         Self {
             query,
@@ -89,7 +89,7 @@ impl Sweep {
         let reads = self
             .cursors
             .iter()
-            .map(|(id, from)| io.query_request(&self.query, *id, from));
+            .map(|(id, from)| io.build_query_request(&self.query, *id, from));
         let answers = io.send_all_with_retries(reads.collect(), attempts).await?;
         let mut pages = Vec::new();
         for ((id, from), answer) in core::mem::take(&mut self.cursors).into_iter().zip(answers) {
@@ -107,7 +107,7 @@ impl Sweep {
 }
 
 /// Returns the query for the services' records whose names start with `folder`. Its rows have the rest of each name.
-pub(super) fn query_for_folder(folder: &str) -> ServiceQuery {
+pub(super) fn record_prefix_query(folder: &str) -> ServiceQuery {
     ServiceQuery::Rows(full_key(SERVICE_DATA, folder.as_bytes()))
 }
 
@@ -131,12 +131,17 @@ impl Io {
     }
 
     /// Builds a read of one of the services' own records.
-    pub(super) fn get_record(&self, name: &[u8]) -> Request {
+    pub(super) fn build_record_read(&self, name: &[u8]) -> Request {
         self.build_request(full_key(SERVICE_DATA, name), RequestKind::Get)
     }
 
     /// Builds a write of one of the services' own records. With a `version`, it is a compare-and-set.
-    pub(super) fn write_record(&self, name: &[u8], version: Option<u64>, edit: Edit) -> Request {
+    pub(super) fn build_record_write(
+        &self,
+        name: &[u8],
+        version: Option<u64>,
+        edit: Edit,
+    ) -> Request {
         let conditions = version.map(Condition::Version).into_iter().collect();
         self.build_request(
             full_key(SERVICE_DATA, name),
@@ -154,7 +159,7 @@ impl Io {
         self.build_request(full_key(KEY_CALLS, key), call.to_request(conditions, edit))
     }
 
-    pub(super) fn partition_call_request(
+    pub(super) fn build_partition_write_request(
         &self,
         point: PartitionId,
         call: &ServiceWrite,
@@ -165,7 +170,7 @@ impl Io {
         )
     }
 
-    pub(super) fn query_request(
+    pub(super) fn build_query_request(
         &self,
         query: &ServiceQuery,
         point: PartitionId,
@@ -232,7 +237,7 @@ impl Io {
         while !points.is_empty() {
             let calls = points
                 .iter()
-                .map(|point| self.partition_call_request(*point, &call));
+                .map(|point| self.build_partition_write_request(*point, &call));
             let answers = self
                 .send_all_with_retries(calls.collect(), attempts)
                 .await?;
@@ -254,7 +259,7 @@ impl Io {
         query: ServiceQuery,
         attempts: usize,
     ) -> Result<Vec<PartitionPage>> {
-        let (mut sweep, mut pages) = (Sweep::new(self, query), Vec::new());
+        let (mut sweep, mut pages) = (PartitionScan::new(self, query), Vec::new());
         while !sweep.is_done() {
             pages.extend(sweep.next_pages(self, attempts).await?);
         }

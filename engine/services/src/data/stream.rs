@@ -10,12 +10,12 @@ use std::collections::BTreeMap;
 use kvorum_base::Result;
 use kvorum_base::codec::{Reader, put_varint};
 use kvorum_base::mutant::Mutant;
-use kvorum_node::node::contents::shown;
+use kvorum_node::node::contents::display_bytes;
 use kvorum_node::node::service_call::{KeyChange, ServiceQuery, ServiceWrite};
 use kvorum_node::node::{Edit, PartitionId};
 
 use super::runtime::{Io, Process};
-use super::store::{PartitionPage, Sweep, UNTIL_DONE};
+use super::store::{PartitionPage, PartitionScan, UNTIL_DONE};
 use super::{
     ConsumerSettings, MigrationMethod, ServiceEffect, WorkerKind, WorkerStatus, index, migration,
 };
@@ -53,7 +53,7 @@ impl Io {
     fn trace_worker_event(&self, name: &str, event: &str) {
         self.add_trace_note(format!(
             "{}: {event}",
-            self.with_worker(name, |it| it.title(name))
+            self.with_worker(name, |it| it.display_name(name))
         ));
     }
 }
@@ -131,7 +131,7 @@ async fn follow_change_stream(
 ) -> Result<()> {
     let record = format!("checkpoint/{name}").into_bytes();
     let checkpoint = io
-        .send_with_retries(io.get_record(&record), UNTIL_DONE)
+        .send_with_retries(io.build_record_read(&record), UNTIL_DONE)
         .await?;
     let mut positions = checkpoint
         .values
@@ -140,18 +140,18 @@ async fn follow_change_stream(
     let (mut saved, mut saved_at) = (positions.clone(), io.now());
     let save = |positions: &Positions| {
         io.send_with_retries(
-            io.write_record(&record, None, encode_positions(positions)),
+            io.build_record_write(&record, None, encode_positions(positions)),
             1,
         )
     };
     loop {
         let polled_at = io.now();
         let batch = poll_changes(&io, &mut positions).await?;
-        if io.has_bug(Mutant::CheckpointFirst) && !batch.changes.is_empty() {
+        if io.has_injected_bug(Mutant::CheckpointFirst) && !batch.changes.is_empty() {
             let _ = save(&positions).await;
         }
         if batch.has_gap {
-            handle_gap(&io, &name, &settings);
+            handle_stream_gap(&io, &name, &settings);
         }
         process_changes(&io, &name, &batch.changes).await?;
         io.with_worker(&name, |worker| {
@@ -177,7 +177,7 @@ async fn follow_change_stream(
 async fn poll_changes(io: &Io, positions: &mut Positions) -> Result<Batch> {
     let polled: Vec<(PartitionId, u64)> = positions.iter().map(|(id, at)| (*id, *at)).collect();
     let reads = polled.iter().map(|(id, at)| {
-        io.query_request(
+        io.build_query_request(
             &ServiceQuery::Changes,
             *id,
             &at.saturating_add(1).to_be_bytes(),
@@ -195,7 +195,7 @@ async fn poll_changes(io: &Io, positions: &mut Positions) -> Result<Batch> {
         if let Some(child) = page.range.next().filter(|it| !positions.contains_key(it)) {
             positions.insert(
                 child,
-                if io.has_bug(Mutant::SkipAfterSplit) {
+                if io.has_injected_bug(Mutant::SkipAfterSplit) {
                     u64::MAX
                 } else {
                     position
@@ -226,7 +226,7 @@ async fn poll_changes(io: &Io, positions: &mut Positions) -> Result<Batch> {
 }
 
 /// Reacts to records that are gone. Whatever was derived from the stream can no longer be trusted.
-fn handle_gap(io: &Io, name: &str, settings: &ConsumerSettings) {
+fn handle_stream_gap(io: &Io, name: &str, settings: &ConsumerSettings) {
     io.trace_worker_event(
         name,
         "has fallen behind the stream's retention, and missed records",
@@ -256,8 +256,11 @@ async fn process_changes(io: &Io, name: &str, changes: &[KeyChange]) -> Result<(
             for change in changes {
                 let value = change
                     .new_value()
-                    .map_or("(deleted)".to_owned(), |it| shown(it));
-                io.trace_worker_event(name, &format!("receives {}={value}", shown(&change.key)));
+                    .map_or("(deleted)".to_owned(), |it| display_bytes(it));
+                io.trace_worker_event(
+                    name,
+                    &format!("receives {}={value}", display_bytes(&change.key)),
+                );
                 io.emit(ServiceEffect::Delivered(
                     name.to_owned(),
                     Box::new(change.clone()),
@@ -290,7 +293,7 @@ async fn backfill_existing_keys(io: Io, name: String) -> Result<()> {
     };
     let is_replaced =
         || generation.is_some_and(|it| it != io.with_worker(&name, |worker| worker.gaps));
-    let mut sweep = Sweep::new(&io, ServiceQuery::Rows(vec![0].into()));
+    let mut sweep = PartitionScan::new(&io, ServiceQuery::Rows(vec![0].into()));
     while !sweep.is_done() {
         let mut rows = Vec::new();
         for (key, state) in sweep

@@ -24,15 +24,15 @@ use kvorum_base::id::RequestId;
 use kvorum_base::limits::IDEMPOTENCY_WINDOW_MS;
 use kvorum_base::mutant::Mutant;
 use kvorum_base::{Error, Result};
-use kvorum_node::node::contents::shown;
+use kvorum_node::node::contents::display_bytes;
 use kvorum_node::node::service_call::{
     KEY_CALLS, KeyChange, ServiceWrite, read_length_prefixed_bytes,
 };
 use kvorum_node::node::{Answer, Edit, PartitionId, Request, RequestKind, full_key};
 
-use super::migration::connect_to_current;
+use super::migration::connect_to_active_cluster;
 use super::runtime::{Io, Process};
-use super::store::{ATTEMPTS_MAX, RETRY_PAUSE, Sweep, UNTIL_DONE, query_for_folder};
+use super::store::{ATTEMPTS_MAX, PartitionScan, RETRY_PAUSE, UNTIL_DONE, record_prefix_query};
 use super::{CrashPoint, ServiceEffect, ServiceReply, TransactionItem, VersionedValue};
 
 const FOLDER: &str = "txn/";
@@ -48,7 +48,7 @@ enum Phase {
 
 /// The coordinator record.
 #[derive(Clone, Debug)]
-struct Record {
+struct CoordinatorRecord {
     phase: Phase,
     transaction: u64,
     /// A hash of the items, if the transaction has an idempotency key. Otherwise 0.
@@ -57,7 +57,7 @@ struct Record {
     keys: Vec<(Bytes, VersionedValue)>,
 }
 
-impl Record {
+impl CoordinatorRecord {
     fn to_edit(&self) -> Edit {
         let mut out = vec![self.phase as u8];
         put_varint(&mut out, self.transaction);
@@ -111,7 +111,7 @@ impl Record {
 struct StoredTransaction {
     name: Bytes,
     version: u64,
-    record: Record,
+    record: CoordinatorRecord,
 }
 
 impl StoredTransaction {
@@ -119,9 +119,12 @@ impl StoredTransaction {
         let Answer {
             values, version, ..
         } = io
-            .send_with_retries(io.get_record(name), UNTIL_DONE)
+            .send_with_retries(io.build_record_read(name), UNTIL_DONE)
             .await?;
-        let record = values.first().map(|it| Record::decode(it)).transpose()?;
+        let record = values
+            .first()
+            .map(|it| CoordinatorRecord::decode(it))
+            .transpose()?;
         Ok(record.map(|record| Self {
             name: name.clone(),
             version,
@@ -133,7 +136,7 @@ impl StoredTransaction {
     async fn propose_decision(&mut self, io: &Io, proposal: Phase) -> Result<()> {
         let transaction = self.record.transaction;
         self.record.phase = proposal;
-        let write = io.write_record(&self.name, Some(self.version), self.record.to_edit());
+        let write = io.build_record_write(&self.name, Some(self.version), self.record.to_edit());
         match io.send_with_retries(write, UNTIL_DONE).await {
             Ok(answer) => self.version = answer.version,
             Err(_) => match Self::load(io, &self.name).await? {
@@ -154,7 +157,7 @@ impl StoredTransaction {
     }
 
     /// Sends the decision to these participants once, and returns the ones that haven't confirmed it.
-    async fn send_decision(&self, io: &Io, keys: Vec<Bytes>) -> Vec<Bytes> {
+    async fn send_decision_once(&self, io: &Io, keys: Vec<Bytes>) -> Vec<Bytes> {
         let decision = match self.record.phase {
             Phase::Committed => ServiceWrite::Commit(self.record.transaction),
             Phase::Aborted => ServiceWrite::Abort(self.record.transaction),
@@ -174,9 +177,9 @@ impl StoredTransaction {
     }
 
     /// Sends the decision to these participants until all of them have applied it.
-    async fn announce_decision(&self, io: &Io, mut keys: Vec<Bytes>) {
+    async fn send_decision_until_applied(&self, io: &Io, mut keys: Vec<Bytes>) {
         loop {
-            keys = self.send_decision(io, keys).await;
+            keys = self.send_decision_once(io, keys).await;
             if keys.is_empty() {
                 return;
             }
@@ -184,7 +187,7 @@ impl StoredTransaction {
         }
     }
 
-    fn participants(&self) -> Vec<Bytes> {
+    fn participant_keys(&self) -> Vec<Bytes> {
         self.record
             .keys
             .iter()
@@ -192,7 +195,7 @@ impl StoredTransaction {
             .collect()
     }
 
-    async fn clean_up(&mut self, io: &Io) {
+    async fn delete_or_expire_record(&mut self, io: &Io) {
         let write = match self.record.phase {
             Phase::Finished => return,
             Phase::Committed if self.record.fingerprint != 0 => {
@@ -200,10 +203,10 @@ impl StoredTransaction {
                 let ttl = Some(Duration::from_millis(IDEMPOTENCY_WINDOW_MS));
                 Request {
                     ttl,
-                    ..io.write_record(&self.name, Some(self.version), self.record.to_edit())
+                    ..io.build_record_write(&self.name, Some(self.version), self.record.to_edit())
                 }
             }
-            _ => io.write_record(&self.name, Some(self.version), Edit::Delete),
+            _ => io.build_record_write(&self.name, Some(self.version), Edit::Delete),
         };
         // A conflict means that the record has already been cleaned up.
         let _ = io.send_with_retries(write, UNTIL_DONE).await;
@@ -214,8 +217,9 @@ impl StoredTransaction {
         if self.record.phase == Phase::Pending {
             self.propose_decision(io, Phase::Aborted).await?;
         }
-        self.announce_decision(io, self.participants()).await;
-        self.clean_up(io).await;
+        self.send_decision_until_applied(io, self.participant_keys())
+            .await;
+        self.delete_or_expire_record(io).await;
         Ok(())
     }
 }
@@ -257,7 +261,7 @@ pub(super) async fn run_write_transaction(
             Ok(answer) => *result = answer.into(),
             Err(error) => {
                 rejection = rejection.or(Some(to_abort_error(
-                    &format!("the key '{}'", shown(key)),
+                    &format!("the key '{}'", display_bytes(key)),
                     error,
                 )))
             }
@@ -275,7 +279,7 @@ pub(super) async fn run_write_transaction(
     let commits = stored.record.is_committed();
     if commits && io.service_status().coordinator.crash_point == Some(CrashPoint::FirstCommit) {
         stored
-            .announce_decision(io, vec![items[0].key.clone()])
+            .send_decision_until_applied(io, vec![items[0].key.clone()])
             .await;
         crash_if_armed(io, CrashPoint::FirstCommit).await;
     }
@@ -285,14 +289,16 @@ pub(super) async fn run_write_transaction(
         true => Ok(stored.record.to_reply()),
         false => Err(rejection.unwrap_or(Error::Unavailable { detail })),
     };
-    let unconfirmed = stored.send_decision(io, stored.participants()).await;
+    let unconfirmed = stored
+        .send_decision_once(io, stored.participant_keys())
+        .await;
     if !commits {
         // An abort changes nothing, so the client needn't wait for a participant that is down.
         io.reply(client, result.clone());
     }
-    stored.announce_decision(io, unconfirmed).await;
+    stored.send_decision_until_applied(io, unconfirmed).await;
     io.reply(client, result.clone());
-    stored.clean_up(io).await;
+    stored.delete_or_expire_record(io).await;
     result
 }
 
@@ -317,7 +323,7 @@ async fn begin_transaction(
         .collect();
     let (name, record) = (
         Bytes::from(name),
-        Record {
+        CoordinatorRecord {
             phase: Phase::Pending,
             transaction,
             fingerprint,
@@ -328,7 +334,7 @@ async fn begin_transaction(
     for _ in 0..ATTEMPTS_MAX {
         match io
             .send_with_retries(
-                io.write_record(&name, Some(0), record.to_edit()),
+                io.build_record_write(&name, Some(0), record.to_edit()),
                 ATTEMPTS_MAX,
             )
             .await
@@ -397,7 +403,7 @@ pub(super) async fn run_read_transaction(io: &Io, keys: &[Bytes]) -> Result<Serv
             .send_all_with_retries(reads.clone(), ATTEMPTS_MAX)
             .await?;
         let values: Vec<VersionedValue> = answers.into_iter().map(Into::into).collect();
-        if values == previous || keys.len() == 1 || io.has_bug(Mutant::ReadOnce) {
+        if values == previous || keys.len() == 1 || io.has_injected_bug(Mutant::ReadOnce) {
             return Ok(ServiceReply::Values(values));
         }
         previous = values;
@@ -431,17 +437,17 @@ pub(super) fn kill_coordinator(io: &Io) {
         let delay = coordinator.settings.takeover;
         io.spawn(Process::Coordinator, |io| async move {
             io.sleep(delay).await;
-            start(&io, "a standby takes over");
+            start_coordinator(&io, "a standby takes over");
             Ok(())
         });
     }
 }
 
 /// Starts a coordinator, which finishes the transactions of its predecessors while it accepts new ones.
-pub(super) fn start(io: &Io, event: &str) {
+pub(super) fn start_coordinator(io: &Io, event: &str) {
     io.add_trace_note(format!("coordinator: {event}"));
     io.crash_process(Process::Coordinator);
-    let cluster = connect_to_current(io);
+    let cluster = connect_to_active_cluster(io);
     let coordinator = &mut io.service_status().coordinator;
     coordinator.is_down = false;
     let last = coordinator.last_transaction;
@@ -449,7 +455,7 @@ pub(super) fn start(io: &Io, event: &str) {
     for partition in PartitionId::initial(cluster.store.partitions) {
         let (cluster, mut sweep) = (
             cluster.clone(),
-            Sweep::starting_at(vec![partition], query_for_folder(FOLDER)),
+            PartitionScan::for_partitions(vec![partition], record_prefix_query(FOLDER)),
         );
         io.spawn(Process::Coordinator, move |io| async move {
             while !sweep.is_done() {
@@ -461,7 +467,7 @@ pub(super) fn start(io: &Io, event: &str) {
                 {
                     let row =
                         KeyChange::from_row([FOLDER.as_bytes(), &name].concat().into(), &state)?;
-                    let record = Record::decode(row.new_value().map_or(&[], |it| it))?;
+                    let record = CoordinatorRecord::decode(row.new_value().map_or(&[], |it| it))?;
                     if record.transaction <= last && record.phase != Phase::Finished {
                         let stored = StoredTransaction {
                             name: row.key,
@@ -482,7 +488,7 @@ async fn recover_transaction(io: Io, mut stored: StoredTransaction) -> Result<()
         "coordinator: recovers T{}",
         stored.record.transaction
     ));
-    if io.has_bug(Mutant::ForgetDecision) {
+    if io.has_injected_bug(Mutant::ForgetDecision) {
         stored.record.phase = Phase::Pending;
     }
     stored.finish_abandoned(&io).await

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use kvorum_base::{Error, NodeId, Result};
 use kvorum_node::node::RegionId;
 
-use super::{ClusterView, check_interval};
+use super::{ClusterView, validate_interval};
 
 /// The number of health checks in a row that a node must miss before it gets no more requests.
 const MISSES_MAX: u32 = 2;
@@ -44,7 +44,7 @@ impl LoadBalancer {
     /// # Errors
     /// Returns [`Error::InvalidArgument`] if the interval is out of range.
     pub fn new(settings: BalancerSettings) -> Result<Self> {
-        check_interval("healthcheck", settings.health_check)?;
+        validate_interval("healthcheck", settings.health_check)?;
         Ok(Self {
             settings,
             ..Self::default()
@@ -82,7 +82,7 @@ impl LoadBalancer {
     }
 
     /// Checks every member once, and describes each change.
-    pub fn check_health(&mut self, cluster: &dyn ClusterView) -> Vec<String> {
+    pub fn run_health_checks(&mut self, cluster: &dyn ClusterView) -> Vec<String> {
         let mut notes = Vec::new();
         for node in cluster.members().into_iter().filter(|_| !self.is_down) {
             let misses = self.misses.entry(node).or_default();
@@ -123,7 +123,7 @@ impl LoadBalancer {
         core::mem::replace(turn, turn.wrapping_add(1))
     }
 
-    pub(super) fn count_request(&mut self, node: NodeId) {
+    pub(super) fn record_request(&mut self, node: NodeId) {
         *self.requests.entry(node).or_default() += 1;
     }
 }

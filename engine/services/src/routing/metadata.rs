@@ -12,7 +12,7 @@ use kvorum_base::time::Mono;
 use kvorum_base::{Error, NodeId, Result};
 use kvorum_node::node::{PartitionId, Tables, TopologyView};
 
-use super::{ClusterView, check_interval};
+use super::{ClusterView, validate_interval};
 use crate::ServiceCall;
 
 /// The settings of a [`MetadataService`].
@@ -59,13 +59,13 @@ impl PartitionMap {
 
     /// Returns the running replicas of a table-prefixed key, with the leader or the first replica first.
     #[must_use]
-    pub fn replicas(&self, key: &[u8]) -> Vec<NodeId> {
+    pub fn running_replicas(&self, key: &[u8]) -> Vec<NodeId> {
         let point = PartitionId::of_key(key, self.tables.leaders().partitions);
         let mut replicas = match self.partitions.range(..=point).next_back() {
             Some((_, replicas)) => replicas.clone(),
             None => self
                 .view
-                .owners_of(key, self.tables.of(key).replication)
+                .owners_of(key, self.tables.table_for_key(key).replication)
                 .to_vec(),
         };
         replicas.retain(|node| self.running.contains(node));
@@ -100,7 +100,7 @@ impl MetadataService {
     /// # Errors
     /// Returns [`Error::InvalidArgument`] if the interval is out of range.
     pub fn new(settings: MetadataSettings) -> Result<Self> {
-        check_interval("refresh", settings.refresh)?;
+        validate_interval("refresh", settings.refresh)?;
         Ok(Self {
             settings,
             ..Self::default()
@@ -141,7 +141,7 @@ impl MetadataService {
     }
 
     /// Narrows `nodes` to the key's replicas, best first. If the map lists none of them, any running node will do.
-    pub(super) fn retain_replicas(
+    pub(super) fn narrow_to_key_replicas(
         &mut self,
         now: Mono,
         call: &ServiceCall,
@@ -163,7 +163,7 @@ impl MetadataService {
             detail: "the client has no partition map, and the metadata service is down; restart it"
                 .to_owned(),
         })?;
-        let mut replicas = map.replicas(&call.request.key);
+        let mut replicas = map.running_replicas(&call.request.key);
         replicas.retain(|node| nodes.contains(node));
         match replicas.is_empty() {
             true => nodes.retain(|node| map.running.contains(node)),

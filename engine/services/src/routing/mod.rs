@@ -96,14 +96,16 @@ impl Router {
             balancer.retain_healthy(&mut nodes)?;
         }
         match (&mut self.metadata, &mut self.balancer) {
-            (Some(metadata), _) => metadata.retain_replicas(now, call, cluster, &mut nodes)?,
+            (Some(metadata), _) => {
+                metadata.narrow_to_key_replicas(now, call, cluster, &mut nodes)?
+            }
             (None, Some(balancer)) => turn = balancer.next_round_robin(region),
             (None, None) => nodes.retain(|node| cluster.is_running(*node)),
         }
         let index = turn.checked_rem(nodes.len());
         let node = nodes[index.ok_or_else(|| no_node_error(regions, region))?];
         if let Some(balancer) = &mut self.balancer {
-            balancer.count_request(node);
+            balancer.record_request(node);
         }
         Ok(node)
     }
@@ -119,7 +121,7 @@ fn no_node_error(regions: RegionSettings, region: RegionId) -> Error {
     Error::Unavailable { detail }
 }
 
-fn check_interval(name: &str, interval: Duration) -> Result<()> {
+fn validate_interval(name: &str, interval: Duration) -> Result<()> {
     match (INTERVAL_MIN..=INTERVAL_MAX).contains(&interval) {
         true => Ok(()),
         false => Err(Error::invalid(format!(

@@ -45,22 +45,22 @@ impl RegionMonitor {
         self.settings
     }
 
-    /// Returns the interval between calls of [`check_regions`](Self::check_regions), or `None` if there is no automatic failover.
+    /// Returns the interval between calls of [`run_health_checks`](Self::run_health_checks), or `None` if there is no automatic failover.
     #[must_use]
-    pub fn check_interval(&self) -> Option<Duration> {
+    pub fn health_check_interval(&self) -> Option<Duration> {
         let is_automatic = self.settings.is_multi_region() && !self.settings.failover.is_zero();
         is_automatic.then(|| (self.settings.failover / CHECKS_PER_FAILOVER).max(INTERVAL_MIN))
     }
 
     /// Returns the region that has the primaries, if the others are standbys.
     #[must_use]
-    pub fn active(&self) -> Option<RegionId> {
+    pub fn active_region(&self) -> Option<RegionId> {
         self.active
     }
 
     /// Returns the regions that are cut off from the other regions and from the monitor.
     #[must_use]
-    pub fn isolated(&self) -> &BTreeSet<RegionId> {
+    pub fn isolated_regions(&self) -> &BTreeSet<RegionId> {
         &self.isolated
     }
 
@@ -89,8 +89,8 @@ impl RegionMonitor {
         !self.isolated.contains(&region) && 2 * responsive.count() > nodes.len()
     }
 
-    /// Checks every region once, and describes each change. This may change the [active](Self::active) region.
-    pub fn check_regions(&mut self, now: Mono, cluster: &dyn ClusterView) -> Vec<String> {
+    /// Checks every region once, and describes each change. This may change the [active](Self::active_region) region.
+    pub fn run_health_checks(&mut self, now: Mono, cluster: &dyn ClusterView) -> Vec<String> {
         let (mut notes, mut standby) = (Vec::new(), None);
         for region in self.settings.all_regions() {
             if self.is_healthy(region, cluster) {

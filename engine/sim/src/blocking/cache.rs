@@ -101,9 +101,9 @@ impl CacheHandle<'_> {
         let noted = cluster
             .journal
             .copy_if_recording(&RequestKind::Get, || options.to_put_options());
-        let ticket = cluster.start(key, RequestKind::Get, terms, None, None)?;
+        let ticket = cluster.start_request(key, RequestKind::Get, terms, None, None)?;
         cluster.journal.record_request(ticket, key, noted);
-        cluster.journal.record_cached(ticket);
+        cluster.journal.mark_cached_read(ticket);
         Ok(ticket)
     }
 }

@@ -41,7 +41,7 @@ pub(super) struct CheckedTable<'a> {
 }
 
 /// Returns the options for a read that every replica must answer.
-fn read_all_options() -> GetOptions {
+fn all_replicas_read_options() -> GetOptions {
     GetOptions {
         read: Some(Level::All),
         timeout: Some(CHECKED_TIMEOUT),
@@ -59,7 +59,9 @@ impl Cluster {
     pub fn check_converged(&self) -> Verdict {
         let mut nodes = self.nodes();
         // A machine whose join failed hosts no partitions, so it has nothing to get back.
-        nodes.retain(|node| !self.mode().has_leaders() || self.topology().knows(*node));
+        nodes.retain(|node| {
+            !self.mode().has_leaders() || self.topology().is_current_or_pending_member(*node)
+        });
         let filling = nodes.into_iter().find(|node| {
             self.world
                 .node(*node)
@@ -72,12 +74,12 @@ impl Cluster {
         if self.mode().has_leaders() {
             return PartitionChecks(self).check_partitions_converged();
         }
-        let disks = self.read_all_disks()?;
+        let disks = self.read_disks_for_check()?;
         let hints = self.stats().hints;
         let copies = |key: &Bytes| self.key_replication_factor(key);
         check::converged(&disks, &*self.placement, &copies, &hints)?;
         let registers = self
-            .register_replicas()
+            .collect_register_replicas()
             .map_err(unreadable_disks_violation)?;
         registers
             .iter()
@@ -85,9 +87,9 @@ impl Cluster {
     }
 
     /// Every register that any member stores, with the state of each of its replicas.
-    fn register_replicas(&self) -> Result<Vec<RegisterReplicas>> {
+    fn collect_register_replicas(&self) -> Result<Vec<RegisterReplicas>> {
         let mut held: BTreeMap<Bytes, BTreeMap<NodeId, Acceptor>> = BTreeMap::new();
-        for member in self.topology().everybody() {
+        for member in self.topology().current_and_joining_members() {
             for (key, acceptor) in self.world.acceptors(member.node)? {
                 // Acceptors also store the topology, which belongs to no table.
                 let table = key.first().and_then(|id| self.tables.get(*id));
@@ -116,13 +118,17 @@ impl Cluster {
     /// Returns [`Corruption`](crate::Error::Corruption) if a disk can't be read.
     pub fn copies_behind(&self) -> Result<u64> {
         if self.mode().has_leaders() {
-            return PartitionChecks(self).partition_keys_behind();
+            return PartitionChecks(self).count_stale_key_copies();
         }
         let copies = |key: &Bytes| self.key_replication_factor(key);
-        let resolve = |key: &Bytes| self.tables.of(key).resolve();
-        let cells =
-            check::count_stale_replicas(&self.read_disks()?, &*self.placement, &copies, &resolve);
-        let registers = self.register_replicas()?;
+        let resolve = |key: &Bytes| self.tables.table_for_key(key).resolve();
+        let cells = check::count_stale_replicas(
+            &self.read_member_disks()?,
+            &*self.placement,
+            &copies,
+            &resolve,
+        );
+        let registers = self.collect_register_replicas()?;
         Ok(cells
             + registers
                 .iter()
@@ -138,9 +144,9 @@ impl Cluster {
     /// Returns a violation that describes the first lost write, or that lists them in the leader-based modes.
     pub fn check_no_lost_writes(&self) -> Verdict {
         if self.mode().has_leaders() {
-            return PartitionChecks(self).check_leaders_kept_writes();
+            return PartitionChecks(self).check_no_lost_writes();
         }
-        self.check_each_table(&self.read_all_disks()?, |part| {
+        self.check_each_table(&self.read_disks_for_check()?, |part| {
             let (table, survivors) = (part.table, part.survivors);
             let (history, copies) = (part.history, table.replication);
             match table.policy {
@@ -170,7 +176,7 @@ impl Cluster {
         if self.mode().has_leaders() {
             return Ok(());
         }
-        self.check_each_table(&self.read_all_disks()?, |part| {
+        self.check_each_table(&self.read_disks_for_check()?, |part| {
             if !matches!(part.table.policy, Policy::Latest) {
                 return Ok(());
             }
@@ -186,7 +192,7 @@ impl Cluster {
     /// Of each register the state that was accepted last, over the disks of all members.
     pub(super) fn latest_register_states(&self) -> Result<BTreeMap<Bytes, RegisterState>> {
         let mut latest: BTreeMap<Bytes, Acceptor> = BTreeMap::new();
-        for member in self.topology().everybody() {
+        for member in self.topology().current_and_joining_members() {
             for (key, acceptor) in self.world.acceptors(member.node)? {
                 let known = latest.entry(key).or_default();
                 if acceptor.accepted > known.accepted {
@@ -264,7 +270,7 @@ impl Cluster {
         if self.mode().has_leaders() {
             return versions::check_no_overwritten_reads(&self.history);
         }
-        self.check_each_table(&self.read_all_disks()?, |part| {
+        self.check_each_table(&self.read_disks_for_check()?, |part| {
             let copies = part.table.replication;
             check::overwritten_stays_gone(part.history, &part.disks, copies, part.survivors)
         })
@@ -276,9 +282,9 @@ impl Cluster {
     /// Returns a violation that describes the first resurrected value.
     pub fn check_no_resurrection(&self) -> Verdict {
         if self.mode().has_leaders() {
-            return PartitionChecks(self).check_leaders_kept_deletes();
+            return PartitionChecks(self).check_no_resurrection();
         }
-        self.check_each_table(&self.read_all_disks()?, |part| {
+        self.check_each_table(&self.read_disks_for_check()?, |part| {
             let (copies, survivors) = (part.table.replication, part.survivors);
             if let Policy::Crdt(kind) = part.table.policy {
                 let (history, disks) = (part.history, &part.disks);
@@ -295,14 +301,16 @@ impl Cluster {
     /// Returns a violation that describes the first write that was miscounted.
     pub fn check_applied_once(&self) -> Verdict {
         if self.mode().has_leaders() {
-            return PartitionChecks(self).check_leaders_applied_once();
+            return PartitionChecks(self).check_applied_once();
         }
-        self.check_each_table(&self.read_all_disks()?, |part| match part.table.policy {
-            Policy::Crdt(kind) => {
-                let copies = part.table.replication;
-                check::counted_once(part.history, &part.disks, kind, part.survivors, copies)
+        self.check_each_table(&self.read_disks_for_check()?, |part| {
+            match part.table.policy {
+                Policy::Crdt(kind) => {
+                    let copies = part.table.replication;
+                    check::counted_once(part.history, &part.disks, kind, part.survivors, copies)
+                }
+                _ => check::applied_once(part.history, &part.disks),
             }
-            _ => check::applied_once(part.history, &part.disks),
         })
     }
 
@@ -317,7 +325,7 @@ impl Cluster {
             let Some(running) = self.world.node(node) else {
                 continue;
             };
-            for (name, value, limit) in running.bounds() {
+            for (name, value, limit) in running.queue_sizes_and_limits() {
                 let figure = LimitedFigure {
                     value: value as u64,
                     limit: limit as u64,
@@ -348,9 +356,9 @@ impl Cluster {
             false => (Level::All, "every owner answers"),
         };
         let options = GetOptions {
-            read: OptionRules(self).nodes_receive_options().then_some(read),
+            read: OptionRules(self).can_nodes_see_options().then_some(read),
             table: table.map(str::to_owned),
-            ..read_all_options()
+            ..all_replicas_read_options()
         };
         Ok(self.get(key, &options).map(drop).map_err(|error| {
             let words = format!("{}: {error}", String::from_utf8_lossy(key));
@@ -389,7 +397,7 @@ impl Cluster {
                 false => Some(Level::All),
             },
             table: table.map(str::to_owned),
-            ..read_all_options()
+            ..all_replicas_read_options()
         };
         let before = self.key_states(id)?;
         let (mut rows, mut cursor) = (Vec::new(), None);
@@ -423,7 +431,10 @@ impl Cluster {
             return PartitionChecks(self).partition_key_states(id);
         }
         let now = self.world.wall(self.pick_coordinator(None)?)?;
-        let table = self.tables.get(id).unwrap_or(self.tables.of(&[0]));
+        let table = self
+            .tables
+            .get(id)
+            .unwrap_or(self.tables.table_for_key(&[0]));
         let members = self.placement.members().iter().map(|member| member.node);
         if table.is_of_registers() {
             return self.register_states(id, now, members);
@@ -439,7 +450,7 @@ impl Cluster {
         }
         let mut standing = BTreeMap::new();
         for (key, cell) in merged {
-            let values = Some(table.shown(&cell, now)?);
+            let values = Some(table.visible_values(&cell, now)?);
             let state = cell.digest();
             standing.insert(key, StandingKey { state, values });
         }
@@ -530,7 +541,7 @@ impl Cluster {
 
     /// Returns the replication factor of a table-prefixed key in the newest epoch.
     fn key_replication_factor(&self, key: &Bytes) -> usize {
-        let made_with = self.tables.of(key).replication;
+        let made_with = self.tables.table_for_key(key).replication;
         self.world.topology_view().copies(key, made_with)
     }
 
@@ -548,22 +559,25 @@ impl Cluster {
         }
     }
 
-    pub(super) fn read_all_disks(&self) -> core::result::Result<Disks, Violation> {
+    pub(super) fn read_disks_for_check(&self) -> core::result::Result<Disks, Violation> {
         let running = self
             .nodes()
             .into_iter()
             .filter_map(|node| self.world.node(node));
-        if running.into_iter().any(crate::node::Node::is_own) {
+        if running.into_iter().any(crate::node::Node::has_custom_logic) {
             let words = "this check reads the disks of built-in nodes, but this cluster has custom nodes: check \
                          linearizability or the session guarantees instead";
             return Err(Violation::new(DISKS_UNREADABLE, words));
         }
-        self.read_disks().map_err(unreadable_disks_violation)
+        self.read_member_disks().map_err(unreadable_disks_violation)
     }
 
-    fn read_disks(&self) -> Result<Disks> {
+    fn read_member_disks(&self) -> Result<Disks> {
         // Skip non-members: no request reaches them, and they may not know yet that they were removed.
-        let members = self.topology().everybody().map(|member| member.node);
+        let members = self
+            .topology()
+            .current_and_joining_members()
+            .map(|member| member.node);
         let mut disks = BTreeMap::new();
         for node in members {
             disks.insert(node, self.world.cells(node)?.into_iter().collect());
@@ -593,25 +607,25 @@ impl Cluster {
 
     fn count_leaderless_losses(&self) -> Result<LossCount<'_>> {
         let disks = self
-            .read_all_disks()
+            .read_disks_for_check()
             .map_err(|it| Error::invalid(it.words))?;
         let registers = self.latest_register_states()?;
         let may_have_hints = self.hints().iter().any(|(.., count)| *count > 0)
             || self.nodes().iter().any(|node| !self.is_up(*node));
         let mut losses = LossCount::new(&self.history, self.tolerated_data_loss(), self.now());
         for (key, places) in check::indexes_by_key(&self.history) {
-            let table = self.tables.of(key);
+            let table = self.tables.table_for_key(key);
             if table.is_of_registers() {
-                losses.add_register(&places, registers.get(key));
+                losses.add_register_losses(&places, registers.get(key));
                 continue;
             }
             let mut merged = Cell::default();
             for cell in disks.values().filter_map(|disk| disk.get(key)) {
                 merged.merge(cell, table.resolve());
             }
-            losses.add_cell(&places, &merged, may_have_hints);
+            losses.add_cell_losses(&places, &merged, may_have_hints);
             if matches!(table.policy, Policy::Latest) {
-                losses.add_misordered(&places, &merged);
+                losses.add_misordered_writes(&places, &merged);
             }
         }
         Ok(losses)
@@ -792,7 +806,10 @@ impl Cluster {
     /// Names the members that are down, for a check that reads `what` from the memory of each node.
     #[doc(hidden)]
     pub fn describe_skipped_down_nodes(&self, what: &str) -> Vec<String> {
-        let members = self.topology().everybody().map(|member| member.node);
+        let members = self
+            .topology()
+            .current_and_joining_members()
+            .map(|member| member.node);
         let down = members.filter(|node| !self.is_up(*node));
         let down: Vec<String> = down.map(|node| node.to_string()).collect();
         if down.is_empty() {
@@ -824,7 +841,7 @@ impl Cluster {
                 CheckKind::AppliedOnce => TableHistory::skip_reason_for_applied_once,
                 _ => TableHistory::skip_reason_for_lost_writes,
             };
-            keys.add_requests(&table, rule);
+            keys.add_skipped_requests(&table, rule);
             // If a disk can't be read, the check itself fails.
             if check == CheckKind::NoLostWrites
                 && !self.mode().has_leaders()

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use super::cache::CacheHandle;
 use super::data_services::ServicesHandle;
 use super::journal::Journal;
-use super::planned::{self, PlannedActs};
+use super::planned::{self, ScheduledActions};
 use super::policy::Conflict;
 use super::regions::RegionsHandle;
 use super::routing::{BalancerHandle, ClientsHandle, MetadataHandle};
@@ -65,7 +65,7 @@ pub struct Cluster {
     pub(super) scanned: BTreeSet<TableId>,
     pub(super) tickets: Tickets,
     pub(super) journal: Journal,
-    pub(super) planned: PlannedActs,
+    pub(super) planned: ScheduledActions,
     /// The region that was last killed, wiped or isolated, and when.
     pub(super) region_failure: Option<(RegionId, Mono)>,
 }
@@ -88,7 +88,7 @@ impl Cluster {
     }
 
     /// Runs `work` and records it in the journal as the single script line `line`, instead of call by call.
-    pub fn as_line<T>(
+    pub fn record_as_line<T>(
         &mut self,
         line: impl FnOnce() -> String,
         work: impl FnOnce(&mut Self) -> T,
@@ -141,7 +141,7 @@ impl Cluster {
             ..config.to_world_config()?
         };
         if let Some(own) = &own {
-            super::unused_parts::check_parts(&**own, &config, &world)?;
+            super::unused_parts::reject_unused_custom_parts(&**own, &config, &world)?;
         }
         let founding = world.placement.members();
         if let Some(placement) = own
@@ -187,10 +187,10 @@ impl Cluster {
             scanned: BTreeSet::new(),
             tickets: Tickets::default(),
             journal: Journal::default(),
-            planned: PlannedActs::default(),
+            planned: ScheduledActions::default(),
             region_failure: None,
         };
-        for note in super::idle_settings::find_ineffective(&cluster.config) {
+        for note in super::idle_settings::describe_ineffective_settings(&cluster.config) {
             cluster.world.warn(&note);
         }
         cluster.await_first_leaders()?;
@@ -260,10 +260,10 @@ impl Cluster {
         let replication = replication.unwrap_or(self.config.replication);
         if replication != self.config.replication {
             self.world
-                .require_leaderless("a table's own replication=")?;
+                .require_leaderless_mode("a table's own replication=")?;
         }
         if ![Conflict::Cas, Conflict::default()].contains(&conflict) {
-            self.world.require_leaderless("conflict=")?;
+            self.world.require_leaderless_mode("conflict=")?;
         }
         let has_leaders = self.mode().has_leaders();
         let conflict = if has_leaders { Conflict::Cas } else { conflict };
@@ -316,19 +316,19 @@ impl Cluster {
     /// [`TIME_SECONDS_MAX`](crate::base::limits::TIME_SECONDS_MAX). Returns [`Error::Closed`] if the cluster is stopped
     /// during the call.
     pub fn run_for(&mut self, span: Duration) -> Result<()> {
-        Self::check_run(span)?;
+        Self::check_run_duration(span)?;
         let from = self.now();
         let ran = planned::run_until(self, from.after(span));
         // Record the elapsed time before checking for errors, because an interrupted run has still advanced the clock.
         self.journal.record_run(self.now().since(from));
         ran?;
-        self.collect_finished();
+        self.record_finished_requests();
         Ok(())
     }
 
     /// Rejects a duration that is too long for a single `run_for` call.
     #[doc(hidden)]
-    pub fn check_run(span: Duration) -> Result<()> {
+    pub fn check_run_duration(span: Duration) -> Result<()> {
         if span > Duration::from_secs(RUN_SECONDS_MAX) {
             return Err(Error::invalid(format!(
                 "run: at most {RUN_SECONDS_MAX}s at a time"
@@ -345,7 +345,7 @@ impl Cluster {
     pub fn settle(&mut self) -> Result<()> {
         self.journal.record_line(|| "settle".to_owned());
         planned::run_until_idle(self)?;
-        self.collect_finished();
+        self.record_finished_requests();
         Ok(())
     }
 
@@ -355,10 +355,10 @@ impl Cluster {
     /// Returns [`InvalidArgument`](crate::Error::InvalidArgument) if the node doesn't exist or is down, or if the
     /// cluster isn't leaderless.
     pub fn repair(&mut self, node: Option<NodeId>) -> Result<()> {
-        self.world.require_leaderless("repair")?;
+        self.world.require_leaderless_mode("repair")?;
         self.journal
             .record_line(|| format_node_command("repair", node));
-        self.send_command(node, &AdminCommand::Repair)
+        self.send_admin_command(node, &AdminCommand::Repair)
     }
 
     /// Starts a tombstone purge on `node`, or on every node that is up if `node` is `None`.
@@ -366,13 +366,13 @@ impl Cluster {
     /// # Errors
     /// Same as [`Cluster::repair`].
     pub fn purge(&mut self, node: Option<NodeId>) -> Result<()> {
-        self.world.require_leaderless("purge")?;
+        self.world.require_leaderless_mode("purge")?;
         self.journal
             .record_line(|| format_node_command("purge", node));
-        self.send_command(node, &AdminCommand::Purge)
+        self.send_admin_command(node, &AdminCommand::Purge)
     }
 
-    fn send_command(&mut self, node: Option<NodeId>, command: &AdminCommand) -> Result<()> {
+    fn send_admin_command(&mut self, node: Option<NodeId>, command: &AdminCommand) -> Result<()> {
         let nodes = match node {
             Some(node) => vec![node],
             None => self
@@ -490,4 +490,16 @@ fn placement_and_tables(world: &WorldConfig) -> (Arc<dyn Placement>, Arc<Tables>
         Arc::clone(&world.placement),
         Arc::clone(&world.settings.tables),
     )
+}
+
+impl Cluster {
+    /// The old name of [`Self::record_as_line`].
+    #[deprecated(since = "0.2.0", note = "renamed to `record_as_line`")]
+    pub fn as_line<T>(
+        &mut self,
+        line: impl FnOnce() -> String,
+        work: impl FnOnce(&mut Self) -> T,
+    ) -> T {
+        self.record_as_line(line, work)
+    }
 }

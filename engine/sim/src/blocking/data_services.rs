@@ -11,12 +11,13 @@ use super::config::owners_needed;
 use super::options::Ticket;
 use super::setting_spec::check_mode;
 use super::settings::ClusterConfig;
-use super::tickets::{OpenRequest, TicketEnd};
+use super::tickets::{OpenRequest, TicketResult};
 use crate::base::id::RequestId;
 use crate::base::limits::TICKETS_MAX;
 use crate::check::{Asked, Operation, Outcome, Promise};
 use crate::data_services::{
-    DataHost, Observer, advance_target_cluster, data_host_mut, execute_effects, step_target_cluster,
+    AppliedEventCollector, DataHost, advance_target_cluster, data_host_mut, execute_effects,
+    step_target_cluster,
 };
 use crate::node::service_call::KeyChange;
 use crate::node::{Answer, LeaderSettings, Level, ReplicationMode, full_key};
@@ -88,13 +89,13 @@ impl ServicesHandle<'_> {
                 ));
             }
             ServiceCommand::StartMigration(settings) => {
-                target = Some(create_target(cluster, settings)?)
+                target = Some(create_target_cluster(cluster, settings)?)
             }
             ServiceCommand::Kill(ServiceProcess::TargetNodes(nodes)) => {
-                set_running(&mut cluster.world, nodes, false)?
+                set_nodes_running(&mut cluster.world, nodes, false)?
             }
             ServiceCommand::Restart(ServiceProcess::TargetNodes(nodes)) => {
-                set_running(&mut cluster.world, nodes, true)?
+                set_nodes_running(&mut cluster.world, nodes, true)?
             }
             _ => {}
         }
@@ -122,7 +123,10 @@ impl ServicesHandle<'_> {
         world.services.waiting_users += 1;
         execute_effects(world, effects);
 
-        let (ticket, operations) = (Ticket(id), open_operations(cluster, &command)?);
+        let (ticket, operations) = (
+            Ticket(id),
+            record_transaction_in_history(cluster, &command)?,
+        );
         cluster
             .journal
             .record_started(ticket, || command.to_string());
@@ -147,8 +151,8 @@ impl ServicesHandle<'_> {
     /// # Errors
     /// Same as [`ServicesHandle::run`]. Also fails if the ticket was already awaited.
     pub fn wait(&mut self, ticket: Ticket) -> Result<ServiceReply> {
-        match self.0.finish(ticket)? {
-            TicketEnd::Service(result) => result,
+        match self.0.run_until_finished(ticket)? {
+            TicketResult::Service(result) => result,
             _ => Err(Error::invalid(
                 "this request is not a command of the services",
             )),
@@ -167,15 +171,15 @@ impl ServicesHandle<'_> {
     ///
     /// # Errors
     /// Same as [`ServicesHandle::status`].
-    pub fn locks(&mut self) -> Result<Vec<(Bytes, u64)>> {
-        Ok(self.get_or_create_host()?.history.locks())
+    pub fn locked_keys(&mut self) -> Result<Vec<(Bytes, u64)>> {
+        Ok(self.get_or_create_host()?.history.locked_keys())
     }
 
     /// Returns the records that a consumer has received, in order and with any repeats.
     ///
     /// # Errors
     /// Returns [`Error::InvalidArgument`] if there is no such consumer, or if the run was too long to keep them.
-    pub fn changes(&mut self, consumer: &str) -> Result<&[KeyChange]> {
+    pub fn delivered_changes(&mut self, consumer: &str) -> Result<&[KeyChange]> {
         if !self
             .status()?
             .workers
@@ -196,7 +200,7 @@ impl ServicesHandle<'_> {
     /// Returns the services, and creates them on first use.
     pub(super) fn get_or_create_host(&mut self) -> Result<&mut DataHost> {
         let Cluster { world, config, .. } = &mut *self.0;
-        world.running()?;
+        world.check_not_stopped()?;
         check_mode(
             "this command",
             &[ReplicationMode::Raft],
@@ -206,14 +210,14 @@ impl ServicesHandle<'_> {
             let services =
                 DataServices::new(config.leaders.partitions, config.timeout, config.mutant);
             world.services.data = Some(Box::new(DataHost::new(services)));
-            world.services.observer = Some(Observer::new(world));
+            world.services.observer = Some(AppliedEventCollector::new(world));
             world.services.submit = Some(super::requests::submit_to_node);
         }
         Ok(data_host_mut(world))
     }
 }
 
-fn create_target(cluster: &Cluster, settings: &MigrationSettings) -> Result<World> {
+fn create_target_cluster(cluster: &Cluster, settings: &MigrationSettings) -> Result<World> {
     let mut leaders = LeaderSettings::of(ReplicationMode::Raft);
     leaders.partitions = settings.partitions;
     let default = ClusterConfig::default();
@@ -235,7 +239,7 @@ fn create_target(cluster: &Cluster, settings: &MigrationSettings) -> Result<Worl
 }
 
 /// Crashes or restarts nodes of a migration's new cluster. Those that are already in that state stay as they are.
-fn set_running(world: &mut World, nodes: &[NodeId], is_running: bool) -> Result<()> {
+fn set_nodes_running(world: &mut World, nodes: &[NodeId], is_running: bool) -> Result<()> {
     let target = advance_target_cluster(world)?;
     nodes
         .iter()
@@ -252,7 +256,10 @@ fn set_running(world: &mut World, nodes: &[NodeId], is_running: bool) -> Result<
 }
 
 /// Records each item of a transaction as a request for its key, so that the checkers of single keys see it too.
-fn open_operations(cluster: &mut Cluster, command: &ServiceCommand) -> Result<Vec<Option<usize>>> {
+fn record_transaction_in_history(
+    cluster: &mut Cluster,
+    command: &ServiceCommand,
+) -> Result<Vec<Option<usize>>> {
     let mut open = |key: &Bytes, asked, token: Option<u64>| {
         cluster.history.open(Operation {
             client: 0,
@@ -296,7 +303,7 @@ fn open_operations(cluster: &mut Cluster, command: &ServiceCommand) -> Result<Ve
 }
 
 /// Records the results of the commands that have finished since the last call.
-pub(super) fn collect_replies(cluster: &mut Cluster) {
+pub(super) fn record_finished_commands(cluster: &mut Cluster) {
     let Some(host) = &mut cluster.world.services.data else {
         return;
     };
@@ -337,10 +344,10 @@ pub(super) fn collect_replies(cluster: &mut Cluster) {
                 .for_each(|number| cluster.history.close(number, at, &outcome));
         }
         if !given_up {
-            cluster
-                .tickets
-                .ended
-                .insert(Ticket(id), (TicketEnd::Service(result), at.since(called)));
+            cluster.tickets.ended.insert(
+                Ticket(id),
+                (TicketResult::Service(result), at.since(called)),
+            );
         }
     }
 }

@@ -39,7 +39,7 @@ fn deduplicate<T: Ord + Clone>(all: impl Iterator<Item = T>) -> Vec<T> {
 impl FailedCheck {
     /// Builds a human-readable report from a violation that a check found in `cluster`.
     #[must_use]
-    pub fn of(cluster: &Cluster, violation: &Violation) -> Self {
+    pub fn from_violation(cluster: &Cluster, violation: &Violation) -> Self {
         let history = cluster.history.operations();
         let shown = || {
             violation
@@ -59,7 +59,16 @@ impl FailedCheck {
             values: deduplicate(values),
             nodes: deduplicate(shown().map(|operation| operation.via)),
             seed: cluster.config.seed,
-            events: cluster.trace().last(EVENTS_TOLD),
+            events: cluster.trace().format_last_events(EVENTS_TOLD),
         }
+    }
+}
+
+impl FailedCheck {
+    /// The old name of [`Self::from_violation`].
+    #[deprecated(since = "0.2.0", note = "renamed to `from_violation`")]
+    #[must_use]
+    pub fn of(cluster: &Cluster, violation: &Violation) -> Self {
+        Self::from_violation(cluster, violation)
     }
 }

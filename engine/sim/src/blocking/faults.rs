@@ -3,7 +3,7 @@
 use core::time::Duration;
 
 use super::cluster::Cluster;
-use crate::base::time::{ExactMicros, Mono, clock};
+use crate::base::time::{ExactMicros, Mono, format_instant};
 use crate::sim::{ClockFault, DiskFault, FaultCounts, LinkConfig, NetworkConfig};
 use crate::{Error, NodeId, Result};
 
@@ -15,7 +15,7 @@ impl Cluster {
     pub fn kill(&mut self, node: NodeId) -> Result<()> {
         self.journal.record_line(|| format!("kill {node}"));
         self.world.kill(node)?;
-        self.collect_finished();
+        self.record_finished_requests();
         Ok(())
     }
 
@@ -47,7 +47,7 @@ impl Cluster {
         self.journal.record_line(|| format!("wipe {node}"));
         self.world.wipe(node)?;
         self.lost.insert(node, self.world.now());
-        self.collect_finished();
+        self.record_finished_requests();
         Ok(())
     }
 
@@ -173,7 +173,7 @@ impl Cluster {
         act: impl FnOnce(&mut Self) -> Result<()> + Send + Sync + 'static,
     ) -> Result<()> {
         if at < self.now() {
-            let (at, now) = (clock(at), clock(self.now()));
+            let (at, now) = (format_instant(at), format_instant(self.now()));
             return Err(Error::invalid(format!(
                 "{at} has already passed (it is now {now}): schedule it on an earlier line"
             )));

@@ -8,7 +8,7 @@ use crate::node::{Hints, Purge};
 use crate::sim::DetectorKind;
 
 /// Returns one sentence for each changed setting that has no effect.
-pub(super) fn find_ineffective(config: &ClusterConfig) -> Vec<String> {
+pub(super) fn describe_ineffective_settings(config: &ClusterConfig) -> Vec<String> {
     let has_ring = matches!(
         config.placement,
         PlacementKind::Ring | PlacementKind::Allocated

@@ -150,7 +150,7 @@ impl Journal {
         self.add(entry, key.len() + value);
     }
 
-    pub(super) fn record_cached(&mut self, ticket: Ticket) {
+    pub(super) fn mark_cached_read(&mut self, ticket: Ticket) {
         if self.is_recording() && self.missed == 0 {
             self.cached.push(ticket);
         }
@@ -158,7 +158,7 @@ impl Journal {
 
     /// Returns whether a recorded read went through the cache.
     #[must_use]
-    pub fn is_cached(&self, ticket: Ticket) -> bool {
+    pub fn is_cached_read(&self, ticket: Ticket) -> bool {
         self.cached.binary_search(&ticket).is_ok()
     }
 

@@ -15,7 +15,9 @@ use crate::check::{
 };
 use crate::node::{PartitionId, RegisterState, ReplicationMode, TableId, client_key};
 use crate::replication::LogPosition;
-use crate::sim::{BranchPoint, GroupDetail, GroupFacts, ReplicaData, World, group_containing};
+use crate::sim::{
+    BranchPoint, GroupDetail, GroupFacts, ReplicaData, World, index_of_group_containing,
+};
 use crate::{NodeId, Result};
 
 /// The maximum number of characters of a value in a violation.
@@ -65,7 +67,7 @@ impl<'a> PartitionChecks<'a> {
                 true => losses
                     .skipped
                     .add("partitions with unapplied log entries", key),
-                false => losses.add_register(&places, keys.held.get(key)),
+                false => losses.add_register_losses(&places, keys.held.get(key)),
             }
         }
         Ok(losses)
@@ -75,7 +77,7 @@ impl<'a> PartitionChecks<'a> {
         let lost = self.count_losses()?.lost.into_iter();
         let lost = lost.filter_map(|operation| {
             let write = &self.0.history[operation];
-            let (version, value) = versions::state_after_operation(write)?;
+            let (version, value) = versions::version_and_value_after(write)?;
             Some(LostWrite {
                 key: write.key.slice(1..),
                 value: value.cloned(),
@@ -87,19 +89,19 @@ impl<'a> PartitionChecks<'a> {
         Ok(lost.collect())
     }
 
-    pub(super) fn check_leaders_kept_writes(&self) -> Verdict {
+    pub(super) fn check_no_lost_writes(&self) -> Verdict {
         let keys = self.applied_keys().map_err(unreadable_disks_violation)?;
         versions::check_none_lost(&self.0.history, &self.lost_write_indexes(&keys))
     }
 
-    pub(super) fn check_leaders_kept_deletes(&self) -> Verdict {
+    pub(super) fn check_no_resurrection(&self) -> Verdict {
         versions::check_no_resurrection(
             &self.0.history,
             &self.applied_keys().map_err(unreadable_disks_violation)?,
         )
     }
 
-    pub(super) fn check_leaders_applied_once(&self) -> Verdict {
+    pub(super) fn check_applied_once(&self) -> Verdict {
         let keys = self.applied_keys().map_err(unreadable_disks_violation)?;
         let (discarded, survivors) = (self.discarded_write_indexes(), self.0.tolerated_data_loss());
         versions::check_applied_once(&self.0.history, &keys, |place| {
@@ -116,7 +118,7 @@ impl<'a> PartitionChecks<'a> {
         if self.0.mode() == ReplicationMode::Raft {
             let (replication, survivors) =
                 (self.0.config.replication, self.0.tolerated_data_loss());
-            return versions::missing_writes(&self.0.history, keys, replication, &survivors);
+            return versions::missing_write_indexes(&self.0.history, keys, replication, &survivors);
         }
         let discarded = self.discarded_write_indexes();
         let operations = self.0.history.operations().iter().enumerate();
@@ -145,8 +147,8 @@ impl<'a> PartitionChecks<'a> {
         let groups = self.0.world.partition_groups(GroupDetail::Logs);
         let is_discarded = |place: &usize| {
             let write = &self.0.history[*place];
-            let group =
-                &groups[group_containing(&groups, partition_point(&self.0.world, &write.key))];
+            let group = &groups
+                [index_of_group_containing(&groups, key_hash_position(&self.0.world, &write.key))];
             let authority = group
                 .authoritative_replica()
                 .map(|it| (it.id.node, it.last));
@@ -158,30 +160,33 @@ impl<'a> PartitionChecks<'a> {
                 };
                 let primary = dot.actor.node;
                 let entry = BranchPoint { position, primary };
-                self.0
-                    .world
-                    .lineage()
-                    .log_discards((group.range.id, node), last, entry)
+                self.0.world.lineage().is_entry_discarded_by_log(
+                    (group.range.id, node),
+                    last,
+                    entry,
+                )
             })
         };
         let places = 0..self.0.history.operations().len();
         places.filter(is_discarded).collect()
     }
 
-    fn stored_groups(world: &World) -> Result<Vec<StoredGroup>> {
+    fn read_stored_partitions(world: &World) -> Result<Vec<StoredGroup>> {
         let mut disks = BTreeMap::new();
         let topology = &world.topology_view().topology;
-        let members = topology.everybody().map(|member| member.node);
+        let members = topology
+            .current_and_joining_members()
+            .map(|member| member.node);
         // After a canceled join, a draining node may still have replicas that count.
         for node in members.chain(topology.draining.iter().copied()) {
-            disks.insert(node, world.partition_data(node)?);
+            disks.insert(node, world.stored_replica_data(node)?);
         }
         let stored = |group: GroupFacts| {
             let replicas = disks.iter_mut().filter_map(|(node, disk)| {
                 let mut data: ReplicaData = disk.remove(&group.range.id)?;
                 // A replica that hasn't applied a split yet still has the keys of the other half.
                 data.keys
-                    .retain(|key, _| group.range.covers(partition_point(world, key)));
+                    .retain(|key, _| group.range.covers(key_hash_position(world, key)));
                 Some((*node, data))
             });
             let data: BTreeMap<_, _> = replicas.collect();
@@ -205,7 +210,7 @@ impl<'a> PartitionChecks<'a> {
 
     fn applied_keys_in(&self, world: &World) -> Result<AppliedKeys> {
         let (mut keys, mut behind) = (AppliedKeys::default(), Vec::new());
-        for stored in Self::stored_groups(world)? {
+        for stored in Self::read_stored_partitions(world)? {
             let (range, newest) = (stored.group.range, stored.newest_replica());
             let applied = newest.map(|(_, data)| data.applied).unwrap_or_default();
             let last = stored
@@ -225,7 +230,7 @@ impl<'a> PartitionChecks<'a> {
         for operation in self.0.history.operations() {
             if behind
                 .iter()
-                .any(|range| range.covers(partition_point(world, &operation.key)))
+                .any(|range| range.covers(key_hash_position(world, &operation.key)))
             {
                 keys.pending.insert(operation.key.clone());
             }
@@ -252,7 +257,9 @@ impl<'a> PartitionChecks<'a> {
 
     pub(super) fn check_partitions_converged(&self) -> Verdict {
         let broken = |words: String| Err(Violation::new("convergence", words));
-        for stored in Self::stored_groups(&self.0.world).map_err(unreadable_disks_violation)? {
+        for stored in
+            Self::read_stored_partitions(&self.0.world).map_err(unreadable_disks_violation)?
+        {
             let id = stored.group.range.id;
             let Some((first, newest)) = stored.newest_replica() else {
                 return broken(format!("every replica of {id} has lost its data"));
@@ -285,9 +292,9 @@ impl<'a> PartitionChecks<'a> {
         Ok(())
     }
 
-    pub(super) fn partition_keys_behind(&self) -> Result<u64> {
+    pub(super) fn count_stale_key_copies(&self) -> Result<u64> {
         let (mut behind, empty) = (0, ReplicaData::default());
-        for stored in Self::stored_groups(&self.0.world)? {
+        for stored in Self::read_stored_partitions(&self.0.world)? {
             let newest = stored.newest_replica().map_or(&empty, |(_, data)| data);
             for member in stored.group.members() {
                 let data = stored.data.get(&member.node).unwrap_or(&empty);
@@ -320,7 +327,7 @@ impl<'a> PartitionChecks<'a> {
     }
 }
 
-fn partition_point(world: &World, key: &[u8]) -> PartitionId {
+fn key_hash_position(world: &World, key: &[u8]) -> PartitionId {
     PartitionId::of_key(key, world.leader_settings().partitions)
 }
 

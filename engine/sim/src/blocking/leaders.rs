@@ -7,7 +7,7 @@ use super::leader_checks::{LostWrite, PartitionChecks};
 use super::partition_report::PartitionReport;
 use super::planned;
 use super::request_options::OptionRules;
-use super::requests::RequestTerms;
+use super::requests::RequestParameters;
 use crate::base::text::{format_on_one_line, format_script_word};
 use crate::base::time::Pretty;
 use crate::causal::Context;
@@ -52,7 +52,8 @@ impl Cluster {
     /// Returns [`Error::Unavailable`] if there is still no leader after 10 election timeouts, and
     /// [`Error::InvalidArgument`] in leaderless mode.
     pub fn leader(&mut self, key: &[u8]) -> Result<NodeId> {
-        self.world.require_leaders("finding a key's leader")?;
+        self.world
+            .require_leader_based_mode("finding a key's leader")?;
         let from = self.now();
         let elected = self.run_until_some(|cluster| Ok(cluster.current_leader(key)));
         if self.now() > from {
@@ -72,7 +73,8 @@ impl Cluster {
     /// # Errors
     /// Same as [`Cluster::leader`]. Also returns [`Error::Unavailable`] if only the leader is running.
     pub fn follower(&mut self, key: &[u8]) -> Result<NodeId> {
-        self.world.require_leaders("finding a key's follower")?;
+        self.world
+            .require_leader_based_mode("finding a key's follower")?;
         let leader = self.leader(key)?;
         let group = self.running_group_for_key(key);
         let members = group.members().map(|member| member.node);
@@ -91,7 +93,8 @@ impl Cluster {
     /// # Errors
     /// Returns [`Error::InvalidArgument`] in leaderless mode.
     pub fn partitions(&self) -> Result<Vec<PartitionReport>> {
-        self.world.require_leaders("listing the partitions")?;
+        self.world
+            .require_leader_based_mode("listing the partitions")?;
         let groups = self.world.partition_groups(GroupDetail::Logs);
         let report = |group| PartitionReport::from_facts(group, self.mode());
         Ok(groups.iter().map(report).collect())
@@ -103,7 +106,8 @@ impl Cluster {
     /// # Errors
     /// Returns [`Error::InvalidArgument`] in leaderless mode.
     pub fn partition_of(&self, key: &[u8]) -> Result<PartitionReport> {
-        self.world.require_leaders("finding a key's partition")?;
+        self.world
+            .require_leader_based_mode("finding a key's partition")?;
         let group = self
             .world
             .group_for_key(&full_key(0, key), GroupDetail::Logs);
@@ -125,10 +129,10 @@ impl Cluster {
             )));
         }
         let line = || format!("split {}", format_script_word(key));
-        self.record_as_command(line, |cluster| cluster.split_now(key))
+        self.record_as_command(line, |cluster| cluster.split_and_wait(key))
     }
 
-    fn split_now(&mut self, key: &[u8]) -> Result<String> {
+    fn split_and_wait(&mut self, key: &[u8]) -> Result<String> {
         self.leader(key)?;
         let range = self.running_group_for_key(key).range;
         let (lower, upper) = range.halves().ok_or_else(|| {
@@ -159,13 +163,13 @@ impl Cluster {
     /// - [`Error::Unavailable`] if `to` is down or the partition has no leader. Nothing has changed.
     /// - [`Error::Ambiguous`] if `to` doesn't lead after 10 election timeouts. It may still take over.
     pub fn transfer(&mut self, key: &[u8], to: NodeId) -> Result<()> {
-        self.world.require_leaders("transfer")?;
+        self.world.require_leader_based_mode("transfer")?;
         self.pick_coordinator(Some(to))?;
         let line = || format!("transfer {} to {to}", format_script_word(key));
-        self.record_as_command(line, |cluster| cluster.transfer_now(key, to))
+        self.record_as_command(line, |cluster| cluster.transfer_and_wait(key, to))
     }
 
-    fn transfer_now(&mut self, key: &[u8], to: NodeId) -> Result<()> {
+    fn transfer_and_wait(&mut self, key: &[u8], to: NodeId) -> Result<()> {
         self.leader(key)?;
         let group = self.running_group_for_key(key);
         let id = group.range.id;
@@ -210,7 +214,7 @@ impl Cluster {
         Ok(Level::Count(replicas + 1))
     }
 
-    /// Like [`Cluster::as_line`], but if the call fails, the recorded script line expects that error, so that the
+    /// Like [`Cluster::record_as_line`], but if the call fails, the recorded script line expects that error, so that the
     /// replay script still passes.
     fn record_as_command<T>(
         &mut self,
@@ -270,14 +274,14 @@ impl Cluster {
                 return Ok(found);
             }
             planned::run_until(self, self.world.next_poll_time())?;
-            self.collect_finished();
+            self.record_finished_requests();
         }
     }
 
     /// Runs a new cluster until every node knows every leader. A network that allows no election is not an error.
     pub(super) fn await_first_leaders(&mut self) -> Result<()> {
         if self.mode().has_leaders() {
-            self.run_until_some(|cluster| Ok(cluster.world.leaders_are_known().then_some(())))?;
+            self.run_until_some(|cluster| Ok(cluster.world.are_all_leaders_known().then_some(())))?;
         }
         Ok(())
     }
@@ -322,7 +326,7 @@ impl Cluster {
     pub(super) fn normalize_leader_request(
         &self,
         kind: RequestKind,
-        terms: &RequestTerms<'_>,
+        terms: &RequestParameters<'_>,
     ) -> Result<RequestKind> {
         if !terms.to.is_empty() && (kind.writes() || terms.level == Level::Serial) {
             return Err(Error::invalid(format!(
@@ -385,7 +389,7 @@ impl Cluster {
     /// # Errors
     /// Same as [`Cluster::check_linearizable`].
     pub fn check_linearizable_with_stale_reads(&self) -> Verdict {
-        crate::check::linearizable(&self.history.with_stale_reads())
+        crate::check::linearizable(&self.history.with_stale_reads_allowed())
     }
 
     /// Lists the acknowledged writes that a leader-based cluster has lost, oldest first. In primary mode, these are the
@@ -395,7 +399,8 @@ impl Cluster {
     /// Returns [`InvalidArgument`](crate::Error::InvalidArgument) in leaderless mode, and
     /// [`Corruption`](crate::Error::Corruption) if a disk can't be read.
     pub fn lost_writes(&self) -> Result<Vec<LostWrite>> {
-        self.world.require_leaders("listing the lost writes")?;
+        self.world
+            .require_leader_based_mode("listing the lost writes")?;
         PartitionChecks(self).lost_writes()
     }
 }

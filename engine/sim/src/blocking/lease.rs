@@ -213,7 +213,7 @@ impl Cluster {
                 LeaseCall::Acquire => format!("the lease '{}' is not free", lease.name),
                 LeaseCall::Renew | LeaseCall::Release => describe_lost_lease(&lease),
             };
-            explain_conflict(error, words)
+            prefix_conflict_message(error, words)
         })?;
         Ok(Lease {
             token: match step {
@@ -290,7 +290,7 @@ fn describe_lost_lease(lease: &Lease) -> String {
 }
 
 /// Prefixes a conflict error's message with `words`, which explain what it means for the lease.
-fn explain_conflict(error: Error, words: String) -> Error {
+fn prefix_conflict_message(error: Error, words: String) -> Error {
     match error {
         Error::Conflict { detail } => Error::Conflict {
             detail: format!("{words}: {detail}"),

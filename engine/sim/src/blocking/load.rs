@@ -104,7 +104,7 @@ impl LoadPlan {
         let nodes = cluster.nodes();
         let before: Vec<u64> = nodes
             .iter()
-            .map(|node| cluster.world.operations(*node))
+            .map(|node| cluster.world.storage_operation_count(*node))
             .collect();
         let (ok, errors, latency) = match self.rate {
             0 => self.run_closed_loop(cluster)?,
@@ -113,7 +113,7 @@ impl LoadPlan {
         let done: Vec<u64> = nodes
             .iter()
             .zip(before)
-            .map(|(node, before)| cluster.world.operations(*node) - before)
+            .map(|(node, before)| cluster.world.storage_operation_count(*node) - before)
             .collect();
         let total = done.iter().sum::<u64>().max(1) as f64;
         let shares: BTreeMap<_, _> = nodes
@@ -134,7 +134,7 @@ impl LoadPlan {
         let mut client = LoadClient::new(cluster, self);
         let (mut ok, mut errors) = (0, 0);
         for _ in 0..self.operations {
-            let (ticket, number) = client.start(cluster, self);
+            let (ticket, number) = client.start_next_request(cluster, self);
             match ticket.and_then(|ticket| cluster.wait(ticket)) {
                 Ok(read) => {
                     ok += 1;
@@ -164,7 +164,7 @@ impl LoadPlan {
         for turn in 0..self.operations {
             let at = begin.after(Duration::from_nanos(turn * 1_000_000_000 / rate));
             super::planned::run_until(cluster, at.max(cluster.now()))?;
-            match client.start(cluster, self).0 {
+            match client.start_next_request(cluster, self).0 {
                 Ok(ticket) => tickets.push_back(ticket),
                 Err(error @ (Error::Closed | Error::PartFailed { .. })) => return Err(error),
                 Err(_) => refused += 1,
@@ -256,7 +256,11 @@ impl LoadClient {
     }
 
     /// Starts the next request on the next node that is up, or from the next region. Returns the request's ticket and the number of its key.
-    fn start(&mut self, cluster: &mut Cluster, plan: &LoadPlan) -> (Result<Ticket>, u64) {
+    fn start_next_request(
+        &mut self,
+        cluster: &mut Cluster,
+        plan: &LoadPlan,
+    ) -> (Result<Ticket>, u64) {
         let hot = self.rng.chance(plan.hot);
         let number = if hot { 0 } else { self.rng.below(plan.keys) };
         let key = format!("{}{number}", plan.prefix).into_bytes();
@@ -266,11 +270,11 @@ impl LoadClient {
         let mut source = WorkloadSource::at_node(step.map(after));
         self.turn += step.unwrap_or(0) + 1;
         if cluster.world.services.router().is_in_use() {
-            source = WorkloadSource::rotating_region(cluster, self.sent);
+            source = WorkloadSource::round_robin_region(cluster, self.sent);
             self.sent += 1;
         }
         let is_read = self.rng.chance(plan.reads);
-        let ticket = source.send(cluster, |cluster, via| {
+        let ticket = source.start_request(cluster, |cluster, via| {
             if is_read {
                 let get = GetOptions {
                     via,
@@ -279,8 +283,8 @@ impl LoadClient {
                 cluster.start_get(&key, &get)
             } else {
                 // A context would make a register's write conditional, and a custom node can't use one.
-                let sends_context = !cluster.tables.of(&[]).is_of_registers()
-                    && OptionRules(cluster).nodes_receive_options();
+                let sends_context = !cluster.tables.table_for_key(&[]).is_of_registers()
+                    && OptionRules(cluster).can_nodes_see_options();
                 let put = PutOptions {
                     via,
                     context: self

@@ -89,10 +89,10 @@ impl Cluster {
             return self.partition_members(full);
         }
         let key = crate::node::client_key(full);
-        if let Some(parts) = self.world.own_parts() {
+        if let Some(parts) = self.world.custom_parts() {
             parts.retry_placement(key);
         }
-        let replication = self.tables.of(full).replication;
+        let replication = self.tables.table_for_key(full).replication;
         let copies = self.world.topology_view().copies(full, replication);
         self.placement.owners(key, copies)
     }
@@ -122,16 +122,19 @@ impl Cluster {
         let full = full_key(self.table(table)?, key);
         let wall = self.world.wall(node)?;
         if self.mode().has_leaders() {
-            let state = self.world.partition_key(node, &full)?.unwrap_or_default();
+            let state = self
+                .world
+                .applied_key_state(node, &full)?
+                .unwrap_or_default();
             return Ok(state.value_at(wall).cloned().into_iter().collect());
         }
-        let of = self.tables.of(&full);
+        let of = self.tables.table_for_key(&full);
         if of.is_of_registers() {
             let accepted = self.world.acceptor(node, &full)?;
             return Ok(accepted.state.value_at(wall).cloned().into_iter().collect());
         }
         match of.policy {
-            Policy::Crdt(_) => of.shown(&self.world.cell(node, &full)?, wall),
+            Policy::Crdt(_) => of.visible_values(&self.world.cell(node, &full)?, wall),
             _ => Ok(self.world.cell(node, &full)?.values(wall)),
         }
     }
@@ -168,7 +171,7 @@ impl Cluster {
     /// Same as [`Cluster::holds_registers`]. Also returns [`Error::Corruption`](crate::Error::Corruption) if a disk
     /// can't be read.
     pub fn acceptors(&self, key: &[u8], table: Option<&str>) -> Result<Vec<(NodeId, Acceptor)>> {
-        self.world.require_leaderless("reading Paxos state")?;
+        self.world.require_leaderless_mode("reading Paxos state")?;
         let full = full_key(self.table(table)?, key);
         let owners = self.owners_in(key, table)?;
         let of = |node| Ok((node, self.world.acceptor(node, &full)?));
@@ -189,13 +192,14 @@ impl Cluster {
     /// # Errors
     /// Returns [`Error::InvalidArgument`] if the joining node is already a member, the leaving node isn't a member, the
     /// sample is too large or the cluster isn't leaderless.
-    pub fn estimate_movement(
+    pub fn estimate_data_movement(
         &self,
         change: &TopologyChange,
         kind: PlacementKind,
         keys: u64,
     ) -> Result<Movement> {
-        self.world.require_leaderless("estimating key movement")?;
+        self.world
+            .require_leaderless_mode("estimating key movement")?;
         if self.config.leaders.regions.is_multi_region() {
             return Err(crate::ring::RegionalPlacement::fixed_membership_error());
         }
@@ -216,7 +220,8 @@ impl Cluster {
     /// # Errors
     /// Returns [`Error::InvalidArgument`] if the sample is too large or the cluster isn't leaderless.
     pub fn balance(&self, keys: u64) -> Result<Balance> {
-        self.world.require_leaderless("measuring key balance")?;
+        self.world
+            .require_leaderless_mode("measuring key balance")?;
         Ok(balance(self.placement(), checked_sample_keys(keys)?))
     }
 }
@@ -236,14 +241,14 @@ fn checked_sample_keys(keys: u64) -> Result<impl Iterator<Item = Vec<u8>>> {
 }
 
 impl Cluster {
-    /// The old name of [`Self::estimate_movement`].
-    #[deprecated(since = "0.2.0", note = "renamed to `estimate_movement`")]
+    /// The old name of [`Self::estimate_data_movement`].
+    #[deprecated(since = "0.2.0", note = "renamed to `estimate_data_movement`")]
     pub fn weigh(
         &self,
         change: &TopologyChange,
         kind: PlacementKind,
         keys: u64,
     ) -> Result<Movement> {
-        self.estimate_movement(change, kind, keys)
+        self.estimate_data_movement(change, kind, keys)
     }
 }

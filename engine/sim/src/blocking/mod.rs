@@ -70,7 +70,7 @@ pub use policy::Conflict;
 pub use region_report::{RegionReport, RegionStatus};
 pub use regions::RegionsHandle;
 #[doc(hidden)]
-pub use request_options::check_write_mode;
+pub use request_options::check_write_level_for_mode;
 pub use routing::{BalancerHandle, ClientsHandle, MetadataHandle};
 pub use service_checks::ServiceCheck;
 pub use setting_spec::{

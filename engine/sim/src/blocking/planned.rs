@@ -7,17 +7,17 @@ use std::collections::VecDeque;
 
 use super::cluster::Cluster;
 use crate::base::limits::PLANNED_MAX;
-use crate::base::time::{Mono, clock};
+use crate::base::time::{Mono, format_instant};
 use crate::sim::SettleDetector;
 use crate::{Error, Result};
 
-type PlannedAct = Box<dyn FnOnce(&mut Cluster) -> Result<()> + Send + Sync>;
+type ScheduledAction = Box<dyn FnOnce(&mut Cluster) -> Result<()> + Send + Sync>;
 
 /// The scheduled actions, earliest first.
 #[derive(Default)]
-pub(super) struct PlannedActs(VecDeque<(Mono, PlannedAct)>);
+pub(super) struct ScheduledActions(VecDeque<(Mono, ScheduledAction)>);
 
-impl fmt::Debug for PlannedActs {
+impl fmt::Debug for ScheduledActions {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_list()
             .entries(self.0.iter().map(|(at, _)| at))
@@ -25,8 +25,8 @@ impl fmt::Debug for PlannedActs {
     }
 }
 
-impl PlannedActs {
-    pub(super) fn add(&mut self, at: Mono, act: PlannedAct) -> Result<()> {
+impl ScheduledActions {
+    pub(super) fn add(&mut self, at: Mono, act: ScheduledAction) -> Result<()> {
         if self.0.len() == PLANNED_MAX {
             return Err(Error::invalid(format!(
                 "{PLANNED_MAX} actions are already scheduled; advance the time first"
@@ -37,12 +37,12 @@ impl PlannedActs {
         Ok(())
     }
 
-    fn take_before(&mut self, until: Mono) -> Option<(Mono, PlannedAct)> {
+    fn take_before(&mut self, until: Mono) -> Option<(Mono, ScheduledAction)> {
         self.0.pop_front_if(|(at, _)| *at < until)
     }
 }
 
-fn run_action(cluster: &mut Cluster, (at, act): (Mono, PlannedAct)) -> Result<()> {
+fn run_action(cluster: &mut Cluster, (at, act): (Mono, ScheduledAction)) -> Result<()> {
     cluster.world.run_until(at)?;
     // Don't record the action: the journal already has the line that scheduled it.
     cluster.journal.begin_unrecorded();
@@ -51,7 +51,7 @@ fn run_action(cluster: &mut Cluster, (at, act): (Mono, PlannedAct)) -> Result<()
     struck.map_err(|error| {
         Error::invalid(format!(
             "the action scheduled for {} failed: {error}",
-            clock(at)
+            format_instant(at)
         ))
     })
 }

@@ -4,7 +4,7 @@ use core::fmt;
 use core::time::Duration;
 
 use super::cluster::Cluster;
-use crate::base::time::{Mono, Pretty, clock};
+use crate::base::time::{Mono, Pretty, format_instant};
 use crate::check::{OUTAGE_MIN, Operation, Outcome};
 use crate::node::RegionId;
 use crate::{Code, NodeId, Result};
@@ -47,7 +47,7 @@ pub struct RegionStatus {
 }
 
 /// A failed condition is a normal response from a store that is working.
-fn store_was_available(write: &Operation) -> bool {
+fn was_store_available(write: &Operation) -> bool {
     matches!(
         write.outcome,
         Outcome::Done(_) | Outcome::Failed(Code::Conflict)
@@ -69,7 +69,7 @@ impl RegionReport {
             });
             let (served, failed): (Vec<_>, Vec<_>) = writes
                 .map(|(_, it)| it)
-                .partition(|it| store_was_available(it));
+                .partition(|it| was_store_available(it));
             let last_bad = failed.iter().map(|it| it.called).max().max(failed_at);
             let later = served.iter().filter(|it| Some(it.called) >= last_bad);
             let recovered_at = later.filter_map(|it| it.ended).min();
@@ -79,8 +79,10 @@ impl RegionReport {
                 region,
                 running: nodes.iter().filter(|node| cluster.is_up(**node)).count(),
                 nodes,
-                is_isolated: monitor.isolated().contains(&region),
-                is_standby: monitor.active().is_some_and(|active| active != region),
+                is_isolated: monitor.isolated_regions().contains(&region),
+                is_standby: monitor
+                    .active_region()
+                    .is_some_and(|active| active != region),
                 served_by: monitor.serving_region(region),
                 failed_writes: failed.len(),
                 recovery: recovered_at.zip(failed_at).map(|(to, from)| to.since(from)),
@@ -118,7 +120,7 @@ impl fmt::Display for RegionReport {
             }
         }
         if let Some((region, at)) = self.failure {
-            writeln!(f, "last failure     {region} at {}", clock(at))?;
+            writeln!(f, "last failure     {region} at {}", format_instant(at))?;
             let mut label = "time to recover";
             for status in &self.regions {
                 let recovery = match (status.recovery, status.failed_writes) {

@@ -17,7 +17,7 @@ impl RegionsHandle<'_> {
     ///
     /// # Errors
     /// See [`RegionsHandle`].
-    pub fn send_from(&mut self, region: RegionId) -> Result<()> {
+    pub fn set_client_region(&mut self, region: RegionId) -> Result<()> {
         self.nodes(region)?;
         self.0.world.services.client_region = region;
         self.0.journal.record_line(|| format!("from {region}"));
@@ -29,7 +29,7 @@ impl RegionsHandle<'_> {
     /// # Errors
     /// See [`RegionsHandle`].
     pub fn nodes(&self, region: RegionId) -> Result<Vec<NodeId>> {
-        self.require_regions()?;
+        self.require_multi_region()?;
         let regions = self.0.config.leaders.regions;
         let mut nodes = self.0.nodes();
         nodes.retain(|node| regions.region_of(*node) == region);
@@ -71,7 +71,14 @@ impl RegionsHandle<'_> {
     /// See [`RegionsHandle`].
     pub fn isolate(&mut self, region: RegionId) -> Result<()> {
         self.nodes(region)?;
-        let mut isolated = self.0.world.services.router().regions.isolated().clone();
+        let mut isolated = self
+            .0
+            .world
+            .services
+            .router()
+            .regions
+            .isolated_regions()
+            .clone();
         isolated.insert(region);
         let groups = isolated.iter().map(|region| self.nodes(*region));
         let groups = groups.collect::<Result<Vec<_>>>()?;
@@ -88,7 +95,7 @@ impl RegionsHandle<'_> {
     pub fn restart(&mut self, region: RegionId) -> Result<()> {
         let mut nodes = self.nodes(region)?;
         nodes.retain(|node| !self.0.is_up(*node));
-        self.0.as_line(
+        self.0.record_as_line(
             || format!("restart {region}"),
             |cluster| nodes.into_iter().try_for_each(|node| cluster.restart(node)),
         )
@@ -104,7 +111,7 @@ impl RegionsHandle<'_> {
         self.nodes(region)?;
         let world = &mut self.0.world;
         let monitor = &world.services.router().regions;
-        if monitor.active().is_none() {
+        if monitor.active_region().is_none() {
             return Err(Error::invalid(format!(
                 "promote needs mode=primary, because with mode={} every region is active",
                 self.0.config.leaders.mode
@@ -128,11 +135,11 @@ impl RegionsHandle<'_> {
     /// # Errors
     /// See [`RegionsHandle`] and [`Cluster::outcome`].
     pub fn report(&self) -> Result<RegionReport> {
-        self.require_regions()?;
+        self.require_multi_region()?;
         RegionReport::new(self.0)
     }
 
-    fn require_regions(&self) -> Result<()> {
+    fn require_multi_region(&self) -> Result<()> {
         match self.0.config.leaders.regions.is_multi_region() {
             true => Ok(()),
             false => Err(Error::invalid(
@@ -149,7 +156,8 @@ impl RegionsHandle<'_> {
     ) -> Result<()> {
         let nodes = self.nodes(region)?;
         let line = || format!("{verb} {region}");
-        self.0.as_line(line, |cluster| fault(cluster, nodes))?;
+        self.0
+            .record_as_line(line, |cluster| fault(cluster, nodes))?;
         drop_outbound_messages(&mut self.0.world, region);
         self.0.region_failure = Some((region, self.0.now()));
         Ok(())

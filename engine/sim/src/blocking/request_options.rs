@@ -36,7 +36,7 @@ impl OptionRules<'_> {
         let Some(context) = &options.context else {
             return Ok(kind);
         };
-        if self.0.tables.of(&[table]).is_of_registers() {
+        if self.0.tables.table_for_key(&[table]).is_of_registers() {
             let (mut conditions, edit) = match kind {
                 RequestKind::Put { value, .. } => (Vec::new(), Edit::Put(value)),
                 RequestKind::Delete { .. } => (Vec::new(), Edit::Delete),
@@ -82,7 +82,7 @@ impl OptionRules<'_> {
         if mode.has_leaders() {
             let members = &self.0.topology().members;
             let has_zones = members.iter().any(|member| member.zone != members[0].zone);
-            check_write_mode(level, mode, has_zones)?;
+            check_write_level_for_mode(level, mode, has_zones)?;
         }
         let commit_suffices = mode == ReplicationMode::Raft
             && owners_needed(level, replication) <= owners_needed(Level::Quorum, replication);
@@ -121,7 +121,7 @@ impl OptionRules<'_> {
                 "to= doesn't apply to a scan with mode=leaderless, which asks every node; remove it, or get each key",
             ));
         }
-        if self.0.tables.of(&[table]).is_of_registers() {
+        if self.0.tables.table_for_key(&[table]).is_of_registers() {
             return Ok(match level {
                 Level::LocalSerial if !is_scan && may_be_stale => level,
                 Level::LocalSerial if !is_scan => Level::Serial,
@@ -140,18 +140,18 @@ impl OptionRules<'_> {
 
     /// Returns a table's current replication factor, which a topology change may have altered.
     pub(super) fn replication_factor(&self, table: TableId) -> usize {
-        let initial = self.0.tables.of(&[table]).replication;
+        let initial = self.0.tables.table_for_key(&[table]).replication;
         self.0.world.topology_view().copies(&[table], initial)
     }
 
     /// Returns whether the nodes see a request's options. A custom node in Python or Java doesn't.
-    pub(super) fn nodes_receive_options(&self) -> bool {
-        let parts = self.0.world.own_parts();
+    pub(super) fn can_nodes_see_options(&self) -> bool {
+        let parts = self.0.world.custom_parts();
         parts.is_none_or(|parts| parts.nodes_receive_options())
     }
 
     fn check_custom_node_options(&self, level_name: &str, options: &PutOptions) -> Result<()> {
-        if self.nodes_receive_options() {
+        if self.can_nodes_see_options() {
             return Ok(());
         }
         let given = [
@@ -189,7 +189,11 @@ fn unused_context_error() -> Error {
 
 /// Rejects a write level whose guarantee `mode` can't give. `has_zones` says whether there are several zones.
 #[doc(hidden)]
-pub fn check_write_mode(mut level: Level, mode: ReplicationMode, has_zones: bool) -> Result<()> {
+pub fn check_write_level_for_mode(
+    mut level: Level,
+    mode: ReplicationMode,
+    has_zones: bool,
+) -> Result<()> {
     let advice = match level {
         Level::Serial | Level::LocalSerial if mode == ReplicationMode::Primary => {
             "a primary doesn't use consensus; use wait= to wait for replicas, or use mode=raft"

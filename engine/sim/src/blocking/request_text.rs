@@ -1,7 +1,7 @@
 //! Formats requests and responses for the trace.
 
 use crate::check::describe_cas;
-use crate::node::contents::shown;
+use crate::node::contents::display_bytes;
 use crate::node::service_call::describe_call;
 use crate::node::{Answer, Request, RequestKind};
 use crate::ring::{Member, TopologyChange};
@@ -15,10 +15,10 @@ pub(super) fn format_request(request: &Request) -> String {
     if let Some(call) = describe_call(&request.key, conditions) {
         return call;
     }
-    let key = shown(request.key.get(1..).unwrap_or_default());
+    let key = display_bytes(request.key.get(1..).unwrap_or_default());
     match &request.kind {
         RequestKind::Get => format!("get {key}"),
-        RequestKind::Put { value, .. } => format!("put {key} {}", shown(value)),
+        RequestKind::Put { value, .. } => format!("put {key} {}", display_bytes(value)),
         RequestKind::Delete { .. } => format!("delete {key}"),
         RequestKind::Update(change) => format!("update {key} {change}"),
         RequestKind::Remove { part, .. } => format!("update {key} {part}"),
@@ -44,7 +44,7 @@ pub(super) fn format_values(answer: &Answer) -> String {
         [] => "(nothing)".to_owned(),
         values => values
             .iter()
-            .map(|value| shown(value))
+            .map(|value| display_bytes(value))
             .collect::<Vec<_>>()
             .join(", "),
     }

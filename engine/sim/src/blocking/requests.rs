@@ -13,7 +13,7 @@ use super::load::{LoadPlan, LoadReport};
 use super::options::{Context, Cursor, GetOptions, PutOptions, Read, Scan, Ticket};
 use super::request_options::{OptionRules, is_delete};
 use super::request_text::{format_ok, format_request, format_values};
-use super::tickets::{OpenRequest, TicketEnd};
+use super::tickets::{OpenRequest, TicketResult};
 use crate::base::id::RequestId;
 use crate::base::limits::{BATCH_KEYS_MAX, RUN_SECONDS_MAX, TICKETS_MAX};
 use crate::causal::{self, Token};
@@ -133,7 +133,7 @@ impl Cluster {
     /// Returns [`Error::InvalidArgument`] if the plan exceeds a limit, and [`Error::Closed`] if the cluster is stopped
     /// during the call. Failed requests are counted in the report instead of being returned as errors.
     pub fn load(&mut self, plan: &LoadPlan) -> Result<LoadReport> {
-        self.as_line(|| plan.to_string(), |cluster| plan.run(cluster))
+        self.record_as_line(|| plan.to_string(), |cluster| plan.run(cluster))
     }
 
     /// Reads several keys concurrently. Each read succeeds or fails independently.
@@ -142,7 +142,7 @@ impl Cluster {
     /// Returns [`Error::TooLarge`] for more than [`BATCH_KEYS_MAX`] keys, and [`Error::Closed`] if the cluster was
     /// stopped.
     pub fn get_many(&mut self, keys: &[&[u8]], options: &GetOptions) -> Result<Vec<Result<Read>>> {
-        check_batch(keys.len())?;
+        check_batch_size(keys.len())?;
         let tickets: Vec<_> = keys
             .iter()
             .map(|key| self.start_get(key, options))
@@ -162,7 +162,7 @@ impl Cluster {
         pairs: &[(&[u8], &[u8])],
         options: &PutOptions,
     ) -> Result<Vec<Result<Context>>> {
-        check_batch(pairs.len())?;
+        check_batch_size(pairs.len())?;
         let mut tickets = Vec::with_capacity(pairs.len());
         for (key, value) in pairs {
             tickets.push(self.start_put(key, value, options));
@@ -188,8 +188,8 @@ impl Cluster {
         options: &GetOptions,
     ) -> Result<Scan> {
         let ticket = self.start_scan(from, to, limit, cursor, options)?;
-        match self.finish(ticket)? {
-            TicketEnd::Scan(scan) => scan,
+        match self.run_until_finished(ticket)? {
+            TicketResult::Scan(scan) => scan,
             _ => Err(Error::invalid("this request is not a scan")),
         }
     }
@@ -249,7 +249,7 @@ impl Cluster {
     ) -> Result<Ticket> {
         let table = self.table(options.table.as_deref())?;
         let kind = OptionRules(self).apply_write_options(table, key, kind, options)?;
-        let terms = RequestTerms {
+        let terms = RequestParameters {
             table,
             via: options.via,
             level: OptionRules(self).write_level(table, &kind, options.write)?,
@@ -266,7 +266,7 @@ impl Cluster {
             context: context.cloned(),
             ..options.clone()
         });
-        let ticket = self.start(key, kind, terms, options.token.map(Token), options.ttl)?;
+        let ticket = self.start_request(key, kind, terms, options.token.map(Token), options.ttl)?;
         self.journal.record_request(ticket, key, noted);
         Ok(ticket)
     }
@@ -280,7 +280,7 @@ impl Cluster {
         let noted = self
             .journal
             .copy_if_recording(&RequestKind::Get, || options.to_put_options());
-        let ticket = self.start(key, RequestKind::Get, terms, None, None)?;
+        let ticket = self.start_request(key, RequestKind::Get, terms, None, None)?;
         self.journal.record_request(ticket, key, noted);
         Ok(ticket)
     }
@@ -290,9 +290,9 @@ impl Cluster {
         &self,
         kind: &RequestKind,
         options: &'a GetOptions,
-    ) -> Result<RequestTerms<'a>> {
+    ) -> Result<RequestParameters<'a>> {
         let table = self.table(options.table.as_deref())?;
-        Ok(RequestTerms {
+        Ok(RequestParameters {
             table,
             via: options.via,
             level: OptionRules(self).read_level(table, kind, options)?,
@@ -363,7 +363,7 @@ pub(super) fn submit_to_node(
     world.submit(via, request, format_request, render)
 }
 
-fn check_batch(keys: usize) -> Result<()> {
+fn check_batch_size(keys: usize) -> Result<()> {
     if keys <= BATCH_KEYS_MAX {
         return Ok(());
     }
@@ -376,7 +376,7 @@ fn check_batch(keys: usize) -> Result<()> {
 
 /// The parameters that all kinds of request have in common.
 #[derive(Debug)]
-pub(super) struct RequestTerms<'a> {
+pub(super) struct RequestParameters<'a> {
     pub(super) table: TableId,
     pub(super) via: Option<NodeId>,
     pub(super) level: Level,
@@ -388,11 +388,11 @@ pub(super) struct RequestTerms<'a> {
 }
 
 impl Cluster {
-    pub(super) fn start(
+    pub(super) fn start_request(
         &mut self,
         key: &[u8],
         kind: RequestKind,
-        terms: RequestTerms<'_>,
+        terms: RequestParameters<'_>,
         token: Option<Token>,
         ttl: Option<Duration>,
     ) -> Result<Ticket> {
@@ -404,7 +404,7 @@ impl Cluster {
         &mut self,
         key: Bytes,
         mut kind: RequestKind,
-        terms: RequestTerms<'_>,
+        terms: RequestParameters<'_>,
         token: Option<Token>,
         ttl: Option<Duration>,
     ) -> Result<Ticket> {
@@ -445,10 +445,10 @@ impl Cluster {
             None if uses_services => NodeId(region.0),
             chosen => self.pick_coordinator(chosen)?,
         };
-        if self.world.own_parts().is_some() && !matches!(kind, RequestKind::Scan { .. }) {
+        if self.world.custom_parts().is_some() && !matches!(kind, RequestKind::Scan { .. }) {
             // Reject a key that a custom placement can't place. In flight, it would fail whichever call is waiting.
             self.owners_of_prefixed_key(&key);
-            self.world.running()?;
+            self.world.check_not_stopped()?;
         }
         let session = terms
             .session
@@ -460,13 +460,14 @@ impl Cluster {
         let session_token = session_token.unwrap_or_default();
         let kind = with_session_context(kind, session.is_some(), &session_token);
         let asked = to_history_entry(&kind).map(|asked| match has_leaders {
-            true => as_register_change(asked),
+            true => to_unconditional_cas(asked),
             false => asked,
         });
         if matches!(kind, RequestKind::Scan { .. }) {
             self.scanned.extend(key.first());
         }
-        let expires = kind.writes() && (ttl.is_some() || self.tables.of(&key).ttl.is_some());
+        let expires =
+            kind.writes() && (ttl.is_some() || self.tables.table_for_key(&key).ttl.is_some());
         // The history doesn't record a removal's context, so the checkers can't tell which versions it removed.
         let by_context = matches!(kind, RequestKind::Remove { .. });
         let called = self.world.now();
@@ -511,12 +512,14 @@ impl Cluster {
             })?),
         };
         if let Some(number) = place.filter(|_| terms.is_cached) {
-            self.history.mark_cached(number);
+            self.history.mark_cached_read(number);
         }
         if let Some(number) = place.filter(|_| self.world.services.router().is_in_use()) {
-            self.history.set_region(number, region);
+            self.history.set_client_region(number, region);
         }
-        let span = ttl.or(self.tables.of(&key).ttl).filter(|_| expires);
+        let span = ttl
+            .or(self.tables.table_for_key(&key).ttl)
+            .filter(|_| expires);
         if let Some((number, span)) = place.zip(span) {
             let is_default = ttl.is_none();
             self.history.set_ttl(number, WriteTtl { span, is_default });
@@ -541,10 +544,10 @@ impl Cluster {
     /// Returns the request's error if it failed, [`Error::InvalidArgument`] if the ticket was already awaited, and
     /// [`Error::Closed`] if the cluster is stopped during the call.
     pub fn wait(&mut self, ticket: Ticket) -> Result<Read> {
-        match self.finish(ticket)? {
-            TicketEnd::Read(read) => read,
-            TicketEnd::Scan(_) => Err(Error::invalid("this request is a scan")),
-            TicketEnd::Service(_) => {
+        match self.run_until_finished(ticket)? {
+            TicketResult::Read(read) => read,
+            TicketResult::Scan(_) => Err(Error::invalid("this request is a scan")),
+            TicketResult::Service(_) => {
                 Err(Error::invalid("this request is a command of the services"))
             }
         }
@@ -553,37 +556,37 @@ impl Cluster {
     /// Returns the result of a single-key request if it has finished, without advancing time. As with
     /// [`Cluster::wait`], the result is returned only once.
     pub fn poll(&mut self, ticket: Ticket) -> Option<Result<Read>> {
-        self.collect_finished();
+        self.record_finished_requests();
         if !matches!(
             self.tickets.ended.get(&ticket),
-            Some((TicketEnd::Read(_), _))
+            Some((TicketResult::Read(_), _))
         ) {
             return None;
         }
-        let (TicketEnd::Read(read), took) = self.tickets.ended.remove(&ticket)? else {
+        let (TicketResult::Read(read), took) = self.tickets.ended.remove(&ticket)? else {
             return None;
         };
         self.tickets.took = Some(took);
-        let outcome = TicketEnd::Read(read);
+        let outcome = TicketResult::Read(read);
         self.record_completion(ticket, &outcome);
         match outcome {
-            TicketEnd::Read(read) => Some(read),
-            TicketEnd::Scan(_) | TicketEnd::Service(_) => None,
+            TicketResult::Read(read) => Some(read),
+            TicketResult::Scan(_) | TicketResult::Service(_) => None,
         }
     }
 
-    fn record_completion(&mut self, ticket: Ticket, ended: &TicketEnd) {
+    fn record_completion(&mut self, ticket: Ticket, ended: &TicketResult) {
         match ended {
-            TicketEnd::Read(Ok(read)) => self.journal.record_response(ticket, &read.context),
-            TicketEnd::Read(Err(_)) | TicketEnd::Scan(_) | TicketEnd::Service(_) => {
+            TicketResult::Read(Ok(read)) => self.journal.record_response(ticket, &read.context),
+            TicketResult::Read(Err(_)) | TicketResult::Scan(_) | TicketResult::Service(_) => {
                 self.journal.record_response(ticket, &Context::default());
             }
         }
     }
 
-    pub(super) fn finish(&mut self, ticket: Ticket) -> Result<TicketEnd> {
+    pub(super) fn run_until_finished(&mut self, ticket: Ticket) -> Result<TicketResult> {
         loop {
-            self.collect_finished();
+            self.record_finished_requests();
             if let Some((ended, took)) = self.tickets.ended.remove(&ticket) {
                 self.tickets.took = Some(took);
                 self.record_completion(ticket, &ended);
@@ -616,27 +619,27 @@ impl Cluster {
     }
 
     /// Records the results of the requests that have finished since the last call.
-    pub(super) fn collect_finished(&mut self) {
+    pub(super) fn record_finished_requests(&mut self) {
         let view = self.world.topology_view();
         if !Arc::ptr_eq(&self.placement, &view.owners) {
             self.placement = Arc::clone(&view.owners);
         }
         self.history.skew.append(&mut self.world.skew);
-        super::data_services::collect_replies(self);
+        super::data_services::record_finished_commands(self);
         for (id, ended) in self.world.take_ended() {
-            let (ticket, last_node) = (Ticket(id), self.world.services.take_last_node(id));
+            let (ticket, last_node) = (Ticket(id), self.world.services.take_last_attempt_node(id));
             let Some(open) = self.tickets.open.remove(&ticket) else {
                 continue;
             };
             if let Some(place) = open.place {
                 self.history.close(place, ended.at, &ended.result);
                 if let Some(node) = last_node {
-                    self.history.set_via(place, node);
+                    self.history.set_coordinator(place, node);
                 }
                 if let Err(Error::Ambiguous { detail }) = &ended.result
                     && detail.ends_with(crate::sim::COORDINATOR_CRASHED)
                 {
-                    self.history.mark_lost_coordinator(place);
+                    self.history.mark_coordinator_crashed(place);
                 }
             }
             if let (Some(session), Ok(answer)) = (open.session, &ended.result) {
@@ -644,9 +647,9 @@ impl Cluster {
                     .merge_context(session, &open.key, &answer.context);
             }
             let end = match open.scans {
-                true => TicketEnd::Scan(ended.result.map(scan_page_from_answer)),
-                false => TicketEnd::Read(ended.result.map(|answer| Read {
-                    context: match self.tables.of(&open.key).is_of_registers() {
+                true => TicketResult::Scan(ended.result.map(scan_page_from_answer)),
+                false => TicketResult::Read(ended.result.map(|answer| Read {
+                    context: match self.tables.table_for_key(&open.key).is_of_registers() {
                         // A condition sees a register without a value as version 0.
                         true if open.deletes => Context::for_register(&open.key, 0),
                         true => Context::for_register(&open.key, answer.version),
@@ -698,7 +701,7 @@ fn with_session_context(
 }
 
 /// Records a put or a delete as a compare-and-set without conditions, which is how a leader executes it.
-fn as_register_change(asked: Asked) -> Asked {
+fn to_unconditional_cas(asked: Asked) -> Asked {
     let edit = match asked {
         Asked::Put { value, .. } => Edit::Put(value),
         Asked::Delete { .. } => Edit::Delete,

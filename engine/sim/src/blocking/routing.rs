@@ -60,7 +60,7 @@ impl BalancerHandle<'_> {
     fn set_running(&mut self, is_up: bool) -> Result<()> {
         let balancer = self.0.world.services.router_mut().balancer.as_mut();
         balancer.ok_or_else(no_balancer_error)?.set_running(is_up);
-        record_fault(self.0, "balancer", "load balancer", is_up);
+        record_kill_or_restart(self.0, "balancer", "load balancer", is_up);
         Ok(())
     }
 }
@@ -111,20 +111,20 @@ impl MetadataHandle<'_> {
     ///
     /// # Errors
     /// Same as [`MetadataHandle::state`].
-    pub fn forget(&mut self) -> Result<()> {
-        self.service()?.forget_map();
+    pub fn discard_client_map(&mut self) -> Result<()> {
+        self.service_mut()?.forget_map();
         self.0.world.note("clients: lose their partition map");
         self.0.journal.record_line(|| "metadata forget".to_owned());
         Ok(())
     }
 
     fn set_running(&mut self, is_up: bool) -> Result<()> {
-        self.service()?.set_running(is_up);
-        record_fault(self.0, "metadata", "metadata service", is_up);
+        self.service_mut()?.set_running(is_up);
+        record_kill_or_restart(self.0, "metadata", "metadata service", is_up);
         Ok(())
     }
 
-    fn service(&mut self) -> Result<&mut MetadataService> {
+    fn service_mut(&mut self) -> Result<&mut MetadataService> {
         let metadata = self.0.world.services.router_mut().metadata.as_mut();
         metadata.ok_or_else(no_metadata_error)
     }
@@ -165,7 +165,7 @@ impl ClientsHandle<'_> {
     }
 }
 
-fn record_fault(cluster: &mut Cluster, verb: &str, service: &str, is_up: bool) {
+fn record_kill_or_restart(cluster: &mut Cluster, verb: &str, service: &str, is_up: bool) {
     let (fault, event) = match is_up {
         true => ("restart", "restarts"),
         false => ("kill", "crashes"),

@@ -10,7 +10,7 @@ use super::data_services::ServicesHandle;
 use super::leader_checks::PartitionChecks;
 use crate::base::time::ExactMicros;
 use crate::check::{NOT_DECIDED, Verdict, Violation};
-use crate::node::contents::shown;
+use crate::node::contents::display_bytes;
 use crate::node::service_call::extract_indexed_field;
 use crate::{Error, Result};
 
@@ -53,7 +53,7 @@ impl ServicesHandle<'_> {
     /// # Errors
     /// Returns [`Error::InvalidArgument`] if the cluster doesn't use Raft, if there is nothing to check, or if `within`
     /// is given for a property that waiting can't repair.
-    pub fn check(
+    pub fn check_within(
         &mut self,
         check: ServiceCheck,
         within: Duration,
@@ -63,7 +63,7 @@ impl ServicesHandle<'_> {
                 "within= doesn't apply to this check, because a violation is permanent",
             ));
         }
-        super::Cluster::check_run(within)?;
+        super::Cluster::check_run_duration(within)?;
         self.get_or_create_host()?;
         let until = self.0.now().after(within);
         let line = || {
@@ -73,9 +73,9 @@ impl ServicesHandle<'_> {
                 .map_or("", |(name, _)| name);
             format!("expect {name} within={}", ExactMicros(within))
         };
-        self.0.as_line(line, |cluster| {
+        self.0.record_as_line(line, |cluster| {
             loop {
-                cluster.collect_finished();
+                cluster.record_finished_requests();
                 let mut skipped = Vec::new();
                 let verdict = cluster.services().check_now(check, &mut skipped)?;
                 if verdict.is_ok() || cluster.now() >= until {
@@ -105,12 +105,12 @@ impl ServicesHandle<'_> {
                 skipped.extend(history.skipped_by_serializable(&self.0.history));
                 return Ok(history.check_serializable(&self.0.history));
             }
-            ServiceCheck::Unlocked => return Ok(history.check_unlocked()),
+            ServiceCheck::Unlocked => return Ok(history.check_no_locked_keys()),
             ServiceCheck::Stream => {
                 let consumers = workers
                     .iter()
                     .filter(|(_, it)| matches!(it.kind, WorkerKind::Consumer(_)));
-                verdicts.extend(consumers.map(|(name, _)| history.check_stream(name)));
+                verdicts.extend(consumers.map(|(name, _)| history.check_stream_delivery(name)));
                 "consumer create audit"
             }
             ServiceCheck::Indexes => {
@@ -128,7 +128,7 @@ impl ServicesHandle<'_> {
                     verdicts.push(read.map(drop).map_err(|error| {
                         Violation::new(
                             NOT_DECIDED,
-                            format!("{} can't be read now: {error}", shown(&key)),
+                            format!("{} can't be read now: {error}", display_bytes(&key)),
                         )
                     }));
                 }
@@ -198,16 +198,16 @@ impl ServicesHandle<'_> {
                 let only_in = |one: &[Bytes], other: &[Bytes]| {
                     one.iter()
                         .find(|it| other.binary_search(it).is_err())
-                        .map(|it| shown(it))
+                        .map(|it| display_bytes(it))
                 };
                 let words = match (only_in(&found, keys), only_in(keys, &found)) {
                     (Some(key), _) => format!(
                         "index {name} lists {key} under {}, but {key} no longer has that value",
-                        shown(term)
+                        display_bytes(term)
                     ),
                     (_, Some(key)) => format!(
                         "index {name} doesn't list {key} under its value, {}",
-                        shown(term)
+                        display_bytes(term)
                     ),
                     (None, None) => continue,
                 };

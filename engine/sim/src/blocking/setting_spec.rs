@@ -94,7 +94,7 @@ impl SettingSpec {
         self
     }
 
-    pub(super) const fn changeable_at_runtime(mut self) -> Self {
+    pub(super) const fn allow_in_serve_command(mut self) -> Self {
         self.live = true;
         self
     }
@@ -190,12 +190,12 @@ pub trait SettingChoice {
     fn choose(&mut self, word: &str) -> bool;
 }
 
-struct Named<'a, T: 'static> {
+struct NamedEnumValue<'a, T: 'static> {
     value: &'a mut T,
     words: &'static [(&'static str, T)],
 }
 
-impl<T: Copy + PartialEq> SettingChoice for Named<'_, T> {
+impl<T: Copy + PartialEq> SettingChoice for NamedEnumValue<'_, T> {
     fn words(&self) -> Vec<&'static str> {
         self.words.iter().map(|(word, _)| *word).collect()
     }
@@ -215,14 +215,14 @@ pub(super) fn enum_value<'a, T: Copy + PartialEq>(
     value: &'a mut T,
     words: &'static [(&'static str, T)],
 ) -> SettingValue<'a> {
-    SettingValue::Word(Box::new(Named { value, words }))
+    SettingValue::Word(Box::new(NamedEnumValue { value, words }))
 }
 
 pub(super) fn switch_value<'a, T: Copy + PartialEq>(
     value: &'a mut T,
     words: &'static [(&'static str, T); 2],
 ) -> SettingValue<'a> {
-    SettingValue::Switch(Box::new(Named { value, words }))
+    SettingValue::Switch(Box::new(NamedEnumValue { value, words }))
 }
 
 pub(super) const fn define_setting(

@@ -91,7 +91,7 @@ settings_table! {
     pub replication: usize = 3;
     row define_setting("replication", "N: the replication factor", |c| SettingValue::Count(&mut c.replication))
         .with_documentation(Requests, "2", "The replication factor (N), which is the number of replicas of each key.")
-        .changeable_at_runtime();
+        .allow_in_serve_command();
 
     /// R: replicas that must answer a read.
     pub read: Level = Level::Count(2);
@@ -99,13 +99,13 @@ settings_table! {
         .with_documentation(Requests, "1",
             "The consistency level for reads (R). In the leader-based modes, `one` reads from any one replica, and \
              every other level reads through the leader. A `cas` table uses `serial` unless this is `local_serial`.")
-        .changeable_at_runtime();
+        .allow_in_serve_command();
 
     /// W: replicas that must acknowledge a write.
     pub write: Level = Level::Count(2);
     row define_setting("write", "W: replicas that must acknowledge a write, or a consistency level", |c| SettingValue::Level(&mut c.write))
         .with_documentation(Requests, "quorum", "The consistency level for writes (W), except in `cas` tables.")
-        .changeable_at_runtime().only_in_modes(LEADERLESS);
+        .allow_in_serve_command().only_in_modes(LEADERLESS);
 
     /// How concurrent writes to the same key are resolved.
     pub conflict: Conflict = Conflict::default();
@@ -133,7 +133,7 @@ settings_table! {
         switch_value(&mut c.quorum, &[("off", Quorum::Strict), ("on", Quorum::Sloppy)])
     })
         .with_documentation(Requests, "on", "Set this to `on` to count fallback nodes toward the write quorum.")
-        .changeable_at_runtime().only_in_modes(LEADERLESS);
+        .allow_in_serve_command().only_in_modes(LEADERLESS);
 
     /// How a read repairs the stale replicas that it finds.
     pub readrepair: ReadRepair = ReadRepair::default() => node.read_repair;
@@ -147,7 +147,7 @@ settings_table! {
         enum_value(&mut c.readrepair, WORDS)
     })
         .with_documentation(Repair, "blocking", "How a read repairs a stale replica. Use `off`, `async` or `blocking`.")
-        .changeable_at_runtime().only_in_modes(LEADERLESS);
+        .allow_in_serve_command().only_in_modes(LEADERLESS);
 
     /// Whether a read asks the replicas after the first for the full value or only for a digest.
     pub reads: Reads = Reads::default() => node.reads;
@@ -163,7 +163,7 @@ settings_table! {
     row define_setting("hedge", "when a slow read is also sent to an extra replica", |c| SettingValue::Hedge(&mut c.hedge))
         .with_documentation(Requests, "off",
             "How long a read waits before it queries one more replica. Use `off`, `p99` or a duration.")
-        .changeable_at_runtime().only_in_modes(LEADERLESS);
+        .allow_in_serve_command().only_in_modes(LEADERLESS);
 
     /// Whether hinted handoff stores writes for unreachable replicas.
     pub hints: Hints = Hints::default() => node.hints;
@@ -171,7 +171,7 @@ settings_table! {
         switch_value(&mut c.hints, &[("off", Hints::Off), ("on", Hints::On)])
     })
         .with_documentation(Repair, "off", "Whether nodes store hints for replicas that miss a write.")
-        .changeable_at_runtime().only_in_modes(LEADERLESS);
+        .allow_in_serve_command().only_in_modes(LEADERLESS);
 
     /// How long a node can be down before other nodes stop storing hints for it.
     pub hint_window: Duration = Duration::from_secs(3 * 3_600) => node.hint_window;
@@ -179,26 +179,26 @@ settings_table! {
         .with_documentation(Repair, "1h",
             "The maximum age of a hint. When a node's oldest hint for a replica reaches this age, the node stops \
              storing hints for that replica. Older hints are not replayed.")
-        .changeable_at_runtime().exclude_from_torture().with_pascal_case_name("HintWindow").only_in_modes(LEADERLESS);
+        .allow_in_serve_command().exclude_from_torture().with_pascal_case_name("HintWindow").only_in_modes(LEADERLESS);
 
     /// The hint replay limit per node, in bytes per second. 0 means no limit.
     pub hint_rate: u64 = 1 << 20 => node.hint_rate;
     row define_setting("hintrate", "hint replay limit in bytes per second; 0 for no limit", |c| SettingValue::Bytes(&mut c.hint_rate))
         .with_documentation(Repair, "2MiB", "How many bytes of hints a node replays per second. Use 0 for no limit.")
-        .changeable_at_runtime().exclude_from_torture().with_pascal_case_name("HintRate").only_in_modes(LEADERLESS);
+        .allow_in_serve_command().exclude_from_torture().with_pascal_case_name("HintRate").only_in_modes(LEADERLESS);
 
     /// The interval between a node's anti-entropy repair exchanges. Zero disables repair.
     pub repair: Duration = Duration::from_secs(1) => node.repair_every;
     row define_setting("repair", "interval between a node's anti-entropy rounds", |c| SettingValue::Pause(&mut c.repair))
         .with_documentation(Repair, "5s",
             "How long a node waits between anti-entropy comparisons with a peer. Use `off` to disable anti-entropy.")
-        .changeable_at_runtime().only_in_modes(LEADERLESS);
+        .allow_in_serve_command().only_in_modes(LEADERLESS);
 
     /// The limit on the repair data that each node sends, in bytes per second. 0 means no limit.
     pub repair_rate: u64 = 0 => node.repair_rate;
     row define_setting("repairrate", "anti-entropy limit in bytes per second; 0 for no limit", |c| SettingValue::Bytes(&mut c.repair_rate))
         .with_documentation(Repair, "1MiB", "How many bytes of repair data a node sends per second. Use 0 for no limit.")
-        .changeable_at_runtime().exclude_from_torture().with_pascal_case_name("RepairRate").only_in_modes(LEADERLESS);
+        .allow_in_serve_command().exclude_from_torture().with_pascal_case_name("RepairRate").only_in_modes(LEADERLESS);
 
     /// The policy that decides when tombstones are purged.
     pub purge: Purge = Purge::default() => node.purge;
@@ -214,13 +214,13 @@ settings_table! {
     pub purge_every: Duration = Duration::from_secs(60) => node.purge_every;
     row define_setting("purgeevery", "interval between tombstone purges", |c| SettingValue::Period(&mut c.purge_every))
         .with_documentation(Repair, "20s", "How often a node looks for tombstones to remove.")
-        .changeable_at_runtime().with_pascal_case_name("PurgeEvery").only_in_modes(LEADERLESS);
+        .allow_in_serve_command().with_pascal_case_name("PurgeEvery").only_in_modes(LEADERLESS);
 
     /// The minimum age of a tombstone before it can be purged.
     pub grace: Duration = Duration::from_secs(60) => node.grace;
     row define_setting("grace", "minimum age of a tombstone before it can be purged", |c| SettingValue::Span(&mut c.grace))
         .with_documentation(Repair, "2h", "The grace period, which is how old a tombstone must be before it can be removed.")
-        .changeable_at_runtime().only_in_modes(LEADERLESS);
+        .allow_in_serve_command().only_in_modes(LEADERLESS);
 
     /// The failure detector that the nodes use.
     pub detector: DetectorKind = DetectorKind::default();
@@ -235,7 +235,7 @@ settings_table! {
     pub gossip: Duration = Duration::from_secs(1);
     row define_setting("gossip", "interval between failure detector rounds", |c| SettingValue::Period(&mut c.gossip))
         .with_documentation(Nodes, "500ms", "The interval between the failure detector's rounds.")
-        .changeable_at_runtime();
+        .allow_in_serve_command();
 
     /// Whether a node that is itself slow waits longer before suspecting others (Lifeguard's local health).
     pub health: Health = Health::On;
@@ -269,7 +269,7 @@ settings_table! {
     pub timeout: Duration = Duration::from_millis(500);
     row define_setting("timeout", "request timeout", |c| SettingValue::Period(&mut c.timeout))
         .with_documentation(Requests, "2s", "How long a request may take before it times out.")
-        .changeable_at_runtime();
+        .allow_in_serve_command();
 
     /// The minimum network delay of a message.
     pub delay_min: Duration = Duration::from_millis(1);

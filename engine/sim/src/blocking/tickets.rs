@@ -31,7 +31,7 @@ pub(super) struct OpenRequest {
 
 /// The result of a finished request.
 #[derive(Debug)]
-pub(super) enum TicketEnd {
+pub(super) enum TicketResult {
     Read(Result<Read>),
     Scan(Result<Scan>),
     Service(Result<ServiceReply>),
@@ -42,7 +42,7 @@ pub(super) enum TicketEnd {
 pub(super) struct Tickets {
     pub(super) open: BTreeMap<Ticket, OpenRequest>,
     /// The result and latency of each finished request.
-    pub(super) ended: BTreeMap<Ticket, (TicketEnd, Duration)>,
+    pub(super) ended: BTreeMap<Ticket, (TicketResult, Duration)>,
     /// The latency of the most recently awaited request.
     pub(super) took: Option<Duration>,
 }

@@ -43,7 +43,7 @@ impl Cluster {
     /// Returns the number of completed topology changes and the number of canceled ones.
     #[must_use]
     pub fn moves(&self) -> (u64, u64) {
-        self.world.moves()
+        self.world.completed_and_canceled_changes()
     }
 
     /// Starts a new node with an empty disk. The node isn't a member until [`Cluster::change_topology`] adds it.
@@ -74,7 +74,7 @@ impl Cluster {
     ///
     /// # Errors
     /// Same as [`Cluster::add_machine`].
-    pub fn joining(
+    pub fn prepare_join(
         &mut self,
         node: NodeId,
         zone: Option<Zone>,
@@ -89,7 +89,7 @@ impl Cluster {
     ///
     /// # Errors
     /// Same as [`Cluster::add_machine`].
-    pub fn replacing(&mut self, old: NodeId, new: NodeId) -> Result<TopologyChange> {
+    pub fn prepare_replacement(&mut self, old: NodeId, new: NodeId) -> Result<TopologyChange> {
         self.ensure_host(new)?;
         Ok(TopologyChange::Replace(old, new))
     }
@@ -98,7 +98,7 @@ impl Cluster {
     ///
     /// # Errors
     /// Returns [`Error::InvalidArgument`] if the node isn't a member.
-    pub fn changing(
+    pub fn prepare_member_update(
         &self,
         node: NodeId,
         zone: Option<Zone>,
@@ -265,7 +265,9 @@ impl Cluster {
         let Some(pending) = &topology.coming else {
             return Vec::new();
         };
-        let everybody = topology.everybody().map(|member| member.node);
+        let everybody = topology
+            .current_and_joining_members()
+            .map(|member| member.node);
         let down = everybody.filter(|node| !self.is_up(*node) && !pending.dead.contains(node));
         down.collect()
     }
@@ -276,7 +278,7 @@ impl Cluster {
     /// # Errors
     /// Returns a violation that describes the first disagreement or wrong replica count.
     pub fn check_topology(&self) -> Verdict {
-        if let Some(words) = self.world.split_epoch() {
+        if let Some(words) = self.world.topology_conflict() {
             return Err(Violation::new("one topology an epoch", words));
         }
         let view = self.world.topology_view();
@@ -299,5 +301,35 @@ impl Cluster {
             }
         }
         Ok(())
+    }
+}
+
+impl Cluster {
+    /// The old name of [`Self::prepare_join`].
+    #[deprecated(since = "0.2.0", note = "renamed to `prepare_join`")]
+    pub fn joining(
+        &mut self,
+        node: NodeId,
+        zone: Option<Zone>,
+        weight: Option<u32>,
+    ) -> Result<TopologyChange> {
+        self.prepare_join(node, zone, weight)
+    }
+
+    /// The old name of [`Self::prepare_replacement`].
+    #[deprecated(since = "0.2.0", note = "renamed to `prepare_replacement`")]
+    pub fn replacing(&mut self, old: NodeId, new: NodeId) -> Result<TopologyChange> {
+        self.prepare_replacement(old, new)
+    }
+
+    /// The old name of [`Self::prepare_member_update`].
+    #[deprecated(since = "0.2.0", note = "renamed to `prepare_member_update`")]
+    pub fn changing(
+        &self,
+        node: NodeId,
+        zone: Option<Zone>,
+        weight: Option<u32>,
+    ) -> Result<TopologyChange> {
+        self.prepare_member_update(node, zone, weight)
     }
 }

@@ -37,7 +37,7 @@ impl WorkloadSource {
     }
 
     /// Returns the source of request number `turn`, if the regions take turns.
-    pub(super) fn rotating_region(cluster: &Cluster, turn: u32) -> Self {
+    pub(super) fn round_robin_region(cluster: &Cluster, turn: u32) -> Self {
         Self {
             via: None,
             region: Some(RegionId(turn % cluster.config.leaders.regions.count + 1)),
@@ -47,7 +47,7 @@ impl WorkloadSource {
     /// Returns the next region if the cluster has a router, and otherwise the next running node.
     fn next(self, cluster: &Cluster) -> Result<Self> {
         if cluster.world.services.router().is_in_use() {
-            return Ok(Self::rotating_region(
+            return Ok(Self::round_robin_region(
                 cluster,
                 self.region.map_or(0, |it| it.0),
             ));
@@ -62,7 +62,7 @@ impl WorkloadSource {
     }
 
     /// Calls `start` with the node to ask, while the clients are in this source's region.
-    pub(super) fn send(
+    pub(super) fn start_request(
         self,
         cluster: &mut Cluster,
         start: impl FnOnce(&mut Cluster, Option<NodeId>) -> Result<Ticket>,
@@ -83,7 +83,7 @@ pub(super) fn run_traffic(cluster: &mut Cluster, span: Duration) -> Result<()> {
         )));
     }
     let line = || format!("traffic {}", ExactMicros(span));
-    cluster.as_line(line, |cluster| {
+    cluster.record_as_line(line, |cluster| {
         let mut writes = Vec::new();
         let sent = send_traffic(cluster, span, &mut writes);
         for write in writes {
@@ -107,7 +107,7 @@ fn send_traffic(
         source = source.next(cluster)?;
         // The time makes the key unique across calls.
         let key = format!("order-{}", cluster.now().0 / nanos(TRAFFIC_INTERVAL)).into_bytes();
-        let ticket = source.send(cluster, |cluster, via| {
+        let ticket = source.start_request(cluster, |cluster, via| {
             let options = PutOptions {
                 via,
                 ..PutOptions::default()
@@ -135,13 +135,17 @@ fn read_back_acknowledged_writes(
         let write = writes.remove(at);
         match ended {
             Ok(_) => {
-                let ticket = write.source.next(cluster)?.send(cluster, |cluster, via| {
-                    let options = GetOptions {
-                        via,
-                        ..GetOptions::default()
-                    };
-                    cluster.start_get(&write.key, &options)
-                })?;
+                let ticket =
+                    write
+                        .source
+                        .next(cluster)?
+                        .start_request(cluster, |cluster, via| {
+                            let options = GetOptions {
+                                via,
+                                ..GetOptions::default()
+                            };
+                            cluster.start_get(&write.key, &options)
+                        })?;
                 cluster.abandon_request(ticket);
             }
             Err(error) if error.code() == Code::InvalidArgument => return Err(error),

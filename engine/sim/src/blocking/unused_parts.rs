@@ -10,7 +10,7 @@ use crate::causal::Stamp;
 use crate::sim::{OwnParts, WholeStart, WorldConfig};
 use crate::{Error, NodeId, Result};
 
-pub(super) fn check_parts(
+pub(super) fn reject_unused_custom_parts(
     own: &dyn OwnParts,
     config: &ClusterConfig,
     world: &WorldConfig,
@@ -32,7 +32,7 @@ pub(super) fn check_parts(
     if own.whole_node(&start).is_some() {
         check_mode("a custom node", LEADERLESS, mode)?;
         if let Some(part) = leaderless_only_part_name(own) {
-            return Err(replaced_by_node(&format!("a custom {part}")));
+            return Err(custom_node_conflict_error(&format!("a custom {part}")));
         }
     }
     if mode.has_leaders() {
@@ -87,13 +87,13 @@ fn check_custom_node_settings(config: &ClusterConfig) -> Result<()> {
         };
         let text = value(&mut given).to_string();
         if is_unused && text != "off" && text != value(&mut default).to_string() {
-            return Err(replaced_by_node(&format!("{name}={text}")));
+            return Err(custom_node_conflict_error(&format!("{name}={text}")));
         }
     }
     Ok(())
 }
 
-fn replaced_by_node(what: &str) -> Error {
+fn custom_node_conflict_error(what: &str) -> Error {
     Error::invalid(format!(
         "{what} doesn't apply to a custom node, which replaces the built-in protocols; remove it, and implement the \
          behavior in the node"

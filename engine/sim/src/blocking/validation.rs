@@ -36,7 +36,7 @@ impl ClusterConfig {
             "number of nodes",
         )?;
         self.check_regions()?;
-        self.check_modes()?;
+        self.check_settings_apply_to_mode()?;
         if self.detector != DetectorKind::Off && self.gossip > GOSSIP_INTERVAL_MAX {
             return Err(Error::invalid(
                 "gossip must be at most 1h; to turn failure detection off, use detector=off",
@@ -59,7 +59,7 @@ impl ClusterConfig {
         let mut config = self.clone();
         let mut settings = SETTINGS.iter();
         settings.try_for_each(|setting| (setting.value)(&mut config).validate(setting.name))?;
-        self.check_leaders()
+        self.check_leader_settings()
     }
 
     fn check_regions(&self) -> Result<()> {
@@ -86,7 +86,7 @@ impl ClusterConfig {
     }
 
     /// Rejects an injected bug or a changed setting that has no effect in the cluster's mode.
-    fn check_modes(&self) -> Result<()> {
+    fn check_settings_apply_to_mode(&self) -> Result<()> {
         let mode = self.leaders.mode;
         let (mut config, mut default) = (self.clone(), Self::default());
         // Scripts and the bindings lower the default write quorum to fit a cluster with one replica.
@@ -105,7 +105,7 @@ impl ClusterConfig {
         })
     }
 
-    fn check_leaders(&self) -> Result<()> {
+    fn check_leader_settings(&self) -> Result<()> {
         let leaders = &self.leaders;
         let partitions = u64::from(leaders.partitions);
         check_range(

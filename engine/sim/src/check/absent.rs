@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 
 use super::history::{Asked, Effect, History, Moment, Operation, Outcome};
-use super::words::{describe_end, describe_request, format_bytes};
+use super::words::{describe_completion, describe_request, format_bytes};
 use super::{Verdict, Violation, indexes_by_key};
 use crate::Code;
 use crate::node::{Condition, Edit, Level};
@@ -52,7 +52,7 @@ pub(super) fn skip_reason(history: &History, places: &[usize]) -> Option<&'stati
 /// Whether a write is allowed to take effect at any time after it was sent.
 pub(super) fn may_apply_later(history: &History, place: usize) -> bool {
     let write = &history[place];
-    let unanswered = write.ended.is_none() || history.ended_by_coordinator_crash(place);
+    let unanswered = write.ended.is_none() || history.was_ended_by_coordinator_crash(place);
     let may_linger = unanswered || write.token.is_some() || history.mode().has_leaders();
     write.writes() && write.effect() == Effect::Unknown && may_linger
 }
@@ -91,7 +91,7 @@ fn check_register(history: &History, mut places: Vec<usize>) -> Verdict {
                 format_bytes(value),
                 describe_request(history, missed),
                 describe_request(history, write),
-                describe_end(&history[write]),
+                describe_completion(&history[write]),
             );
             return Err(Violation::new(RULE, words).with_evidence(history, [write, missed, seen]));
         }

@@ -12,7 +12,8 @@ use super::history::{Edge, History, Operation, Promise};
 use super::purge::is_explained_by_purge;
 use super::survivors::{Concurrent, Survivors};
 use super::words::{
-    count_replicas, describe_end, describe_request, format_value, format_values, shown_key,
+    describe_completion, describe_request, format_replica_count, format_value, format_values,
+    shown_key,
 };
 use super::{Disks, Verdict, Violation, covers_all_writes, indexes_by_key};
 use crate::NodeId;
@@ -42,7 +43,7 @@ pub fn overwritten_stays_gone(
             if let (Some(dot), Some(superseded)) = (write.dot(), write.supersedes())
                 && survivors.write_must_survive(write, replication)
                 && let Some((node, old, version)) =
-                    find_superseded_live(disks, key, superseded, dot, survivors.concurrent)
+                    find_superseded_live_version(disks, key, superseded, dot, survivors.concurrent)
             {
                 return Err(resurrection_violation(
                     history, places, place, node, old, version,
@@ -55,7 +56,7 @@ pub fn overwritten_stays_gone(
 
 /// Returns the first live version of `key`, other than `own`, that `superseded` covers. A version on a replica that is
 /// only lagging is ignored, because merging with another replica's cell would remove it.
-pub(super) fn find_superseded_live<'a>(
+pub(super) fn find_superseded_live_version<'a>(
     disks: &'a Disks,
     key: &Bytes,
     superseded: &VersionVector,
@@ -92,7 +93,7 @@ fn resurrection_violation(
     let words = format!(
         "{}, {}, overwrote {} at version {old} in key {}, but that value has reappeared on {node}",
         describe_request(history, place),
-        describe_end(write),
+        describe_completion(write),
         format_value(version.value.as_ref()),
         shown_key(&write.key),
     );
@@ -109,7 +110,7 @@ pub(super) fn find_write_by_dot(history: &History, places: &[usize], dot: Dot) -
 /// The acknowledged writes of one key that a quorum read may have to see. Their dots are grouped by the number of
 /// replicas that hold them.
 #[derive(Default)]
-struct Acknowledged {
+struct AcknowledgedWrites {
     dots: BTreeMap<usize, VersionVector>,
     places: Vec<usize>,
 }
@@ -120,7 +121,7 @@ fn check_strict_reads(
     replication: usize,
     survivors: &Survivors,
 ) -> Verdict {
-    let mut acknowledged: BTreeMap<&Bytes, Acknowledged> = BTreeMap::new();
+    let mut acknowledged: BTreeMap<&Bytes, AcknowledgedWrites> = BTreeMap::new();
     for event in history.events() {
         let operation = &history[event.place];
         let Some(answer) = operation.answer() else {
@@ -128,8 +129,8 @@ fn check_strict_reads(
         };
         let known = acknowledged.entry(&operation.key).or_default();
         match (event.edge, operation.dot()) {
-            (Edge::Return, Some(dot)) if survivors.replicas_guaranteed_to_hold(operation) > 0 => {
-                let copies = survivors.replicas_guaranteed_to_hold(operation);
+            (Edge::Return, Some(dot)) if survivors.guaranteed_replica_count(operation) > 0 => {
+                let copies = survivors.guaranteed_replica_count(operation);
                 known.dots.entry(copies).or_default().see(dot);
                 known.places.push(event.place);
             }
@@ -166,7 +167,7 @@ pub(super) fn is_strict_read(operation: &Operation) -> bool {
 
 fn missed_write_violation(
     history: &History,
-    known: &Acknowledged,
+    known: &AcknowledgedWrites,
     read: usize,
     seen: &VersionVector,
     meets: impl Fn(&usize) -> bool,
@@ -175,7 +176,7 @@ fn missed_write_violation(
     let operations = history.operations();
     let unseen = |place: &&usize| {
         let write = &operations[**place];
-        meets(&survivors.replicas_guaranteed_to_hold(write))
+        meets(&survivors.guaranteed_replica_count(write))
             && write.dot().is_some_and(|dot| !seen.covers(dot))
     };
     // Report the most recent write that the read missed.
@@ -187,14 +188,14 @@ fn missed_write_violation(
         format!(
             " {}, {} by {}",
             describe_request(history, write),
-            describe_end(&operations[write]),
-            count_replicas(operations[write].quorum)
+            describe_completion(&operations[write]),
+            format_replica_count(operations[write].quorum)
         )
     });
     let words = format!(
         "{} read from {} and returned {values}. It missed{after}, although the read and write quorums overlap.",
         describe_request(history, read),
-        count_replicas(operations[read].quorum),
+        format_replica_count(operations[read].quorum),
     );
     Violation::new(RULE, words).with_evidence(history, write.into_iter().chain([read]))
 }

@@ -164,7 +164,7 @@ fn describe_cell(cell: &Cell) -> String {
         return "no value".to_owned();
     }
     let values: Vec<_> = cell
-        .shown_values()
+        .values_ignoring_expiry()
         .iter()
         .map(|value| format_bytes(value))
         .collect();

@@ -47,7 +47,7 @@ pub struct Row {
 
 /// Returns one row for each operation of `history`, in the order they were recorded.
 pub fn rows(history: &History) -> impl Iterator<Item = Row> + '_ {
-    let times = distinct_times(history);
+    let times = distinct_call_and_return_times(history);
     let operations = history.operations().iter();
     let versioned = history.mode().has_leaders();
     operations
@@ -59,7 +59,7 @@ pub fn rows(history: &History) -> impl Iterator<Item = Row> + '_ {
 
 /// Returns the call and return time of each operation, in nanoseconds, adjusted so that times strictly increase in
 /// event order.
-fn distinct_times(history: &History) -> Vec<(u64, Option<u64>)> {
+fn distinct_call_and_return_times(history: &History) -> Vec<(u64, Option<u64>)> {
     let mut times = vec![(0, None); history.operations().len()];
     let mut free = 0;
     for event in history.events() {

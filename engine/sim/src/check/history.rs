@@ -341,7 +341,7 @@ impl History {
     }
 
     /// Returns a copy in which the eventually consistent reads of a leader-based cluster are allowed to be stale.
-    pub(crate) fn with_stale_reads(&self) -> Self {
+    pub(crate) fn with_stale_reads_allowed(&self) -> Self {
         let mut copy = self.clone();
         for read in copy.operations.iter_mut().filter(|one| !one.writes()) {
             if self.mode.has_leaders() && read.level != Level::Serial {
@@ -472,7 +472,7 @@ impl History {
     }
 
     /// Records that the coordinator of the request with this number crashed before it answered.
-    pub(crate) fn mark_lost_coordinator(&mut self, number: usize) {
+    pub(crate) fn mark_coordinator_crashed(&mut self, number: usize) {
         if let Some(place) = self.index_of(number) {
             self.orphaned.insert(self.events[place].0);
         }
@@ -491,13 +491,13 @@ impl History {
     }
 
     /// Records the node that got the last attempt of the request with this number.
-    pub(crate) fn set_via(&mut self, number: usize, node: NodeId) {
+    pub(crate) fn set_coordinator(&mut self, number: usize, node: NodeId) {
         if let Some(place) = self.index_of(number) {
             self.operations[place].via = node;
         }
     }
 
-    pub(crate) fn set_region(&mut self, number: usize, region: RegionId) {
+    pub(crate) fn set_client_region(&mut self, number: usize, region: RegionId) {
         if let Some(place) = self.index_of(number) {
             self.regions.insert(self.events[place].0, region);
         }
@@ -508,19 +508,19 @@ impl History {
         self.regions.get(&self.events[place].0).copied()
     }
 
-    pub(crate) fn mark_cached(&mut self, number: usize) {
+    pub(crate) fn mark_cached_read(&mut self, number: usize) {
         if let Some(place) = self.index_of(number) {
             self.cached.insert(self.events[place].0);
         }
     }
 
     /// Whether a read went through the cache, so that its result is no evidence of what the store held at that time.
-    pub(crate) fn is_cached(&self, place: usize) -> bool {
+    pub(crate) fn is_cached_read(&self, place: usize) -> bool {
         self.cached.contains(&self.events[place].0)
     }
 
     /// Whether an operation ended because its coordinator crashed.
-    pub(super) fn ended_by_coordinator_crash(&self, place: usize) -> bool {
+    pub(super) fn was_ended_by_coordinator_crash(&self, place: usize) -> bool {
         self.orphaned.contains(&self.events[place].0)
     }
 

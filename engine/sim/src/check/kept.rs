@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 use super::history::{Asked, Effect, History, Operation};
 use super::survivors::Survivors;
-use super::words::{describe_end, describe_request, format_value};
+use super::words::{describe_completion, describe_request, format_value};
 use super::{Verdict, Violation, indexes_by_key};
 use crate::node::{self, Edit};
 
@@ -26,7 +26,7 @@ pub fn changes_kept(
     for (key, places) in indexes_by_key(history) {
         let operation = |place: usize| &history[place];
         let Some((wanted, latest)) =
-            latest_durable_change(history, &places, replication, survivors)
+            last_durable_version_and_index(history, &places, replication, survivors)
         else {
             continue;
         };
@@ -52,7 +52,7 @@ pub fn changes_kept(
             let words = format!(
                 "{}, {} as version {wanted}, is lost: the register has {} at version {}",
                 describe_request(history, latest),
-                describe_end(operation(latest)),
+                describe_completion(operation(latest)),
                 format_value(state.value.as_ref()),
                 state.version,
             );
@@ -63,7 +63,7 @@ pub fn changes_kept(
 }
 
 /// The version and place of a register's latest change that must survive.
-fn latest_durable_change(
+fn last_durable_version_and_index(
     history: &History,
     places: &[usize],
     replication: usize,
@@ -90,7 +90,8 @@ pub(super) fn lost_or_purged_registers<'a>(
     let keys = indexes_by_key(history)
         .into_iter()
         .filter_map(|(key, places)| {
-            let (wanted, latest) = latest_durable_change(history, &places, replication, survivors)?;
+            let (wanted, latest) =
+                last_durable_version_and_index(history, &places, replication, survivors)?;
             let state = held.get(key).cloned().unwrap_or_default();
             (state.version < wanted && !state_matches_edit(&history[latest], &state)).then_some(key)
         });

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::history::{Asked, Effect, History, Promise};
 use super::skipped::SkippedKeys;
 use super::survivors::{Survivors, Tombstones};
-use super::versions::state_after_operation;
+use super::versions::version_and_value_after;
 use crate::base::time::Mono;
 use crate::causal::{Cell, Stamp};
 use crate::node::{Edit, Level, RegisterState};
@@ -38,7 +38,7 @@ impl<'a> LossCount<'a> {
 
     /// Maps the first attempt of each acknowledged write to its last acknowledged attempt. Attempts with the same
     /// idempotency key are one write.
-    fn acknowledged_writes(&self, places: &[usize]) -> BTreeMap<usize, usize> {
+    fn acknowledged_attempts_by_write(&self, places: &[usize]) -> BTreeMap<usize, usize> {
         let (mut first_attempts, mut writes) = (BTreeMap::new(), BTreeMap::new());
         for &place in places {
             let write = &self.history[place];
@@ -53,7 +53,7 @@ impl<'a> LossCount<'a> {
     }
 
     /// Returns the last request that may have emptied the key by now, with a delete or a TTL.
-    fn last_removal(&self, places: &[usize]) -> Option<usize> {
+    fn last_removal_index(&self, places: &[usize]) -> Option<usize> {
         let history = self.history;
         let removals = places.iter().copied().filter(|place| {
             let write = &history[*place];
@@ -80,8 +80,8 @@ impl<'a> LossCount<'a> {
     }
 
     /// Returns a test of whether a delete or a TTL can explain why a write, given by its first attempt, left no trace.
-    fn may_be_removed(&self, places: &[usize]) -> impl Fn(usize) -> bool + use<'a> {
-        let (history, removal) = (self.history, self.last_removal(places));
+    fn may_be_removed_predicate(&self, places: &[usize]) -> impl Fn(usize) -> bool + use<'a> {
+        let (history, removal) = (self.history, self.last_removal_index(places));
         let has_expired = places.iter().any(|place| self.may_have_expired(*place));
         move |write| {
             // An increment or a CRDT update can inherit the deadline of an earlier write.
@@ -101,9 +101,9 @@ impl<'a> LossCount<'a> {
     }
 
     /// Adds the lost writes of a key in a leaderless table. `cell` is the merged state of all disks.
-    pub(crate) fn add_cell(&mut self, places: &[usize], cell: &Cell, may_have_hints: bool) {
-        let may_be_removed = self.may_be_removed(places);
-        for (first, place) in self.acknowledged_writes(places) {
+    pub(crate) fn add_cell_losses(&mut self, places: &[usize], cell: &Cell, may_have_hints: bool) {
+        let may_be_removed = self.may_be_removed_predicate(places);
+        for (first, place) in self.acknowledged_attempts_by_write(places) {
             let write = &self.history[place];
             let is_stored = |place: usize| {
                 self.history[place]
@@ -131,8 +131,8 @@ impl<'a> LossCount<'a> {
     }
 
     /// Adds the writes that last-write-wins discarded in favor of a write that had finished before they started.
-    pub(crate) fn add_misordered(&mut self, places: &[usize], cell: &Cell) {
-        let (history, writes) = (self.history, self.acknowledged_writes(places));
+    pub(crate) fn add_misordered_writes(&mut self, places: &[usize], cell: &Cell) {
+        let (history, writes) = (self.history, self.acknowledged_attempts_by_write(places));
         let stamp = |place: usize| history[place].answer().map(|it| it.context.stamp);
         let mut winners: Vec<usize> = writes.values().copied().collect();
         winners.retain(|place| {
@@ -157,15 +157,15 @@ impl<'a> LossCount<'a> {
     }
 
     /// Adds the lost writes of a register that uses consensus. `held` is its newest state on any disk.
-    pub(crate) fn add_register(&mut self, places: &[usize], held: Option<&RegisterState>) {
-        let (history, may_be_removed) = (self.history, self.may_be_removed(places));
+    pub(crate) fn add_register_losses(&mut self, places: &[usize], held: Option<&RegisterState>) {
+        let (history, may_be_removed) = (self.history, self.may_be_removed_predicate(places));
         // Versions are reused after a loss, so later writes can hide it from the final state. For each request, find
         // the lowest version that it or any later request found in the register.
         let mut lowest = vec![u64::MAX; places.len() + 1];
         for (index, place) in places.iter().enumerate().rev() {
             let request = &history[*place];
-            let found = match state_after_operation(request) {
-                _ if history.is_cached(*place) => u64::MAX,
+            let found = match version_and_value_after(request) {
+                _ if history.is_cached_read(*place) => u64::MAX,
                 Some((version, _)) if request.writes() && request.token.is_none() => {
                     version.saturating_sub(1)
                 }
@@ -176,9 +176,9 @@ impl<'a> LossCount<'a> {
             };
             lowest[index] = lowest[index + 1].min(found);
         }
-        for (first, place) in self.acknowledged_writes(places) {
+        for (first, place) in self.acknowledged_attempts_by_write(places) {
             let write = &history[place];
-            let Some((version, value)) = state_after_operation(write) else {
+            let Some((version, value)) = version_and_value_after(write) else {
                 continue;
             };
             let held = held.filter(|held| held.value.is_some());

@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 use super::history::{Asked, Effect, History, Operation};
 use super::survivors::{Concurrent, Survivors, Tombstones};
-use super::words::{count_replicas, describe_end, describe_request};
+use super::words::{describe_completion, describe_request, format_replica_count};
 use super::{Disks, Verdict, Violation, indexes_by_key};
 use crate::base::time::Mono;
 use crate::causal::{Cell, Dot, Resolve, Stamp, Version};
@@ -101,8 +101,8 @@ impl LostWriteCheck<'_> {
             return Ok(());
         }
         let superseded = if self.resolve.keeps_siblings() {
-            let called = self.history.called(self.first_attempt(place)).at;
-            self.other_operations(place).any(|other| {
+            let called = self.history.called(self.first_attempt_index(place)).at;
+            self.other_operation_indexes(place).any(|other| {
                 let other = &self.history[other];
                 could_supersede(other, dot, called)
             })
@@ -123,7 +123,7 @@ impl LostWriteCheck<'_> {
 
     /// Returns the key's operations other than `place`. Later operations come first, because the superseding write is
     /// usually the next one.
-    fn other_operations(&self, place: usize) -> impl Iterator<Item = usize> + '_ {
+    fn other_operation_indexes(&self, place: usize) -> impl Iterator<Item = usize> + '_ {
         let at = self.places.partition_point(|other| *other <= place);
         let (before, after) = self.places.split_at(at);
         let before = before.iter().filter(move |other| **other != place);
@@ -132,7 +132,7 @@ impl LostWriteCheck<'_> {
 
     /// Returns the index of the first attempt of a write. A retry with the same idempotency key is the same write, so
     /// it may already have been applied and removed when the retry arrives.
-    fn first_attempt(&self, place: usize) -> usize {
+    fn first_attempt_index(&self, place: usize) -> usize {
         let token = self.history[place].token;
         if token.is_none() {
             return place;
@@ -148,7 +148,9 @@ impl LostWriteCheck<'_> {
     fn must_win_over(&self, place: usize, other: usize) -> bool {
         let operations = self.history.operations();
         match self.survivors.concurrent {
-            Concurrent::LatestByWallWins => self.history.precedes(other, self.first_attempt(place)),
+            Concurrent::LatestByWallWins => self
+                .history
+                .precedes(other, self.first_attempt_index(place)),
             Concurrent::LatestWins | Concurrent::Kept => {
                 let seen = operations[place].supersedes();
                 let dot = operations[other].dot();
@@ -164,7 +166,7 @@ impl LostWriteCheck<'_> {
         let winner = self.cell.live().iter();
         let (dot, _) = winner.max_by_key(|(dot, version)| (version.stamp, *dot))?;
         let winner = self
-            .other_operations(place)
+            .other_operation_indexes(place)
             .find(|other| operations[*other].dot() == Some(dot))?;
         let excuses = |other: usize| {
             let operation = &operations[other];
@@ -174,7 +176,7 @@ impl LostWriteCheck<'_> {
             let wrote = operation.writes() && operation.effect() != Effect::Never;
             wrote && may_win && !self.must_win_over(place, other)
         };
-        (self.must_win_over(place, winner) && !self.other_operations(place).any(excuses))
+        (self.must_win_over(place, winner) && !self.other_operation_indexes(place).any(excuses))
             .then_some(winner)
     }
 
@@ -183,9 +185,9 @@ impl LostWriteCheck<'_> {
         let words = format!(
             "{}, {}, is lost: {}, {}, has a later timestamp, although it was written earlier",
             describe_request(self.history, place),
-            describe_end(&self.history[place]),
+            describe_completion(&self.history[place]),
             describe_request(self.history, earlier),
-            describe_end(winner),
+            describe_completion(winner),
         );
         Err(Violation::new(RULE, words).with_evidence(self.history, [earlier, place]))
     }
@@ -240,7 +242,7 @@ impl LostWriteCheck<'_> {
         let words = format!(
             "{}, acknowledged by {}{dot}, {how}",
             describe_request(self.history, place),
-            count_replicas(write.quorum)
+            format_replica_count(write.quorum)
         );
         Err(Violation::new(RULE, words).with_evidence(self.history, [place]))
     }

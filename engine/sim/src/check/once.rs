@@ -23,7 +23,7 @@ pub fn applied_once(history: &History, disks: &Disks) -> Verdict {
     for (node, cells) in disks {
         for (key, cell) in cells {
             let mut dots: BTreeMap<&Bytes, Vec<Dot>> = BTreeMap::new();
-            for (dot, version) in cell.shown() {
+            for (dot, version) in cell.deduplicated_versions() {
                 if let Some(value) = &version.value {
                     dots.entry(value).or_default().push(dot);
                 }

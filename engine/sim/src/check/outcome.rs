@@ -70,20 +70,23 @@ impl RunOutcome {
         let mut regions: BTreeMap<RegionId, OutageClock> = BTreeMap::new();
         for event in events.iter().filter(|it| history[it.place].writes()) {
             let write = &history[event.place];
-            cluster.observe(event, write);
+            cluster.record_write_event(event, write);
             if let Some(region) = history.client_region(event.place) {
-                regions.entry(region).or_default().observe(event, write);
-            } else if !history.ended_by_coordinator_crash(event.place) {
+                regions
+                    .entry(region)
+                    .or_default()
+                    .record_write_event(event, write);
+            } else if !history.was_ended_by_coordinator_crash(event.place) {
                 let node: &mut OutageClock = nodes.entry(write.via).or_default();
-                node.observe(event, write);
+                node.record_write_event(event, write);
             }
         }
-        let (reads, stale_reads) = stale_reads(history, &events);
+        let (reads, stale_reads) = count_reads_and_find_stale(history, &events);
         Self {
             acknowledged: latencies.len(),
             failed,
             write_latency: rank(50).zip(rank(99)),
-            unavailable: cluster.total(),
+            unavailable: cluster.total_outage(),
             worst_node: longest_outage(nodes),
             worst_region: Some(regions)
                 .filter(|it| it.len() > 1)
@@ -137,7 +140,9 @@ impl fmt::Display for RunOutcome {
 }
 
 fn longest_outage<K>(clocks: BTreeMap<K, OutageClock>) -> Option<(K, Duration)> {
-    let totals = clocks.into_iter().map(|(key, clock)| (key, clock.total()));
+    let totals = clocks
+        .into_iter()
+        .map(|(key, clock)| (key, clock.total_outage()));
     let outages = totals.filter(|(_, time)| !time.is_zero());
     outages.max_by_key(|(_, time)| *time)
 }
@@ -152,26 +157,26 @@ struct OutageClock {
 }
 
 impl OutageClock {
-    fn observe(&mut self, event: &HistoryEvent, write: &Operation) {
+    fn record_write_event(&mut self, event: &HistoryEvent, write: &Operation) {
         let at = event.moment.at;
         // A failed condition is a normal response from a store that is working.
         let is_served = write.answer().is_some()
             || write.outcome == super::Outcome::Failed(crate::Code::Conflict);
         match event.edge {
             Edge::Call => self.waiting_since = self.waiting_since.or(Some(at)),
-            Edge::Return if is_served => self.stop(at),
+            Edge::Return if is_served => self.end_outage(at),
             Edge::Return => self.last_failure = Some(at),
         }
     }
 
-    fn stop(&mut self, at: Mono) {
+    fn end_outage(&mut self, at: Mono) {
         let waited = self.waiting_since.take().map(|since| at.since(since));
         self.ended_outages += waited.filter(|it| *it >= OUTAGE_MIN).unwrap_or_default();
     }
 
-    fn total(mut self) -> Duration {
+    fn total_outage(mut self) -> Duration {
         if let Some(at) = self.last_failure {
-            self.stop(at);
+            self.end_outage(at);
         }
         self.ended_outages
     }
@@ -202,7 +207,7 @@ fn value_written(operation: &Operation) -> Option<Option<&Bytes>> {
 /// Returns the number of reads that were checked, and the stale ones. A read is stale if some write was acknowledged
 /// before it started, and everything it returned had been written before that write started. Writes are identified by
 /// their values, so a workload that repeats a value can hide a stale read.
-fn stale_reads(history: &History, events: &[HistoryEvent]) -> (usize, Vec<usize>) {
+fn count_reads_and_find_stale(history: &History, events: &[HistoryEvent]) -> (usize, Vec<usize>) {
     let computed = history.operations().iter();
     let computed = computed.filter(|it| it.writes() && value_written(it).is_none());
     let computed: BTreeSet<&Bytes> = computed.map(|it| &it.key).collect();

@@ -10,7 +10,7 @@ use bytes::Bytes;
 use super::history::{Asked, Effect, History};
 use super::removals::Removals;
 use super::survivors::Survivors;
-use super::words::{describe_end, describe_request, shown_key};
+use super::words::{describe_completion, describe_request, shown_key};
 use super::{Disks, Verdict, Violation, indexes_by_key};
 use crate::base::time::Wall;
 use crate::causal::{Cell, KeepSiblings};
@@ -55,7 +55,7 @@ pub fn parts_are_kept(
                 let words = format!(
                     "{}, {}, is missing from {}, although no request could have removed it",
                     describe_request(history, place),
-                    describe_end(operation),
+                    describe_completion(operation),
                     shown_key(key)
                 );
                 return Err(Violation::new("no lost writes", words).with_evidence(history, [place]));
@@ -100,7 +100,7 @@ pub fn removed_parts_stay_gone(
                 let words = format!(
                     "{}, {}, removed the data that {} had added to {}, but that data has reappeared",
                     describe_request(history, removal),
-                    describe_end(&history[removal]),
+                    describe_completion(&history[removal]),
                     describe_request(history, place),
                     shown_key(key)
                 );
@@ -114,7 +114,7 @@ pub fn removed_parts_stay_gone(
 
 /// Returns the keys to check, each with the indexes of its operations. Counters and keys with a TTL are excluded.
 fn keys_to_check(history: &History, kind: Kind) -> impl Iterator<Item = (&Bytes, Vec<usize>)> {
-    let by_key = match kind.counts() {
+    let by_key = match kind.is_counter() {
         true => BTreeMap::new(),
         false => indexes_by_key(history),
     };

@@ -69,7 +69,7 @@ pub(super) fn is_explained_by_purge(
             // The versions that the delete removed are unknown, so assume every write called before it returned.
             removed.join(&dots_called_before_return(history, places, place));
         }
-        close_under_contexts(history, places, &mut removed);
+        add_transitively_superseded(history, places, &mut removed);
         if !covers_any_write(history, places, seen, |dot| removed.covers(dot)) {
             covered.join(&removed);
         }
@@ -107,7 +107,7 @@ fn dots_of_unknown_writes(
     let dots = needed
         .counters()
         .flat_map(|(actor, last)| (1..=last).map(move |counter| Dot { actor, counter }))
-        .chain(needed.beyond());
+        .chain(needed.dots_after_gaps());
     let mut untold = VersionVector::default();
     for dot in dots.filter(|dot| !known.contains(dot)) {
         untold.see(dot);
@@ -154,7 +154,7 @@ fn add_earlier_writes(
 }
 
 /// Extends `removed` with every version that its writes superseded, transitively.
-fn close_under_contexts(history: &History, places: &[usize], removed: &mut VersionVector) {
+fn add_transitively_superseded(history: &History, places: &[usize], removed: &mut VersionVector) {
     loop {
         let before = removed.clone();
         for &place in places {

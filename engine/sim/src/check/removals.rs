@@ -103,7 +103,7 @@ impl<'a> Removals<'a> {
         {
             return changed.dot().is_some_and(|dot| context.seen.covers(dot));
         }
-        let copies = self.survivors.replicas_guaranteed_to_hold(changed);
+        let copies = self.survivors.guaranteed_replica_count(changed);
         changed.effect() == Effect::Certain
             && copies > 0
             && copies + removed.quorum > self.replication

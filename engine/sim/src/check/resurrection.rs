@@ -8,10 +8,10 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 
-use super::causal::{find_superseded_live, find_write_by_dot, is_strict_read};
+use super::causal::{find_superseded_live_version, find_write_by_dot, is_strict_read};
 use super::history::{Asked, Effect, History};
 use super::survivors::Survivors;
-use super::words::{count_replicas, describe_end, describe_request, format_bytes};
+use super::words::{describe_completion, describe_request, format_bytes, format_replica_count};
 use super::{Disks, Verdict, Violation, indexes_by_key};
 use crate::causal::VersionVector;
 
@@ -45,13 +45,13 @@ pub fn deleted_stays_gone(
             };
             if survivors.write_must_survive(delete, replication)
                 && let Some((node, old, version)) =
-                    find_superseded_live(disks, key, covered, dot, survivors.concurrent)
+                    find_superseded_live_version(disks, key, covered, dot, survivors.concurrent)
                 && let Some(value) = &version.value
             {
                 let words = format!(
                     "{}, {}, removed {} at version {old}, but that value has reappeared on {node}",
                     describe_request(history, place),
-                    describe_end(delete),
+                    describe_completion(delete),
                     format_bytes(value)
                 );
                 let put = find_write_by_dot(history, &places, old);
@@ -88,7 +88,7 @@ impl<'a> DeletedPuts<'a> {
                 delete.dot()?;
                 Some((
                     *place,
-                    survivors.replicas_guaranteed_to_hold(delete),
+                    survivors.guaranteed_replica_count(delete),
                     delete.supersedes()?,
                 ))
             })
@@ -169,10 +169,10 @@ fn resurrection_violation(
     let words = format!(
         "{} read from {} and returned {}, although {}, {}, had removed that value",
         describe_request(history, read),
-        count_replicas(operations[read].quorum),
+        format_replica_count(operations[read].quorum),
         format_bytes(value),
         describe_request(history, delete),
-        describe_end(&operations[delete]),
+        describe_completion(&operations[delete]),
     );
     Violation::new(RULE, words).with_evidence(history, [put, delete, read])
 }

@@ -116,7 +116,11 @@ impl SkippedKeys {
     }
 
     /// Adds the reason that `skips` gives for each acknowledged request of a table.
-    pub(crate) fn add_requests<'a>(&mut self, table: &TableHistory<'a>, skips: SkipRule<'a>) {
+    pub(crate) fn add_skipped_requests<'a>(
+        &mut self,
+        table: &TableHistory<'a>,
+        skips: SkipRule<'a>,
+    ) {
         let operations = table.history.operations().iter();
         for operation in operations.filter(|operation| operation.answer().is_some()) {
             if let Some(reason) = skips(table, operation) {
@@ -192,7 +196,7 @@ impl<'a> TableHistory<'a> {
     ) -> Option<&'static str> {
         match self.policy {
             _ if !operation.writes() || self.history.mode() == ReplicationMode::Primary => None,
-            Policy::Crdt(kind) if kind.counts() => Some("counters"),
+            Policy::Crdt(kind) if kind.is_counter() => Some("counters"),
             Policy::Crdt(_) if self.expiring.contains(&operation.key) => Some(EXPIRING_CRDTS),
             Policy::Crdt(_) if is_removal(operation) => Some("CRDT removals"),
             _ => self.non_durable_reason(operation),
@@ -243,7 +247,7 @@ impl<'a> TableHistory<'a> {
             _ if self.has_leaders() => versions::may_remove_value(operation)
                 .then_some("the totals of keys that were deleted or had a TTL"),
             Policy::Cas => Some(REGISTERS),
-            Policy::Crdt(kind) if kind.counts() => self.non_durable_reason(operation),
+            Policy::Crdt(kind) if kind.is_counter() => self.non_durable_reason(operation),
             Policy::Crdt(_) => Some("CRDTs other than counters"),
             _ => None,
         }

@@ -80,7 +80,7 @@ impl Survivors {
     /// must see the write if R plus this number exceeds N. Lost disks don't reduce the number while any copy survives,
     /// because those nodes are rebuilt before they serve reads.
     #[must_use]
-    pub fn replicas_guaranteed_to_hold(&self, write: &Operation) -> usize {
+    pub fn guaranteed_replica_count(&self, write: &Operation) -> usize {
         match self.copies(write) {
             0 => 0,
             _ => write.quorum.saturating_sub(self.rolled_back.len()),
@@ -107,11 +107,11 @@ impl Survivors {
 }
 
 impl Survivors {
-    /// The old name of [`Self::replicas_guaranteed_to_hold`].
-    #[deprecated(since = "0.2.0", note = "renamed to `replicas_guaranteed_to_hold`")]
+    /// The old name of [`Self::guaranteed_replica_count`].
+    #[deprecated(since = "0.2.0", note = "renamed to `guaranteed_replica_count`")]
     #[must_use]
     pub fn met_by(&self, write: &Operation) -> usize {
-        self.replicas_guaranteed_to_hold(write)
+        self.guaranteed_replica_count(write)
     }
 
     /// The old name of [`Self::write_must_survive`].

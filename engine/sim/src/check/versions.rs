@@ -9,7 +9,9 @@ use bytes::Bytes;
 
 use super::history::{Asked, Edge, Effect, History, Moment, Operation};
 use super::survivors::Survivors;
-use super::words::{describe_end, describe_request, describe_result, format_bytes, shown_key};
+use super::words::{
+    describe_completion, describe_request, describe_result, format_bytes, shown_key,
+};
 use super::{Verdict, Violation, indexes_by_key};
 use crate::base::limits::IDEMPOTENCY_WINDOW_MS;
 use crate::node::{Edit, Level, RegisterState};
@@ -44,7 +46,7 @@ pub(super) fn may_remove_value(operation: &Operation) -> bool {
 }
 
 /// Returns the version and the value that an operation wrote or read. A read that finds no value has no version.
-pub(crate) fn state_after_operation(operation: &Operation) -> Option<(u64, Option<&Bytes>)> {
+pub(crate) fn version_and_value_after(operation: &Operation) -> Option<(u64, Option<&Bytes>)> {
     let answer = operation.answer()?;
     let value = match possibly_applied_cas_edit(operation) {
         Some(Edit::Put(value)) => Some(value),
@@ -72,7 +74,7 @@ fn removable_version_bound(history: &History, places: &[usize]) -> u64 {
 
 /// Returns the acknowledged writes that are newer than their key's applied state. This relies on versions that never
 /// repeat, so it is only for Raft.
-pub(crate) fn missing_writes(
+pub(crate) fn missing_write_indexes(
     history: &History,
     keys: &AppliedKeys,
     replication: usize,
@@ -84,7 +86,7 @@ pub(crate) fn missing_writes(
         let is_missing = |place: &usize| {
             let write = &history[*place];
             let promised = write.writes() && survivors.write_must_survive(write, replication);
-            let Some((version, value)) = state_after_operation(write).filter(|_| promised) else {
+            let Some((version, value)) = version_and_value_after(write).filter(|_| promised) else {
                 return false;
             };
             match keys.held.get(key) {
@@ -138,7 +140,7 @@ pub(crate) fn check_none_lost(history: &History, lost: &[usize]) -> Verdict {
         format!(
             "{}, {}",
             describe_request(history, *place),
-            describe_end(&history[*place])
+            describe_completion(&history[*place])
         )
     };
     words += &listed.iter().map(describe).collect::<Vec<_>>().join("; ");
@@ -204,7 +206,7 @@ fn first_version_regression(
         else {
             continue;
         };
-        let (state, slot) = (state_after_operation(operation), (scope, &operation.key));
+        let (state, slot) = (version_and_value_after(operation), (scope, &operation.key));
         let known = newest.get(&slot).copied();
         if event.edge == Edge::Return {
             if let Some((version, value)) = state
@@ -245,7 +247,7 @@ pub(crate) fn check_no_resurrection(history: &History, keys: &AppliedKeys) -> Ve
             .iter()
             .filter(|read| is_leader_read(&history[**read]))
         {
-            if let Some((version, Some(value))) = state_after_operation(&history[read])
+            if let Some((version, Some(value))) = version_and_value_after(&history[read])
                 && let Some(gone) = removals.find_proof_of_removal(value, version, Some(read))
             {
                 return report(
@@ -282,7 +284,7 @@ impl<'a> Removals<'a> {
         let (mut gone, mut written, mut expiring) = (Vec::new(), BTreeMap::new(), BTreeSet::new());
         for &place in places {
             let (operation, ended) = (&history[place], history.ended(place));
-            let state = state_after_operation(operation);
+            let state = version_and_value_after(operation);
             expiring.extend(state.filter(|_| operation.expires));
             let value = match possibly_applied_cas_edit(operation) {
                 Some(Edit::Put(value)) => Some(value),
@@ -326,7 +328,7 @@ impl<'a> Removals<'a> {
         let later = self.gone[first..].iter().copied();
         let mut between = later.take_while(|gone| read.is_none_or(|read| *gone < read));
         between.find(|gone| {
-            let covers = match state_after_operation(&history[*gone]) {
+            let covers = match version_and_value_after(&history[*gone]) {
                 Some((deleted, _)) => version < deleted,
                 None => self.expiring.contains(&(version, Some(value))),
             };
@@ -376,14 +378,14 @@ pub(crate) fn check_applied_once(
             }
         }
         if !keys.pending.contains(key) && !places.iter().any(|it| may_remove_value(&history[*it])) {
-            check_totals(history, key, keys.held.get(key), &writes, &is_safe)?;
+            check_version_and_counter_totals(history, key, keys.held.get(key), &writes, &is_safe)?;
         }
     }
     Ok(())
 }
 
 /// Compares the applied state of a key that never lost its value with the distinct writes that may have taken effect.
-fn check_totals(
+fn check_version_and_counter_totals(
     history: &History,
     key: &Bytes,
     held: Option<&RegisterState>,

@@ -5,7 +5,7 @@ use bytes::Bytes;
 use super::history::{Asked, History, Operation, Outcome};
 use crate::Code;
 use crate::base::text::format_on_one_line;
-use crate::base::time::clock;
+use crate::base::time::format_instant;
 use crate::node::{Condition, Edit, client_key};
 
 /// The maximum number of characters of a key or value shown in a violation message.
@@ -71,7 +71,7 @@ pub(super) fn describe_request(history: &History, place: usize) -> String {
     format!(
         "'{request}' via {}{client} at {}",
         operation.via,
-        clock(operation.called)
+        format_instant(operation.called)
     )
 }
 
@@ -105,15 +105,18 @@ pub(super) fn describe_result(history: &History, place: usize) -> String {
 }
 
 /// Formats a number of replicas, for example `1 replica`.
-pub(super) fn count_replicas(count: usize) -> String {
+pub(super) fn format_replica_count(count: usize) -> String {
     format!("{count} replica{}", if count == 1 { "" } else { "s" })
 }
 
 /// Describes how and when a request completed, for example `acknowledged at 35ms`.
-pub(super) fn describe_end(operation: &Operation) -> String {
+pub(super) fn describe_completion(operation: &Operation) -> String {
     match (operation.answer(), operation.ended) {
-        (Some(_), Some(ended)) => format!("acknowledged at {}", clock(ended)),
-        (_, Some(ended)) => format!("which ended with an unknown outcome at {}", clock(ended)),
+        (Some(_), Some(ended)) => format!("acknowledged at {}", format_instant(ended)),
+        (_, Some(ended)) => format!(
+            "which ended with an unknown outcome at {}",
+            format_instant(ended)
+        ),
         (_, None) => "which got no response".to_owned(),
     }
 }

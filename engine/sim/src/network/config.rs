@@ -70,7 +70,7 @@ impl NetworkConfig {
             ("duplicate", self.duplicate),
             ("reorder", self.reorder),
         ] {
-            check_share(name, share)?;
+            check_fraction(name, share)?;
         }
         check_extra_delay(self.reorder_by)
     }
@@ -122,13 +122,13 @@ impl LinkConfig {
             ("duplicate", self.duplicate),
             ("reorder", self.reorder),
         ] {
-            check_share(name, share.unwrap_or(0.0))?;
+            check_fraction(name, share.unwrap_or(0.0))?;
         }
         check_extra_delay(self.reorder_by.unwrap_or_default())
     }
 }
 
-fn check_share(name: &str, share: f64) -> Result<()> {
+fn check_fraction(name: &str, share: f64) -> Result<()> {
     if (0.0..=1.0).contains(&share) {
         return Ok(());
     }

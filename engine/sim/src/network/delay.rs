@@ -68,7 +68,7 @@ impl Delay {
     }
 
     /// Samples one delay, in nanoseconds.
-    pub(super) fn sample(&self, rng: &mut Rng) -> u64 {
+    pub(super) fn sample_nanos(&self, rng: &mut Rng) -> u64 {
         match *self {
             Self::Fixed(delay) => nanos(delay),
             Self::Uniform { min, max } => rng.between(nanos(min), nanos(max)),
@@ -124,7 +124,7 @@ mod tests {
     fn draws(delay: Delay) -> Vec<u64> {
         delay.check().unwrap();
         let mut rng = Rng::from_seed(1);
-        let mut drawn: Vec<u64> = (0..DRAWS).map(|_| delay.sample(&mut rng)).collect();
+        let mut drawn: Vec<u64> = (0..DRAWS).map(|_| delay.sample_nanos(&mut rng)).collect();
         drawn.sort_unstable();
         drawn
     }
@@ -189,7 +189,10 @@ mod tests {
                 cap: Duration::ZERO,
             },
         ];
-        let drawn: Vec<u64> = delays.iter().map(|delay| delay.sample(&mut rng)).collect();
+        let drawn: Vec<u64> = delays
+            .iter()
+            .map(|delay| delay.sample_nanos(&mut rng))
+            .collect();
         assert_eq!(drawn, DRAWN);
     }
 

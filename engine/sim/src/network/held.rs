@@ -66,7 +66,7 @@ impl HeldLinks {
     }
 
     /// Returns the number of messages queued on all held links.
-    pub(crate) fn len(&self) -> usize {
+    pub(crate) fn held_message_count(&self) -> usize {
         self.messages
     }
 }

@@ -21,7 +21,7 @@ use crate::node::RegionSettings;
 pub use config::{LinkConfig, NetworkConfig};
 pub use delay::Delay;
 pub(crate) use held::{HeldLinks, HeldMessage};
-pub(crate) use order::Order;
+pub(crate) use order::ReorderDetector;
 pub(crate) use reach::Connectivity;
 
 use config::LinkBehavior;
@@ -48,7 +48,7 @@ pub(crate) struct Network {
     pub(crate) regions: RegionSettings,
     pub(crate) reach: Connectivity,
     pub(crate) holds: HeldLinks,
-    pub(crate) order: Order,
+    pub(crate) order: ReorderDetector,
 }
 
 impl Network {
@@ -61,7 +61,7 @@ impl Network {
             regions: RegionSettings::default(),
             reach: Connectivity::default(),
             holds: HeldLinks::default(),
-            order: Order::default(),
+            order: ReorderDetector::default(),
         };
         network.set_config(config);
         network
@@ -70,11 +70,11 @@ impl Network {
     pub(crate) fn set_config(&mut self, config: NetworkConfig) {
         self.config = config;
         self.whole = LinkBehavior::new(&config, None);
-        self.order.track_reordering(config.reorder > 0.0);
+        self.order.enable_tracking_if(config.reorder > 0.0);
     }
 
     pub(crate) fn set_link(&mut self, from: NodeId, to: NodeId, config: LinkConfig) {
-        self.order.track_reordering(config.reorder.is_some());
+        self.order.enable_tracking_if(config.reorder.is_some());
         if config == LinkConfig::default() {
             self.links.remove(&(from, to));
         } else {
@@ -84,7 +84,7 @@ impl Network {
 
     /// Decides the delay, loss and duplication of a message that is sent now. A message sent across a network partition
     /// is always lost.
-    pub(crate) fn send(&mut self, from: NodeId, to: NodeId) -> MessageFate {
+    pub(crate) fn sample_message_fate(&mut self, from: NodeId, to: NodeId) -> MessageFate {
         let link = match self.links.is_empty() {
             true => self.whole,
             false => LinkBehavior::new(&self.config, self.links.get(&(from, to))),
@@ -95,11 +95,11 @@ impl Network {
                 true => nanos(regions.delay),
                 false => 0,
             };
-        let takes_ns = distance_ns + link.delay.sample(&mut self.rng);
+        let takes_ns = distance_ns + link.delay.sample_nanos(&mut self.rng);
         let dropped = random_bool(link.loss, &mut self.rng);
         let copied = random_bool(link.duplicate, &mut self.rng);
         let held_up = random_bool(link.reorder, &mut self.rng);
-        let copy_ns = copied.then(|| distance_ns + link.delay.sample(&mut self.rng));
+        let copy_ns = copied.then(|| distance_ns + link.delay.sample_nanos(&mut self.rng));
         let lost = self
             .reach
             .blocking_fault(from, to)

@@ -10,19 +10,19 @@ use crate::trace::MessageId;
 /// The most recently sent message that has arrived on each link, with its arrival time. Tracking starts when reordering
 /// is first enabled.
 #[derive(Debug, Default)]
-pub(crate) struct Order {
+pub(crate) struct ReorderDetector {
     watched: bool,
     youngest: BTreeMap<(NodeId, NodeId), (MessageId, Mono)>,
 }
 
-impl Order {
-    pub(super) fn track_reordering(&mut self, held_up: bool) {
+impl ReorderDetector {
+    pub(super) fn enable_tracking_if(&mut self, held_up: bool) {
         self.watched |= held_up;
     }
 
     /// Records the arrival of `message`. Returns true if a later message on the same link arrived during this message's
     /// injected delay of `held_up_ns` nanoseconds.
-    pub(crate) fn record_arrival(
+    pub(crate) fn record_arrival_and_detect_reorder(
         &mut self,
         link: (NodeId, NodeId),
         message: MessageId,

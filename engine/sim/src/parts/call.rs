@@ -31,13 +31,13 @@ pub struct Raised(pub String);
 
 /// Calls a learner's object, and interrupts the simulation with an error if a call fails.
 #[derive(Clone, Debug)]
-pub(super) struct Caller {
+pub(super) struct PartCaller {
     part: &'static str,
     object: Arc<dyn PartObject>,
     stop: Stop,
 }
 
-impl Caller {
+impl PartCaller {
     pub(super) fn new(part: &'static str, object: Arc<dyn PartObject>, stop: Stop) -> Self {
         Self { part, object, stop }
     }
@@ -99,14 +99,14 @@ impl Caller {
         asked: &[PartValue],
         wrong: &str,
     ) -> Option<T> {
-        self.stop_run(method, asked, wrong);
+        self.stop_run_with_error(method, asked, wrong);
         None
     }
 
-    fn stop_run(&self, method: &str, asked: &[PartValue], wrong: &str) {
+    fn stop_run_with_error(&self, method: &str, asked: &[PartValue], wrong: &str) {
         let dot = if method.is_empty() { "" } else { "." };
         let asked: Vec<String> = asked.iter().map(format_value).collect();
-        self.stop.break_off(Error::PartFailed {
+        self.stop.abort_operation(Error::PartFailed {
             detail: format!("{}{dot}{method}({}) {wrong}", self.part, asked.join(", ")),
         });
     }

@@ -1,6 +1,6 @@
 //! Adapts a learner's clock, which assigns timestamps to writes. Each incarnation of a node gets its own instance.
 
-use super::call::Caller;
+use super::call::PartCaller;
 use super::value::PartValue;
 use crate::base::time::Wall;
 use crate::causal::{Hlc, Stamp, StampClock, reject_stamp_too_far_ahead};
@@ -8,7 +8,7 @@ use crate::{NodeId, Result};
 
 #[derive(Debug)]
 pub(super) struct Clock {
-    object: Option<Caller>,
+    object: Option<PartCaller>,
     /// The built-in hybrid logical clock, which is used if the learner's object fails to return a timestamp.
     spare: Hlc,
 }
@@ -24,7 +24,7 @@ pub(super) fn to_stamp_record(stamp: Stamp) -> PartValue {
 }
 
 impl Clock {
-    pub(super) fn new(class: Caller, seen: Stamp) -> Self {
+    pub(super) fn new(class: PartCaller, seen: Stamp) -> Self {
         let object = class.instantiate(&[]);
         if let Some(object) = object.as_ref().filter(|_| seen != Stamp::default()) {
             object.call_ignoring_result(
@@ -48,8 +48,8 @@ impl StampClock for Clock {
                     return None;
                 };
                 Some(Stamp {
-                    wall_ms: wall_ms.whole()?,
-                    logical: u32::try_from(logical.whole()?).ok()?,
+                    wall_ms: wall_ms.as_u64()?,
+                    logical: u32::try_from(logical.as_u64()?).ok()?,
                     node,
                 })
             })

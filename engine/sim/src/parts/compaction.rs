@@ -1,6 +1,6 @@
 //! Adapts a learner's compaction picker, which chooses the sorted runs to compact next.
 
-use super::call::Caller;
+use super::call::PartCaller;
 use super::value::PartValue;
 use crate::storage::compact::{
     CompactionPlan, OVERLAP_TABLES, PickState, Picker, Reason, RunInput, RunTarget, TABLE_BYTES,
@@ -9,7 +9,7 @@ use crate::storage::compact::{
 use crate::storage::levels::{Describe, LEVELS_MAX};
 
 #[derive(Debug)]
-pub(super) struct CustomPicker(pub(super) Caller);
+pub(super) struct CustomPicker(pub(super) PartCaller);
 
 /// Converts the sorted runs of one level, newest first, to the records that the learner's code receives.
 fn to_level_records(levels: &TableLevels, level: u8) -> PartValue {
@@ -67,8 +67,8 @@ impl Picker for CustomPicker {
                 };
                 let plan = build_merge_plan(
                     levels,
-                    &runs.each(PartValue::whole)?,
-                    u8::try_from(target.whole()?).ok()?,
+                    &runs.map_items(PartValue::as_u64)?,
+                    u8::try_from(target.as_u64()?).ok()?,
                 )?;
                 check_plan(levels, &plan).ok()?;
                 Some(Some(plan))

@@ -3,13 +3,13 @@
 
 use core::time::Duration;
 
-use super::call::Caller;
+use super::call::PartCaller;
 use super::value::PartValue;
 use crate::base::time::{Mono, nanos};
 use crate::membership::{Detector, PhiAccrual, Suspicion};
 use crate::sim::DetectorStart;
 
-pub(super) fn create_detector(class: Caller, start: &DetectorStart<'_>) -> Box<dyn Detector> {
+pub(super) fn create_detector(class: PartCaller, start: &DetectorStart<'_>) -> Box<dyn Detector> {
     let settings = (start.phi.clone(), class);
     Box::new(PhiAccrual::<CustomDetector>::with_suspicion(
         start.node,
@@ -24,7 +24,7 @@ pub(super) fn create_detector(class: Caller, start: &DetectorStart<'_>) -> Box<d
 /// The learner's suspicion tracker for one peer. Its clock excludes any time during which the local node was paused.
 #[derive(Clone, Debug)]
 struct CustomDetector {
-    object: Option<Caller>,
+    object: Option<PartCaller>,
     frozen_ns: u64,
 }
 
@@ -41,9 +41,9 @@ impl CustomDetector {
 }
 
 impl Suspicion for CustomDetector {
-    type Settings = Caller;
+    type Settings = PartCaller;
 
-    fn of(class: &Caller, now: Mono) -> Self {
+    fn of(class: &PartCaller, now: Mono) -> Self {
         Self {
             object: class.instantiate(&[PartValue::ms(now.0)]),
             frozen_ns: 0,
@@ -63,7 +63,7 @@ impl Suspicion for CustomDetector {
     }
 
     fn phi(&self, now: Mono) -> f64 {
-        let ask = |object: &Caller| {
+        let ask = |object: &PartCaller| {
             object.call_and_convert(
                 "phi",
                 &[self.time_argument(now)],
@@ -76,8 +76,9 @@ impl Suspicion for CustomDetector {
 
     fn convict_at(&self) -> Mono {
         let wanted = "the time at which the peer is marked dead, as an integer in nanoseconds";
-        let ask =
-            |object: &Caller| object.call_and_convert("convict_at", &[], wanted, PartValue::whole);
+        let ask = |object: &PartCaller| {
+            object.call_and_convert("convict_at", &[], wanted, PartValue::as_u64)
+        };
         let at = self.object.as_ref().and_then(ask);
         Mono(at.map_or(u64::MAX, |at| at.saturating_add(self.frozen_ns)))
     }

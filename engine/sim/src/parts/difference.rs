@@ -1,11 +1,11 @@
 //! Adapts a learner's Merkle tree comparison, which finds the positions at which two rows of hashes differ.
 
-use super::call::Caller;
+use super::call::PartCaller;
 use super::value::PartValue;
 use crate::node::{DiffRows, PlaceByPlace, TreeRow};
 
 #[derive(Debug)]
-pub(super) struct Difference(pub(super) Caller);
+pub(super) struct Difference(pub(super) PartCaller);
 
 impl DiffRows for Difference {
     fn differing(&mut self, mine: &TreeRow, theirs: &TreeRow) -> Vec<usize> {
@@ -19,8 +19,8 @@ impl DiffRows for Difference {
         let found =
             self.0
                 .call_and_convert("differing", &[row(mine), row(theirs)], &wanted, |answer| {
-                    let place = |place: &PartValue| usize::try_from(place.whole()?).ok();
-                    let places = answer.each(place)?;
+                    let place = |place: &PartValue| usize::try_from(place.as_u64()?).ok();
+                    let places = answer.map_items(place)?;
                     let fits = places.is_sorted_by(|one, next| one < next)
                         && places.last().is_none_or(|last| *last < count);
                     fits.then_some(places)

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use super::call::Caller;
+use super::call::PartCaller;
 use super::value::PartValue;
 use crate::expiry::policy::{EvictionPolicy, Item, Slot};
 use crate::storage::cache::MakeEviction;
 
 #[derive(Debug)]
-pub(super) struct Evictions(pub(super) Caller);
+pub(super) struct CustomEvictionFactory(pub(super) PartCaller);
 
-impl MakeEviction for Evictions {
+impl MakeEviction for CustomEvictionFactory {
     fn eviction(&self, capacity_bytes: usize) -> Box<dyn EvictionPolicy> {
         Box::new(Eviction {
             object: self.0.instantiate(&[PartValue::ms(capacity_bytes as u64)]),
@@ -21,7 +21,7 @@ impl MakeEviction for Evictions {
 
 #[derive(Debug)]
 struct Eviction {
-    object: Option<Caller>,
+    object: Option<PartCaller>,
     /// The slots that are currently cached, which are used to validate the learner's choice of victim.
     slots: BTreeSet<Slot>,
 }
@@ -71,7 +71,7 @@ impl EvictionPolicy for Eviction {
         let wanted = "the number of an entry that is in the cache";
         let victim = self.object.as_ref().and_then(|object| {
             object.call_and_convert("victim", &[], wanted, |answer| {
-                let slot = Slot::try_from(answer.whole()?).ok()?;
+                let slot = Slot::try_from(answer.as_u64()?).ok()?;
                 self.slots.contains(&slot).then_some(slot)
             })
         });

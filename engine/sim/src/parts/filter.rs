@@ -1,11 +1,11 @@
 //! Adapts a learner's filter, such as a Bloom filter, which tells whether an SSTable may contain a key.
 
-use super::call::Caller;
+use super::call::PartCaller;
 use super::value::PartValue;
 use crate::storage::table::filter::FilterPolicy;
 
 #[derive(Debug)]
-pub(super) struct Filters(pub(super) Caller);
+pub(super) struct Filters(pub(super) PartCaller);
 
 impl FilterPolicy for Filters {
     fn name(&self) -> &str {
@@ -28,9 +28,9 @@ impl FilterPolicy for Filters {
         }
         let filter = bytes::Bytes::copy_from_slice(filter);
         let asked = [PartValue::Bytes(filter), PartValue::Bits(hash)];
-        let may = self
-            .0
-            .call_and_convert("may_contain", &asked, "true or false", PartValue::truth);
+        let may =
+            self.0
+                .call_and_convert("may_contain", &asked, "true or false", PartValue::as_bool);
         // If the learner's filter fails, search the SSTable.
         may.unwrap_or(true)
     }

@@ -5,7 +5,7 @@ use core::time::Duration;
 
 use bytes::Bytes;
 
-use super::call::Caller;
+use super::call::PartCaller;
 use super::value::PartValue;
 use crate::NodeId;
 use crate::base::time::Wall;
@@ -14,12 +14,12 @@ use crate::node::{Hint, HintStore, HintWindow, client_key};
 
 #[derive(Debug)]
 pub(super) struct Hints {
-    object: Option<Caller>,
+    object: Option<PartCaller>,
     spare: HintWindow,
 }
 
 impl Hints {
-    pub(super) fn new(class: &Caller, window: Duration) -> Self {
+    pub(super) fn new(class: &PartCaller, window: Duration) -> Self {
         let window_ms = u64::try_from(window.as_millis()).unwrap_or(u64::MAX);
         Self {
             object: class.instantiate(&[PartValue::ms(window_ms)]),
@@ -57,7 +57,7 @@ impl HintStore for Hints {
         ];
         let object = self.object.as_ref();
         let kept = object
-            .and_then(|it| it.call_and_convert("add", &asked, "true or false", PartValue::truth));
+            .and_then(|it| it.call_and_convert("add", &asked, "true or false", PartValue::as_bool));
         kept.unwrap_or_else(|| self.spare.add(target, write, oldest, now))
     }
 
@@ -69,13 +69,13 @@ impl HintStore for Hints {
         ];
         let wanted = "the numbers of the hints to send, without duplicates, like [1, 2]";
         let place = |number: &PartValue| {
-            let number = number.whole()?;
+            let number = number.as_u64()?;
             waiting.iter().position(|hint| hint.number == number)
         };
         let object = self.object.as_ref();
         let sent = object.and_then(|object| {
             object.call_and_convert("replay", &asked, wanted, |answer| {
-                let places = answer.each(place)?;
+                let places = answer.map_items(place)?;
                 let mut once = places.clone();
                 once.sort();
                 once.dedup();

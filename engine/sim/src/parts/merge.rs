@@ -2,12 +2,12 @@
 
 use bytes::Bytes;
 
-use super::call::Caller;
+use super::call::PartCaller;
 use super::value::PartValue;
 use crate::node::MergeValues;
 
 #[derive(Debug)]
-pub(super) struct Merge(pub(super) Caller);
+pub(super) struct Merge(pub(super) PartCaller);
 
 impl MergeValues for Merge {
     fn merge(&self, values: &[Bytes]) -> Bytes {

@@ -7,7 +7,7 @@
 //!
 //! The Python and Java bindings each implement [`PartObject`], which only calls methods on an object. All logic that is
 //! specific to a part is in this module, so both languages share it. An exception or an invalid result
-//! [interrupts](Stop::break_off) the current operation with [`Error::PartFailed`]. The built-in component then supplies
+//! [interrupts](Stop::abort_operation) the current operation with [`Error::PartFailed`]. The built-in component then supplies
 //! the missing result, so the cluster stays usable.
 
 mod call;
@@ -42,7 +42,7 @@ use crate::storage::cache::CachePolicy;
 use crate::storage::table::FilterChoice;
 use crate::storage::{Compaction, Options};
 use crate::{Error, NodeId, Result};
-use call::Caller;
+use call::PartCaller;
 
 /// Whether the learner supplies a part as an object or as a class.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -152,64 +152,81 @@ impl ObjectParts {
         self.objects.is_empty()
     }
 
-    fn get(&self, part: &'static str) -> Option<Caller> {
+    fn caller_for_part(&self, part: &'static str) -> Option<PartCaller> {
         let object = Arc::clone(self.objects.get(part)?);
-        Some(Caller::new(part, object, self.stop.clone()))
+        Some(PartCaller::new(part, object, self.stop.clone()))
     }
 }
 
 impl OwnParts for ObjectParts {
     fn placement(&self, _node: NodeId, members: &[Member]) -> Option<Arc<dyn Placement>> {
-        placement::build_placement(&self.get("placement")?, &self.unplaced, members)
+        placement::build_placement(&self.caller_for_part("placement")?, &self.unplaced, members)
     }
 
     fn retry_placement(&self, key: &[u8]) {
-        self.unplaced.forget(key);
+        self.unplaced.remove(key);
     }
 
     fn clock(&self, _node: NodeId, seen: Stamp) -> Option<Box<dyn StampClock>> {
-        Some(Box::new(clock::Clock::new(self.get("clock")?, seen)))
+        Some(Box::new(clock::Clock::new(
+            self.caller_for_part("clock")?,
+            seen,
+        )))
     }
 
     fn detector(&self, start: &DetectorStart<'_>) -> Option<Box<dyn Detector>> {
-        Some(detector::create_detector(self.get("detector")?, start))
+        Some(detector::create_detector(
+            self.caller_for_part("detector")?,
+            start,
+        ))
     }
 
     fn resolve_read(&self, _node: NodeId) -> Option<Box<dyn ResolveRead>> {
-        Some(Box::new(reads::Resolver(self.get("resolver")?)))
+        Some(Box::new(reads::Resolver(self.caller_for_part("resolver")?)))
     }
 
     fn causality(&self) -> Option<Arc<dyn Causality>> {
-        Some(Arc::new(versions::Versions(self.get("versions")?)))
+        Some(Arc::new(versions::Versions(
+            self.caller_for_part("versions")?,
+        )))
     }
 
     fn merge_values(&self) -> Option<Arc<dyn MergeValues>> {
-        Some(Arc::new(merge::Merge(self.get("conflict")?)))
+        Some(Arc::new(merge::Merge(self.caller_for_part("conflict")?)))
     }
 
     fn hint_store(&self, _node: NodeId, window: Duration) -> Option<Box<dyn HintStore>> {
-        Some(Box::new(hints::Hints::new(&self.get("hints")?, window)))
+        Some(Box::new(hints::Hints::new(
+            &self.caller_for_part("hints")?,
+            window,
+        )))
     }
 
     fn diff_rows(&self, _node: NodeId) -> Option<Box<dyn DiffRows>> {
-        Some(Box::new(difference::Difference(self.get("difference")?)))
+        Some(Box::new(difference::Difference(
+            self.caller_for_part("difference")?,
+        )))
     }
 
     fn storage(&self, _node: NodeId, mut options: Options) -> Options {
-        if let Some(picker) = self.get("compaction") {
+        if let Some(picker) = self.caller_for_part("compaction") {
             options.compaction = Compaction::Custom(Arc::new(compaction::CustomPicker(picker)));
         }
-        if let Some(filter) = self.get("filter") {
+        if let Some(filter) = self.caller_for_part("filter") {
             options.filter = FilterChoice::Custom(Arc::new(filter::Filters(filter)));
         }
-        if let Some(eviction) = self.get("eviction") {
-            options.cache_policy = CachePolicy::Custom(Arc::new(eviction::Evictions(eviction)));
+        if let Some(eviction) = self.caller_for_part("eviction") {
+            options.cache_policy =
+                CachePolicy::Custom(Arc::new(eviction::CustomEvictionFactory(eviction)));
         }
         options
     }
 
     fn whole_node(&self, start: &WholeStart) -> Option<Box<dyn OwnNode>> {
-        Some(Box::new(node::CustomNode::new(self.get("node")?, start)))
+        Some(Box::new(node::CustomNode::new(
+            self.caller_for_part("node")?,
+            start,
+        )))
     }
 
     fn nodes_receive_options(&self) -> bool {

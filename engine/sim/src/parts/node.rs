@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use super::call::Caller;
+use super::call::PartCaller;
 use super::value::{OwnersOf, PartValue};
 use crate::base::id::RequestId;
 use crate::base::time::Now;
@@ -15,8 +15,8 @@ use crate::{Error, NodeId};
 
 #[derive(Debug)]
 pub(super) struct CustomNode {
-    class: Caller,
-    object: Option<Caller>,
+    class: PartCaller,
+    object: Option<PartCaller>,
     start: WholeStart,
 }
 
@@ -24,7 +24,7 @@ const WANTED: &str =
     "a list of actions, like [(\"send\", \"n2\", b\"...\"), (\"reply\", 7, [b\"milk\"])]";
 
 impl CustomNode {
-    pub(super) fn new(class: Caller, start: &WholeStart) -> Self {
+    pub(super) fn new(class: PartCaller, start: &WholeStart) -> Self {
         Self {
             class,
             object: None,
@@ -41,7 +41,9 @@ impl CustomNode {
         let asked = [vec![PartValue::ms(now.wall.0)], more].concat();
         let object = self.object.as_ref();
         let actions = object.and_then(|it| {
-            it.call_and_convert(method, &asked, WANTED, |answer| answer.each(parse_action))
+            it.call_and_convert(method, &asked, WANTED, |answer| {
+                answer.map_items(parse_action)
+            })
         });
         actions.unwrap_or_default()
     }
@@ -51,12 +53,12 @@ fn parse_action(description: &PartValue) -> Option<NodeAction> {
     let [PartValue::Text(what), rest @ ..] = description.items()? else {
         return None;
     };
-    let request = |id: &PartValue| Some(RequestId(id.whole()?));
+    let request = |id: &PartValue| Some(RequestId(id.as_u64()?));
     Some(match (what.as_str(), rest) {
         ("send", [to, message]) => NodeAction::Send(to.as_node()?, message.bytes()?),
         ("save", [key, value]) => NodeAction::Save(key.bytes()?, value.bytes()?),
         ("reply", [id, values]) => {
-            NodeAction::Reply(request(id)?, Ok(values.each(PartValue::bytes)?))
+            NodeAction::Reply(request(id)?, Ok(values.map_items(PartValue::bytes)?))
         }
         ("fail", [id]) => {
             let detail = "the node does not know whether it took effect".to_owned();
@@ -67,7 +69,7 @@ fn parse_action(description: &PartValue) -> Option<NodeAction> {
 }
 
 /// Returns the operation name and the value or set element that the learner's node receives for a request.
-fn request_arguments(kind: &RequestKind) -> (&'static str, PartValue) {
+fn operation_name_and_argument(kind: &RequestKind) -> (&'static str, PartValue) {
     let bytes = |bytes: &Bytes| PartValue::Bytes(bytes.clone());
     let changed = |change: &Change| match change {
         Change::Insert(element) => ("add", bytes(element)),
@@ -103,7 +105,7 @@ impl OwnNode for CustomNode {
     }
 
     fn on_request(&mut self, now: Now, id: RequestId, request: &Request) -> Vec<NodeAction> {
-        let (what, value) = request_arguments(&request.kind);
+        let (what, value) = operation_name_and_argument(&request.kind);
         let key = Bytes::copy_from_slice(client_key(&request.key));
         let asked = vec![
             PartValue::ms(id.0),

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use super::call::Caller;
+use super::call::PartCaller;
 use super::value::PartValue;
 use crate::base::limits::OWNER_LISTS_MAX;
 use crate::ring::{Member, Placement, Rendezvous};
@@ -11,7 +11,7 @@ use crate::{NodeId, Result};
 
 /// A cache of replica lists, keyed by key and replication factor. The learner's function must be deterministic, so its
 /// results can be reused.
-type Known = Mutex<BTreeMap<(Box<[u8]>, usize), Vec<NodeId>>>;
+type ReplicaListCache = Mutex<BTreeMap<(Box<[u8]>, usize), Vec<NodeId>>>;
 
 /// For each key, the replication factors and member lists for which the object failed.
 type FailedCalls = BTreeMap<Box<[u8]>, Vec<(usize, Vec<Member>)>>;
@@ -46,23 +46,23 @@ impl UnplacedKeys {
             .push((copies, members.to_vec()));
     }
 
-    pub(super) fn forget(&self, key: &[u8]) {
+    pub(super) fn remove(&self, key: &[u8]) {
         self.lock().remove(key);
     }
 }
 
 #[derive(Debug)]
 struct CustomPlacement {
-    caller: Caller,
+    caller: PartCaller,
     unplaced: UnplacedKeys,
     /// The cluster's members. This also serves as the fallback placement if the learner's object fails.
     members: Rendezvous,
-    known: Known,
+    known: ReplicaListCache,
 }
 
 /// The placement of `members`; none where they make none.
 pub(super) fn build_placement(
-    caller: &Caller,
+    caller: &PartCaller,
     unplaced: &UnplacedKeys,
     members: &[Member],
 ) -> Option<Arc<dyn Placement>> {
@@ -78,12 +78,12 @@ fn to_member_record(member: &Member) -> PartValue {
 }
 
 impl CustomPlacement {
-    fn new(caller: &Caller, unplaced: &UnplacedKeys, members: Rendezvous) -> Self {
+    fn new(caller: &PartCaller, unplaced: &UnplacedKeys, members: Rendezvous) -> Self {
         Self {
             caller: caller.clone(),
             unplaced: unplaced.clone(),
             members,
-            known: Known::default(),
+            known: ReplicaListCache::default(),
         }
     }
 
@@ -97,7 +97,7 @@ impl CustomPlacement {
         let wanted = format!("a list of {copies} distinct members, like [\"n1\", \"n2\"]");
         self.caller
             .call_and_convert("owners", &asked, &wanted, |answer| {
-                let list = answer.each(PartValue::as_node)?;
+                let list = answer.map_items(PartValue::as_node)?;
                 let is_member = |node: &NodeId| members.iter().any(|member| member.node == *node);
                 let mut once = list.clone();
                 once.sort_unstable();

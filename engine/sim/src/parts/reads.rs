@@ -1,6 +1,6 @@
 //! Adapts a learner's read resolver, which picks the reply that a read returns and the replicas to repair.
 
-use super::call::Caller;
+use super::call::PartCaller;
 use super::clock::to_stamp_record;
 use super::value::PartValue;
 use crate::NodeId;
@@ -9,11 +9,14 @@ use crate::causal::Cell;
 use crate::node::ResolveRead;
 
 #[derive(Debug)]
-pub(super) struct Resolver(pub(super) Caller);
+pub(super) struct Resolver(pub(super) PartCaller);
 
 /// Converts one replica's response to the `Reply` record that the learner's code receives.
 fn to_reply_record((node, cell): &(NodeId, &Cell)) -> PartValue {
-    let values = cell.shown_values().into_iter().map(PartValue::Bytes);
+    let values = cell
+        .values_ignoring_expiry()
+        .into_iter()
+        .map(PartValue::Bytes);
     let fields = vec![
         PartValue::node(*node),
         PartValue::List(values.collect()),
@@ -38,7 +41,7 @@ impl ResolveRead for Resolver {
                     let [winner, stale] = answer.items()? else {
                         return None;
                     };
-                    let stale = stale.each(PartValue::as_node)?;
+                    let stale = stale.map_items(PartValue::as_node)?;
                     Some(Some((place(winner.as_node()?)?, stale.into())))
                 }
             });

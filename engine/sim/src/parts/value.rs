@@ -74,7 +74,7 @@ impl PartValue {
 
     /// Returns the value as a `u64` if it is a non-negative integer.
     #[must_use]
-    pub fn whole(&self) -> Option<u64> {
+    pub fn as_u64(&self) -> Option<u64> {
         match self {
             Self::Int(number) => u64::try_from(*number).ok(),
             Self::Bits(number) => Some(*number),
@@ -95,7 +95,7 @@ impl PartValue {
 
     /// Returns the value as a `bool` if it is a boolean.
     #[must_use]
-    pub fn truth(&self) -> Option<bool> {
+    pub fn as_bool(&self) -> Option<bool> {
         match self {
             Self::Bool(truth) => Some(*truth),
             _ => None,
@@ -123,7 +123,7 @@ impl PartValue {
 
     /// Converts every item of a list or record with `read`. Returns `None` if any item fails to convert.
     #[must_use]
-    pub fn each<T>(&self, read: impl FnMut(&Self) -> Option<T>) -> Option<Vec<T>> {
+    pub fn map_items<T>(&self, read: impl FnMut(&Self) -> Option<T>) -> Option<Vec<T>> {
         self.items()?.iter().map(read).collect()
     }
 
@@ -180,5 +180,28 @@ impl fmt::Display for PartValue {
                 f.write_str(")")
             }
         }
+    }
+}
+
+impl PartValue {
+    /// The old name of [`Self::as_u64`].
+    #[deprecated(since = "0.2.0", note = "renamed to `as_u64`")]
+    #[must_use]
+    pub fn whole(&self) -> Option<u64> {
+        self.as_u64()
+    }
+
+    /// The old name of [`Self::as_bool`].
+    #[deprecated(since = "0.2.0", note = "renamed to `as_bool`")]
+    #[must_use]
+    pub fn truth(&self) -> Option<bool> {
+        self.as_bool()
+    }
+
+    /// The old name of [`Self::map_items`].
+    #[deprecated(since = "0.2.0", note = "renamed to `map_items`")]
+    #[must_use]
+    pub fn each<T>(&self, read: impl FnMut(&Self) -> Option<T>) -> Option<Vec<T>> {
+        self.map_items(read)
     }
 }

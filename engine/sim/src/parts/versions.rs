@@ -1,12 +1,12 @@
 //! Adapts a learner's causality tracking, which decides which versions of a key are concurrent and which are
 //! overwritten.
 
-use super::call::Caller;
+use super::call::PartCaller;
 use super::value::PartValue;
 use crate::causal::{Causality, Cell, Dot, KeepSiblings, Standing, VersionVector};
 
 #[derive(Debug)]
-pub(super) struct Versions(pub(super) Caller);
+pub(super) struct Versions(pub(super) PartCaller);
 
 const WANTED: &str =
     "the current versions as Versions(seen, live), using only the dots that were passed in";
@@ -33,19 +33,19 @@ fn parse_causal_state(answer: &PartValue, known: &[Dot]) -> Option<Standing> {
         known
             .iter()
             .copied()
-            .find(|known| value_names_dot(named, *known))
+            .find(|known| value_matches_dot(named, *known))
     };
     Some(Standing {
         seen: seen.clone(),
-        live: live.each(find)?,
+        live: live.map_items(find)?,
     })
 }
 
-fn value_names_dot(named: &PartValue, known: Dot) -> bool {
+fn value_matches_dot(named: &PartValue, known: Dot) -> bool {
     let Some([PartValue::Text(actor), counter]) = named.items() else {
         return false;
     };
-    counter.whole() == Some(known.counter) && *actor == known.actor.to_string()
+    counter.as_u64() == Some(known.counter) && *actor == known.actor.to_string()
 }
 
 impl Causality for Versions {

@@ -53,7 +53,7 @@ fn a_full_disk_rejects_writes_until_space_is_freed() {
     world.disk(N1, DiskFault::Room).unwrap();
     put(&mut world, N1, &key, "tea", 1).unwrap();
     world.settle().unwrap();
-    let values = world.cell(N1, &key).unwrap().shown_values();
+    let values = world.cell(N1, &key).unwrap().values_ignoring_expiry();
     assert!(values.contains(&Bytes::from("milk")) && values.contains(&Bytes::from("tea")));
 }
 
@@ -83,7 +83,10 @@ fn a_retried_write_is_not_acknowledged_until_it_is_durable() {
     tried(&mut world, N1, 1).unwrap();
     world.kill(N1).unwrap();
     world.restart(N1).unwrap();
-    assert_eq!(world.cell(N1, &key).unwrap().shown_values(), ["eggs"]);
+    assert_eq!(
+        world.cell(N1, &key).unwrap().values_ignoring_expiry(),
+        ["eggs"]
+    );
 }
 
 #[test]
@@ -105,7 +108,10 @@ fn a_disk_that_ignores_fsync_loses_data_only_at_the_next_crash() {
     world.restart(N1).unwrap();
     assert!(world.cells(N1).unwrap().len() < before);
     assert!(struck(&world, FaultKind::BytesLost) > 0);
-    assert_eq!(world.cell(N1, &key).unwrap().shown_values(), ["milk"]);
+    assert_eq!(
+        world.cell(N1, &key).unwrap().values_ignoring_expiry(),
+        ["milk"]
+    );
 }
 
 #[test]
@@ -118,14 +124,14 @@ fn a_failed_fsync_poisons_the_store_until_its_node_is_restarted() {
     for value in ["eggs", "tea"] {
         let refused = put_here(&mut world, &key, value).unwrap_err();
         assert!(matches!(refused, Error::Io { .. }), "{refused}");
-        let held = world.cell(N1, &key).unwrap().shown_values();
+        let held = world.cell(N1, &key).unwrap().values_ignoring_expiry();
         assert_eq!(held, ["milk"], "what is not durable is not there");
     }
     assert_eq!(struck(&world, FaultKind::DiskSync), 1);
     world.kill(N1).unwrap();
     world.restart(N1).unwrap();
     put(&mut world, N1, &key, "rice", 1).unwrap();
-    let values = world.cell(N1, &key).unwrap().shown_values();
+    let values = world.cell(N1, &key).unwrap().values_ignoring_expiry();
     assert!(values.contains(&Bytes::from("milk")) && values.contains(&Bytes::from("rice")));
     assert_eq!(struck(&world, FaultKind::DiskSync), 1);
 }

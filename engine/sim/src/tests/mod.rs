@@ -190,7 +190,7 @@ pub(crate) fn get(world: &mut World, via: NodeId, key: &[u8], quorum: usize) -> 
 /// Sends `count` dummy messages that the receiver ignores.
 pub(crate) fn send(world: &mut World, from: NodeId, to: NodeId, count: usize) {
     for _ in 0..count {
-        world.send(from, to, 1, WriteMessage::Ack(RequestId(u64::MAX)).into());
+        world.send_message(from, to, 1, WriteMessage::Ack(RequestId(u64::MAX)).into());
     }
 }
 
@@ -205,7 +205,7 @@ pub(crate) fn arrived(world: &World, node: NodeId) -> Vec<MessageId> {
 }
 
 pub(crate) fn struck(world: &World, kind: FaultKind) -> u64 {
-    world.faults().of(kind)
+    world.faults().count(kind)
 }
 
 pub(crate) fn run_for(world: &mut World, span: Duration) {

@@ -71,7 +71,10 @@ fn a_wiped_node_comes_back_empty_in_a_new_incarnation() {
     let key = key_of(&world, N1);
     let first = put(&mut world, N1, &key, "milk", 3).unwrap();
     world.settle().unwrap();
-    assert_eq!(world.cell(N1, &key).unwrap().shown_values(), ["milk"]);
+    assert_eq!(
+        world.cell(N1, &key).unwrap().values_ignoring_expiry(),
+        ["milk"]
+    );
     let open = start_put(&mut world, N1, &key, "tea", 3);
     world.wipe(N1).unwrap();
     assert!(matches!(

@@ -133,7 +133,7 @@ fn runs_are_deterministic_per_seed_and_inject_every_fault_kind() {
         .iter()
         .filter(|kind| **kind != FaultKind::QueueFull)
     {
-        assert!(counts.of(*kind) > 0, "{} never struck", kind.name());
+        assert!(counts.count(*kind) > 0, "{} never struck", kind.name());
     }
 }
 

@@ -16,7 +16,7 @@ mod wording;
 use crate::base::hash::hash64_with;
 use crate::base::id::NodeId;
 use crate::base::limits::TRACE_EVENTS_MAX;
-use crate::base::time::{Mono, clock};
+use crate::base::time::{Mono, format_instant};
 
 #[allow(deprecated)]
 pub use crate::deprecated::{Film, FilmFrame};
@@ -93,7 +93,7 @@ impl Trace {
     /// Returns whether the next event will be stored or recorded. If not, the caller can skip formatting its display
     /// text.
     #[must_use]
-    pub fn keeps(&self) -> bool {
+    pub fn will_keep_next_event(&self) -> bool {
         self.has_capacity() || self.recording.is_some()
     }
 
@@ -138,7 +138,7 @@ impl Trace {
 
     /// Formats the last `count` notable events, one per line. Message sends, deliveries and disk writes are excluded.
     #[must_use]
-    pub fn last(&self, count: usize) -> Vec<String> {
+    pub fn format_last_events(&self, count: usize) -> Vec<String> {
         let summary = self
             .events
             .iter()
@@ -146,7 +146,7 @@ impl Trace {
             .filter(|event| event.what.is_in_summary());
         let lines = summary
             .take(count)
-            .map(|event| format!("{:>10} {}", clock(event.at), event.what));
+            .map(|event| format!("{:>10} {}", format_instant(event.at), event.what));
         let mut lines: Vec<String> = lines.collect();
         lines.reverse();
         lines
@@ -155,7 +155,7 @@ impl Trace {
     /// Returns the time of the earliest of the last `count` notable events. Message sends, deliveries and disk writes
     /// are excluded.
     #[must_use]
-    pub fn since_last(&self, count: usize) -> Option<Mono> {
+    pub fn start_time_of_last_events(&self, count: usize) -> Option<Mono> {
         let summary = self
             .events
             .iter()
@@ -173,7 +173,7 @@ impl Trace {
     /// Like [`Trace::push`], for a node's note. The original text is hashed, and the text for readers is stored.
     pub(crate) fn push_reworded(&mut self, at: Mono, mut what: EventKind) {
         self.add_to_hash(at, &what);
-        if let (true, EventKind::Note { text }) = (self.keeps(), &mut what) {
+        if let (true, EventKind::Note { text }) = (self.will_keep_next_event(), &mut what) {
             *text = wording::reword_note(text);
         }
         self.push_unhashed(at, what);
@@ -211,5 +211,28 @@ impl Trace {
     #[must_use]
     pub fn retold(&self, retell: impl FnMut(&str) -> Option<String>) -> Self {
         self.with_rewritten_notes(retell)
+    }
+}
+
+impl Trace {
+    /// The old name of [`Self::will_keep_next_event`].
+    #[deprecated(since = "0.2.0", note = "renamed to `will_keep_next_event`")]
+    #[must_use]
+    pub fn keeps(&self) -> bool {
+        self.will_keep_next_event()
+    }
+
+    /// The old name of [`Self::format_last_events`].
+    #[deprecated(since = "0.2.0", note = "renamed to `format_last_events`")]
+    #[must_use]
+    pub fn last(&self, count: usize) -> Vec<String> {
+        self.format_last_events(count)
+    }
+
+    /// The old name of [`Self::start_time_of_last_events`].
+    #[deprecated(since = "0.2.0", note = "renamed to `start_time_of_last_events`")]
+    #[must_use]
+    pub fn since_last(&self, count: usize) -> Option<Mono> {
+        self.start_time_of_last_events(count)
     }
 }

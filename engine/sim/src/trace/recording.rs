@@ -16,7 +16,7 @@ use crate::base::id::{NodeId, RequestId};
 use crate::base::limits::{RECORDING_FRAMES_MAX, TAKE_ALIKE_MAX, TAKE_CALLS_MAX, TAKE_SIGHTS_MAX};
 use crate::base::time::Mono;
 use crate::membership::Liveness;
-use crate::node::contents::shown;
+use crate::node::contents::display_bytes;
 use crate::node::service_call::KEY_CALLS;
 use crate::node::{HostedReplica, PartitionId, client_key, full_key};
 
@@ -138,7 +138,7 @@ impl Recording {
 
     /// Returns the contents of `message`, if it was recorded.
     #[must_use]
-    pub fn cargo(&self, message: MessageId) -> Option<&Cargo> {
+    pub fn message_contents(&self, message: MessageId) -> Option<&Cargo> {
         self.cargo.get(&message)
     }
 
@@ -190,13 +190,13 @@ impl Recording {
     }
 
     /// Starts following the replicas of a leader-based cluster that began with this many partitions.
-    pub(crate) fn follow_replicas(&mut self, partitions: u32) {
+    pub(crate) fn start_tracking_replicas(&mut self, partitions: u32) {
         self.partitions = Some(partitions);
     }
 
     pub(crate) fn begin_segment(&mut self, at: Mono, number: usize, keys_max: usize) {
         self.keys_max = keys_max;
-        self.push(at, RecordingFrame::Take(number));
+        self.push_frame(at, RecordingFrame::Take(number));
     }
 
     pub(crate) fn end_segment(&mut self, at: Mono) {
@@ -210,11 +210,11 @@ impl Recording {
         self.stores.end_segment();
         let folded = core::mem::take(&mut self.folded);
         if folded > 0 {
-            self.push(at, RecordingFrame::Folded(folded));
+            self.push_frame(at, RecordingFrame::Folded(folded));
         }
     }
 
-    fn push(&mut self, at: Mono, frame: RecordingFrame) {
+    fn push_frame(&mut self, at: Mono, frame: RecordingFrame) {
         if !self.is_full() {
             self.frames.push((at, frame));
         }
@@ -229,31 +229,36 @@ impl Recording {
     }
 
     /// Records a request if the current segment has room. Returns true if this starts tracking the request's key.
-    pub(crate) fn record_request(&mut self, request: RequestId, key: &Bytes, of_key: bool) -> bool {
+    pub(crate) fn try_record_request(
+        &mut self,
+        request: RequestId,
+        key: &Bytes,
+        of_key: bool,
+    ) -> bool {
         if !self.try_use_quota("a call", TAKE_CALLS_MAX) {
             return false;
         }
         self.requests.insert(request, key.clone());
-        of_key && self.track_key(key)
+        of_key && self.try_track_key(key)
     }
 
-    /// Like [`record_request`](Self::record_request), for a key in a reserved table. Such a key is never tracked, but
+    /// Like [`try_record_request`](Self::try_record_request), for a key in a reserved table. Such a key is never tracked, but
     /// the user's key that the call is about is.
-    pub(crate) fn record_service_call(
+    pub(crate) fn try_record_service_call(
         &mut self,
         request: RequestId,
         key: &Bytes,
         text: Option<String>,
     ) -> bool {
-        if !self.admits_service_event() {
+        if !self.try_admit_service_event() {
             return false;
         }
         self.requests.insert(request, key.clone());
         self.call_text = text;
-        key.first() == Some(&KEY_CALLS) && self.track_key(&full_key(0, client_key(key)))
+        key.first() == Some(&KEY_CALLS) && self.try_track_key(&full_key(0, client_key(key)))
     }
 
-    fn admits_service_event(&mut self) -> bool {
+    fn try_admit_service_event(&mut self) -> bool {
         self.try_use_quota("a service event", TAKE_SERVICE_EVENTS_MAX)
     }
 
@@ -262,20 +267,23 @@ impl Recording {
         self.polls.get_or_insert_default().insert(request);
     }
 
-    pub(crate) fn open_polls(&self) -> Option<&BTreeSet<RequestId>> {
+    pub(crate) fn pending_stream_polls(&self) -> Option<&BTreeSet<RequestId>> {
         self.polls.as_ref()
     }
 
     fn push_note(&mut self, at: Mono, text: String) {
-        self.push(at, RecordingFrame::Event(EventKind::Note { text }));
+        self.push_frame(at, RecordingFrame::Event(EventKind::Note { text }));
     }
 
     /// Adds a note for each lock that was released or taken since the last call.
-    pub(crate) fn record_locks(&mut self, at: Mono, locks: Vec<(Bytes, u64)>) {
+    pub(crate) fn record_lock_changes(&mut self, at: Mono, locks: Vec<(Bytes, u64)>) {
         let old = core::mem::take(&mut self.locks);
         for (verb, these, others) in [("unlocks", &old, &locks), ("locks", &locks, &old)] {
             for (key, transaction) in these.iter().filter(|it| !others.contains(it)) {
-                self.push_note(at, format!("lock: T{transaction} {verb} {}", shown(key)));
+                self.push_note(
+                    at,
+                    format!("lock: T{transaction} {verb} {}", display_bytes(key)),
+                );
             }
         }
         self.locks = locks;
@@ -283,7 +291,7 @@ impl Recording {
 
     /// Adds a note if tracked key number `key` has changed in a migration's new cluster. `read` returns its value on a
     /// replica with this `applied` index.
-    pub(crate) fn record_copy(
+    pub(crate) fn record_migrated_value(
         &mut self,
         at: Mono,
         key: usize,
@@ -296,9 +304,9 @@ impl Recording {
         }
         let value = read();
         if value != self.copies[key].1 {
-            let name = shown(client_key(&self.keys[key]));
+            let name = display_bytes(client_key(&self.keys[key]));
             let text = match &value {
-                Some(value) => format!("target: stores {name} = {}", shown(value)),
+                Some(value) => format!("target: stores {name} = {}", display_bytes(value)),
                 None => format!("target: deletes {name}"),
             };
             self.push_note(at, text);
@@ -307,7 +315,7 @@ impl Recording {
     }
 
     /// Starts to track `key` if it is new and there is room. Returns whether it did.
-    fn track_key(&mut self, key: &Bytes) -> bool {
+    fn try_track_key(&mut self, key: &Bytes) -> bool {
         let is_new = self.keys.len() < self.keys_max && !self.keys.contains(key);
         if is_new {
             self.keys.push(key.clone());
@@ -317,13 +325,13 @@ impl Recording {
         is_new
     }
 
-    pub(crate) fn should_record_message(&mut self, kind: &'static str) -> bool {
+    pub(crate) fn try_admit_message(&mut self, kind: &'static str) -> bool {
         self.try_use_quota(kind, TAKE_ALIKE_MAX)
     }
 
     /// Returns whether to record a heartbeat because it restarts a follower's election timer. These heartbeats have
     /// their own limit, so that other routine messages can't crowd them out.
-    pub(crate) fn should_record_heartbeat(&mut self, from: NodeId, to: NodeId) -> bool {
+    pub(crate) fn try_admit_heartbeat(&mut self, from: NodeId, to: NodeId) -> bool {
         if self.item_count() >= ROUTINE_FRAMES_MAX || !self.replicas.is_leader_of(from, to) {
             return false;
         }
@@ -339,7 +347,7 @@ impl Recording {
     /// the recording reports. Background traffic is left out of that number, because the viewer
     /// isn't following it: routine messages such as heartbeats, and messages for partitions that
     /// the recording doesn't follow or that have no tracked key.
-    pub(crate) fn admits_leader_message(
+    pub(crate) fn try_admit_leader_mode_message(
         &mut self,
         from: NodeId,
         label: &'static str,
@@ -348,14 +356,13 @@ impl Recording {
     ) -> bool {
         let is_admitted = match partition {
             _ if is_routine => {
-                return self.item_count() < ROUTINE_FRAMES_MAX
-                    && self.should_record_message("routine");
+                return self.item_count() < ROUTINE_FRAMES_MAX && self.try_admit_message("routine");
             }
             Some(partition) if !self.replicas.is_tracking(partition) => return false,
             Some(partition) => {
-                !self.is_full() && self.replicas.should_record_message(partition, from, label)
+                !self.is_full() && self.replicas.try_admit_message(partition, from, label)
             }
-            None => self.should_record_message(label),
+            None => self.try_admit_message(label),
         };
         let has_key =
             |partition: PartitionId| self.key_points.iter().any(|key| key.root == partition.root);
@@ -387,21 +394,21 @@ impl Recording {
             EventKind::Send { message, .. }
             | EventKind::Deliver { message, .. }
             | EventKind::Drop { message, .. } => match self.cargo.contains_key(message) {
-                // `admits_leader_message` has already counted the message if it is worth counting.
+                // `try_admit_leader_mode_message` has already counted the message if it is worth counting.
                 false if self.partitions.is_some() => return,
                 is_kept => is_kept,
             },
             EventKind::Stored { .. } => self.try_use_quota("a sync", TAKE_ALIKE_MAX),
             EventKind::Note { text } if SERVICE_NOTES.iter().any(|it| text.starts_with(it)) => {
-                self.admits_service_event()
+                self.try_admit_service_event()
             }
             EventKind::Note { .. } => self.try_use_quota("a note", TAKE_ALIKE_MAX),
             EventKind::Restart { node } | EventKind::Clock { node, .. } => {
-                self.mark_changed(*node);
+                self.mark_node_changed(*node);
                 true
             }
             EventKind::Wipe { node } => {
-                self.record_node(at, *node, NodeSight::default());
+                self.record_node_snapshot(at, *node, NodeSight::default());
                 true
             }
             _ => true,
@@ -414,14 +421,14 @@ impl Recording {
                 {
                     *text = fuller;
                 }
-                self.push(at, RecordingFrame::Event(event));
+                self.push_frame(at, RecordingFrame::Event(event));
             }
             false => self.folded += 1,
         }
         if let EventKind::Kill { node } | EventKind::Wipe { node } = *what {
             let is_gone = matches!(what, EventKind::Wipe { .. });
             for partition in self.replicas.partitions_hosted_by(node).collect::<Vec<_>>() {
-                self.stop_replica(at, node, partition, is_gone);
+                self.record_replica_stopped(at, node, partition, is_gone);
             }
         }
     }
@@ -456,12 +463,12 @@ impl Recording {
         }
         // Applying an entry needs no fsync, so the disk doesn't report it as a change.
         if self.applied.insert(node, applied) != Some(applied) {
-            self.mark_changed(node);
+            self.mark_node_changed(node);
         }
         missing
     }
 
-    pub(crate) fn stop_replica(
+    pub(crate) fn record_replica_stopped(
         &mut self,
         at: Mono,
         node: NodeId,
@@ -470,13 +477,14 @@ impl Recording {
     ) {
         if !self.is_full() {
             let place = (at, self.frames.len());
-            self.replicas.stop(place, (node, partition), is_gone);
+            self.replicas
+                .record_replica_stopped(place, (node, partition), is_gone);
             self.election_timers
                 .record_deadline_if_changed(place, (node, partition), None);
         }
     }
 
-    pub(crate) fn record_store(
+    pub(crate) fn record_store_snapshot(
         &mut self,
         at: Mono,
         node: NodeId,
@@ -484,10 +492,10 @@ impl Recording {
         sight: Option<StoreSight>,
     ) {
         self.stores
-            .record_store((at, self.frames.len()), node, cause, sight);
+            .record_store_snapshot((at, self.frames.len()), node, cause, sight);
     }
 
-    pub(crate) fn mark_changed(&mut self, node: NodeId) {
+    pub(crate) fn mark_node_changed(&mut self, node: NodeId) {
         self.changed.insert(node);
     }
 
@@ -502,12 +510,21 @@ impl Recording {
         !self.is_full() && count.is_none_or(|count| *count < TAKE_SIGHTS_MAX)
     }
 
-    pub(crate) fn record_node(&mut self, at: Mono, node: NodeId, sight: NodeSight) {
+    pub(crate) fn record_node_snapshot(&mut self, at: Mono, node: NodeId, sight: NodeSight) {
         self.changed.remove(&node);
         if *self.sights.entry(node).or_default() != sight {
             *self.counts.entry("a sight").or_default() += 1;
             self.sights.insert(node, sight.clone());
-            self.push(at, RecordingFrame::Sight(node, sight));
+            self.push_frame(at, RecordingFrame::Sight(node, sight));
         }
+    }
+}
+
+impl Recording {
+    /// The old name of [`Self::message_contents`].
+    #[deprecated(since = "0.2.0", note = "renamed to `message_contents`")]
+    #[must_use]
+    pub fn cargo(&self, message: MessageId) -> Option<&Cargo> {
+        self.message_contents(message)
     }
 }

@@ -129,7 +129,7 @@ impl ReplicaTracker {
         self.followed.contains(&partition)
     }
 
-    pub(super) fn should_record_message(
+    pub(super) fn try_admit_message(
         &mut self,
         partition: PartitionId,
         from: NodeId,
@@ -196,7 +196,7 @@ impl ReplicaTracker {
     }
 
     /// Records that a replica has stopped running. Its log stays in view, unless the replica `is_gone` from the disk.
-    pub(super) fn stop(
+    pub(super) fn record_replica_stopped(
         &mut self,
         (at, frames_before): ChangePlace,
         (node, partition): (NodeId, PartitionId),

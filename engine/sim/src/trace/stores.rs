@@ -3,7 +3,7 @@
 use crate::base::id::NodeId;
 use crate::base::time::Mono;
 use crate::causal::Cell;
-use crate::node::contents::shown;
+use crate::node::contents::display_bytes;
 use crate::node::{RegisterOp, StoreOp, client_key};
 use crate::storage::Store;
 
@@ -82,7 +82,7 @@ impl ShownRecord {
             number: 0,
             sequence: 0,
             action,
-            key: shown(client_key(key)),
+            key: display_bytes(client_key(key)),
             value,
         }
     }
@@ -90,13 +90,13 @@ impl ShownRecord {
 
 fn describe_write<'k>(key: &'k [u8], value: Option<&[u8]>) -> (&'static str, &'k [u8], String) {
     match value {
-        Some(value) => ("put", key, shown(value)),
+        Some(value) => ("put", key, display_bytes(value)),
         None => ("delete", key, String::new()),
     }
 }
 
 fn describe_merge<'k>(key: &'k [u8], cell: &Cell) -> (&'static str, &'k [u8], String) {
-    match cell.shown_values().as_slice() {
+    match cell.values_ignoring_expiry().as_slice() {
         [] => describe_write(key, None),
         [value] => describe_write(key, Some(value)),
         _ => ("update", key, String::new()),
@@ -188,7 +188,7 @@ impl StoreTracker {
         self.changes.len() >= SNAPSHOTS_MAX
     }
 
-    fn index_of(&mut self, node: NodeId) -> usize {
+    fn find_or_add_store_index(&mut self, node: NodeId) -> usize {
         let known = self.stores.iter().position(|store| store.node == node);
         known.unwrap_or_else(|| {
             self.stores.push(TrackedStore {
@@ -204,8 +204,8 @@ impl StoreTracker {
     }
 
     /// Notes that `node` appended `record`, whose last entry has this sequence number.
-    pub(crate) fn append(&mut self, node: NodeId, mut record: ShownRecord, sequence: u64) {
-        let index = self.index_of(node);
+    pub(crate) fn record_append(&mut self, node: NodeId, mut record: ShownRecord, sequence: u64) {
+        let index = self.find_or_add_store_index(node);
         let store = &mut self.stores[index];
         store.appended += 1;
         (record.number, record.sequence) = (store.appended, sequence);
@@ -216,13 +216,13 @@ impl StoreTracker {
     }
 
     /// Notes that an fsync persisted everything up to `sequence`.
-    pub(crate) fn sync(&mut self, node: NodeId, sequence: u64) {
-        let index = self.index_of(node);
+    pub(crate) fn record_fsync(&mut self, node: NodeId, sequence: u64) {
+        let index = self.find_or_add_store_index(node);
         self.stores[index].synced = sequence;
     }
 
     /// Returns whether `node` has appended records since its latest snapshot.
-    pub(crate) fn has_pending(&self, node: NodeId) -> bool {
+    pub(crate) fn has_appends_since_snapshot(&self, node: NodeId) -> bool {
         let is_pending = |store: &TrackedStore| store.node == node && !store.pending.is_empty();
         self.stores.iter().any(is_pending)
     }
@@ -233,14 +233,14 @@ impl StoreTracker {
         }
     }
 
-    pub(super) fn record_store(
+    pub(super) fn record_store_snapshot(
         &mut self,
         (at, frames_before): (Mono, usize),
         node: NodeId,
         cause: StoreCause,
         sight: Option<StoreSight>,
     ) {
-        let index = self.index_of(node);
+        let index = self.find_or_add_store_index(node);
         let store = &mut self.stores[index];
         let latest = store.latest.map(|index| &self.changes[index]);
         let is_routine = matches!(cause, StoreCause::Work | StoreCause::Boundary);

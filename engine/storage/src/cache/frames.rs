@@ -10,7 +10,7 @@
 //! blocks instead of two per block. Most of the gain comes from using huge pages.
 //!
 //! A huge-page fault can take milliseconds, so reads should not incur one. The first frames therefore use normal pages,
-//! and background maintenance [pre-faults](FramePool::prefault) the huge pages before reads need them.
+//! and background maintenance [pre-faults](FramePool::prefault_pages) the huge pages before reads need them.
 //!
 //! A frame's size never changes. If block sizes shift after the pool is fully allocated, blocks that fit no free frame
 //! use the global allocator. In the worst case, the cache then uses twice its capacity.
@@ -112,8 +112,8 @@ impl FramePool {
 
     /// Pre-faults pages for upcoming reads. The target is twice the number of pages that reads have started using since
     /// the last call.
-    pub(super) fn prefault(&self) {
-        let wanted = self.lock_free_list().pages_to_prefault();
+    pub(super) fn prefault_pages(&self) {
+        let wanted = self.lock_free_list().plan_prefault_page_count();
         for _ in 0..wanted {
             let mut page = self.lock_free_list().take_untouched_page();
             // Write to the page to fault it in, without holding the lock. Filling the whole page also works when the OS
@@ -136,11 +136,11 @@ impl FreeFrames {
     fn take_frame(&mut self, steps: usize) -> Option<BytesMut> {
         let fitting = self.by_size.get_mut(steps)?.pop();
         fitting
-            .or_else(|| self.split_off(steps * STEP_BYTES))
+            .or_else(|| self.allocate_from_page(steps * STEP_BYTES))
             .or_else(|| self.by_size[steps..].iter_mut().find_map(Vec::pop))
     }
 
-    fn split_off(&mut self, bytes: usize) -> Option<BytesMut> {
+    fn allocate_from_page(&mut self, bytes: usize) -> Option<BytesMut> {
         self.uncut_bytes = self.uncut_bytes.checked_sub(bytes)?;
         if self.page.len() < bytes {
             self.page = match self.ready.pop() {
@@ -161,7 +161,7 @@ impl FreeFrames {
         self.slab.split_to(HUGE_PAGE_BYTES)
     }
 
-    fn pages_to_prefault(&mut self) -> usize {
+    fn plan_prefault_page_count(&mut self) -> usize {
         let lately = self.begun - core::mem::replace(&mut self.begun_before, self.begun);
         let is_half_cut =
             self.begun > 1 || (self.begun == 1 && self.page.len() < HUGE_PAGE_BYTES / 2);
@@ -255,7 +255,7 @@ mod tests {
         let mut frames = Vec::new();
         let mut ready_after = |more: usize| {
             frames.extend((0..more).map_while(|_| pool.take_frame(8 << 10)));
-            pool.prefault();
+            pool.prefault_pages();
             pool.lock_free_list().ready.len()
         };
         // One huge page holds 256 frames of 8 KiB.

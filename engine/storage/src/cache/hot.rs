@@ -100,12 +100,12 @@ impl<B> HotSlots<B> {
 }
 
 /// The operations that the cache needs on an SSTable's hot slots, with the block type erased.
-trait Links: Send + Sync {
+trait ErasedHotSlots: Send + Sync {
     fn take_accessed_flag(&self, number: u32) -> bool;
     fn clear_slot(&self, number: u32);
 }
 
-impl<B: Send + Sync> Links for HotSlots<B> {
+impl<B: Send + Sync> ErasedHotSlots for HotSlots<B> {
     fn take_accessed_flag(&self, number: u32) -> bool {
         // A read that happens between checking and clearing the accessed bit is lost. That is acceptable, because the
         // bit is only an eviction hint.
@@ -129,7 +129,7 @@ impl<B: Send + Sync> Links for HotSlots<B> {
 #[derive(Default)]
 pub(super) struct HotLink {
     /// The SSTable's hot slots, or `None` if no hot slot points at this block.
-    slots: Option<Weak<dyn Links>>,
+    slots: Option<Weak<dyn ErasedHotSlots>>,
     number: u32,
 }
 
@@ -142,7 +142,7 @@ impl HotLink {
         }
     }
 
-    fn upgrade_slots(&self) -> Option<Arc<dyn Links>> {
+    fn upgrade_slots(&self) -> Option<Arc<dyn ErasedHotSlots>> {
         self.slots.as_ref()?.upgrade()
     }
 

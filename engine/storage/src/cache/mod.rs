@@ -98,7 +98,7 @@ pub struct BlockCacheStats {
 
 /// A shard aligned to 128 bytes to prevent false sharing, since CPUs fetch 64-byte cache lines in pairs.
 #[repr(align(128))]
-struct Aligned(Mutex<Shard>);
+struct AlignedShard(Mutex<Shard>);
 
 /// A size-bounded cache of uncompressed blocks, shared by all SSTables of a store.
 ///
@@ -112,7 +112,7 @@ struct Aligned(Mutex<Shard>);
 /// assert_eq!(cache.get(7, 0), None);
 /// ```
 pub struct BlockCache {
-    shards: Box<[Aligned]>,
+    shards: Box<[AlignedShard]>,
     shard_mask: u64,
     capacity_bytes: usize,
     /// The pool of reusable block buffers, or `None` if the cache is too small to use one.
@@ -134,7 +134,7 @@ impl BlockCache {
             wanted.next_power_of_two() / 2
         };
         let shards = (0..count)
-            .map(|_| Aligned(Mutex::new(Shard::new(bytes / count, &policy))))
+            .map(|_| AlignedShard(Mutex::new(Shard::new(bytes / count, &policy))))
             .collect();
         Self {
             shards,
@@ -166,7 +166,7 @@ impl BlockCache {
     /// Like [`get`](Self::get), but on a hit also parses the block and stores it in the SSTable's hot slot `hot`, so
     /// that later reads need no lock.
     #[inline(never)]
-    pub(crate) fn get_hot<B: Send + Sync + 'static>(
+    pub(crate) fn get_and_fill_hot_slot<B: Send + Sync + 'static>(
         &self,
         file: FileId,
         offset: u64,
@@ -175,7 +175,8 @@ impl BlockCache {
     ) -> Option<Result<Arc<B>>> {
         let key = BlockKey { file, offset };
         let hash = key.hash();
-        self.lock_shard(hash).get_hot(key, hash, hot, parse)
+        self.lock_shard(hash)
+            .get_and_fill_hot_slot(key, hash, hot, parse)
     }
 
     /// Records a cache hit that was served through an SSTable's hot slot, bypassing the shards.
@@ -201,7 +202,7 @@ impl BlockCache {
     }
 
     /// Records whether the store's SSTables, which total `bytes`, would all fit in the cache.
-    pub(crate) fn expect_table_bytes(&self, bytes: u64) {
+    pub(crate) fn update_fits_all_tables(&self, bytes: u64) {
         let is_roomy = bytes <= self.capacity_bytes as u64;
         self.is_roomy.store(is_roomy, Ordering::Relaxed);
     }
@@ -227,7 +228,7 @@ impl BlockCache {
     /// Pre-faults buffer pool memory so that upcoming block reads don't take page faults.
     pub(crate) fn prefault_frames(&self) {
         if let Some(pool) = &self.frames {
-            pool.prefault();
+            pool.prefault_pages();
         }
     }
 

@@ -51,7 +51,7 @@ pub fn packed(block: &[u8]) -> Bytes {
 }
 
 /// Returns the memory used by a block of `len` bytes, including the padding that packing adds.
-pub(super) fn packed_bytes(len: usize) -> usize {
+pub(super) fn packed_size_bytes(len: usize) -> usize {
     if len <= PACKED_BYTES_MAX {
         len.next_multiple_of(STEP_BYTES)
     } else {

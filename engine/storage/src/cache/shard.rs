@@ -5,7 +5,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::hot::{HotLink, HotSlots};
-use super::packed::packed_bytes;
+use super::packed::packed_size_bytes;
 use super::policy::Eviction;
 use super::{BlockCacheStats, BlockKey, CachePolicy, ENTRY_OVERHEAD_BYTES};
 use crate::Result;
@@ -23,8 +23,8 @@ struct CachedBlock {
 }
 
 /// Returns the number of bytes charged against the cache's capacity for a block of `len` bytes.
-fn charge_bytes(len: usize) -> usize {
-    packed_bytes(len).saturating_add(ENTRY_OVERHEAD_BYTES)
+fn block_cost_bytes(len: usize) -> usize {
+    packed_size_bytes(len).saturating_add(ENTRY_OVERHEAD_BYTES)
 }
 
 /// The number of bytes to prefetch from the start of a block. A search first reads the key-prefix and entry-offset
@@ -70,14 +70,14 @@ impl Shard {
     }
 
     #[inline]
-    fn find(&self, key: BlockKey, hash: u64) -> Option<Slot> {
+    fn find_slot(&self, key: BlockKey, hash: u64) -> Option<Slot> {
         self.slots.find(hash, |block| block.key == key)
     }
 
     /// Looks up a block and counts the hit or miss. A hit is also reported to the eviction policy.
     #[inline]
-    fn lookup(&mut self, key: BlockKey, hash: u64) -> Option<Slot> {
-        let Some(slot) = self.find(key, hash) else {
+    fn find_slot_and_record_access(&mut self, key: BlockKey, hash: u64) -> Option<Slot> {
+        let Some(slot) = self.find_slot(key, hash) else {
             self.misses = self.misses.wrapping_add(1);
             return None;
         };
@@ -88,7 +88,7 @@ impl Shard {
 
     #[inline]
     pub(super) fn get(&mut self, key: BlockKey, hash: u64) -> Option<Bytes> {
-        let slot = self.lookup(key, hash)?;
+        let slot = self.find_slot_and_record_access(key, hash)?;
         let bytes = &self.slots[slot].bytes;
         prefetch_block(bytes);
         Some(bytes.clone())
@@ -96,14 +96,14 @@ impl Shard {
 
     /// Like [`get`](Self::get), but also parses the block and stores it in slot `number` of the SSTable's hot slots,
     /// `hot`.
-    pub(super) fn get_hot<B: Send + Sync + 'static>(
+    pub(super) fn get_and_fill_hot_slot<B: Send + Sync + 'static>(
         &mut self,
         key: BlockKey,
         hash: u64,
         (hot, number): (&Arc<HotSlots<B>>, u32),
         parse: impl FnOnce(Bytes) -> Result<B>,
     ) -> Option<Result<Arc<B>>> {
-        let slot = self.lookup(key, hash)?;
+        let slot = self.find_slot_and_record_access(key, hash)?;
         let block = match parse(self.slots[slot].bytes.clone()) {
             Ok(block) => Arc::new(block),
             Err(error) => return Some(Err(error)),
@@ -120,15 +120,15 @@ impl Shard {
     /// Returns whether the shard holds the block, without counting a hit.
     #[cfg(test)]
     pub(super) fn holds(&self, key: BlockKey, hash: u64) -> bool {
-        self.find(key, hash).is_some()
+        self.find_slot(key, hash).is_some()
     }
 
     pub(super) fn insert(&mut self, key: BlockKey, hash: u64, bytes: Bytes) {
-        let cost = charge_bytes(bytes.len());
+        let cost = block_cost_bytes(bytes.len());
         let Ok(weight_bytes) = u32::try_from(cost) else {
             return;
         };
-        if cost > self.capacity_bytes || self.find(key, hash).is_some() {
+        if cost > self.capacity_bytes || self.find_slot(key, hash).is_some() {
             return;
         }
         let item = Item {
@@ -158,7 +158,7 @@ impl Shard {
     fn remove(&mut self, slot: Slot) {
         self.links[slot as usize].unlink();
         let block = self.slots.remove(self.slots[slot].key.hash(), slot);
-        self.bytes -= charge_bytes(block.bytes.len());
+        self.bytes -= block_cost_bytes(block.bytes.len());
         self.evictions += 1;
     }
 

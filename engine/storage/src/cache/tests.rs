@@ -134,7 +134,7 @@ impl Reader {
             return Arc::clone(guard.as_ref().unwrap()).into();
         }
         let place = (&self.hot, number);
-        let found = cache.get_hot(self.file, u64::from(number), place, Ok);
+        let found = cache.get_and_fill_hot_slot(self.file, u64::from(number), place, Ok);
         found.map(|block| block.unwrap())
     }
 
@@ -236,12 +236,16 @@ fn a_block_that_does_not_parse_is_not_hot() {
     let parse = |_: Bytes| Err(crate::Error::corruption("no block"));
     assert!(
         cache
-            .get_hot(1, 0, (&reader.hot, 0), parse)
+            .get_and_fill_hot_slot(1, 0, (&reader.hot, 0), parse)
             .unwrap()
             .is_err()
     );
     assert_eq!(reader.numbers(), Vec::<u32>::new());
-    assert!(cache.get_hot(1, 1, (&reader.hot, 1), Ok).is_none());
+    assert!(
+        cache
+            .get_and_fill_hot_slot(1, 1, (&reader.hot, 1), Ok)
+            .is_none()
+    );
 }
 
 #[test]

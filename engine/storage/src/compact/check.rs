@@ -41,7 +41,7 @@ pub fn check_plan<T: Describe>(levels: &Levels<T>, plan: &CompactionPlan) -> Res
     let staying = UnplannedTables { levels, leaving };
     // Use `RunId::MAX` as the ID of a new run, because a new run is always the newest in its level.
     let Some(target) = plan.place(RunId::MAX) else {
-        return staying.check_drop(&found);
+        return staying.check_drop_resurrects_nothing(&found);
     };
     if usize::from(target.level) >= LEVELS_MAX {
         return Err(Error::invalid(format!(
@@ -53,7 +53,7 @@ pub fn check_plan<T: Describe>(levels: &Levels<T>, plan: &CompactionPlan) -> Res
     match plan {
         CompactionPlan::Merge { .. } => {
             if let Some((from, to)) = key_span(found.iter().map(|(_, table)| *table)) {
-                staying.check_target(target, &from, &to)?;
+                staying.check_no_overlap_in_target(target, &from, &to)?;
             }
         }
         CompactionPlan::Move { target: run, .. } => {
@@ -69,7 +69,7 @@ pub fn check_plan<T: Describe>(levels: &Levels<T>, plan: &CompactionPlan) -> Res
             }
             if let RunTarget::Into(_) = run {
                 for table in sorted {
-                    staying.check_target(target, &table.smallest, &table.end)?;
+                    staying.check_no_overlap_in_target(target, &table.smallest, &table.end)?;
                 }
             }
         }
@@ -95,7 +95,7 @@ impl<'a, T: Describe> UnplannedTables<'a, T> {
             .filter(|(_, table)| !self.leaving.contains(&table.id))
     }
 
-    fn check_drop(&self, dropped: &[(RunPlace, &TableMeta)]) -> Result<()> {
+    fn check_drop_resurrects_nothing(&self, dropped: &[(RunPlace, &TableMeta)]) -> Result<()> {
         for &(place, table) in dropped {
             for (beneath, other) in self.overlapping(&table.smallest, &table.end) {
                 if place.is_newer_than(beneath) {
@@ -130,7 +130,7 @@ impl<'a, T: Describe> UnplannedTables<'a, T> {
         Ok(())
     }
 
-    fn check_target(&self, target: RunPlace, from: &[u8], to: &[u8]) -> Result<()> {
+    fn check_no_overlap_in_target(&self, target: RunPlace, from: &[u8], to: &[u8]) -> Result<()> {
         match self
             .overlapping(from, to)
             .find(|(place, _)| *place == target)

@@ -21,7 +21,7 @@ pub struct RangeClaim {
 impl RangeClaim {
     /// Returns whether the two claims conflict, meaning that they overlap in the same level.
     #[must_use]
-    pub fn meets(&self, other: &Self) -> bool {
+    pub fn conflicts_with(&self, other: &Self) -> bool {
         self.level == other.level && self.from < other.to && other.from < self.to
     }
 
@@ -29,5 +29,14 @@ impl RangeClaim {
     #[must_use]
     pub fn covers(&self, level: u8, table: &TableMeta) -> bool {
         self.level == level && table.touches(&self.from, &self.to)
+    }
+}
+
+impl RangeClaim {
+    /// The old name of [`Self::conflicts_with`].
+    #[deprecated(since = "0.2.0", note = "renamed to `conflicts_with`")]
+    #[must_use]
+    pub fn meets(&self, other: &Self) -> bool {
+        self.conflicts_with(other)
     }
 }

@@ -8,16 +8,16 @@
 //! move. It is rewritten without them once no snapshot needs them. RocksDB's equivalents are compensated file size and
 //! bottommost file compaction.
 
-use crate::compact::expired::has_expired;
+use crate::compact::expired::is_fully_expired;
 use crate::compact::plan::{OutputLimits, RunInput};
 use crate::compact::{CompactionPlan, PickState, Reason, RunTarget, TableLevels};
 use crate::describe::TableMeta;
 
 /// Returns whether more than `percent` percent of the SSTable's entries are tombstones, or all of its values have
 /// expired.
-pub(super) fn is_dense(table: &TableMeta, percent: u64, now_ms: u64) -> bool {
+pub(super) fn is_tombstone_dense_or_expired(table: &TableMeta, percent: u64, now_ms: u64) -> bool {
     let deletes = u128::from(table.deletes) * 100;
-    deletes > u128::from(table.entries) * u128::from(percent) || has_expired(table, now_ms)
+    deletes > u128::from(table.entries) * u128::from(percent) || is_fully_expired(table, now_ms)
 }
 
 /// Plans an in-place rewrite of a bottommost SSTable outside level 0 to remove its tombstones. An SSTable qualifies if
@@ -36,7 +36,8 @@ pub(super) fn plan_bottom_table_rewrite(
             break;
         }
         for (index, table) in run.tables().iter().enumerate() {
-            let worth = table.range_deletes > 0 || is_dense(table, percent, state.now_ms);
+            let worth = table.range_deletes > 0
+                || is_tombstone_dense_or_expired(table, percent, state.now_ms);
             if !worth || table.sequence_max > state.oldest_snapshot {
                 continue;
             }
@@ -50,12 +51,12 @@ pub(super) fn plan_bottom_table_rewrite(
             }
             let plan = sizes.plan_merge(
                 levels,
-                vec![RunInput::some(run, index..index + 1)],
+                vec![RunInput::from_table_range(run, index..index + 1)],
                 run.level(),
                 RunTarget::Into(run.id()),
                 Reason::Tombstones,
             );
-            if state.is_free(levels, &plan) {
+            if state.can_start_plan(levels, &plan) {
                 return Some(plan);
             }
         }

@@ -14,7 +14,7 @@ use crate::compact::{CompactionPlan, PickState, Reason, TableLevels};
 use crate::describe::{FileId, TableMeta};
 
 /// Returns whether `table` has no live values, because they have all expired or it contains only tombstones.
-pub(super) fn has_expired(table: &TableMeta, now_ms: u64) -> bool {
+pub(super) fn is_fully_expired(table: &TableMeta, now_ms: u64) -> bool {
     table.deadline_max_ms <= now_ms || table.entries == table.deletes
 }
 
@@ -49,6 +49,6 @@ pub(super) fn plan_expired_table_drop(
     state: &PickState<'_>,
 ) -> Option<CompactionPlan> {
     plan_bottom_table_drop(levels, state, Reason::Expired, |table| {
-        has_expired(table, state.now_ms)
+        is_fully_expired(table, state.now_ms)
     })
 }

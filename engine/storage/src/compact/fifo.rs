@@ -47,7 +47,7 @@ impl Picker for FifoPicker {
     fn pick(&self, levels: &TableLevels, state: &PickState<'_>) -> Option<CompactionPlan> {
         expired::plan_expired_table_drop(levels, state)
             .or_else(|| plan_drop_past_retention(levels, state, self.options.retention_ms))
-            .or_else(|| drop_over_size(levels, state, self.options.bytes_max))
+            .or_else(|| plan_drop_over_size_limit(levels, state, self.options.bytes_max))
     }
 }
 
@@ -65,7 +65,7 @@ pub(super) fn plan_drop_past_retention(
 
 /// Plans to drop the oldest SSTables until the rest total at most `bytes_max`. Within a sorted run, SSTables are
 /// dropped in order of their highest sequence number.
-pub(super) fn drop_over_size(
+pub(super) fn plan_drop_over_size_limit(
     levels: &TableLevels,
     state: &PickState<'_>,
     bytes_max: u64,

@@ -11,7 +11,7 @@
 //! 1/T^2 + ...` of the data size, however large the store is.
 
 use crate::compact::plan::{OutputLimits, RunInput};
-use crate::compact::tiered::is_idle;
+use crate::compact::tiered::is_run_idle;
 use crate::compact::{
     CompactionPlan, OVERLAP_TABLES, PickState, Picker, Reason, RunTarget, TABLE_BYTES, TableLevels,
     dense, expired,
@@ -81,7 +81,7 @@ impl LazyLeveled {
     }
 
     /// Returns the size limit, in bytes, that applies to `level` while it is the last level.
-    fn limit_bytes(&self, level: u8) -> u64 {
+    fn last_level_limit_bytes(&self, level: u8) -> u64 {
         if level == LEVEL_LAST {
             return u64::MAX;
         }
@@ -91,7 +91,7 @@ impl LazyLeveled {
 
     /// Plans to merge the last level into one run if it has several, or to move it down one level if it exceeds its
     /// size limit.
-    fn plan_last_level(
+    fn plan_last_level_compaction(
         &self,
         levels: &TableLevels,
         state: &PickState<'_>,
@@ -104,7 +104,7 @@ impl LazyLeveled {
             let target = RunTarget::Into(newest.id());
             self.output_limits()
                 .plan_merge(levels, inputs(), last, target, Reason::ManyRuns)
-        } else if levels.bytes(last) > self.limit_bytes(last)
+        } else if levels.bytes(last) > self.last_level_limit_bytes(last)
             && !(state.claims.iter()).any(|claim| claim.level == last || claim.level == last + 1)
         {
             CompactionPlan::Move {
@@ -116,13 +116,13 @@ impl LazyLeveled {
         } else {
             return None;
         };
-        state.is_free(levels, &plan).then_some(plan)
+        state.can_start_plan(levels, &plan).then_some(plan)
     }
 
     /// Returns whether `level` needs compaction: either it has `ratio` runs, or it is just above the last level and has
     /// reached `1/ratio` of that level's size. Level 0 uses only the run count, because the size rule would rewrite a
     /// small store on every flush.
-    fn is_due(&self, levels: &TableLevels, level: u8, last: u8) -> bool {
+    fn needs_compaction(&self, levels: &TableLevels, level: u8, last: u8) -> bool {
         let share = levels.bytes(last) / self.options.ratio as u64;
         let large = level > 0 && level + 1 == last && levels.bytes(level) >= share.max(1);
         large || levels.level(level).len() >= self.options.ratio
@@ -138,7 +138,9 @@ impl LazyLeveled {
         last: u8,
     ) -> Option<CompactionPlan> {
         let runs = levels.level(level);
-        if !self.is_due(levels, level, last) || !runs.iter().all(|run| is_idle(state, run)) {
+        if !self.needs_compaction(levels, level, last)
+            || !runs.iter().all(|run| is_run_idle(state, run))
+        {
             return None;
         }
         let mut inputs: Vec<RunInput> = runs.iter().map(|run| RunInput::whole(run)).collect();
@@ -153,20 +155,20 @@ impl LazyLeveled {
                 let plan =
                     self.output_limits()
                         .plan_merge(levels, inputs, last, target, Reason::Alike);
-                return state.is_free(levels, &plan).then_some(plan);
+                return state.can_start_plan(levels, &plan).then_some(plan);
             };
             target = RunTarget::Into(run.id());
             let from = runs.iter().map(|run| run.smallest()).min()?;
             let to = runs.iter().map(|run| run.end()).max()?;
             let below = run.range_touching(from, Some(to));
             if !below.is_empty() {
-                inputs.push(RunInput::some(run, below));
+                inputs.push(RunInput::from_table_range(run, below));
             }
         }
         let plan =
             self.output_limits()
                 .plan_merge(levels, inputs, level + 1, target, Reason::Alike);
-        state.is_free(levels, &plan).then_some(plan)
+        state.can_start_plan(levels, &plan).then_some(plan)
     }
 }
 
@@ -175,7 +177,7 @@ impl Picker for LazyLeveled {
         let percent = self.options.tombstone_percent;
         let last = levels.deepest().unwrap_or(0).max(1);
         expired::plan_expired_table_drop(levels, state)
-            .or_else(|| self.plan_last_level(levels, state, last))
+            .or_else(|| self.plan_last_level_compaction(levels, state, last))
             .or_else(|| {
                 (0..last).find_map(|level| self.plan_level_merge(levels, state, level, last))
             })

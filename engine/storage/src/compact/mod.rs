@@ -117,11 +117,20 @@ impl PickState<'_> {
     /// Returns whether `plan` can start now, meaning that neither its inputs nor its output range conflict with a
     /// running compaction.
     #[must_use]
-    pub fn is_free(&self, levels: &TableLevels, plan: &CompactionPlan) -> bool {
+    pub fn can_start_plan(&self, levels: &TableLevels, plan: &CompactionPlan) -> bool {
         let fresh = plan.files().all(|id| !self.busy.contains(&id));
         fresh
             && plan
                 .claim(levels)
-                .is_none_or(|claim| !self.claims.iter().any(|other| other.meets(&claim)))
+                .is_none_or(|claim| !self.claims.iter().any(|other| other.conflicts_with(&claim)))
+    }
+}
+
+impl PickState<'_> {
+    /// The old name of [`Self::can_start_plan`].
+    #[deprecated(since = "0.2.0", note = "renamed to `can_start_plan`")]
+    #[must_use]
+    pub fn is_free(&self, levels: &TableLevels, plan: &CompactionPlan) -> bool {
+        self.can_start_plan(levels, plan)
     }
 }

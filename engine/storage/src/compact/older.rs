@@ -28,7 +28,7 @@ pub struct Older {
 impl Older {
     /// Returns whether an SSTable older than the compaction's inputs may contain `key`. Keys must be queried in
     /// ascending order. Each call takes amortized constant time.
-    pub fn holds(&mut self, key: &[u8]) -> bool {
+    pub fn may_contain_key(&mut self, key: &[u8]) -> bool {
         while let Some((from, to)) = self.ranges.get(self.at) {
             if key < to.as_ref() {
                 return from.as_ref() <= key;
@@ -41,7 +41,7 @@ impl Older {
     /// Returns whether an SSTable older than the compaction's inputs may contain a key in `from..to`. If not, a range
     /// tombstone for those keys can be dropped. Ranges can be queried in any order.
     #[must_use]
-    pub fn holds_any(&self, from: &[u8], to: &[u8]) -> bool {
+    pub fn may_overlap_range(&self, from: &[u8], to: &[u8]) -> bool {
         let first = self.ranges.partition_point(|(_, end)| end.as_ref() <= from);
         (self.ranges.get(first)).is_some_and(|(start, _)| start.as_ref() < to)
     }
@@ -73,4 +73,19 @@ pub fn older_tables_outside<T: Describe>(levels: &Levels<T>, plan: &CompactionPl
         }
     }
     Older { ranges, at: 0 }
+}
+
+impl Older {
+    /// The old name of [`Self::may_contain_key`].
+    #[deprecated(since = "0.2.0", note = "renamed to `may_contain_key`")]
+    pub fn holds(&mut self, key: &[u8]) -> bool {
+        self.may_contain_key(key)
+    }
+
+    /// The old name of [`Self::may_overlap_range`].
+    #[deprecated(since = "0.2.0", note = "renamed to `may_overlap_range`")]
+    #[must_use]
+    pub fn holds_any(&self, from: &[u8], to: &[u8]) -> bool {
+        self.may_overlap_range(from, to)
+    }
 }

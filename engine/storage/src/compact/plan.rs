@@ -21,12 +21,12 @@ impl RunInput {
     /// Selects all SSTables of `run` as inputs.
     #[must_use]
     pub fn whole<T>(run: &SortedRun<T>) -> Self {
-        Self::some(run, 0..run.ids().len())
+        Self::from_table_range(run, 0..run.ids().len())
     }
 
     /// Selects the SSTables of `run` whose indexes are in `range` as inputs.
     #[must_use]
-    pub fn some<T>(run: &SortedRun<T>, range: core::ops::Range<usize>) -> Self {
+    pub fn from_table_range<T>(run: &SortedRun<T>, range: core::ops::Range<usize>) -> Self {
         Self {
             level: run.level(),
             run: run.id(),
@@ -239,7 +239,7 @@ impl CompactionPlan {
     /// by a `Merge` plan and is empty otherwise. `fresh` is the ID for a new run, allocated from the shared run and
     /// file counter when the plan started.
     #[must_use]
-    pub fn change<T: Describe + Clone>(
+    pub fn to_table_change<T: Describe + Clone>(
         &self,
         levels: &Levels<T>,
         outputs: Vec<T>,
@@ -308,5 +308,28 @@ impl OutputLimits {
             *created_ms = newest.unwrap_or(0);
         }
         plan
+    }
+}
+
+impl RunInput {
+    /// The old name of [`Self::from_table_range`].
+    #[deprecated(since = "0.2.0", note = "renamed to `from_table_range`")]
+    #[must_use]
+    pub fn some<T>(run: &SortedRun<T>, range: core::ops::Range<usize>) -> Self {
+        Self::from_table_range(run, range)
+    }
+}
+
+impl CompactionPlan {
+    /// The old name of [`Self::to_table_change`].
+    #[deprecated(since = "0.2.0", note = "renamed to `to_table_change`")]
+    #[must_use]
+    pub fn change<T: Describe + Clone>(
+        &self,
+        levels: &Levels<T>,
+        outputs: Vec<T>,
+        fresh: RunId,
+    ) -> TableChange<T> {
+        self.to_table_change(levels, outputs, fresh)
     }
 }

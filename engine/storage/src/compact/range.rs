@@ -12,7 +12,7 @@ use crate::levels::LEVELS_MAX;
 /// that overlap them transitively. Returns `None` if there are no inputs, or if they are already a single run in
 /// `level` with no tombstones.
 ///
-/// This function ignores running compactions, so check the plan with [`is_free`](super::PickState::is_free). Run the
+/// This function ignores running compactions, so check the plan with [`is_free`](super::PickState::can_start_plan). Run the
 /// plan once rather than looping until `None`, because a snapshot can keep tombstones in the output.
 #[must_use]
 pub fn plan_range(
@@ -51,7 +51,7 @@ pub fn plan_range(
         }
         tombstones |= (run.tables()[range.clone()].iter())
             .any(|table| table.deletes > 0 || table.range_deletes > 0);
-        inputs.push(RunInput::some(run, range));
+        inputs.push(RunInput::from_table_range(run, range));
     }
     let settled = inputs.len() == 1 && inputs[0].level == level;
     if settled && !tombstones {

@@ -104,7 +104,7 @@ impl SizeTiered {
         let mut best: Option<(f64, CompactionPlan)> = None;
         for level in 0..LEVELS_MAX as u8 {
             let runs = levels.level(level);
-            for window in similar_run_windows(&self.options, runs, &|run| is_idle(state, run)) {
+            for window in similar_run_windows(&self.options, runs, &|run| is_run_idle(state, run)) {
                 let cost = bytes_per_run_removed(&runs[window.clone()]);
                 if best.as_ref().is_none_or(|(least, _)| cost < *least) {
                     let plan = plan_adjacent_run_merge(
@@ -114,7 +114,7 @@ impl SizeTiered {
                         window,
                         Reason::Alike,
                     );
-                    if state.is_free(levels, &plan) {
+                    if state.can_start_plan(levels, &plan) {
                         best = Some((cost, plan));
                     }
                 }
@@ -140,7 +140,11 @@ impl SizeTiered {
             let width = take.min(runs.len());
             for start in 0..=runs.len() - width {
                 let window = start..start + width;
-                if width < 2 || !runs[window.clone()].iter().all(|run| is_idle(state, run)) {
+                if width < 2
+                    || !runs[window.clone()]
+                        .iter()
+                        .all(|run| is_run_idle(state, run))
+                {
                     continue;
                 }
                 let cost = bytes_per_run_removed(&runs[window.clone()]);
@@ -152,7 +156,7 @@ impl SizeTiered {
                         window,
                         Reason::RunsMax,
                     );
-                    if state.is_free(levels, &plan) {
+                    if state.can_start_plan(levels, &plan) {
                         best = Some((cost, plan));
                     }
                 }
@@ -233,7 +237,7 @@ pub(super) fn plan_adjacent_run_merge(
 }
 
 /// Returns whether none of the SSTables in `run` is being compacted.
-pub(super) fn is_idle<T>(state: &PickState<'_>, run: &SortedRun<T>) -> bool {
+pub(super) fn is_run_idle<T>(state: &PickState<'_>, run: &SortedRun<T>) -> bool {
     run.ids().iter().all(|id| !state.busy.contains(id))
 }
 

@@ -11,9 +11,9 @@
 use core::ops::Range;
 use std::sync::Arc;
 
-use crate::compact::fifo::{drop_over_size, plan_drop_past_retention};
+use crate::compact::fifo::{plan_drop_over_size_limit, plan_drop_past_retention};
 use crate::compact::plan::{OutputLimits, RunInput};
-use crate::compact::tiered::{SizeTieredOptions, is_idle, similar_run_windows};
+use crate::compact::tiered::{SizeTieredOptions, is_run_idle, similar_run_windows};
 use crate::compact::{
     CompactionPlan, OVERLAP_TABLES, PickState, Picker, Reason, RunTarget, TABLE_BYTES, TableLevels,
     expired,
@@ -131,19 +131,22 @@ impl TimeWindow {
             .into_iter()
             .find_map(|(window, range)| {
                 let plan = if window < now {
-                    if range.len() < 2 || !runs[range.clone()].iter().all(|run| is_idle(state, run))
+                    if range.len() < 2
+                        || !runs[range.clone()]
+                            .iter()
+                            .all(|run| is_run_idle(state, run))
                     {
                         return None;
                     }
                     self.plan_merge(levels, range, Reason::WindowOver)
                 } else {
-                    let idle = |run: &SortedRun<Arc<TableMeta>>| is_idle(state, run);
+                    let idle = |run: &SortedRun<Arc<TableMeta>>| is_run_idle(state, run);
                     let alike = similar_run_windows(&self.alike, &runs[range.clone()], &idle)
                         .min_by_key(|window| window.len())?;
                     let range = range.start + alike.start..range.start + alike.end;
                     self.plan_merge(levels, range, Reason::Alike)
                 };
-                state.is_free(levels, &plan).then_some(plan)
+                state.can_start_plan(levels, &plan).then_some(plan)
             })
     }
 }
@@ -152,7 +155,7 @@ impl Picker for TimeWindow {
     fn pick(&self, levels: &TableLevels, state: &PickState<'_>) -> Option<CompactionPlan> {
         expired::plan_expired_table_drop(levels, state)
             .or_else(|| plan_drop_past_retention(levels, state, self.options.retention_ms))
-            .or_else(|| drop_over_size(levels, state, self.options.bytes_max))
+            .or_else(|| plan_drop_over_size_limit(levels, state, self.options.bytes_max))
             .or_else(|| self.plan_merge_within_window(levels, state))
     }
 }

@@ -97,7 +97,7 @@ impl<T: Copy + Default> Chain<T> {
 
     /// Puts `slot` at the newest end of `list`.
     #[inline]
-    pub(super) fn push(&mut self, list: &mut List, slot: Slot) {
+    pub(super) fn push_newest(&mut self, list: &mut List, slot: Slot) {
         let node = &mut self.nodes[slot as usize];
         assert_eq!(node.newer, UNLINKED, "slot {slot} is already in a list");
         node.newer = NONE;
@@ -134,7 +134,7 @@ impl<T: Copy + Default> Chain<T> {
     pub(super) fn move_to_newest(&mut self, list: &mut List, slot: Slot) {
         if list.newest != slot {
             self.unlink(list, slot);
-            self.push(list, slot);
+            self.push_newest(list, slot);
         }
     }
 }

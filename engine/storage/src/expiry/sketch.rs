@@ -52,7 +52,7 @@ struct CounterPlace {
 impl CounterPlace {
     /// Returns the word index and the bit offset of the key's counter in `row`.
     #[inline]
-    fn counter_position(&self, row: usize) -> (usize, u32) {
+    fn word_index_and_bit_offset(&self, row: usize) -> (usize, u32) {
         let index = self.counters >> (8 * row);
         (2 * row + (index as usize >> 4 & 1), (index & 15) * 4)
     }
@@ -97,7 +97,7 @@ impl FrequencySketch {
         let place = self.locate_counters(key_hash);
         let words = &self.blocks[place.block].0;
         let counts = (0..ROWS).map(|row| {
-            let (word, shift) = place.counter_position(row);
+            let (word, shift) = place.word_index_and_bit_offset(row);
             (words[word] >> shift & 15) as u8
         });
         counts.min().unwrap_or(0)
@@ -111,21 +111,21 @@ impl FrequencySketch {
             let place = self.locate_counters(key_hash);
             let words = &mut self.blocks[place.block].0;
             for row in 0..ROWS {
-                let (word, shift) = place.counter_position(row);
+                let (word, shift) = place.word_index_and_bit_offset(row);
                 if (words[word] >> shift & 15) as u8 == least {
                     words[word] += 1 << shift;
                 }
             }
         }
         self.records += 1;
-        if self.records >= self.sample() {
+        if self.records >= self.halving_threshold() {
             self.halve_counters();
         }
     }
 
     /// Returns the number of recorded accesses at which all counters are halved.
     #[must_use]
-    pub fn sample(&self) -> u64 {
+    pub fn halving_threshold(&self) -> u64 {
         self.blocks.len() as u64 * ENTRIES_PER_BLOCK * RECORDS_PER_ENTRY
     }
 
@@ -134,5 +134,14 @@ impl FrequencySketch {
             *word = *word >> 1 & HALF;
         }
         self.records /= 2;
+    }
+}
+
+impl FrequencySketch {
+    /// The old name of [`Self::halving_threshold`].
+    #[deprecated(since = "0.2.0", note = "renamed to `halving_threshold`")]
+    #[must_use]
+    pub fn sample(&self) -> u64 {
+        self.halving_threshold()
     }
 }

@@ -71,10 +71,10 @@ impl SlotIndex {
             self.grow();
         }
         self.used += 1;
-        self.insert_word(hash_upper_half(hash) << 32 | u64::from(slot));
+        self.insert_packed_entry(hash_upper_half(hash) << 32 | u64::from(slot));
     }
 
-    fn insert_word(&mut self, word: u64) {
+    fn insert_packed_entry(&mut self, word: u64) {
         let mut place = self.home_bucket(word >> 32);
         while self.places[place] != EMPTY {
             place = self.next_bucket(place);
@@ -86,7 +86,7 @@ impl SlotIndex {
         let doubled = vec![EMPTY; self.places.len() * 2];
         for word in core::mem::replace(&mut self.places, doubled) {
             if word != EMPTY {
-                self.insert_word(word);
+                self.insert_packed_entry(word);
             }
         }
     }

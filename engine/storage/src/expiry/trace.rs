@@ -68,10 +68,10 @@ impl Replay {
             weight_bytes: 1,
             deadline_ms: NEVER_MS,
         };
-        let found = self.find(key);
+        let found = self.find_slot(key);
         match found {
             Some(slot) => self.policy.on_hit(slot, now_ms),
-            None => self.admit(key, item, now_ms),
+            None => self.insert_with_eviction(key, item, now_ms),
         }
         found.is_some()
     }
@@ -89,10 +89,10 @@ impl Replay {
     /// Returns whether `key` is cached. This doesn't count as an access.
     #[must_use]
     pub fn holds(&self, key: u64) -> bool {
-        self.find(key).is_some()
+        self.find_slot(key).is_some()
     }
 
-    fn find(&self, key: u64) -> Option<Slot> {
+    fn find_slot(&self, key: u64) -> Option<Slot> {
         self.keys.find(hash(key), |other| *other == key)
     }
 
@@ -108,7 +108,7 @@ impl Replay {
         self.len() == 0
     }
 
-    fn admit(&mut self, key: u64, item: Item, now_ms: u64) {
+    fn insert_with_eviction(&mut self, key: u64, item: Item, now_ms: u64) {
         if self.keys.len() == self.capacity {
             let Some(victim) = self.policy.victim(item, now_ms) else {
                 return;

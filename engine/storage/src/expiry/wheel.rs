@@ -199,7 +199,7 @@ impl Wheel {
         timer.digit = digit as u8;
         let level = &mut self.levels[level as usize];
         level.taken |= 1 << digit;
-        self.chain.push(&mut level.lists[digit], id);
+        self.chain.push_newest(&mut level.lists[digit], id);
     }
 
     fn unlink_timer(&mut self, id: Slot) {

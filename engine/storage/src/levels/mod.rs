@@ -280,10 +280,10 @@ impl<T: Describe + Clone> Levels<T> {
             runs.push(Arc::new(SortedRun::new(RunPlace { level, run }, tables)?));
         }
         runs.sort_by_key(|run| (run.level(), core::cmp::Reverse(run.id())));
-        Ok(Self::from_sorted(runs))
+        Ok(Self::from_sorted_runs(runs))
     }
 
-    fn from_sorted(runs: Vec<Arc<SortedRun<T>>>) -> Self {
+    fn from_sorted_runs(runs: Vec<Arc<SortedRun<T>>>) -> Self {
         let mut starts = [0; LEVELS_MAX + 1];
         for (level, start) in starts.iter_mut().enumerate() {
             *start = runs.partition_point(|run| usize::from(run.level()) < level);

@@ -150,7 +150,7 @@ impl<T> SortedRun<T> {
     #[inline]
     #[must_use]
     pub fn table_for(&self, key: &[u8]) -> Option<&T> {
-        self.tables.get(self.bounds.table_containing(key)?)
+        self.tables.get(self.bounds.index_of_table_containing(key)?)
     }
 
     /// Returns the index of the first SSTable that may contain a key at or after `key`, which is where a forward seek
@@ -262,7 +262,7 @@ impl TableBounds {
 
     /// Returns the index of the SSTable whose key range contains `key`, if there is one.
     #[inline]
-    fn table_containing(&self, key: &[u8]) -> Option<usize> {
+    fn index_of_table_containing(&self, key: &[u8]) -> Option<usize> {
         let rest = key.strip_prefix(&self.keys[..self.shared])?;
         let head = first_eight_bytes_as_u64(rest);
         let table = self.count_tables_ending_by_key_head(head, key);

@@ -76,7 +76,7 @@ impl Signal {
         self.wake.notify_all();
     }
 
-    fn has_ended(&self) -> bool {
+    fn is_shut_down(&self) -> bool {
         self.ended.load(Ordering::Acquire)
     }
 
@@ -84,11 +84,12 @@ impl Signal {
     /// differs from `seen`.
     fn wait(&self, span: Duration, seen: Option<u64>) {
         let announced = self.lock_generation();
-        if span.is_zero() || self.has_ended() || seen.is_some_and(|seen| seen != *announced) {
+        if span.is_zero() || self.is_shut_down() || seen.is_some_and(|seen| seen != *announced) {
             return;
         }
-        let still =
-            |announced: &mut u64| !self.has_ended() && seen.is_none_or(|seen| seen == *announced);
+        let still = |announced: &mut u64| {
+            !self.is_shut_down() && seen.is_none_or(|seen| seen == *announced)
+        };
         drop(
             self.wake
                 .wait_timeout_while(announced, span, still)
@@ -170,9 +171,9 @@ impl Pool {
 
 impl PoolState {
     fn run_worker(&self, duty: JobKinds) {
-        while !self.signal.has_ended() {
+        while !self.signal.is_shut_down() {
             let seen = *self.signal.lock_generation();
-            match self.store.step_for_duty(duty, STEP_BYTES) {
+            match self.store.run_maintenance_step(duty, STEP_BYTES) {
                 Ok(Step::Worked { bytes }) => self.throttle(bytes, duty),
                 Ok(Step::Idle | Step::Busy) => self.signal.wait(LOOK_AGAIN, Some(seen)),
                 Err(_) => self.signal.wait(AFTER_FAILURE, None),

@@ -101,7 +101,7 @@ impl<R: BufRead> TextLines<R> {
     /// Accepts any bytes, for prose in which a wrong character is better than a lost line. Bytes that aren't UTF-8 are
     /// read as Windows-1252, and invalid UTF-16 becomes U+FFFD.
     #[must_use]
-    pub fn lenient(self) -> Self {
+    pub fn with_lenient_decoding(self) -> Self {
         Self {
             is_lenient: true,
             ..self
@@ -111,10 +111,10 @@ impl<R: BufRead> TextLines<R> {
     /// Like [`lenient`](Self::lenient), but first offers each line that isn't UTF-8 to `decoder`. The line is read as
     /// Windows-1252 only if that returns `None`.
     #[must_use]
-    pub fn lenient_with(self, decoder: fn(&[u8]) -> Option<String>) -> Self {
+    pub fn with_fallback_decoder(self, decoder: fn(&[u8]) -> Option<String>) -> Self {
         Self {
             legacy_decoder: decoder,
-            ..self.lenient()
+            ..self.with_lenient_decoding()
         }
     }
 
@@ -325,14 +325,14 @@ pub fn read_text(path: &Path, bytes_max: usize) -> Result<String, TextError> {
     read(BufReader::new(file), bytes_max)
 }
 
-/// Like [`read_text`], but accepts any bytes, as [`TextLines::lenient`] does.
+/// Like [`read_text`], but accepts any bytes, as [`TextLines::with_lenient_decoding`] does.
 ///
 /// # Errors
 /// Returns [`TextError::Source`] or [`TextError::TooLong`].
 pub fn read_text_leniently(path: &Path, bytes_max: usize) -> Result<String, TextError> {
     let file = OpenOptions::new().read(true).open(path)?;
     TextLines::new(BufReader::new(file))
-        .lenient()
+        .with_lenient_decoding()
         .read_to_end(bytes_max)
 }
 
@@ -341,7 +341,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::base::text::plain;
+    use crate::base::text::normalize_text;
     use crate::seeded::cases;
 
     const TEXT: &str = "put cart milk\n\n# Grüße, 🛒\nget cart -> milk\n";
@@ -369,7 +369,7 @@ mod tests {
         for end in ["\n", "\r\n", "\r"] {
             for text in [TEXT, TEXT.trim_end()] {
                 let written = text.replace('\n', end);
-                assert_eq!(plain(&written), text);
+                assert_eq!(normalize_text(&written), text);
                 for bytes in saved(&written) {
                     assert_eq!(read(&bytes[..], 1000).unwrap(), text, "{end:?} {bytes:?}");
                 }

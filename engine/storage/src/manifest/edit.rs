@@ -53,7 +53,7 @@ impl VersionEdit {
         for (place, meta) in &self.added {
             out.extend([FIELD_ADDED, place.level]);
             put_varint(out, place.run);
-            put_table(out, meta);
+            put_table_meta(out, meta);
         }
         let numbers = [
             (FIELD_LOG_MIN, self.log_min),
@@ -78,11 +78,12 @@ impl VersionEdit {
         while !reader.rest().is_empty() {
             match reader.byte()? {
                 FIELD_ADDED => {
-                    let place = read_run_place(&mut reader)?;
-                    edit.added.push((place, Arc::new(read_table(&mut reader)?)));
+                    let place = read_level_and_run(&mut reader)?;
+                    edit.added
+                        .push((place, Arc::new(read_table_meta(&mut reader)?)));
                 }
                 FIELD_REMOVED => {
-                    let place = read_run_place(&mut reader)?;
+                    let place = read_level_and_run(&mut reader)?;
                     edit.removed.push((place, reader.varint()?));
                 }
                 FIELD_LOG_MIN => edit.log_min = Some(reader.varint()?),
@@ -99,14 +100,14 @@ impl VersionEdit {
     }
 }
 
-fn read_run_place(reader: &mut Reader<'_>) -> Result<RunPlace> {
+fn read_level_and_run(reader: &mut Reader<'_>) -> Result<RunPlace> {
     Ok(RunPlace {
         level: reader.byte()?,
         run: reader.varint()?,
     })
 }
 
-fn put_table(out: &mut Vec<u8>, meta: &TableMeta) {
+fn put_table_meta(out: &mut Vec<u8>, meta: &TableMeta) {
     for number in [
         meta.id,
         meta.bytes,
@@ -130,7 +131,7 @@ fn put_table(out: &mut Vec<u8>, meta: &TableMeta) {
     }
 }
 
-fn read_table(reader: &mut Reader<'_>) -> Result<TableMeta> {
+fn read_table_meta(reader: &mut Reader<'_>) -> Result<TableMeta> {
     Ok(TableMeta {
         id: reader.varint()?,
         bytes: reader.varint()?,

@@ -36,7 +36,7 @@ use crate::{Error, Result};
 
 pub use edit::VersionEdit;
 use read::ManifestContent;
-use record::{HEADER_BYTES, Header, Label, RecordKind};
+use record::{HEADER_BYTES, Header, RecordHeaderFields, RecordKind};
 pub use state::ManifestState;
 
 /// The manifest is rewritten when it grows to this multiple of the size of its initial snapshot.
@@ -55,11 +55,11 @@ pub fn manifest_file_name(id: FileId) -> String {
     format!("{id:06}{SUFFIX}")
 }
 
-fn draft_file_name(id: FileId) -> String {
+fn temp_file_name(id: FileId) -> String {
     format!("{id:06}{DRAFT_SUFFIX}")
 }
 
-fn manifest_file_id(name: &str) -> Option<FileId> {
+fn parse_manifest_file_id(name: &str) -> Option<FileId> {
     let id = name.strip_suffix(SUFFIX)?.parse().ok()?;
     (manifest_file_name(id) == name).then_some(id)
 }
@@ -72,7 +72,7 @@ pub fn manifests(vfs: &dyn Vfs) -> Result<Vec<FileId>> {
     let names = vfs.list()?;
     let mut ids: Vec<FileId> = names
         .iter()
-        .filter_map(|name| manifest_file_id(name))
+        .filter_map(|name| parse_manifest_file_id(name))
         .collect();
     ids.sort();
     Ok(ids)
@@ -111,7 +111,7 @@ impl Manifest {
         }
         let state = ManifestState::default();
         let draft = ManifestDraft::write(&*vfs, 1, &state)?;
-        draft.publish(&*vfs)?;
+        draft.rename_into_place(&*vfs)?;
         let manifest = Self::from_draft(vfs, draft, state.clone());
         Ok((manifest, state))
     }
@@ -136,7 +136,7 @@ impl Manifest {
     /// # Errors
     /// Same as [`open`](Self::open).
     pub fn load(vfs: Arc<dyn Vfs>) -> Result<Loaded> {
-        let (file, read) = Self::read(&*vfs)?;
+        let (file, read) = Self::read_current_file(&*vfs)?;
         Ok(Loaded { vfs, file, read })
     }
 
@@ -147,10 +147,10 @@ impl Manifest {
     /// Returns [`Corruption`](Error::Corruption) if the edit is invalid, or any disk error. The previous manifest then
     /// remains current, except that the new one may take effect if only the directory fsync failed.
     pub fn replace(vfs: Arc<dyn Vfs>, edit: &VersionEdit) -> Result<Self> {
-        let state = ManifestState::default().after(edit)?;
+        let state = ManifestState::default().with_edit_applied(edit)?;
         let id = manifests(&*vfs)?.last().map_or(1, |last| last + 1);
         let draft = ManifestDraft::write(&*vfs, id, &state)?;
-        draft.publish(&*vfs)?;
+        draft.rename_into_place(&*vfs)?;
         Ok(Self::from_draft(vfs, draft, state))
     }
 
@@ -160,10 +160,10 @@ impl Manifest {
     /// # Errors
     /// Same as [`open`](Self::open).
     pub fn inspect(vfs: &dyn Vfs) -> Result<ManifestState> {
-        Ok(Self::read(vfs)?.1.state)
+        Ok(Self::read_current_file(vfs)?.1.state)
     }
 
-    fn read(vfs: &dyn Vfs) -> Result<(Box<dyn File>, ManifestContent)> {
+    fn read_current_file(vfs: &dyn Vfs) -> Result<(Box<dyn File>, ManifestContent)> {
         let Some(id) = manifests(vfs)?.pop() else {
             return Err(Error::invalid(
                 "the folder has no manifest, so it is not a Kvorum store: check the path",
@@ -184,7 +184,7 @@ impl Manifest {
             bytes: draft.bytes,
             next_number: draft.next_number,
             durable: draft.next_number,
-            rewrite_at_bytes: rewrite_at_bytes(draft.bytes),
+            rewrite_at_bytes: rewrite_threshold_bytes(draft.bytes),
             poison: None,
         };
         manifest.append_sync_marker();
@@ -213,7 +213,7 @@ impl Manifest {
     /// Appends `edit` to the manifest, fsyncs it, and applies it to the state.
     ///
     /// # Errors
-    /// - [`Corruption`](Error::Corruption) if the edit is inconsistent with the state ([`ManifestState::after`]).
+    /// - [`Corruption`](Error::Corruption) if the edit is inconsistent with the state ([`ManifestState::with_edit_applied`]).
     ///   Nothing is changed.
     /// - [`TooLarge`](Error::TooLarge) if the edit exceeds the maximum record size. Nothing is changed.
     /// - Any disk error. If [`is_poisoned`](Self::is_poisoned) is false, nothing is changed and the commit can be
@@ -226,20 +226,20 @@ impl Manifest {
                 "the manifest is read-only because {why}: check the disk, then reopen the store"
             )));
         }
-        let next = self.state.after(edit)?;
-        self.append(edit)?;
+        let next = self.state.with_edit_applied(edit)?;
+        self.append_edit(edit)?;
         self.state = next;
         self.append_sync_marker();
         if self.bytes >= self.rewrite_at_bytes {
-            self.rewrite();
+            self.rewrite_as_snapshot();
         }
         Ok(())
     }
 
-    fn append(&mut self, edit: &VersionEdit) -> Result<()> {
+    fn append_edit(&mut self, edit: &VersionEdit) -> Result<()> {
         let mut record = Vec::new();
-        let label = self.next_header(RecordKind::Edit);
-        record::encode(self.id, self.bytes, label, &mut record, |out| {
+        let label = self.next_record_header(RecordKind::Edit);
+        record::encode_record(self.id, self.bytes, label, &mut record, |out| {
             edit.encode(out);
         });
         if record.len() > RECORD_BYTES_MAX {
@@ -280,8 +280,8 @@ impl Manifest {
     }
 
     /// Returns the header fields for the next record of the given kind.
-    fn next_header(&self, kind: RecordKind) -> Label {
-        Label {
+    fn next_record_header(&self, kind: RecordKind) -> RecordHeaderFields {
+        RecordHeaderFields {
             kind,
             number: self.next_number,
             durable: self.durable,
@@ -292,8 +292,8 @@ impl Manifest {
     /// next edit is longer than a marker and overwrites any partial one.
     fn append_sync_marker(&mut self) {
         let mut record = Vec::new();
-        let label = self.next_header(RecordKind::Mark);
-        record::encode(self.id, self.bytes, label, &mut record, |_| {});
+        let label = self.next_record_header(RecordKind::Mark);
+        record::encode_record(self.id, self.bytes, label, &mut record, |_| {});
         if self.file.write_at(self.bytes, &record).is_ok() {
             self.bytes += record.len() as u64;
             self.next_number += 1;
@@ -305,7 +305,7 @@ impl Manifest {
     /// No error is returned, because the committed edits are durable either way. If writing the new file fails, the old
     /// manifest stays in use. If the rename or directory fsync fails, it is unknown which file is current, so the
     /// manifest is poisoned.
-    fn rewrite(&mut self) {
+    fn rewrite_as_snapshot(&mut self) {
         let draft = match ManifestDraft::write(&*self.vfs, self.id + 1, &self.state) {
             Ok(draft) => draft,
             Err(_) => {
@@ -313,7 +313,7 @@ impl Manifest {
                 return;
             }
         };
-        if let Err(error) = draft.publish(&*self.vfs) {
+        if let Err(error) = draft.rename_into_place(&*self.vfs) {
             self.poison = Some(format!(
                 "the rename or directory fsync that installs a new manifest failed ({error})"
             ));
@@ -362,17 +362,17 @@ impl Loaded {
                 bytes: read.whole_bytes,
                 next_number: read.next_number,
                 durable: read.durable,
-                rewrite_at_bytes: rewrite_at_bytes(read.header.snapshot_bytes),
+                rewrite_at_bytes: rewrite_threshold_bytes(read.header.snapshot_bytes),
                 poison: None,
             }
         } else {
             let draft = ManifestDraft::write(&*vfs, read.header.id + 1, &read.state)?;
-            draft.publish(&*vfs)?;
+            draft.rename_into_place(&*vfs)?;
             Manifest::from_draft(vfs, draft, read.state)
         };
         let id = manifest.id;
         for name in manifest.vfs.list()? {
-            let older = manifest_file_id(&name).is_some_and(|older| older < id);
+            let older = parse_manifest_file_id(&name).is_some_and(|older| older < id);
             if older || name.ends_with(DRAFT_SUFFIX) {
                 manifest.vfs.remove(&name)?;
             }
@@ -381,7 +381,7 @@ impl Loaded {
     }
 }
 
-fn rewrite_at_bytes(snapshot_bytes: u64) -> u64 {
+fn rewrite_threshold_bytes(snapshot_bytes: u64) -> u64 {
     snapshot_bytes
         .saturating_mul(MANIFEST_GROWTH)
         .max(MANIFEST_BYTES_MIN)
@@ -397,7 +397,7 @@ struct ManifestDraft {
 
 impl ManifestDraft {
     fn write(vfs: &dyn Vfs, id: FileId, state: &ManifestState) -> Result<Self> {
-        let name = draft_file_name(id);
+        let name = temp_file_name(id);
         let written = Self::write_snapshot(vfs, id, state);
         if written.is_err() && vfs.exists(&name).unwrap_or(false) {
             // Ignore a failure to clean up and report the original error. The next open deletes any leftover draft.
@@ -408,14 +408,14 @@ impl ManifestDraft {
 
     fn write_snapshot(vfs: &dyn Vfs, id: FileId, state: &ManifestState) -> Result<Self> {
         let mut out = vec![0; HEADER_BYTES];
-        let mut label = Label {
+        let mut label = RecordHeaderFields {
             kind: RecordKind::Edit,
             number: 0,
             durable: 0,
         };
         for edit in state.to_snapshot_edits(SNAPSHOT_EDIT_BYTES) {
             let offset = out.len() as u64;
-            record::encode(id, offset, label, &mut out, |out| edit.encode(out));
+            record::encode_record(id, offset, label, &mut out, |out| edit.encode(out));
             label.number += 1;
         }
         let header = Header {
@@ -423,7 +423,7 @@ impl ManifestDraft {
             snapshot_bytes: out.len() as u64,
         };
         out[..HEADER_BYTES].copy_from_slice(&header.encode());
-        let name = draft_file_name(id);
+        let name = temp_file_name(id);
         if vfs.exists(&name)? {
             // Delete a leftover draft instead of reusing it. Its directory entry may not be durable, and another fsync
             // wouldn't fix that.
@@ -440,8 +440,8 @@ impl ManifestDraft {
         })
     }
 
-    fn publish(&self, vfs: &dyn Vfs) -> Result<()> {
-        vfs.rename(&draft_file_name(self.id), &manifest_file_name(self.id))?;
+    fn rename_into_place(&self, vfs: &dyn Vfs) -> Result<()> {
+        vfs.rename(&temp_file_name(self.id), &manifest_file_name(self.id))?;
         vfs.sync_dir()
     }
 }

@@ -65,7 +65,7 @@ pub(super) fn replay_manifest(id: FileId, file: &[u8]) -> Result<ManifestContent
         }
         if record.kind == RecordKind::Edit {
             VersionEdit::decode(payload)
-                .and_then(|edit| read.state.after(&edit))
+                .and_then(|edit| read.state.with_edit_applied(&edit))
                 .map(|state| read.state = state)
                 .map_err(|error| corruption_error(id, offset, &error.to_string()))?;
         }
@@ -83,7 +83,7 @@ pub(super) fn replay_manifest(id: FileId, file: &[u8]) -> Result<ManifestContent
             "the manifest's initial snapshot is truncated or corrupt",
         ));
     }
-    if let Some(witness) = find_sync_proof(file, id, offset, read.next_number) {
+    if let Some(witness) = find_sync_proof_offset(file, id, offset, read.next_number) {
         let what = format!(
             "record {} is corrupt, although the record at byte {witness} shows that it was fsynced",
             read.next_number
@@ -107,7 +107,7 @@ fn read_record(file: &[u8], id: FileId, offset: usize) -> Option<(RecordHeader, 
 
 /// Searches from `offset` for a record header that proves record number `missing` was fsynced, and returns that
 /// header's offset. The search skips the payload that follows each valid header.
-fn find_sync_proof(file: &[u8], id: FileId, offset: usize, missing: u64) -> Option<usize> {
+fn find_sync_proof_offset(file: &[u8], id: FileId, offset: usize, missing: u64) -> Option<usize> {
     let mut offset = offset;
     while offset < file.len() {
         offset = match RecordHeader::decode_at(file, id, offset) {

@@ -15,7 +15,7 @@
 use crate::Result;
 use crate::base::limits::RECORD_BYTES_MAX;
 use crate::describe::FileId;
-use crate::file_header::{FileFormat, checksum_seed, header_bytes, u32_at, u64_at};
+use crate::file_header::{FileFormat, checksum_seed, header_size_bytes, u32_at, u64_at};
 
 const FORMAT: FileFormat = FileFormat {
     magic: b"KVORUMMF",
@@ -24,7 +24,7 @@ const FORMAT: FileFormat = FileFormat {
 };
 
 /// The size of the manifest's file header, in bytes.
-pub(super) const HEADER_BYTES: usize = header_bytes(1);
+pub(super) const HEADER_BYTES: usize = header_size_bytes(1);
 /// The size of a record header, in bytes.
 pub(super) const RECORD_HEADER_BYTES: usize = 29;
 
@@ -59,13 +59,13 @@ pub(super) struct RecordHeader {
 
 impl Header {
     pub(super) fn encode(self) -> [u8; HEADER_BYTES] {
-        FORMAT.encode(self.id, &[self.snapshot_bytes])
+        FORMAT.encode_header(self.id, &[self.snapshot_bytes])
     }
 
     /// Decodes the header of manifest `id`. The header is fsynced before the file is renamed into place, so it can't be
     /// torn.
     pub(super) fn decode(id: FileId, file: &[u8]) -> Result<Self> {
-        let (_, [snapshot_bytes]) = FORMAT.decode(id, file)?;
+        let (_, [snapshot_bytes]) = FORMAT.decode_header(id, file)?;
         Ok(Self { id, snapshot_bytes })
     }
 }
@@ -78,7 +78,7 @@ fn header_checksum(id: FileId, offset: u64, header: &[u8]) -> u32 {
 
 /// The header fields that the caller supplies when encoding a manifest record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Label {
+pub(super) struct RecordHeaderFields {
     pub(super) kind: RecordKind,
     pub(super) number: u64,
     pub(super) durable: u64,
@@ -86,10 +86,10 @@ pub(super) struct Label {
 
 /// Appends an encoded record to `out`, calling `fill` to append its payload. The header checksum is valid only at
 /// `offset` in manifest `id`.
-pub(super) fn encode(
+pub(super) fn encode_record(
     id: FileId,
     offset: u64,
-    label: Label,
+    label: RecordHeaderFields,
     out: &mut Vec<u8>,
     fill: impl FnOnce(&mut Vec<u8>),
 ) {

@@ -43,7 +43,7 @@ impl ManifestState {
     /// Returns [`Corruption`](Error::Corruption) if the edit is inconsistent with this state: it adds an existing
     /// SSTable, removes a missing one, puts overlapping SSTables in one run, has invalid SSTable metadata, or decreases
     /// a counter.
-    pub fn after(&self, edit: &VersionEdit) -> Result<Self> {
+    pub fn with_edit_applied(&self, edit: &VersionEdit) -> Result<Self> {
         for (place, file) in &edit.removed {
             if self.levels.find(*file).map(|(at, _)| at) != Some(*place) {
                 return Err(Error::corruption(format!(
@@ -54,7 +54,7 @@ impl ManifestState {
         }
         edit.added
             .iter()
-            .try_for_each(|(_, meta)| check_table(meta))?;
+            .try_for_each(|(_, meta)| validate_table_meta(meta))?;
         let removed: Vec<FileId> = edit.removed.iter().map(|(_, file)| *file).collect();
         let mut next = Self {
             levels: self.levels.apply(edit.added.clone(), &removed)?,
@@ -114,7 +114,7 @@ impl ManifestState {
 /// The approximate encoded size of one SSTable's metadata in an edit, in bytes, excluding its key bounds.
 const TABLE_BYTES: usize = 60;
 
-fn check_table(meta: &TableMeta) -> Result<()> {
+fn validate_table_meta(meta: &TableMeta) -> Result<()> {
     let what = if meta.smallest.len().max(meta.end.len()) > RANGE_BOUND_BYTES_MAX {
         "has a boundary key that exceeds the size limit"
     } else if meta.sequence_min > meta.sequence_max || meta.sequence_max > SEQUENCE_MAX {
@@ -134,4 +134,12 @@ fn advance_counter(what: &str, number: &mut u64, to: Option<u64>) -> Result<()> 
     }
     *number = to;
     Ok(())
+}
+
+impl ManifestState {
+    /// The old name of [`Self::with_edit_applied`].
+    #[deprecated(since = "0.2.0", note = "renamed to `with_edit_applied`")]
+    pub fn after(&self, edit: &VersionEdit) -> Result<Self> {
+        self.with_edit_applied(edit)
+    }
 }

@@ -87,7 +87,9 @@ fn replace_supersedes_the_existing_manifest_and_load_is_read_only() {
     let (disk, manifest, _) = grown(3);
     drop(manifest);
     let replaced = Manifest::replace(vfs(&disk), &flush(7)).unwrap();
-    let wanted = ManifestState::default().after(&flush(7)).unwrap();
+    let wanted = ManifestState::default()
+        .with_edit_applied(&flush(7))
+        .unwrap();
     assert_eq!(replaced.state(), &wanted);
     drop(replaced);
     let (first, second) = (file(&disk, 1), file(&disk, 2));
@@ -265,7 +267,7 @@ fn a_large_state_is_written_as_several_edits() {
     }
     let state = manifest.state().clone();
     assert!(state.to_snapshot_edits(SNAPSHOT_EDIT_BYTES).len() > 3);
-    manifest.rewrite();
+    manifest.rewrite_as_snapshot();
     assert!(!manifest.is_poisoned());
     assert_eq!(Manifest::inspect(&disk).unwrap(), state);
 }

@@ -68,7 +68,7 @@ impl Arena {
     #[inline]
     pub fn allocate(&self, bump: &mut Bump, count: usize) -> Offset {
         if count > bump.end - bump.next {
-            self.next_chunk(bump, count);
+            self.allocate_next_chunk(bump, count);
         }
         let at = bump.next;
         bump.next += count;
@@ -77,7 +77,7 @@ impl Arena {
     }
 
     #[cold]
-    fn next_chunk(&self, bump: &mut Bump, count: usize) {
+    fn allocate_next_chunk(&self, bump: &mut Bump, count: usize) {
         // Each chunk's length equals its starting offset, so `bump.end` is both the start and the length of the next
         // chunk.
         let mut length = bump.end;

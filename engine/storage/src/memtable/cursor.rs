@@ -33,7 +33,7 @@ impl MemtableCursor {
     /// Positions the cursor on the newest version of the current key.
     #[inline]
     fn seek_newest_version(&mut self) {
-        self.version = match self.walk.record() {
+        self.version = match self.walk.current_record() {
             0 => 0,
             record => self.table.records.newest_version(record),
         };
@@ -41,7 +41,7 @@ impl MemtableCursor {
 
     /// Positions the cursor on the oldest version of the current key.
     fn seek_oldest_version(&mut self) {
-        self.version = match self.walk.record() {
+        self.version = match self.walk.current_record() {
             0 => 0,
             record => self.table.records.oldest_version(record),
         };
@@ -64,7 +64,7 @@ impl EntryCursor for MemtableCursor {
     fn seek(&mut self, key: &[u8], sequence: Sequence) -> Result<()> {
         let records = &self.table.records;
         self.walk.seek(&self.table.tree, records, key);
-        let record = self.walk.record();
+        let record = self.walk.current_record();
         if record != 0 && records.key(record) == key {
             self.version = records.visible_version(records.newest_version(record), sequence);
             if self.version != 0 {
@@ -99,7 +99,7 @@ impl EntryCursor for MemtableCursor {
     fn prev(&mut self) -> Result<()> {
         assert!(self.version != 0, "the cursor must be on an entry");
         let records = &self.table.records;
-        self.version = records.newer_version(self.walk.record(), self.version);
+        self.version = records.newer_version(self.walk.current_record(), self.version);
         if self.version == 0 {
             self.walk.previous(records);
             self.seek_oldest_version();
@@ -111,7 +111,11 @@ impl EntryCursor for MemtableCursor {
     fn entry(&self) -> Option<Entry<'_>> {
         match self.version {
             0 => None,
-            version => Some(self.table.records.entry(self.walk.record(), version)),
+            version => Some(
+                self.table
+                    .records
+                    .entry(self.walk.current_record(), version),
+            ),
         }
     }
 

@@ -104,7 +104,7 @@ impl HashIndex {
             .current_table()
             .expect("the hash index must be allocated before an insert");
         // Release ordering ensures that a reader that sees the slot also sees the fully written record.
-        put(
+        insert_with_linear_probing(
             table,
             hash & !0xffff_ffff | u64::from(record),
             Ordering::Release,
@@ -125,7 +125,7 @@ impl HashIndex {
             for slot in table.slice(0, table.len()) {
                 let slot = slot.load(Ordering::Relaxed);
                 if slot != 0 {
-                    put(&longer, slot, Ordering::Relaxed);
+                    insert_with_linear_probing(&longer, slot, Ordering::Relaxed);
                 }
             }
         }
@@ -146,7 +146,7 @@ fn home_slot(half: u64, slots: usize) -> usize {
 }
 
 #[inline]
-fn put(table: &WordChunk, slot: u64, order: Ordering) {
+fn insert_with_linear_probing(table: &WordChunk, slot: u64, order: Ordering) {
     let mask = table.len() - 1;
     let mut place = home_slot(slot >> 32, table.len());
     while table.word(place).load(Ordering::Relaxed) != 0 {

@@ -68,12 +68,12 @@ impl NodeLink {
 
     /// Creates a leaf link that points to `record`.
     #[inline]
-    pub fn to_leaf(record: Offset) -> Self {
+    pub fn for_leaf(record: Offset) -> Self {
         Self(1 << 32 | u64::from(record))
     }
 
     #[inline]
-    fn to_node(code: u64, depth: usize, at: Offset) -> Self {
+    fn for_inner_node(code: u64, depth: usize, at: Offset) -> Self {
         Self((depth as u64) << 40 | code << 32 | u64::from(at))
     }
 
@@ -170,7 +170,7 @@ impl NodeLink {
 
     /// Returns the branch value and link of the first child whose branch value is at least `from`.
     #[inline]
-    pub fn at_or_after(self, arena: &Arena, from: u32) -> Option<(u32, Self)> {
+    pub fn first_child_at_or_after(self, arena: &Arena, from: u32) -> Option<(u32, Self)> {
         match self.node_shape() {
             NodeShape::None | NodeShape::Leaf => None,
             NodeShape::List(room) => self.nearest_child(arena, room, |branch| {
@@ -245,7 +245,7 @@ impl NodeLink {
 
     /// Prefetches upcoming children of a direct node after an iterator advances from child `from` to child `to`.
     #[inline]
-    pub fn prefetch_ahead(self, arena: &Arena, from: u32, to: u32) {
+    pub fn prefetch_upcoming_children(self, arena: &Arena, from: u32, to: u32) {
         if self.node_shape() == NodeShape::Direct {
             let ahead = |branch: u32| (branch as usize + BRANCHES_AHEAD).min(BYTES);
             prefetch_links(arena, &self.node_words(arena)[ahead(from)..ahead(to)]);
@@ -254,7 +254,7 @@ impl NodeLink {
 
     /// Allocates an `End` node at `depth`. `ends` links to the key that ends at that depth, and `goes_on` links to the
     /// longer keys.
-    pub fn make_end_node(
+    pub fn allocate_end_node(
         arena: &Arena,
         bump: &mut Bump,
         depth: usize,
@@ -265,32 +265,37 @@ impl NodeLink {
         let words = arena.words(at, 2);
         words[ENDS as usize].store(ends.0, Ordering::Relaxed);
         words[GOES_ON as usize].store(goes_on.0, Ordering::Relaxed);
-        Self::to_node(2, depth, at)
+        Self::for_inner_node(2, depth, at)
     }
 
     /// Allocates a list node at `depth` with two children.
-    pub fn make_pair_node(
+    pub fn allocate_two_child_node(
         arena: &Arena,
         bump: &mut Bump,
         depth: usize,
         one: (u8, Self),
         other: (u8, Self),
     ) -> Self {
-        let node = Self::make_list_node(arena, bump, depth, LIST_MIN);
-        node.push(arena, one);
-        node.push(arena, other);
+        let node = Self::allocate_list_node(arena, bump, depth, LIST_MIN);
+        node.push_list_child(arena, one);
+        node.push_list_child(arena, other);
         node
     }
 
-    fn make_list_node(arena: &Arena, bump: &mut Bump, depth: usize, room: usize) -> Self {
+    fn allocate_list_node(arena: &Arena, bump: &mut Bump, depth: usize, room: usize) -> Self {
         let at = arena.allocate(bump, header_word_count(room) + room);
         let code = (room + 1).trailing_zeros() + 2;
-        Self::to_node(u64::from(code), depth, at)
+        Self::for_inner_node(u64::from(code), depth, at)
     }
 
     /// Adds a child for a key byte that the node doesn't have yet. If the node is full, returns a larger copy that
     /// includes the child, which the caller must link into the tree.
-    pub fn add_child(self, arena: &Arena, bump: &mut Bump, branch: (u8, Self)) -> Option<Self> {
+    pub fn add_child_or_grow(
+        self,
+        arena: &Arena,
+        bump: &mut Bump,
+        branch: (u8, Self),
+    ) -> Option<Self> {
         let NodeShape::List(room) = self.node_shape() else {
             // Release ordering ensures that a reader that sees the link also sees the node or record it points to.
             arena
@@ -301,28 +306,28 @@ impl NodeLink {
         let words = self.node_words(arena);
         let count = (words[0].load(Ordering::Relaxed) & 0xff) as usize;
         if count < room {
-            self.push(arena, branch);
+            self.push_list_child(arena, branch);
             return None;
         }
         let longer = if room < LIST_MAX {
-            Self::make_list_node(arena, bump, self.depth(), room * 2 + 1)
+            Self::allocate_list_node(arena, bump, self.depth(), room * 2 + 1)
         } else {
-            Self::to_node(3, self.depth(), arena.allocate(bump, BYTES))
+            Self::for_inner_node(3, self.depth(), arena.allocate(bump, BYTES))
         };
         for at in 0..count {
             let byte = key_byte(words, at);
             let link = Self(words[header_word_count(room) + at].load(Ordering::Relaxed));
-            longer.put(arena, (byte, link));
+            longer.add_child_in_place(arena, (byte, link));
         }
-        longer.put(arena, branch);
+        longer.add_child_in_place(arena, branch);
         Some(longer)
     }
 
     /// Adds a child to a list or direct node that is not full.
     #[inline]
-    fn put(self, arena: &Arena, branch: (u8, Self)) {
+    fn add_child_in_place(self, arena: &Arena, branch: (u8, Self)) {
         if let NodeShape::List(_) = self.node_shape() {
-            self.push(arena, branch);
+            self.push_list_child(arena, branch);
         } else {
             arena
                 .word(self.offset() + u32::from(branch.0))
@@ -332,7 +337,7 @@ impl NodeLink {
 
     /// Appends a child to a list node that is not full.
     #[inline]
-    fn push(self, arena: &Arena, (byte, link): (u8, Self)) {
+    fn push_list_child(self, arena: &Arena, (byte, link): (u8, Self)) {
         let words = self.node_words(arena);
         let first = words[0].load(Ordering::Relaxed);
         let count = (first & 0xff) as usize;

@@ -60,7 +60,7 @@ impl Radix {
     pub fn insert(&self, records: &Records, bump: &mut Bump, record: Offset) {
         let key = records.key(record);
         let arena = &records.arena;
-        let leaf = NodeLink::to_leaf(record);
+        let leaf = NodeLink::for_leaf(record);
         let (mut slot, mut link) = (0, self.root());
         if link == NodeLink::NONE {
             self.store_link(records, 0, leaf);
@@ -101,14 +101,14 @@ impl Radix {
             break divergence_from_record(records, key, any_record_in_subtree(records, link));
         };
         if parting.at < above {
-            (slot, link) = self.descend(records, key, parting.at);
+            (slot, link) = self.descend_to_depth(records, key, parting.at);
         }
         self.insert_branch(records, bump, (slot, link), leaf, parting);
     }
 
     /// Follows `key` from the root to the first leaf, or the first node whose depth is at least `depth`, and returns
     /// its slot and link. An `End` node at exactly `depth` is passed through if `key` is longer than `depth`.
-    fn descend(&self, records: &Records, key: &[u8], depth: usize) -> (Offset, NodeLink) {
+    fn descend_to_depth(&self, records: &Records, key: &[u8], depth: usize) -> (Offset, NodeLink) {
         let arena = &records.arena;
         let (mut slot, mut link) = (0, self.root());
         loop {
@@ -143,16 +143,16 @@ impl Radix {
         let is_branching = matches!(link.node_shape(), NodeShape::List(_) | NodeShape::Direct);
         let node = match (key.get(depth), parting.found) {
             (Some(&byte), _) if is_branching && link.depth() == depth => {
-                match link.add_child(arena, bump, (byte, leaf)) {
+                match link.add_child_or_grow(arena, bump, (byte, leaf)) {
                     Some(longer) => longer,
                     None => return,
                 }
             }
             (Some(&byte), Some(found)) => {
-                NodeLink::make_pair_node(arena, bump, depth, (found, link), (byte, leaf))
+                NodeLink::allocate_two_child_node(arena, bump, depth, (found, link), (byte, leaf))
             }
-            (Some(_), None) => NodeLink::make_end_node(arena, bump, depth, link, leaf),
-            (None, Some(_)) => NodeLink::make_end_node(arena, bump, depth, leaf, link),
+            (Some(_), None) => NodeLink::allocate_end_node(arena, bump, depth, link, leaf),
+            (None, Some(_)) => NodeLink::allocate_end_node(arena, bump, depth, leaf, link),
             (None, None) => panic!("a key must not be inserted into the radix tree twice"),
         };
         self.store_link(records, slot, node);
@@ -192,7 +192,7 @@ fn any_record_in_subtree(records: &Records, link: NodeLink) -> Offset {
     let mut link = link;
     while link.node_shape() != NodeShape::Leaf {
         let (_, child) = link
-            .at_or_after(&records.arena, 0)
+            .first_child_at_or_after(&records.arena, 0)
             .expect("an inner radix tree node must have a child");
         link = child;
     }

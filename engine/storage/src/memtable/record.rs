@@ -115,7 +115,7 @@ impl Records {
     }
 
     #[inline]
-    fn version_head(&self, version: Offset) -> VersionHead {
+    fn version_header(&self, version: Offset) -> VersionHead {
         let words = self.arena.words(version, 2);
         let first = words[0].load(Ordering::Relaxed);
         let second = words[1].load(Ordering::Relaxed);
@@ -130,13 +130,13 @@ impl Records {
     /// Returns the offset of the next older version, or 0 if `version` is the oldest.
     #[inline]
     pub fn older_version(&self, version: Offset) -> Offset {
-        self.version_head(version).older
+        self.version_header(version).older
     }
 
     /// Returns the sequence number of `version`.
     #[inline]
     pub fn sequence(&self, version: Offset) -> Sequence {
-        self.version_head(version).sequence
+        self.version_header(version).sequence
     }
 
     fn skip_pointer(&self, version: Offset, head: VersionHead) -> SkipPointer {
@@ -158,7 +158,7 @@ impl Records {
     /// Returns 0 if none is visible.
     #[inline]
     pub fn visible_version(&self, version: Offset, snapshot: Sequence) -> Offset {
-        let head = self.version_head(version);
+        let head = self.version_header(version);
         if head.sequence <= snapshot {
             return version;
         }
@@ -172,7 +172,7 @@ impl Records {
     pub fn oldest_version_above(&self, version: Offset, floor: Sequence) -> Offset {
         let mut version = version;
         loop {
-            let head = self.version_head(version);
+            let head = self.version_header(version);
             let leap = self.skip_pointer(version, head).to;
             if leap != version && self.sequence(leap) > floor {
                 version = leap;
@@ -189,7 +189,7 @@ impl Records {
         let newest = self.newest_version(record);
         let mut version = newest;
         loop {
-            let head = self.version_head(version);
+            let head = self.version_header(version);
             if head.older == 0 {
                 return version;
             }
@@ -210,7 +210,7 @@ impl Records {
     /// Returns `version` of `record` as an `Entry` that borrows its key and value without copying.
     #[inline]
     pub fn entry(&self, record: Offset, version: Offset) -> Entry<'_> {
-        let head = self.version_head(version);
+        let head = self.version_header(version);
         Entry {
             key: self.key(record),
             sequence: head.sequence,
@@ -253,7 +253,7 @@ impl Records {
     /// Returns the value of `version`. Large values are shared by reference count, and small values are copied.
     #[inline]
     pub fn value(&self, version: Offset) -> Bytes {
-        let head = self.version_head(version);
+        let head = self.version_header(version);
         if head.flags & LARGE != 0 {
             self.large_value(head).clone()
         } else if head.length == 0 {
@@ -268,7 +268,7 @@ impl Records {
     #[inline]
     pub fn create_record(&self, bump: &mut Bump, key: &[u8], write: NewVersion<'_>) -> Offset {
         let key_words = key.len().div_ceil(WORD_BYTES);
-        let head = self.build_version_head(write, 0);
+        let head = self.build_version_header(write, 0);
         let version_words = head.word_count() + inline_word_count(write.value);
         let record = self.arena.allocate(bump, 1 + key_words + version_words);
         let version = record + 1 + key_words as Offset;
@@ -284,7 +284,7 @@ impl Records {
     #[inline]
     pub fn add_version(&self, bump: &mut Bump, record: Offset, write: NewVersion<'_>) {
         let older = self.newest_version(record);
-        let head = self.build_version_head(write, older);
+        let head = self.build_version_header(write, older);
         let leap = self.compute_skip_pointer(older);
         let version = self
             .arena
@@ -297,7 +297,7 @@ impl Records {
     }
 
     #[inline]
-    fn build_version_head(&self, write: NewVersion<'_>, older: Offset) -> VersionHead {
+    fn build_version_header(&self, write: NewVersion<'_>, older: Offset) -> VersionHead {
         let mut flags = match write.kind {
             EntryKind::Delete => 0,
             EntryKind::Put => PUT,
@@ -324,7 +324,7 @@ impl Records {
     /// Computes the skip pointer for a new version whose predecessor is `older`.
     #[inline]
     fn compute_skip_pointer(&self, older: Offset) -> SkipPointer {
-        let below = self.skip_pointer(older, self.version_head(older));
+        let below = self.skip_pointer(older, self.version_header(older));
         let depth = below.depth + 1;
         let milestone = if below.depth.is_multiple_of(MILESTONE) {
             older
@@ -344,9 +344,9 @@ impl Records {
     /// to `milestone`.
     #[cold]
     fn milestone_skip_target(&self, milestone: Offset) -> Offset {
-        let near = self.skip_pointer(milestone, self.version_head(milestone));
-        let middle = self.skip_pointer(near.to, self.version_head(near.to));
-        let far = self.skip_pointer(middle.to, self.version_head(middle.to));
+        let near = self.skip_pointer(milestone, self.version_header(milestone));
+        let middle = self.skip_pointer(near.to, self.version_header(near.to));
+        let far = self.skip_pointer(middle.to, self.version_header(middle.to));
         if near.depth - middle.depth == middle.depth - far.depth {
             middle.to
         } else {

@@ -251,7 +251,7 @@ impl MemtableWriter<'_> {
         value: &[u8],
     ) {
         assert!(key.len() <= DEPTH_MAX, "a key must be smaller than 16 MiB");
-        self.advance_sequence(sequence);
+        self.extend_sequence_range(sequence);
         let table = self.table;
         let writing = &mut *self.writing;
         let write = NewVersion {
@@ -284,12 +284,12 @@ impl MemtableWriter<'_> {
         if from >= to {
             return;
         }
-        self.advance_sequence(sequence);
+        self.extend_sequence_range(sequence);
         self.writing.other_bytes += self.table.ranges.push(from, to, sequence);
     }
 
     #[inline]
-    fn advance_sequence(&mut self, sequence: Sequence) {
+    fn extend_sequence_range(&mut self, sequence: Sequence) {
         let writing = &mut *self.writing;
         let is_first = writing.sequence_min == Sequence::MAX;
         assert!(

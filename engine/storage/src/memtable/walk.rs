@@ -22,7 +22,7 @@ pub struct TreeWalk {
 impl TreeWalk {
     /// Returns the offset of the current record, or 0 if the iterator is not on a record.
     #[inline]
-    pub fn record(&self) -> Offset {
+    pub fn current_record(&self) -> Offset {
         self.record
     }
 
@@ -42,8 +42,8 @@ impl TreeWalk {
     #[inline]
     pub fn next(&mut self, records: &Records) {
         while let Some((node, branch)) = self.way.last_mut() {
-            if let Some((after, link)) = node.at_or_after(&records.arena, *branch + 1) {
-                node.prefetch_ahead(&records.arena, *branch, after);
+            if let Some((after, link)) = node.first_child_at_or_after(&records.arena, *branch + 1) {
+                node.prefetch_upcoming_children(&records.arena, *branch, after);
                 *branch = after;
                 self.descend_to_first(records, link);
                 return;
@@ -73,7 +73,7 @@ impl TreeWalk {
             self.record = 0;
             return;
         };
-        let link = self.descend(tree, records, key, parting.at);
+        let link = self.descend_to_depth(tree, records, key, parting.at);
         match key.get(parting.at) {
             // `key` is a prefix of (or equal to) every key in this subtree, so the subtree's first record is the
             // target.
@@ -105,7 +105,13 @@ impl TreeWalk {
     /// Follows `key` from the root, recording the path, and returns the first leaf or node whose depth is at least
     /// `depth`. At a list or direct node of exactly that depth, it records the branch for the key's next byte, even if
     /// no such child exists, and returns a null link.
-    fn descend(&mut self, tree: &Radix, records: &Records, key: &[u8], depth: usize) -> NodeLink {
+    fn descend_to_depth(
+        &mut self,
+        tree: &Radix,
+        records: &Records,
+        key: &[u8],
+        depth: usize,
+    ) -> NodeLink {
         let mut link = tree.root();
         loop {
             let branch = match link.node_shape() {
@@ -139,7 +145,7 @@ impl TreeWalk {
         let mut link = link;
         while !matches!(link.node_shape(), NodeShape::Leaf | NodeShape::None) {
             link.prefetch_children(&records.arena);
-            let Some((branch, child)) = link.at_or_after(&records.arena, 0) else {
+            let Some((branch, child)) = link.first_child_at_or_after(&records.arena, 0) else {
                 break;
             };
             self.way.push((link, branch));

@@ -78,7 +78,7 @@ impl<C: EntryCursor> MergeCursor<C> {
 
     /// Returns the number of child cursors.
     #[must_use]
-    pub fn width(&self) -> usize {
+    pub fn child_count(&self) -> usize {
         self.children.len()
     }
 
@@ -149,11 +149,11 @@ impl<C: EntryCursor> MergeCursor<C> {
         for at in (0..self.rest.len() / 2).rev() {
             self.sift_down(at);
         }
-        self.winner = self.pop();
+        self.winner = self.pop_heap();
     }
 
     /// Removes and returns the top of the heap, or `NONE` if the heap is empty.
-    fn pop(&mut self) -> MergeHead {
+    fn pop_heap(&mut self) -> MergeHead {
         let Some(&first) = self.rest.first() else {
             return NONE;
         };
@@ -197,7 +197,7 @@ impl<C: EntryCursor> MergeCursor<C> {
                 self.sift_down(0);
             }
             Some(head) => self.winner = head,
-            None => self.winner = self.pop(),
+            None => self.winner = self.pop_heap(),
         }
     }
 
@@ -293,5 +293,14 @@ impl<C: EntryCursor> EntryCursor for MergeCursor<C> {
         self.children
             .get(self.winner.child)
             .map_or_else(Bytes::new, C::value)
+    }
+}
+
+impl<C: EntryCursor> MergeCursor<C> {
+    /// The old name of [`Self::child_count`].
+    #[deprecated(since = "0.2.0", note = "renamed to `child_count`")]
+    #[must_use]
+    pub fn width(&self) -> usize {
+        self.child_count()
     }
 }

@@ -66,11 +66,11 @@ impl RangeDeletes {
         if deletes.is_empty() {
             return Self::default();
         }
-        Self::from_valid(deletes)
+        Self::from_validated_deletes(deletes)
     }
 
     /// The part of [`Self::new`] that is not generic, so that the sort is compiled only once.
-    fn from_valid(mut deletes: Vec<RangeDelete>) -> Self {
+    fn from_validated_deletes(mut deletes: Vec<RangeDelete>) -> Self {
         deletes.sort_unstable_by(|a, b| {
             (&a.from, b.sequence, &a.to).cmp(&(&b.from, a.sequence, &b.to))
         });
@@ -125,7 +125,8 @@ impl RangeDeletes {
     #[must_use]
     pub fn covering(&self, key: &[u8], snapshot: Sequence) -> Option<Sequence> {
         let fragments = self.fragments.as_deref()?;
-        let sequence = fragments.newest_covering_sequence(fragments.boundary_index(key), snapshot);
+        let sequence =
+            fragments.newest_covering_sequence(fragments.count_boundaries_up_to(key), snapshot);
         (sequence > 0).then_some(sequence)
     }
 
@@ -166,14 +167,14 @@ impl RangeDeletes {
         let mut kept = Vec::new();
         let stratum = |delete: &RangeDelete| snapshots.partition_point(|&s| s < delete.sequence);
         for alike in by_age.chunk_by(|a, b| stratum(a) == stratum(b)) {
-            Self::new(alike.iter().cloned()).push_newest(&mut kept);
+            Self::new(alike.iter().cloned()).append_newest_tombstones(&mut kept);
         }
         Self::new(kept)
     }
 
     /// Appends each fragment's newest range tombstone to `kept`, coalescing adjacent fragments that have the same
     /// sequence number.
-    fn push_newest(&self, kept: &mut Vec<RangeDelete>) {
+    fn append_newest_tombstones(&self, kept: &mut Vec<RangeDelete>) {
         let Some(fragments) = self.fragments.as_deref() else {
             return;
         };
@@ -235,7 +236,7 @@ impl Fragments {
             tree,
         };
         fragments.newest = (1..=leaves)
-            .map(|place| fragments.walk_segment_tree(place, SEQUENCE_MAX))
+            .map(|place| fragments.newest_sequence_from_segment_tree(place, SEQUENCE_MAX))
             .collect();
         fragments
     }
@@ -243,7 +244,7 @@ impl Fragments {
     /// Returns the number of fragment boundaries that are at most `key`. For a result `place`, the key is in fragment
     /// `place - 1` if that exists, and outside all fragments otherwise.
     #[inline]
-    fn boundary_index(&self, key: &[u8]) -> usize {
+    fn count_boundaries_up_to(&self, key: &[u8]) -> usize {
         self.bounds.partition_point(|bound| bound.as_ref() <= key)
     }
 
@@ -262,13 +263,13 @@ impl Fragments {
         if newest <= snapshot {
             newest
         } else {
-            self.walk_segment_tree(place, snapshot)
+            self.newest_sequence_from_segment_tree(place, snapshot)
         }
     }
 
     /// The slow path of [`Self::newest_covering_sequence`], which walks the segment tree from the fragment's leaf to the
     /// root.
-    fn walk_segment_tree(&self, place: usize, snapshot: Sequence) -> Sequence {
+    fn newest_sequence_from_segment_tree(&self, place: usize, snapshot: Sequence) -> Sequence {
         let mut node = self.newest.len() + place - 1;
         let mut newest = 0;
         while node > 0 {
@@ -304,13 +305,13 @@ fn for_each_covering_node(leaves: usize, from: usize, to: usize, mut visit: impl
 /// adjacent fragment, and a binary search otherwise.
 #[derive(Clone, Debug, Default)]
 pub struct Coverage {
-    steps: Vec<CoverageStep>,
+    steps: Vec<FragmentCursor>,
 }
 
 #[derive(Clone, Debug)]
-struct CoverageStep {
+struct FragmentCursor {
     fragments: Arc<Fragments>,
-    /// The position of the most recently queried key among the fragments, as returned by [`Fragments::boundary_index`].
+    /// The position of the most recently queried key among the fragments, as returned by [`Fragments::count_boundaries_up_to`].
     place: usize,
     /// The snapshot of the previous lookup. `sequence` caches that lookup's result.
     snapshot: Sequence,
@@ -324,7 +325,7 @@ impl Coverage {
         let fragments = sets.into_iter().filter_map(|set| set.fragments.clone());
         Self {
             steps: fragments
-                .map(|fragments| CoverageStep {
+                .map(|fragments| FragmentCursor {
                     fragments,
                     place: 0,
                     snapshot: 0,
@@ -353,10 +354,10 @@ impl Coverage {
     }
 }
 
-impl CoverageStep {
+impl FragmentCursor {
     #[inline]
     fn newest_covering_sequence(&mut self, key: &[u8], snapshot: Sequence) -> Sequence {
-        let moved = self.seek(key);
+        let moved = self.seek_fragment(key);
         if moved || self.snapshot != snapshot {
             self.snapshot = snapshot;
             self.sequence = self
@@ -368,7 +369,7 @@ impl CoverageStep {
 
     /// Moves to the fragment that contains `key`, and returns whether the position changed.
     #[inline]
-    fn seek(&mut self, key: &[u8]) -> bool {
+    fn seek_fragment(&mut self, key: &[u8]) -> bool {
         let bounds = self.fragments.bounds.as_slice();
         let below = |place: usize| bounds.get(place).is_none_or(|end| key < end.as_ref());
         let from = |place: usize| {
@@ -381,14 +382,14 @@ impl CoverageStep {
             self.place = if below(next) {
                 next
             } else {
-                self.fragments.boundary_index(key)
+                self.fragments.count_boundaries_up_to(key)
             };
         } else if !from(self.place) {
             let before = self.place - 1;
             self.place = if from(before) {
                 before
             } else {
-                self.fragments.boundary_index(key)
+                self.fragments.count_boundaries_up_to(key)
             };
         } else {
             return false;

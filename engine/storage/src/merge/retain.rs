@@ -137,8 +137,8 @@ impl<C: EntryCursor, B: FnMut(&[u8]) -> bool> Retain<C, B> {
         if let Some(error) = &self.failed {
             return Err(error.clone());
         }
-        match self.advance() {
-            Ok(true) => Ok(self.entry()),
+        match self.advance_to_retained_entry() {
+            Ok(true) => Ok(self.current_entry()),
             Ok(false) => Ok(None),
             Err(error) => {
                 self.failed = Some(error.clone());
@@ -180,7 +180,7 @@ impl<C: EntryCursor, B: FnMut(&[u8]) -> bool> Retain<C, B> {
     }
 
     #[inline]
-    fn entry(&self) -> Option<Entry<'_>> {
+    fn current_entry(&self) -> Option<Entry<'_>> {
         let tombstone = Entry {
             key: &self.key,
             sequence: 0,
@@ -227,7 +227,7 @@ impl<C: EntryCursor, B: FnMut(&[u8]) -> bool> Retain<C, B> {
     }
 
     /// Advances to the next entry to write and records it in `self.given`. Returns false at the end of the input.
-    fn advance(&mut self) -> Result<bool> {
+    fn advance_to_retained_entry(&mut self) -> Result<bool> {
         if !self.placed {
             self.cursor.seek_first()?;
             self.placed = true;
@@ -264,7 +264,7 @@ impl<C: EntryCursor, B: FnMut(&[u8]) -> bool> Retain<C, B> {
             let dead = entry.kind == EntryKind::Delete
                 || is_expired(entry.deadline_ms, self.options.now_ms);
             let given = if dead {
-                self.handle_tombstone(sequence)?
+                self.retain_or_drop_tombstone(sequence)?
             } else {
                 self.filter_live_value(!same_key)?
             };
@@ -291,7 +291,7 @@ impl<C: EntryCursor, B: FnMut(&[u8]) -> bool> Retain<C, B> {
             _ => Decision::Keep,
         };
         if decision == Decision::Remove {
-            return self.handle_tombstone(sequence);
+            return self.retain_or_drop_tombstone(sequence);
         }
         if self.stratum == 0
             && sequence > 0
@@ -311,7 +311,7 @@ impl<C: EntryCursor, B: FnMut(&[u8]) -> bool> Retain<C, B> {
 
     /// Handles a tombstone, or a value that has expired or been filtered out. Returns a tombstone to write, or `None`
     /// if there is no older version left to shadow.
-    fn handle_tombstone(&mut self, sequence: Sequence) -> Result<Option<Retained>> {
+    fn retain_or_drop_tombstone(&mut self, sequence: Sequence) -> Result<Option<Retained>> {
         let vanishes =
             self.is_bottommost() && (self.stratum == 0 || !self.skip_to_older_stripe()?);
         Ok((!vanishes).then_some(Retained::Tombstone(sequence)))

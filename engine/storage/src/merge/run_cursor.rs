@@ -45,12 +45,12 @@ impl<T, C: EntryCursor> RunCursor<T, C> {
     }
 
     /// Returns the sorted run that this cursor iterates over.
-    pub(crate) fn run(&self) -> &SortedRun<T> {
+    pub(crate) fn sorted_run(&self) -> &SortedRun<T> {
         &self.run
     }
 
     /// Returns the cursor of the currently open SSTable, if any.
-    pub(crate) fn open_mut(&mut self) -> Option<&mut C> {
+    pub(crate) fn current_table_cursor_mut(&mut self) -> Option<&mut C> {
         self.open.as_mut()
     }
 
@@ -70,7 +70,11 @@ impl<T, C: EntryCursor> RunCursor<T, C> {
     /// Opens the SSTable at index `at` if needed, and positions its cursor by calling `place`. Returns whether the
     /// cursor is on an entry.
     #[inline]
-    fn open_table(&mut self, at: usize, place: impl FnOnce(&mut C) -> Result<()>) -> Result<bool> {
+    fn open_table_and_seek(
+        &mut self,
+        at: usize,
+        place: impl FnOnce(&mut C) -> Result<()>,
+    ) -> Result<bool> {
         let cursor = match &mut self.open {
             Some(open) if self.at == at => open,
             open => {
@@ -86,7 +90,7 @@ impl<T, C: EntryCursor> RunCursor<T, C> {
     /// Moves to the first entry of the first non-empty SSTable at or after index `at`.
     fn seek_first_from(&mut self, at: usize) -> Result<()> {
         for at in at..self.within.end {
-            if self.open_table(at, C::seek_first)? {
+            if self.open_table_and_seek(at, C::seek_first)? {
                 return Ok(());
             }
         }
@@ -97,7 +101,7 @@ impl<T, C: EntryCursor> RunCursor<T, C> {
     /// Moves to the last entry of the last non-empty SSTable before index `end`.
     fn seek_last_before(&mut self, end: usize) -> Result<()> {
         for at in (self.within.start..end).rev() {
-            if self.open_table(at, C::seek_last)? {
+            if self.open_table_and_seek(at, C::seek_last)? {
                 return Ok(());
             }
         }
@@ -106,12 +110,12 @@ impl<T, C: EntryCursor> RunCursor<T, C> {
     }
 
     #[cold]
-    fn next_table(&mut self) -> Result<()> {
+    fn seek_next_table(&mut self) -> Result<()> {
         self.seek_first_from(self.at + 1)
     }
 
     #[cold]
-    fn previous_table(&mut self) -> Result<()> {
+    fn seek_previous_table(&mut self) -> Result<()> {
         self.seek_last_before(self.at)
     }
 }
@@ -141,7 +145,8 @@ impl<T, C: EntryCursor> EntryCursor for RunCursor<T, C> {
             self.open = None;
             return Ok(());
         }
-        let stands = self.open_table(at, |cursor| cursor.seek_stage(stage, key, sequence))?;
+        let stands =
+            self.open_table_and_seek(at, |cursor| cursor.seek_stage(stage, key, sequence))?;
         if stands || stage != SeekStage::Stand {
             return Ok(());
         }
@@ -155,7 +160,7 @@ impl<T, C: EntryCursor> EntryCursor for RunCursor<T, C> {
             return Ok(());
         }
         let at = end - 1;
-        if self.open_table(at, |cursor| cursor.seek_before(key))? {
+        if self.open_table_and_seek(at, |cursor| cursor.seek_before(key))? {
             return Ok(());
         }
         self.seek_last_before(at)
@@ -166,7 +171,7 @@ impl<T, C: EntryCursor> EntryCursor for RunCursor<T, C> {
         if let Some(open) = &mut self.open {
             open.next()?;
             if open.entry().is_none() {
-                return self.next_table();
+                return self.seek_next_table();
             }
         }
         Ok(())
@@ -177,7 +182,7 @@ impl<T, C: EntryCursor> EntryCursor for RunCursor<T, C> {
         if let Some(open) = &mut self.open {
             open.prev()?;
             if open.entry().is_none() {
-                return self.previous_table();
+                return self.seek_previous_table();
             }
         }
         Ok(())

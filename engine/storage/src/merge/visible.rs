@@ -54,7 +54,7 @@ pub struct Visible<C> {
     now_ms: u64,
     bounds: Bounds,
     coverage: Coverage,
-    place: ScanPlace,
+    place: ScanPosition,
     /// The key of the current entry, or the seek target if `place` is `Gap`.
     key: Vec<u8>,
     /// The current entry during a backward scan, saved because the underlying cursor has already moved past it.
@@ -62,7 +62,7 @@ pub struct Visible<C> {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum ScanPlace {
+enum ScanPosition {
     Unplaced,
     Gap,
     Forward,
@@ -107,7 +107,7 @@ impl<C: EntryCursor> Visible<C> {
             now_ms,
             bounds,
             coverage: Coverage::new(range_deletes),
-            place: ScanPlace::Unplaced,
+            place: ScanPosition::Unplaced,
             key: Vec::new(),
             saved: SavedVersion::default(),
         }
@@ -135,7 +135,7 @@ impl<C: EntryCursor> Visible<C> {
     /// Returns the underlying cursor for modification. This unpositions the iterator and releases any shared value that
     /// it holds.
     pub(crate) fn cursor_mut(&mut self) -> &mut C {
-        self.place = ScanPlace::Unplaced;
+        self.place = ScanPosition::Unplaced;
         self.saved.value = SavedValue::Copied;
         &mut self.cursor
     }
@@ -143,8 +143,8 @@ impl<C: EntryCursor> Visible<C> {
     /// Positions the iterator just before `key`, clamped to the bounds. After this, `next` returns the first key at or
     /// after `key`, and `prev` returns the last key before it.
     pub fn seek(&mut self, key: &[u8]) {
-        copy_into(&mut self.key, key);
-        self.place = ScanPlace::Gap;
+        replace_contents(&mut self.key, key);
+        self.place = ScanPosition::Gap;
     }
 
     /// Moves to the next visible key and returns it with its value, or `None` at the end.
@@ -160,11 +160,11 @@ impl<C: EntryCursor> Visible<C> {
         match self.step_forward() {
             Ok(true) => Ok(self.current_key_value()),
             Ok(false) => {
-                self.place = ScanPlace::AfterLast;
+                self.place = ScanPosition::AfterLast;
                 Ok(None)
             }
             Err(error) => {
-                self.place = ScanPlace::Unplaced;
+                self.place = ScanPosition::Unplaced;
                 Err(error)
             }
         }
@@ -178,15 +178,15 @@ impl<C: EntryCursor> Visible<C> {
     pub fn prev(&mut self) -> Result<Option<Pair<'_>>> {
         match self.step_backward() {
             Ok(true) => {
-                self.place = ScanPlace::Backward;
+                self.place = ScanPosition::Backward;
                 Ok(self.current_key_value())
             }
             Ok(false) => {
-                self.place = ScanPlace::BeforeFirst;
+                self.place = ScanPosition::BeforeFirst;
                 Ok(None)
             }
             Err(error) => {
-                self.place = ScanPlace::Unplaced;
+                self.place = ScanPosition::Unplaced;
                 Err(error)
             }
         }
@@ -194,17 +194,17 @@ impl<C: EntryCursor> Visible<C> {
 
     /// Returns the current entry, which is the one that the last `next` or `prev` call returned.
     #[inline]
-    fn entry(&self) -> Option<Entry<'_>> {
+    fn current_entry(&self) -> Option<Entry<'_>> {
         match self.place {
-            ScanPlace::Forward => self.cursor.entry(),
-            ScanPlace::Backward => Some(self.saved.to_entry(&self.key)),
+            ScanPosition::Forward => self.cursor.entry(),
+            ScanPosition::Backward => Some(self.saved.to_entry(&self.key)),
             _ => None,
         }
     }
 
     #[inline]
     fn current_key_value(&self) -> Option<Pair<'_>> {
-        self.entry().map(|entry| (entry.key, entry.value))
+        self.current_entry().map(|entry| (entry.key, entry.value))
     }
 
     /// Advances to the next visible key and sets `place` to `Forward`. Returns false if there is no such key.
@@ -213,7 +213,7 @@ impl<C: EntryCursor> Visible<C> {
         // `done` is true if `self.key` has already been handled, so its remaining versions must be skipped.
         let mut done = true;
         let mut steps = 0;
-        if self.place == ScanPlace::Forward {
+        if self.place == ScanPosition::Forward {
             self.cursor.next()?;
         } else {
             match self.prepare_forward_scan()? {
@@ -247,7 +247,7 @@ impl<C: EntryCursor> Visible<C> {
                 if !done && entry.key == self.key.as_slice() {
                     steps += 1;
                 } else {
-                    copy_into(&mut self.key, entry.key);
+                    replace_contents(&mut self.key, entry.key);
                     (done, steps) = (false, 1);
                 }
                 if steps > STEPS_MAX {
@@ -259,13 +259,13 @@ impl<C: EntryCursor> Visible<C> {
                 continue;
             }
             // This is the newest version of the key that is visible at the snapshot.
-            copy_into(&mut self.key, entry.key);
+            replace_contents(&mut self.key, entry.key);
             if entry.kind == EntryKind::Put
                 && !is_expired(entry.deadline_ms, self.now_ms)
                 && (self.coverage.is_empty()
                     || self.coverage.covering(entry.key, self.snapshot) <= entry.sequence)
             {
-                self.place = ScanPlace::Forward;
+                self.place = ScanPosition::Forward;
                 return Ok(true);
             }
             (done, steps) = (true, 0);
@@ -279,12 +279,12 @@ impl<C: EntryCursor> Visible<C> {
     fn prepare_forward_scan(&mut self) -> Result<Option<bool>> {
         let from = self.bounds.from();
         match self.place {
-            ScanPlace::AfterLast => return Ok(None),
-            ScanPlace::Backward => {
+            ScanPosition::AfterLast => return Ok(None),
+            ScanPosition::Backward => {
                 self.cursor.seek(&self.key, 0)?;
                 return Ok(Some(true));
             }
-            ScanPlace::Gap if from < self.key.as_slice() => {
+            ScanPosition::Gap if from < self.key.as_slice() => {
                 self.cursor.seek(&self.key, self.snapshot)?;
             }
             _ if from.is_empty() => self.cursor.seek_first()?,
@@ -310,7 +310,7 @@ impl<C: EntryCursor> Visible<C> {
                 if newer > 0 && entry.key == self.key.as_slice() {
                     newer += 1;
                 } else {
-                    copy_into(&mut self.key, entry.key);
+                    replace_contents(&mut self.key, entry.key);
                     newer = 1;
                 }
                 if newer > STEPS_MAX {
@@ -322,7 +322,7 @@ impl<C: EntryCursor> Visible<C> {
                 continue;
             }
             newer = 0;
-            copy_into(&mut self.key, entry.key);
+            replace_contents(&mut self.key, entry.key);
             self.save_newest_visible()?;
             if self.saved.kind == EntryKind::Put
                 && !is_expired(self.saved.deadline_ms, self.now_ms)
@@ -341,15 +341,15 @@ impl<C: EntryCursor> Visible<C> {
         let to = self.bounds.to();
         let key = self.key.as_slice();
         match (self.place, to) {
-            (ScanPlace::BeforeFirst, _) => return Ok(false),
-            (ScanPlace::Backward, _) => {}
-            (ScanPlace::Forward, _) => self.cursor.seek_before(key)?,
-            (ScanPlace::Gap, None) => self.cursor.seek_before(key)?,
-            (ScanPlace::Gap, Some(to)) => self.cursor.seek_before(key.min(to))?,
-            (ScanPlace::Unplaced | ScanPlace::AfterLast, Some(to)) => {
+            (ScanPosition::BeforeFirst, _) => return Ok(false),
+            (ScanPosition::Backward, _) => {}
+            (ScanPosition::Forward, _) => self.cursor.seek_before(key)?,
+            (ScanPosition::Gap, None) => self.cursor.seek_before(key)?,
+            (ScanPosition::Gap, Some(to)) => self.cursor.seek_before(key.min(to))?,
+            (ScanPosition::Unplaced | ScanPosition::AfterLast, Some(to)) => {
                 self.cursor.seek_before(to)?
             }
-            (ScanPlace::Unplaced | ScanPlace::AfterLast, None) => self.cursor.seek_last()?,
+            (ScanPosition::Unplaced | ScanPosition::AfterLast, None) => self.cursor.seek_last()?,
         }
         Ok(true)
     }
@@ -358,7 +358,7 @@ impl<C: EntryCursor> Visible<C> {
     /// version. The cursor must start on the key's oldest version, which must be visible.
     fn save_newest_visible(&mut self) -> Result<()> {
         for _ in 0..STEPS_MAX {
-            self.saved.save(&self.cursor);
+            self.saved.copy_from_cursor(&self.cursor);
             self.cursor.prev()?;
             match self.cursor.entry() {
                 Some(entry)
@@ -367,7 +367,7 @@ impl<C: EntryCursor> Visible<C> {
             }
         }
         self.cursor.seek(&self.key, self.snapshot)?;
-        self.saved.save(&self.cursor);
+        self.saved.copy_from_cursor(&self.cursor);
         self.cursor.seek_before(&self.key)
     }
 }
@@ -387,7 +387,7 @@ impl SavedVersion {
     }
 
     #[inline]
-    fn save<C: EntryCursor>(&mut self, cursor: &C) {
+    fn copy_from_cursor<C: EntryCursor>(&mut self, cursor: &C) {
         let Some(entry) = cursor.entry() else {
             return;
         };
@@ -395,7 +395,7 @@ impl SavedVersion {
         self.kind = entry.kind;
         self.deadline_ms = entry.deadline_ms;
         if entry.value.len() <= COPIED_BYTES_MAX {
-            copy_into(&mut self.copied, entry.value);
+            replace_contents(&mut self.copied, entry.value);
             self.value = SavedValue::Copied;
         } else {
             self.value = SavedValue::Shared(cursor.value());
@@ -422,7 +422,7 @@ pub(super) fn is_expired(deadline_ms: u64, now_ms: u64) -> bool {
 }
 
 #[inline]
-fn copy_into(to: &mut Vec<u8>, from: &[u8]) {
+fn replace_contents(to: &mut Vec<u8>, from: &[u8]) {
     to.clear();
     to.extend_from_slice(from);
 }

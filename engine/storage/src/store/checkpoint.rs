@@ -37,7 +37,7 @@ impl Store {
             edit.added.push((place, Arc::clone(meta)));
         }
         drop(manifest);
-        edit.last_sequence = Some(self.visible().max(edit.last_sequence.unwrap_or(0)));
+        edit.last_sequence = Some(self.visible_sequence().max(edit.last_sequence.unwrap_or(0)));
         edit.next_file = Some(self.env.allocate_file_id());
         edit.log_min = edit.next_file;
         // Make the hard links durable before writing the manifest, because a directory with a manifest must be a

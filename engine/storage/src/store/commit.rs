@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 
 use super::env::StoreEnv;
 use super::jobs::{JobTarget, MaintenanceJob};
-use super::view::Sealed;
+use super::view::SealedMemtable;
 use super::{Store, lock};
 use crate::Result;
 use crate::compact::{CompactionPlan, TableChange};
@@ -38,12 +38,12 @@ impl TableSet {
     }
 
     /// Commits the output SSTables of a finished flush or compaction.
-    pub(super) fn commit(&self, store: &Store, job: &mut MaintenanceJob) -> Result<()> {
+    pub(super) fn commit_job_output(&self, store: &Store, job: &mut MaintenanceJob) -> Result<()> {
         let handle = |meta: &TableMeta| self.cache.handle(Arc::new(meta.clone()));
         let written: Vec<_> = job.merge.output_tables().iter().map(handle).collect();
         let bytes: u64 = written.iter().map(|table| table.meta().bytes).sum();
         let counters = &store.env.counters;
-        self.open_for_gets(&written);
+        self.preload_filters_and_indexes(&written);
         match &job.target {
             JobTarget::Flush(sealed) => {
                 self.commit_change(store, Some(sealed), |_| {
@@ -65,18 +65,20 @@ impl TableSet {
                 }
             }
             JobTarget::Compact { plan, fresh } => {
-                self.commit_change(store, None, |levels| plan.change(levels, written, *fresh))?;
+                self.commit_change(store, None, |levels| {
+                    plan.to_table_change(levels, written, *fresh)
+                })?;
                 counters.compactions.add(1);
                 counters.compaction_write_bytes.add(bytes);
             }
         }
-        job.merge.release_outputs();
+        job.merge.mark_outputs_committed();
         Ok(())
     }
 
     /// Preloads the Bloom filters and indexes of large new SSTables, which lowers the tail latency of gets. Does
     /// nothing if the store hasn't served any SSTable lookups yet.
-    fn open_for_gets(&self, tables: &[Arc<TableHandle>]) {
+    fn preload_filters_and_indexes(&self, tables: &[Arc<TableHandle>]) {
         let counts = self.cache.context().counters.counts();
         if counts.filter_checks + counts.searches == 0 {
             return;
@@ -92,7 +94,9 @@ impl TableSet {
     /// Applies a compaction plan that only moves or drops SSTables, without rewriting any.
     pub(super) fn apply_trivial_plan(&self, store: &Store, plan: &CompactionPlan) -> Result<()> {
         let fresh = store.env.allocate_file_id();
-        self.commit_change(store, None, |levels| plan.change(levels, Vec::new(), fresh))?;
+        self.commit_change(store, None, |levels| {
+            plan.to_table_change(levels, Vec::new(), fresh)
+        })?;
         let tables = plan.files().count() as u64;
         match plan {
             CompactionPlan::Drop { .. } => store.env.counters.tables_dropped.add(tables),
@@ -105,7 +109,7 @@ impl TableSet {
     fn commit_change(
         &self,
         store: &Store,
-        flushed: Option<&Arc<Sealed>>,
+        flushed: Option<&Arc<SealedMemtable>>,
         change: impl FnOnce(&Levels<Arc<TableHandle>>) -> TableChange<Arc<TableHandle>>,
     ) -> Result<()> {
         // The manifest lock serializes all changes to the levels.
@@ -146,7 +150,7 @@ impl TableSet {
             .map(|(_, table)| Arc::clone(table))
             .collect();
         let blocks = &self.cache.context().cache;
-        blocks.expect_table_bytes(levels.bytes_total());
+        blocks.update_fits_all_tables(levels.bytes_total());
         store.views.publish_levels(levels, flushed);
         drop(manifest);
         lock(&self.graveyard).extend(buried);

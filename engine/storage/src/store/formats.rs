@@ -12,7 +12,7 @@ use crate::{Error, Result};
 /// Checks a file's format version if it's an SSTable or a WAL segment. The manifest's is checked when it is loaded.
 ///
 /// A damaged file passes, because the code that needs its contents reports that.
-pub(super) fn check_format(vfs: &dyn Vfs, name: &str) -> Result<()> {
+pub(super) fn check_format_version(vfs: &dyn Vfs, name: &str) -> Result<()> {
     let checked = match (log_file_id(name), table_file_id(name)) {
         (Some(id), _) => check_header(vfs, id),
         (_, Some(_)) => check_footer(&*vfs.open(name)?),
@@ -29,7 +29,7 @@ pub(super) fn check_format(vfs: &dyn Vfs, name: &str) -> Result<()> {
 
 /// Checks the WAL segments and the most recent intact SSTable, so that a larger store takes no more reads to open. If a
 /// newer build has written any SSTable, it has written that one.
-pub(super) fn check_recent_formats(vfs: &dyn Vfs, files: &[String]) -> Result<()> {
+pub(super) fn check_recent_format_versions(vfs: &dyn Vfs, files: &[String]) -> Result<()> {
     let tables: BTreeMap<_, _> = files
         .iter()
         .filter_map(|name| Some((table_file_id(name)?, name)))
@@ -44,7 +44,7 @@ pub(super) fn check_recent_formats(vfs: &dyn Vfs, files: &[String]) -> Result<()
         .chain(newest)
     {
         // An I/O error is reported by the code that needs the file.
-        if let Err(why @ Error::InvalidArgument { .. }) = check_format(vfs, name) {
+        if let Err(why @ Error::InvalidArgument { .. }) = check_format_version(vfs, name) {
             return Err(why);
         }
     }
@@ -56,7 +56,7 @@ mod tests {
     use std::sync::Arc;
 
     use super::*;
-    use crate::file_header::header_bytes;
+    use crate::file_header::header_size_bytes;
     use crate::storage::{Options, Store, repair, scrub};
     use crate::vfs::MemoryDisk;
 
@@ -89,8 +89,8 @@ mod tests {
         let end = bytes.len();
         let (version_at, covered) = match &name[name.len() - 3..] {
             "kvt" => (end - 16, end - 84..end - 12),
-            "kvl" => (8, 0..header_bytes(3) - 4),
-            _ => (8, 0..header_bytes(1) - 4),
+            "kvl" => (8, 0..header_size_bytes(3) - 4),
+            _ => (8, 0..header_size_bytes(1) - 4),
         };
         bytes[version_at] = 200;
         let checksum = crc32fast::hash(&bytes[covered.clone()]);

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use super::formats::check_format;
-use super::open::check_log;
+use super::formats::check_format_version;
+use super::open::check_first_wal_segment_exists;
 use super::scrub::ScrubReport;
 use super::stats::{LevelStats, space_amplification};
 use crate::cache::{BlockCache, CachePolicy};
@@ -73,7 +73,7 @@ pub fn inspect(vfs: &Arc<dyn Vfs>) -> Result<Inspection> {
 }
 
 fn inspect_files(vfs: &Arc<dyn Vfs>, state: &ManifestState) -> Result<Inspection> {
-    check_log(&vfs.list()?, state)?;
+    check_first_wal_segment_exists(&vfs.list()?, state)?;
     let recovery = Recovery {
         from: state.log_min,
         flushed_sequence: state.last_sequence,
@@ -148,9 +148,9 @@ pub fn scrub(
             continue;
         }
         if matches!(checked, Err(Error::InvalidArgument { .. })) {
-            check_format(&**vfs, &name)?;
+            check_format_version(&**vfs, &name)?;
         }
-        report.record_table(meta, checked);
+        report.record_table_result(meta, checked);
         if !progress(report.bytes, all) {
             break;
         }

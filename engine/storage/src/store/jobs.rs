@@ -6,7 +6,7 @@ use std::collections::{BTreeSet, VecDeque};
 use std::sync::{Arc, Condvar, Mutex, OnceLock, PoisonError};
 
 use super::merge_job::{MergeJob, MergeProgress};
-use super::view::Sealed;
+use super::view::SealedMemtable;
 use super::{Store, lock};
 use crate::cache::Listener;
 use crate::compact::{
@@ -59,7 +59,7 @@ pub(super) struct MaintenanceJob {
 #[derive(Clone, Debug)]
 pub(super) enum JobTarget {
     /// The output goes to level 0 and replaces this sealed memtable.
-    Flush(Arc<Sealed>),
+    Flush(Arc<SealedMemtable>),
     Compact {
         plan: CompactionPlan,
         /// The run ID to use if the compaction's output needs a new sorted run.
@@ -105,12 +105,12 @@ impl Maintenance {
     }
 
     /// Returns whether any thread is currently running a flush or compaction.
-    pub(super) fn is_busy(&self) -> bool {
+    pub(super) fn has_running_job(&self) -> bool {
         lock(&self.jobs).running > 0
     }
 
     /// Blocks until another thread finishes a step of a job. Returns immediately if no job is running.
-    pub(super) fn wait_for_job(&self) {
+    pub(super) fn wait_for_job_step(&self) {
         let jobs = lock(&self.jobs);
         if jobs.running > 0 {
             drop(
@@ -123,7 +123,7 @@ impl Maintenance {
 
     /// If another thread is running a flush, blocks until any job finishes a step and returns true. Otherwise returns
     /// false immediately.
-    pub(super) fn wait_for_flush(&self) -> bool {
+    pub(super) fn wait_for_step_if_flushing(&self) -> bool {
         let jobs = lock(&self.jobs);
         let is_running = jobs.flushing && !jobs.parked.iter().any(MaintenanceJob::is_flush);
         if is_running {
@@ -134,7 +134,11 @@ impl Maintenance {
 
     /// Returns a job for the caller to run, either by resuming a parked job or by starting a new one. Returns `None` if
     /// no work is available.
-    pub(super) fn take_job(&self, store: &Store, duty: JobKinds) -> Result<Option<MaintenanceJob>> {
+    pub(super) fn resume_or_start_job(
+        &self,
+        store: &Store,
+        duty: JobKinds,
+    ) -> Result<Option<MaintenanceJob>> {
         store.env.check_writable()?;
         loop {
             let mut jobs = lock(&self.jobs);
@@ -196,11 +200,11 @@ impl Maintenance {
         })
     }
 
-    fn begin_flush(&self, store: &Store, sealed: Arc<Sealed>) -> Result<MaintenanceJob> {
+    fn begin_flush(&self, store: &Store, sealed: Arc<SealedMemtable>) -> Result<MaintenanceJob> {
         // A flush drops versions that newer ones shadow, so first fsync the WAL to make the memtable's newest write
         // visible to readers.
         let newest = sealed.memtable.sequence_max().unwrap_or(0);
-        if store.visible() < newest
+        if store.visible_sequence() < newest
             && let Err(why) = store.commits.sync_to_sequence(store, newest)
         {
             let mut jobs = lock(&self.jobs);
@@ -210,7 +214,7 @@ impl Maintenance {
             return Err(why);
         }
         Ok(MaintenanceJob {
-            merge: MergeJob::flush(store, &sealed),
+            merge: MergeJob::for_flush(store, &sealed),
             target: JobTarget::Flush(sealed),
         })
     }
@@ -226,7 +230,7 @@ impl Maintenance {
         let mut jobs = lock(&self.jobs);
         let plan = jobs.with_compaction_state(store, |levels, state| {
             let plan = plan_range(levels, from, to, level, TABLE_BYTES)?;
-            Some((state.is_free(levels, &plan), plan))
+            Some((state.can_start_plan(levels, &plan), plan))
         });
         match plan {
             None => Ok(RangeJob::Needless),
@@ -240,7 +244,7 @@ impl Maintenance {
 
     /// Hands a job back to the scheduler after a step. An unfinished job is parked; a finished or failed job releases
     /// its reservations.
-    pub(super) fn return_job(
+    pub(super) fn return_job_after_step(
         &self,
         store: &Store,
         job: MaintenanceJob,
@@ -275,7 +279,7 @@ impl Jobs {
         let claims: Vec<RangeClaim> = self.claims.iter().map(|(_, claim)| claim.clone()).collect();
         let view = store.views.load();
         let levels = view.levels.map(|table| Arc::clone(table.meta()));
-        let snapshots = store.snapshots.open_sequences();
+        let snapshots = store.snapshots.live_sequences();
         let state = PickState {
             busy: &self.busy,
             claims: &claims,
@@ -283,7 +287,7 @@ impl Jobs {
             oldest_snapshot: snapshots
                 .first()
                 .copied()
-                .unwrap_or_else(|| store.visible()),
+                .unwrap_or_else(|| store.visible_sequence()),
         };
         decide(&levels, &state)
     }
@@ -333,10 +337,14 @@ impl MaintenanceJob {
     }
 
     /// Runs the job for about `budget_bytes` of input, and commits its output if the job finishes.
-    pub(super) fn advance(&mut self, store: &Store, budget_bytes: u64) -> Result<MergeProgress> {
-        let progress = self.merge.advance(store, budget_bytes)?;
+    pub(super) fn run_step_and_commit_if_done(
+        &mut self,
+        store: &Store,
+        budget_bytes: u64,
+    ) -> Result<MergeProgress> {
+        let progress = self.merge.run_merge_step(store, budget_bytes)?;
         if progress.done {
-            store.tables.commit(store, self)?;
+            store.tables.commit_job_output(store, self)?;
         }
         Ok(progress)
     }

@@ -56,25 +56,25 @@ impl Store {
     /// Returns any disk error. The job is abandoned, its output files are deleted, and it is retried later. If a failed
     /// write leaves the manifest in an unknown state, the store is poisoned, as after a failed [`sync`](Self::sync).
     pub fn step(&self, budget_bytes: u64) -> Result<Step> {
-        self.step_for_duty(JobKinds::All, budget_bytes)
+        self.run_maintenance_step(JobKinds::All, budget_bytes)
     }
 
     /// Like [`step`](Self::step), but runs only the kinds of job selected by `duty`.
-    pub(crate) fn step_for_duty(&self, duty: JobKinds, budget_bytes: u64) -> Result<Step> {
+    pub(crate) fn run_maintenance_step(&self, duty: JobKinds, budget_bytes: u64) -> Result<Step> {
         if duty != JobKinds::Flushes {
             self.tables.delete_obsolete_files(&self.env);
         }
         if duty != JobKinds::Merges {
             self.tables.cache.context().cache.prefault_frames();
         }
-        let Some(mut job) = self.maintenance.take_job(self, duty)? else {
-            return Ok(match self.maintenance.is_busy() {
+        let Some(mut job) = self.maintenance.resume_or_start_job(self, duty)? else {
+            return Ok(match self.maintenance.has_running_job() {
                 true => Step::Busy,
                 false => Step::Idle,
             });
         };
-        let outcome = job.advance(self, budget_bytes);
-        self.maintenance.return_job(self, job, &outcome);
+        let outcome = job.run_step_and_commit_if_done(self, budget_bytes);
+        self.maintenance.return_job_after_step(self, job, &outcome);
         self.maintenance.notify_listener();
         match outcome {
             Ok(progress) => Ok(Step::Worked {
@@ -95,7 +95,7 @@ impl Store {
         loop {
             match self.step(u64::MAX)? {
                 Step::Idle => return Ok(()),
-                Step::Busy => self.maintenance.wait_for_job(),
+                Step::Busy => self.maintenance.wait_for_job_step(),
                 Step::Worked { .. } => {}
             }
         }
@@ -108,7 +108,7 @@ impl Store {
     pub fn flush(&self) -> Result<()> {
         self.seal_memtable()?;
         while !self.views.load().sealed.is_empty() {
-            self.step_or_wait()?;
+            self.run_job_or_wait()?;
         }
         Ok(())
     }
@@ -158,29 +158,30 @@ impl Store {
                 RangeJob::Needless => return Ok(true),
                 RangeJob::Begun(job) => break job,
                 // Another job is using some of the SSTables. Let it finish, then include its output in this compaction.
-                RangeJob::Blocked => self.step_or_wait()?,
+                RangeJob::Blocked => self.run_job_or_wait()?,
             }
         };
         let mut merged = 0;
         loop {
-            let outcome = job.advance(self, budget_bytes);
+            let outcome = job.run_step_and_commit_if_done(self, budget_bytes);
             if let Ok(MergeProgress { bytes, done: false }) = outcome {
                 merged += bytes;
                 if progress(merged) {
                     continue;
                 }
-                self.maintenance.return_job(self, job, &Err(Error::Closed));
+                self.maintenance
+                    .return_job_after_step(self, job, &Err(Error::Closed));
                 return Ok(false);
             }
-            self.maintenance.return_job(self, job, &outcome);
+            self.maintenance.return_job_after_step(self, job, &outcome);
             return outcome.map(|_| true);
         }
     }
 
     /// Runs one flush or compaction job, or waits for another thread's job if there is none to run.
-    fn step_or_wait(&self) -> Result<()> {
+    fn run_job_or_wait(&self) -> Result<()> {
         if self.step(u64::MAX)? == Step::Busy {
-            self.maintenance.wait_for_job();
+            self.maintenance.wait_for_job_step();
         }
         Ok(())
     }

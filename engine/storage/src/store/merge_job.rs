@@ -7,8 +7,8 @@ use std::sync::Arc;
 
 use super::Store;
 use super::source::MergeSource;
-use super::table_options::{flush_options, table_options};
-use super::view::{Sealed, View};
+use super::table_options::{flush_table_options, table_options};
+use super::view::{SealedMemtable, View};
 use crate::compact::{CompactionPlan, Cutter, older_tables_outside};
 use crate::describe::{FileId, TableMeta};
 use crate::entry::Entry;
@@ -52,21 +52,21 @@ struct MergeOutput {
 
 impl MergeJob {
     /// Creates a job that flushes a sealed memtable to a new sorted run in level 0.
-    pub(super) fn flush(store: &Store, sealed: &Sealed) -> Self {
+    pub(super) fn for_flush(store: &Store, sealed: &SealedMemtable) -> Self {
         let memtable = &sealed.memtable;
         let sources = vec![MergeSource::Memtable(memtable.cursor())];
-        let deletes = sealed.deletes.for_memtable(memtable);
+        let deletes = sealed.deletes.get_or_rebuild(memtable);
         // A flush is never bottommost: its tombstones may shadow keys in any older run, so they must be kept.
         let bottom: IsBottom = Box::new(|_| false);
         let stream = Retain::new(
             MergeCursor::new(sources),
             &deletes,
             bottom,
-            retain_options(store, 0),
+            version_retention_options(store, 0),
         );
         let surviving = stream.surviving_range_deletes(&[], None, |_, _| false);
         Self {
-            output: MergeOutput::new(flush_options(store, memtable), None, surviving),
+            output: MergeOutput::new(flush_table_options(store, memtable), None, surviving),
             stream,
         }
     }
@@ -114,7 +114,7 @@ impl MergeJob {
         let deletes = RangeDeletes::union(deletes.iter().map(|table| table.range_deletes()));
         let older = older_tables_outside(&view.levels, plan);
         let mut below = older.clone();
-        let bottom: IsBottom = Box::new(move |key| !below.holds(key));
+        let bottom: IsBottom = Box::new(move |key| !below.may_contain_key(key));
         let options = TableOptions {
             created_ms,
             ..table_options(store, target_level)
@@ -123,10 +123,10 @@ impl MergeJob {
             MergeCursor::new(sources),
             &deletes,
             bottom,
-            retain_options(store, target_level),
+            version_retention_options(store, target_level),
         );
-        let surviving =
-            stream.surviving_range_deletes(&[], None, |from, to| !older.holds_any(from, to));
+        let surviving = stream
+            .surviving_range_deletes(&[], None, |from, to| !older.may_overlap_range(from, to));
         let cutter = Cutter::new(&view.levels, plan);
         Ok(Self {
             output: MergeOutput::new(options, Some(cutter), surviving),
@@ -136,16 +136,20 @@ impl MergeJob {
 
     /// Merges about `budget_bytes` of input, and at least one entry. When the input is exhausted, finishes the last
     /// SSTable.
-    pub(super) fn advance(&mut self, store: &Store, budget_bytes: u64) -> Result<MergeProgress> {
+    pub(super) fn run_merge_step(
+        &mut self,
+        store: &Store,
+        budget_bytes: u64,
+    ) -> Result<MergeProgress> {
         let mut bytes = 0;
         while let Some(entry) = self.stream.next()? {
             bytes += (entry.key.len() + entry.value.len()) as u64 + ENTRY_BYTES;
-            self.output.add(store, entry)?;
+            self.output.add_entry(store, entry)?;
             if bytes >= budget_bytes {
                 return Ok(MergeProgress { bytes, done: false });
             }
         }
-        self.output.finish(store)?;
+        self.output.finish_last_table(store)?;
         Ok(MergeProgress { bytes, done: true })
     }
 
@@ -155,7 +159,7 @@ impl MergeJob {
     }
 
     /// Gives up ownership of the output files once they are committed, so that `discard` won't delete them.
-    pub(super) fn release_outputs(&mut self) {
+    pub(super) fn mark_outputs_committed(&mut self) {
         self.output.begun.clear();
     }
 
@@ -183,7 +187,7 @@ impl MergeOutput {
         }
     }
 
-    fn add(&mut self, store: &Store, entry: Entry<'_>) -> Result<()> {
+    fn add_entry(&mut self, store: &Store, entry: Entry<'_>) -> Result<()> {
         // Split the output only between different keys, so that all versions of a key stay in one SSTable.
         if let Some(cutter) = &mut self.cutter
             && (self.open.is_none() || entry.key != self.last_key)
@@ -226,7 +230,7 @@ impl MergeOutput {
         Ok(())
     }
 
-    fn finish(&mut self, store: &Store) -> Result<()> {
+    fn finish_last_table(&mut self, store: &Store) -> Result<()> {
         if !self.deletes.clip(&self.from, None).is_empty() {
             self.get_or_open_builder(store)?;
         }
@@ -246,9 +250,9 @@ impl fmt::Debug for MergeJob {
 ///
 /// The snapshot list is read after the merge's inputs were chosen, and every input entry is already visible to readers.
 /// A snapshot taken later therefore needs only the newest version of each key, so it is safe to miss.
-fn retain_options(store: &Store, level: u8) -> RetainOptions {
+fn version_retention_options(store: &Store, level: u8) -> RetainOptions {
     RetainOptions {
-        snapshots: store.snapshots.open_sequences(),
+        snapshots: store.snapshots.live_sequences(),
         now_ms: store.env.now_ms(),
         level,
         filter: store.env.options.compaction_filter.clone(),

@@ -113,7 +113,7 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 impl fmt::Debug for Store {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Store")
-            .field("visible", &self.visible())
+            .field("visible", &self.visible_sequence())
             .field("levels", &self.views.load().levels)
             .finish_non_exhaustive()
     }

@@ -6,14 +6,14 @@ use std::sync::{Arc, Mutex};
 
 use super::commit::TableSet;
 use super::env::StoreEnv;
-use super::formats::check_recent_formats;
+use super::formats::check_recent_format_versions;
 use super::inspect::check_manifest_present;
 use super::jobs::Maintenance;
 use super::parked::CursorPool;
 use super::snapshot::Snapshots;
 use super::sync::GroupCommit;
-use super::view::{DeleteSet, Sealed, View, Views};
-use super::writer::{StoreWriter, insert};
+use super::view::{DeleteSet, SealedMemtable, View, Views};
+use super::writer::{StoreWriter, insert_into_memtable};
 use super::{Store, lock};
 use crate::cache::BlockCache;
 use crate::describe::FileId;
@@ -31,7 +31,7 @@ use crate::{Error, Result};
 struct ReplayedLog {
     active: Arc<Memtable>,
     /// The sealed (immutable) memtables, newest first.
-    sealed: Vec<Arc<Sealed>>,
+    sealed: Vec<Arc<SealedMemtable>>,
     log: RecoveredLog,
 }
 
@@ -51,7 +51,7 @@ impl Store {
         let lock = vfs.lock()?;
         let files = vfs.list()?;
         let picker = options.compaction.build_picker()?;
-        check_recent_formats(&*vfs, &files)?;
+        check_recent_format_versions(&*vfs, &files)?;
         let loaded = load_manifest(&vfs, &files)?;
         let state = loaded
             .as_ref()
@@ -65,7 +65,9 @@ impl Store {
             counters: Arc::new(TableCounters::default()),
             filter: options.filter.clone(),
         };
-        context.cache.expect_table_bytes(state.levels.bytes_total());
+        context
+            .cache
+            .update_fits_all_tables(state.levels.bytes_total());
         let tables = TableCache::new(Arc::clone(&vfs), context, options.tables_open_max);
         let levels = state.levels.map(|meta| tables.handle(Arc::clone(meta)));
         let replayed = replay_wal(&*vfs, &state, options.memtable_bytes)?;
@@ -82,7 +84,7 @@ impl Store {
             Some(loaded) => loaded.open()?,
             None => Manifest::create(Arc::clone(&vfs))?.0,
         };
-        remove_orphans(&*vfs, &files, &state)?;
+        remove_orphan_files(&*vfs, &files, &state)?;
         let segment = wal::resume(&*vfs, &replayed.log, id)?;
         for void in replayed.log.superseded_segments() {
             vfs.remove(&log_file_name(void))?;
@@ -137,8 +139,8 @@ fn file_ids(files: &[String], id: fn(&str) -> Option<FileId>) -> impl Iterator<I
 fn load_manifest(vfs: &Arc<dyn Vfs>, files: &[String]) -> Result<Option<Loaded>> {
     if !manifest::manifests(&**vfs)?.is_empty() {
         let loaded = Manifest::load(Arc::clone(vfs))?;
-        check_log(files, loaded.state())?;
-        check_tables(files, loaded.state())?;
+        check_first_wal_segment_exists(files, loaded.state())?;
+        check_manifest_not_outdated(files, loaded.state())?;
         return Ok(Some(loaded));
     }
     check_manifest_present(files)?;
@@ -149,7 +151,10 @@ fn load_manifest(vfs: &Arc<dyn Vfs>, files: &[String]) -> Result<Option<Loaded>>
 ///
 /// A segment is created and fsynced before the manifest refers to it, so a missing segment means corruption. The
 /// exception is a checkpoint, whose manifest refers to a segment that hasn't been created yet.
-pub(super) fn check_log(files: &[String], state: &ManifestState) -> Result<()> {
+pub(super) fn check_first_wal_segment_exists(
+    files: &[String],
+    state: &ManifestState,
+) -> Result<()> {
     let name = log_file_name(state.log_min);
     let made = state.log_min > 0 && state.log_min < state.next_file;
     if made && !files.contains(&name) {
@@ -163,7 +168,7 @@ pub(super) fn check_log(files: &[String], state: &ManifestState) -> Result<()> {
 
 /// Returns an error if the manifest lists a missing SSTable and omits a newer one, as it does if the record of a
 /// compaction was truncated. The newer SSTable may hold the only copy of the data, so it must not be deleted as an orphan.
-pub(super) fn check_tables(files: &[String], state: &ManifestState) -> Result<()> {
+pub(super) fn check_manifest_not_outdated(files: &[String], state: &ManifestState) -> Result<()> {
     let present: BTreeSet<FileId> = file_ids(files, table_file_id).collect();
     let listed = state.levels.tables().map(|(_, meta)| meta.id);
     match listed.filter(|id| !present.contains(id)).min() {
@@ -190,7 +195,7 @@ pub(super) fn has_unlisted_table_after(
 /// Replays the WAL into new memtables, without modifying any file.
 fn replay_wal(vfs: &dyn Vfs, state: &ManifestState, memtable_bytes: usize) -> Result<ReplayedLog> {
     let mut active = Arc::new(Memtable::new(memtable_bytes));
-    let mut sealed: Vec<Arc<Sealed>> = Vec::new();
+    let mut sealed: Vec<Arc<SealedMemtable>> = Vec::new();
     let recovery = Recovery {
         from: state.log_min,
         flushed_sequence: state.last_sequence,
@@ -206,14 +211,14 @@ fn replay_wal(vfs: &dyn Vfs, state: &ManifestState, memtable_bytes: usize) -> Re
             let log_next = state.log_min;
             sealed.insert(
                 0,
-                Arc::new(Sealed {
+                Arc::new(SealedMemtable {
                     memtable: full,
                     log_next,
                     deletes: DeleteSet::default(),
                 }),
             );
         }
-        insert(&active, first, batch.operations());
+        insert_into_memtable(&active, first, batch.operations());
         Ok(())
     })?;
     Ok(ReplayedLog {
@@ -225,7 +230,7 @@ fn replay_wal(vfs: &dyn Vfs, state: &ManifestState, memtable_bytes: usize) -> Re
 
 /// Deletes files left behind by a crash: SSTables that the manifest doesn't list, and WAL segments older than the first
 /// live one.
-fn remove_orphans(vfs: &dyn Vfs, files: &[String], state: &ManifestState) -> Result<()> {
+fn remove_orphan_files(vfs: &dyn Vfs, files: &[String], state: &ManifestState) -> Result<()> {
     for name in files {
         let orphan = table_file_id(name).is_some_and(|id| state.levels.find(id).is_none())
             || log_file_id(name).is_some_and(|id| id < state.log_min);

@@ -11,7 +11,7 @@ use super::lock;
 use super::scan_debt::ScanDebt;
 use super::source::MergeSource;
 use crate::merge::{MergeCursor, Visible};
-use crate::striped::{STRIPES, thread_stripe};
+use crate::striped::{STRIPES, thread_stripe_index};
 
 /// The cursor behind a `Range`. It merges the memtables and sorted runs, and yields only visible entries.
 pub(super) type RangeCursor = Box<Visible<MergeCursor<MergeSource>>>;
@@ -34,7 +34,7 @@ pub(super) struct CursorSlot {
 impl CursorPool {
     /// Returns the calling thread's cursor slot, creating it on first use.
     pub(super) fn thread_slot(&self, debt: &Arc<ScanDebt>) -> Arc<CursorSlot> {
-        Arc::clone(self.0[thread_stripe()].get_or_init(|| {
+        Arc::clone(self.0[thread_stripe_index()].get_or_init(|| {
             Arc::new(CursorSlot {
                 cursor: Mutex::default(),
                 debt: Arc::clone(debt),
@@ -44,11 +44,11 @@ impl CursorPool {
 }
 
 impl CursorSlot {
-    pub(super) fn take(&self) -> Option<RangeCursor> {
+    pub(super) fn take_cursor(&self) -> Option<RangeCursor> {
         lock(&self.cursor).take()
     }
 
-    pub(super) fn park(&self, cursor: RangeCursor) {
+    pub(super) fn store_for_reuse(&self, cursor: RangeCursor) {
         *lock(&self.cursor) = Some(cursor);
     }
 }

@@ -54,8 +54,8 @@ impl Range {
         let is_active = !view.active.is_empty();
         let width = usize::from(is_active) + view.sealed.len() + view.levels.runs().len();
         let parked = place
-            .take()
-            .filter(|cursor| cursor.cursor().width() == width);
+            .take_cursor()
+            .filter(|cursor| cursor.cursor().child_count() == width);
         let mut cursor = parked.unwrap_or_else(|| new_cursor(view, is_active));
         for source in cursor.cursor_mut().children_mut() {
             source.restrict_to_bounds(&bounds);
@@ -122,7 +122,7 @@ fn overlapping_range_deletes(view: &View, bounds: &Bounds) -> Result<Vec<RangeDe
     let sealed = sealed.map(|sealed| (&sealed.memtable, &sealed.deletes));
     for (memtable, set) in core::iter::once((&view.active, &view.active_deletes)).chain(sealed) {
         if memtable.has_range_deletes() {
-            deletes.push(set.for_memtable(memtable));
+            deletes.push(set.get_or_rebuild(memtable));
         }
     }
     let runs = view.levels.runs().iter();
@@ -144,7 +144,7 @@ impl Drop for Range {
         let entered = sources.filter_map(MergeSource::release_blocks);
         let (runs, reads) = entered.fold((0, 0), |(runs, all), reads| (runs + 1, all + reads));
         self.place.debt.add_scan_cost(runs, reads);
-        self.place.park(cursor);
+        self.place.store_for_reuse(cursor);
     }
 }
 

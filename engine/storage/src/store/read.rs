@@ -21,7 +21,7 @@ impl Store {
     /// [`Error::Io`](crate::Error::Io) if a disk read fails.
     pub fn get(&self, key: &[u8]) -> Result<Option<Bytes>> {
         let view = self.views.load();
-        view.get(&self.env, key, self.visible())
+        view.get(&self.env, key, self.visible_sequence())
     }
 
     /// Returns the value that `key` had at `snapshot`, unless that value has expired since.
@@ -41,7 +41,7 @@ impl Store {
     /// Same as [`get`](Self::get).
     pub fn multi_get<K: AsRef<[u8]>>(&self, keys: &[K]) -> Result<Vec<Option<Bytes>>> {
         let view = self.views.load();
-        let visible = self.visible();
+        let visible = self.visible_sequence();
         keys.iter()
             .map(|key| view.get(&self.env, key.as_ref(), visible))
             .collect()
@@ -53,7 +53,12 @@ impl Store {
     /// Same as [`get`](Self::get).
     pub fn range(&self, from: Bound<&[u8]>, to: Bound<&[u8]>) -> Result<Range> {
         let view = self.views.load();
-        Range::new(&view, &self.env, self.visible(), Bounds::new(from, to))
+        Range::new(
+            &view,
+            &self.env,
+            self.visible_sequence(),
+            Bounds::new(from, to),
+        )
     }
 
     /// Returns an iterator over the key-value pairs whose keys start with `prefix`.
@@ -62,7 +67,12 @@ impl Store {
     /// Same as [`get`](Self::get).
     pub fn prefix(&self, prefix: &[u8]) -> Result<Range> {
         let view = self.views.load();
-        Range::new(&view, &self.env, self.visible(), Bounds::prefix(prefix))
+        Range::new(
+            &view,
+            &self.env,
+            self.visible_sequence(),
+            Bounds::prefix(prefix),
+        )
     }
 
     /// Returns an iterator over the key-value pairs between `from` and `to` as of `snapshot`, skipping values that have
@@ -101,7 +111,7 @@ impl View {
         key: &[u8],
         snapshot: Sequence,
     ) -> Result<Option<Bytes>> {
-        let (found, covered) = self.newest_version(key, snapshot)?;
+        let (found, covered) = self.newest_version_and_range_delete(key, snapshot)?;
         let is_alive = |found: &FoundEntry| {
             found.kind == EntryKind::Put
                 && found.sequence >= covered
@@ -115,7 +125,7 @@ impl View {
     ///
     /// The search stops at the first memtable or run that has either one, because all remaining sources hold only older
     /// data.
-    fn newest_version(
+    fn newest_version_and_range_delete(
         &self,
         key: &[u8],
         snapshot: Sequence,

@@ -9,15 +9,17 @@ mod merge;
 
 use std::sync::Arc;
 
-use super::formats::check_format;
+use super::formats::check_format_version;
 use super::inspect::{self, check_manifest_present};
-use super::open::{check_log, check_tables, has_unlisted_table_after};
+use super::open::{
+    check_first_wal_segment_exists, check_manifest_not_outdated, has_unlisted_table_after,
+};
 use crate::describe::{FileId, TableMeta};
 use crate::levels::RunPlace;
 use crate::manifest::{Manifest, ManifestState, VersionEdit, manifest_file_name, manifests};
 use crate::table::{TableReader, table_file_id, table_file_name};
 use crate::vfs::Vfs;
-use crate::wal::segments::sequence_before_log;
+use crate::wal::segments::last_sequence_before_log;
 use crate::wal::{self, OnDamage, Recovery, log_file_id};
 use crate::{Error, Result};
 
@@ -50,14 +52,14 @@ pub struct RepairReport {
 pub fn repair(vfs: &Arc<dyn Vfs>) -> Result<RepairReport> {
     let _lock = vfs.lock()?;
     for name in vfs.list()? {
-        match check_format(&**vfs, &name) {
+        match check_format_version(&**vfs, &name) {
             Err(Error::Io { detail }) => return Err(unreadable_error(&name, &detail)),
             checked => checked?,
         }
     }
     let mut report = RepairReport::default();
     let state = match Manifest::inspect(&**vfs) {
-        Ok(state) if is_outdated(&**vfs, &state)? => None,
+        Ok(state) if is_manifest_outdated(&**vfs, &state)? => None,
         Ok(state) => Some(state),
         Err(why @ Error::InvalidArgument { .. }) => {
             if !manifests(&**vfs)?.is_empty() || check_manifest_present(&vfs.list()?).is_ok() {
@@ -91,9 +93,9 @@ pub fn repair(vfs: &Arc<dyn Vfs>) -> Result<RepairReport> {
         flushed_sequence: edit.last_sequence.unwrap_or(0),
         on_damage: OnDamage::Refuse,
     };
-    let begins = state
-        .as_ref()
-        .map_or(Ok(()), |state| check_log(&files, state));
+    let begins = state.as_ref().map_or(Ok(()), |state| {
+        check_first_wal_segment_exists(&files, state)
+    });
     match begins.and_then(|()| wal::recover(&**vfs, recovery, |_, _| Ok(()))) {
         Ok(log) => {
             if let Some(state) = &state
@@ -102,13 +104,13 @@ pub fn repair(vfs: &Arc<dyn Vfs>) -> Result<RepairReport> {
                 // Nothing needs repair. A torn WAL tail is normal after a crash, and the next open skips it.
                 return Ok(report);
             }
-            mark_repaired(&**vfs)?;
+            write_repair_marker(&**vfs)?;
             let behind = log.segments.last().map_or(1, |last| last + 1);
             edit.next_file = edit.next_file.max(Some(behind));
             edit.log_min = edit.log_min.or(log.segments.first().copied());
         }
         Err(Error::Corruption { .. }) => {
-            mark_repaired(&**vfs)?;
+            write_repair_marker(&**vfs)?;
             recovery.on_damage = OnDamage::DropRest;
             let log = wal::recover(&**vfs, recovery, |_, _| Ok(()))?;
             report.log_bytes_lost = log.torn_bytes;
@@ -131,7 +133,7 @@ pub fn repair(vfs: &Arc<dyn Vfs>) -> Result<RepairReport> {
         if report.manifest {
             vfs.remove(&name)?;
         } else {
-            set_aside(&**vfs, &name, "the manifest is corrupt", &mut report)?;
+            quarantine_file(&**vfs, &name, "the manifest is corrupt", &mut report)?;
         }
     }
     vfs.sync_dir()?;
@@ -139,7 +141,7 @@ pub fn repair(vfs: &Arc<dyn Vfs>) -> Result<RepairReport> {
 }
 
 /// Call this before the store can open without the lost data, so that an interrupted repair leaves the file too.
-fn mark_repaired(vfs: &dyn Vfs) -> Result<()> {
+fn write_repair_marker(vfs: &dyn Vfs) -> Result<()> {
     vfs.open(REPAIRED_FILE)?.sync()?;
     vfs.sync_dir()
 }
@@ -171,7 +173,7 @@ fn verify_table(
                 "its contents identify it as SSTable {}, which does not match its file name",
                 meta.id
             );
-            set_aside(&**vfs, &name, &why, report)?;
+            quarantine_file(&**vfs, &name, &why, report)?;
             Ok(None)
         }
         Ok(meta) => {
@@ -181,7 +183,7 @@ fn verify_table(
         }
         Err(Error::Io { detail }) => Err(unreadable_error(&name, &detail)),
         Err(why) => {
-            set_aside(&**vfs, &name, &why.to_string(), report)?;
+            quarantine_file(&**vfs, &name, &why.to_string(), report)?;
             Ok(None)
         }
     }
@@ -197,18 +199,18 @@ fn unreadable_error(file: &str, detail: &str) -> Error {
     }
 }
 
-fn set_aside(vfs: &dyn Vfs, name: &str, why: &str, report: &mut RepairReport) -> Result<()> {
+fn quarantine_file(vfs: &dyn Vfs, name: &str, why: &str, report: &mut RepairReport) -> Result<()> {
     vfs.rename(name, &format!("{name}.damaged"))?;
     report.set_aside.push(format!("{name}: {why}"));
     Ok(())
 }
 
 /// Returns whether the manifest has lost its last edits: the files show a flush or a compaction that it doesn't record.
-fn is_outdated(vfs: &dyn Vfs, state: &ManifestState) -> Result<bool> {
+fn is_manifest_outdated(vfs: &dyn Vfs, state: &ManifestState) -> Result<bool> {
     let files = vfs.list()?;
     let lacks_flush = has_unlisted_table_after(state.log_min, &files, state)
-        && sequence_before_log(vfs)? > Some(state.last_sequence);
-    Ok(lacks_flush || check_tables(&files, state).is_err())
+        && last_sequence_before_log(vfs)? > Some(state.last_sequence);
+    Ok(lacks_flush || check_manifest_not_outdated(&files, state).is_err())
 }
 
 /// Adds the data of all intact SSTables to `edit`, as one sorted run in level 0.
@@ -219,7 +221,7 @@ fn salvage_intact_tables(
 ) -> Result<()> {
     // Compaction resets sequence numbers and drops tombstones, so the SSTables may not show how much was flushed. The WAL
     // does, because a segment is deleted only after its writes have been flushed.
-    edit.last_sequence = sequence_before_log(&**vfs)?;
+    edit.last_sequence = last_sequence_before_log(&**vfs)?;
     let files = vfs.list()?;
     let mut ids: Vec<FileId> = files
         .iter()
@@ -232,7 +234,7 @@ fn salvage_intact_tables(
     }
     let log_ids = files.iter().filter_map(|name| log_file_id(name));
     let run = log_ids.chain(ids).max().unwrap_or(0) + 1;
-    for meta in merge::into_one_run(vfs, tables, run + 1, merge::MERGED_TABLE_BYTES)? {
+    for meta in merge::merge_into_one_run(vfs, tables, run + 1, merge::MERGED_TABLE_BYTES)? {
         edit.added.push((RunPlace { level: 0, run }, meta));
     }
     edit.next_file = Some(run + 1 + edit.added.len() as u64);

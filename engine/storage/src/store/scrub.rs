@@ -21,7 +21,7 @@ pub struct ScrubReport {
 
 impl ScrubReport {
     /// Adds the SSTable described by `meta` to the totals, and records the error if its verification failed.
-    pub(super) fn record_table(&mut self, meta: &TableMeta, checked: Result<()>) {
+    pub(super) fn record_table_result(&mut self, meta: &TableMeta, checked: Result<()>) {
         if let Err(why) = checked {
             let name = table_file_name(meta.id);
             self.damage.push(format!("{name}: {why}"));
@@ -45,8 +45,8 @@ impl Store {
     /// Returns the first damage that a read, a compaction or [`scrub_step`](Self::scrub_step) has found in an SSTable
     /// since the store was opened, starting with the file's name. This costs one atomic load.
     #[must_use]
-    pub fn damage(&self) -> Option<&str> {
-        self.tables.cache.context().counters.first_damage()
+    pub fn first_corruption(&self) -> Option<&str> {
+        self.tables.cache.context().counters.first_corruption()
     }
 
     /// Reads about `budget_bytes` of one SSTable, bypassing the block cache, and verifies the file's checksums when it
@@ -70,19 +70,21 @@ impl Store {
             let Some(table) = tables().find(|table| table.meta().id == id) else {
                 continue;
             };
-            let after = before.advance(table, budget_bytes).map_err(|error| {
-                self.tables
-                    .cache
-                    .context()
-                    .counters
-                    .record_damage(id, &error);
-                match error {
-                    Error::Corruption { detail } => {
-                        Error::corruption(format!("{}: {detail}", table_file_name(id)))
+            let after = before
+                .checksum_next_chunk(table, budget_bytes)
+                .map_err(|error| {
+                    self.tables
+                        .cache
+                        .context()
+                        .counters
+                        .record_corruption(id, &error);
+                    match error {
+                        Error::Corruption { detail } => {
+                            Error::corruption(format!("{}: {detail}", table_file_name(id)))
+                        }
+                        other => other,
                     }
-                    other => other,
-                }
-            })?;
+                })?;
             if after.offset < table.meta().bytes {
                 pending.push(id);
                 cursor.scan = after;
@@ -107,7 +109,7 @@ impl Store {
         for table in tables {
             let meta = table.meta();
             let read = table.reader_arc();
-            report.record_table(meta, read.and_then(|reader| reader.verify(&mut |_| {})));
+            report.record_table_result(meta, read.and_then(|reader| reader.verify(&mut |_| {})));
             if !progress(report.bytes, all) {
                 break;
             }
@@ -155,7 +157,7 @@ mod tests {
         store.compact(b"", None).unwrap();
         assert_eq!(finish_pass(&store, &mut cursor), Ok(0));
         assert_eq!(finish_pass(&store, &mut cursor), Ok(size()));
-        assert_eq!(store.damage(), None);
+        assert_eq!(store.first_corruption(), None);
     }
 
     #[test]
@@ -175,7 +177,9 @@ mod tests {
                 _ => store.compact(b"", None).is_err(),
             };
             assert!(has_failed || way > 0, "seed {seed}");
-            let file = store.damage().and_then(|text| text.split(':').next());
+            let file = store
+                .first_corruption()
+                .and_then(|text| text.split(':').next());
             assert_eq!(file, expected.split(':').next().filter(|_| has_failed));
             found[way] += u32::from(has_failed);
         }

@@ -23,7 +23,7 @@ pub struct Snapshot {
 
 impl Snapshots {
     /// Returns the sequence numbers of all open snapshots, in ascending order.
-    pub(super) fn open_sequences(&self) -> Vec<Sequence> {
+    pub(super) fn live_sequences(&self) -> Vec<Sequence> {
         lock(&self.0).keys().copied().collect()
     }
 
@@ -78,7 +78,7 @@ impl Store {
         // Read the sequence number while holding the registry lock. A compaction that lists the snapshots later will
         // see this one. A compaction that listed them earlier keeps the newest version of each key in its inputs, which
         // is all this snapshot needs from them.
-        let sequence = self.visible();
+        let sequence = self.visible_sequence();
         *held.entry(sequence).or_insert(0) += 1;
         Ok(Snapshot {
             registry: Arc::clone(&self.snapshots),

@@ -41,7 +41,9 @@ impl MergeSource {
     /// Prepares the cursor for a new scan by limiting it to the SSTables that overlap `bounds`.
     pub(super) fn restrict_to_bounds(&mut self, bounds: &Bounds) {
         let Self::Run(cursor) = self else { return };
-        let within = cursor.run().range_touching(bounds.from(), bounds.to());
+        let within = cursor
+            .sorted_run()
+            .range_touching(bounds.from(), bounds.to());
         // A reused cursor keeps its SSTable open only if the table cache still has the same reader open, so that the
         // cache stays in control of the open files.
         let is_still_open = |table: &Arc<TableHandle>, open: &TableCursor| {
@@ -55,10 +57,10 @@ impl MergeSource {
     /// from that file.
     pub(super) fn release_blocks(&mut self) -> Option<u64> {
         let Self::Run(cursor) = self else { return None };
-        let reads = cursor.open_mut()?.release_blocks();
+        let reads = cursor.current_table_cursor_mut()?.release_blocks();
         // Close the SSTable unless it is the only one in the run, since the next scan will probably start in a
         // different one.
-        let is_alone = cursor.run().tables().len() == 1;
+        let is_alone = cursor.sorted_run().tables().len() == 1;
         cursor.close_table_unless(|_, _| is_alone);
         Some(reads)
     }

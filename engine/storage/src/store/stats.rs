@@ -132,7 +132,7 @@ pub struct StoreStats {
 
 impl StoreStats {
     /// Returns the most commonly used statistics as `(name, value)` pairs.
-    pub fn named(&self) -> impl Iterator<Item = (&'static str, u64)> {
+    pub fn name_value_pairs(&self) -> impl Iterator<Item = (&'static str, u64)> {
         let entries = self.levels.iter().map(|level| level.entries);
         [
             ("runs", self.runs()),
@@ -227,7 +227,7 @@ impl Store {
 
     /// Returns the highest sequence number visible to readers.
     #[must_use]
-    pub fn visible(&self) -> Sequence {
+    pub fn visible_sequence(&self) -> Sequence {
         self.views.visible_sequence()
     }
 
@@ -257,7 +257,7 @@ impl Store {
                 .map(|memtable| memtable.entries() as u64)
                 .sum(),
             memtables_sealed: view.sealed.len() as u64,
-            last_sequence: self.visible(),
+            last_sequence: self.visible_sequence(),
             snapshots: self.snapshots.count() as u64,
             writes: counters.writes.get(),
             user_bytes: counters.user_bytes.get(),
@@ -299,5 +299,22 @@ impl Store {
     #[must_use]
     pub fn levels_text(&self) -> String {
         self.views.load().levels.to_text()
+    }
+}
+
+impl StoreStats {
+    /// The old name of [`Self::name_value_pairs`].
+    #[deprecated(since = "0.2.0", note = "renamed to `name_value_pairs`")]
+    pub fn named(&self) -> impl Iterator<Item = (&'static str, u64)> {
+        self.name_value_pairs()
+    }
+}
+
+impl Store {
+    /// The old name of [`Self::visible_sequence`].
+    #[deprecated(since = "0.2.0", note = "renamed to `visible_sequence`")]
+    #[must_use]
+    pub fn visible(&self) -> Sequence {
+        self.visible_sequence()
     }
 }

@@ -56,14 +56,14 @@ impl GroupCommit {
         }
         *leading = true;
         drop(leading);
-        let outcome = self.sync_all(store, sequence);
+        let outcome = self.sync_wal_and_publish(store, sequence);
         *lock(&self.leading) = false;
         self.done.notify_all();
         outcome
     }
 
-    fn sync_all(&self, store: &Store, wanted: Sequence) -> Result<()> {
-        let pending = lock(&store.writer).segments_to_sync(wanted);
+    fn sync_wal_and_publish(&self, store: &Store, wanted: Sequence) -> Result<()> {
+        let pending = lock(&store.writer).prepare_segments_for_sync(wanted);
         let (segments, target) = match pending {
             Ok(pending) => pending,
             Err(full @ Error::DiskFull { .. }) => return Err(full),

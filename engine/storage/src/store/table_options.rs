@@ -22,7 +22,7 @@ const PAGE_BYTES: usize = 4 << 10;
 pub(super) fn table_options(store: &Store, level: u8) -> TableOptions {
     let options = &store.env.options;
     TableOptions {
-        block_bytes: block_bytes(store),
+        block_bytes: block_size_bytes(store),
         compression: compression_at_level(store, level),
         bits_per_key: match options.filter_bits {
             FilterBits::None => 0.0,
@@ -44,7 +44,7 @@ pub(super) fn table_options(store: &Store, level: u8) -> TableOptions {
 }
 
 /// Returns the options for the SSTable that `memtable` is flushed to.
-pub(super) fn flush_options(store: &Store, memtable: &Arc<Memtable>) -> TableOptions {
+pub(super) fn flush_table_options(store: &Store, memtable: &Arc<Memtable>) -> TableOptions {
     TableOptions {
         compression: compression_at_level(store, level_for_flush_compression(store, memtable)),
         ..table_options(store, 0)
@@ -69,7 +69,7 @@ fn level_for_flush_compression(store: &Store, memtable: &Arc<Memtable>) -> u8 {
 
 /// Returns the block size for new SSTables. The size is halved when the store is much larger than its block cache,
 /// because most gets then read their block from disk and pay for every page in it.
-fn block_bytes(store: &Store) -> usize {
+fn block_size_bytes(store: &Store) -> usize {
     let options = &store.env.options;
     let cached = (options.cache_bytes as u64).saturating_mul(CACHES_OUTGROWN);
     let is_outgrown = store.views.load().levels.bytes_total() > cached.max(OUTGROWN_BYTES_MIN);

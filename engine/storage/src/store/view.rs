@@ -25,14 +25,14 @@ pub(super) struct View {
     pub(super) active: Arc<Memtable>,
     pub(super) active_deletes: DeleteSet,
     /// The sealed memtables waiting to be flushed, newest first.
-    pub(super) sealed: Vec<Arc<Sealed>>,
+    pub(super) sealed: Vec<Arc<SealedMemtable>>,
     pub(super) levels: Levels<Arc<TableHandle>>,
     pub(super) parking: CursorPool,
 }
 
 /// An immutable memtable that is waiting to be flushed.
 #[derive(Debug)]
-pub(super) struct Sealed {
+pub(super) struct SealedMemtable {
     pub(super) memtable: Arc<Memtable>,
     /// The first WAL segment that has none of this memtable's writes. Older segments become obsolete once the memtable
     /// is flushed.
@@ -55,7 +55,7 @@ pub(super) struct Views {
 }
 
 impl DeleteSet {
-    pub(super) fn for_memtable(&self, memtable: &Memtable) -> RangeDeletes {
+    pub(super) fn get_or_rebuild(&self, memtable: &Memtable) -> RangeDeletes {
         let mut set = lock(&self.0);
         if set.len() < memtable.range_delete_count() {
             *set = RangeDeletes::new(memtable.range_deletes());
@@ -106,7 +106,11 @@ impl Views {
     }
 
     /// Publishes a new view in which `active` receives writes and `sealed` is queued for flushing.
-    pub(super) fn publish_sealed_memtable(&self, sealed: Arc<Sealed>, active: Arc<Memtable>) {
+    pub(super) fn publish_sealed_memtable(
+        &self,
+        sealed: Arc<SealedMemtable>,
+        active: Arc<Memtable>,
+    ) {
         self.update(|view| View {
             active,
             active_deletes: DeleteSet::default(),
@@ -123,10 +127,11 @@ impl Views {
     pub(super) fn publish_levels(
         &self,
         levels: Levels<Arc<TableHandle>>,
-        flushed: Option<&Arc<Sealed>>,
+        flushed: Option<&Arc<SealedMemtable>>,
     ) {
-        let waits =
-            |sealed: &&Arc<Sealed>| flushed.is_none_or(|flushed| !Arc::ptr_eq(flushed, sealed));
+        let waits = |sealed: &&Arc<SealedMemtable>| {
+            flushed.is_none_or(|flushed| !Arc::ptr_eq(flushed, sealed))
+        };
         self.update(|view| View {
             active: Arc::clone(&view.active),
             active_deletes: DeleteSet::default(),

@@ -115,11 +115,11 @@ impl Store {
             self.env.check_writable()?;
             self.check_conditions(conditions)?;
             if batch.is_empty() {
-                return Ok(self.visible());
+                return Ok(self.visible_sequence());
             }
-            writer.append(self, batch, durability)?
+            writer.append_batch(self, batch, durability)?
         };
-        self.finish_with_durability(&appended, durability)?;
+        self.await_durability_and_publish(&appended, durability)?;
         Ok(appended.last)
     }
 
@@ -136,7 +136,7 @@ impl Store {
     /// Hints that the caller will call [`sync`](Self::sync) every few writes. This enables preallocation for the
     /// current WAL segment to make fsyncs cheaper, as a write with [`Durability::Fsync`] does.
     pub fn expect_syncs(&self) {
-        lock(&self.writer).write_ahead(self);
+        lock(&self.writer).enable_wal_preallocation(self);
     }
 
     fn check_conditions(&self, conditions: &[Condition]) -> Result<()> {
@@ -146,12 +146,16 @@ impl Store {
         let view = self.views.load();
         for condition in conditions {
             let value = view.get(&self.env, condition.key(), SEQUENCE_MAX)?;
-            condition.check(value.as_deref())?;
+            condition.check_satisfied_by(value.as_deref())?;
         }
         Ok(())
     }
 
-    fn finish_with_durability(&self, appended: &LogPosition, durability: Durability) -> Result<()> {
+    fn await_durability_and_publish(
+        &self,
+        appended: &LogPosition,
+        durability: Durability,
+    ) -> Result<()> {
         let synced_first = match durability {
             Durability::Fsync => appended.last,
             Durability::Os | Durability::Memory => appended.promised,
@@ -176,14 +180,14 @@ impl Store {
     /// # Errors
     /// Returns any disk error, or [`Error::Overloaded`] if compaction can't end the write stall.
     pub fn make_room(&self) -> Result<()> {
-        write_stall::work_off_backlog(self)?;
+        write_stall::drain_maintenance_backlog(self)?;
         let mut writer = lock(&self.writer);
         self.env.check_writable()?;
         if write_stall::is_memtable_full(self) {
             writer.seal_memtable(self)?;
         }
         drop(writer);
-        write_stall::work_off_backlog(self)
+        write_stall::drain_maintenance_backlog(self)
     }
 }
 
@@ -194,7 +198,7 @@ impl Condition {
         }
     }
 
-    fn check(&self, value: Option<&[u8]>) -> Result<()> {
+    fn check_satisfied_by(&self, value: Option<&[u8]>) -> Result<()> {
         let problem = match (self, value) {
             (Self::Absent(_), None) | (Self::Present(_), Some(_)) => return Ok(()),
             (Self::Equals(_, wanted), Some(value)) if wanted == value => return Ok(()),

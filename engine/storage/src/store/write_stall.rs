@@ -53,9 +53,9 @@ pub(super) fn is_memtable_full(store: &Store) -> bool {
 }
 
 /// Does flush and compaction work, or waits for it, until writes are no longer stalled.
-pub(super) fn work_off_backlog(store: &Store) -> Result<()> {
-    while has_max_sealed_memtables(store) && store.maintenance.wait_for_flush() {}
-    work_while_stalled(store, has_maintenance_backlog)
+pub(super) fn drain_maintenance_backlog(store: &Store) -> Result<()> {
+    while has_max_sealed_memtables(store) && store.maintenance.wait_for_step_if_flushing() {}
+    run_maintenance_while_stalled(store, has_maintenance_backlog)
 }
 
 /// Applies any write stall before a write of `bytes` bytes. If flushes or compactions are behind, the calling thread
@@ -63,9 +63,9 @@ pub(super) fn work_off_backlog(store: &Store) -> Result<()> {
 pub(super) fn apply_write_stall(store: &Store, bytes: usize) -> Result<()> {
     // If another thread is flushing, just wait. This thread can't help with that flush, and compacting instead would
     // only compete with it for disk bandwidth.
-    if has_max_sealed_memtables(store) && store.maintenance.wait_for_flush() {
+    if has_max_sealed_memtables(store) && store.maintenance.wait_for_step_if_flushing() {
         store.env.counters.stalls_stop.add(1);
-        while has_max_sealed_memtables(store) && store.maintenance.wait_for_flush() {}
+        while has_max_sealed_memtables(store) && store.maintenance.wait_for_step_if_flushing() {}
     }
     match Backlog::from_store(store) {
         Backlog::None => Ok(()),
@@ -83,15 +83,15 @@ pub(super) fn apply_write_stall(store: &Store, bytes: usize) -> Result<()> {
 
 fn wait_until_stall_ends(store: &Store) -> Result<()> {
     store.env.counters.stalls_stop.add(1);
-    work_while_stalled(store, |store| Backlog::from_store(store) == Backlog::Stop)
+    run_maintenance_while_stalled(store, |store| Backlog::from_store(store) == Backlog::Stop)
 }
 
-fn work_while_stalled(store: &Store, is_stalled: fn(&Store) -> bool) -> Result<()> {
+fn run_maintenance_while_stalled(store: &Store, is_stalled: fn(&Store) -> bool) -> Result<()> {
     while is_stalled(store) {
         store.env.check_writable()?;
         match store.step(STOP_STEP_BYTES)? {
             Step::Worked { .. } => {}
-            Step::Busy => store.maintenance.wait_for_job(),
+            Step::Busy => store.maintenance.wait_for_job_step(),
             Step::Idle if !is_stalled(store) => return Ok(()),
             Step::Idle => {
                 return Err(Error::Overloaded {

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use super::Store;
-use super::view::{DeleteSet, Sealed};
+use super::view::{DeleteSet, SealedMemtable};
 use crate::base::hash::hash64;
 use crate::describe::FileId;
 use crate::entry::{EntryKind, NEVER_MS, SEQUENCE_MAX, Sequence};
@@ -68,11 +68,11 @@ impl StoreWriter {
         self.next_sequence - 1
     }
 
-    pub(super) fn write_ahead(&mut self, store: &Store) {
-        self.segment.write_ahead(store.env.options.log_ahead);
+    pub(super) fn enable_wal_preallocation(&mut self, store: &Store) {
+        self.segment.set_preallocation(store.env.options.log_ahead);
     }
 
-    pub(super) fn append(
+    pub(super) fn append_batch(
         &mut self,
         store: &Store,
         batch: &WriteBatch,
@@ -96,7 +96,7 @@ impl StoreWriter {
             Durability::Os | Durability::Fsync => AppendMode::WriteThrough,
         };
         if durability == Durability::Fsync {
-            self.write_ahead(store);
+            self.enable_wal_preallocation(store);
         }
         let before = self.segment.bytes();
         let synced = store.commits.synced_sequence();
@@ -109,7 +109,7 @@ impl StoreWriter {
             Err(full @ Error::DiskFull { .. }) => return Err(full),
             Err(why) => return Err(env.poison(&why)),
         }
-        insert(&self.active, first, batch.operations());
+        insert_into_memtable(&self.active, first, batch.operations());
         env.counters.writes.add(batch.len() as u64);
         env.counters.user_bytes.add(batch.user_bytes() as u64);
         self.next_sequence = last + 1;
@@ -137,7 +137,7 @@ impl StoreWriter {
     /// Returns [`Error::DiskFull`] without changing anything. Any other error poisons the store, because a failed
     /// directory fsync can also lose directory entries that other threads depend on.
     fn rotate_memtable_and_wal(&mut self, store: &Store) -> Result<()> {
-        let segment = match self.next_segment(store) {
+        let segment = match self.create_next_wal_segment(store) {
             Ok(segment) => segment,
             Err(full @ Error::DiskFull { .. }) => return Err(full),
             Err(why) => return Err(store.env.poison(&why)),
@@ -147,7 +147,7 @@ impl StoreWriter {
         self.unsynced.push((closed.id(), closed.sync_handle()));
         self.segments.push(id);
         let active = Arc::new(Memtable::new(store.env.options.memtable_bytes));
-        let sealed = Arc::new(Sealed {
+        let sealed = Arc::new(SealedMemtable {
             memtable: core::mem::replace(&mut self.active, Arc::clone(&active)),
             log_next: id,
             deletes: DeleteSet::default(),
@@ -157,7 +157,7 @@ impl StoreWriter {
         Ok(())
     }
 
-    fn next_segment(&mut self, store: &Store) -> Result<SegmentWriter> {
+    fn create_next_wal_segment(&mut self, store: &Store) -> Result<SegmentWriter> {
         self.segment.flush_buffer()?;
         let options = SegmentOptions {
             id: store.env.allocate_file_id(),
@@ -171,7 +171,7 @@ impl StoreWriter {
 
     /// Writes out the WAL buffer and returns the segments to fsync, oldest first, so that all writes up to `wanted`
     /// become durable. Also returns the highest sequence number that those fsyncs will cover.
-    pub(super) fn segments_to_sync(
+    pub(super) fn prepare_segments_for_sync(
         &mut self,
         wanted: Sequence,
     ) -> Result<(Vec<SyncHandle>, Sequence)> {
@@ -218,7 +218,11 @@ impl StoreWriter {
 }
 
 /// Inserts `operations` into `memtable` with consecutive sequence numbers, starting at `first`.
-pub(super) fn insert(memtable: &Memtable, first: Sequence, operations: BatchOperations<'_>) {
+pub(super) fn insert_into_memtable(
+    memtable: &Memtable,
+    first: Sequence,
+    operations: BatchOperations<'_>,
+) {
     let mut writer = memtable.writer();
     for (operation, sequence) in operations.zip(first..) {
         match operation {

@@ -15,9 +15,9 @@ const EXTENT_BYTES: u64 = 64 << 10;
 /// A bitmap of the SSTable's 64 KiB extents that the OS has already been asked to prefetch. It avoids repeating the
 /// system call.
 #[derive(Debug)]
-pub(super) struct AskedExtents(Box<[AtomicU64]>);
+pub(super) struct PrefetchedExtents(Box<[AtomicU64]>);
 
-impl AskedExtents {
+impl PrefetchedExtents {
     pub(super) fn new(file_bytes: u64) -> Self {
         let words = file_bytes.div_ceil(EXTENT_BYTES * 64);
         Self((0..words).map(|_| AtomicU64::new(0)).collect())

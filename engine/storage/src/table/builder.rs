@@ -226,15 +226,16 @@ impl TableBuilder {
             offset,
             bytes: block_len_u32(bytes)?,
         };
-        self.index.add(core::mem::take(&mut self.bound), handle);
+        self.index
+            .add_block(core::mem::take(&mut self.bound), handle);
         self.properties.data_blocks += 1;
         if self.chunk.len() >= CHUNK_BYTES {
-            self.write_chunk()?;
+            self.flush_output_buffer()?;
         }
         Ok(())
     }
 
-    fn write_chunk(&mut self) -> Result<()> {
+    fn flush_output_buffer(&mut self) -> Result<()> {
         if self.written_bytes == 0 && !self.file.is_empty()? {
             return Err(Error::invalid(
                 "cannot write an SSTable to a file that is not empty",
@@ -289,7 +290,7 @@ impl TableBuilder {
         range_deletes::sort_range_deletes(&mut self.range_deletes);
         self.properties.partitions = partitions.len() as u64;
         self.properties.meta.id = id;
-        self.set_range();
+        self.compute_and_set_key_range();
         let bits_per_key = self.options.bits_per_key;
         let (name, filter) = filter::build_filter(&self.options.filter, &self.hashes, bits_per_key);
         self.properties.filter_name = name;
@@ -300,7 +301,7 @@ impl TableBuilder {
             properties: self.write_section(&self.properties.encode()),
             body_checksum: 0,
         };
-        self.write_chunk()?;
+        self.flush_output_buffer()?;
         footer.body_checksum = self.body.clone().finalize();
         self.file.append(&footer.encode())?;
         self.file.sync()?;
@@ -312,7 +313,7 @@ impl TableBuilder {
     }
 
     /// Sets the key range in the SSTable's metadata to cover all of its entries and range tombstones.
-    fn set_range(&mut self) {
+    fn compute_and_set_key_range(&mut self) {
         let mut end = Bytes::new();
         if self.first_key.is_some() {
             let mut past_last = core::mem::take(&mut self.last_key);

@@ -17,7 +17,11 @@ pub(crate) struct ChecksumScan {
 
 impl ChecksumScan {
     /// Reads about `budget_bytes` more of `table`. The SSTable is intact once `offset` has reached its size.
-    pub(crate) fn advance(mut self, table: &TableHandle, budget_bytes: u64) -> Result<Self> {
+    pub(crate) fn checksum_next_chunk(
+        mut self,
+        table: &TableHandle,
+        budget_bytes: u64,
+    ) -> Result<Self> {
         let (file, meta) = (table.open_file()?, table.meta());
         let file_bytes = file.len()?;
         if file_bytes != meta.bytes {

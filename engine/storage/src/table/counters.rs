@@ -60,14 +60,14 @@ impl TableCounters {
 
     /// Remembers `error` if it is the first report of a corrupt SSTable.
     #[cold]
-    pub(crate) fn record_damage(&self, table: FileId, error: &Error) {
+    pub(crate) fn record_corruption(&self, table: FileId, error: &Error) {
         if let Error::Corruption { detail } = error {
             self.damage
                 .get_or_init(|| format!("{}: {detail}", table_file_name(table)));
         }
     }
 
-    pub(crate) fn first_damage(&self) -> Option<&str> {
+    pub(crate) fn first_corruption(&self) -> Option<&str> {
         self.damage.get().map(String::as_str)
     }
 

@@ -66,13 +66,13 @@ impl TableCursor {
         core::mem::take(&mut self.ahead).reads
     }
 
-    fn partition_count(&self) -> usize {
+    fn index_partition_count(&self) -> usize {
         self.table.top_index().map_or(0, Block::entry_count)
     }
 
     /// Makes index partition `index` the current one, loading it if needed, and calls `ask` on it.
     #[inline]
-    fn with_partition<T>(
+    fn with_index_partition<T>(
         &mut self,
         index: usize,
         ask: impl FnOnce(&Block) -> Result<T>,
@@ -98,7 +98,7 @@ impl TableCursor {
     /// previous block, which is how readahead detects a scan.
     fn load_block(&mut self, partition: usize, index: usize, follows: bool) -> Result<&Block> {
         self.ahead.record_access(follows);
-        let block = match self.table.hot_block(partition, index, self.fill) {
+        let block = match self.table.block_from_hot_slot(partition, index, self.fill) {
             Some(block) => {
                 self.partition = partition;
                 self.block_index = index;
@@ -123,7 +123,7 @@ impl TableCursor {
         self.block = None;
         let data_end = self.table.data_end;
         let handle =
-            self.with_partition(partition, |block| decode_handle_at(block, index, data_end))?;
+            self.with_index_partition(partition, |block| decode_handle_at(block, index, data_end))?;
         self.block_index = index;
         let (place, ahead) = ((partition, index), &mut self.ahead);
         self.table.read_data_block(place, handle, self.fill, ahead)
@@ -132,13 +132,13 @@ impl TableCursor {
     /// The first stage of a seek. Uses the index to find the data block for `(key, sequence)`, records its position and
     /// prefetches it.
     #[inline]
-    fn find_block(&mut self, key: &[u8], sequence: Sequence) -> Result<()> {
+    fn locate_and_prefetch_block(&mut self, key: &[u8], sequence: Sequence) -> Result<()> {
         let Some(top) = self.table.top_index() else {
             return Ok(());
         };
         let partition = find_index_entry(top, key, sequence)?;
         self.block_index =
-            self.with_partition(partition, |block| find_index_entry(block, key, sequence))?;
+            self.with_index_partition(partition, |block| find_index_entry(block, key, sequence))?;
         self.table.prefetch_block(partition, self.block_index);
         Ok(())
     }
@@ -157,7 +157,7 @@ impl TableCursor {
             .as_ref()
             .filter(|block| index < block.entry_count())
         else {
-            return self.next_block();
+            return self.seek_next_block();
         };
         let ahead = index.wrapping_add(ENTRIES_AHEAD);
         if ahead == block.entry_count() {
@@ -173,7 +173,7 @@ impl TableCursor {
         let Some(block) = &self.block else {
             return Ok(());
         };
-        let slot = block.decode_slot(index)?;
+        let slot = block.decode_entry_header(index)?;
         block.rebuild_key(&slot, &mut self.key);
         self.index = index;
         self.slot = Some(slot);
@@ -181,11 +181,11 @@ impl TableCursor {
     }
 
     /// Moves to the first entry of the next data block, if there is one.
-    fn next_block(&mut self) -> Result<()> {
+    fn seek_next_block(&mut self) -> Result<()> {
         let (mut partition, mut index) = (self.partition, self.block_index + 1);
-        if index >= self.with_partition(partition, |block| Ok(block.entry_count()))? {
+        if index >= self.with_index_partition(partition, |block| Ok(block.entry_count()))? {
             (partition, index) = (partition + 1, 0);
-            if partition >= self.partition_count() {
+            if partition >= self.index_partition_count() {
                 return Ok(());
             }
         }
@@ -195,14 +195,14 @@ impl TableCursor {
     }
 
     /// Moves to the last entry of the previous data block, if there is one.
-    fn previous_block(&mut self) -> Result<()> {
+    fn seek_previous_block(&mut self) -> Result<()> {
         let (mut partition, index) = (self.partition, self.block_index);
         let index = match index.checked_sub(1) {
             Some(index) => index,
             None => match partition.checked_sub(1) {
                 Some(before) => {
                     partition = before;
-                    self.with_partition(partition, |block| Ok(block.entry_count()))? - 1
+                    self.with_index_partition(partition, |block| Ok(block.entry_count()))? - 1
                 }
                 None => return Ok(()),
             },
@@ -226,7 +226,7 @@ impl TableCursor {
 impl EntryCursor for TableCursor {
     fn seek_first(&mut self) -> Result<()> {
         self.reposition(|cursor| {
-            if cursor.partition_count() == 0 {
+            if cursor.index_partition_count() == 0 {
                 return Ok(());
             }
             cursor.load_block(0, 0, true)?;
@@ -236,10 +236,11 @@ impl EntryCursor for TableCursor {
 
     fn seek_last(&mut self) -> Result<()> {
         self.reposition(|cursor| {
-            let Some(partition) = cursor.partition_count().checked_sub(1) else {
+            let Some(partition) = cursor.index_partition_count().checked_sub(1) else {
                 return Ok(());
             };
-            let index = cursor.with_partition(partition, |block| Ok(block.entry_count()))? - 1;
+            let index =
+                cursor.with_index_partition(partition, |block| Ok(block.entry_count()))? - 1;
             let last = cursor.load_block(partition, index, false)?.entry_count() - 1;
             cursor.seek_entry(last)
         })
@@ -254,7 +255,7 @@ impl EntryCursor for TableCursor {
     fn seek_stage(&mut self, stage: SeekStage, key: &[u8], sequence: Sequence) -> Result<()> {
         self.reposition(|cursor| match stage {
             _ if cursor.table.top_index().is_none() => Ok(()),
-            SeekStage::Block => cursor.find_block(key, sequence),
+            SeekStage::Block => cursor.locate_and_prefetch_block(key, sequence),
             SeekStage::Entry => {
                 let block = cursor.load_block(cursor.partition, cursor.block_index, false)?;
                 let rank = block.count_entries_before(key, |newer| newer > sequence)?;
@@ -272,14 +273,14 @@ impl EntryCursor for TableCursor {
 
     fn seek_before(&mut self, key: &[u8]) -> Result<()> {
         self.reposition(|cursor| {
-            if cursor.partition_count() == 0 {
+            if cursor.index_partition_count() == 0 {
                 return Ok(());
             }
-            cursor.find_block(key, SEQUENCE_MAX)?;
+            cursor.locate_and_prefetch_block(key, SEQUENCE_MAX)?;
             let block = cursor.load_block(cursor.partition, cursor.block_index, false)?;
             match block.count_entries_before(key, |_| false)?.checked_sub(1) {
                 Some(last) => cursor.seek_entry(last),
-                None => cursor.previous_block(),
+                None => cursor.seek_previous_block(),
             }
         })
     }
@@ -293,7 +294,7 @@ impl EntryCursor for TableCursor {
     fn prev(&mut self) -> Result<()> {
         self.reposition(|cursor| match cursor.index.checked_sub(1) {
             Some(before) => cursor.seek_entry(before),
-            None => cursor.previous_block(),
+            None => cursor.seek_previous_block(),
         })
     }
 

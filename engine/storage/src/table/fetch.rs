@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use bytes::{Bytes, BytesMut};
 
-use super::around::AskedExtents;
+use super::around::PrefetchedExtents;
 use super::block::Block;
-use super::block::seal::{Lz4Block, SealedForm, verify_checksum};
+use super::block::seal::{Lz4Block, VerifiedPayload, verify_checksum};
 use super::counters::TableCounters;
 use super::index::Handle;
 use crate::cache::{BlockCache, BlockFrame, HotSlots};
@@ -68,7 +68,7 @@ impl ReadAhead {
 /// Identifies one data block's hot slot (its direct block cache pointer) by the SSTable's slot array and the block's
 /// number.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct HotPlace<'a> {
+pub(super) struct HotSlotRef<'a> {
     pub(super) slots: &'a Arc<HotSlots<Block>>,
     pub(super) number: u32,
 }
@@ -79,24 +79,24 @@ pub(super) struct BlockSource<'a> {
     pub(super) id: FileId,
     pub(super) cache: &'a BlockCache,
     pub(super) counters: &'a TableCounters,
-    pub(super) extents: &'a AskedExtents,
+    pub(super) extents: &'a PrefetchedExtents,
     /// The file offset at which the section being read ends. Readahead stops there.
     pub(super) end: u64,
 }
 
 impl BlockSource<'_> {
-    fn read(&self, offset: u64, buffer: &mut [u8]) -> Result<()> {
+    fn read_exact_at(&self, offset: u64, buffer: &mut [u8]) -> Result<()> {
         self.file
             .read_exact_at(offset, buffer)
-            .inspect_err(|error| self.counters.record_damage(self.id, error))?;
+            .inspect_err(|error| self.counters.record_corruption(self.id, error))?;
         self.counters.record_read(1, buffer.len() as u64);
         Ok(())
     }
 
     #[inline]
-    fn verify_checksum<'b>(&self, sealed: &'b [u8], offset: u64) -> Result<SealedForm<'b>> {
+    fn verify_checksum<'b>(&self, sealed: &'b [u8], offset: u64) -> Result<VerifiedPayload<'b>> {
         verify_checksum(sealed, offset)
-            .inspect_err(|error| self.counters.record_damage(self.id, error))
+            .inspect_err(|error| self.counters.record_corruption(self.id, error))
     }
 
     /// Returns the block at `handle`, from the cache if possible and otherwise from the file. The caller must have
@@ -111,10 +111,10 @@ impl BlockSource<'_> {
 
     /// Like [`get_or_read_block`](Self::get_or_read_block), but on a cache hit also stores the block in its empty hot slot `hot`, so that later
     /// reads skip the cache lookup.
-    pub(super) fn block_with_hot_slot(
+    pub(super) fn load_block_and_fill_hot_slot(
         &self,
         handle: Handle,
-        hot: HotPlace<'_>,
+        hot: HotSlotRef<'_>,
         fill: FillCache,
     ) -> Result<Arc<Block>> {
         match self.cached_block(handle, Some(hot), fill) {
@@ -128,14 +128,14 @@ impl BlockSource<'_> {
     fn cached_block(
         &self,
         handle: Handle,
-        hot: Option<HotPlace<'_>>,
+        hot: Option<HotSlotRef<'_>>,
         fill: FillCache,
     ) -> Option<Result<Arc<Block>>> {
         match hot {
-            Some(HotPlace { slots, number }) if fill == FillCache::Yes => {
+            Some(HotSlotRef { slots, number }) if fill == FillCache::Yes => {
                 let hot = (slots, number);
                 self.cache
-                    .get_hot(self.id, handle.offset, hot, Block::parse)
+                    .get_and_fill_hot_slot(self.id, handle.offset, hot, Block::parse)
             }
             _ => {
                 let bytes = self.cache.get(self.id, handle.offset)?;
@@ -152,12 +152,12 @@ impl BlockSource<'_> {
         // The caller has checked that the block is within the file, so a corrupt handle can't cause an allocation
         // larger than the file.
         let mut frame = self.cache.allocate_frame(handle.on_disk_bytes() as usize);
-        self.read(handle.offset, frame.as_mut())?;
+        self.read_exact_at(handle.offset, frame.as_mut())?;
         match self.verify_checksum(frame.as_ref(), handle.offset)? {
-            SealedForm::Raw(bytes) => frame.truncate(bytes),
-            SealedForm::Lz4(block) => frame = self.decompress(&block)?,
+            VerifiedPayload::Raw(bytes) => frame.truncate(bytes),
+            VerifiedPayload::Lz4(block) => frame = self.decompress(&block)?,
         }
-        self.cache_block(handle, frame, fill)
+        self.parse_and_maybe_cache_block(handle, frame, fill)
     }
 
     fn decompress(&self, block: &Lz4Block<'_>) -> Result<BlockFrame> {
@@ -166,19 +166,24 @@ impl BlockSource<'_> {
         Ok(frame)
     }
 
-    fn cache_block(&self, handle: Handle, frame: BlockFrame, fill: FillCache) -> Result<Block> {
+    fn parse_and_maybe_cache_block(
+        &self,
+        handle: Handle,
+        frame: BlockFrame,
+        fill: FillCache,
+    ) -> Result<Block> {
         Block::parse(match fill {
             FillCache::Yes => self.cache.insert_frame(self.id, handle.offset, frame),
             FillCache::No => frame.freeze(),
         })
     }
 
-    /// Like [`block_with_hot_slot`](Self::block_with_hot_slot), but with readahead for scans. While uncached blocks are read sequentially,
+    /// Like [`load_block_and_fill_hot_slot`](Self::load_block_and_fill_hot_slot), but with readahead for scans. While uncached blocks are read sequentially,
     /// each file read fetches more data than the last.
-    pub(super) fn block_with_readahead(
+    pub(super) fn load_block_with_readahead(
         &self,
         handle: Handle,
-        hot: Option<HotPlace<'_>>,
+        hot: Option<HotSlotRef<'_>>,
         fill: FillCache,
         ahead: &mut ReadAhead,
     ) -> Result<Arc<Block>> {
@@ -195,30 +200,31 @@ impl BlockSource<'_> {
                 ahead.window = Bytes::new();
                 return self.read_block(handle, fill).map(Arc::new);
             }
-            self.read_window(handle, ahead)?;
+            self.refill_readahead_buffer(handle, ahead)?;
             covered = ahead.buffered_block(handle);
         }
         let sealed = covered
             .ok_or_else(|| Error::corruption("an SSTable block extends outside its section"))?;
         let frame = match self.verify_checksum(&sealed, handle.offset)? {
-            SealedForm::Lz4(block) => self.decompress(&block)?,
-            SealedForm::Raw(bytes) if fill == FillCache::No => {
+            VerifiedPayload::Lz4(block) => self.decompress(&block)?,
+            VerifiedPayload::Raw(bytes) if fill == FillCache::No => {
                 return Block::parse(sealed.slice(..bytes)).map(Arc::new);
             }
             // Copy the block out of the readahead buffer. Otherwise, the cache would keep the whole buffer alive while
             // charging for only one block.
-            SealedForm::Raw(bytes) => {
+            VerifiedPayload::Raw(bytes) => {
                 let mut frame = self.cache.allocate_frame(bytes);
                 frame.as_mut().copy_from_slice(&sealed[..bytes]);
                 frame
             }
         };
-        self.cache_block(handle, frame, fill).map(Arc::new)
+        self.parse_and_maybe_cache_block(handle, frame, fill)
+            .map(Arc::new)
     }
 
     /// Refills the readahead buffer, starting at the block `handle`. Once readahead is at its maximum size, also asks
     /// the OS to prefetch the data that follows.
-    fn read_window(&self, handle: Handle, ahead: &mut ReadAhead) -> Result<()> {
+    fn refill_readahead_buffer(&self, handle: Handle, ahead: &mut ReadAhead) -> Result<()> {
         ahead.last_bytes = (ahead.last_bytes * 2).clamp(AHEAD_BYTES_MIN, AHEAD_BYTES_MAX);
         let left = self.end - handle.offset;
         let bytes = ahead.last_bytes.min(left).max(handle.on_disk_bytes());
@@ -226,7 +232,7 @@ impl BlockSource<'_> {
         let window = core::mem::take(&mut ahead.window).try_into_mut();
         let mut window = window.unwrap_or_else(|_| BytesMut::new());
         window.resize(bytes as usize, 0);
-        self.read(handle.offset, &mut window)?;
+        self.read_exact_at(handle.offset, &mut window)?;
         let (offset, next) = (handle.offset + bytes, bytes * WINDOWS_SOON);
         if ahead.last_bytes == AHEAD_BYTES_MAX && offset < self.end {
             self.file.advise(FileAdvice::ReadSoon {

@@ -97,7 +97,12 @@ impl BlockBound {
     }
 }
 
-fn push(block: &mut BlockWriter, bound: &BlockBound, handle: Handle, bytes_max: usize) -> bool {
+fn push_index_entry_if_fits(
+    block: &mut BlockWriter,
+    bound: &BlockBound,
+    handle: Handle,
+    bytes_max: usize,
+) -> bool {
     let entry = Entry {
         key: &bound.key,
         sequence: SEQUENCE_MAX - bound.sequence,
@@ -120,15 +125,15 @@ pub(super) struct IndexWriter {
 }
 
 impl IndexWriter {
-    pub(super) fn add(&mut self, bound: BlockBound, handle: Handle) {
-        if push(&mut self.open, &bound, handle, PARTITION_BYTES) {
+    pub(super) fn add_block(&mut self, bound: BlockBound, handle: Handle) {
+        if push_index_entry_if_fits(&mut self.open, &bound, handle, PARTITION_BYTES) {
             if self.open.entry_count() == 1 {
                 self.open_bound = bound;
             }
             return;
         }
         self.finish_partition();
-        push(&mut self.open, &bound, handle, PARTITION_BYTES);
+        push_index_entry_if_fits(&mut self.open, &bound, handle, PARTITION_BYTES);
         self.open_bound = bound;
     }
 
@@ -159,7 +164,7 @@ pub(super) fn encode_top_index(partitions: &[(BlockBound, Handle)]) -> Vec<u8> {
     let mut block = BlockWriter::default();
     let mut bytes = Vec::new();
     for (bound, handle) in partitions {
-        let added = push(&mut block, bound, *handle, usize::MAX);
+        let added = push_index_entry_if_fits(&mut block, bound, *handle, usize::MAX);
         assert!(
             added,
             "an SSTable must have fewer than 2^24 index partitions"
@@ -184,7 +189,7 @@ pub(super) fn find_index_entry(block: &Block, key: &[u8], sequence: Sequence) ->
 /// file offset `limit`.
 #[inline]
 pub(super) fn decode_handle_at(block: &Block, index: usize, limit: u64) -> Result<Handle> {
-    let handle = Handle::decode(block.value(&block.decode_slot(index)?))?;
+    let handle = Handle::decode(block.value(&block.decode_entry_header(index)?))?;
     if handle.end_offset() > limit {
         return Err(Error::corruption(
             "an SSTable's index points to a block beyond the end of its section",
@@ -196,7 +201,7 @@ pub(super) fn decode_handle_at(block: &Block, index: usize, limit: u64) -> Resul
 /// Decodes entry `index` of an index block. Returns the entry's slot, from which its key can be rebuilt, and the
 /// sequence number of its lower bound.
 pub(super) fn decode_bound_at(block: &Block, index: usize) -> Result<(EntrySlot, Sequence)> {
-    let slot = block.decode_slot(index)?;
+    let slot = block.decode_entry_header(index)?;
     let sequence = SEQUENCE_MAX
         .checked_sub(slot.sequence)
         .ok_or_else(malformed_error)?;

@@ -6,11 +6,11 @@ use std::sync::Arc;
 use arc_swap::Guard;
 use bytes::Bytes;
 
-use super::around::AskedExtents;
+use super::around::PrefetchedExtents;
 use super::block::seal::verify_and_decompress;
 use super::block::{Block, BlockLookup};
 use super::counters::{FilterOutcome, TableCounters};
-use super::fetch::{BlockSource, FillCache, HotPlace, ReadAhead};
+use super::fetch::{BlockSource, FillCache, HotSlotRef, ReadAhead};
 use super::filter::TableFilter;
 use super::footer::{FOOTER_BYTES, Section, TableFooter};
 use super::index::{Handle, decode_handle_at, find_index_entry};
@@ -59,7 +59,7 @@ struct PinnedPartition {
 
 /// The SSTable's hot slots, which are direct pointers to its cached data blocks that bypass the block cache's locks.
 #[derive(Debug)]
-struct Hot {
+struct TableHotSlots {
     slots: Arc<HotSlots<Block>>,
     #[expect(dead_code, reason = "releases its memory budget on drop")]
     charge: PinCharge,
@@ -101,11 +101,11 @@ pub struct TableReader {
     partitions: IndexPartitions,
     /// Direct pointers to the cached data blocks. This is `None` if the index partitions aren't pinned, the cache is
     /// disabled or the pin budget has no room.
-    hot: Option<Hot>,
+    hot: Option<TableHotSlots>,
     /// The file offset at which the data blocks end and the index partitions begin.
     pub(super) data_end: u64,
     range_deletes: RangeDeletes,
-    extents: AskedExtents,
+    extents: PrefetchedExtents,
     pinned_bytes: u64,
 }
 
@@ -171,15 +171,15 @@ impl TableReader {
             partitions: IndexPartitions::Cached,
             hot: None,
             data_end,
-            extents: AskedExtents::new(file_bytes),
+            extents: PrefetchedExtents::new(file_bytes),
             range_deletes: RangeDeletes::new(deletes),
         };
-        reader.pin_partitions()?;
+        reader.pin_index_partitions()?;
         Ok(Arc::new(reader))
     }
 
     /// Loads all index partitions with one read and pins them in memory, if the pin budget has room.
-    fn pin_partitions(&mut self) -> Result<()> {
+    fn pin_index_partitions(&mut self) -> Result<()> {
         let (Some(top), end) = (&self.top, self.footer.filter.offset) else {
             return Ok(());
         };
@@ -206,20 +206,20 @@ impl TableReader {
         }
         self.pinned_bytes += bytes;
         self.partitions = IndexPartitions::Pinned(partitions, charge);
-        self.add_hot_slots(data_blocks);
+        self.allocate_hot_slots(data_blocks);
         Ok(())
     }
 
     /// Allocates a hot slot (a direct pointer into the block cache) for each data block, if the cache is enabled and
     /// the pin budget has room.
-    fn add_hot_slots(&mut self, data_blocks: usize) {
+    fn allocate_hot_slots(&mut self, data_blocks: usize) {
         let bytes = (data_blocks * HOT_SLOT_BYTES) as u64;
         if self.context.cache.capacity_bytes() == 0 {
             return;
         }
         if let Some(charge) = self.context.pins.try_reserve(bytes) {
             self.pinned_bytes += bytes;
-            self.hot = Some(Hot {
+            self.hot = Some(TableHotSlots {
                 slots: Arc::new(HotSlots::new(data_blocks)),
                 charge,
             });
@@ -271,7 +271,7 @@ impl TableReader {
         let partition = self.index_partition(number)?;
         let index = find_index_entry(&partition, key, snapshot)?;
         let place = self.hot_slot(number, index);
-        if let Some(HotPlace { slots, number }) = place
+        if let Some(HotSlotRef { slots, number }) = place
             && let Some(guard) = slots.load(number, true)
             && let Some(block) = guard.as_deref()
         {
@@ -281,9 +281,11 @@ impl TableReader {
         let handle = decode_handle_at(&partition, index, self.data_end)?;
         match place {
             Some(hot) => {
-                let block =
-                    self.data_block_source()
-                        .block_with_hot_slot(handle, hot, FillCache::Yes)?;
+                let block = self.data_block_source().load_block_and_fill_hot_slot(
+                    handle,
+                    hot,
+                    FillCache::Yes,
+                )?;
                 self.search_block(&block, key, snapshot)
             }
             None => {
@@ -304,7 +306,7 @@ impl TableReader {
         key: &[u8],
         snapshot: Sequence,
     ) -> Result<Option<FoundEntry>> {
-        let lookup = block.find(key, snapshot)?;
+        let lookup = block.find_visible_version(key, snapshot)?;
         self.context.counters.record_filter_outcome(match lookup {
             _ if self.filter.is_none() => FilterOutcome::Unfiltered,
             BlockLookup::Absent => FilterOutcome::FalsePositive,
@@ -354,12 +356,12 @@ impl TableReader {
                 Some(pinned) => Ok(Partition::Pinned(&pinned.block)),
                 None => Err(super::block::malformed_error()),
             },
-            IndexPartitions::Cached => self.fetch_partition(index),
+            IndexPartitions::Cached => self.fetch_index_partition(index),
         }
     }
 
     #[inline(never)]
-    fn fetch_partition(&self, index: usize) -> Result<Partition<'_>> {
+    fn fetch_index_partition(&self, index: usize) -> Result<Partition<'_>> {
         let top = self
             .top
             .as_ref()
@@ -375,12 +377,12 @@ impl TableReader {
     /// Returns the hot slot (the direct block cache pointer) for data block `index` of `partition`, or `None` if this
     /// SSTable has no hot slots.
     #[inline]
-    fn hot_slot(&self, partition: usize, index: usize) -> Option<HotPlace<'_>> {
+    fn hot_slot(&self, partition: usize, index: usize) -> Option<HotSlotRef<'_>> {
         let (Some(hot), IndexPartitions::Pinned(partitions, _)) = (&self.hot, &self.partitions)
         else {
             return None;
         };
-        Some(HotPlace {
+        Some(HotSlotRef {
             slots: &hot.slots,
             number: partitions.get(partition)?.first + index as u32,
         })
@@ -397,7 +399,7 @@ impl TableReader {
     /// end refers to the first block of the next partition.
     #[inline]
     pub(super) fn prefetch_block(&self, partition: usize, index: usize) {
-        if let Some(HotPlace { slots, number }) = self.hot_slot(partition, index) {
+        if let Some(HotSlotRef { slots, number }) = self.hot_slot(partition, index) {
             slots.prefetch(number);
         }
     }
@@ -405,13 +407,13 @@ impl TableReader {
     /// Returns data block `index` of `partition` without locking the block cache, or `None` if the block's hot slot is
     /// empty. Cursors use this as their fast path.
     #[inline]
-    pub(super) fn hot_block(
+    pub(super) fn block_from_hot_slot(
         &self,
         partition: usize,
         index: usize,
         fill: FillCache,
     ) -> Option<Arc<Block>> {
-        let HotPlace { slots, number } = self.hot_slot(partition, index)?;
+        let HotSlotRef { slots, number } = self.hot_slot(partition, index)?;
         // A scan that doesn't fill the cache shouldn't affect eviction either, so it doesn't mark the block as
         // accessed.
         let guard = slots.load(number, fill == FillCache::Yes)?;
@@ -431,7 +433,7 @@ impl TableReader {
     ) -> Result<Arc<Block>> {
         let hot = self.hot_slot(partition, index);
         self.data_block_source()
-            .block_with_readahead(handle, hot, fill, ahead)
+            .load_block_with_readahead(handle, hot, fill, ahead)
     }
 }
 

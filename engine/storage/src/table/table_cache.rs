@@ -72,7 +72,7 @@ impl TableCache {
 
     /// Returns the number of open SSTables.
     #[must_use]
-    pub fn open_tables(&self) -> usize {
+    pub fn open_table_count(&self) -> usize {
         let ring = lock(&self.ring);
         let handles = ring.handles.iter().filter_map(Weak::upgrade);
         handles.filter(|handle| handle.is_open()).count()
@@ -90,17 +90,17 @@ impl TableCache {
     }
 
     /// Registers a newly opened SSTable, then closes SSTables until at most `open_max` are open.
-    fn register_open(&self, handle: &Weak<TableHandle>) {
+    fn register_and_evict_excess(&self, handle: &Weak<TableHandle>) {
         let mut ring = lock(&self.ring);
         ring.handles.push(Weak::clone(handle));
         while ring.handles.len() > self.open_max {
-            ring.close_one();
+            ring.evict_one_table();
         }
     }
 }
 
 impl OpenTables {
-    fn close_one(&mut self) {
+    fn evict_one_table(&mut self) {
         loop {
             if self.hand >= self.handles.len() {
                 self.hand = 0;
@@ -160,7 +160,7 @@ impl TableHandle {
     pub fn reader(&self) -> Result<ReaderGuard> {
         let reader = self.reader.load();
         if reader.is_none() {
-            return self.open();
+            return self.get_or_open_reader();
         }
         if !self.asked.load(Ordering::Relaxed) {
             self.asked.store(true, Ordering::Relaxed);
@@ -179,7 +179,9 @@ impl TableHandle {
     /// Like [`reader_arc`](Self::reader_arc), but for a single pass over the SSTable. If the SSTable isn't already
     /// open, it isn't added to the table cache and closes when the reader is dropped. This lowers peak memory use.
     pub(crate) fn one_pass_reader(&self) -> Result<Arc<TableReader>> {
-        self.reader.load_full().map_or_else(|| self.read_file(), Ok)
+        self.reader
+            .load_full()
+            .map_or_else(|| self.open_new_reader(), Ok)
     }
 
     /// Returns whether `reader` is still the one that [`reader`](Self::reader) would return. If so, also marks the
@@ -194,26 +196,26 @@ impl TableHandle {
     }
 
     #[cold]
-    fn open(&self) -> Result<ReaderGuard> {
+    fn get_or_open_reader(&self) -> Result<ReaderGuard> {
         let _opening = lock(&self.opening);
         let reader = self.reader.load();
         if reader.is_some() {
             return Ok(ReaderGuard { reader });
         }
-        let reader = self.read_file()?;
+        let reader = self.open_new_reader()?;
         self.asked.store(true, Ordering::Relaxed);
         self.reader.store(Some(Arc::clone(&reader)));
-        self.cache.register_open(&self.this);
+        self.cache.register_and_evict_excess(&self.this);
         Ok(ReaderGuard {
             reader: Guard::from_inner(Some(reader)),
         })
     }
 
-    fn read_file(&self) -> Result<Arc<TableReader>> {
+    fn open_new_reader(&self) -> Result<Arc<TableReader>> {
         let context = &self.cache.context;
         self.open_file()
             .and_then(|file| TableReader::open(file, Some(Arc::clone(&self.meta)), context))
-            .inspect_err(|error| context.counters.record_damage(self.meta.id, error))
+            .inspect_err(|error| context.counters.record_corruption(self.meta.id, error))
     }
 
     pub(super) fn open_file(&self) -> Result<Box<dyn File>> {
@@ -259,5 +261,14 @@ impl fmt::Debug for TableHandle {
 impl fmt::Debug for ReaderGuard {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt::Debug::fmt(&**self, f)
+    }
+}
+
+impl TableCache {
+    /// The old name of [`Self::open_table_count`].
+    #[deprecated(since = "0.2.0", note = "renamed to `open_table_count`")]
+    #[must_use]
+    pub fn open_tables(&self) -> usize {
+        self.open_table_count()
     }
 }

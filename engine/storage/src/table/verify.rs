@@ -64,11 +64,11 @@ impl FileScan<'_> {
     }
 
     fn corruption_error(&self, what: &str) -> Error {
-        corruption_at(self.table.meta().id, self.at, what)
+        corruption_error_at(self.table.meta().id, self.at, what)
     }
 }
 
-fn corruption_at(id: u64, at: u64, what: &str) -> Error {
+fn corruption_error_at(id: u64, at: u64, what: &str) -> Error {
     Error::corruption(format!("SSTable {id}, near offset {at}: {what}"))
 }
 
@@ -106,7 +106,7 @@ impl TableReader {
         if read_footer(self.file(), self.file().len()?)? != self.footer {
             return Err(scan.corruption_error("the footer has changed since the file was opened"));
         }
-        self.verify_data(&mut scan, &mut tally)?;
+        self.verify_data_blocks(&mut scan, &mut tally)?;
         if let Some(top) = self.top_index() {
             for index in 0..top.entry_count() {
                 scan.read_block(decode_handle_at(top, index, self.footer.filter.offset)?)?;
@@ -130,10 +130,10 @@ impl TableReader {
         if scan.body.clone().finalize() != self.meta().checksum {
             return Err(scan.corruption_error("the checksum of the whole file does not match"));
         }
-        self.verify_counts(tally)
+        self.verify_properties(tally)
     }
 
-    fn verify_data(&self, scan: &mut FileScan<'_>, tally: &mut TableTally) -> Result<()> {
+    fn verify_data_blocks(&self, scan: &mut FileScan<'_>, tally: &mut TableTally) -> Result<()> {
         let Some(top) = self.top_index() else {
             return Ok(());
         };
@@ -143,8 +143,8 @@ impl TableReader {
             for index in 0..partition.entry_count() {
                 let block = scan.read_block(decode_handle_at(&partition, index, self.data_end)?)?;
                 tally.properties.data_blocks += 1;
-                let lower = index_bound(&partition, index)?;
-                if index == 0 && index_bound(top, number)? != lower {
+                let lower = decode_index_lower_bound(&partition, index)?;
+                if index == 0 && decode_index_lower_bound(top, number)? != lower {
                     return Err(scan.corruption_error(
                         "the top-level index key differs from the first key of its index partition",
                     ));
@@ -175,7 +175,7 @@ impl TableReader {
         tally: &mut TableTally,
     ) -> Result<()> {
         for index in 0..block.entry_count() {
-            let slot = block.decode_slot(index)?;
+            let slot = block.decode_entry_header(index)?;
             let mut key = block.shared_key_prefix().to_vec();
             block.rebuild_key(&slot, &mut key);
             let here = (key, slot.sequence);
@@ -219,7 +219,7 @@ impl TableReader {
     }
 
     /// Checks that the stored properties match those recomputed from the entries and range tombstones.
-    fn verify_counts(&self, tally: TableTally) -> Result<()> {
+    fn verify_properties(&self, tally: TableTally) -> Result<()> {
         let mut counted = tally.properties;
         let meta = &mut counted.meta;
         let mut smallest = (meta.entries > 0).then(|| meta.smallest.clone());
@@ -250,7 +250,7 @@ impl TableReader {
     }
 }
 
-fn index_bound(block: &Block, index: usize) -> Result<(Vec<u8>, Sequence)> {
+fn decode_index_lower_bound(block: &Block, index: usize) -> Result<(Vec<u8>, Sequence)> {
     let (slot, sequence) = decode_bound_at(block, index)?;
     let mut key = block.shared_key_prefix().to_vec();
     block.rebuild_key(&slot, &mut key);

@@ -46,7 +46,7 @@ use crate::vfs::{File, Lock, MemoryDisk, Vfs};
 
 use file::FaultFile;
 pub use plan::{Call, CallFault, Calls, FaultAt};
-use plan::{Plans, fail_if_faulted};
+use plan::{FaultRules, fail_if_faulted};
 
 /// A disk wrapper that injects scheduled faults. Its clones, open files and subdirectories share the same fault rules
 /// and counters. With no faults scheduled, it behaves like the underlying disk.
@@ -58,7 +58,7 @@ pub struct FaultDisk {
 
 #[derive(Debug)]
 struct FaultState {
-    plans: Mutex<Plans>,
+    plans: Mutex<FaultRules>,
     /// The underlying disk, if it is a `MemoryDisk`. It is used to make an injected fsync failure lose the unsynced
     /// data.
     memory: Option<MemoryDisk>,
@@ -78,12 +78,12 @@ impl fmt::Debug for BeforeSync {
 }
 
 impl FaultState {
-    fn next_fault(&self, call: Call) -> Option<CallFault> {
-        lock(&self.plans).next_fault(call)
+    fn record_call_and_pick_fault(&self, call: Call) -> Option<CallFault> {
+        lock(&self.plans).record_call_and_pick_fault(call)
     }
 
     /// Runs the file or directory fsync `sync`, or injects `fault` if there is one.
-    fn sync(
+    fn sync_or_inject_fault(
         &self,
         fault: Option<CallFault>,
         what: impl FnOnce() -> String,
@@ -134,8 +134,8 @@ impl FaultDisk {
 
     /// Limits the free space to `bytes` bytes. Once it is used up, writes store as much as fits and return
     /// [`Error::DiskFull`](crate::Error::DiskFull), and no files can be created. Removing files doesn't free space;
-    /// call [`free_space`](Self::free_space) to lift the limit.
-    pub fn limit_room(&self, bytes: u64) {
+    /// call [`clear_disk_full_faults`](Self::clear_disk_full_faults) to lift the limit.
+    pub fn limit_free_space(&self, bytes: u64) {
         lock(&self.shared.plans).limit_space(bytes);
     }
 
@@ -150,8 +150,8 @@ impl FaultDisk {
     }
 
     /// Cancels all scheduled [`CallFault::Full`] faults and removes the free space limit.
-    pub fn free_space(&self) {
-        lock(&self.shared.plans).remove_space_limit();
+    pub fn clear_disk_full_faults(&self) {
+        lock(&self.shared.plans).clear_disk_full_faults();
     }
 
     /// Cancels all scheduled faults, removes the free space limit, and restores power.
@@ -162,7 +162,7 @@ impl FaultDisk {
     /// Returns whether a [`CallFault::PowerLoss`] has been injected and not yet healed.
     #[must_use]
     pub fn is_down(&self) -> bool {
-        lock(&self.shared.plans).is_down()
+        lock(&self.shared.plans).is_powered_off()
     }
 
     /// Returns the number of calls that had a fault injected, including those made while the power was off.
@@ -190,7 +190,7 @@ impl FaultDisk {
     }
 
     fn fail_if_fault_due(&self, call: Call, name: &str) -> Result<()> {
-        fail_if_faulted(self.shared.next_fault(call), || {
+        fail_if_faulted(self.shared.record_call_and_pick_fault(call), || {
             format!("{call:?} of '{name}'")
         })
     }
@@ -252,9 +252,10 @@ impl Vfs for FaultDisk {
     }
 
     fn sync_dir(&self) -> Result<()> {
-        let fault = self.shared.next_fault(Call::SyncDir);
+        let fault = self.shared.record_call_and_pick_fault(Call::SyncDir);
         let what = || "sync of the folder".to_owned();
-        self.shared.sync(fault, what, || self.disk.sync_dir())
+        self.shared
+            .sync_or_inject_fault(fault, what, || self.disk.sync_dir())
     }
 }
 
@@ -264,5 +265,19 @@ impl FaultDisk {
     #[must_use]
     pub fn strikes(&self) -> u64 {
         self.injected_fault_count()
+    }
+}
+
+impl FaultDisk {
+    /// The old name of [`Self::limit_free_space`].
+    #[deprecated(since = "0.2.0", note = "renamed to `limit_free_space`")]
+    pub fn limit_room(&self, bytes: u64) {
+        self.limit_free_space(bytes)
+    }
+
+    /// The old name of [`Self::clear_disk_full_faults`].
+    #[deprecated(since = "0.2.0", note = "renamed to `clear_disk_full_faults`")]
+    pub fn free_space(&self) {
+        self.clear_disk_full_faults()
     }
 }

@@ -29,12 +29,12 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use crate::base::rng::Rng;
-use crate::vfs::name::check_name;
+use crate::vfs::name::validate_file_name;
 use crate::vfs::{File, Lock, Vfs};
 use crate::{Error, Result};
 
 pub use crash::{Crash, Names, Unsynced};
-use device::{Device, Synced};
+use device::{Device, SyncOutcome};
 use file::MemoryFile;
 use folder::{MemoryFolder, SharedFolder, SharedInode};
 
@@ -122,9 +122,9 @@ impl MemoryDisk {
     /// All locks are released, and existing file and subdirectory handles return [`Error::Closed`] from then on.
     pub fn crash_with(&self, crash: Crash, rng: &mut Rng) {
         let mut folder = lock(&self.folder);
-        self.device.next_generation();
+        self.device.increment_generation();
         let mut aftermath = crash::CrashRecovery::new(crash, rng);
-        let after = aftermath.recover_root(&mut folder);
+        let after = aftermath.recover_folder_tree(&mut folder);
         self.device.set_used_bytes(aftermath.surviving_bytes());
         *folder = after;
     }
@@ -133,7 +133,7 @@ impl MemoryDisk {
     /// [`Error::Closed`] from then on.
     pub fn wipe(&self) {
         let mut folder = lock(&self.folder);
-        self.device.next_generation();
+        self.device.increment_generation();
         self.device.set_used_bytes(0);
         *folder = MemoryFolder::default();
     }
@@ -148,7 +148,7 @@ impl MemoryDisk {
 
     /// Sets whether fsyncs really make data durable (the default) or only pretend to.
     pub fn set_syncs(&self, behaviour: Syncs) {
-        self.device.set_syncs(behaviour);
+        self.device.set_sync_behavior(behaviour);
     }
 
     /// Simulates bit rot by flipping one random bit among the files in this directory, in both the cached and the
@@ -180,7 +180,7 @@ impl MemoryDisk {
     #[must_use]
     pub fn synced_bytes(&self) -> u64 {
         let mut files = BTreeMap::new();
-        lock(&self.folder).add_durable_files(&mut files);
+        lock(&self.folder).collect_durable_files(&mut files);
         files.values().map(|file| lock(file).durable_len()).sum()
     }
 
@@ -190,7 +190,7 @@ impl MemoryDisk {
         self.device.sync_count()
     }
 
-    fn with_state<T>(&self, act: impl FnOnce(&mut MemoryFolder) -> Result<T>) -> Result<T> {
+    fn with_locked_folder<T>(&self, act: impl FnOnce(&mut MemoryFolder) -> Result<T>) -> Result<T> {
         let mut folder = lock(&self.folder);
         if self
             .generation
@@ -201,11 +201,11 @@ impl MemoryDisk {
         act(&mut folder)
     }
 
-    fn subfolder(&self, name: &str) -> Result<Self> {
-        check_name(name)?;
-        self.with_state(|folder| {
+    fn get_or_create_subfolder(&self, name: &str) -> Result<Self> {
+        validate_file_name(name)?;
+        self.with_locked_folder(|folder| {
             Ok(Self {
-                folder: folder.subfolder(name, &self.device)?,
+                folder: folder.get_or_create_subfolder(name, &self.device)?,
                 device: Arc::clone(&self.device),
                 generation: Some(self.device.generation()),
             })
@@ -215,10 +215,10 @@ impl MemoryDisk {
 
 impl Vfs for MemoryDisk {
     fn open(&self, name: &str) -> Result<Box<dyn File>> {
-        check_name(name)?;
-        self.with_state(|folder| {
+        validate_file_name(name)?;
+        self.with_locked_folder(|folder| {
             if !folder.now.files.contains_key(name) {
-                folder.create(name, &SharedInode::default(), &self.device)?;
+                folder.add_file_entry(name, &SharedInode::default(), &self.device)?;
             }
             let file = Arc::clone(folder.file(name)?);
             let device = Arc::clone(&self.device);
@@ -229,39 +229,39 @@ impl Vfs for MemoryDisk {
     }
 
     fn exists(&self, name: &str) -> Result<bool> {
-        check_name(name)?;
-        self.with_state(|folder| Ok(folder.now.files.contains_key(name)))
+        validate_file_name(name)?;
+        self.with_locked_folder(|folder| Ok(folder.now.files.contains_key(name)))
     }
 
     fn list(&self) -> Result<Vec<String>> {
-        self.with_state(|folder| Ok(folder.now.files.keys().cloned().collect()))
+        self.with_locked_folder(|folder| Ok(folder.now.files.keys().cloned().collect()))
     }
 
     fn remove(&self, name: &str) -> Result<()> {
-        check_name(name)?;
-        self.with_state(|folder| folder.remove(name, &self.device))
+        validate_file_name(name)?;
+        self.with_locked_folder(|folder| folder.remove(name, &self.device))
     }
 
     fn rename(&self, from: &str, to: &str) -> Result<()> {
-        check_name(from)?;
-        check_name(to)?;
-        self.with_state(|folder| folder.rename(from, to, &self.device))
+        validate_file_name(from)?;
+        validate_file_name(to)?;
+        self.with_locked_folder(|folder| folder.rename(from, to, &self.device))
     }
 
     fn link(&self, from: &str, folder: &str, to: &str) -> Result<()> {
-        check_name(from)?;
-        check_name(to)?;
-        let file = self.with_state(|here| here.file(from).cloned())?;
-        let there = self.subfolder(folder)?;
-        there.with_state(|there| there.create(to, &file, &self.device))
+        validate_file_name(from)?;
+        validate_file_name(to)?;
+        let file = self.with_locked_folder(|here| here.file(from).cloned())?;
+        let there = self.get_or_create_subfolder(folder)?;
+        there.with_locked_folder(|there| there.add_file_entry(to, &file, &self.device))
     }
 
     fn folder(&self, name: &str) -> Result<Arc<dyn Vfs>> {
-        Ok(Arc::new(self.subfolder(name)?))
+        Ok(Arc::new(self.get_or_create_subfolder(name)?))
     }
 
     fn lock(&self) -> Result<Box<dyn Lock>> {
-        self.with_state(|folder| {
+        self.with_locked_folder(|folder| {
             if folder.holder.strong_count() > 0 {
                 return Err(Error::invalid(
                     "this folder is held by a store that is open in this process",
@@ -275,10 +275,10 @@ impl Vfs for MemoryDisk {
     }
 
     fn sync_dir(&self) -> Result<()> {
-        self.with_state(|folder| {
-            match self.device.sync("the folder") {
-                Ok(Synced::Truly) => folder.sync(),
-                Ok(Synced::InWordOnly) => {}
+        self.with_locked_folder(|folder| {
+            match self.device.record_sync_or_fail("the folder") {
+                Ok(SyncOutcome::Truly) => folder.sync(),
+                Ok(SyncOutcome::InWordOnly) => {}
                 Err(error) => {
                     folder.pending.clear();
                     return Err(error);

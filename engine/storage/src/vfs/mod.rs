@@ -248,7 +248,7 @@ pub trait File: Debug + Send + Sync {
 }
 
 /// Returns the error for a write that starts past the end of the file, which would leave a hole.
-fn past_end_error(name: &str, offset: u64, len: u64) -> Error {
+fn write_past_end_error(name: &str, offset: u64, len: u64) -> Error {
     Error::invalid(format!(
         "write to '{name}' at byte {offset}, past its end at {len}"
     ))

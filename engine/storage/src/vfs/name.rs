@@ -10,7 +10,7 @@ pub(super) const NAME_BYTES_MAX: usize = 255;
 
 /// Returns an error if `name` is not a valid file name, for example because it is a path, is reserved, or would escape
 /// the directory.
-pub(super) fn check_name(name: &str) -> Result<()> {
+pub(super) fn validate_file_name(name: &str) -> Result<()> {
     let wrong = if name.is_empty() {
         "is empty"
     } else if name.len() > NAME_BYTES_MAX {

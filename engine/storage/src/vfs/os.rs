@@ -27,7 +27,7 @@ use std::io::{self, ErrorKind, Read as _, Write as _};
 use std::path::{Component, Path, PathBuf};
 use std::sync::Arc;
 
-use crate::vfs::name::{LOCK_NAME, check_name};
+use crate::vfs::name::{LOCK_NAME, validate_file_name};
 use crate::vfs::{File, Lock, Vfs};
 use crate::{Error, Result};
 
@@ -72,7 +72,7 @@ impl OsDisk {
         let path = path.as_ref();
         let path =
             std::path::absolute(path).map_err(|error| io_error(&error, "find the folder", path))?;
-        make_folder(&path)?;
+        create_folder_with_parents(&path)?;
         Ok(Self {
             path,
             access: Access::Write,
@@ -117,17 +117,17 @@ impl OsDisk {
     }
 
     fn file_path(&self, name: &str) -> Result<PathBuf> {
-        check_name(name)?;
+        validate_file_name(name)?;
         Ok(self.path.join(name))
     }
 
     /// Returns the path of the file `name`, or an error if it doesn't exist or is not a regular file.
-    fn existing_path(&self, name: &str) -> Result<PathBuf> {
+    fn existing_file_path(&self, name: &str) -> Result<PathBuf> {
         let path = self.file_path(name)?;
         match fs::symlink_metadata(&path) {
             Ok(found) if found.is_file() => Ok(path),
-            Ok(_) => Err(no_such_file(&path)),
-            Err(error) if error.kind() == ErrorKind::NotFound => Err(no_such_file(&path)),
+            Ok(_) => Err(no_such_file_error(&path)),
+            Err(error) if error.kind() == ErrorKind::NotFound => Err(no_such_file_error(&path)),
             Err(error) => Err(io_error(&error, "read the metadata of", &path)),
         }
     }
@@ -196,7 +196,7 @@ impl Vfs for OsDisk {
     fn open(&self, name: &str) -> Result<Box<dyn File>> {
         let path = match self.access {
             Access::Write => self.file_path(name)?,
-            Access::Read => self.existing_path(name)?,
+            Access::Read => self.existing_file_path(name)?,
         };
         Ok(Box::new(OsFile::open(path, self.access)?))
     }
@@ -217,7 +217,7 @@ impl Vfs for OsDisk {
             let entry = entry.map_err(failed)?;
             // Skip names that the other `Vfs` methods would reject, such as `LOCK`.
             let name = entry.file_name().into_string().ok();
-            if let Some(name) = name.filter(|name| check_name(name).is_ok())
+            if let Some(name) = name.filter(|name| validate_file_name(name).is_ok())
                 && entry.file_type().map_err(failed)?.is_file()
             {
                 names.push(name);
@@ -229,22 +229,22 @@ impl Vfs for OsDisk {
 
     fn remove(&self, name: &str) -> Result<()> {
         self.check_writable()?;
-        let path = self.existing_path(name)?;
+        let path = self.existing_file_path(name)?;
         fs::remove_file(&path).map_err(|error| io_error(&error, "remove", &path))
     }
 
     fn rename(&self, from: &str, to: &str) -> Result<()> {
         self.check_writable()?;
-        let (from, to) = (self.existing_path(from)?, self.file_path(to)?);
+        let (from, to) = (self.existing_file_path(from)?, self.file_path(to)?);
         fs::rename(&from, &to).map_err(|error| io_error(&error, "rename over", &to))
     }
 
     fn link(&self, from: &str, folder: &str, to: &str) -> Result<()> {
         self.check_writable()?;
-        check_name(to)?;
-        let from = self.existing_path(from)?;
+        validate_file_name(to)?;
+        let from = self.existing_file_path(from)?;
         let folder = self.folder_path(folder)?;
-        make_folder(&folder)?;
+        create_folder_with_parents(&folder)?;
         let to = folder.join(to);
         fs::hard_link(&from, &to).map_err(|error| match error.kind() {
             ErrorKind::AlreadyExists => {
@@ -264,7 +264,7 @@ impl Vfs for OsDisk {
         if self.access == Access::Read {
             return Ok(Arc::new(Self::read_only(path)?));
         }
-        make_folder(&path)?;
+        create_folder_with_parents(&path)?;
         Ok(Arc::new(Self {
             path,
             access: self.access,
@@ -300,7 +300,7 @@ impl Lock for OsLock {}
 
 /// Creates a directory and any missing parents. Fsyncs the parent of each new directory, since nothing else would make
 /// the new entry durable.
-fn make_folder(path: &Path) -> Result<()> {
+fn create_folder_with_parents(path: &Path) -> Result<()> {
     let parent = path.parent();
     match fs::create_dir(path) {
         Ok(()) => parent.map_or(Ok(()), sync_folder),
@@ -311,7 +311,7 @@ fn make_folder(path: &Path) -> Result<()> {
         ))),
         Err(error) => match parent {
             Some(parent) if error.kind() == ErrorKind::NotFound && parent != path => {
-                make_folder(parent)?;
+                create_folder_with_parents(parent)?;
                 fs::create_dir(path)
                     .map_err(|error| io_error(&error, "create the folder", path))?;
                 sync_folder(parent)
@@ -339,7 +339,7 @@ fn sync_folder(_path: &Path) -> Result<()> {
     Ok(())
 }
 
-fn no_such_file(path: &Path) -> Error {
+fn no_such_file_error(path: &Path) -> Error {
     Error::invalid(format!("no file '{}'", path.display()))
 }
 

@@ -46,18 +46,18 @@ impl ScratchDisk {
         }
     }
 
-    fn is_visible(&self, name: &str) -> Result<bool> {
+    fn is_underlying_file_visible(&self, name: &str) -> Result<bool> {
         Ok(!lock(&self.hidden).contains(name) && self.below.exists(name)?)
     }
 }
 
-fn read_only(what: &str) -> Error {
+fn read_only_error(what: &str) -> Error {
     Error::invalid(format!("{what} is read-only"))
 }
 
 impl Vfs for ScratchDisk {
     fn open(&self, name: &str) -> Result<Box<dyn File>> {
-        if self.above.exists(name)? || !self.is_visible(name)? {
+        if self.above.exists(name)? || !self.is_underlying_file_visible(name)? {
             return self.above.open(name);
         }
         let file = self.below.open(name)?;
@@ -66,7 +66,7 @@ impl Vfs for ScratchDisk {
     }
 
     fn exists(&self, name: &str) -> Result<bool> {
-        Ok(self.above.exists(name)? || self.is_visible(name)?)
+        Ok(self.above.exists(name)? || self.is_underlying_file_visible(name)?)
     }
 
     fn list(&self) -> Result<Vec<String>> {
@@ -77,7 +77,7 @@ impl Vfs for ScratchDisk {
     }
 
     fn remove(&self, name: &str) -> Result<()> {
-        let shown = self.is_visible(name)?;
+        let shown = self.is_underlying_file_visible(name)?;
         if self.above.exists(name)? || !shown {
             self.above.remove(name)?;
         }
@@ -88,18 +88,18 @@ impl Vfs for ScratchDisk {
     }
 
     fn rename(&self, from: &str, to: &str) -> Result<()> {
-        if !self.above.exists(from)? && self.is_visible(from)? {
-            return Err(read_only(&format!("'{from}'")));
+        if !self.above.exists(from)? && self.is_underlying_file_visible(from)? {
+            return Err(read_only_error(&format!("'{from}'")));
         }
         self.above.rename(from, to)
     }
 
     fn link(&self, from: &str, _folder: &str, _to: &str) -> Result<()> {
-        Err(read_only(&format!("'{from}'")))
+        Err(read_only_error(&format!("'{from}'")))
     }
 
     fn folder(&self, name: &str) -> Result<Arc<dyn Vfs>> {
-        Err(read_only(&format!("the folder above '{name}'")))
+        Err(read_only_error(&format!("the folder above '{name}'")))
     }
 
     fn lock(&self) -> Result<Box<dyn Lock>> {
@@ -118,18 +118,18 @@ struct ReadFile {
 }
 
 impl ReadFile {
-    fn read_only_error(&self) -> Result<()> {
-        Err(read_only(&format!("'{}'", self.name)))
+    fn reject_write(&self) -> Result<()> {
+        Err(read_only_error(&format!("'{}'", self.name)))
     }
 }
 
 impl File for ReadFile {
     fn append(&mut self, _bytes: &[u8]) -> Result<()> {
-        self.read_only_error()
+        self.reject_write()
     }
 
     fn write_at(&mut self, _offset: u64, _bytes: &[u8]) -> Result<()> {
-        self.read_only_error()
+        self.reject_write()
     }
 
     fn read_at(&self, offset: u64, buffer: &mut [u8]) -> Result<usize> {
@@ -141,7 +141,7 @@ impl File for ReadFile {
     }
 
     fn truncate(&mut self, _len: u64) -> Result<()> {
-        self.read_only_error()
+        self.reject_write()
     }
 
     fn sync(&self) -> Result<()> {

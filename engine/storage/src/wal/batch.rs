@@ -187,10 +187,10 @@ impl WriteBatch {
     /// Returns [`TooLarge`](Error::TooLarge) if a key exceeds [`STORED_KEY_BYTES_MAX`], a range bound exceeds
     /// [`RANGE_BOUND_BYTES_MAX`], or the batch exceeds [`RECORD_BYTES_MAX`].
     pub fn check(&self) -> Result<()> {
-        check_limit("stored key", self.key_bytes_longest, STORED_KEY_BYTES_MAX)?;
+        check_size_limit("stored key", self.key_bytes_longest, STORED_KEY_BYTES_MAX)?;
         let bound = self.bound_bytes_longest;
-        check_limit("bound of a range delete", bound, RANGE_BOUND_BYTES_MAX)?;
-        check_limit("write batch", self.bytes.len(), RECORD_BYTES_MAX)
+        check_size_limit("bound of a range delete", bound, RANGE_BOUND_BYTES_MAX)?;
+        check_size_limit("write batch", self.bytes.len(), RECORD_BYTES_MAX)
     }
 
     /// Returns an iterator over the batch's operations, in the order they were added.
@@ -237,12 +237,12 @@ impl<'a> BatchView<'a> {
     /// Returns [`Corruption`](Error::Corruption) if the payload is malformed, an operation exceeds a size limit, or a
     /// range delete has an empty range.
     pub fn validate(payload: &'a [u8]) -> Result<Self> {
-        check_limit("write batch", payload.len(), RECORD_BYTES_MAX)
+        check_size_limit("write batch", payload.len(), RECORD_BYTES_MAX)
             .map_err(|error| Error::corruption(error.to_string()))?;
         let mut reader = Reader::new(payload);
         let mut operations = 0;
         while !reader.rest().is_empty() {
-            check_next_operation(&mut reader)?;
+            validate_and_skip_operation(&mut reader)?;
             operations += 1;
         }
         Ok(Self {
@@ -336,7 +336,7 @@ impl<'a> BatchOperations<'a> {
 }
 
 /// Validates and skips one encoded operation. This makes all the checks that [`BatchOperations`] omits when decoding.
-fn check_next_operation(reader: &mut Reader<'_>) -> Result<()> {
+fn validate_and_skip_operation(reader: &mut Reader<'_>) -> Result<()> {
     match reader.byte()? {
         TAG_PUT => {
             reader.slice(STORED_KEY_BYTES_MAX)?;
@@ -366,7 +366,7 @@ fn check_next_operation(reader: &mut Reader<'_>) -> Result<()> {
     Ok(())
 }
 
-fn check_limit(what: &'static str, actual: usize, limit: usize) -> Result<()> {
+fn check_size_limit(what: &'static str, actual: usize, limit: usize) -> Result<()> {
     if actual <= limit {
         return Ok(());
     }

@@ -38,7 +38,7 @@ use crate::base::codec::{Reader, put_varint};
 use crate::base::limits::RECORD_BYTES_MAX;
 use crate::describe::FileId;
 use crate::entry::{SEQUENCE_MAX, Sequence};
-use crate::file_header::{FileFormat, checksum_seed, header_bytes, u32_at};
+use crate::file_header::{FileFormat, checksum_seed, header_size_bytes, u32_at};
 use crate::{Error, Result};
 
 const FORMAT: FileFormat = FileFormat {
@@ -48,7 +48,7 @@ const FORMAT: FileFormat = FileFormat {
 };
 
 /// The size of a segment header, in bytes.
-pub const SEGMENT_HEADER_BYTES: usize = header_bytes(3);
+pub const SEGMENT_HEADER_BYTES: usize = header_size_bytes(3);
 /// The size of the fixed-width fields at the start of a frame header, in bytes.
 const FRAME_FIXED_BYTES: usize = 9;
 /// The minimum size of a frame header, in bytes.
@@ -102,7 +102,7 @@ pub struct FrameHeader {
 
 /// Returns the marker byte that starts every batch frame in segment `id`: an even number from 2 to 254. A close frame
 /// uses this value plus 1.
-pub fn mark(id: FileId) -> u8 {
+pub fn frame_marker_byte(id: FileId) -> u8 {
     (2 + 2 * (id % 127)) as u8
 }
 
@@ -122,7 +122,7 @@ impl SegmentHeader {
             self.durable_sequence,
             self.former_bytes,
         ];
-        FORMAT.encode(self.id, &numbers)
+        FORMAT.encode_header(self.id, &numbers)
     }
 
     /// Decodes and validates the header of segment `id`. A segment is renamed into place only after its header is
@@ -132,7 +132,7 @@ impl SegmentHeader {
     /// - [`Corruption`](Error::Corruption) if the header is invalid.
     /// - [`InvalidArgument`](Error::InvalidArgument) if the segment has an unsupported format version.
     pub fn decode(id: FileId, file: &[u8]) -> Result<Self> {
-        let (version, [first, durable, former_bytes]) = FORMAT.decode(id, file)?;
+        let (version, [first, durable, former_bytes]) = FORMAT.decode_header(id, file)?;
         let durable_max = match version {
             1 => first.saturating_sub(1),
             _ => SEQUENCE_MAX,
@@ -190,7 +190,7 @@ impl FrameHeader {
             FrameKind::Batch => 0,
             FrameKind::Close => 1,
         };
-        out.push(mark(id) | kind);
+        out.push(frame_marker_byte(id) | kind);
         out.extend_from_slice(&[0; 4]);
         out.extend_from_slice(&self.payload_checksum.to_le_bytes());
         put_varint(out, self.payload_bytes as u64);
@@ -210,7 +210,7 @@ impl FrameHeader {
     /// header and its encoded length, or `None` if it is truncated or invalid.
     #[must_use]
     pub fn decode(id: FileId, offset: u64, bytes: &[u8]) -> Option<(Self, usize)> {
-        let kind = match bytes.first()?.wrapping_sub(mark(id)) {
+        let kind = match bytes.first()?.wrapping_sub(frame_marker_byte(id)) {
             0 => FrameKind::Batch,
             1 => FrameKind::Close,
             _ => return None,
@@ -271,3 +271,7 @@ impl FrameHeader {
         self.matches_payload(payload)
     }
 }
+
+/// The old name of [`frame_marker_byte`].
+#[deprecated(since = "0.2.0", note = "renamed to `frame_marker_byte`")]
+pub use frame_marker_byte as mark;

@@ -2,7 +2,7 @@
 
 use super::LOG_READ_BYTES;
 use super::frame::{
-    FRAME_HEADER_BYTES_MAX, FrameHeader, SEGMENT_HEADER_BYTES, SegmentHeader, mark,
+    FRAME_HEADER_BYTES_MAX, FrameHeader, SEGMENT_HEADER_BYTES, SegmentHeader, frame_marker_byte,
 };
 use super::segments::log_file_name;
 use crate::Result;
@@ -22,7 +22,7 @@ pub(super) struct SegmentReader {
 
 /// The result of trying to read a WAL frame at a given offset.
 #[derive(Debug)]
-pub(super) enum FrameAt<'a> {
+pub(super) enum FrameReadResult<'a> {
     /// A complete frame with valid checksums.
     Whole {
         header: FrameHeader,
@@ -60,7 +60,7 @@ impl SegmentReader {
 
     /// Returns the buffered bytes starting at `offset`. Refills the buffer if needed, so that the result has at least
     /// `wanted` bytes unless the file ends first.
-    fn bytes_from(&mut self, offset: u64, wanted: usize) -> Result<&[u8]> {
+    fn read_buffered_at(&mut self, offset: u64, wanted: usize) -> Result<&[u8]> {
         let there = self.bytes.saturating_sub(offset);
         let wanted = (wanted as u64).min(there);
         let window_end = self.window_at + self.window.len() as u64;
@@ -79,28 +79,29 @@ impl SegmentReader {
     }
 
     /// Reads the frame at `offset` and verifies its checksums.
-    pub(super) fn read_frame(&mut self, offset: u64) -> Result<FrameAt<'_>> {
+    pub(super) fn read_frame(&mut self, offset: u64) -> Result<FrameReadResult<'_>> {
         let id = self.header.id;
-        let bytes = self.bytes_from(offset, FRAME_HEADER_BYTES_MAX)?;
+        let bytes = self.read_buffered_at(offset, FRAME_HEADER_BYTES_MAX)?;
         let Some((header, header_bytes)) = FrameHeader::decode(id, offset, bytes) else {
-            return Ok(FrameAt::Broken {
+            return Ok(FrameReadResult::Broken {
                 why: "has a missing or corrupt frame header",
             });
         };
         let payload_at = offset + header_bytes as u64;
         let end = payload_at + header.payload_bytes as u64;
         if end > self.bytes {
-            return Ok(FrameAt::Broken {
+            return Ok(FrameReadResult::Broken {
                 why: "is truncated",
             });
         }
-        let payload = &self.bytes_from(payload_at, header.payload_bytes)?[..header.payload_bytes];
+        let payload =
+            &self.read_buffered_at(payload_at, header.payload_bytes)?[..header.payload_bytes];
         if !header.matches_payload(payload) {
-            return Ok(FrameAt::Broken {
+            return Ok(FrameReadResult::Broken {
                 why: "fails its checksum",
             });
         }
-        Ok(FrameAt::Whole {
+        Ok(FrameReadResult::Whole {
             header,
             payload,
             end,
@@ -118,14 +119,14 @@ impl SegmentReader {
         mut visit: impl FnMut(u64, &FrameHeader),
     ) -> Result<FrameSearch> {
         let id = self.header.id;
-        let mark = mark(id);
+        let mark = frame_marker_byte(id);
         let mut seen = FrameSearch {
             frames_end: offset,
             bytes_end: offset,
         };
         let mut offset = offset;
         while offset < self.bytes {
-            let bytes = self.bytes_from(offset, FRAME_HEADER_BYTES_MAX)?;
+            let bytes = self.read_buffered_at(offset, FRAME_HEADER_BYTES_MAX)?;
             let Some(skip) = bytes.iter().position(|byte| byte & 0xfe == mark) else {
                 let nonzero = bytes.iter().rposition(|byte| *byte != 0);
                 let count = bytes.len() as u64;
@@ -134,7 +135,7 @@ impl SegmentReader {
                 continue;
             };
             offset += skip as u64;
-            let bytes = self.bytes_from(offset, FRAME_HEADER_BYTES_MAX)?;
+            let bytes = self.read_buffered_at(offset, FRAME_HEADER_BYTES_MAX)?;
             offset = match FrameHeader::decode(id, offset, bytes) {
                 Some((header, header_bytes)) => {
                     visit(offset, &header);

@@ -35,7 +35,7 @@
 //! if it is corrupted between its fsync and the next write or close. Corruption in an earlier frame is detected as soon
 //! as a later watermark covers it. That is always the case at `fsync` durability; at lower durability it applies to
 //! writes up to the last fsync. A replicated store can find most of the remaining flips with
-//! [`RecoveredLog::check_tail`].
+//! [`RecoveredLog::check_tail_for_flipped_bit`].
 //!
 //! Recovery always keeps a prefix of the writes, even if later frames are intact. Pillai et al. ("All File Systems Are
 //! Not Created Equal", OSDI 2014, section 3) found this rule missing in half of the logs they broke.
@@ -50,7 +50,7 @@ use std::collections::VecDeque;
 use super::LOG_READ_BYTES;
 use super::batch::BatchView;
 use super::frame::{FrameKind, SEGMENT_HEADER_BYTES};
-use super::reader::{FrameAt, SegmentReader};
+use super::reader::{FrameReadResult, SegmentReader};
 use super::segments::{log_file_name, segments};
 use crate::describe::FileId;
 use crate::entry::Sequence;
@@ -121,9 +121,9 @@ pub struct RecoveredLog {
     pub proven_sequence: Sequence,
     /// The position from which to search for the first write after `proven_sequence`, or `None` if all recovered writes
     /// are durable.
-    pub(super) unproven: Option<FramePlace>,
+    pub(super) unproven: Option<FramePosition>,
     /// The position at which replay expected the missing write, unless the WAL was closed.
-    end: Option<FramePlace>,
+    end: Option<FramePosition>,
     /// The range of sequence numbers that each segment contributes, oldest segment first.
     pub(super) spans: Vec<SegmentSpan>,
 }
@@ -139,7 +139,7 @@ pub(super) struct SegmentSpan {
 
 /// The position of a frame in the WAL.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct FramePlace {
+pub(super) struct FramePosition {
     pub(super) segment: FileId,
     pub(super) offset: u64,
     /// The sequence number of the frame's first operation.
@@ -173,7 +173,7 @@ pub fn recover(
             ..RecoveredLog::default()
         },
     };
-    replay.run()
+    replay.replay_all_segments()
 }
 
 /// A WAL segment that has been opened but not yet replayed.
@@ -202,12 +202,12 @@ struct LogReplay<'a, F> {
     /// The highest durable watermark seen so far in a frame or segment header.
     synced: Sequence,
     /// A sparse index of replayed frames, with about one entry per `LOG_READ_BYTES` of WAL.
-    places: Vec<FramePlace>,
+    places: Vec<FramePosition>,
     recovered: RecoveredLog,
 }
 
 impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
-    fn run(mut self) -> Result<RecoveredLog> {
+    fn replay_all_segments(mut self) -> Result<RecoveredLog> {
         let mut segments = self.open_segments()?;
         let mut stop = None;
         let mut damage = None;
@@ -225,7 +225,7 @@ impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
             }
         }
         self.recovered.last_sequence = self.first_missing_sequence() - 1;
-        self.finish(stop, segments, damage)?;
+        self.classify_end_of_log(stop, segments, damage)?;
         self.compute_durable_sequence();
         Ok(self.recovered)
     }
@@ -332,14 +332,14 @@ impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
                 }
             }
             let (header, payload, end) = match reader.read_frame(offset)? {
-                FrameAt::Broken { why } => break (why, false),
-                FrameAt::Whole { header, .. } if header.first_sequence != next => {
+                FrameReadResult::Broken { why } => break (why, false),
+                FrameReadResult::Whole { header, .. } if header.first_sequence != next => {
                     break (
                         "is replaced by a frame with a different sequence number",
                         false,
                     );
                 }
-                FrameAt::Whole {
+                FrameReadResult::Whole {
                     header,
                     payload,
                     end,
@@ -358,7 +358,7 @@ impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
                     break ("is not a valid write batch", false);
                 }
             }
-            self.index_frame(id, offset, next);
+            self.add_frame_to_index(id, offset, next);
             self.recovered.frames += 1;
             self.recovered.operations += header.operations;
             self.recovered.whole_bytes += end - offset;
@@ -376,12 +376,12 @@ impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
 
     /// Adds a frame's position to the sparse index, unless the previous entry is in the same segment and less than
     /// `LOG_READ_BYTES` away.
-    fn index_frame(&mut self, segment: FileId, offset: u64, sequence: Sequence) {
-        let near = |last: &FramePlace| {
+    fn add_frame_to_index(&mut self, segment: FileId, offset: u64, sequence: Sequence) {
+        let near = |last: &FramePosition| {
             last.segment == segment && offset - last.offset < LOG_READ_BYTES as u64
         };
         if !self.places.last().is_some_and(near) {
-            self.places.push(FramePlace {
+            self.places.push(FramePosition {
                 segment,
                 offset,
                 sequence,
@@ -399,14 +399,14 @@ impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
         };
         self.recovered.proven_sequence = proven;
         if proven < last {
-            let before = |place: &&FramePlace| place.sequence <= proven + 1;
+            let before = |place: &&FramePosition| place.sequence <= proven + 1;
             self.recovered.unproven = self.places.iter().rev().find(before).copied();
         }
     }
 
     /// Decides whether replay stopped at the true end of the WAL, at a torn tail, or at corruption. `later` holds the
     /// segments that were not replayed.
-    fn finish(
+    fn classify_end_of_log(
         &mut self,
         stop: Option<ReplayEnd>,
         later: VecDeque<OpenSegment>,
@@ -425,7 +425,7 @@ impl<F: FnMut(Sequence, BatchView<'_>) -> Result<()>> LogReplay<'_, F> {
             if self.recovered.closed {
                 return Ok(());
             }
-            self.recovered.end = Some(FramePlace {
+            self.recovered.end = Some(FramePosition {
                 segment: id,
                 offset: stop.offset,
                 sequence: missing,

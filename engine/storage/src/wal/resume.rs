@@ -15,8 +15,8 @@
 use core::ops::ControlFlow;
 
 use super::frame::{FrameHeader, FrameKind, SEGMENT_HEADER_BYTES};
-use super::reader::{FrameAt, SegmentReader};
-use super::recover::{FramePlace, RecoveredLog};
+use super::reader::{FrameReadResult, SegmentReader};
+use super::recover::{FramePosition, RecoveredLog};
 use super::writer::{AppendMode, Preallocation, SegmentOptions, SegmentWriter};
 use crate::describe::FileId;
 use crate::entry::Sequence;
@@ -44,7 +44,7 @@ pub fn resume(vfs: &dyn Vfs, recovered: &RecoveredLog, id: FileId) -> Result<Seg
         // Don't recycle a file from before the restart: its directory entry may not be durable.
         recycled: None,
     };
-    SegmentWriter::create_with(vfs, &options, |writer| {
+    SegmentWriter::create_with_frames(vfs, &options, |writer| {
         let Some(begin) = begin else { return Ok(()) };
         let durable = begin.sequence - 1;
         for_each_batch(vfs, recovered, begin, |_, header, payload| {
@@ -61,8 +61,8 @@ pub fn resume(vfs: &dyn Vfs, recovered: &RecoveredLog, id: FileId) -> Result<Seg
 fn first_batch_not_known_durable(
     vfs: &dyn Vfs,
     recovered: &RecoveredLog,
-    near: FramePlace,
-) -> Result<FramePlace> {
+    near: FramePosition,
+) -> Result<FramePosition> {
     let mut found = near;
     for_each_batch(vfs, recovered, near, |place, header, _| {
         found = place;
@@ -80,8 +80,8 @@ fn first_batch_not_known_durable(
 fn for_each_batch(
     vfs: &dyn Vfs,
     recovered: &RecoveredLog,
-    begin: FramePlace,
-    mut visit: impl FnMut(FramePlace, &FrameHeader, &[u8]) -> Result<ControlFlow<()>>,
+    begin: FramePosition,
+    mut visit: impl FnMut(FramePosition, &FrameHeader, &[u8]) -> Result<ControlFlow<()>>,
 ) -> Result<()> {
     let last = recovered.last_sequence;
     let mut next: Sequence = begin.sequence;
@@ -96,7 +96,7 @@ fn for_each_batch(
             false => SEGMENT_HEADER_BYTES as u64,
         };
         while next <= last.min(span.end - 1)
-            && let FrameAt::Whole {
+            && let FrameReadResult::Whole {
                 header,
                 payload,
                 end,
@@ -104,7 +104,7 @@ fn for_each_batch(
             && header.kind == FrameKind::Batch
             && header.first_sequence == next
         {
-            let place = FramePlace {
+            let place = FramePosition {
                 segment,
                 offset,
                 sequence: next,

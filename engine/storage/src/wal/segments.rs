@@ -52,7 +52,7 @@ pub fn segments(vfs: &dyn Vfs) -> Result<Vec<FileId>> {
 }
 
 /// Returns the sequence number of the last write before the oldest WAL segment, or `None` if no segment has a valid header.
-pub(crate) fn sequence_before_log(vfs: &dyn Vfs) -> Result<Option<Sequence>> {
+pub(crate) fn last_sequence_before_log(vfs: &dyn Vfs) -> Result<Option<Sequence>> {
     for id in segments(vfs)? {
         match SegmentReader::open(vfs, id) {
             Ok(reader) => return Ok(Some(reader.header.first_sequence.saturating_sub(1))),

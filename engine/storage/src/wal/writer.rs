@@ -117,7 +117,7 @@ impl SegmentWriter {
     /// - Any disk error. The segment then doesn't exist, except that it may exist, complete, if only the directory
     ///   fsync failed.
     pub fn create(vfs: &dyn Vfs, options: &SegmentOptions) -> Result<Self> {
-        Self::create_with(vfs, options, |_| Ok(()))
+        Self::create_with_frames(vfs, options, |_| Ok(()))
     }
 
     /// Creates a WAL segment that starts with the frames appended by `fill`. They are fsynced before the file is
@@ -125,7 +125,7 @@ impl SegmentWriter {
     ///
     /// # Errors
     /// Same as [`create`](Self::create). If `fill` fails, its error is returned and no segment is created.
-    pub(super) fn create_with(
+    pub(super) fn create_with_frames(
         vfs: &dyn Vfs,
         options: &SegmentOptions,
         fill: impl FnOnce(&mut Self) -> Result<()>,
@@ -141,7 +141,7 @@ impl SegmentWriter {
             vfs.remove(&fresh)?;
         }
         let draft = options.recycled.as_ref().unwrap_or(&fresh);
-        let made = Self::create_segment(vfs, options, draft, &name, fill);
+        let made = Self::create_from_spare_file(vfs, options, draft, &name, fill);
         if made.is_err() && vfs.exists(draft).unwrap_or(false) {
             // Ignore a failure to clean up and report the original error. A leftover temporary file is never read as a
             // segment.
@@ -150,7 +150,7 @@ impl SegmentWriter {
         made
     }
 
-    fn create_segment(
+    fn create_from_spare_file(
         vfs: &dyn Vfs,
         options: &SegmentOptions,
         draft: &str,
@@ -320,7 +320,7 @@ impl SegmentWriter {
 
     /// Sets the preallocation mode for later appends. Preallocation pays off when frames are fsynced individually.
     #[inline]
-    pub fn write_ahead(&mut self, ahead: Preallocation) {
+    pub fn set_preallocation(&mut self, ahead: Preallocation) {
         self.ahead = ahead;
     }
 
@@ -353,5 +353,13 @@ impl SegmentWriter {
     #[must_use]
     pub fn written_sequence(&self) -> Sequence {
         self.unwritten_sequence - 1
+    }
+}
+
+impl SegmentWriter {
+    /// The old name of [`Self::set_preallocation`].
+    #[deprecated(since = "0.2.0", note = "renamed to `set_preallocation`")]
+    pub fn write_ahead(&mut self, ahead: Preallocation) {
+        self.set_preallocation(ahead)
     }
 }

@@ -335,7 +335,7 @@ fn starve(actions: &[Action], plan: impl Fn(&FaultDisk)) -> Result<bool, String>
     fixture
         .reads()
         .map_err(|why| format!("on the full disk: {why}"))?;
-    fixture.disk.free_space();
+    fixture.disk.clear_disk_full_faults();
     drop(snapshot);
     let changes = [Change::Put(key(5), b"there is room again".to_vec())];
     let outcome = fixture
@@ -369,7 +369,7 @@ fn a_full_disk_rejects_writes_and_the_store_recovers_without_reopening() {
     let (mut points, mut starved) = (0, 0);
     let step = (bytes / count(100, 2_000)).max(1);
     for room in (0..bytes).step_by(step as usize) {
-        match starve(&actions, |disk| disk.limit_room(room)) {
+        match starve(&actions, |disk| disk.limit_free_space(room)) {
             Ok(was_full) => starved += u64::from(was_full),
             Err(why) => panic!("SEED={seed}, room for {room} bytes: {why}"),
         }

@@ -339,7 +339,7 @@ impl StoreHarness {
         if found != wanted {
             return Err(format!("the checkpoint: {}", difference(&found, &wanted)));
         }
-        same(Ok(copy.visible()), &Ok(self.model.sequence))
+        same(Ok(copy.visible_sequence()), &Ok(self.model.sequence))
     }
 
     fn reopen(&mut self, closed: bool) -> Result<(), String> {
@@ -353,7 +353,10 @@ impl StoreHarness {
         self.store = None;
         let opened = Store::open(Arc::new(self.disk.clone()), self.options.clone());
         self.store = Some(opened.map_err(text)?);
-        same(Ok(self.store().visible()), &Ok(self.model.sequence))
+        same(
+            Ok(self.store().visible_sequence()),
+            &Ok(self.model.sequence),
+        )
     }
 
     /// Runs the final checks, which compare the whole store with the model before and after a reopen, and again after a

@@ -434,7 +434,7 @@ impl WriteTracker {
         &self,
         store: &Store,
     ) -> core::result::Result<(usize, Option<kvorum::Error>), String> {
-        let sequence = store.visible();
+        let sequence = store.visible_sequence();
         let mut model = Model::default();
         let mut count = 0;
         while model.sequence < sequence && count < self.writes.len() {

@@ -26,13 +26,13 @@ const VALUE_BYTES_MAX: usize = 3;
 /// The maximum number of bytes of a torn write that survive a power failure. No frame is longer than this.
 const KEPT_MAX: i128 = 16;
 
-fn open_step() -> Step {
+fn open_store_step() -> Step {
     call!("new", record!("Disk"))
 }
 
 fn examples() -> Vec<Example> {
     examples! {
-        after vec![open_step()];
+        after vec![open_store_step()];
         "A get returns the latest value": put(b"a", b"1"), put(b"a", b"2"), get(b"a") => b"2";
         "A key that was never written has no value": get(b"a") => Value::Nothing;
         "A deleted key has no value": put(b"a", b"1"), delete(b"a"), get(b"a") => Value::Nothing;
@@ -43,7 +43,7 @@ fn examples() -> Vec<Example> {
 fn is_valid_case(steps: &[Step]) -> bool {
     let is_key = |key: &Vec<u8>| matches!(key.as_slice(), [b'a'..=b'z']);
     steps.len() <= CALLS_MAX
-        && steps.first() == Some(&open_step())
+        && steps.first() == Some(&open_store_step())
         && steps[1..]
             .iter()
             .all(|step| match (step.method, step.with.as_slice()) {
@@ -85,7 +85,7 @@ fn with_final_reads(mut steps: Vec<Step>) -> Vec<Step> {
 }
 
 fn generate_without_crashes(rng: &mut Rng) -> Vec<Step> {
-    let mut steps = vec![open_step()];
+    let mut steps = vec![open_store_step()];
     for number in 1..rng.between(4, 16) as usize {
         steps.push(match rng.below(6) {
             0 => call!("merge"),
@@ -97,7 +97,7 @@ fn generate_without_crashes(rng: &mut Rng) -> Vec<Step> {
 }
 
 fn generate_power_cuts(rng: &mut Rng) -> Vec<Step> {
-    let mut steps = vec![open_step()];
+    let mut steps = vec![open_store_step()];
     for number in 1..rng.between(6, 20) as usize {
         steps.push(match rng.below(8) {
             0 => call!("merge"),
@@ -111,7 +111,7 @@ fn generate_power_cuts(rng: &mut Rng) -> Vec<Step> {
 
 /// Generates writes to a few keys across several log files, followed by a merge that a power failure interrupts.
 fn generate_interrupted_merge(rng: &mut Rng) -> Vec<Step> {
-    let mut steps = vec![open_step()];
+    let mut steps = vec![open_store_step()];
     for number in 1..rng.between(3, 7) {
         if rng.chance(0.7) {
             steps.push(call!("restart"));
@@ -133,7 +133,10 @@ fn check_store_results(done: &[Done]) -> Result<(), Wrong> {
     match done.last() {
         // After a merge, the files must contain exactly one frame for each live key.
         Some(Done { step, answer }) if step.method == "merge" && answer.text() != Some(CUT) => {
-            let (frames, living) = (answer.int().unwrap_or(0) as usize, store.live_key_count());
+            let (frames, living) = (
+                answer.int().unwrap_or(0) as usize,
+                store.live_key_count_range(),
+            );
             // After a power failure, an interrupted write may or may not have taken effect.
             let due = match living.clone().into_inner() {
                 (low, high) if low == high => low.to_string(),

@@ -1,7 +1,7 @@
 //! Directed tests for the log-structured store exercise.
 
-use super::{check_store_results, open_step, with_final_reads};
-use crate::check::{DirectedRule, rule, steps};
+use super::{check_store_results, open_store_step, with_final_reads};
+use crate::check::{DirectedRule, directed_rule, steps};
 use crate::{Step, call};
 
 /// The lengths of a torn write to try: nothing, part of the header, the header, part of the data, and everything.
@@ -9,7 +9,7 @@ const KEPT: [u64; 6] = [0, 5, 12, 13, 14, 16];
 
 /// Opens a store, runs `steps`, and reads every key before and after a restart.
 fn case_with_restart(steps: Vec<Step>) -> Vec<Step> {
-    let mut all = with_final_reads([vec![open_step()], steps].concat());
+    let mut all = with_final_reads([vec![open_store_step()], steps].concat());
     all.push(call!("restart"));
     with_final_reads(all)
 }
@@ -51,7 +51,7 @@ fn interrupted_merge(changes: u64, kept: u64) -> Vec<Step> {
 
 pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
-        rule(
+        directed_rule(
             "A restart keeps every put and every delete",
             check_store_results,
             [
@@ -61,7 +61,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 case_with_restart(steps![put(b"a", b"1"), delete(b"a"), delete(b"a")]),
             ],
         ),
-        rule(
+        directed_rule(
             "A merge leaves one frame for each key that has a value",
             check_store_results,
             [
@@ -72,7 +72,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 case_with_restart([writes_across_files(), steps![restart(), merge()]].concat()),
             ],
         ),
-        rule(
+        directed_rule(
             "Writes after a merge replace the merged values",
             check_store_results,
             [case_with_restart(
@@ -83,12 +83,12 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 .concat(),
             )],
         ),
-        rule(
+        directed_rule(
             "A torn write doesn't hide the writes that follow it",
             check_store_results,
             KEPT.into_iter().flat_map(torn_write_cases),
         ),
-        rule(
+        directed_rule(
             "A power failure at each step of a merge changes no value",
             check_store_results,
             (1..=7).flat_map(|changes| [0, 13, 16].map(|kept| interrupted_merge(changes, kept))),

@@ -43,7 +43,7 @@ fn examples() -> Vec<Example> {
 }
 
 /// Extracts a call's key, value (empty if it has none) and expected version.
-fn parse_arguments(step: &Step) -> Option<(&[u8], &[u8], Option<i128>)> {
+fn parse_key_value_and_version(step: &Step) -> Option<(&[u8], &[u8], Option<i128>)> {
     let (key, value, version) = match (step.method, step.with.as_slice()) {
         ("get", [Value::Bytes(key)]) => (key, &[][..], None),
         ("put", [Value::Bytes(key), Value::Bytes(value), version @ ..]) => {
@@ -58,7 +58,7 @@ fn parse_arguments(step: &Step) -> Option<(&[u8], &[u8], Option<i128>)> {
 fn is_valid_case(steps: &[Step]) -> bool {
     steps.first() == Some(&call!("new"))
         && steps[1..].iter().all(|step| {
-            parse_arguments(step).is_some_and(|(key, value, version)| {
+            parse_key_value_and_version(step).is_some_and(|(key, value, version)| {
                 KEYS.contains(&key)
                     && (step.method != "put" || (1..=VALUE_BYTES_MAX).contains(&value.len()))
                     && version.is_none_or(|version| (0..=VERSION_MAX).contains(&version))
@@ -111,24 +111,24 @@ fn check_one_writer_wins(done: &[Done]) -> Result<(), Wrong> {
     let Some((last, before)) = done.split_last() else {
         return Ok(());
     };
-    let Some((key, value, Some(seen))) = parse_arguments(&last.step) else {
+    let Some((key, value, Some(seen))) = parse_key_value_and_version(&last.step) else {
         return Ok(());
     };
     // Find the call that returned the expected version for this key, then look for a later write that changed the key.
     let Some(given) = before.iter().position(|done| {
         done.answer.int() == Some(seen)
-            && parse_arguments(&done.step).is_some_and(|(of, ..)| of == key)
+            && parse_key_value_and_version(&done.step).is_some_and(|(of, ..)| of == key)
     }) else {
         return Ok(());
     };
     let winner = before[given + 1..].iter().find(|done| {
         let changed = !matches!(done.answer, Value::Nothing | Value::Bool(false));
-        changed && parse_arguments(&done.step).is_some_and(|(of, ..)| of == key)
+        changed && parse_key_value_and_version(&done.step).is_some_and(|(of, ..)| of == key)
     });
     let (value, key) = (lossy_text(value), lossy_text(key));
     match (winner, last.answer.int()) {
         (Some(winner), Some(_)) => {
-            let change = match parse_arguments(&winner.step) {
+            let change = match parse_key_value_and_version(&winner.step) {
                 Some((_, first, _)) if winner.step.method == "put" => {
                     format!("'{}' was written first", lossy_text(first))
                 }
@@ -153,11 +153,13 @@ fn check_versions_increase(done: &[Done]) -> Result<(), Wrong> {
     let Some((last, before)) = done.split_last() else {
         return Ok(());
     };
-    let (Some((key, ..)), Some(version)) = (parse_arguments(&last.step), last.answer.int()) else {
+    let (Some((key, ..)), Some(version)) =
+        (parse_key_value_and_version(&last.step), last.answer.int())
+    else {
         return Ok(());
     };
     let earlier = before.iter().filter_map(|done| {
-        let (of, ..) = parse_arguments(&done.step)?;
+        let (of, ..) = parse_key_value_and_version(&done.step)?;
         done.answer.int().filter(|_| of == key)
     });
     match earlier.max() {
@@ -174,7 +176,7 @@ fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
     let Some(Done { step, answer }) = done.last() else {
         return Ok(());
     };
-    let Some((key, _, condition)) = parse_arguments(step) else {
+    let Some((key, _, condition)) = parse_key_value_and_version(step) else {
         return Ok(());
     };
     let steps = done.iter().map(|done| &done.step);
@@ -183,7 +185,7 @@ fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
             "Kvorum's engine could not compute the expected result: {error}"
         ))
     })?;
-    if *answer == expected.plain() {
+    if *answer == expected.with_records_as_lists() {
         return Ok(());
     }
     let key = lossy_text(key);
@@ -220,7 +222,7 @@ fn replay_on_engine<'a>(
     let (mut answer, mut before) = (Value::Nothing, (None, None));
     for step in steps {
         before = (number("now/", key)?, number("last/", key)?);
-        let Some((key, value, condition)) = parse_arguments(step) else {
+        let Some((key, value, condition)) = parse_key_value_and_version(step) else {
             continue;
         };
         let now = at("now/", key);

@@ -1,7 +1,7 @@
 //! Directed tests for the versioned map exercise.
 
 use super::check_against_engine;
-use crate::check::{DirectedRule, rule, steps};
+use crate::check::{DirectedRule, directed_rule, steps};
 use crate::{Step, call};
 
 /// Tries `change` with every condition on a key that was never written, has a value, or was deleted.
@@ -25,7 +25,7 @@ fn cases_for_each_condition(change: &Step) -> Vec<Vec<Step>> {
 
 pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
-        rule(
+        directed_rule(
             "Each key has its own versions, which every put increments",
             check_against_engine,
             [steps![
@@ -38,7 +38,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 get(b"b"),
             ]],
         ),
-        rule(
+        directed_rule(
             "Versions continue after a delete",
             check_against_engine,
             [steps![
@@ -50,12 +50,12 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 get(b"a"),
             ]],
         ),
-        rule(
+        directed_rule(
             "A conditional put changes the key only if the version matches",
             check_against_engine,
             cases_for_each_condition(&call!("put", b"a", b"eggs")),
         ),
-        rule(
+        directed_rule(
             "A conditional delete changes the key only if the version matches",
             check_against_engine,
             cases_for_each_condition(&call!("delete", b"a")),

@@ -131,9 +131,9 @@ fn check_codec_result(done: &[Done]) -> Result<(), Wrong> {
     };
     match step.with.as_slice() {
         [Value::Bytes(log)] => {
-            let (entries, end) = decode_log(log);
+            let (entries, end) = decode_log_with_stop_reason(log);
             let expected = Value::List(entries.iter().map(entry_to_value).collect());
-            match *answer == expected.plain() {
+            match *answer == expected.with_records_as_lists() {
                 true => Ok(()),
                 false => Err(Wrong::answer(expected, end)),
             }
@@ -184,7 +184,7 @@ fn encode_frame((key, value): &Entry) -> Vec<u8> {
 }
 
 /// Decodes a log. Returns the valid entries and an explanation of why replay stops.
-fn decode_log(log: &[u8]) -> (Vec<Entry>, String) {
+fn decode_log_with_stop_reason(log: &[u8]) -> (Vec<Entry>, String) {
     let (mut entries, mut rest) = (Vec::new(), log);
     let why = loop {
         let at = log.len() - rest.len();

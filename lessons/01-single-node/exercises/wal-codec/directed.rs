@@ -1,7 +1,7 @@
 //! Directed tests for the WAL codec exercise.
 
 use super::{Entry, ZEROS_MAX, check_codec_result, encode_log, entry_to_value, put_entry};
-use crate::check::{DirectedRule, rule};
+use crate::check::{DirectedRule, directed_rule};
 use crate::{Step, call};
 
 /// Returns a put, a delete, an empty value, and a put whose bytes aren't valid text.
@@ -27,23 +27,23 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         replay_case(&log)
     };
     vec![
-        rule(
+        directed_rule(
             "Puts, deletes and empty values each have their own frame",
             check_codec_result,
             sample_entries().map(|entry| vec![call!("encode", entry_to_value(&entry))]),
         ),
-        rule(
+        directed_rule(
             "A log that is cut at any byte keeps its complete frames",
             check_codec_result,
             (0..=intact.len()).map(|len| replay_case(&intact[..len])),
         ),
-        rule(
+        directed_rule(
             "Zero bytes after the last frame are ignored",
             check_codec_result,
             [1, 11, 12, 13, ZEROS_MAX].map(padded),
         ),
         // The highest bit makes a size negative.
-        rule(
+        directed_rule(
             "A flipped bit in any byte stops the replay at its frame",
             check_codec_result,
             (0..intact.len()).flat_map(|at| [flipped(at, 0x01), flipped(at, 0x80)]),

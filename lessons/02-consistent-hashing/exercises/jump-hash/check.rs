@@ -51,7 +51,7 @@ fn examples() -> Vec<Example> {
     .into()
 }
 
-fn parse_arguments(step: &Step) -> Option<(u64, u32)> {
+fn parse_key_and_bucket_count(step: &Step) -> Option<(u64, u32)> {
     let [key, buckets] = step.with.as_slice() else {
         return None;
     };
@@ -61,7 +61,8 @@ fn parse_arguments(step: &Step) -> Option<(u64, u32)> {
 
 fn is_valid_case(steps: &[Step]) -> bool {
     steps.iter().all(|step| {
-        parse_arguments(step).is_some_and(|(_, buckets)| (1..=BUCKETS_MAX).contains(&buckets))
+        parse_key_and_bucket_count(step)
+            .is_some_and(|(_, buckets)| (1..=BUCKETS_MAX).contains(&buckets))
     })
 }
 
@@ -83,10 +84,10 @@ fn generate_lookup(rng: &mut Rng) -> Vec<Step> {
 }
 
 /// Returns the key, bucket count and result of the last call, or an error if the result is out of range.
-fn parse_last_call(done: &[Done]) -> Result<Option<(u64, u32, u32)>, Wrong> {
+fn last_key_count_and_bucket(done: &[Done]) -> Result<Option<(u64, u32, u32)>, Wrong> {
     let Some((last, (key, buckets))) = done
         .last()
-        .and_then(|last| Some((last, parse_arguments(&last.step)?)))
+        .and_then(|last| Some((last, parse_key_and_bucket_count(&last.step)?)))
     else {
         return Ok(None);
     };
@@ -104,13 +105,14 @@ fn parse_last_call(done: &[Done]) -> Result<Option<(u64, u32, u32)>, Wrong> {
 }
 
 fn check_minimal_movement(done: &[Done]) -> Result<(), Wrong> {
-    let Some((key, buckets, bucket)) = parse_last_call(done)? else {
+    let Some((key, buckets, bucket)) = last_key_count_and_bucket(done)? else {
         return Ok(());
     };
     for earlier in &done[..done.len() - 1] {
-        let (Some((other, fewer)), Some(before)) =
-            (parse_arguments(&earlier.step), earlier.answer.int())
-        else {
+        let (Some((other, fewer)), Some(before)) = (
+            parse_key_and_bucket_count(&earlier.step),
+            earlier.answer.int(),
+        ) else {
             continue;
         };
         let is_new = bucket >= fewer;
@@ -125,7 +127,7 @@ fn check_minimal_movement(done: &[Done]) -> Result<(), Wrong> {
 }
 
 fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
-    let Some((key, buckets, bucket)) = parse_last_call(done)? else {
+    let Some((key, buckets, bucket)) = last_key_count_and_bucket(done)? else {
         return Ok(());
     };
     let expected = jump_hash(key, buckets);

@@ -49,7 +49,7 @@ fn examples() -> Vec<Example> {
     }
 }
 
-fn parse_arguments(step: &Step) -> Option<(Vec<&str>, Vec<&str>)> {
+fn parse_owners_and_nodes(step: &Step) -> Option<(Vec<&str>, Vec<&str>)> {
     match step.with.as_slice() {
         [owners, nodes] => Some((owners.texts()?, nodes.texts()?)),
         _ => None,
@@ -59,7 +59,7 @@ fn parse_arguments(step: &Step) -> Option<(Vec<&str>, Vec<&str>)> {
 fn is_valid_case(steps: &[Step]) -> bool {
     let is_name = |name: &&str| (1..=NAMES).any(|id| format!("n{id}") == **name);
     steps.iter().all(|step| {
-        parse_arguments(step).is_some_and(|(owners, nodes)| {
+        parse_owners_and_nodes(step).is_some_and(|(owners, nodes)| {
             let distinct: BTreeSet<&str> = nodes.iter().copied().collect();
             (1..=PARTITIONS_MAX as usize).contains(&owners.len())
                 && (1..=NODES_MAX as usize).contains(&nodes.len())
@@ -118,17 +118,17 @@ fn generate_membership_change(rng: &mut Rng) -> Vec<Step> {
 // Property checks, which validate the results of the learner's code.
 
 /// A valid plan, with the owner of each partition before and after the moves.
-struct Planned<'a> {
+struct ValidatedMovePlan<'a> {
     owners: Vec<&'a str>,
     nodes: Vec<&'a str>,
     after: Vec<&'a str>,
     moves: usize,
 }
 
-fn parse_plan(done: &[Done]) -> Result<Option<Planned<'_>>, Wrong> {
+fn parse_plan(done: &[Done]) -> Result<Option<ValidatedMovePlan<'_>>, Wrong> {
     let Some((last, (owners, nodes))) = done
         .last()
-        .and_then(|last| Some((last, parse_arguments(&last.step)?)))
+        .and_then(|last| Some((last, parse_owners_and_nodes(&last.step)?)))
     else {
         return Ok(None);
     };
@@ -167,7 +167,7 @@ fn parse_plan(done: &[Done]) -> Result<Option<Planned<'_>>, Wrong> {
         };
         (after[place], before) = (taker, Some(place));
     }
-    Ok(Some(Planned {
+    Ok(Some(ValidatedMovePlan {
         owners,
         nodes,
         after,
@@ -230,7 +230,7 @@ fn check_fewest_moves(done: &[Done]) -> Result<(), Wrong> {
         plan.owners.len() / plan.nodes.len(),
         plan.owners.len() % plan.nodes.len(),
     );
-    let held = partitions_per_node(&plan);
+    let held = partition_counts_before_moves(&plan);
     let stay: usize = held.values().map(|held| low.min(*held)).sum();
     let one_more = held
         .values()
@@ -248,13 +248,13 @@ fn check_fewest_moves(done: &[Done]) -> Result<(), Wrong> {
 }
 
 /// Returns the number of partitions that each node owned before the moves.
-fn partitions_per_node<'a>(plan: &Planned<'a>) -> BTreeMap<&'a str, usize> {
+fn partition_counts_before_moves<'a>(plan: &ValidatedMovePlan<'a>) -> BTreeMap<&'a str, usize> {
     let held = |node: &&str| plan.owners.iter().filter(|owner| *owner == node).count();
     plan.nodes.iter().map(|node| (*node, held(node))).collect()
 }
 
-fn too_many_moves_error(plan: &Planned<'_>, enough: &str) -> Wrong {
-    let held: Vec<String> = partitions_per_node(plan)
+fn too_many_moves_error(plan: &ValidatedMovePlan<'_>, enough: &str) -> Wrong {
+    let held: Vec<String> = partition_counts_before_moves(plan)
         .iter()
         .map(|(node, held)| format!("{held} on {node}"))
         .collect();
@@ -284,7 +284,7 @@ fn engine_partitions<'a>(nodes: impl Iterator<Item = &'a str>, count: u64) -> Op
 
 /// Returns the number of partitions that the engine moves for this change. Returns `None` unless the initial assignment
 /// matches the engine's and exactly one node joined or left.
-fn engine_move_count(plan: &Planned<'_>) -> Option<usize> {
+fn engine_move_count(plan: &ValidatedMovePlan<'_>) -> Option<usize> {
     let former: BTreeSet<&str> = plan.owners.iter().copied().collect();
     let nodes: BTreeSet<&str> = plan.nodes.iter().copied().collect();
     let before = engine_partitions(former.iter().copied(), plan.owners.len() as u64)?;

@@ -1,7 +1,7 @@
 //! Directed tests for the rebalancing exercise.
 
 use super::{check_balanced, check_fewest_moves};
-use crate::check::{DirectedRule, rule};
+use crate::check::{DirectedRule, directed_rule};
 use crate::{Done, Step, Wrong, call};
 
 /// Each digit is a node's number: `plan("112", "21")` has the owners n1, n1 and n2, and the nodes n2 and n1.
@@ -17,7 +17,7 @@ fn check_balanced_and_minimal(done: &[Done]) -> Result<(), Wrong> {
 
 pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
-        rule(
+        directed_rule(
             "No partition stays on a node that has left",
             check_balanced_and_minimal,
             [
@@ -26,7 +26,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 plan_case("9", "321"),
             ],
         ),
-        rule(
+        directed_rule(
             "No node ends below or above its fair share",
             check_balanced_and_minimal,
             [
@@ -36,7 +36,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 plan_case("111", "1234"),
             ],
         ),
-        rule(
+        directed_rule(
             "The extra partitions stay on nodes that already have them",
             check_balanced_and_minimal,
             [
@@ -48,7 +48,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 plan_case("3", "1234"),
             ],
         ),
-        rule(
+        directed_rule(
             "The moves are sorted by partition number",
             check_balanced_and_minimal,
             [

@@ -82,7 +82,7 @@ fn examples() -> Vec<Example> {
         ),
     ]
     .map(|(name, mut steps, asked)| {
-        let expected = engine_preference_list(&members_after_steps(&steps), &asked).into();
+        let expected = engine_preference_list(&member_weights_after_steps(&steps), &asked).into();
         steps.push(asked);
         Example {
             name,
@@ -94,7 +94,7 @@ fn examples() -> Vec<Example> {
 }
 
 /// Returns the ring's members and their weights after `steps`.
-fn members_after_steps(steps: &[Step]) -> BTreeMap<&str, i128> {
+fn member_weights_after_steps(steps: &[Step]) -> BTreeMap<&str, i128> {
     let mut members = BTreeMap::new();
     for step in steps {
         let Some(node) = step.with.first().and_then(Value::text) else {
@@ -120,7 +120,7 @@ fn is_valid_case(steps: &[Step]) -> bool {
     };
     steps.first() == Some(&call!("new"))
         && (1..steps.len()).all(|at| {
-            let (before, step) = (members_after_steps(&steps[..at]), &steps[at]);
+            let (before, step) = (member_weights_after_steps(&steps[..at]), &steps[at]);
             match (step.method, step.with.as_slice()) {
                 ("add", [node, weight @ ..]) => {
                     let is_weight = |weight: &Value| {
@@ -134,9 +134,11 @@ fn is_valid_case(steps: &[Step]) -> bool {
                 ("preference_list", [Value::Bytes(key), n, zones @ ..]) => {
                     key.len() <= KEY_BYTES_MAX
                         && n.int().is_some_and(|n| (1..=9).contains(&n))
-                        && zones
-                            .iter()
-                            .all(|_| before.keys().all(|node| zone_of(step, node).is_some()))
+                        && zones.iter().all(|_| {
+                            before
+                                .keys()
+                                .all(|node| zone_for_node(step, node).is_some())
+                        })
                 }
                 _ => false,
             }
@@ -145,7 +147,7 @@ fn is_valid_case(steps: &[Step]) -> bool {
 
 /// Returns the zone that a `preference_list` call assigns to `node`. If the call has no zone map, each node is its own
 /// zone.
-fn zone_of<'a>(asked: &'a Step, node: &'a str) -> Option<&'a str> {
+fn zone_for_node<'a>(asked: &'a Step, node: &'a str) -> Option<&'a str> {
     match asked.with.get(2) {
         None => Some(node),
         Some(Value::Lookup(zones)) => {
@@ -166,8 +168,8 @@ fn random_key(rng: &mut Rng) -> Vec<u8> {
     }
 }
 
-fn push_join(rng: &mut Rng, steps: &mut Vec<Step>) {
-    let known = members_after_steps(steps);
+fn push_random_join(rng: &mut Rng, steps: &mut Vec<Step>) {
+    let known = member_weights_after_steps(steps);
     let free: Vec<String> = (1..=NODES)
         .map(|id| format!("n{id}"))
         .filter(|node| !known.contains_key(node.as_str()))
@@ -181,8 +183,8 @@ fn push_join(rng: &mut Rng, steps: &mut Vec<Step>) {
     }
 }
 
-fn push_leave(rng: &mut Rng, steps: &mut Vec<Step>) {
-    let known: Vec<String> = members_after_steps(steps)
+fn push_random_leave(rng: &mut Rng, steps: &mut Vec<Step>) {
+    let known: Vec<String> = member_weights_after_steps(steps)
         .into_keys()
         .map(str::to_owned)
         .collect();
@@ -191,7 +193,7 @@ fn push_leave(rng: &mut Rng, steps: &mut Vec<Step>) {
     }
 }
 
-fn push_lookup(rng: &mut Rng, steps: &mut Vec<Step>) {
+fn push_random_lookup(rng: &mut Rng, steps: &mut Vec<Step>) {
     let mut asked = call!(
         "preference_list",
         random_key(rng).as_slice(),
@@ -210,13 +212,13 @@ fn push_lookup(rng: &mut Rng, steps: &mut Vec<Step>) {
 fn random_steps(rng: &mut Rng) -> Vec<Step> {
     let mut steps = vec![call!("new")];
     for _ in 0..rng.between(1, 5) {
-        push_join(rng, &mut steps);
+        push_random_join(rng, &mut steps);
     }
     for _ in 0..12 {
         match rng.below(6) {
-            0 => push_join(rng, &mut steps),
-            1 => push_leave(rng, &mut steps),
-            _ => push_lookup(rng, &mut steps),
+            0 => push_random_join(rng, &mut steps),
+            1 => push_random_leave(rng, &mut steps),
+            _ => push_random_lookup(rng, &mut steps),
         }
     }
     steps
@@ -226,15 +228,15 @@ fn random_steps(rng: &mut Rng) -> Vec<Step> {
 fn generate_membership_change(rng: &mut Rng) -> Vec<Step> {
     let mut steps = vec![call!("new")];
     for _ in 0..rng.between(2, 6) {
-        push_join(rng, &mut steps);
+        push_random_join(rng, &mut steps);
     }
     let asked: Vec<Step> = (0..12)
         .map(|_| call!("preference_list", random_key(rng).as_slice(), 1))
         .collect();
     steps.extend_from_slice(&asked);
     match rng.below(2) {
-        0 => push_join(rng, &mut steps),
-        _ => push_leave(rng, &mut steps),
+        0 => push_random_join(rng, &mut steps),
+        _ => push_random_leave(rng, &mut steps),
     }
     steps.extend(asked);
     steps
@@ -243,7 +245,7 @@ fn generate_membership_change(rng: &mut Rng) -> Vec<Step> {
 // Property checks, which validate the results of the learner's code.
 
 /// If the last call was `preference_list`, returns the earlier steps, that call and its result.
-fn last_lookup(done: &[Done]) -> Option<(Vec<Step>, &Step, &Value)> {
+fn split_at_last_lookup(done: &[Done]) -> Option<(Vec<Step>, &Step, &Value)> {
     let (last, before) = done.split_last()?;
     let steps = before.iter().map(|done| done.step.clone()).collect();
     (last.step.method == "preference_list").then_some((steps, &last.step, &last.answer))
@@ -256,10 +258,10 @@ fn parse_node_list(answer: &Value) -> Result<Vec<&str>, Wrong> {
 }
 
 fn check_distinct_members(done: &[Done]) -> Result<(), Wrong> {
-    let Some((steps, asked, answer)) = last_lookup(done) else {
+    let Some((steps, asked, answer)) = split_at_last_lookup(done) else {
         return Ok(());
     };
-    let (list, members) = (parse_node_list(answer)?, members_after_steps(&steps));
+    let (list, members) = (parse_node_list(answer)?, member_weights_after_steps(&steps));
     for (at, node) in list.iter().enumerate() {
         if !members.contains_key(node) {
             return Err(Wrong::rule(format!(
@@ -285,7 +287,7 @@ fn check_distinct_members(done: &[Done]) -> Result<(), Wrong> {
 }
 
 fn check_minimal_movement(done: &[Done]) -> Result<(), Wrong> {
-    let Some((steps, asked, answer)) = last_lookup(done) else {
+    let Some((steps, asked, answer)) = split_at_last_lookup(done) else {
         return Ok(());
     };
     let Some(earlier) = done[..done.len() - 1]
@@ -297,8 +299,8 @@ fn check_minimal_movement(done: &[Done]) -> Result<(), Wrong> {
     // A node that has left must not be listed, even if an earlier list contained it.
     check_distinct_members(done)?;
     let (before, after) = (
-        members_after_steps(&steps[..earlier]),
-        members_after_steps(&steps),
+        member_weights_after_steps(&steps[..earlier]),
+        member_weights_after_steps(&steps),
     );
     let (old, new) = (
         parse_node_list(&done[earlier].answer)?,
@@ -335,11 +337,11 @@ fn check_minimal_movement(done: &[Done]) -> Result<(), Wrong> {
 }
 
 fn check_zone_spread(done: &[Done]) -> Result<(), Wrong> {
-    let Some((steps, asked, answer)) = last_lookup(done) else {
+    let Some((steps, asked, answer)) = split_at_last_lookup(done) else {
         return Ok(());
     };
-    let (list, members) = (parse_node_list(answer)?, members_after_steps(&steps));
-    let zone = |node: &str| zone_of(asked, node).map(str::to_owned);
+    let (list, members) = (parse_node_list(answer)?, member_weights_after_steps(&steps));
+    let zone = |node: &str| zone_for_node(asked, node).map(str::to_owned);
     for (at, node) in list.iter().enumerate() {
         let used: Vec<_> = list[..at].iter().map(|node| zone(node)).collect();
         let left = members.keys().find(|other| !used.contains(&zone(other)));
@@ -354,10 +356,10 @@ fn check_zone_spread(done: &[Done]) -> Result<(), Wrong> {
 }
 
 fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
-    let Some((steps, asked, answer)) = last_lookup(done) else {
+    let Some((steps, asked, answer)) = split_at_last_lookup(done) else {
         return Ok(());
     };
-    let members = members_after_steps(&steps);
+    let members = member_weights_after_steps(&steps);
     let expected = Value::from(engine_preference_list(&members, asked));
     if *answer == expected {
         return Ok(());
@@ -408,7 +410,7 @@ fn engine_ring(members: &BTreeMap<&str, i128>, asked: &Step) -> Option<Ring> {
     let (mut list, mut tokens) = (Vec::new(), Vec::new());
     for (name, weight) in members {
         let node: NodeId = name.parse().ok()?;
-        let zone = zone_of(asked, name)?;
+        let zone = zone_for_node(asked, name)?;
         let known = zones.iter().position(|known| *known == zone);
         let place = known.unwrap_or_else(|| {
             zones.push(zone);

@@ -1,7 +1,7 @@
 //! Directed tests for the hash ring exercise.
 
 use super::check_against_engine;
-use crate::check::{DirectedRule, rule, steps};
+use crate::check::{DirectedRule, directed_rule, steps};
 use crate::{Step, Value, call};
 
 /// Runs `setup`, and then looks up the position of each token. A token that is missing sends its key to the next one.
@@ -42,17 +42,17 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         lookups_at_tokens([before, change].concat(), "n1", &edges(3))
     };
     vec![
-        rule(
+        directed_rule(
             "A node has 64 tokens per unit of weight, numbered from 0",
             check_against_engine,
             (1..=4).map(|weight| lookups_at_tokens(five_node_ring(weight), "n1", &edges(weight))),
         ),
-        rule(
+        directed_rule(
             "The default weight is 1",
             check_against_engine,
             ["n2", "n4"].map(|node| lookups_at_tokens(five_node_ring(1), node, &edges(1))),
         ),
-        rule(
+        directed_rule(
             "Lookups reflect every node that joins or leaves",
             check_against_engine,
             [
@@ -63,12 +63,12 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 steps![new(), add("n1"), remove("n1"), preference_list(b"", 1)],
             ],
         ),
-        rule(
+        directed_rule(
             "A list doesn't depend on the lookups before it",
             check_against_engine,
             [lookups_at_tokens(five_node_ring(1), "n1", &[0; 70])],
         ),
-        rule(
+        directed_rule(
             "Skipped nodes come last, in the order of the walk",
             check_against_engine,
             ["aaaaa", "aaaab", "aabbc", "ababa"].map(zoned_lookups),

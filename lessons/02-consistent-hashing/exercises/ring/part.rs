@@ -54,7 +54,7 @@ impl OwnParts for Rings {
         Some(Arc::new(LearnerRing {
             node,
             members: Rendezvous::new(members.to_vec()).ok()?,
-            ring: self.stage.object(steps),
+            ring: self.stage.create_object(steps),
             stage: self.stage.clone(),
             lists: Arc::clone(&self.lists),
             known: Mutex::default(),
@@ -111,7 +111,7 @@ impl LearnerRing {
         };
         let list = self
             .ring
-            .ask(call!("preference_list", key, copies, zones), read)?;
+            .call_read_only(call!("preference_list", key, copies, zones), read)?;
         self.check_lookup_consistency(key, copies, &list);
         Some(list)
     }
@@ -126,7 +126,7 @@ impl LearnerRing {
             .entry(asked)
             .or_insert_with(|| (self.node, list.to_vec()));
         if listed != list {
-            self.stage.remark(|| {
+            self.stage.record_diagnostic(|| {
                 let other = match *first == self.node {
                     true => "the same ring later returned".to_owned(),
                     false => format!("the ring on {} returned", self.node),
@@ -149,7 +149,7 @@ impl LearnerRing {
         Box::new(Self {
             node: self.node,
             members,
-            ring: self.stage.object(steps),
+            ring: self.stage.create_object(steps),
             stage: self.stage.clone(),
             lists: Arc::clone(&self.lists),
             known: Mutex::default(),

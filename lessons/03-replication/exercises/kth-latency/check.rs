@@ -60,7 +60,7 @@ fn parse_arguments(step: &Step) -> Option<LatencyQuery> {
 
 impl LatencyQuery {
     /// Returns the probability that at least k replicas respond within `ms`, by summing over every subset of replicas.
-    fn probability_within(&self, ms: i128) -> f64 {
+    fn quorum_probability_within(&self, ms: i128) -> f64 {
         let quick = |one: &Vec<i128>| {
             one.iter().filter(|latency| **latency <= ms).count() as f64 / one.len() as f64
         };
@@ -116,7 +116,7 @@ fn is_valid_case(steps: &[Step]) -> bool {
                 && asked
                     .distinct_latencies()
                     .iter()
-                    .all(|ms| (asked.probability_within(*ms) - asked.q).abs() > ROUNDING)
+                    .all(|ms| (asked.quorum_probability_within(*ms) - asked.q).abs() > ROUNDING)
         })
     })
 }
@@ -156,7 +156,7 @@ fn generate_request(rng: &mut Rng, replicas_max: usize, samples_max: usize) -> V
 // Property checks, which validate the results of the learner's code.
 
 /// Returns the arguments and result of the last call, or an error if the result is not one of the samples.
-fn parse_last_call(done: &[Done]) -> Result<Option<(LatencyQuery, i128)>, Wrong> {
+fn last_query_and_latency(done: &[Done]) -> Result<Option<(LatencyQuery, i128)>, Wrong> {
     let Some((last, asked)) = done
         .last()
         .and_then(|last| Some((last, parse_arguments(&last.step)?)))
@@ -176,7 +176,7 @@ fn parse_last_call(done: &[Done]) -> Result<Option<(LatencyQuery, i128)>, Wrong>
 }
 
 fn check_against_enumeration(done: &[Done]) -> Result<(), Wrong> {
-    let Some((asked, ms)) = parse_last_call(done)? else {
+    let Some((asked, ms)) = last_query_and_latency(done)? else {
         return Ok(());
     };
     let all = asked.combination_count();
@@ -210,7 +210,7 @@ fn check_against_enumeration(done: &[Done]) -> Result<(), Wrong> {
 }
 
 fn check_against_simulation(done: &[Done]) -> Result<(), Wrong> {
-    let Some((asked, ms)) = parse_last_call(done)? else {
+    let Some((asked, ms)) = last_query_and_latency(done)? else {
         return Ok(());
     };
     let mut rng = Rng::from_seed(1);

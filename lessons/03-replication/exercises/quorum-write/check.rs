@@ -95,7 +95,7 @@ fn is_valid_case(steps: &[Step]) -> bool {
     })
 }
 
-fn write_step(replicas: &[(&str, i128, &str)], w: usize, timeout_ms: i128) -> Step {
+fn quorum_write_step(replicas: &[(&str, i128, &str)], w: usize, timeout_ms: i128) -> Step {
     let replica =
         |(name, ms, state): &(&str, i128, &str)| record!("Replica", *name, *ms as i64, *state);
     let replicas: Vec<Value> = replicas.iter().map(replica).collect();
@@ -106,7 +106,7 @@ fn examples() -> Vec<Example> {
     [
         (
             "The write succeeds at 6 ms with acks from n1 and n3, and reaches n2 later",
-            write_step(
+            quorum_write_step(
                 &[("n1", 1, "well"), ("n2", 25, "well"), ("n3", 3, "well")],
                 2,
                 99,
@@ -114,7 +114,7 @@ fn examples() -> Vec<Example> {
         ),
         (
             "With n2 down, the write succeeds at 8 ms with acks from n3 and n1",
-            write_step(
+            quorum_write_step(
                 &[("n1", 4, "well"), ("n2", 1, "dead"), ("n3", 2, "well")],
                 2,
                 99,
@@ -122,7 +122,7 @@ fn examples() -> Vec<Example> {
         ),
         (
             "The write times out at 99 ms with one ack, but still reaches n2",
-            write_step(
+            quorum_write_step(
                 &[("n1", 1, "well"), ("n2", 60, "well"), ("n3", 1, "dead")],
                 2,
                 99,
@@ -130,7 +130,7 @@ fn examples() -> Vec<Example> {
         ),
         (
             "Both replicas reject the write, so it returns unavailable at 4 ms",
-            write_step(&[("n1", 1, "full"), ("n2", 2, "full")], 1, 99),
+            quorum_write_step(&[("n1", 1, "full"), ("n2", 2, "full")], 1, 99),
         ),
     ]
     .map(|(name, step)| Example {
@@ -173,7 +173,7 @@ fn random_steps(rng: &mut Rng, ill: f64) -> Vec<Step> {
         true => 2 * rng.between(20, 99) + 1,
         false => 199,
     };
-    vec![write_step(
+    vec![quorum_write_step(
         &replicas,
         1 + rng.index(count),
         i128::from(timeout_ms),

@@ -100,7 +100,7 @@ pub(super) const CHECKS: Checks = Checks {
             new(5), time_out(), tick(4), request_vote_reply("n2", 1, true), request_vote_reply("n3", 1, false), tick(4),
             request_vote_reply("n2", 1, true), request_vote_reply("n4", 1, false), tick(3),
         ] => matches_model;
-        "Each timeout is random, and comes from the node's generator": same_seed_steps() => has_random_timeouts;
+        "Each timeout is random, and comes from the node's generator": same_seed_steps() => check_timeouts_are_random;
     },
     adapters: raft_adapters!(),
 };
@@ -168,7 +168,7 @@ fn same_seed_steps() -> Vec<Step> {
     one(1).chain(one(2)).collect()
 }
 
-fn has_random_timeouts(done: &[Done]) -> Result<(), Wrong> {
+fn check_timeouts_are_random(done: &[Done]) -> Result<(), Wrong> {
     let measured = done.iter().filter(|one| one.step.method == "timeouts");
     let measured: Vec<&[Value]> = measured.filter_map(|one| one.answer.items()).collect();
     let is_early = |ticks: &Value| ticks.int() < Some(model::TIMEOUT_TICKS_MIN.into());

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use super::super::raft::{final_status, int_argument, parse_actions, peer_names, sender};
-use crate::whole::raft::{ReportedAction, ReportedEntry, ReportedRole, entries_text};
+use crate::whole::raft::{ReportedAction, ReportedEntry, ReportedRole, format_entries};
 use crate::{Done, Step, Value, Wrong};
 
 use ReportedRole::{Candidate, Follower, Leader};
@@ -156,7 +156,7 @@ impl ReplicationModel {
             None => Some(format!(
                 "Rule 2, the consistency check: n1's log is {}, so it has no entry at index {prev}. Accepting the \
                  request would violate Log Matching.",
-                entries_text(&self.log)
+                format_entries(&self.log)
             )),
             Some(own) if own != prev_term => {
                 duties.may_keep = usize::try_from(prev - 1).ok();
@@ -189,7 +189,7 @@ impl ReplicationModel {
             "Rule 3: nothing in this request conflicts with n1's log, which was {}, so n1 must only add the entries \
              that it lacks. A request can be late or duplicated. Deleting an acknowledged entry can violate Leader \
              Completeness.",
-            entries_text(&self.log)
+            format_entries(&self.log)
         );
         for (index, entry) in (prev + 1..).zip(new) {
             match self.term_at(index) {
@@ -361,7 +361,7 @@ impl ReplicationModel {
         if duties.may_keep == Some(self.disk.len()) {
             self.log.truncate(self.disk.len());
         }
-        let (disk, log) = (entries_text(&self.disk), entries_text(&self.log));
+        let (disk, log) = (format_entries(&self.disk), format_entries(&self.log));
         if self.disk != self.log {
             let unsaved = match self.disk == before {
                 true => " The saved log didn't change. If `log` did, call `persist()` (rule 12).",
@@ -506,7 +506,7 @@ impl ReplicationModel {
                 "Rule 8: n1's request to {to} has a `prev_log_index` of {prev}. It must then have term {}, a \
                  `prev_log_term` of {prev_term}, the entries {} (as command@term), and a `leader_commit` of {}.",
                 self.term,
-                entries_text(&batch),
+                format_entries(&batch),
                 self.commit
             ));
         }

@@ -27,14 +27,14 @@ const VALUE_CHARS_MAX: usize = 8;
 
 /// A replica's reply to a read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Held<'a> {
+struct ReplicaReadReply<'a> {
     node: &'a str,
     time: i128,
     writer: &'a str,
     value: Option<&'a str>,
 }
 
-impl<'a> Held<'a> {
+impl<'a> ReplicaReadReply<'a> {
     fn from_value(value: &'a Value) -> Option<Self> {
         let [node, time, writer, value] = value.items()? else {
             return None;
@@ -51,7 +51,7 @@ impl<'a> Held<'a> {
         })
     }
 
-    fn write_id(&self) -> (i128, &'a str) {
+    fn timestamp_and_writer(&self) -> (i128, &'a str) {
         (self.time, self.writer)
     }
 
@@ -109,18 +109,22 @@ fn examples() -> Vec<Example> {
 }
 
 /// Extracts the replies and the read quorum `r` from a call.
-fn parse_arguments(step: &Step) -> Option<(Vec<Held<'_>>, usize)> {
+fn parse_replies_and_quorum(step: &Step) -> Option<(Vec<ReplicaReadReply<'_>>, usize)> {
     let [replies, r] = step.with.as_slice() else {
         return None;
     };
-    let replies: Option<Vec<Held<'_>>> = replies.items()?.iter().map(Held::from_value).collect();
+    let replies: Option<Vec<ReplicaReadReply<'_>>> = replies
+        .items()?
+        .iter()
+        .map(ReplicaReadReply::from_value)
+        .collect();
     Some((replies?, usize::try_from(r.int()?).ok()?))
 }
 
 fn is_valid_case(steps: &[Step]) -> bool {
     let is_node = |name: &str| (1..=REPLICAS).any(|id| format!("n{id}") == name);
     steps.iter().all(|step| {
-        let Some((replies, r)) = parse_arguments(step) else {
+        let Some((replies, r)) = parse_replies_and_quorum(step) else {
             return false;
         };
         let mut nodes: Vec<&str> = replies.iter().map(|held| held.node).collect();
@@ -135,7 +139,9 @@ fn is_valid_case(steps: &[Step]) -> bool {
                     time => (1..=TIME_MAX).contains(&time) && is_node(held.writer),
                 };
                 // All replicas that have the same write must have the same value.
-                let value = *writes.entry(held.write_id()).or_insert(held.value);
+                let value = *writes
+                    .entry(held.timestamp_and_writer())
+                    .or_insert(held.value);
                 is_node(held.node)
                     && is_write
                     && value == held.value
@@ -168,9 +174,17 @@ fn generate_replies(rng: &mut Rng) -> Vec<Step> {
 /// Returns the last call's replies and `r`, and the value and repairs in the learner's plan. Returns `None` if the
 /// learner correctly reported no quorum.
 #[expect(clippy::type_complexity, reason = "it is taken apart at once")]
-fn parse_last_call(
+fn parse_last_read_and_plan(
     done: &[Done],
-) -> Result<Option<(Vec<Held<'_>>, usize, Option<&str>, Vec<Held<'_>>)>, Wrong> {
+) -> Result<
+    Option<(
+        Vec<ReplicaReadReply<'_>>,
+        usize,
+        Option<&str>,
+        Vec<ReplicaReadReply<'_>>,
+    )>,
+    Wrong,
+> {
     let shape = || {
         Wrong::rule(
             "`resolve_read` must return a `ReadPlan` whose `repair` list has one `Held` for each stale \
@@ -179,7 +193,7 @@ fn parse_last_call(
     };
     let Some((last, (replies, r))) = done
         .last()
-        .and_then(|last| Some((last, parse_arguments(&last.step)?)))
+        .and_then(|last| Some((last, parse_replies_and_quorum(&last.step)?)))
     else {
         return Ok(None);
     };
@@ -205,14 +219,14 @@ fn parse_last_call(
     let Some([value, repair]) = last.answer.items() else {
         return Err(shape());
     };
-    let repair: Option<Vec<Held<'_>>> = repair
+    let repair: Option<Vec<ReplicaReadReply<'_>>> = repair
         .items()
-        .and_then(|all| all.iter().map(Held::from_value).collect());
+        .and_then(|all| all.iter().map(ReplicaReadReply::from_value).collect());
     Ok(Some((replies, r, value.text(), repair.ok_or_else(shape)?)))
 }
 
 fn check_replicas_converge(done: &[Done]) -> Result<(), Wrong> {
-    let Some((replies, _, _, repair)) = parse_last_call(done)? else {
+    let Some((replies, _, _, repair)) = parse_last_read_and_plan(done)? else {
         return Ok(());
     };
     let mut after = replies.clone();
@@ -223,7 +237,7 @@ fn check_replicas_converge(done: &[Done]) -> Result<(), Wrong> {
                 sent.node
             )));
         };
-        if held.write_id() == sent.write_id() {
+        if held.timestamp_and_writer() == sent.timestamp_and_writer() {
             return Err(Wrong::rule(format!(
                 "{} doesn't need this repair, because it already has {}.",
                 sent.node,
@@ -234,7 +248,7 @@ fn check_replicas_converge(done: &[Done]) -> Result<(), Wrong> {
     }
     let differs = after
         .iter()
-        .find(|held| held.write_id() != after[0].write_id());
+        .find(|held| held.timestamp_and_writer() != after[0].timestamp_and_writer());
     match differs {
         Some(other) => Err(Wrong::rule(format!(
             "The replicas still disagree after the repair: {} has {}, but {} has {}.",
@@ -248,7 +262,7 @@ fn check_replicas_converge(done: &[Done]) -> Result<(), Wrong> {
 }
 
 fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
-    let Some((replies, r, value, repair)) = parse_last_call(done)? else {
+    let Some((replies, r, value, repair)) = parse_last_read_and_plan(done)? else {
         return Ok(());
     };
     let (answer, newest) = (merge_replies(&replies[..r]), merge_replies(&replies));
@@ -258,28 +272,28 @@ fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
     let write = replies
         .iter()
         .find(|held| winning_timestamp(&to_engine_cell(held)) == winning_timestamp(&newest));
-    let expected: Vec<Held<'_>> = stale
+    let expected: Vec<ReplicaReadReply<'_>> = stale
         .filter_map(|held| {
-            Some(Held {
+            Some(ReplicaReadReply {
                 node: held.node,
                 ..*write?
             })
         })
         .collect();
     let shown = answer
-        .shown()
+        .deduplicated_versions()
         .find_map(|(_, version)| version.value.clone());
     let shown = shown.map(|value| String::from_utf8_lossy(&value).into_owned());
     if value == shown.as_deref() && repair == expected {
         return Ok(());
     }
-    let among = |replies: &[Held<'_>], cell: &Cell| {
+    let among = |replies: &[ReplicaReadReply<'_>], cell: &Cell| {
         let write = replies
             .iter()
             .find(|held| winning_timestamp(&self::to_engine_cell(held)) == winning_timestamp(cell));
-        write.map_or(String::new(), Held::describe)
+        write.map_or(String::new(), ReplicaReadReply::describe)
     };
-    let ties = |one: &Held<'_>| {
+    let ties = |one: &ReplicaReadReply<'_>| {
         let mut others = replies.iter();
         others.any(|other| other.time == one.time && other.writer != one.writer)
     };
@@ -304,7 +318,7 @@ fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
 // Reference results, computed with the engine's `Cell` type.
 
 /// Builds the cell of a replica that holds one write and has seen all earlier writes by the same writer.
-fn to_engine_cell(held: &Held<'_>) -> Cell {
+fn to_engine_cell(held: &ReplicaReadReply<'_>) -> Cell {
     let mut cell = Cell::default();
     let Ok(node) = held.writer.parse::<NodeId>() else {
         return cell;
@@ -328,7 +342,7 @@ fn to_engine_cell(held: &Held<'_>) -> Cell {
     cell
 }
 
-fn merge_replies(replies: &[Held<'_>]) -> Cell {
+fn merge_replies(replies: &[ReplicaReadReply<'_>]) -> Cell {
     let mut merged = Cell::default();
     for held in replies {
         merged.merge(&to_engine_cell(held), &KeepLatest);
@@ -338,5 +352,7 @@ fn merge_replies(replies: &[Held<'_>]) -> Cell {
 
 /// Returns the timestamp of the cell's winning write.
 fn winning_timestamp(cell: &Cell) -> Option<Stamp> {
-    cell.shown().map(|(_, version)| version.stamp).max()
+    cell.deduplicated_versions()
+        .map(|(_, version)| version.stamp)
+        .max()
 }

@@ -1,7 +1,7 @@
 //! Directed tests for the read repair exercise.
 
 use super::{check_against_engine, reply_record};
-use crate::check::{DirectedRule, rule};
+use crate::check::{DirectedRule, directed_rule};
 use crate::{Step, Value, call};
 
 /// A timestamp, a writer and a value.
@@ -32,22 +32,22 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     let (milk, eggs, tea) = (Some("milk"), Some("eggs"), Some("tea"));
     let unseen = (0, "", None);
     vec![
-        rule(
+        directed_rule(
             "The higher timestamp wins, whoever the writer is",
             check_against_engine,
             cases_in_every_order([(9, "n5", tea), (10, "n3", milk), (11, "n1", eggs)]),
         ),
-        rule(
+        directed_rule(
             "If the timestamps are equal, the greater writer name wins",
             check_against_engine,
             cases_in_every_order([(5, "n2", tea), (5, "n3", eggs), (5, "n1", milk)]),
         ),
-        rule(
+        directed_rule(
             "A replica with the same value from an older write is repaired",
             check_against_engine,
             cases_in_every_order([(4, "n2", milk), (5, "n1", milk), (5, "n2", milk)]),
         ),
-        rule(
+        directed_rule(
             "A delete and an empty value are writes like any other",
             check_against_engine,
             [
@@ -56,7 +56,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
             ]
             .concat(),
         ),
-        rule(
+        directed_rule(
             "A key that no replica has seen needs no repair",
             check_against_engine,
             [

@@ -35,7 +35,11 @@ pub(crate) const PART: Part = Part {
         "expect no-resurrection",
     ],
     cases: 8,
-    made: |stage| Arc::new(Readers(Arc::new(Mutex::new(stage.object(Vec::new()))))),
+    made: |stage| {
+        Arc::new(Readers(Arc::new(Mutex::new(
+            stage.create_object(Vec::new()),
+        ))))
+    },
 };
 
 #[derive(Debug)]
@@ -59,7 +63,7 @@ struct Held {
 
 impl Held {
     fn from_cell((node, cell): &(NodeId, &Cell)) -> Self {
-        let value = cell.shown_values().pop();
+        let value = cell.values_ignoring_expiry().pop();
         Self {
             node: *node,
             written: cell.stamp(),
@@ -94,7 +98,7 @@ impl ResolveRead for Reader {
         let answers: Vec<Value> = answers.collect();
         let asked = call!("resolve_read", answers.clone(), replies.len());
         let learner = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        learner.ask(asked, |plan| {
+        learner.call_read_only(asked, |plan| {
             let wrong = || Wrong::rule("`resolve_read` must return a valid `ReadPlan`.");
             let Some([value, repair]) = plan.items() else {
                 return Err(wrong());

@@ -10,8 +10,8 @@ use kvorum::node::{Answer, Condition, Edit, Level};
 use kvorum::{Code, NodeId};
 
 use crate::check::steps;
-use crate::edge_cases::{MANY, SIMILAR_KEYS, judge_after_many};
-use crate::model::{calls_fit, replay};
+use crate::edge_cases::{MANY, SIMILAR_KEYS, check_after_many_steps};
+use crate::model::{are_calls_valid, check_last_call_against_model};
 use crate::races::{RaceChecks, RaceProgram, RaceTest, TimedCall};
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties, record};
 
@@ -21,7 +21,7 @@ pub(super) const CHECKS: Checks = Checks {
     properties: properties! {
         rule "Calls from one thread give the right results": 60 of generate_mixed_calls => check_against_model;
         rule "Similar keys are different keys": 1 of similar_keys_case => check_against_model;
-        rule "Versions and sums can be large": 1 of many_writes_case => check_against_model_after_many;
+        rule "Versions and sums can be large": 1 of many_writes_case => check_long_case_against_model;
     },
     adapters: None,
 };
@@ -29,8 +29,8 @@ pub(super) const CHECKS: Checks = Checks {
 pub(super) const RACES: RaceChecks = RaceChecks {
     every_path: steps_covering_every_path,
     tests: race_tests,
-    random: generate_three_threads,
-    judge: is_linearizable,
+    random: generate_three_thread_race,
+    judge: check_linearizable,
 };
 
 const KEYS: [&str; 2] = ["a", "b"];
@@ -67,7 +67,7 @@ fn examples() -> Vec<Example> {
 }
 
 fn is_valid_case(steps: &[Step]) -> bool {
-    calls_fit(steps, |method, with| {
+    are_calls_valid(steps, |method, with| {
         matches!(
             (method, with),
             ("new", [])
@@ -98,7 +98,7 @@ fn generate_mixed_calls(rng: &mut Rng) -> Vec<Step> {
         let (_, version) = model.entries.get(key).copied().unwrap_or_default();
         let version = (version + [-1, 0, 0, 1][rng.index(4)]).max(0);
         let step = random_call(rng, key, version);
-        model.apply(&step);
+        model.apply_and_explain(&step);
         steps.push(step);
     }
     steps
@@ -124,8 +124,8 @@ fn many_writes_case(_: &mut Rng) -> Vec<Step> {
     steps
 }
 
-fn check_against_model_after_many(done: &[Done]) -> Result<(), Wrong> {
-    judge_after_many(done, check_against_model)
+fn check_long_case_against_model(done: &[Done]) -> Result<(), Wrong> {
+    check_after_many_steps(done, check_against_model)
 }
 
 #[derive(Default)]
@@ -135,8 +135,8 @@ struct CasModel {
 }
 
 impl CasModel {
-    fn apply(&mut self, step: &Step) -> Option<(Value, String)> {
-        let key = step.text_at(0);
+    fn apply_and_explain(&mut self, step: &Step) -> Option<(Value, String)> {
+        let key = step.text_argument(0);
         let entry = self.entries.get(&key).copied();
         let (value, version) = entry.unwrap_or_default();
         let why = match entry {
@@ -145,7 +145,7 @@ impl CasModel {
             }
             None => format!("Before this call, {key:?} was missing."),
         };
-        let number = step.int_at(1);
+        let number = step.int_argument(1);
         let (written, expected) = match step.method {
             "get" => (None, entry.map(|_| versioned_record(value, version)).into()),
             "put" => (Some(number), (version + 1).into()),
@@ -153,7 +153,7 @@ impl CasModel {
                 Some(value + number),
                 versioned_record(value + number, version + 1),
             ),
-            "compare_and_set" if number == version => (Some(step.int_at(2)), true.into()),
+            "compare_and_set" if number == version => (Some(step.int_argument(2)), true.into()),
             "compare_and_set" => (None, false.into()),
             _ => return None,
         };
@@ -164,7 +164,7 @@ impl CasModel {
 }
 
 fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
-    replay(done, CasModel::apply)
+    check_last_call_against_model(done, CasModel::apply_and_explain)
 }
 
 fn steps_covering_every_path() -> Vec<Step> {
@@ -192,8 +192,8 @@ fn successful_writes(key: &str, version: i64, number: i64) -> [Step; 3] {
 }
 
 /// Returns a program that runs two calls at once. The key `a` exists beforehand unless `version` is 0.
-fn two_call_program(version: i64, first: &Step, second: &Step) -> RaceProgram {
-    let keys = BTreeSet::from([first.text_at(0), second.text_at(0)]);
+fn two_call_race_program(version: i64, first: &Step, second: &Step) -> RaceProgram {
+    let keys = BTreeSet::from([first.text_argument(0), second.text_argument(0)]);
     RaceProgram {
         before: Vec::from_iter((version > 0).then(|| call!("put", "a", 10))),
         threads: vec![vec![first.clone()], vec![second.clone()]],
@@ -205,7 +205,7 @@ fn race_tests() -> Vec<RaceTest> {
     let all_pairs = |version, key| {
         let with = |first: Step| {
             successful_writes(key, version, 30)
-                .map(|second| two_call_program(version, &first, &second))
+                .map(|second| two_call_race_program(version, &first, &second))
         };
         successful_writes("a", version, 20).map(with).concat()
     };
@@ -213,14 +213,14 @@ fn race_tests() -> Vec<RaceTest> {
         let both = successful_writes("a", version, 20)
             .into_iter()
             .zip(successful_writes(key, version, 30));
-        Vec::from_iter(both.map(|(first, second)| two_call_program(version, &first, &second)))
+        Vec::from_iter(both.map(|(first, second)| two_call_race_program(version, &first, &second)))
     };
     let reads = |version| {
         let get = call!("get", "a");
         let orders = |write: Step| {
             [
-                two_call_program(version, &get, &write),
-                two_call_program(version, &write, &get),
+                two_call_race_program(version, &get, &write),
+                two_call_race_program(version, &write, &get),
             ]
         };
         successful_writes("a", version, 20).map(orders).concat()
@@ -260,7 +260,7 @@ fn race_tests() -> Vec<RaceTest> {
     ]
 }
 
-fn generate_three_threads(rng: &mut Rng) -> RaceProgram {
+fn generate_three_thread_race(rng: &mut Rng) -> RaceProgram {
     let mut call = || {
         let (key, version) = (KEYS[rng.index(4) / 3], rng.index(4) as i64);
         random_call(rng, key, version)
@@ -284,8 +284,8 @@ fn to_register_request(call: &TimedCall) -> Option<(Asked, Outcome)> {
         }))
     };
     let write = |conditions, edit| Asked::Cas { conditions, edit };
-    let put = |at| Edit::Put(step.int_at(at).to_string().into());
-    let number = step.int_at(1);
+    let put = |at| Edit::Put(step.int_argument(at).to_string().into());
+    let number = step.int_argument(1);
     let compare = || write(vec![Condition::Version(number.unsigned_abs())], put(2));
     Some(match (step.method, answer, answer.items()) {
         ("get", Value::Nothing, _) => (Asked::Get, done(None, 0)?),
@@ -303,12 +303,12 @@ fn to_register_request(call: &TimedCall) -> Option<(Asked, Outcome)> {
     })
 }
 
-fn is_linearizable(calls: &[TimedCall]) -> Result<(), String> {
+fn check_linearizable(calls: &[TimedCall]) -> Result<(), String> {
     let mut history = History::default();
     // The versions that the writes to each key created.
     let mut created: BTreeMap<String, Vec<u64>> = BTreeMap::new();
     for (client, call) in (1..).zip(calls) {
-        let (method, key) = (call.step.method, call.step.text_at(0));
+        let (method, key) = (call.step.method, call.step.text_argument(0));
         let (asked, outcome) = to_register_request(call)
             .ok_or_else(|| format!("`{method}` returned a result that the task doesn't allow."))?;
         if let (Asked::Cas { .. }, Outcome::Done(answer)) = (&asked, &outcome) {

@@ -40,7 +40,7 @@ struct Op<'a> {
 }
 
 impl Op<'_> {
-    fn encode(&self) -> Value {
+    fn to_value(&self) -> Value {
         let kind = if self.is_put { "put" } else { "get" };
         record!(
             "Op",
@@ -72,7 +72,7 @@ fn get_op(value: &str, called: u64, ended: u64) -> Op<'_> {
 }
 
 fn history_case(ops: &[Op<'_>]) -> Vec<Step> {
-    let ops: Vec<Value> = ops.iter().map(Op::encode).collect();
+    let ops: Vec<Value> = ops.iter().map(Op::to_value).collect();
     vec![call!("is_linearizable", ops, "milk")]
 }
 
@@ -130,7 +130,7 @@ fn examples() -> Vec<Example> {
 }
 
 /// Extracts the operations and the key's initial value from a call. Returns `None` if the arguments are malformed.
-fn parse_arguments(step: &Step) -> Option<(Vec<Op<'_>>, &str)> {
+fn parse_ops_and_initial_value(step: &Step) -> Option<(Vec<Op<'_>>, &str)> {
     let [ops, init] = step.with.as_slice() else {
         return None;
     };
@@ -153,7 +153,7 @@ fn parse_arguments(step: &Step) -> Option<(Vec<Op<'_>>, &str)> {
 
 fn is_valid_case(steps: &[Step]) -> bool {
     steps.iter().all(|step| {
-        let Some((ops, _)) = parse_arguments(step) else {
+        let Some((ops, _)) = parse_ops_and_initial_value(step) else {
             return false;
         };
         let mut times: Vec<u64> = ops.iter().flat_map(|op| [op.called, op.ended]).collect();
@@ -251,7 +251,7 @@ fn check_against_brute_force(done: &[Done]) -> Result<(), Wrong> {
     let Some(Done { step, answer }) = done.last() else {
         return Ok(());
     };
-    let Some((ops, init)) = parse_arguments(step) else {
+    let Some((ops, init)) = parse_ops_and_initial_value(step) else {
         return Ok(());
     };
     let expected = find_linearization(&ops, init).is_some();
@@ -262,7 +262,7 @@ fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
     let Some(Done { step, answer }) = done.last() else {
         return Ok(());
     };
-    let Some((ops, init)) = parse_arguments(step) else {
+    let Some((ops, init)) = parse_ops_and_initial_value(step) else {
         return Ok(());
     };
     match engine_verdict(&ops, init) {

@@ -1,12 +1,12 @@
 //! Directed tests for the linearizability checker exercise.
 
 use super::{Op, check_against_brute_force, check_against_engine, get_op, put_op};
-use crate::check::{DirectedRule, rule};
+use crate::check::{DirectedRule, directed_rule};
 use crate::{Step, Value, call};
 
 /// Checks a history whose initial value is tea, listed forward and backward.
 fn case_in_both_orders(ops: &[Op<'_>]) -> Vec<Step> {
-    let forward: Vec<Value> = ops.iter().map(Op::encode).collect();
+    let forward: Vec<Value> = ops.iter().map(Op::to_value).collect();
     let backward: Vec<Value> = forward.iter().rev().cloned().collect();
     vec![
         call!("is_linearizable", forward, "tea"),
@@ -28,9 +28,9 @@ fn concurrent_writes_case(outcome: &'static str, value: &'static str) -> Vec<Ste
         _ => ["milk", "eggs"][at as usize % 2],
     };
     let mut ops: Vec<Value> = (1..=11)
-        .map(|at| failed_put(outcome, written(at), at, 11 + at).encode())
+        .map(|at| failed_put(outcome, written(at), at, 11 + at).to_value())
         .collect();
-    ops.push(get_op(value, 23, 24).encode());
+    ops.push(get_op(value, 23, 24).to_value());
     vec![call!("is_linearizable", ops, "tea")]
 }
 
@@ -38,7 +38,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     let (eggs, milk) = (put_op("eggs", 1, 4), put_op("milk", 2, 3));
     let ambiguous = |value, called, ended| failed_put("ambiguous", value, called, ended);
     vec![
-        rule(
+        directed_rule(
             "A read before any write returns the initial value",
             check_against_brute_force,
             [
@@ -48,7 +48,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 case_in_both_orders(&[get_op("eggs", 1, 2), put_op("eggs", 3, 4)]),
             ],
         ),
-        rule(
+        directed_rule(
             "Concurrent writes take effect in either order, but in only one",
             check_against_brute_force,
             [
@@ -63,7 +63,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 case_in_both_orders(&[get_op("eggs", 1, 4), put_op("eggs", 3, 5)]),
             ],
         ),
-        rule(
+        directed_rule(
             "A read may get its value from any write of that value",
             check_against_brute_force,
             [
@@ -80,14 +80,14 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 ]),
             ],
         ),
-        rule(
+        directed_rule(
             "An unavailable write never takes effect",
             check_against_brute_force,
             ["tea", "eggs"].map(|read| {
                 case_in_both_orders(&[failed_put("unavailable", "eggs", 1, 2), get_op(read, 3, 4)])
             }),
         ),
-        rule(
+        directed_rule(
             "An ambiguous write takes effect at most once, and not before it starts",
             check_against_brute_force,
             [
@@ -105,7 +105,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 ]),
             ],
         ),
-        rule(
+        directed_rule(
             "Eleven concurrent writes are checked without trying every order",
             check_against_engine,
             [

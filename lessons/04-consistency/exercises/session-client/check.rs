@@ -109,7 +109,7 @@ fn generate_session(rng: &mut Rng) -> Vec<Step> {
 
 /// The version and value that a replica stores for a key.
 #[derive(Clone, Copy, Default)]
-struct Held<'a> {
+struct ReplicaStoredValue<'a> {
     version: u64,
     value: Option<&'a str>,
 }
@@ -117,7 +117,7 @@ struct Held<'a> {
 /// A model of the replicas' state and of the versions that the session has seen.
 #[derive(Default)]
 struct Cluster<'a> {
-    held: [BTreeMap<&'a str, Held<'a>>; REPLICAS],
+    held: [BTreeMap<&'a str, ReplicaStoredValue<'a>>; REPLICAS],
     silent: [bool; REPLICAS],
     /// For each key, the highest version that the session has seen, and whether it was "read" or "written".
     seen: BTreeMap<&'a str, (u64, &'static str)>,
@@ -137,7 +137,7 @@ impl<'a> Cluster<'a> {
         cluster
     }
 
-    fn stored_version(&self, place: usize, key: &str) -> Held<'a> {
+    fn stored_version(&self, place: usize, key: &str) -> ReplicaStoredValue<'a> {
         self.held[place].get(key).copied().unwrap_or_default()
     }
 
@@ -147,22 +147,22 @@ impl<'a> Cluster<'a> {
         let replica = |at: usize| with.get(at).and_then(replica_index).unwrap_or(0);
         match done.step.method {
             "put" => {
-                if let Some((place, version)) = parse_put_result(&done.answer) {
+                if let Some((place, version)) = parse_replica_and_version(&done.answer) {
                     let seen = self.seen.get(text(0)).map_or(0, |seen| seen.0);
                     self.too_low |= version <= seen;
-                    self.store(place, text(0), version, text(1));
+                    self.store_on_replica(place, text(0), version, text(1));
                     self.observe_version(text(0), version, "written");
                 }
             }
             "get" => {
-                let version = self.version_read(&done.answer);
+                let version = self.version_from_get_result(&done.answer);
                 if let Some(version) = version {
                     self.observe_version(text(0), version, "read");
                 }
             }
             "write" => {
                 let version = done.answer.int().unwrap_or(0) as u64;
-                self.store(replica(0), text(1), version, text(2));
+                self.store_on_replica(replica(0), text(1), version, text(2));
             }
             "copy" => {
                 for (key, held) in self.held[replica(0)].clone() {
@@ -177,9 +177,9 @@ impl<'a> Cluster<'a> {
         }
     }
 
-    fn store(&mut self, place: usize, key: &'a str, version: u64, value: &'a str) {
+    fn store_on_replica(&mut self, place: usize, key: &'a str, version: u64, value: &'a str) {
         let value = Some(value);
-        self.held[place].insert(key, Held { version, value });
+        self.held[place].insert(key, ReplicaStoredValue { version, value });
         self.versions.extend(value.map(|value| (value, version)));
     }
 
@@ -191,7 +191,7 @@ impl<'a> Cluster<'a> {
     }
 
     /// Returns the version that a get observed, or `None` for an error or a value that was never written.
-    fn version_read(&self, answer: &Value) -> Option<u64> {
+    fn version_from_get_result(&self, answer: &Value) -> Option<u64> {
         match answer {
             Value::Nothing => Some(0),
             Value::Text(value) => self.versions.get(value.as_str()).copied(),
@@ -205,8 +205,10 @@ impl<'a> Cluster<'a> {
             let number = place + 1;
             match self.stored_version(place, key) {
                 _ if self.silent[place] => format!("replica {number} is down"),
-                Held { value: None, .. } => format!("replica {number} has no value"),
-                Held { version, .. } => format!("replica {number} has version {version}"),
+                ReplicaStoredValue { value: None, .. } => format!("replica {number} has no value"),
+                ReplicaStoredValue { version, .. } => {
+                    format!("replica {number} has version {version}")
+                }
             }
         });
         let replicas: Vec<String> = replicas.collect();
@@ -219,7 +221,7 @@ impl<'a> Cluster<'a> {
 }
 
 /// Extracts the replica index and the assigned version from a put's result.
-fn parse_put_result(answer: &Value) -> Option<(usize, u64)> {
+fn parse_replica_and_version(answer: &Value) -> Option<(usize, u64)> {
     let [replica, version] = answer.items()? else {
         return None;
     };
@@ -240,7 +242,7 @@ fn check_first_eligible_replica(done: &[Done]) -> Result<(), Wrong> {
     let mut answering = (0..REPLICAS).filter(|place| !cluster.silent[*place]);
     if step.method == "put" {
         let due = answering.next();
-        return match (due, parse_put_result(answer)) {
+        return match (due, parse_replica_and_version(answer)) {
             (Some(due), Some((place, _))) if place == due => Ok(()),
             (None, _) if answer.text() == Some(UNAVAILABLE) => Ok(()),
             (None, _) => Err(Wrong::answer(UNAVAILABLE, "All replicas are down.")),
@@ -274,7 +276,7 @@ fn check_session_history(done: &[Done]) -> Result<(), Wrong> {
     let key = last.step.with.first().and_then(Value::text);
     let cluster = Cluster::from_calls(before);
     let versions = cluster.describe_versions(key.unwrap_or_default());
-    let lost = match parse_put_result(&last.answer) {
+    let lost = match parse_replica_and_version(&last.answer) {
         Some((place, version)) => format!(
             " Replica {} gave this write version {version}. The higher version wins when the replicas synchronize, \
              so this write will be lost.",
@@ -299,13 +301,13 @@ fn to_engine_history(done: &[Done]) -> History {
             "put" => {
                 let value = text(1).as_bytes().to_vec().into();
                 let context = Context::default();
-                let version = parse_put_result(answer).map(|(_, version)| version);
+                let version = parse_replica_and_version(answer).map(|(_, version)| version);
                 (Asked::Put { value, context }, version, Vec::new())
             }
             "get" => {
                 let value = answer.text().map(|value| value.as_bytes().to_vec().into());
                 let values = value.into_iter().collect();
-                (Asked::Get, cluster.version_read(answer), values)
+                (Asked::Get, cluster.version_from_get_result(answer), values)
             }
             _ => continue,
         };

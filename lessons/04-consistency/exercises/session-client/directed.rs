@@ -1,7 +1,7 @@
 //! Directed tests for the session client exercise.
 
 use super::{check_first_eligible_replica, check_session_history};
-use crate::check::{DirectedRule, rule, steps};
+use crate::check::{DirectedRule, directed_rule, steps};
 use crate::{Done, Step, Wrong, call};
 
 /// Runs `steps` in a new session, in which puts and gets may raise `Unavailable`.
@@ -31,7 +31,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     };
     let after_read = |more: Vec<Step>| session_case([ahead(), more].concat());
     vec![
-        rule(
+        directed_rule(
             "A put goes only to the first replica that is up",
             check_replica_and_guarantees,
             [session_case(steps![
@@ -44,7 +44,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 put("cart", "oil"),
             ])],
         ),
-        rule(
+        directed_rule(
             "A get returns the first acceptable response, not the newest",
             check_replica_and_guarantees,
             [
@@ -52,7 +52,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 after_read(steps![copy(2, 3), stop(2), get("cart")]),
             ],
         ),
-        rule(
+        directed_rule(
             "A put gets a higher version than the session has read or written",
             check_replica_and_guarantees,
             [
@@ -66,7 +66,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 ]),
             ],
         ),
-        rule(
+        directed_rule(
             "Every newer response raises the version that a get accepts",
             check_replica_and_guarantees,
             [after_read(steps![
@@ -78,7 +78,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 get("cart"),
             ])],
         ),
-        rule(
+        directed_rule(
             "Each key has its own versions",
             check_replica_and_guarantees,
             [after_read(steps![
@@ -88,7 +88,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 get("cart")
             ])],
         ),
-        rule(
+        directed_rule(
             "A call with no acceptable response raises an error and changes nothing",
             check_replica_and_guarantees,
             [

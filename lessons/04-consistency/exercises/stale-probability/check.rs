@@ -77,7 +77,7 @@ fn random_up_to(rng: &mut Rng, most: usize) -> usize {
     1 + rng.index(most)
 }
 
-fn random_limit(rng: &mut Rng) -> f64 {
+fn random_staleness_limit(rng: &mut Rng) -> f64 {
     LIMITS[rng.index(LIMITS.len())]
 }
 
@@ -96,7 +96,7 @@ fn generate_every_read_quorum(rng: &mut Rng) -> Vec<Step> {
     let n = random_up_to(rng, REPLICAS_MAX);
     let w = random_up_to(rng, n);
     let chances = (1..=n).map(|r| call!("stale_probability", n, r, w));
-    let asked = call!("replicas_to_ask", n, w, random_limit(rng));
+    let asked = call!("replicas_to_ask", n, w, random_staleness_limit(rng));
     chances.chain([asked]).collect()
 }
 
@@ -104,7 +104,7 @@ fn generate_small_cluster(rng: &mut Rng) -> Vec<Step> {
     let n = random_up_to(rng, COUNTED_MAX);
     let (r, w) = (random_up_to(rng, n), random_up_to(rng, n));
     vec![match rng.below(4) {
-        0 => call!("replicas_to_ask", n, w, random_limit(rng)),
+        0 => call!("replicas_to_ask", n, w, random_staleness_limit(rng)),
         1 => call!("stale_probability", n, r, w, random_up_to(rng, 3)),
         _ => call!("stale_probability", n, r, w),
     }]
@@ -222,10 +222,10 @@ fn check_against_engine(done: &[Done]) -> std::result::Result<(), Wrong> {
 // Reference results, measured on simulated clusters.
 
 /// Maps `(n, r, w)` to the number of read quorums that miss the write, and the total number of read quorums.
-type Counts = BTreeMap<(usize, usize, usize), (u32, u32)>;
+type StaleQuorumCounts = BTreeMap<(usize, usize, usize), (u32, u32)>;
 
-static COUNTS: LazyLock<Counts> = LazyLock::new(|| {
-    let mut counts = Counts::new();
+static COUNTS: LazyLock<StaleQuorumCounts> = LazyLock::new(|| {
+    let mut counts = StaleQuorumCounts::new();
     for n in 1..=COUNTED_MAX {
         for w in 1..=n {
             // If the simulation fails, its counts are missing and the reference solutions fail their checks.
@@ -235,7 +235,7 @@ static COUNTS: LazyLock<Counts> = LazyLock::new(|| {
     counts
 });
 
-fn count_stale_quorums(n: usize, w: usize, counts: &mut Counts) -> Result<()> {
+fn count_stale_quorums(n: usize, w: usize, counts: &mut StaleQuorumCounts) -> Result<()> {
     let mut cluster = Cluster::simulated(ClusterConfig {
         nodes: n as u32,
         replication: n,

@@ -1,7 +1,7 @@
 //! Directed tests for the stale read probability exercise. They try every cluster size and every pair of quorums.
 
 use super::{LIMITS, REPLICAS_MAX, int_arguments};
-use crate::check::{DirectedRule, rule};
+use crate::check::{DirectedRule, directed_rule};
 use crate::{Done, Step, Value, Wrong, call};
 
 /// Returns one case for each n, with the calls for every w.
@@ -49,7 +49,7 @@ fn matches_enumeration(done: &[Done]) -> Result<(), Wrong> {
 
 pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
-        rule(
+        directed_rule(
             "The probability is exact for every n, r and w",
             matches_enumeration,
             for_every_size(|n, w| {
@@ -58,7 +58,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                     .collect()
             }),
         ),
-        rule(
+        directed_rule(
             "Each of the k writes picks its replicas independently",
             matches_enumeration,
             for_every_size(|n, w| {
@@ -67,7 +67,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                     .collect()
             }),
         ),
-        rule(
+        directed_rule(
             "The smallest r is exact for every n and w",
             matches_enumeration,
             for_every_size(|n, w| {

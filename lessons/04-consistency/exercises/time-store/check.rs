@@ -4,7 +4,7 @@ use kvorum::base::rng::Rng;
 
 use crate::growth::LoopArgument::{Int, NewKey, OldKey, OldRound, Round, Text};
 use crate::growth::{GrowthTest, loop_call};
-use crate::model::{calls_fit, replay};
+use crate::model::{are_calls_valid, check_last_call_against_model};
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
 pub(super) mod directed;
@@ -55,7 +55,7 @@ fn examples() -> Vec<Example> {
     all
 }
 
-pub(super) fn growth() -> Vec<GrowthTest> {
+pub(super) fn growth_tests() -> Vec<GrowthTest> {
     let price = Text("price");
     let put = |key| loop_call("put", &[key, Text("10"), Round]);
     let delete = |key| loop_call("delete", &[key, Round]);
@@ -75,7 +75,7 @@ pub(super) fn growth() -> Vec<GrowthTest> {
                 .to_vec(),
             "Use a binary search, and don't copy or sort the history before it.",
         )
-        .expecting(call!("get", "price", 0), "10"),
+        .with_expected_result(call!("get", "price", 0), "10"),
         test(
             "A write in timestamp order takes O(log n) time",
             price,
@@ -106,13 +106,13 @@ pub(super) fn growth() -> Vec<GrowthTest> {
             ],
             "Keep a separate history for each key.",
         )
-        .expecting(call!("get", "k0", 0), "10"),
+        .with_expected_result(call!("get", "k0", 0), "10"),
     ]
 }
 
 fn is_valid_case(steps: &[Step]) -> bool {
     use Value::{Int, Text};
-    calls_fit(steps, |method, with| {
+    are_calls_valid(steps, |method, with| {
         matches!(
             (method, with),
             ("new", [])
@@ -123,10 +123,10 @@ fn is_valid_case(steps: &[Step]) -> bool {
 }
 
 fn generate_mixed_calls(rng: &mut Rng) -> Vec<Step> {
-    random_scaled_calls(rng, 0, 1)
+    random_calls_with_time_scale(rng, 0, 1)
 }
 
-fn random_scaled_calls(rng: &mut Rng, start: i64, unit: i64) -> Vec<Step> {
+fn random_calls_with_time_scale(rng: &mut Rng, start: i64, unit: i64) -> Vec<Step> {
     let mut steps = vec![call!("new")];
     for _ in 0..40 {
         let key = ["a", "a", "b"][rng.index(3)];
@@ -142,14 +142,14 @@ fn random_scaled_calls(rng: &mut Rng, start: i64, unit: i64) -> Vec<Step> {
 }
 
 fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
-    replay(
+    check_last_call_against_model(
         done,
         |writes: &mut Vec<(String, i64, Option<String>)>, step| {
-            let key = step.text_at(0);
+            let key = step.text_argument(0);
             match step.method {
-                "put" => writes.push((key, step.int_at(2), Some(step.text_at(1)))),
-                "delete" => writes.push((key, step.int_at(1), None)),
-                "get" => return Some(expected_value_at(writes, &key, step.int_at(1))),
+                "put" => writes.push((key, step.int_argument(2), Some(step.text_argument(1)))),
+                "delete" => writes.push((key, step.int_argument(1), None)),
+                "get" => return Some(expected_value_at(writes, &key, step.int_argument(1))),
                 _ => {}
             }
             None

@@ -1,9 +1,9 @@
 //! Directed tests for the time-based store exercise, for the rules that need more calls than an example.
 
-use super::{check_against_model, random_scaled_calls};
-use crate::check::{DirectedRule, rule, steps};
+use super::{check_against_model, random_calls_with_time_scale};
+use crate::check::{DirectedRule, directed_rule, steps};
 use crate::edge_cases::{
-    MANY, MARKER_VALUES, SIMILAR_KEYS, cases_with_large_times, judge_after_many,
+    MANY, MARKER_VALUES, SIMILAR_KEYS, cases_with_large_times, check_after_many_steps,
 };
 use crate::{Step, call};
 
@@ -14,29 +14,29 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     steps.extend(times.map(|time| call!("put", "price", format!("v{time}"), time)));
     steps.extend((0..40).map(|time| call!("get", "price", time)));
     vec![
-        rule(
+        directed_rule(
             "Every version of a long history stays readable",
             check_against_model,
             [steps],
         ),
-        rule(
+        directed_rule(
             "Timestamps and their differences can exceed 32 bits",
             check_against_model,
-            cases_with_large_times(random_scaled_calls),
+            cases_with_large_times(random_calls_with_time_scale),
         ),
-        rule(
+        directed_rule(
             "Similar keys are different keys",
             check_against_model,
             [similar_keys()],
         ),
-        rule(
+        directed_rule(
             "No string is reserved as a marker",
             check_against_model,
             MARKER_VALUES.map(|value| steps![new(), put("a", value, 1), get("a", 1)]),
         ),
-        rule(
+        directed_rule(
             "A key can have hundreds of versions",
-            |done| judge_after_many(done, check_against_model),
+            |done| check_after_many_steps(done, check_against_model),
             [many_versions()],
         ),
     ]

@@ -6,7 +6,7 @@ use kvorum::base::rng::Rng;
 
 use crate::growth::LoopArgument::{NewKey, OldKey, Text};
 use crate::growth::{GrowthTest, loop_call};
-use crate::model::{calls_fit, replay};
+use crate::model::{are_calls_valid, check_last_call_against_model};
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
 pub(super) mod directed;
@@ -58,7 +58,7 @@ fn examples() -> Vec<Example> {
     all
 }
 
-pub(super) fn growth() -> Vec<GrowthTest> {
+pub(super) fn growth_tests() -> Vec<GrowthTest> {
     let put = |key, value| loop_call("put", &[key, Text(value)]);
     let bare = |method| loop_call(method, &[]);
     let count = || loop_call("count", &[Text("milk")]);
@@ -102,7 +102,7 @@ pub(super) fn growth() -> Vec<GrowthTest> {
             .concat(),
             "Keep a count for each value, and update it on each write.",
         )
-        .expecting(call!("count", "milk"), 100_001),
+        .with_expected_result(call!("count", "milk"), 100_001),
         GrowthTest {
             first: vec![put(Text("a"), "milk"), bare("begin"), bare("begin")],
             last: vec![bare("commit"), bare("rollback")],
@@ -130,7 +130,7 @@ pub(super) fn growth() -> Vec<GrowthTest> {
 }
 
 fn is_valid_case(steps: &[Step]) -> bool {
-    calls_fit(steps, |method, with| {
+    are_calls_valid(steps, |method, with| {
         matches!(
             (method, with),
             ("new" | "begin" | "commit" | "rollback", [])
@@ -166,13 +166,13 @@ struct TransactionModel {
 }
 
 fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
-    replay(done, |model: &mut TransactionModel, step| {
+    check_last_call_against_model(done, |model: &mut TransactionModel, step| {
         let TransactionModel { values, saved } = model;
         let why = format!(
             "Before this call, the store held {values:?}, and the number of open transactions was {}.",
             saved.len()
         );
-        let text = step.text_at(0);
+        let text = step.text_argument(0);
         let expected = match step.method {
             "get" => values.get(&text).cloned().into(),
             "delete" => values.remove(&text).is_some().into(),
@@ -184,7 +184,7 @@ fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
             "commit" => saved.pop().is_some().into(),
             "rollback" => saved.pop().map(|before| *values = before).is_some().into(),
             "put" => {
-                values.insert(text, step.text_at(1));
+                values.insert(text, step.text_argument(1));
                 return None;
             }
             "begin" => {

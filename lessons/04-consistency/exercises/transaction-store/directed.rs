@@ -1,8 +1,8 @@
 //! Directed tests for the nested transactions exercise, for the rules that need more calls than an example.
 
 use super::check_against_model;
-use crate::check::{DirectedRule, rule, steps};
-use crate::edge_cases::{MANY, MARKER_VALUES, SIMILAR_KEYS, judge_after_many};
+use crate::check::{DirectedRule, directed_rule, steps};
+use crate::edge_cases::{MANY, MARKER_VALUES, SIMILAR_KEYS, check_after_many_steps};
 use crate::{Step, call};
 
 /// Opens four transactions that each write, and closes them. Each bit of `commits` chooses a commit or a rollback.
@@ -23,12 +23,12 @@ fn nested_transactions(commits: u32) -> Vec<Step> {
 
 pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
-        rule(
+        directed_rule(
             "Commits and rollbacks close the innermost of four transactions",
             check_against_model,
             (0..16).map(nested_transactions),
         ),
-        rule(
+        directed_rule(
             "The count of a shared value falls by one key at a time",
             check_against_model,
             [steps![
@@ -44,12 +44,12 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 count("tea"),
             ]],
         ),
-        rule(
+        directed_rule(
             "Similar keys are different keys",
             check_against_model,
             [similar_keys()],
         ),
-        rule(
+        directed_rule(
             "No string is reserved as a marker",
             check_against_model,
             MARKER_VALUES.map(|value| {
@@ -65,14 +65,14 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 ]
             }),
         ),
-        rule(
+        directed_rule(
             "Hundreds of keys can have one value",
-            |done| judge_after_many(done, check_against_model),
+            |done| check_after_many_steps(done, check_against_model),
             [many_keys()],
         ),
-        rule(
+        directed_rule(
             "Hundreds of transactions can be open",
-            |done| judge_after_many(done, check_against_model),
+            |done| check_after_many_steps(done, check_against_model),
             [many_transactions()],
         ),
     ]

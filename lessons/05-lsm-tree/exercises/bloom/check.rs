@@ -2,7 +2,7 @@
 //! that of the engine's filter.
 
 use kvorum::base::rng::Rng;
-use kvorum::storage::table::filter::expected_rate;
+use kvorum::storage::table::filter::expected_false_positive_rate;
 
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
@@ -40,7 +40,7 @@ fn examples() -> Vec<Example> {
 }
 
 /// Extracts the filter's capacity and bits per key from a `new` call.
-fn parse_constructor(step: &Step) -> Option<(u64, u64)> {
+fn parse_capacity_and_bits_per_key(step: &Step) -> Option<(u64, u64)> {
     let [keys, bits] = step.with.as_slice() else {
         return None;
     };
@@ -51,7 +51,8 @@ fn is_valid_case(steps: &[Step]) -> bool {
     let Some((new, calls)) = steps.split_first() else {
         return false;
     };
-    let Some((keys, bits)) = parse_constructor(new).filter(|_| new.method == "new") else {
+    let Some((keys, bits)) = parse_capacity_and_bits_per_key(new).filter(|_| new.method == "new")
+    else {
         return false;
     };
     (1..=KEYS_MAX).contains(&keys)
@@ -136,7 +137,7 @@ fn measured_false_positive_rate(
         .first()
         .and_then(Value::int)
         .filter(|_| step.method == "rate");
-    match (parse_constructor(&new.step), added, answer) {
+    match (parse_capacity_and_bits_per_key(&new.step), added, answer) {
         (Some((keys, bits)), Some(added), Value::Float(rate)) => {
             Ok((added as u64 == fill * keys).then_some((*rate, added as u64, bits)))
         }
@@ -148,7 +149,7 @@ fn measured_false_positive_rate(
 }
 
 /// Returns the allowed sampling error in a measured false positive rate, which is three standard deviations.
-fn sampling_error(rate: f64) -> f64 {
+fn allowed_sampling_error(rate: f64) -> f64 {
     3.0 * (rate / ASKED).sqrt()
 }
 
@@ -166,7 +167,7 @@ fn check_false_positive_rate(done: &[Done]) -> Result<(), Wrong> {
         return Ok(());
     };
     let best = optimal_false_positive_rate(bits as f64);
-    if rate <= (2.5 * best + sampling_error(best)).min(0.25) {
+    if rate <= (2.5 * best + allowed_sampling_error(best)).min(0.25) {
         return Ok(());
     }
     Err(Wrong::rule(format!(
@@ -184,7 +185,7 @@ fn check_bit_budget(done: &[Done]) -> Result<(), Wrong> {
     };
     // The filter holds twice its capacity, so each key effectively has half as many bits.
     let best = optimal_false_positive_rate(bits as f64 / 2.0);
-    if rate >= 0.75 * best - sampling_error(best) {
+    if rate >= 0.75 * best - allowed_sampling_error(best) {
         return Ok(());
     }
     Err(Wrong::rule(format!(
@@ -200,9 +201,9 @@ fn check_rate_against_engine(done: &[Done]) -> Result<(), Wrong> {
     let Some((rate, _, bits)) = measured_false_positive_rate(done, 1)? else {
         return Ok(());
     };
-    let engine = expected_rate(bits as f64);
+    let engine = expected_false_positive_rate(bits as f64);
     let limit = 1.25 * engine;
-    if rate <= limit + sampling_error(limit) {
+    if rate <= limit + allowed_sampling_error(limit) {
         return Ok(());
     }
     Err(Wrong::rule(format!(

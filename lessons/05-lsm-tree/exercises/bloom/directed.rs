@@ -4,7 +4,7 @@ use super::{
     check_bit_budget, check_false_positive_rate, check_no_false_negatives,
     check_rate_against_engine,
 };
-use crate::check::{DirectedRule, rule, steps};
+use crate::check::{DirectedRule, directed_rule, steps};
 use crate::{Done, Step, Wrong, call};
 
 /// Adds 24 keys of every length, some with bytes that aren't valid text, and then looks up each one.
@@ -23,7 +23,7 @@ fn check_near_optimal_rate(done: &[Done]) -> Result<(), Wrong> {
 
 pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
-        rule(
+        directed_rule(
             "A filter of any size finds every key, even when it is overfull",
             check_no_false_negatives,
             [
@@ -33,12 +33,12 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 add_and_look_up_case(1_000, 12),
             ],
         ),
-        rule(
+        directed_rule(
             "The number of bits that a key sets suits the bits per key",
             check_near_optimal_rate,
             [4, 12].map(|bits| steps![new(1_000, bits), rate(1_000)]),
         ),
-        rule(
+        directed_rule(
             "An overfull filter doesn't grow",
             check_bit_budget,
             [steps![new(520, 8), rate(1_040)]],

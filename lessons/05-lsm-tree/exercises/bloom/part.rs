@@ -72,7 +72,7 @@ impl FilterPolicy for Filters {
     fn build(&self, hashes: &[u64], _bits_per_key: f64) -> Vec<u8> {
         let mut steps = vec![call!("new", hashes.len() as u64, BITS_PER_KEY)];
         steps.extend(hashes.iter().map(|hash| call!("add", hash_to_key(*hash))));
-        let filter = self.stage.object(steps);
+        let filter = self.stage.create_object(steps);
         let mut built = self.built.lock().unwrap_or_else(PoisonError::into_inner);
         built.push(filter);
         (built.len() as u64 - 1).to_le_bytes().to_vec()
@@ -83,7 +83,7 @@ impl FilterPolicy for Filters {
         let built = self.built.lock().unwrap_or_else(PoisonError::into_inner);
         let filter = built.get(number as usize);
         let answer = filter.and_then(|filter| {
-            filter.ask(
+            filter.call_read_only(
                 call!("may_contain", hash_to_key(hash)),
                 |answer| match answer {
                     Value::Bool(may) => Ok(*may),

@@ -55,7 +55,7 @@ fn examples() -> Vec<Example> {
 }
 
 /// Extracts a call's sorted runs, newest first, and whether they are at the bottom level.
-fn parse_arguments(step: &Step) -> Option<(Vec<Vec<Entry>>, bool)> {
+fn parse_runs_and_bottom_flag(step: &Step) -> Option<(Vec<Vec<Entry>>, bool)> {
     let [runs, Value::Bool(bottom)] = step.with.as_slice() else {
         return None;
     };
@@ -85,7 +85,7 @@ fn is_valid_case(steps: &[Step]) -> bool {
             })
     };
     steps.iter().all(|step| {
-        let asked = parse_arguments(step).filter(|_| step.method == "merge_runs");
+        let asked = parse_runs_and_bottom_flag(step).filter(|_| step.method == "merge_runs");
         asked.is_some_and(|(runs, _)| runs.len() <= RUNS_MAX && runs.iter().all(run_fits))
     })
 }
@@ -135,7 +135,7 @@ fn check_merged_entries(done: &[Done]) -> Result<(), Wrong> {
     let Some(Done { step, answer }) = done.last() else {
         return Ok(());
     };
-    let Some((runs, bottom)) = parse_arguments(step) else {
+    let Some((runs, bottom)) = parse_runs_and_bottom_flag(step) else {
         return Ok(());
     };
     // Find the newest entry for each key, and the index of the run that contains it.
@@ -150,11 +150,11 @@ fn check_merged_entries(done: &[Done]) -> Result<(), Wrong> {
         .map(|(key, (_, value))| (*key, (*value).clone()))
         .collect();
     let expected = entries_to_value(&left);
-    if *answer == expected.plain() {
+    if *answer == expected.with_records_as_lists() {
         return Ok(());
     }
     let got = answer.items().unwrap_or_default();
-    let plain = expected.plain();
+    let plain = expected.with_records_as_lists();
     let due = plain.items().unwrap_or_default();
     // Find the first position at which the actual and expected outputs differ.
     let at = due

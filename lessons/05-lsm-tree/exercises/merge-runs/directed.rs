@@ -2,7 +2,7 @@
 
 use super::{Entry, check_merged_entries, merge_step};
 use crate::Step;
-use crate::check::{DirectedRule, rule};
+use crate::check::{DirectedRule, directed_rule};
 
 /// Merges the runs, with and without `bottom`. In a run, `a1` is the key a with the value 1, `a` has an empty value,
 /// and `a-` is a tombstone.
@@ -18,7 +18,7 @@ fn merge_at_both_levels(runs: &[&str]) -> Vec<Step> {
 
 pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
-        rule(
+        directed_rule(
             "The newest run wins, whatever the values are",
             check_merged_entries,
             [
@@ -26,7 +26,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 merge_at_both_levels(&["c1", "a2 c2", "a3 b3 c3"]),
             ],
         ),
-        rule(
+        directed_rule(
             "A tombstone hides all older entries, and no newer ones",
             check_merged_entries,
             [
@@ -34,12 +34,12 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 merge_at_both_levels(&["a- b-", "a-"]),
             ],
         ),
-        rule(
+        directed_rule(
             "An empty value is not a tombstone",
             check_merged_entries,
             [merge_at_both_levels(&["a b-", "a1 b c"])],
         ),
-        rule(
+        directed_rule(
             "An empty run doesn't end the merge",
             check_merged_entries,
             [
@@ -47,7 +47,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 merge_at_both_levels(&["", ""]),
             ],
         ),
-        rule(
+        directed_rule(
             "No run is read far ahead of the output",
             check_merged_entries,
             [

@@ -37,14 +37,14 @@ const KEPT_MAX: i128 = 16;
 const FILES_BYTES_MAX: usize = 100;
 const KEY_BYTES_MAX: usize = 30;
 
-fn open_step() -> Step {
+fn open_store_step() -> Step {
     call!("new", record!("Disk"))
 }
 
 fn examples() -> Vec<Example> {
     let both = || vec![record!("Entry", b"a", b"2"), record!("Entry", b"b", b"2")];
     examples! {
-        after vec![open_step()];
+        after vec![open_store_step()];
         "A value can be read after a flush": put(b"a", b"1"), flush(), get(b"a") => b"1";
         "A delete hides a value that was flushed earlier":
             put(b"a", b"1"), flush(), delete(b"a"), get(b"a") => Value::Nothing;
@@ -57,7 +57,7 @@ fn examples() -> Vec<Example> {
 fn is_valid_case(steps: &[Step]) -> bool {
     let is_key = |key: &Vec<u8>| matches!(key.as_slice(), [b'a'..=b'z']);
     steps.len() <= CALLS_MAX
-        && steps.first() == Some(&open_step())
+        && steps.first() == Some(&open_store_step())
         && steps[1..]
             .iter()
             .all(|step| match (step.method, step.with.as_slice()) {
@@ -100,7 +100,7 @@ fn with_final_reads(mut steps: Vec<Step>) -> Vec<Step> {
 }
 
 fn generate_without_crashes(rng: &mut Rng) -> Vec<Step> {
-    let mut steps = vec![open_step()];
+    let mut steps = vec![open_store_step()];
     for number in 1..rng.between(6, 24) as usize {
         steps.push(match rng.below(10) {
             0..2 => call!("flush"),
@@ -114,7 +114,7 @@ fn generate_without_crashes(rng: &mut Rng) -> Vec<Step> {
 
 /// Generates several sorted runs with disjoint keys, followed by a get of every key.
 fn generate_many_runs(rng: &mut Rng) -> Vec<Step> {
-    let mut steps = vec![open_step()];
+    let mut steps = vec![open_store_step()];
     let letters: Vec<u8> = (b'a'..=b'r').collect();
     for run in letters.chunks(rng.between(3, 5) as usize) {
         steps.extend(run.iter().map(|key| call!("put", &[*key], b"1")));
@@ -125,7 +125,7 @@ fn generate_many_runs(rng: &mut Rng) -> Vec<Step> {
 }
 
 fn generate_power_cuts(rng: &mut Rng) -> Vec<Step> {
-    let mut steps = vec![open_step()];
+    let mut steps = vec![open_store_step()];
     for number in 1..rng.between(6, 24) as usize {
         steps.push(match rng.below(12) {
             0..2 => call!("flush"),
@@ -140,7 +140,7 @@ fn generate_power_cuts(rng: &mut Rng) -> Vec<Step> {
 
 /// Generates some writes and flushes, followed by a flush or compaction that a power failure interrupts.
 fn generate_interrupted_flush_or_compaction(rng: &mut Rng) -> Vec<Step> {
-    let mut steps = vec![open_step()];
+    let mut steps = vec![open_store_step()];
     for number in 1..rng.between(4, 12) as usize {
         if rng.chance(0.3) {
             steps.push(call!("flush"));
@@ -156,7 +156,7 @@ fn generate_interrupted_flush_or_compaction(rng: &mut Rng) -> Vec<Step> {
 }
 
 fn generate_scans(rng: &mut Rng) -> Vec<Step> {
-    let mut steps = vec![open_step()];
+    let mut steps = vec![open_store_step()];
     for number in 1..rng.between(6, 20) as usize {
         steps.push(match rng.below(10) {
             0 => call!("flush"),
@@ -178,7 +178,7 @@ fn check_store_results(done: &[Done]) -> Result<(), Wrong> {
         Some(Done { step, answer }) if step.method == "compact" && answer.text() != Some(CUT) => {
             let (bytes, living) = (
                 answer.int().unwrap_or(0) as usize,
-                *store.live_key_count().end(),
+                *store.live_key_count_range().end(),
             );
             match bytes <= FILES_BYTES_MAX + KEY_BYTES_MAX * living {
                 true => Ok(()),
@@ -201,7 +201,7 @@ fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
     }
     let expected = replay_on_engine(done.iter().map(|done| &done.step))
         .map_err(|error| Wrong::rule(format!("The engine's store returned an error: {error}")))?;
-    match *answer == expected.plain() {
+    match *answer == expected.with_records_as_lists() {
         true => Ok(()),
         false => Err(Wrong::answer(
             expected,

@@ -1,12 +1,12 @@
 //! Directed tests for the LSM tree exercise.
 
-use super::{check_against_engine, check_store_results, open_step, with_final_reads};
-use crate::check::{DirectedRule, rule, steps};
+use super::{check_against_engine, check_store_results, open_store_step, with_final_reads};
+use crate::check::{DirectedRule, directed_rule, steps};
 use crate::{Step, call};
 
 /// Opens a store, runs `steps`, and reads every key before and after a restart.
 fn case_with_restart(steps: Vec<Step>) -> Vec<Step> {
-    let mut all = with_final_reads([vec![open_step()], steps].concat());
+    let mut all = with_final_reads([vec![open_store_step()], steps].concat());
     all.push(call!("restart"));
     with_final_reads(all)
 }
@@ -61,7 +61,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         ]
     };
     vec![
-        rule(
+        directed_rule(
             "The newest change wins, in the memtable and in every run",
             check_store_results,
             [
@@ -73,7 +73,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 case_with_restart(steps![flush(), compact(), put(b"a", b"1"), compact()]),
             ],
         ),
-        rule(
+        directed_rule(
             "A scan returns the live keys from its start up to its end",
             check_against_engine,
             [
@@ -82,13 +82,13 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 writes_across_runs([steps![put(b"c", b"6"), compact()], scans()].concat()),
             ],
         ),
-        rule(
+        directed_rule(
             "A get skips the runs that don't contain its key, even after a restart",
             check_store_results,
             [Vec::new(), steps![restart()]]
                 .map(|between| case_with_restart([own_runs().collect(), between, gets()].concat())),
         ),
-        rule(
+        directed_rule(
             "A compaction removes tombstones, old values and old logs",
             check_store_results,
             [
@@ -102,17 +102,17 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 ),
             ],
         ),
-        rule(
+        directed_rule(
             "A torn write doesn't hide the writes that follow it",
             check_store_results,
             [0, 5, 12, 13, 16].into_iter().flat_map(torn_write_cases),
         ),
-        rule(
+        directed_rule(
             "A power failure at each step of a flush or compaction changes no value",
             check_store_results,
             (1..=12).flat_map(interrupted_flush_and_compaction),
         ),
-        rule(
+        directed_rule(
             "A power failure during recovery changes no value",
             check_store_results,
             (1..=3).map(|changes| writes_across_runs(steps![power_cut(changes, 5), restart()])),

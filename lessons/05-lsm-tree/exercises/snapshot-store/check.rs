@@ -6,7 +6,7 @@ use kvorum::base::rng::Rng;
 
 use crate::growth::LoopArgument::{Int, NewKey, OldKey, OldRound, Text};
 use crate::growth::{GrowthTest, loop_call};
-use crate::model::{calls_fit, replay};
+use crate::model::{are_calls_valid, check_last_call_against_model};
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
 pub(super) mod directed;
@@ -48,7 +48,7 @@ fn examples() -> Vec<Example> {
     all
 }
 
-pub(super) fn growth() -> Vec<GrowthTest> {
+pub(super) fn growth_tests() -> Vec<GrowthTest> {
     let put = |key| loop_call("put", &[key, Text("milk")]);
     let snapshot = || loop_call("snapshot", &[]);
     let get_at = |key| loop_call("get_at", &[OldRound, Text(key)]);
@@ -72,7 +72,7 @@ pub(super) fn growth() -> Vec<GrowthTest> {
             vec![loop_call("put", &[Text("b"), NewKey]), snapshot()],
             vec![get_at("a"), get_at("b"), loop_call("get", &[Text("a")]), loop_call("get", &[Text("b")])],
             "A read should not step through the snapshots or through a key's versions one at a time.",
-        ).expecting(call!("get_at", 0, "b"), "k0").expecting(call!("get_at", 70_000, "b"), "k70000"),
+        ).with_expected_result(call!("get_at", 0, "b"), "k0").with_expected_result(call!("get_at", 70_000, "b"), "k70000"),
         test("Snapshots and writes stay cheap after many snapshots",
             vec![loop_call("put", &[Text("b"), NewKey]), snapshot()],
             vec![loop_call("delete", &[Text("b")]), loop_call("delete", &[NewKey]), put(Text("b")), put(NewKey), snapshot(), get_at("b")],
@@ -85,10 +85,10 @@ fn is_valid_case(steps: &[Step]) -> bool {
     let mut snapshots = 0;
     let reads_known_snapshots = steps.iter().all(|step| {
         snapshots += i64::from(step.method == "snapshot");
-        step.method != "get_at" || step.int_at(0) < snapshots
+        step.method != "get_at" || step.int_argument(0) < snapshots
     });
     reads_known_snapshots
-        && calls_fit(steps, |method, with| {
+        && are_calls_valid(steps, |method, with| {
             matches!(
                 (method, with),
                 ("new" | "snapshot", [])
@@ -125,13 +125,13 @@ struct SnapshotModel {
 }
 
 fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
-    replay(done, |model: &mut SnapshotModel, step| {
+    check_last_call_against_model(done, |model: &mut SnapshotModel, step| {
         let SnapshotModel { values, snapshots } = model;
         let why = format!("Before this call, the store held {values:?}.");
-        let key = step.text_at(0);
+        let key = step.text_argument(0);
         match step.method {
             "put" => {
-                values.insert(key, step.text_at(1));
+                values.insert(key, step.text_argument(1));
                 None
             }
             "get" => Some((values.get(&key).cloned().into(), why)),
@@ -143,10 +143,10 @@ fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
                 Some((id.into(), why.to_owned()))
             }
             "get_at" => {
-                let id = step.int_at(0) as usize;
+                let id = step.int_argument(0) as usize;
                 let then = snapshots.get(id)?;
                 let why = format!("When snapshot {id} was taken, the store held {then:?}.");
-                Some((then.get(&step.text_at(1)).cloned().into(), why))
+                Some((then.get(&step.text_argument(1)).cloned().into(), why))
             }
             _ => None,
         }

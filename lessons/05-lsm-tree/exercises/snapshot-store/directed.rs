@@ -1,8 +1,8 @@
 //! Directed tests for the snapshot store exercise, for the rules that need more calls than an example.
 
 use super::check_against_model;
-use crate::check::{DirectedRule, rule, steps};
-use crate::edge_cases::{MANY, MARKER_VALUES, SIMILAR_KEYS, judge_after_many};
+use crate::check::{DirectedRule, directed_rule, steps};
+use crate::edge_cases::{MANY, MARKER_VALUES, SIMILAR_KEYS, check_after_many_steps};
 use crate::{Step, call};
 
 pub(crate) fn rules() -> Vec<DirectedRule> {
@@ -10,7 +10,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     many.extend((0..20).flat_map(|id| steps![put("a", format!("v{id}")), snapshot()]));
     many.extend((0..20).map(|id| call!("get_at", id, "a")));
     vec![
-        rule(
+        directed_rule(
             "A key that was never written is missing",
             check_against_model,
             [steps![
@@ -21,17 +21,17 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 get_at(0, "a")
             ]],
         ),
-        rule(
+        directed_rule(
             "Every one of many snapshots stays readable",
             check_against_model,
             [many],
         ),
-        rule(
+        directed_rule(
             "Similar keys are different keys",
             check_against_model,
             [similar_keys()],
         ),
-        rule(
+        directed_rule(
             "No string is reserved as a marker",
             check_against_model,
             MARKER_VALUES.map(|value| {
@@ -45,9 +45,9 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 ]
             }),
         ),
-        rule(
+        directed_rule(
             "A store can have hundreds of snapshots",
-            |done| judge_after_many(done, check_against_model),
+            |done| check_after_many_steps(done, check_against_model),
             [many_snapshots()],
         ),
     ]

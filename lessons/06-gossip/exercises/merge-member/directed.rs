@@ -1,7 +1,7 @@
 //! Directed tests for the membership merge exercise. They try every status at a lower, equal and higher incarnation.
 
 use super::{INCARNATION_MAX, STATUSES, belief_record, check_against_engine};
-use crate::check::{DirectedRule, rule};
+use crate::check::{DirectedRule, directed_rule};
 use crate::{Value, call};
 
 const INCARNATIONS: [u64; 4] = [0, 9, 10, INCARNATION_MAX];
@@ -13,7 +13,7 @@ fn all_beliefs() -> impl Iterator<Item = Value> {
 
 pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
-        rule(
+        directed_rule(
             "A merge compares the incarnations first, and then the statuses",
             check_against_engine,
             all_beliefs().map(|a| {
@@ -22,7 +22,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                     .collect()
             }),
         ),
-        rule(
+        directed_rule(
             "A node raises its incarnation exactly as far as each update requires",
             check_against_engine,
             INCARNATIONS.map(|own| {

@@ -52,13 +52,13 @@ fn to_u64(value: Option<&Value>) -> Option<u64> {
 }
 
 /// Returns a call's time argument in milliseconds, or `None` for `convict_at`.
-fn now_ms(step: &Step) -> Option<u64> {
+fn time_argument_ms(step: &Step) -> Option<u64> {
     to_u64(step.with.first())
 }
 
 fn is_valid_case(steps: &[Step]) -> bool {
     let is_window = |window| to_u64(window).is_some_and(|it| (1..=WINDOW_MAX).contains(&it));
-    let times: Vec<u64> = steps.iter().filter_map(now_ms).collect();
+    let times: Vec<u64> = steps.iter().filter_map(time_argument_ms).collect();
     times.is_sorted()
         && steps.iter().enumerate().all(|(at, step)| {
             let arguments = match step.method {
@@ -68,7 +68,7 @@ fn is_valid_case(steps: &[Step]) -> bool {
             };
             (step.method == "new") == (at == 0)
                 && step.with.len() == arguments
-                && (arguments == 0 || now_ms(step).is_some())
+                && (arguments == 0 || time_argument_ms(step).is_some())
                 && (at > 0 || is_window(step.with.get(1)))
         })
 }
@@ -144,8 +144,8 @@ fn check_phi_increases(done: &[Done]) -> Result<(), Wrong> {
     else {
         return Ok(());
     };
-    let since = now_ms(&heard.step);
-    if now_ms(&last.step) == since && parse_phi(last)?.abs() > TOLERANCE {
+    let since = time_argument_ms(&heard.step);
+    if time_argument_ms(&last.step) == since && parse_phi(last)?.abs() > TOLERANCE {
         return Err(Wrong::answer(
             0.0,
             "A heartbeat arrived in this same millisecond, so there is no silence yet.",
@@ -154,7 +154,10 @@ fn check_phi_increases(done: &[Done]) -> Result<(), Wrong> {
     let Some(earlier) = before.iter().rfind(|done| done.step.method == "phi") else {
         return Ok(());
     };
-    let (then_ms, at_ms) = (now_ms(&earlier.step), now_ms(&last.step));
+    let (then_ms, at_ms) = (
+        time_argument_ms(&earlier.step),
+        time_argument_ms(&last.step),
+    );
     if at_ms > then_ms && parse_phi(last)? <= parse_phi(earlier)? {
         return Err(Wrong::rule(format!(
             "No heartbeat has arrived since {} ms, so phi at {} ms must be higher than phi at {} ms. A silence that \
@@ -178,7 +181,7 @@ fn check_conviction_time(done: &[Done]) -> Result<(), Wrong> {
     };
     let at_ms = to_u64(Some(&convicted.answer))
         .ok_or_else(|| Wrong::rule("`convict_at` must return a time in whole milliseconds."))?;
-    let (phi, now_ms) = (parse_phi(last)?, now_ms(&last.step).unwrap_or(0));
+    let (phi, now_ms) = (parse_phi(last)?, time_argument_ms(&last.step).unwrap_or(0));
     if (phi >= THRESHOLD) == (now_ms >= at_ms) {
         return Ok(());
     }
@@ -194,27 +197,27 @@ fn check_conviction_time(done: &[Done]) -> Result<(), Wrong> {
 }
 
 /// The engine's detector after replaying a case, with the intervals in its window and the outages that it ignored.
-struct Replay {
+struct ReplayedDetector {
     detector: PhiDetector,
     intervals_ms: Vec<u64>,
     outages_ms: Vec<u64>,
 }
 
-fn replay_on_engine(steps: &[&Step]) -> Option<Replay> {
+fn replay_on_engine(steps: &[&Step]) -> Option<ReplayedDetector> {
     let (first, rest) = steps.split_first()?;
     let window = to_u64(first.with.get(1))? as usize;
     let settings = PhiSettings {
         window,
         ..PhiSettings::default()
     };
-    let mut last_ms = now_ms(first)?;
-    let mut replay = Replay {
+    let mut last_ms = time_argument_ms(first)?;
+    let mut replay = ReplayedDetector {
         detector: PhiDetector::new(&settings, mono_from_ms(last_ms)),
         intervals_ms: Vec::new(),
         outages_ms: Vec::new(),
     };
     for step in rest.iter().filter(|step| step.method == "heartbeat") {
-        let at_ms = now_ms(step)?;
+        let at_ms = time_argument_ms(step)?;
         let silences = match replay.detector.convict_at() <= mono_from_ms(at_ms) {
             true => &mut replay.outages_ms,
             false => &mut replay.intervals_ms,
@@ -243,7 +246,7 @@ fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
     let engine = &replay.detector;
     let expected = match last.step.method {
         "phi" => {
-            let expected = engine.phi(mono_from_ms(now_ms(&last.step).unwrap_or(0)));
+            let expected = engine.phi(mono_from_ms(time_argument_ms(&last.step).unwrap_or(0)));
             if (parse_phi(last)? - expected).abs() <= TOLERANCE * expected.max(1.0) {
                 return Ok(());
             }

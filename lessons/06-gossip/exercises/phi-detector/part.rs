@@ -99,7 +99,7 @@ fn to_ms(at: Mono) -> u64 {
 
 /// When to mark a silent peer as dead, or `None` if that is now. After the run is over, the answer is never.
 fn convict_at(detector: &Object, now: Mono) -> Option<Mono> {
-    let phi = detector.ask(call!("phi", to_ms(now)), |answer| {
+    let phi = detector.call_read_only(call!("phi", to_ms(now)), |answer| {
         let phi = match answer {
             Value::Int(phi) => Some(*phi as f64),
             Value::Float(phi) => Some(*phi),
@@ -110,7 +110,7 @@ fn convict_at(detector: &Object, now: Mono) -> Option<Mono> {
     if phi.is_some_and(|phi| phi >= PHI_OF_THE_DEAD) {
         return None;
     }
-    let at = detector.ask(call!("convict_at"), |answer| {
+    let at = detector.call_read_only(call!("convict_at"), |answer| {
         let at = answer.int().and_then(|ms| u64::try_from(ms).ok());
         at.filter(|at| *at > to_ms(now)).ok_or_else(|| {
             Wrong::rule(format!(
@@ -125,7 +125,9 @@ fn convict_at(detector: &Object, now: Mono) -> Option<Mono> {
 
 impl LearnerDetector {
     fn new_peer(&self, now: Mono, newest: (u32, u64)) -> Peer {
-        let detector = self.stage.object(vec![call!("new", to_ms(now), WINDOW)]);
+        let detector = self
+            .stage
+            .create_object(vec![call!("new", to_ms(now), WINDOW)]);
         Peer {
             look_at: now.after(SILENCE_MIN),
             detector,

@@ -117,7 +117,7 @@ fn node_name(node: u64) -> String {
     format!("n{node}")
 }
 
-fn start_cluster(rng: &mut Rng, size: u64, loss: u64) -> Vec<Step> {
+fn cluster_startup_steps(rng: &mut Rng, size: u64, loss: u64) -> Vec<Step> {
     vec![
         call!("new", size, loss, rng.below(1_000)),
         call!("run", rng.between(1, 5)),
@@ -135,7 +135,7 @@ fn generate_failure_in_largest_cluster(rng: &mut Rng) -> Vec<Step> {
 }
 
 fn generate_failure_in_cluster(size: u64, rng: &mut Rng) -> Vec<Step> {
-    let mut steps = start_cluster(rng, size, 0);
+    let mut steps = cluster_startup_steps(rng, size, 0);
     steps.push(call!("stop", node_name(rng.between(1, size))));
     steps.push(call!("run", detection_periods_max(size)));
     steps
@@ -145,7 +145,7 @@ fn generate_failure_in_cluster(size: u64, rng: &mut Rng) -> Vec<Step> {
 fn generate_loss_and_pause(rng: &mut Rng) -> Vec<Step> {
     let size = rng.between(2, NODES_MAX);
     let loss = rng.below(LOSS_PERCENT_MAX + 1);
-    let mut steps = start_cluster(rng, size, loss);
+    let mut steps = cluster_startup_steps(rng, size, loss);
     let paused = node_name(rng.between(1, size));
     steps.push(call!("pause", paused.as_str()));
     steps.push(call!("run", rng.between(1, PAUSE_MAX)));
@@ -156,7 +156,7 @@ fn generate_loss_and_pause(rng: &mut Rng) -> Vec<Step> {
 
 fn generate_partition(rng: &mut Rng) -> Vec<Step> {
     let size = rng.between(4, NODES_MAX);
-    let mut steps = start_cluster(rng, size, 0);
+    let mut steps = cluster_startup_steps(rng, size, 0);
     let names: Vec<String> = (1..=size).map(node_name).collect();
     let (here, there) = names.split_at(2);
     let [here, there] = [here, there].map(|names| Value::from(names.to_vec()));
@@ -179,7 +179,7 @@ fn detection_periods_max(size: u64) -> u64 {
 }
 
 /// A change in the status that `observer` assigns to `member`.
-struct Change<'a> {
+struct MemberStatusChange<'a> {
     period: u64,
     observer: &'a str,
     member: &'a str,
@@ -198,7 +198,7 @@ struct ClusterHistory<'a> {
     /// The period in which the network last healed, if it has.
     healed: Option<u64>,
     is_cut: bool,
-    changes: Vec<Change<'a>>,
+    changes: Vec<MemberStatusChange<'a>>,
 }
 
 impl<'a> ClusterHistory<'a> {
@@ -241,7 +241,7 @@ impl<'a> ClusterHistory<'a> {
             let status = status
                 .text()
                 .filter(|status| ["alive", "suspect", "dead"].contains(status));
-            self.changes.push(Change {
+            self.changes.push(MemberStatusChange {
                 period: to_u64(Some(period)).unwrap_or(0),
                 observer: observer.text().unwrap_or(""),
                 member: member.text().unwrap_or(""),
@@ -353,7 +353,7 @@ fn check_no_false_deaths(done: &[Done]) -> Result<(), Wrong> {
     if story.is_cut || story.healed.is_some() || story.pauses.iter().any(is_long) {
         return Ok(());
     }
-    let lives = |change: &&Change<'_>| {
+    let lives = |change: &&MemberStatusChange<'_>| {
         story
             .stopped
             .iter()

@@ -41,7 +41,7 @@ const VALUES: [&str; 12] = [
 ];
 const VALUE_BYTES_MAX: usize = 8;
 
-fn create_cells(many: usize) -> Vec<Step> {
+fn cell_creation_steps(many: usize) -> Vec<Step> {
     let made = (1..).zip(&SERVERS[..many]);
     made.map(|(on, server)| call!("new", *server).on(on))
         .collect()
@@ -62,7 +62,7 @@ fn examples() -> Vec<Example> {
     let (a, b) = (1, 2);
     let from = Value::Object;
     let mut one = examples! {
-        after create_cells(1);
+        after cell_creation_steps(1);
         "Concurrent writes through the same server become siblings":
             a.put("milk", context_value(&[])), a.put("tea", context_value(&[("a", 1)])),
             a.put("pen", context_value(&[("a", 1)])), a.values() => vec!["pen", "tea"];
@@ -73,7 +73,7 @@ fn examples() -> Vec<Example> {
             a.put("pen", context_value(&[("a", 2)])), a.values() => vec!["pen"];
     };
     one.extend(examples! {
-        after create_cells(2);
+        after cell_creation_steps(2);
         "Syncing with a stale server does not bring back a replaced value":
             b.put("milk", context_value(&[])), a.sync(from(b)), a.put("tea", context_value(&[("b", 1)])),
             a.sync(from(b)), a.values() => vec!["tea"];
@@ -94,13 +94,13 @@ fn accepted_write_count(steps: &[Step], server: &str) -> u64 {
 }
 
 /// Returns whether `step` makes the client hold on to a context.
-fn step_keeps_context(step: &Step) -> bool {
+fn step_saves_client_context(step: &Step) -> bool {
     ["keep_context", "put_and_keep"].contains(&step.method)
 }
 
 fn is_valid_case(steps: &[Step]) -> bool {
     let made = steps.iter().take_while(|step| step.method == "new").count();
-    if !(1..=SERVERS.len()).contains(&made) || steps[..made] != create_cells(made) {
+    if !(1..=SERVERS.len()).contains(&made) || steps[..made] != cell_creation_steps(made) {
         return false;
     }
     let is_made = |object: u64| (1..=made as u64).contains(&object);
@@ -122,7 +122,7 @@ fn is_valid_case(steps: &[Step]) -> bool {
                 ("sync", [Value::Object(other)]) => is_made(*other) && *other != step.on,
                 ("values" | "context" | "keep_context", []) => true,
                 ("kept_context", []) => {
-                    let kept = before.iter().rfind(|step| step_keeps_context(step));
+                    let kept = before.iter().rfind(|step| step_saves_client_context(step));
                     kept.is_some_and(|kept| kept.on == step.on)
                 }
                 _ => false,
@@ -135,7 +135,7 @@ fn is_valid_case(steps: &[Step]) -> bool {
 /// Generates random syncs and writes. A write uses the context of an earlier read, which may have come from another
 /// server.
 fn random_changes(rng: &mut Rng, many: usize) -> Vec<Step> {
-    let mut steps = create_cells(many);
+    let mut steps = cell_creation_steps(many);
     let mut read = vec![Vector::default()];
     for value in &VALUES[..rng.between(2, VALUES.len() as u64) as usize] {
         let on = rng.between(1, many as u64);
@@ -144,7 +144,7 @@ fn random_changes(rng: &mut Rng, many: usize) -> Vec<Step> {
         }
         if rng.chance(0.7) {
             let from = rng.index(many);
-            read.push(seen_vector(&replay_on_engine(&steps)[from]));
+            read.push(seen_version_vector(&replay_on_engine(&steps)[from]));
         }
         // Most writes use the latest context. The rest use a random earlier one, which may be empty.
         let context = match rng.below(3) {
@@ -226,7 +226,7 @@ fn check_convergence(done: &[Done]) -> Result<(), Wrong> {
     Err(Wrong::rule(format!(
         "Cell {one_name} synced from cell {other_name}, and then cell {other_name} synced from cell {one_name}. \
          They should now be identical, but cell {one_name} returned {}.",
-        one.answer.told(crate::Language::Python)
+        one.answer.format_for_report(crate::Language::Python)
     )))
 }
 
@@ -240,7 +240,7 @@ fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
     let on = server_name(last.step.on);
     let (expected, why) = match last.step.method {
         "context" => (
-            Value::from(&seen_vector(cell)),
+            Value::from(&seen_version_vector(cell)),
             format!(
                 "The context of cell {on} must cover its own writes, the contexts sent with those writes, and \
                  everything seen by the cells that it synced from. Each server numbers its writes from 1, and a server \
@@ -248,7 +248,7 @@ fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
             ),
         ),
         "values" => {
-            let values = cell.shown_values();
+            let values = cell.values_ignoring_expiry();
             let values = values
                 .iter()
                 .map(|value| String::from_utf8_lossy(value).into_owned());
@@ -302,7 +302,7 @@ fn describe_difference(steps: &[Step], on: &str, expected: &[String], got: &[&st
 
 // Reference results, computed with the engine's `Cell` type.
 
-fn seen_vector(cell: &Cell) -> Vector {
+fn seen_version_vector(cell: &Cell) -> Vector {
     Vector::from_engine(cell.seen(), SERVERS)
 }
 

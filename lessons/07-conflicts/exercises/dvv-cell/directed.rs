@@ -2,7 +2,7 @@
 
 use kvorum::base::rng::Rng;
 
-use super::{check_against_engine, context_value, create_cells, server_name, sync_step};
+use super::{cell_creation_steps, check_against_engine, context_value, server_name, sync_step};
 use crate::{Done, Language, Step, Wrong, call};
 
 const A: u64 = 1;
@@ -19,7 +19,10 @@ fn read_after_each_change(many: usize, changes: &[Step]) -> Vec<Step> {
         let [values, context] = read_steps(change.on);
         [change.clone(), values, context]
     });
-    create_cells(many).into_iter().chain(watched).collect()
+    cell_creation_steps(many)
+        .into_iter()
+        .chain(watched)
+        .collect()
 }
 
 fn read_steps(on: u64) -> [Step; 2] {
@@ -105,7 +108,7 @@ pub(super) fn shared_state_case(_: &mut Rng) -> Vec<Step> {
         put_step(B, "pen", &[]),
         sync_step(B, A),
     ];
-    let mut steps = create_cells(2);
+    let mut steps = cell_creation_steps(2);
     for change in changes {
         steps.push(change);
         steps.extend([read_steps(A), read_steps(B)].concat());
@@ -131,7 +134,7 @@ pub(super) fn held_contexts(_: &mut Rng) -> Vec<Step> {
         sync_step(A, C),
         kept(C),
     ];
-    [create_cells(3), calls].concat()
+    [cell_creation_steps(3), calls].concat()
 }
 
 /// Checks that a cell changes only through calls on that cell.
@@ -162,7 +165,7 @@ pub(super) fn check_context_is_unchanged(done: &[Done]) -> Result<(), Wrong> {
     };
     let Some(kept) = done
         .iter()
-        .rfind(|done| super::step_keeps_context(&done.step))
+        .rfind(|done| super::step_saves_client_context(&done.step))
     else {
         return Ok(());
     };
@@ -178,7 +181,7 @@ pub(super) fn check_context_is_unchanged(done: &[Done]) -> Result<(), Wrong> {
         format!(
             "The client's context was {}, and the cell changed it. The client's next write could replace values that \
              the client has never read, so {rule}.",
-            held.told(Language::Python)
+            held.format_for_report(Language::Python)
         ),
     ))
 }

@@ -99,7 +99,9 @@ struct Known {
 
 impl Known {
     fn find_twin(&self, cell: &Cell) -> Option<Arc<Twin>> {
-        let twin = self.twins.get(&state_key(cell.own(), &standing_of(cell)));
+        let twin = self
+            .twins
+            .get(&state_key(cell.local_actor(), &standing_of(cell)));
         twin.cloned()
     }
 
@@ -190,9 +192,9 @@ impl Twins {
         (mut seen, may): (VersionVector, BTreeSet<Dot>),
     ) -> Option<Standing> {
         let values = |answer: &Value| known.read_values(answer);
-        let values = twin.cell.ask(call!("values"), values)?;
+        let values = twin.cell.call_read_only(call!("values"), values)?;
         let context = |answer: &Value| known.read_context(answer);
-        seen.join(&twin.cell.ask(call!("context"), context)?);
+        seen.join(&twin.cell.call_read_only(call!("context"), context)?);
         seen.join(&twin.alone);
         let stands = |dot: &Dot| values.contains(dot) && !twin.alone.covers(*dot);
         let live: Vec<Dot> = may.into_iter().filter(stands).collect();
@@ -215,7 +217,7 @@ impl Twins {
         if got == right {
             return;
         }
-        self.stage.remark(|| {
+        self.stage.record_diagnostic(|| {
             let value = |dot: &Dot| {
                 let version = cells.iter().find_map(|cell| cell.live().get(*dot));
                 match version.map(|version| version.value.as_ref()) {
@@ -253,12 +255,12 @@ impl Twins {
         let mut alone = twin
             .as_ref()
             .map_or_else(VersionVector::default, |twin| twin.alone.clone());
-        context.beyond().for_each(|dot| alone.see(dot));
+        context.dots_after_gaps().for_each(|dot| alone.see(dot));
         let mut steps = match twin {
             Some(twin) if twin.server == server => twin.cell.history(),
             Some(twin) => vec![
                 call!("new", server.as_str()),
-                call!("sync", twin.cell.handed()),
+                call!("sync", twin.cell.to_argument()),
             ],
             None => vec![call!("new", server.as_str())],
         };
@@ -268,7 +270,7 @@ impl Twins {
             &known.translate_vector(context)
         ));
         let twin = Twin {
-            cell: self.stage.object(steps),
+            cell: self.stage.create_object(steps),
             server,
             alone,
         };
@@ -289,8 +291,8 @@ impl Twins {
             return Some(ours);
         }
         let meeting = (
-            state_key(cell.own(), &ours),
-            state_key(other.own(), &theirs),
+            state_key(cell.local_actor(), &ours),
+            state_key(other.local_actor(), &theirs),
         );
         if let Some(standing) = known.met.get(&meeting) {
             return Some(standing.clone());
@@ -312,20 +314,20 @@ impl Twins {
             true => {
                 let setup_steps = vec![
                     call!("new", known.next_copy_name()),
-                    call!("sync", from.cell.handed()),
+                    call!("sync", from.cell.to_argument()),
                 ];
-                self.stage.object(setup_steps).handed()
+                self.stage.create_object(setup_steps).to_argument()
             }
-            false => from.cell.handed(),
+            false => from.cell.to_argument(),
         };
         steps.push(call!("sync", from));
         let twin = Twin {
-            cell: self.stage.object(steps),
+            cell: self.stage.create_object(steps),
             server,
             alone,
         };
         let may = ours.live.iter().chain(&theirs.live).copied().collect();
-        let got = self.register_twin(known, cell.own(), twin, (ours.seen, may))?;
+        let got = self.register_twin(known, cell.local_actor(), twin, (ours.seen, may))?;
         let right = KeepSiblings.sync(cell, other);
         self.check_against_engine(known, "a sync", [&got, &right], &[cell, other]);
         known.met.insert(meeting, got.clone());

@@ -92,9 +92,9 @@ fn random_steps(rng: &mut Rng) -> Vec<Step> {
 // Property checks, which validate the results of the learner's code.
 
 /// A hybrid timestamp as physical time in milliseconds and a logical counter.
-type Pair = (i128, i128);
+type HybridTimestamp = (i128, i128);
 
-pub(super) fn parse_timestamp(value: &Value) -> Option<Pair> {
+pub(super) fn parse_timestamp(value: &Value) -> Option<HybridTimestamp> {
     match value {
         Value::List(fields) | Value::Record(_, fields) => match fields.as_slice() {
             [ms, count] => Some((ms.int()?, count.int()?)),
@@ -104,19 +104,19 @@ pub(super) fn parse_timestamp(value: &Value) -> Option<Pair> {
     }
 }
 
-fn wall_ms(step: &Step) -> i128 {
+fn wall_time_argument_ms(step: &Step) -> i128 {
     step.with.last().and_then(Value::int).unwrap_or(0)
 }
 
 /// Returns the remote timestamp of an `update` call, unless it is so far ahead that it must be rejected.
-fn accepted_remote_timestamp(step: &Step) -> Option<Pair> {
+fn accepted_remote_timestamp(step: &Step) -> Option<HybridTimestamp> {
     let remote = step.with.first().and_then(parse_timestamp)?;
-    let is_taken = remote.0 - wall_ms(step) <= i128::from(HLC_AHEAD_MS_MAX);
+    let is_taken = remote.0 - wall_time_argument_ms(step) <= i128::from(HLC_AHEAD_MS_MAX);
     is_taken.then_some(remote)
 }
 
 /// Returns the timestamp that a call returned, or `None` for `new` and for an update that must be rejected.
-fn returned_timestamp(last: &Done) -> Result<Option<Pair>, Wrong> {
+fn returned_timestamp(last: &Done) -> Result<Option<HybridTimestamp>, Wrong> {
     let is_refused =
         last.step.method == "update" && accepted_remote_timestamp(&last.step).is_none();
     if last.step.method == "new" || is_refused {
@@ -166,7 +166,7 @@ fn check_drift_is_bounded(done: &[Done]) -> Result<(), Wrong> {
         return Ok(());
     };
     let steps = done.iter().map(|done| &done.step);
-    let shown = steps.clone().map(wall_ms);
+    let shown = steps.clone().map(wall_time_argument_ms);
     let latest = shown.chain(
         steps
             .filter_map(accepted_remote_timestamp)
@@ -195,7 +195,7 @@ fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
     let mut expected = Value::Nothing;
     let mut why = String::new();
     for Done { step, .. } in done.iter().filter(|done| done.step.method != "new") {
-        let wall = Wall(wall_ms(step) as u64);
+        let wall = Wall(wall_time_argument_ms(step) as u64);
         if let Some((ms, count)) = step.with.first().and_then(parse_timestamp) {
             let remote = Stamp {
                 wall_ms: ms as u64,
@@ -225,11 +225,13 @@ fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
         expected = record!("Stamp", stamp.wall_ms, stamp.logical);
     }
     match done.last() {
-        Some(last) if last.answer != expected.plain() => Err(Wrong::answer(expected, why)),
+        Some(last) if last.answer != expected.with_records_as_lists() => {
+            Err(Wrong::answer(expected, why))
+        }
         _ => Ok(()),
     }
 }
 
-pub(super) fn format_timestamp((ms, count): Pair) -> String {
+pub(super) fn format_timestamp((ms, count): HybridTimestamp) -> String {
     format!("[{ms}, {count}]")
 }

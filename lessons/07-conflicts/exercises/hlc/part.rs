@@ -56,7 +56,7 @@ impl OwnParts for Clocks {
             node,
             stage: self.stage.clone(),
             begin_ms: Arc::clone(&self.begin_ms),
-            hlc: self.stage.object(vec![call!("new")]),
+            hlc: self.stage.create_object(vec![call!("new")]),
             highest: (0, 0),
         };
         // Restore the highest timestamp on disk. It was accepted before, so use it as the wall time to avoid a
@@ -120,7 +120,7 @@ impl StampClock for LearnerClock {
         let (ms, logical) = given.unwrap_or((wall_ms, 0));
         let (given, highest) = ((ms.into(), logical.into()), self.highest);
         if given <= highest {
-            self.stage.remark(|| {
+            self.stage.record_diagnostic(|| {
                 format!(
                     "The clock on {} gave a write the timestamp {}, even though it had already seen {}.",
                     self.node,

@@ -29,7 +29,7 @@ const ELEMENTS: [&str; 4] = ["eggs", "milk", "pen", "tea"];
 const ELEMENT_BYTES_MAX: usize = 8;
 
 /// Returns the `new` calls that create `many` replicas.
-fn create_replicas(many: usize) -> Vec<Step> {
+fn replica_creation_steps(many: usize) -> Vec<Step> {
     let made = (1..).zip(&NAMES[..many]);
     made.map(|(on, name)| call!("new", *name).on(on)).collect()
 }
@@ -42,7 +42,7 @@ fn examples() -> Vec<Example> {
     let (a, b) = (1, 2);
     let from = Value::Object;
     examples! {
-        after create_replicas(2);
+        after replica_creation_steps(2);
         "A removed element stays removed after a merge":
             a.add("milk"), b.merge(from(a)), b.remove("milk"), a.merge(from(b)),
             a.elements() => Value::List(vec![]);
@@ -67,7 +67,7 @@ fn is_valid_case(steps: &[Step]) -> bool {
             && element.bytes().all(|letter| letter.is_ascii_lowercase())
     };
     (1..=NAMES.len()).contains(&made)
-        && steps[..made] == create_replicas(made)
+        && steps[..made] == replica_creation_steps(made)
         && steps[made..].iter().all(|step| {
             let is_made = |object: u64| (1..=made as u64).contains(&object);
             is_made(step.on)
@@ -84,7 +84,7 @@ fn is_valid_case(steps: &[Step]) -> bool {
 
 /// Generates random adds, removes and merges. It uses few elements, so that operations often conflict.
 fn random_changes(rng: &mut Rng, many: usize, merges: f64) -> Vec<Step> {
-    let mut steps = create_replicas(many);
+    let mut steps = replica_creation_steps(many);
     let elements = 1 + rng.index(ELEMENTS.len());
     for _ in 0..rng.between(3, 14) {
         let on = rng.between(1, many as u64);
@@ -280,7 +280,9 @@ fn replay_on_engine(done: &[Done]) -> Vec<Replica> {
                         Change::Remove(element.clone().into())
                     }
                 };
-                let applied = replica.state.apply(&change, &write_origin(step.on, number));
+                let applied = replica
+                    .state
+                    .apply(&change, &origin_for_write(step.on, number));
                 assert!(applied.is_ok(), "{applied:?}");
             }
             ("merge", [Value::Object(other)]) => {
@@ -302,7 +304,7 @@ fn replay_on_engine(done: &[Done]) -> Vec<Replica> {
     replicas
 }
 
-fn write_origin(on: u64, number: usize) -> Origin {
+fn origin_for_write(on: u64, number: usize) -> Origin {
     let node = NodeId(on as u32);
     Origin {
         dot: Dot {

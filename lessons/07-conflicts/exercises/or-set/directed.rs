@@ -1,12 +1,12 @@
 //! Directed tests for the observed-remove set exercise.
 
-use super::{check_against_engine, create_replicas};
-use crate::check::{DirectedRule, rule, steps};
+use super::{check_against_engine, replica_creation_steps};
+use crate::check::{DirectedRule, directed_rule, steps};
 use crate::{Step, Value, call};
 
 /// Runs `steps` on three replicas, and lists the elements of each replica after every step.
 fn read_after_each_step(steps: Vec<Step>) -> Vec<Step> {
-    let mut all = create_replicas(3);
+    let mut all = replica_creation_steps(3);
     for step in steps {
         all.push(step);
         all.extend((1..=3).map(|on| call!("elements").on(on)));
@@ -18,7 +18,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     let (a, b, c) = (1, 2, 3);
     let from = Value::Object;
     vec![
-        rule(
+        directed_rule(
             "Adding an element that is already in the set is a new addition",
             check_against_engine,
             [read_after_each_step(steps![
@@ -30,7 +30,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 b.merge(from(a))
             ])],
         ),
-        rule(
+        directed_rule(
             "A removal covers every addition that it has seen, and only that element",
             check_against_engine,
             [read_after_each_step(steps![
@@ -44,7 +44,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 b.merge(from(a)),
             ])],
         ),
-        rule(
+        directed_rule(
             "A second removal doesn't undo the first",
             check_against_engine,
             [read_after_each_step(steps![
@@ -58,7 +58,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 a.merge(from(b)),
             ])],
         ),
-        rule(
+        directed_rule(
             "Additions and removals travel through a third replica",
             check_against_engine,
             [read_after_each_step(steps![
@@ -71,7 +71,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 c.merge(from(b)),
             ])],
         ),
-        rule(
+        directed_rule(
             "Replicas share no state after a merge",
             check_against_engine,
             [read_after_each_step(steps![
@@ -89,7 +89,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 b.merge(from(a)),
             ])],
         ),
-        rule(
+        directed_rule(
             "The elements are sorted, without duplicates",
             check_against_engine,
             [read_after_each_step(steps![

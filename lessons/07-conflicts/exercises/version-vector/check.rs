@@ -282,6 +282,6 @@ fn format_result(answer: &Value) -> String {
             let items: Vec<String> = items.iter().map(format_result).collect();
             format!("[{}]", items.join(", "))
         }
-        (other, _) => other.told(crate::Language::Python),
+        (other, _) => other.format_for_report(crate::Language::Python),
     }
 }

@@ -1,7 +1,7 @@
 //! Directed tests for the version vector exercise.
 
 use super::{SERVERS, check_against_engine, vector_value};
-use crate::check::{DirectedRule, rule};
+use crate::check::{DirectedRule, directed_rule};
 use crate::{Step, Value, call};
 
 /// Takes one count for each server, from n1 up. A server whose count is 0 is missing from the vector.
@@ -35,17 +35,17 @@ fn siblings_case(versions: &[&[u64]]) -> Vec<Step> {
 
 pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
-        rule(
+        directed_rule(
             "A comparison looks at the servers of both vectors",
             check_against_engine,
             cases_for_every_pair("compare"),
         ),
-        rule(
+        directed_rule(
             "A merge has the higher count for every server of either vector",
             check_against_engine,
             cases_for_every_pair("join"),
         ),
-        rule(
+        directed_rule(
             "A vector is replaced from anywhere in the list, but only by a single vector",
             check_against_engine,
             [
@@ -55,7 +55,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 siblings_case(&[&[], &[1]]),
             ],
         ),
-        rule(
+        directed_rule(
             "Siblings keep their order, and the first copy of each",
             check_against_engine,
             [

@@ -54,11 +54,11 @@ struct AcceptedHint<'a> {
     write: &'a str,
     at: i128,
     /// Why the hint was removed, or `None` if it is still pending.
-    gone: Option<Gone>,
+    gone: Option<HintRemovalReason>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Gone {
+enum HintRemovalReason {
     Delivered,
     Expired,
 }
@@ -108,7 +108,7 @@ impl<'a> HintHistory<'a> {
                 for hint in &mut self.hints {
                     if hint.target == target && hint.gone.is_none() && last - hint.at > self.window
                     {
-                        hint.gone = Some(Gone::Expired);
+                        hint.gone = Some(HintRemovalReason::Expired);
                     }
                 }
             }
@@ -117,7 +117,7 @@ impl<'a> HintHistory<'a> {
                     .hints
                     .get_mut(usize::try_from(last).ok()?.checked_sub(1)?)?;
                 if hint.target == target && hint.gone.is_none() {
-                    hint.gone = Some(Gone::Delivered);
+                    hint.gone = Some(HintRemovalReason::Delivered);
                 }
             }
             _ => {}
@@ -262,7 +262,7 @@ fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
                 .map(|number| hint_record(*number, past.hints[*number as usize - 1].write))
                 .collect();
             let expected = Value::from(expected);
-            match last.answer == expected.plain() {
+            match last.answer == expected.with_records_as_lists() {
                 true => Ok(()),
                 false => Err(Wrong::answer(
                     expected,
@@ -306,7 +306,7 @@ fn describe_replay_mistake(
     }
     let extra = numbers.iter().find(|number| !waiting.contains(number));
     match (extra, extra.and_then(hint_of)) {
-        (Some(number), Some(hint)) if hint.gone == Some(Gone::Delivered) => {
+        (Some(number), Some(hint)) if hint.gone == Some(HintRemovalReason::Delivered) => {
             format!("{target} has already confirmed hint {number}, so `replay` must not return it.")
         }
         (Some(number), Some(hint)) => {

@@ -2,12 +2,12 @@
 
 use super::check_against_model;
 use crate::call;
-use crate::check::{DirectedRule, rule, steps};
+use crate::check::{DirectedRule, directed_rule, steps};
 
 pub(crate) fn rules() -> Vec<DirectedRule> {
     let many = (0..300).map(|now| call!("add", "n1", "milk", now));
     vec![
-        rule(
+        directed_rule(
             "All replicas share one sequence, and only stored hints use it",
             check_against_model,
             [steps![
@@ -22,7 +22,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 replay("n2", 55),
             ]],
         ),
-        rule(
+        directed_rule(
             "A confirmation removes only its own hint, however often it arrives",
             check_against_model,
             [steps![
@@ -40,7 +40,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 replay("n1", 61),
             ]],
         ),
-        rule(
+        directed_rule(
             "The oldest stored hint decides whether a new hint is accepted",
             check_against_model,
             [
@@ -70,7 +70,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 ],
             ],
         ),
-        rule(
+        directed_rule(
             "A replay drops only its replica's expired hints, and renews none",
             check_against_model,
             [steps![
@@ -85,7 +85,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 replay("n1", 81),
             ]],
         ),
-        rule(
+        directed_rule(
             "The store keeps hundreds of hints",
             check_against_model,
             [steps![new(1_000)]

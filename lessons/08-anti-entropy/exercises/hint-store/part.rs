@@ -44,7 +44,7 @@ impl OwnParts for Stores {
         let window_ms = window.as_millis() as u64;
         Some(Box::new(LearnerHintStore {
             node,
-            store: self.0.object(vec![call!("new", window_ms)]),
+            store: self.0.create_object(vec![call!("new", window_ms)]),
             stage: self.0.clone(),
             kept: Vec::new(),
             begun: None,
@@ -175,7 +175,7 @@ impl HintStore for LearnerHintStore {
             .flatten()
             .find(|number| !listed.contains(number))
         {
-            self.stage.remark(|| {
+            self.stage.record_diagnostic(|| {
                 format!(
                     "The hint store on {} no longer returns hint {lost} for {target}, but {target} has not \
                      confirmed it.",

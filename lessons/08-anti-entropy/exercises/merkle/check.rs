@@ -28,7 +28,7 @@ pub(super) const CHECKS: Checks = Checks {
         rule "One differing leaf needs only the hashes along its path": 1 of one_differing_leaf => check_hash_request_count;
         rule "A tree can be compared with several other trees": 1 of several_peers => check_differing_leaves;
         rule "The comparison finds exactly the leaves that differ": 150 of generate_similar_trees => check_differing_leaves;
-        rule "The comparison requests only the hashes that it needs": 60 of generate_counted_diff => check_hash_request_count;
+        rule "The comparison requests only the hashes that it needs": 60 of generate_diff_counting_requests => check_hash_request_count;
     },
     adapters: None,
 };
@@ -106,7 +106,7 @@ fn examples() -> Vec<Example> {
 }
 
 /// Extracts the items (a map from position to version) and the tree depth from a `new` call.
-fn parse_constructor(step: &Step) -> Option<(BTreeMap<u64, u64>, u64)> {
+fn parse_items_and_depth(step: &Step) -> Option<(BTreeMap<u64, u64>, u64)> {
     let [Value::Map(pairs), depth] = step.with.as_slice() else {
         return None;
     };
@@ -120,14 +120,14 @@ fn parse_constructor(step: &Step) -> Option<(BTreeMap<u64, u64>, u64)> {
 fn is_valid_case(steps: &[Step]) -> bool {
     let count = steps.iter().take_while(|step| step.method == "new").count();
     let (trees, asked) = steps.split_at(count);
-    let Some((_, depth)) = trees.first().and_then(parse_constructor) else {
+    let Some((_, depth)) = trees.first().and_then(parse_items_and_depth) else {
         return false;
     };
     let is_item = |(position, version): (&u64, &u64)| {
         *position < POSITIONS && (1..=VERSION_MAX).contains(version)
     };
     let is_tree = |(on, step): (u64, &Step)| {
-        parse_constructor(step).is_some_and(|(items, own_depth)| {
+        parse_items_and_depth(step).is_some_and(|(items, own_depth)| {
             (step.on, own_depth) == (on, depth)
                 && items.len() <= ITEMS_MAX
                 && items.iter().all(is_item)
@@ -195,7 +195,7 @@ fn generate_similar_trees(rng: &mut Rng) -> Vec<Step> {
 
 /// Generates a comparison whose hash requests are counted. It uses few items, because shrinking can't remove a shared
 /// item from both trees at once.
-fn generate_counted_diff(rng: &mut Rng) -> Vec<Step> {
+fn generate_diff_counting_requests(rng: &mut Rng) -> Vec<Step> {
     let depth = rng.between(1, DEPTH_MAX);
     let [common, other] = [0; 2].map(|_| (rng.below(POSITIONS), rng.between(1, 9)));
     let b = match rng.below(3) {
@@ -213,13 +213,20 @@ fn generate_counted_diff(rng: &mut Rng) -> Vec<Step> {
 // Property checks, which validate the results of the learner's code.
 
 /// Returns the items and the depth of the tree with this object number.
-fn tree_contents(done: &[Done], object: u64) -> Option<(BTreeMap<u64, u64>, u64)> {
-    parse_constructor(&done.get(object as usize - 1)?.step)
+fn tree_items_and_depth(done: &[Done], object: u64) -> Option<(BTreeMap<u64, u64>, u64)> {
+    parse_items_and_depth(&done.get(object as usize - 1)?.step)
 }
 
 /// Returns a map from each leaf in which two trees differ to its first differing position, and the tree depth.
-fn differing_leaves(done: &[Done], one: u64, other: u64) -> Option<(BTreeMap<u64, u64>, u64)> {
-    let ((a, depth), (b, _)) = (tree_contents(done, one)?, tree_contents(done, other)?);
+fn differing_leaves_and_depth(
+    done: &[Done],
+    one: u64,
+    other: u64,
+) -> Option<(BTreeMap<u64, u64>, u64)> {
+    let ((a, depth), (b, _)) = (
+        tree_items_and_depth(done, one)?,
+        tree_items_and_depth(done, other)?,
+    );
     let positions: BTreeSet<u64> = a.keys().chain(b.keys()).copied().collect();
     let mut leaves = BTreeMap::new();
     for position in positions {
@@ -238,7 +245,7 @@ fn check_differing_leaves(done: &[Done]) -> Result<(), Wrong> {
     let [Value::Object(other)] = last.step.with.as_slice() else {
         return Ok(());
     };
-    let Some((leaves, depth)) = differing_leaves(done, last.step.on, *other) else {
+    let Some((leaves, depth)) = differing_leaves_and_depth(done, last.step.on, *other) else {
         return Ok(());
     };
     let expected = Value::from(leaves.keys().copied().collect::<Vec<u64>>());
@@ -256,7 +263,7 @@ fn check_differing_leaves(done: &[Done]) -> Result<(), Wrong> {
         (Some((leaf, position)), _) => {
             let has = |object: u64| {
                 let name = Value::Object(object).code(Language::Python);
-                match tree_contents(done, object)
+                match tree_items_and_depth(done, object)
                     .and_then(|(items, _)| items.get(position).copied())
                 {
                     Some(version) => format!("tree {name} has version {version}"),
@@ -293,7 +300,8 @@ fn check_leaves_and_request_count(done: &[Done]) -> Result<(), Wrong> {
 }
 
 fn check_hash_request_count(done: &[Done]) -> Result<(), Wrong> {
-    let (Some((leaves, depth)), Some(last)) = (differing_leaves(done, A, B), done.last()) else {
+    let (Some((leaves, depth)), Some(last)) = (differing_leaves_and_depth(done, A, B), done.last())
+    else {
         return Ok(());
     };
     let times = done

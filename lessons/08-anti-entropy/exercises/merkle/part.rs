@@ -85,7 +85,7 @@ fn build_learner_tree(stage: &Stage, hashes: &TreeRow) -> Object {
         let version = (hash ^ hash >> 32) & VERSION_MAX;
         ((place * LEAF_POSITIONS).into(), version.max(1).into())
     });
-    stage.object(vec![call!("new", Value::Map(items.collect()), DEPTH)])
+    stage.create_object(vec![call!("new", Value::Map(items.collect()), DEPTH)])
 }
 
 impl DiffRows for LearnerTrees {
@@ -99,7 +99,7 @@ impl DiffRows for LearnerTrees {
             .or_insert_with(|| build_learner_tree(&self.stage, mine));
         let other = build_learner_tree(&self.stage, theirs);
         let (node, count) = (self.node, mine.len());
-        let found = own.ask(call!("diff", other.handed()), |answer| {
+        let found = own.call_read_only(call!("diff", other.to_argument()), |answer| {
             let leaf = |leaf: &Value| {
                 let leaf = usize::try_from(leaf.int()?).ok();
                 leaf.filter(|leaf| *leaf < count)
@@ -126,7 +126,7 @@ impl DiffRows for LearnerTrees {
         if let Some(wrong) = wrong {
             let remark =
                 format!("When {node} compared its tree with another node's tree, `diff` {wrong}.");
-            self.stage.remark(|| remark);
+            self.stage.record_diagnostic(|| remark);
         }
         found
     }

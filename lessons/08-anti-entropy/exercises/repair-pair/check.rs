@@ -16,9 +16,9 @@ pub(super) const CHECKS: Checks = Checks {
     fits: is_valid_case,
     properties: properties! {
         rule "A second repair finds nothing to send": 60 of generate_repeated_repair => check_second_repair_is_empty;
-        rule "Only the leaves that differ are read, once each": 40 of generate_counted_repair => check_leaf_read_count;
+        rule "Only the leaves that differ are read, once each": 40 of generate_repair_counting_reads => check_leaf_read_count;
         engine "Every replica has the same values as the reference implementation":
-            200 of random_steps => check_values;
+            200 of random_steps => check_get_result;
         engine "The repair counts each version that one replica was missing":
             60 of random_steps => check_transfer_count;
     },
@@ -35,7 +35,7 @@ const GRACE_MAX: i128 = 100;
 const TIME_MAX: i128 = 1_000;
 const LEAVES: u64 = 8;
 
-fn create_replicas(many: usize, grace: i64) -> Vec<Step> {
+fn replica_creation_steps(many: usize, grace: i64) -> Vec<Step> {
     let made = (1..).zip(&NAMES[..many]);
     made.map(|(on, name)| call!("new", *name, grace).on(on))
         .collect()
@@ -49,7 +49,7 @@ fn examples() -> Vec<Example> {
     let (a, b) = (1, 2);
     let with = Value::Object;
     examples! {
-        after create_replicas(2, 10);
+        after replica_creation_steps(2, 10);
         "A delete reaches the replica that missed it":
             a.put("ann", "milk", 1), a.repair(with(b), 2), a.delete("ann", 3),
             b.repair(with(a), 4), b.get("ann") => Value::List(vec![]);
@@ -84,7 +84,7 @@ fn is_valid_case(steps: &[Step]) -> bool {
     let is_grace = grace.is_some_and(|grace| (1..=GRACE_MAX).contains(&grace));
     if !(2..=NAMES.len()).contains(&made)
         || !is_grace
-        || steps[..made] != create_replicas(made, grace.unwrap_or(1) as i64)
+        || steps[..made] != replica_creation_steps(made, grace.unwrap_or(1) as i64)
     {
         return false;
     }
@@ -127,8 +127,8 @@ fn is_valid_case(steps: &[Step]) -> bool {
 
 /// Generates random puts, deletes, purges and repairs, and returns them with the final time. Time sometimes jumps by a
 /// full grace period, unless `grace` is the maximum.
-fn random_changes(rng: &mut Rng, many: usize, grace: i64) -> (Vec<Step>, i64) {
-    let mut steps = create_replicas(many, grace);
+fn random_changes_and_end_time(rng: &mut Rng, many: usize, grace: i64) -> (Vec<Step>, i64) {
+    let mut steps = replica_creation_steps(many, grace);
     let (mut now, mut values) = (0, VALUES.iter());
     let keys = 1 + rng.index(KEYS.len());
     for _ in 0..rng.between(3, 14) {
@@ -159,7 +159,7 @@ fn random_grace_period(rng: &mut Rng) -> i64 {
 
 fn generate_repeated_repair(rng: &mut Rng) -> Vec<Step> {
     let grace = random_grace_period(rng);
-    let (mut steps, now) = random_changes(rng, 2, grace);
+    let (mut steps, now) = random_changes_and_end_time(rng, 2, grace);
     let now = now + grace * rng.below(2) as i64;
     let on = rng.between(1, 2);
     steps.extend([repair_step(on, 3 - on, now), repair_step(on, 3 - on, now)]);
@@ -168,8 +168,8 @@ fn generate_repeated_repair(rng: &mut Rng) -> Vec<Step> {
 
 /// Generates a case that counts leaf reads on replica `b`. Only `a` starts repairs, and no tombstone is old enough to
 /// be purged.
-fn generate_counted_repair(rng: &mut Rng) -> Vec<Step> {
-    let (mut steps, now) = random_changes(rng, 2, GRACE_MAX as i64);
+fn generate_repair_counting_reads(rng: &mut Rng) -> Vec<Step> {
+    let (mut steps, now) = random_changes_and_end_time(rng, 2, GRACE_MAX as i64);
     steps.retain(|step| step.method != "repair" || step.on == 1);
     steps.extend([repair_step(1, 2, now), call!("told").on(2)]);
     steps
@@ -178,7 +178,7 @@ fn generate_counted_repair(rng: &mut Rng) -> Vec<Step> {
 /// Generates random operations, and reads the most recently written key from both replicas after each repair.
 fn random_steps(rng: &mut Rng) -> Vec<Step> {
     let grace = random_grace_period(rng);
-    let (changes, _) = random_changes(rng, 3, grace);
+    let (changes, _) = random_changes_and_end_time(rng, 3, grace);
     let mut steps: Vec<Step> = Vec::new();
     for step in changes {
         let of = |step: &Step| {
@@ -256,7 +256,7 @@ fn check_leaf_read_count(done: &[Done]) -> Result<(), Wrong> {
     ))
 }
 
-fn check_values(done: &[Done]) -> Result<(), Wrong> {
+fn check_get_result(done: &[Done]) -> Result<(), Wrong> {
     let Some((last, before)) = done.split_last() else {
         return Ok(());
     };
@@ -282,7 +282,8 @@ fn check_transfer_count(done: &[Done]) -> Result<(), Wrong> {
         return Ok(());
     };
     let (at, other) = (last.step.on as usize - 1, *other as usize - 1);
-    let sent = Model::from_calls(before).repair(at, other, now.int().unwrap_or(0));
+    let sent =
+        Model::from_calls(before).repair_and_describe_transfers(at, other, now.int().unwrap_or(0));
     if last.answer == sent.len().into() {
         return Ok(());
     }
@@ -306,7 +307,7 @@ struct Version {
 }
 
 impl Version {
-    fn is_before(&self, other: &Self) -> bool {
+    fn happens_before(&self, other: &Self) -> bool {
         self.key == other.key && self.seen.compare(&other.seen) == Relation::Before
     }
 
@@ -339,9 +340,9 @@ impl Model {
                     model.write(at, key, Some(value), now);
                 }
                 ("delete", [Value::Text(key), _]) => model.write(at, key, None, now),
-                ("purge", _) => model.purge(at, now),
+                ("purge", _) => model.purge_expired_tombstones(at, now),
                 ("repair", [Value::Object(other), _]) => {
-                    _ = model.repair(at, *other as usize - 1, now);
+                    _ = model.repair_and_describe_transfers(at, *other as usize - 1, now);
                 }
                 _ => {}
             }
@@ -368,14 +369,14 @@ impl Model {
         self.standing[at].push(version);
     }
 
-    fn purge(&mut self, at: usize, now: i128) {
+    fn purge_expired_tombstones(&mut self, at: usize, now: i128) {
         let grace = self.grace;
         self.standing[at]
             .retain(|version| version.value.is_some() || now - version.written < grace);
     }
 
     /// Synchronizes two replicas and returns a description of each version that was transferred.
-    fn repair(&mut self, at: usize, other: usize, now: i128) -> Vec<String> {
+    fn repair_and_describe_transfers(&mut self, at: usize, other: usize, now: i128) -> Vec<String> {
         let (mine, theirs) = (self.standing[at].clone(), self.standing[other].clone());
         let differs = |one: &[Version], two: &[Version]| -> BTreeSet<u64> {
             let lacking = one.iter().filter(|version| !two.contains(version));
@@ -392,7 +393,7 @@ impl Model {
         );
         let standing: Vec<Version> = both
             .iter()
-            .filter(|version| !both.iter().any(|other| version.is_before(other)))
+            .filter(|version| !both.iter().any(|other| version.happens_before(other)))
             .cloned()
             .collect();
         let mut sent = Vec::new();
@@ -407,7 +408,7 @@ impl Model {
         }
         for side in [at, other] {
             self.standing[side].clone_from(&standing);
-            self.purge(side, now);
+            self.purge_expired_tombstones(side, now);
         }
         sent
     }
@@ -438,7 +439,7 @@ impl Model {
             return "The replica must return exactly the values that have not been superseded."
                 .to_owned();
         };
-        let later = self.log.iter().find(|later| version.is_before(later));
+        let later = self.log.iter().find(|later| version.happens_before(later));
         let what = |by: &Version| match by.value {
             Some(_) => "replaced",
             None => "deleted",

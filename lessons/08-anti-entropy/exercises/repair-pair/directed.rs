@@ -1,7 +1,9 @@
 //! Directed tests for the anti-entropy repair exercise.
 
-use super::{check_leaf_read_count, check_transfer_count, check_values, create_replicas};
-use crate::check::{DirectedRule, rule, steps};
+use super::{
+    check_get_result, check_leaf_read_count, check_transfer_count, replica_creation_steps,
+};
+use crate::check::{DirectedRule, directed_rule, steps};
 use crate::{Done, Step, Value, Wrong, call};
 
 /// Runs `steps` on three replicas with a grace period of 10 seconds, and then reads every key on each. The keys ann and
@@ -9,7 +11,7 @@ use crate::{Done, Step, Value, Wrong, call};
 fn case_with_final_reads(steps: Vec<Step>) -> Vec<Step> {
     let reads = |on| ["ann", "nan", "bob"].map(|key| call!("get", key).on(on));
     [
-        create_replicas(3, 10),
+        replica_creation_steps(3, 10),
         steps,
         (1..=3).flat_map(reads).collect(),
     ]
@@ -17,7 +19,7 @@ fn case_with_final_reads(steps: Vec<Step>) -> Vec<Step> {
 }
 
 fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
-    check_values(done)?;
+    check_get_result(done)?;
     check_transfer_count(done)?;
     check_leaf_read_count(done)
 }
@@ -40,12 +42,12 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         case_with_final_reads([deletes, more].concat())
     };
     vec![
-        rule(
+        directed_rule(
             "A purge removes exactly the tombstones that have reached the grace period",
             check_against_model,
             [14, 15].map(|now| after_deletes(steps![a.purge(now), a.repair(with(b), now)])),
         ),
-        rule(
+        directed_rule(
             "A purge keeps every value, even next to an old tombstone",
             check_against_model,
             [after_deletes(steps![
@@ -56,7 +58,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 a.repair(with(c), 900),
             ])],
         ),
-        rule(
+        directed_rule(
             "A repair merges old tombstones before it purges them",
             check_against_model,
             [
@@ -64,13 +66,13 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 after_deletes(steps![b.repair(with(a), 50)]),
             ],
         ),
-        rule(
+        directed_rule(
             "A repair keeps young tombstones, which a third replica may still need",
             check_against_model,
             [a, b]
                 .map(|next| after_deletes(steps![a.repair(with(b), 14), next.repair(with(c), 14)])),
         ),
-        rule(
+        directed_rule(
             "A repair purges both replicas, even if they already agree",
             check_against_model,
             [a, b].into_iter().flat_map(|next| {
@@ -84,7 +86,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 ]
             }),
         ),
-        rule(
+        directed_rule(
             "A version is sent only if the merge keeps it and a replica lacks it",
             check_against_model,
             [case_with_final_reads(steps![
@@ -99,7 +101,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 a.repair(with(b), 6),
             ])],
         ),
-        rule(
+        directed_rule(
             "A leaf with several differing keys is read once",
             check_against_model,
             [case_with_final_reads(steps![

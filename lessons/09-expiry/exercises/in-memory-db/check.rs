@@ -7,7 +7,7 @@ use kvorum::base::rng::Rng;
 use self::directed::{
     large_backup_times, large_ttls, marker_values, similar_names, similar_prefixes,
 };
-use crate::model::calls_fit;
+use crate::model::are_calls_valid;
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
 mod directed;
@@ -53,7 +53,7 @@ pub(super) const LATER_LEVELS: &[Checks] = &[
 /// A realistic Unix time, which doesn't fit in 32 bits.
 const EPOCH_MS: i64 = 1_700_000_000_000;
 
-fn first_steps() -> Vec<Step> {
+fn setup_steps() -> Vec<Step> {
     vec![call!("new"), call!("put", "ann", "city", "Oslo")]
 }
 
@@ -63,7 +63,7 @@ fn empty_list() -> Value {
 
 fn field_examples() -> Vec<Example> {
     let mut all = examples! {
-        after first_steps();
+        after setup_steps();
         "A record has several fields": put("ann", "plan", "free"), get("ann", "city") => "Oslo";
         "A put replaces the value": put("ann", "city", "Lima"), get("ann", "city") => "Lima";
         "A missing field has no value": get("ann", "plan") => Value::Nothing;
@@ -89,7 +89,7 @@ fn field_examples() -> Vec<Example> {
 
 fn scan_examples() -> Vec<Example> {
     examples! {
-        after first_steps();
+        after setup_steps();
         "A scan returns the matching fields in order":
             put("ann", "plan", "free"), put("ann", "cart", "tea"), scan("ann", "c") => vec!["cart=tea", "city=Oslo"];
         "The empty prefix matches every field":
@@ -108,7 +108,7 @@ fn scan_examples() -> Vec<Example> {
 
 fn ttl_examples() -> Vec<Example> {
     let mut all = examples! {
-        after [first_steps(), vec![call!("set_time", 10), call!("put_with_ttl", "bob", "code", "42", 5)]].concat();
+        after [setup_steps(), vec![call!("set_time", 10), call!("put_with_ttl", "bob", "code", "42", 5)]].concat();
         "A field expires at its deadline": set_time(15), get("bob", "code") => Value::Nothing;
         "A field is live just before its deadline": set_time(14), get("bob", "code") => "42";
         "The TTL counts down": set_time(12), ttl("bob", "code") => 3;
@@ -134,7 +134,7 @@ fn ttl_examples() -> Vec<Example> {
 
 fn backup_examples() -> Vec<Example> {
     examples! {
-        after [first_steps(), vec![call!("set_time", 10)]].concat();
+        after [setup_steps(), vec![call!("set_time", 10)]].concat();
         "A restored field has the time that it had left":
             put_with_ttl("bob", "code", "42", 8), set_time(13), backup(), set_time(100), restore(50),
             ttl("bob", "code") => 5;
@@ -181,11 +181,11 @@ fn is_valid_case(steps: &[Step]) -> bool {
     };
     let mut now_ms = 0;
     let is_timely = |step: &Step| match step.method {
-        "set_time" => std::mem::replace(&mut now_ms, step.int_at(0)) <= step.int_at(0),
-        "restore" => step.int_at(0) <= now_ms,
+        "set_time" => std::mem::replace(&mut now_ms, step.int_argument(0)) <= step.int_argument(0),
+        "restore" => step.int_argument(0) <= now_ms,
         _ => true,
     };
-    calls_fit(steps, is_allowed) && steps.iter().all(is_timely)
+    are_calls_valid(steps, is_allowed) && steps.iter().all(is_timely)
 }
 
 fn generate_field_calls(rng: &mut Rng) -> Vec<Step> {
@@ -251,7 +251,7 @@ impl DatabaseModel {
         keys
     }
 
-    fn describe(&self, method: &str) -> String {
+    fn describe_state_for_method(&self, method: &str) -> String {
         if method == "restore" {
             let times = Vec::from_iter(self.backups.iter().map(|(taken_ms, _)| *taken_ms));
             return format!("The backups were taken at the times {times:?}.");
@@ -268,7 +268,7 @@ impl DatabaseModel {
 
     /// Applies a call, and returns its result unless the method returns nothing.
     fn apply(&mut self, step: &Step) -> Option<Value> {
-        let name = (step.text_at(0), step.text_at(1));
+        let name = (step.text_argument(0), step.text_argument(1));
         let found = self.fields.get(&name).cloned();
         Some(match step.method {
             "get" => found.map(|(value, _)| value).into(),
@@ -292,18 +292,18 @@ impl DatabaseModel {
                 let last = self
                     .backups
                     .iter()
-                    .rfind(|(taken_ms, _)| *taken_ms <= step.int_at(0));
+                    .rfind(|(taken_ms, _)| *taken_ms <= step.int_argument(0));
                 last.map(|(_, saved)| self.fields.clone_from(saved))
                     .is_some()
                     .into()
             }
             "put" | "put_with_ttl" => {
-                let left_ms = (step.method != "put").then(|| step.int_at(3));
-                self.fields.insert(name, (step.text_at(2), left_ms));
+                let left_ms = (step.method != "put").then(|| step.int_argument(3));
+                self.fields.insert(name, (step.text_argument(2), left_ms));
                 return None;
             }
             "set_time" => {
-                let passed_ms = step.int_at(0) - self.now_ms;
+                let passed_ms = step.int_argument(0) - self.now_ms;
                 self.now_ms += passed_ms;
                 self.fields.retain(|_, (_, left_ms)| {
                     *left_ms = left_ms.map(|ms| ms - passed_ms);
@@ -324,7 +324,7 @@ fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
     for Done { step, .. } in earlier {
         model.apply(step);
     }
-    let why = model.describe(last.step.method);
+    let why = model.describe_state_for_method(last.step.method);
     match model.apply(&last.step) {
         Some(expected) if !expected.is_met_by(&last.answer) => Err(Wrong::answer(expected, why)),
         _ => Ok(()),

@@ -4,7 +4,7 @@ use kvorum::base::rng::Rng;
 
 use crate::growth::LoopArgument::{NewKey, OldKey, Size, Text};
 use crate::growth::{EVICTION_ROUNDS, GrowthTest, loop_call};
-use crate::model::{calls_fit, replay};
+use crate::model::{are_calls_valid, check_last_call_against_model};
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
 pub(super) mod directed;
@@ -49,7 +49,7 @@ fn examples() -> Vec<Example> {
     all
 }
 
-pub(super) fn growth() -> Vec<GrowthTest> {
+pub(super) fn growth_tests() -> Vec<GrowthTest> {
     let put = |key| loop_call("put", &[key, Text("milk")]);
     let test = |name, timed, advice| GrowthTest {
         name,
@@ -65,7 +65,7 @@ pub(super) fn growth() -> Vec<GrowthTest> {
             vec![loop_call("get", &[OldKey]), loop_call("get", &[NewKey])],
             "Finding or removing a key in a list takes O(n) time.",
         )
-        .expecting(call!("size"), 100_000),
+        .with_expected_result(call!("size"), 100_000),
         GrowthTest {
             aging_rounds: EVICTION_ROUNDS,
             ..test(
@@ -91,7 +91,7 @@ pub(super) fn growth() -> Vec<GrowthTest> {
 }
 
 fn is_valid_case(steps: &[Step]) -> bool {
-    calls_fit(steps, |method, with| {
+    are_calls_valid(steps, |method, with| {
         matches!(
             (method, with),
             ("new", [Value::Int(1..)])
@@ -125,7 +125,7 @@ struct LruModel {
 }
 
 fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
-    replay(done, |model: &mut LruModel, step| {
+    check_last_call_against_model(done, |model: &mut LruModel, step| {
         let entries = &mut model.entries;
         let keys = Vec::from_iter(entries.iter().map(|(key, _)| key.as_str()));
         let why = format!(
@@ -133,12 +133,12 @@ fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
             keys.join(", "),
             model.capacity
         );
-        let key = step.text_at(0);
+        let key = step.text_argument(0);
         let found = entries.iter().position(|(known, _)| *known == key);
         let removed = found.map(|at| entries.remove(at));
         let expected = match step.method {
             "new" => {
-                model.capacity = step.int_at(0) as usize;
+                model.capacity = step.int_argument(0) as usize;
                 return None;
             }
             "get" => {
@@ -146,7 +146,7 @@ fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
                 removed.map(|(_, value)| value).into()
             }
             "put" => {
-                entries.push((key, step.text_at(1)));
+                entries.push((key, step.text_argument(1)));
                 let is_over = entries.len() > model.capacity;
                 is_over.then(|| entries.remove(0).0).into()
             }

@@ -1,8 +1,8 @@
 //! Directed tests for the LRU cache exercise, for the rules that need more calls than an example.
 
 use super::check_against_model;
-use crate::check::{DirectedRule, rule, steps};
-use crate::edge_cases::{MANY, MARKER_VALUES, SIMILAR_KEYS, judge_after_many};
+use crate::check::{DirectedRule, directed_rule, steps};
+use crate::edge_cases::{MANY, MARKER_VALUES, SIMILAR_KEYS, check_after_many_steps};
 use crate::{Step, call};
 
 const KEYS: [&str; 4] = ["a", "b", "c", "d"];
@@ -25,30 +25,30 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
             .flat_map(|first| KEYS.map(|second| (first, second)))
     };
     vec![
-        rule(
+        directed_rule(
             "A use moves a key to the end of the order from any position",
             check_against_model,
             pairs()
                 .map(|(first, second)| eviction_order_case(steps![get(first), put(second, "tea")])),
         ),
-        rule(
+        directed_rule(
             "A delete at any position keeps the order of the other keys",
             check_against_model,
             pairs().map(|(first, second)| eviction_order_case(steps![delete(first), get(second)])),
         ),
-        rule(
+        directed_rule(
             "Similar keys are different keys",
             check_against_model,
             [similar_keys()],
         ),
-        rule(
+        directed_rule(
             "No string is reserved as a marker",
             check_against_model,
             MARKER_VALUES.map(|value| steps![new(1), put("a", value), get("a"), delete("a")]),
         ),
-        rule(
+        directed_rule(
             "A large cache evicts exactly at its capacity",
-            |done| judge_after_many(done, check_against_model),
+            |done| check_after_many_steps(done, check_against_model),
             [many_keys()],
         ),
     ]

@@ -4,7 +4,7 @@ use kvorum::base::rng::Rng;
 
 use crate::growth::LoopArgument::{Int, NewKey, OldKey, Round, Size, Text};
 use crate::growth::{EVICTION_ROUNDS, GrowthTest, loop_call};
-use crate::model::{calls_fit, replay, time_never_decreases};
+use crate::model::{are_calls_valid, check_last_call_against_model, time_never_decreases};
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
 pub(super) mod directed;
@@ -52,7 +52,7 @@ fn examples() -> Vec<Example> {
     all
 }
 
-pub(super) fn growth() -> Vec<GrowthTest> {
+pub(super) fn growth_tests() -> Vec<GrowthTest> {
     let put = |key, ttl| loop_call("put", &[Round, key, Text("milk"), ttl]);
     let day = Int(86_400_000);
     // This TTL puts a key in the middle of the order of expiration.
@@ -76,7 +76,7 @@ pub(super) fn growth() -> Vec<GrowthTest> {
             ],
             "Keep the expiration times in a heap or a tree, and never search the heap for an item.",
         )
-        .expecting(call!("size", 100_000), 100_000),
+        .with_expected_result(call!("size", 100_000), 100_000),
         GrowthTest {
             aging_rounds: EVICTION_ROUNDS,
             ..test(
@@ -100,7 +100,7 @@ pub(super) fn growth() -> Vec<GrowthTest> {
 fn is_valid_case(steps: &[Step]) -> bool {
     use Value::{Int, Text};
     time_never_decreases(steps)
-        && calls_fit(steps, |method, with| {
+        && are_calls_valid(steps, |method, with| {
             matches!(
                 (method, with),
                 ("new", [Int(1..)])
@@ -112,10 +112,10 @@ fn is_valid_case(steps: &[Step]) -> bool {
 }
 
 fn generate_mixed_calls(rng: &mut Rng) -> Vec<Step> {
-    random_scaled_calls(rng, 0, 1)
+    random_calls_with_time_scale(rng, 0, 1)
 }
 
-fn random_scaled_calls(rng: &mut Rng, start_ms: i64, unit_ms: i64) -> Vec<Step> {
+fn random_calls_with_time_scale(rng: &mut Rng, start_ms: i64, unit_ms: i64) -> Vec<Step> {
     let capacity = 1 + rng.index(5);
     let mut steps = vec![call!("new", capacity)];
     let mut now_ms = start_ms;
@@ -141,12 +141,12 @@ struct LruTtlModel {
 }
 
 fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
-    replay(done, |model: &mut LruTtlModel, step| {
+    check_last_call_against_model(done, |model: &mut LruTtlModel, step| {
         if step.method == "new" {
-            model.capacity = step.int_at(0) as usize;
+            model.capacity = step.int_argument(0) as usize;
             return None;
         }
-        let (now_ms, key) = (step.int_at(0), step.text_at(1));
+        let (now_ms, key) = (step.int_argument(0), step.text_argument(1));
         let entries = &mut model.entries;
         entries.retain(|(_, _, expires_ms)| now_ms < *expires_ms);
         let live = entries.iter();
@@ -164,7 +164,7 @@ fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
                 removed.map(|(_, value, _)| value).into()
             }
             "put" => {
-                entries.push((key, step.text_at(2), now_ms + step.int_at(3)));
+                entries.push((key, step.text_argument(2), now_ms + step.int_argument(3)));
                 let is_over = entries.len() > model.capacity;
                 is_over.then(|| entries.remove(0).0).into()
             }

@@ -1,32 +1,32 @@
 //! Directed tests for the LRU cache with TTLs, for the inputs that random cases don't contain.
 
-use super::{check_against_model, random_scaled_calls};
-use crate::check::{DirectedRule, rule, steps};
+use super::{check_against_model, random_calls_with_time_scale};
+use crate::check::{DirectedRule, directed_rule, steps};
 use crate::edge_cases::{
-    MANY, MARKER_VALUES, SIMILAR_KEYS, cases_with_large_times, judge_after_many,
+    MANY, MARKER_VALUES, SIMILAR_KEYS, cases_with_large_times, check_after_many_steps,
 };
 use crate::{Step, call};
 
 pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
-        rule(
+        directed_rule(
             "Times and TTLs can exceed 32 bits",
             check_against_model,
-            cases_with_large_times(random_scaled_calls),
+            cases_with_large_times(random_calls_with_time_scale),
         ),
-        rule(
+        directed_rule(
             "Similar keys are different keys",
             check_against_model,
             [similar_keys()],
         ),
-        rule(
+        directed_rule(
             "No string is reserved as a marker",
             check_against_model,
             MARKER_VALUES.map(|value| steps![new(1), put(0, "a", value, 5), get(0, "a"), size(0)]),
         ),
-        rule(
+        directed_rule(
             "Hundreds of keys can be live, and expire at once",
-            |done| judge_after_many(done, check_against_model),
+            |done| check_after_many_steps(done, check_against_model),
             [
                 steps![put(0, "a", "tea", 900), size(0), size(500)],
                 steps![get(500, "k259"), get(500, "k99")],

@@ -54,7 +54,7 @@ fn to_u64(value: Option<&Value>) -> Option<u64> {
 }
 
 /// Extracts the capacity and the sample size from the `new` call.
-fn parse_constructor(steps: &[&Step]) -> Option<(usize, usize)> {
+fn parse_capacity_and_sample_size(steps: &[&Step]) -> Option<(usize, usize)> {
     let new = steps.first()?;
     let [capacity, samples] = [0, 1].map(|at| to_u64(new.with.get(at)));
     Some((capacity? as usize, samples? as usize))
@@ -118,9 +118,9 @@ fn generate_fully_sampled_cache(rng: &mut Rng) -> Vec<Step> {
 
 /// Returns each evicted key together with the cached keys at that time, oldest first. Assumes that each key is put only
 /// once.
-fn evicted_keys(done: &[Done]) -> Result<Vec<(&str, Vec<&str>)>, Wrong> {
+fn evictions_with_cached_keys(done: &[Done]) -> Result<Vec<(&str, Vec<&str>)>, Wrong> {
     let steps: Vec<&Step> = done.iter().map(|done| &done.step).collect();
-    let (capacity, _) = parse_constructor(&steps).unwrap_or((1, 1));
+    let (capacity, _) = parse_capacity_and_sample_size(&steps).unwrap_or((1, 1));
     let (mut there, mut victims) = (Vec::new(), Vec::new());
     for Done { step, answer } in &done[1..] {
         let key = step.with.first().and_then(Value::text).unwrap_or("");
@@ -155,8 +155,8 @@ fn evicted_keys(done: &[Done]) -> Result<Vec<(&str, Vec<&str>)>, Wrong> {
 
 fn check_victim_age(done: &[Done]) -> Result<(), Wrong> {
     let steps: Vec<&Step> = done.iter().map(|done| &done.step).collect();
-    let (capacity, samples) = parse_constructor(&steps).unwrap_or((1, 1));
-    let victims = evicted_keys(done)?;
+    let (capacity, samples) = parse_capacity_and_sample_size(&steps).unwrap_or((1, 1));
+    let victims = evictions_with_cached_keys(done)?;
     let Some((gone, there)) = victims.last() else {
         return Ok(());
     };
@@ -175,10 +175,10 @@ fn check_victim_age(done: &[Done]) -> Result<(), Wrong> {
 
 fn check_victims_are_random(done: &[Done]) -> Result<(), Wrong> {
     let steps: Vec<&Step> = done.iter().map(|done| &done.step).collect();
-    if parse_constructor(&steps) != Some((DRAWN_FROM as usize, 1)) {
+    if parse_capacity_and_sample_size(&steps) != Some((DRAWN_FROM as usize, 1)) {
         return Ok(());
     }
-    let victims = evicted_keys(done)?;
+    let victims = evictions_with_cached_keys(done)?;
     let age = |(gone, there): &(&str, Vec<&str>)| there.iter().position(|key| key == gone);
     let mut ages: Vec<_> = victims.iter().rev().take(NO_CHANCE).map(age).collect();
     if ages.len() < NO_CHANCE {
@@ -259,7 +259,7 @@ impl ExactLru {
 fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
     let steps: Vec<&Step> = done.iter().map(|done| &done.step).collect();
     let Some((capacity, samples)) =
-        parse_constructor(&steps).filter(|(capacity, samples)| samples >= capacity)
+        parse_capacity_and_sample_size(&steps).filter(|(capacity, samples)| samples >= capacity)
     else {
         return Ok(());
     };

@@ -1,10 +1,10 @@
 //! Directed tests for the sampled LRU exercise.
 
 use super::{
-    check_against_engine, check_victim_age, evicted_keys, key_name, new_cache_step,
-    parse_constructor,
+    check_against_engine, check_victim_age, evictions_with_cached_keys, key_name, new_cache_step,
+    parse_capacity_and_sample_size,
 };
-use crate::check::{DirectedRule, rule, steps};
+use crate::check::{DirectedRule, directed_rule, steps};
 use crate::{Done, Step, Wrong, call};
 
 /// The number of consecutive evictions in which every possible victim must occur. In a cache of up to three entries,
@@ -36,10 +36,11 @@ fn exact_lru_case(samples: u64, steps: Vec<Step>) -> Vec<Step> {
 
 fn check_every_age_is_evicted(done: &[Done]) -> Result<(), Wrong> {
     let steps: Vec<&Step> = done.iter().map(|done| &done.step).collect();
-    let victims = evicted_keys(done)?;
-    let (Some((capacity @ ..=3, samples)), Some(recent)) =
-        (parse_constructor(&steps), victims.last_chunk::<EVICTIONS>())
-    else {
+    let victims = evictions_with_cached_keys(done)?;
+    let (Some((capacity @ ..=3, samples)), Some(recent)) = (
+        parse_capacity_and_sample_size(&steps),
+        victims.last_chunk::<EVICTIONS>(),
+    ) else {
         return Ok(());
     };
     let occurs = |age: &usize| recent.iter().any(|(gone, there)| there[*age] == *gone);
@@ -81,7 +82,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
             .map(move |step| step.on(on))
     };
     vec![
-        rule(
+        directed_rule(
             "A hit and an update each count as a use, and a miss doesn't",
             check_against_engine,
             [
@@ -91,7 +92,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 exact_lru_case(12, steps![get("k3"), get("k3"), get("k2"), get("k1")]),
             ],
         ),
-        rule(
+        directed_rule(
             "The new key takes the place of the evicted one",
             check_against_engine,
             [exact_lru_case(
@@ -99,7 +100,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 steps![put("k7", "tea"), get("k7"), get("k1"), put("k7", "jam")],
             )],
         ),
-        rule(
+        directed_rule(
             "An empty string is a value like any other",
             check_against_engine,
             [exact_lru_case(
@@ -107,7 +108,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 steps![put("k1", ""), put("k2", ""), get("k1"), put("k2", "tea")],
             )],
         ),
-        rule(
+        directed_rule(
             "The sampled entries are distinct, and don't include the new key",
             check_victim_age,
             [
@@ -116,12 +117,12 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 distinct_puts_case(1, 1, 3),
             ],
         ),
-        rule(
+        directed_rule(
             "The sample has the given size, and can contain any entry",
             check_every_age_is_evicted,
             [1, 2].map(|samples| distinct_puts_case(3, samples, 60)),
         ),
-        rule(
+        directed_rule(
             "All random choices come from the given generator",
             check_same_seed_same_result,
             [twin(1).chain(twin(2)).collect()],

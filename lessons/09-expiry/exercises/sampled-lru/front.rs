@@ -15,7 +15,7 @@ pub(crate) const FRONT: Front = Front {
     run: |lines, stage, stop| {
         let new = call!("new", CAPACITY, SAMPLES, record!("Random", SEED));
         let mut cache = LearnerCache {
-            cache: stage.object(vec![new]),
+            cache: stage.create_object(vec![new]),
             there: BTreeSet::new(),
         };
         // The policy can't order accesses within one tick, so make the tick short enough that each access has its own.

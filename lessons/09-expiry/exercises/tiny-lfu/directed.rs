@@ -1,7 +1,7 @@
 //! Directed tests for the TinyLFU admission exercise. The task determines every result, so a model computes them all.
 
 use super::{Sketch, check_minimum_counter, int_arguments};
-use crate::check::{DirectedRule, rule, steps};
+use crate::check::{DirectedRule, directed_rule, steps};
 use crate::{Done, Step, Value, Wrong, call};
 
 struct TinyLfuModel {
@@ -102,7 +102,7 @@ fn access_case(capacity: u32, keys: &[u32]) -> Vec<Step> {
 
 pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
-        rule(
+        directed_rule(
             "Only the smallest of a key's four counters are incremented",
             check_minimum_counter,
             [1, 2].map(|capacity| {
@@ -113,12 +113,12 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 )
             }),
         ),
-        rule(
+        directed_rule(
             "Counters stop at 15, and are halved after every 10 * capacity uses",
             check_minimum_counter,
             [1, 2].map(|capacity| record_and_estimate_case(capacity, [1; 41].into_iter(), &[1])),
         ),
-        rule(
+        directed_rule(
             "Asking for an estimate or an admission is not a use",
             check_against_model,
             [steps![
@@ -132,7 +132,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 access(1)
             ]],
         ),
-        rule(
+        directed_rule(
             "An access is recorded before the admission is decided",
             check_against_model,
             [
@@ -140,7 +140,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 access_case(2, &[1, 2, 3, 3, 3, 2, 1]),
             ],
         ),
-        rule(
+        directed_rule(
             "The victim is the least recently used key, and a rejection doesn't change it",
             check_against_model,
             [

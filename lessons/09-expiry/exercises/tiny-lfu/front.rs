@@ -13,7 +13,7 @@ pub(crate) const FRONT: Front = Front {
     lines: generate_requests,
     run: |lines, stage, stop| {
         let mut cache = LearnerCache {
-            cache: stage.object(vec![call!("new", CAPACITY)]),
+            cache: stage.create_object(vec![call!("new", CAPACITY)]),
             values: BTreeMap::new(),
             together: BTreeSet::new(),
         };

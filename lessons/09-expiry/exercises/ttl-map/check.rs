@@ -88,7 +88,7 @@ fn parse_put(step: &Step) -> Option<Put<'_>> {
 }
 
 /// Returns the latest put of each key.
-fn latest_puts<'a>(steps: impl Iterator<Item = &'a Step>) -> Vec<Put<'a>> {
+fn latest_put_per_key<'a>(steps: impl Iterator<Item = &'a Step>) -> Vec<Put<'a>> {
     let mut held: Vec<Put<'_>> = Vec::new();
     for put in steps.filter_map(parse_put) {
         held.retain(|old| old.key != put.key);
@@ -215,7 +215,7 @@ fn check_expiry(done: &[Done]) -> Result<(), Wrong> {
     };
     let now_ms = to_u64(step.with.first()).unwrap_or(0);
     let key = step.with.get(1).and_then(Value::text).unwrap_or("");
-    let held = latest_puts(done.iter().map(|done| &done.step));
+    let held = latest_put_per_key(done.iter().map(|done| &done.step));
     let Some(put) = held.iter().find(|put| put.key == key) else {
         return match answer {
             Value::Nothing => Ok(()),
@@ -256,7 +256,7 @@ fn check_sweep_removes_expired(done: &[Done]) -> Result<(), Wrong> {
     let [now_ms, budget] = [0, 1].map(|at| to_u64(swept.step.with.get(at)).unwrap_or(0));
     let removed = to_u64(Some(&swept.answer))
         .ok_or_else(|| Wrong::rule("`sweep` must return the number of entries that it removed."))?;
-    let held = latest_puts(done.iter().map(|done| &done.step));
+    let held = latest_put_per_key(done.iter().map(|done| &done.step));
     let living = held.iter().filter(|put| now_ms < put.expiry_ms()).count();
     if removed >= budget || size.answer == Value::from(living) {
         return Ok(());
@@ -321,7 +321,7 @@ fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {
         return Ok(());
     }
     // No entry has expired at time 0, so querying at that time finds every entry that is still in memory.
-    let held = latest_puts(before.iter().map(|done| &done.step)).into_iter();
+    let held = latest_put_per_key(before.iter().map(|done| &done.step)).into_iter();
     let held = held.filter(|put| cache.deadline_ms(put.key.as_bytes(), 0).is_some());
     let held: Vec<String> = held
         .map(|put| match put.ttl_ms {

@@ -1,7 +1,7 @@
 //! Directed tests for the TTL map exercise.
 
 use super::{check_against_engine, check_expiry};
-use crate::check::{DirectedRule, rule, steps};
+use crate::check::{DirectedRule, directed_rule, steps};
 use crate::{Done, Step, Wrong};
 
 /// Writes three entries that expire at 40, 20 and 30 ms, runs `steps`, and asks for the size.
@@ -22,7 +22,7 @@ fn check_expiry_and_engine(done: &[Done]) -> Result<(), Wrong> {
 
 pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
-        rule(
+        directed_rule(
             "A read doesn't extend the TTL, and removes only its own expired entry",
             check_expiry_and_engine,
             [three_entry_case(steps![
@@ -33,7 +33,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 get(50, "c")
             ])],
         ),
-        rule(
+        directed_rule(
             "A put replaces the expiration time with a later one, an earlier one or none",
             check_expiry_and_engine,
             [
@@ -52,7 +52,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 ]),
             ],
         ),
-        rule(
+        directed_rule(
             "A sweep removes an entry at its exact expiration time, and not before",
             check_expiry_and_engine,
             [three_entry_case(steps![
@@ -64,7 +64,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
             ])],
         ),
         // A read of an entry that the sweep should have removed must not change the size.
-        rule(
+        directed_rule(
             "A sweep removes the entries that expired first",
             check_expiry_and_engine,
             [
@@ -72,7 +72,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 three_entry_case(steps![sweep(50, 2), get(50, "b"), get(50, "c")]),
             ],
         ),
-        rule(
+        directed_rule(
             "An entry that was overwritten or already removed uses none of the budget",
             check_expiry_and_engine,
             [

@@ -287,7 +287,7 @@ fn start_cluster(config: Config) -> Result<Cluster> {
 }
 
 /// Creates a cluster with a strict quorum and unconditional puts, and returns it with the item's replicas.
-fn start_strict_cluster(config: Config) -> Result<(Cluster, Vec<NodeId>)> {
+fn start_strict_quorum_cluster(config: Config) -> Result<(Cluster, Vec<NodeId>)> {
     let cluster = start_cluster(Config {
         sloppy: false,
         conflict: "siblings",
@@ -315,7 +315,7 @@ fn put_to_write_quorum(cluster: &mut Cluster, owners: &[NodeId], config: Config)
 }
 
 fn find_durability_violation(needs: &Requirements<'_>, config: Config) -> Result<Option<String>> {
-    let (mut cluster, owners) = start_strict_cluster(config)?;
+    let (mut cluster, owners) = start_strict_quorum_cluster(config)?;
     put_to_write_quorum(&mut cluster, &owners, config)?;
     let dead = needs.failures.min(config.write);
     let mut left = owners[dead..].iter();
@@ -333,7 +333,7 @@ fn find_durability_violation(needs: &Requirements<'_>, config: Config) -> Result
 }
 
 fn find_availability_violation(needs: &Requirements<'_>, config: Config) -> Result<Option<String>> {
-    let (mut cluster, owners) = start_strict_cluster(config)?;
+    let (mut cluster, owners) = start_strict_quorum_cluster(config)?;
     let (dead, left) = owners.split_at(needs.failures.min(config.copies));
     let describe_error = |what: &str, error: &str| {
         format!(
@@ -365,7 +365,7 @@ fn find_stale_read(needs: &Requirements<'_>, config: Config) -> Result<Option<St
     if !needs.fresh {
         return Ok(None);
     }
-    let (mut cluster, owners) = start_strict_cluster(config)?;
+    let (mut cluster, owners) = start_strict_quorum_cluster(config)?;
     put_to_write_quorum(&mut cluster, &owners, config)?;
     let to = owners[config.copies - config.read..].to_vec();
     let asked = GetOptions {

@@ -3,7 +3,7 @@
 use super::{
     FAILURES_MAX, RIVALS, Requirements, check_no_excess_replicas, check_on_cluster, parse_last_call,
 };
-use crate::check::{DirectedRule, rule};
+use crate::check::{DirectedRule, directed_rule};
 use crate::{Done, Step, Wrong};
 
 fn requirement_combinations(fresh: bool, always_writable: bool) -> Vec<Vec<Step>> {
@@ -39,22 +39,22 @@ fn check_cheapest_config(done: &[Done]) -> Result<(), Wrong> {
 
 pub(crate) fn rules() -> Vec<DirectedRule> {
     vec![
-        rule(
+        directed_rule(
             "The failures set N and W, and the rivals set the conflict handling",
             check_cheapest_config,
             requirement_combinations(false, false),
         ),
-        rule(
+        directed_rule(
             "Fresh reads need overlapping quorums",
             check_cheapest_config,
             requirement_combinations(true, false),
         ),
-        rule(
+        directed_rule(
             "An always writable store is sloppy, and can't let the first write win",
             check_cheapest_config,
             requirement_combinations(false, true),
         ),
-        rule(
+        directed_rule(
             "An always writable store can't have fresh reads",
             check_cheapest_config,
             requirement_combinations(true, true),

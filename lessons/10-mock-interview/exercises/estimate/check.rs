@@ -86,7 +86,7 @@ fn is_safe_to_round_up(number: f64) -> bool {
 fn values_to_round_up(i: &Inputs, sheet: &Worksheet) -> [f64; 4] {
     [
         (worksheet_value(sheet, "disk writes")
-            + worksheet_value(sheet, "disk reads") * i.read_growth_after_zone_loss())
+            + worksheet_value(sheet, "disk reads") * i.read_load_factor_after_zone_loss())
             / i.disk_rate,
         worksheet_value(sheet, "data on disks") / (i.disk_bytes * i.disk_fill),
         2.0 * worksheet_value(sheet, "replica requests") * i.item_bytes / i.network_rate,
@@ -188,7 +188,7 @@ fn generate_workload(rng: &mut Rng) -> Vec<Step> {
 // Property checks, which validate the results of the learner's code.
 
 /// The plan that the learner's function returned.
-struct Planned<'a> {
+struct LearnerCapacityPlan<'a> {
     /// The number of nodes that each constraint requires, in the order of [`NEEDS`].
     needs: [u64; 4],
     nodes: u64,
@@ -196,8 +196,8 @@ struct Planned<'a> {
     zones: u64,
 }
 
-impl Planned<'_> {
-    fn largest_requirement(&self) -> u64 {
+impl LearnerCapacityPlan<'_> {
+    fn largest_required_node_count(&self) -> u64 {
         self.needs.into_iter().max().unwrap_or(0)
     }
 
@@ -209,7 +209,7 @@ impl Planned<'_> {
     }
 }
 
-fn parse_plan(done: &[Done]) -> Result<Option<Planned<'_>>, Wrong> {
+fn parse_plan(done: &[Done]) -> Result<Option<LearnerCapacityPlan<'_>>, Wrong> {
     let Some(Done { step, answer }) = done.last() else {
         return Ok(None);
     };
@@ -227,7 +227,7 @@ fn parse_plan(done: &[Done]) -> Result<Option<Planned<'_>>, Wrong> {
             to_u64(network)?,
             inputs.copies as u64,
         ];
-        Some(Planned {
+        Some(LearnerCapacityPlan {
             needs,
             nodes: to_u64(nodes)?,
             decisive: decisive.text()?,
@@ -242,7 +242,7 @@ fn check_smallest_node_count(done: &[Done]) -> Result<(), Wrong> {
     let Some(plan) = parse_plan(done)? else {
         return Ok(());
     };
-    let (nodes, zones, needed) = (plan.nodes, plan.zones, plan.largest_requirement());
+    let (nodes, zones, needed) = (plan.nodes, plan.zones, plan.largest_required_node_count());
 
     let wrong = if nodes % zones != 0 {
         format!("{nodes} nodes cannot be divided evenly among {zones} zones.")
@@ -263,7 +263,7 @@ fn check_bottleneck(done: &[Done]) -> Result<(), Wrong> {
     let Some(plan) = parse_plan(done)? else {
         return Ok(());
     };
-    let most = plan.largest_requirement();
+    let most = plan.largest_required_node_count();
     let first = plan.needs.iter().position(|need| *need == most);
     let decisive = NEEDS[first.unwrap_or(0)];
     if plan.decisive == decisive {

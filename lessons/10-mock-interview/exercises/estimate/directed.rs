@@ -1,7 +1,7 @@
 //! Directed tests for the capacity estimation exercise.
 
 use super::{check_against_estimator, check_bottleneck, check_smallest_node_count};
-use crate::check::{DirectedRule, rule};
+use crate::check::{DirectedRule, directed_rule};
 use crate::{Done, Step, Value, Wrong, call, record};
 
 /// Estimates a workload of (users, daily requests, write fraction, item bytes).
@@ -30,7 +30,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     let archive =
         |users| estimate_case((users, 1, 0.01, 99_000), record!("Design", 5, 1, 1, 2.9, 4));
     vec![
-        rule(
+        directed_rule(
             "Writes and reads each add their own disk and network load",
             check_entire_plan,
             [
@@ -39,17 +39,17 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 large(0.01, 100, 3),
             ],
         ),
-        rule(
+        directed_rule(
             "The space and the rebuild time include replicas and space amplification",
             check_entire_plan,
             [archive(997_000_000), archive(1_030_000), archive(1)],
         ),
-        rule(
+        directed_rule(
             "The zones are equal, and the cluster survives the loss of one",
             check_entire_plan,
             [2, 3, 4].map(|zones| large(0.2, 7_000, zones)),
         ),
-        rule(
+        directed_rule(
             "Each of the four requirements can be decisive",
             check_entire_plan,
             [
@@ -59,7 +59,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 estimate_case((10_000_000, 1, 0.01, 700), design_record(2, 1)),
             ],
         ),
-        rule(
+        directed_rule(
             "A tie is decided in the order disk, space, network, copies",
             check_entire_plan,
             [

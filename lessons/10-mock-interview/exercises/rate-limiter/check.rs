@@ -6,7 +6,7 @@ use kvorum::base::rng::Rng;
 
 use crate::growth::LoopArgument::{Int, NewKey, OldKey, Round, Size, Text};
 use crate::growth::{GrowthTest, loop_call};
-use crate::model::{calls_fit, replay, time_never_decreases};
+use crate::model::{are_calls_valid, check_last_call_against_model, time_never_decreases};
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
 pub(super) mod directed;
@@ -79,7 +79,7 @@ fn examples() -> Vec<Example> {
     all
 }
 
-pub(super) fn growth() -> Vec<GrowthTest> {
+pub(super) fn growth_tests() -> Vec<GrowthTest> {
     let both = |client| {
         let methods = ["allow_bucket", "allow_window"];
         Vec::from(methods.map(|method| loop_call(method, &[Round, client])))
@@ -98,16 +98,16 @@ pub(super) fn growth() -> Vec<GrowthTest> {
         test("A request takes O(1) time with a high limit", Size, both(Text("ann")), both(Text("ann")),
             "Don't scan or shift the whole log. A queue can drop its oldest item in O(1) time."),
         test("A rejection takes O(1) time with a high limit", Size, burst.to_vec(), burst.to_vec(),
-            "If the oldest request is still in the window, so are all the others.").expecting(call!("allow_bucket", 0, "ann"), false).expecting(call!("allow_window", 0, "ann"), false),
+            "If the oldest request is still in the window, so are all the others.").with_expected_result(call!("allow_bucket", 0, "ann"), false).with_expected_result(call!("allow_window", 0, "ann"), false),
         test("A request takes O(1) time with many clients", Int(1), both(NewKey), [both(OldKey), both(NewKey)].concat(),
-            "Update only the state of the client that made the request, and compute a refill without a loop.").expecting(call!("allow_bucket", 99_999, "k0"), false).expecting(call!("allow_window", 99_999, "k0"), false),
+            "Update only the state of the client that made the request, and compute a refill without a loop.").with_expected_result(call!("allow_bucket", 99_999, "k0"), false).with_expected_result(call!("allow_window", 99_999, "k0"), false),
     ]
 }
 
 fn is_valid_case(steps: &[Step]) -> bool {
     use Value::{Int, Text};
     time_never_decreases(steps)
-        && calls_fit(steps, |method, with| {
+        && are_calls_valid(steps, |method, with| {
             matches!(
                 (method, with),
                 ("new", [Int(1..), Int(1..)])
@@ -145,13 +145,13 @@ struct LimiterModel {
 }
 
 fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
-    replay(done, |model: &mut LimiterModel, step| {
+    check_last_call_against_model(done, |model: &mut LimiterModel, step| {
         if step.method == "new" {
-            (model.limit, model.window_ms) = (step.int_at(0), step.int_at(1));
+            (model.limit, model.window_ms) = (step.int_argument(0), step.int_argument(1));
             return None;
         }
         let (limit, window_ms) = (model.limit, model.window_ms);
-        let (now_ms, client) = (step.int_at(0), step.text_at(1));
+        let (now_ms, client) = (step.int_argument(0), step.text_argument(1));
         let times = model
             .allowed
             .entry((step.method, client.clone()))

@@ -1,8 +1,8 @@
 //! Directed tests for the rate limiter, for the inputs that random cases don't contain.
 
 use super::check_against_model;
-use crate::check::{DirectedRule, rule};
-use crate::edge_cases::{LARGE_TIMES, MANY, SIMILAR_KEYS, judge_after_many};
+use crate::check::{DirectedRule, directed_rule};
+use crate::edge_cases::{LARGE_TIMES, MANY, SIMILAR_KEYS, check_after_many_steps};
 use crate::{Step, call};
 
 pub(crate) fn rules() -> Vec<DirectedRule> {
@@ -24,43 +24,43 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     let many = (0..MANY).chain([0]).map(|at| (0, format!("c{at}")));
     let burst = [vec![0; MANY + 1], vec![384, 385, 385, 100_000]].concat();
     vec![
-        rule(
+        directed_rule(
             "A request that is 1 ms early is rejected, however long the window is",
             check_against_model,
             refill_boundary_cases(0),
         ),
-        rule(
+        directed_rule(
             "Fractions of a token add up without rounding",
             check_against_model,
             [3, 7, 13]
                 .map(|window_ms| requests_at_times(1, window_ms, &Vec::from_iter(0..=window_ms)))
                 .concat(),
         ),
-        rule(
+        directed_rule(
             "The limit times the window can exceed 32 bits",
             check_against_model,
             products.concat(),
         ),
-        rule(
+        directed_rule(
             "A client can be idle for years",
             check_against_model,
             pauses.concat(),
         ),
-        rule(
+        directed_rule(
             "Large times lose no precision",
             check_against_model,
             LARGE_TIMES
                 .map(|time| refill_boundary_cases(time - 1))
                 .concat(),
         ),
-        rule(
+        directed_rule(
             "Clients with similar names are different clients",
             check_against_model,
             for_both_methods(1, 1000, &Vec::from_iter(similar)),
         ),
-        rule(
+        directed_rule(
             "The limit stays exact with hundreds of requests or clients",
-            |done| judge_after_many(done, check_against_model),
+            |done| check_after_many_steps(done, check_against_model),
             [
                 requests_at_times(MANY as i64, 100_000, &burst),
                 for_both_methods(1, 1000, &Vec::from_iter(many)),

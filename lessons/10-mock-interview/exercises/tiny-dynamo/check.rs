@@ -128,7 +128,7 @@ fn random_request(scenario: &Scene, near: NodeId, rng: &mut Rng) -> Act {
         via: if rng.chance(0.3) {
             near
         } else {
-            scenario.node(rng)
+            scenario.random_node(rng)
         },
         step: match rng.below(5) {
             0 | 1 => call!("add", cart, item),

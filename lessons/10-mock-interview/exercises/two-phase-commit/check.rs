@@ -18,7 +18,7 @@ pub(super) const CHECKS: Checks = Checks {
     properties: properties! {
         rule "The rules hold when messages are lost, duplicated or late": 100 of generate_network_faults => check_actions;
         rule "The rules hold when the coordinator crashes": 150 of generate_crashes => check_actions;
-        rule "The rules hold for concurrent transactions under all faults": 100 of generate_concurrent => check_actions;
+        rule "The rules hold for concurrent transactions under all faults": 100 of generate_concurrent_transactions => check_actions;
     },
     adapters: adapters!(),
 };
@@ -109,7 +109,7 @@ fn generate_crashes(rng: &mut Rng) -> Vec<Step> {
     random_steps(rng, &TRANSACTIONS[..1], 0.15)
 }
 
-fn generate_concurrent(rng: &mut Rng) -> Vec<Step> {
+fn generate_concurrent_transactions(rng: &mut Rng) -> Vec<Step> {
     random_steps(rng, &TRANSACTIONS, 0.06)
 }
 

@@ -1,7 +1,7 @@
 //! Directed tests for the two-phase commit exercise.
 
 use super::{CRASH_ACTIONS_MAX, check_actions};
-use crate::check::{DirectedRule, rule, steps};
+use crate::check::{DirectedRule, directed_rule, steps};
 use crate::{Step, call};
 
 /// Begins t1 and delivers p1's yes vote, so that only p2's vote is missing before `rest`.
@@ -97,7 +97,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         on_vote("t1", "p1", true)
     ];
     vec![
-        rule(
+        directed_rule(
             "A duplicate vote counts once",
             check_actions,
             [
@@ -105,22 +105,22 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 after_commit([steps![on_vote("t1", "p2", true)], probes()].concat()),
             ],
         ),
-        rule(
+        directed_rule(
             "A vote counts until the third tick, and a later one changes nothing",
             check_actions,
             [2, 3].map(late_vote),
         ),
-        rule(
+        directed_rule(
             "The first no vote aborts the transaction",
             check_actions,
             [[early_no, probes()].concat()],
         ),
-        rule(
+        directed_rule(
             "An undecided transaction has no outcome to report",
             check_actions,
             [after_one_vote([probes(), probes(), probes()].concat())],
         ),
-        rule(
+        directed_rule(
             "A commit is resent until every participant acknowledges it",
             check_actions,
             [
@@ -128,7 +128,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 after_commit(steps![on_ack("t1", "p2"), on_ack("t1", "p2"), tick()]),
             ],
         ),
-        rule(
+        directed_rule(
             "A finished transaction keeps its outcome, and isn't resent",
             check_actions,
             [true, false].map(|yes| {
@@ -137,12 +137,12 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
                 after_acks(yes, [late.clone(), steps![restart()], late].concat())
             }),
         ),
-        rule(
+        directed_rule(
             "The coordinator recovers from a crash after any action",
             check_actions,
             [true, false].into_iter().flat_map(crashes_at_every_point),
         ),
-        rule(
+        directed_rule(
             "Each transaction has its own votes, timeout and acknowledgments",
             check_actions,
             concurrent_transactions(),

@@ -17,7 +17,7 @@ pub(crate) struct DirectedRule {
 }
 
 /// Creates a rule whose cases `judge` validates after every step, as it would for a property.
-pub(crate) fn rule(
+pub(crate) fn directed_rule(
     name: &'static str,
     judge: fn(&[Done]) -> Result<(), Wrong>,
     cases: impl IntoIterator<Item = Vec<Step>>,
@@ -54,7 +54,7 @@ impl CheckRunner<'_> {
                 if let Some(miss) = self.run_case(steps, &rule.judge)? {
                     self.record_test(rule.name, layer, cases);
                     let smallest = self.shrink_case(miss, &rule.judge)?;
-                    return isolation::report_isolated_failure(
+                    return isolation::rerun_failure_in_isolation(
                         self,
                         layer,
                         rule.name,
@@ -68,7 +68,9 @@ impl CheckRunner<'_> {
             if self.reader == CheckAudience::Author {
                 let steps = rule.cases[rng.index(rule.cases.len())].clone();
                 if let Some(miss) = self.run_shrunk_case(steps, &rule.judge, &mut rng)? {
-                    return Ok(Some(self.case_failure(layer, rule.name, miss)));
+                    return Ok(Some(
+                        self.save_case_and_build_failure(layer, rule.name, miss),
+                    ));
                 }
             }
         }

@@ -18,7 +18,7 @@ If there is none, check whether your code uses randomness or the clock.";
 
 /// Runs a failing case again on freshly loaded code, and reports that run. If it passes, reports the original failure
 /// and explains the difference.
-pub(super) fn report_isolated_failure(
+pub(super) fn rerun_failure_in_isolation(
     runner: &CheckRunner<'_>,
     layer: Layer,
     test: &str,
@@ -39,13 +39,13 @@ pub(super) fn report_isolated_failure(
         || !has_finished
         || lock_harness(runner.harness).reload()?.answer.is_err()
     {
-        return Ok(runner.case_failure(layer, test, miss));
+        return Ok(runner.save_case_and_build_failure(layer, test, miss));
     }
     if let Some(alone) = runner.run_case(&miss.steps, judge)? {
-        return Ok(runner.case_failure(layer, test, alone));
+        return Ok(runner.save_case_and_build_failure(layer, test, alone));
     }
-    let mut failure = runner.case_failure(layer, test, miss);
-    let explanation = runner.language.prose(EXPLANATION);
+    let mut failure = runner.save_case_and_build_failure(layer, test, miss);
+    let explanation = runner.language.adapt_text(EXPLANATION);
     match &mut failure.happened {
         Happened::Wrong { why, .. } => *why = format!("{why} {}", explanation.replace('\n', " ")),
         _ => {

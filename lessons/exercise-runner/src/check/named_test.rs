@@ -2,12 +2,12 @@
 
 use kvorum::base::rng::Rng;
 
-use super::{CheckRunner, judge_example, judge_replies, lock_harness};
+use super::{CheckRunner, check_example_result, find_first_failing_reply, lock_harness};
 use crate::catalogue::Exercise;
 use crate::error::ExerciseError;
 use crate::failure::Failure;
 use crate::form::{Done, Layer, Step, Wrong};
-use crate::script_run::{ScriptEvents, ScriptOutcome, plain_step};
+use crate::script_run::{ScriptEvents, ScriptOutcome, step_without_expectation};
 use crate::whole::single_node::{RaftPart, SingleNodeRecorder};
 
 const KEYWORD: &str = "test ";
@@ -43,7 +43,7 @@ impl Exercise {
             name: it.name,
             layer: Layer::Examples,
             steps: it.steps.clone(),
-            judge: Box::new(move |done| judge_example(&it, done)),
+            judge: Box::new(move |done| check_example_result(&it, done)),
         });
         // These scenarios don't depend on the seed.
         examples.chain(self.checks.properties.iter().map(|it| NamedTest {
@@ -81,23 +81,23 @@ impl CheckRunner<'_> {
             )));
         };
         let replies = lock_harness(self.harness).calls(&test.steps)?;
-        let miss = judge_replies(&test.steps, replies.clone(), &*test.judge);
+        let miss = find_first_failing_reply(&test.steps, replies.clone(), &*test.judge);
         let calls = miss.as_ref().map_or(&test.steps, |miss| &miss.steps);
         let sources = self.exercise.card.format_calls(calls, self.language);
         let mut recorder = SingleNodeRecorder::new(part, self.language);
         let mut steps = Vec::new();
         for ((call, reply), source) in calls.iter().zip(&replies).zip(sources) {
             let result = recorder.record_call(call, reply);
-            steps.push(plain_step(steps.len() + 1, &source, &result));
+            steps.push(step_without_expectation(steps.len() + 1, &source, &result));
         }
         Ok(Some(ScriptOutcome {
             steps,
             failure: miss.map(|miss| Failure {
                 // The steps already list the calls.
                 program: Vec::new(),
-                ..self.case_failure(test.layer, test.name, miss)
+                ..self.save_case_and_build_failure(test.layer, test.name, miss)
             }),
-            events: Some(ScriptEvents::Traced(Box::new(recorder.finish()))),
+            events: Some(ScriptEvents::Traced(Box::new(recorder.into_traced_run()))),
         }))
     }
 }

@@ -42,12 +42,12 @@ impl FailingCase {
             return Some(Self::Script(lines.collect()));
         }
         if let Some(rule) = request["rule"].as_str() {
-            let steps = request["calls"].as_array()?.iter().map(read_step);
+            let steps = request["calls"].as_array()?.iter().map(parse_step);
             let (rule, steps) = (rule.to_owned(), steps.collect::<Option<_>>()?);
             return Some(Self::Calls { rule, steps });
         }
         if let Some(race) = request.get("race") {
-            return read_step(race).map(Self::Race);
+            return parse_step(race).map(Self::Race);
         }
         match request["growth"] == true {
             true => Some(Self::Growth),
@@ -57,7 +57,7 @@ impl FailingCase {
 }
 
 /// Parses a call. Its names are leaked, which is harmless because the process handles only one request.
-fn read_step(order: &Json) -> Option<Step> {
+fn parse_step(order: &Json) -> Option<Step> {
     let mut method = String::new();
     for c in order["call"].as_str()?.chars() {
         method.extend(c.is_ascii_uppercase().then_some('_'));
@@ -65,20 +65,20 @@ fn read_step(order: &Json) -> Option<Step> {
     }
     Some(Step {
         method: method.leak(),
-        with: read_arguments(&order["with"])?,
+        with: parse_arguments(&order["with"])?,
         may_raise: order["may_raise"] == true,
         on: order["on"].as_u64()?,
     })
 }
 
-fn read_arguments(list: &Json) -> Option<Vec<Value>> {
-    list.as_array()?.iter().map(read_argument).collect()
+fn parse_arguments(list: &Json) -> Option<Vec<Value>> {
+    list.as_array()?.iter().map(parse_argument).collect()
 }
 
 /// The inverse of [`Value::to_json`].
-fn read_argument(json: &Json) -> Option<Value> {
+fn parse_argument(json: &Json) -> Option<Value> {
     let pairs = |pairs: &Json| -> Option<Vec<(Value, Value)>> {
-        let pair = |pair: &Json| Some((read_argument(&pair[0])?, read_argument(&pair[1])?));
+        let pair = |pair: &Json| Some((parse_argument(&pair[0])?, parse_argument(&pair[1])?));
         pairs.as_array()?.iter().map(pair).collect()
     };
     let tagged = json.as_object().and_then(|object| object.iter().next());
@@ -88,9 +88,9 @@ fn read_argument(json: &Json) -> Option<Value> {
         Some(("object", number)) => Value::Object(number.as_u64()?),
         Some(("record", inside)) => Value::Record(
             inside[0].as_str()?.to_owned().leak(),
-            read_arguments(&inside[1])?,
+            parse_arguments(&inside[1])?,
         ),
-        None if json.is_array() => Value::List(read_arguments(json)?),
+        None if json.is_array() => Value::List(parse_arguments(json)?),
         _ => Value::from_json(json),
     })
 }
@@ -115,18 +115,22 @@ pub fn run_attached(
             ExerciseError::Request(what.to_owned())
         })?;
     let (harness, quiet) = (Arc::new(Mutex::new(harness)), &mut |_: &str| ());
-    CheckRunner::new(exercise, &harness, file, CheckAudience::Nobody, quiet)?.replay(&case, file)
+    CheckRunner::new(exercise, &harness, file, CheckAudience::Nobody, quiet)?
+        .replay_failing_case(&case, file)
 }
 
 impl Sheet {
     /// Returns the smallest case that reproduces `failure`, which `harness` has just found, in a fresh process.
-    pub(crate) fn failing_case(
+    pub(crate) fn find_smallest_failing_case(
         &self,
         harness: &Arc<Mutex<Harness>>,
         failure: &Failure,
     ) -> Result<FailingCase, ExerciseError> {
         let found = lock_harness(harness).failing_case.take();
-        let mut examples = self.exercise.all_checks().flat_map(|it| (it.examples)());
+        let mut examples = self
+            .exercise
+            .checks_for_all_levels()
+            .flat_map(|it| (it.examples)());
         let case = match (found, failure.layer) {
             (_, Layer::Growth) => return Ok(FailingCase::Growth),
             (Some(FailingCase::Calls { rule, .. }), Layer::Examples) => {
@@ -150,7 +154,7 @@ impl Sheet {
             CheckAudience::Nobody,
             quiet,
         )?;
-        match runner.replay(&case, &self.file) {
+        match runner.replay_failing_case(&case, &self.file) {
             Ok(Some(_)) => Ok(case),
             Ok(None) | Err(ExerciseError::Request(_)) => Ok(FailingCase::Seed(self.seed)),
             Err(error) => Err(error),
@@ -160,26 +164,26 @@ impl Sheet {
 
 impl CheckRunner<'_> {
     /// Loads the learner's file and runs one case.
-    fn replay(
+    fn replay_failing_case(
         &mut self,
         case: &FailingCase,
         file: &Path,
     ) -> Result<Option<Failure>, ExerciseError> {
-        if let Some(failure) = self.load(file)? {
+        if let Some(failure) = self.load_learner_file(file)? {
             return Ok(Some(failure));
         }
         match case {
             FailingCase::Example(example) => self.run_example(example),
             FailingCase::Calls { rule, steps } => self.replay_calls(rule, steps),
             FailingCase::Script(lines) => match self.exercise.cluster_test() {
-                Some(play) => self.replay_lines(play, lines),
+                Some(play) => self.replay_script(play, lines),
                 None => Ok(self
                     .run_scenario_script("the script", &lines.join("\n"))?
                     .failure),
             },
             FailingCase::Race(race) => replay_race(self, race),
             FailingCase::Growth => check_growth(self, file),
-            FailingCase::Seed(seed) => self.run_all_but_growth(Layer::Examples, *seed),
+            FailingCase::Seed(seed) => self.run_tests_except_growth(Layer::Examples, *seed),
         }
     }
 
@@ -197,7 +201,7 @@ impl CheckRunner<'_> {
             return Err(ExerciseError::Request(what.to_owned()));
         }
         let miss = self.run_case(steps, &judge)?;
-        Ok(miss.map(|miss| self.case_failure(Layer::Properties, rule, miss)))
+        Ok(miss.map(|miss| self.save_case_and_build_failure(Layer::Properties, rule, miss)))
     }
 }
 
@@ -206,7 +210,7 @@ type RuleJudge = fn(&[Done]) -> Result<(), Wrong>;
 impl Exercise {
     /// Returns the properties and the directed rules, each with the checks of its level.
     fn named_rules(&self) -> Vec<(&'static str, RuleJudge, &Checks)> {
-        let properties = self.all_checks().flat_map(|checks| {
+        let properties = self.checks_for_all_levels().flat_map(|checks| {
             checks
                 .properties
                 .iter()

@@ -22,7 +22,7 @@ impl CheckRunner<'_> {
         }
     }
 
-    pub(super) fn load_failure(&self, loaded: Reply) -> Failure {
+    pub(super) fn build_load_failure(&self, loaded: Reply) -> Failure {
         let card = &self.exercise.card;
         let class = match self.language {
             Language::Python => card.class.as_deref(),
@@ -43,11 +43,14 @@ impl CheckRunner<'_> {
                 let line = frames
                     .last()
                     .map_or(String::new(), |at| format!(":{}", at.line));
-                format!("{}{line}  loading the file timed out", self.file_name())
+                format!(
+                    "{}{line}  loading the file timed out",
+                    self.learner_file_name()
+                )
             }
             Err(Raised::Gone { text }) => format!(
                 "{}  loading the file terminated the process ({text})",
-                self.file_name()
+                self.learner_file_name()
             ),
             Ok(_) => String::new(),
         };
@@ -61,13 +64,13 @@ impl CheckRunner<'_> {
             };
             format!(
                 "{}  has no class {class}, which the checks need. Give your class that name, or start over with {reset}.",
-                self.file_name(),
+                self.learner_file_name(),
             )
         });
         Failure {
             layer: Layer::Examples,
             test: "the file loads".to_owned(),
-            file: self.file_name(),
+            file: self.learner_file_name(),
             line: None,
             method: String::new(),
             happened: Happened::NotLoaded(words),
@@ -78,18 +81,25 @@ impl CheckRunner<'_> {
         }
     }
 
-    pub(crate) fn file_name(&self) -> String {
+    pub(crate) fn learner_file_name(&self) -> String {
         self.exercise.card.file(self.language).to_owned()
     }
 
-    pub(crate) fn case_failure(&self, layer: Layer, test: &str, mut miss: FailedCase) -> Failure {
+    pub(crate) fn save_case_and_build_failure(
+        &self,
+        layer: Layer,
+        test: &str,
+        mut miss: FailedCase,
+    ) -> Failure {
         self.save_failing_case(FailingCase::Calls {
             rule: test.to_owned(),
             steps: miss.steps.clone(),
         });
         let last = miss.steps.last().cloned();
-        let with_enums =
-            |text: String| self.exercise.with_enums(self.language, &self.source, &text);
+        let with_enums = |text: String| {
+            self.exercise
+                .substitute_enum_constants(self.language, &self.source, &text)
+        };
         let mut calls = self.exercise.card.format_calls(&miss.steps, self.language);
         if self.exercise.is_coding_round() && calls.len() > MANY {
             let hidden = END_CALLS..calls.len() - END_CALLS;
@@ -103,12 +113,13 @@ impl CheckRunner<'_> {
             .into_iter()
             .flat_map(|call| wrap_line(&with_enums(call)));
         let (happened, line) = match miss.what {
-            FailureCause::Raised(raised) => self.describe_raised(raised),
+            FailureCause::Raised(raised) => self.describe_error_with_line(raised),
             FailureCause::Wrong(Wrong { expected, why }, got) => {
                 let happened = Happened::Wrong {
-                    got: with_enums(got.told(self.language)),
-                    expected: expected.map(|expected| with_enums(expected.told(self.language))),
-                    why: with_enums(self.language.told(&why)),
+                    got: with_enums(got.format_for_report(self.language)),
+                    expected: expected
+                        .map(|expected| with_enums(expected.format_for_report(self.language))),
+                    why: with_enums(self.language.convert_inline_code(&why)),
                 };
                 (happened, None)
             }
@@ -116,7 +127,7 @@ impl CheckRunner<'_> {
         Failure {
             layer,
             test: test.to_owned(),
-            file: self.file_name(),
+            file: self.learner_file_name(),
             line: line.or_else(|| self.declaration_line(last.as_ref()?)),
             method: last.map_or(String::new(), |step| self.method_name(&step)),
             happened,
@@ -133,14 +144,14 @@ impl CheckRunner<'_> {
     }
 
     /// Reports that a cluster violated a guarantee.
-    pub(crate) fn violation_failure(&self, test: &str, why: &str) -> Failure {
+    pub(crate) fn build_violation_failure(&self, test: &str, why: &str) -> Failure {
         Failure {
             layer: Layer::Cluster,
             test: test.to_owned(),
-            file: self.file_name(),
+            file: self.learner_file_name(),
             line: None,
             method: String::new(),
-            happened: Happened::Broken(self.language.told(why)),
+            happened: Happened::Broken(self.language.convert_inline_code(why)),
             program: Vec::new(),
             run: None,
             printed: String::new(),
@@ -151,20 +162,20 @@ impl CheckRunner<'_> {
     fn method_name(&self, step: &Step) -> String {
         match (step.method, &self.exercise.card.class) {
             ("new", Some(class)) => class.clone(),
-            (method, _) => self.language.named(method),
+            (method, _) => self.language.convert_identifier(method),
         }
     }
 
     /// Converts an error from the learner's code to a failure description, and returns it with the line number to
     /// report.
-    pub(crate) fn describe_raised(&self, raised: Raised) -> (Happened, Option<u32>) {
+    pub(crate) fn describe_error_with_line(&self, raised: Raised) -> (Happened, Option<u32>) {
         let line = |frames: &[Frame]| frames.last().map(|frame| frame.line);
         match raised {
             Raised::Stuck { frames } => (Happened::Stuck, line(&frames)),
             Raised::Gone { text } => (Happened::Gone(text), None),
             Raised::Exception { text, frames, .. } => {
                 let at = line(&frames);
-                let own = self.file_name();
+                let own = self.learner_file_name();
                 let source = |frame: &Frame| {
                     let text = self
                         .source
@@ -201,7 +212,7 @@ impl CheckRunner<'_> {
                     && count_parameters(line) == step.with.len()
             }
         };
-        let begin = class_line(&self.source, self.exercise.card.class.as_deref());
+        let begin = class_declaration_line_index(&self.source, self.exercise.card.class.as_deref());
         let at = self.source.lines().skip(begin).position(declares)?;
         u32::try_from(begin + at + 1).ok()
     }
@@ -209,7 +220,7 @@ impl CheckRunner<'_> {
 
 /// Returns the number of lines before the class declaration. The method search skips them, because an earlier protocol
 /// may declare the same methods.
-fn class_line(source: &str, class: Option<&str>) -> usize {
+fn class_declaration_line_index(source: &str, class: Option<&str>) -> usize {
     let begins = class.map(|class| format!("class {class}"));
     let at = begins.and_then(|begins| source.lines().position(|line| line.contains(&begins)));
     at.unwrap_or(0)
@@ -234,12 +245,12 @@ fn count_parameters(line: &str) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use super::class_line;
+    use super::class_declaration_line_index;
 
     #[test]
     fn a_method_search_starts_at_its_class_definition() {
         let source = "class Replica(Protocol):\n    def get(self): ...\n\nclass Client:\n    def get(self):\n";
-        assert_eq!(class_line(source, Some("Client")), 3);
-        assert_eq!(class_line(source, None), 0);
+        assert_eq!(class_declaration_line_index(source, Some("Client")), 3);
+        assert_eq!(class_declaration_line_index(source, None), 0);
     }
 }

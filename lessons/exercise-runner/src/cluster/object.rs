@@ -57,7 +57,7 @@ impl Stage {
 
     /// Creates an object in the learner's process by running `steps`, the first of which must be `new`.
     #[must_use]
-    pub fn object(&self, steps: Vec<Step>) -> Object {
+    pub fn create_object(&self, steps: Vec<Step>) -> Object {
         let mut state = self.lock_state();
         state.objects += 1;
         let number = state.objects;
@@ -123,7 +123,7 @@ impl Stage {
     }
 
     /// Records a diagnostic to show if the cluster later violates a guarantee. Only the first one is kept.
-    pub fn remark(&self, text: impl FnOnce() -> String) {
+    pub fn record_diagnostic(&self, text: impl FnOnce() -> String) {
         self.lock_state().remark.get_or_insert_with(text);
     }
 }
@@ -140,14 +140,18 @@ impl Object {
     /// Calls a mutating method and parses its result with `read`. An exception or an invalid result stops the run. From
     /// then on, calls return `None` and the adapter should fall back to any valid value.
     pub fn call<T>(&self, step: Step, read: impl FnOnce(&Value) -> Result<T, Wrong>) -> Option<T> {
-        let answer = self.ask(step.clone(), read);
+        let answer = self.call_read_only(step.clone(), read);
         self.lock_steps().push(step);
         answer
     }
 
     /// Calls a read-only method. This works like [`call`](Self::call), but doesn't add the step to the object's
     /// history.
-    pub fn ask<T>(&self, step: Step, read: impl FnOnce(&Value) -> Result<T, Wrong>) -> Option<T> {
+    pub fn call_read_only<T>(
+        &self,
+        step: Step,
+        read: impl FnOnce(&Value) -> Result<T, Wrong>,
+    ) -> Option<T> {
         let steps = [step];
         let before = || self.history();
         let answer = self.stage.run_steps(self.number, before, &steps)?;
@@ -165,7 +169,7 @@ impl Object {
     /// Returns a value that passes this object as an argument to another object. This object must not be mutated
     /// afterward, because it becomes part of the other object's history.
     #[must_use]
-    pub fn handed(&self) -> Value {
+    pub fn to_argument(&self) -> Value {
         let steps = self.history();
         self.stage.lock_state().handed.insert(self.number, steps);
         Value::Object(self.number)
@@ -225,6 +229,36 @@ fn with_argument_histories(handed: &BTreeMap<u64, Vec<Step>>, steps: Vec<Step>) 
     before
         .chain(steps.iter().map(|step| named(step, last)))
         .collect()
+}
+
+impl Stage {
+    /// The old name of [`Self::create_object`].
+    #[deprecated(since = "0.2.0", note = "renamed to `create_object`")]
+    #[must_use]
+    pub fn object(&self, steps: Vec<Step>) -> Object {
+        self.create_object(steps)
+    }
+
+    /// The old name of [`Self::record_diagnostic`].
+    #[deprecated(since = "0.2.0", note = "renamed to `record_diagnostic`")]
+    pub fn remark(&self, text: impl FnOnce() -> String) {
+        self.record_diagnostic(text)
+    }
+}
+
+impl Object {
+    /// The old name of [`Self::call_read_only`].
+    #[deprecated(since = "0.2.0", note = "renamed to `call_read_only`")]
+    pub fn ask<T>(&self, step: Step, read: impl FnOnce(&Value) -> Result<T, Wrong>) -> Option<T> {
+        self.call_read_only(step, read)
+    }
+
+    /// The old name of [`Self::to_argument`].
+    #[deprecated(since = "0.2.0", note = "renamed to `to_argument`")]
+    #[must_use]
+    pub fn handed(&self) -> Value {
+        self.to_argument()
+    }
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use kvorum::base::hash::hash64_with;
 use kvorum::base::rng::Rng;
-use kvorum::base::shrink::leave_out;
+use kvorum::base::shrink::shrink_list;
 use kvorum::base::stop::Stop;
 use kvorum::draw::{SpacetimeOptions, spacetime_svg, spacetime_text};
 use kvorum::script::torture::Ran;
@@ -50,7 +50,7 @@ impl CheckRunner<'_> {
         let end = self.generation_deadline();
         let mut cases = 0;
         let mut fall = None;
-        while fall.is_none() && cases < cluster_test.case_count() && !end.is_spent() {
+        while fall.is_none() && cases < cluster_test.case_count() && !end.is_exhausted() {
             cases += 1;
             // Keep the seed short, because it appears in the script that the learner sees.
             fall =
@@ -60,19 +60,19 @@ impl CheckRunner<'_> {
         let Some(fall) = fall else { return Ok(None) };
         let smallest = self.shrink_scenario(cluster_test, fall)?;
         let case = FailingCase::Script(smallest.lines.clone());
-        let failure = self.scenario_failure(cluster_test, smallest);
+        let failure = self.build_scenario_failure(cluster_test, smallest);
         self.save_failing_case(case);
         Ok(Some(failure))
     }
 
     /// Runs one scenario without shrinking it, and returns its failure.
-    pub(crate) fn replay_lines(
+    pub(crate) fn replay_script(
         &self,
         cluster_test: &dyn ClusterTest,
         lines: &[String],
     ) -> Result<Option<Failure>, ExerciseError> {
         let fall = self.run_scenario(cluster_test, lines.to_vec())?;
-        Ok(fall.map(|fall| self.scenario_failure(cluster_test, fall)))
+        Ok(fall.map(|fall| self.build_scenario_failure(cluster_test, fall)))
     }
 
     /// Runs one scenario. Returns `None` if it passes, or if it also fails with the engine's built-in component.
@@ -126,11 +126,11 @@ impl CheckRunner<'_> {
         let mut lines = fall.lines.clone();
         let last = fall.ran.script.last().cloned();
         let mut smallest = fall;
-        if smallest.miss.as_ref().is_some_and(ends_process) {
+        if smallest.miss.as_ref().is_some_and(is_timeout_or_exit) {
             return Ok(smallest);
         }
         let mut fails = |lines: &[String]| -> Result<bool, ExerciseError> {
-            if end.is_spent() {
+            if end.is_exhausted() {
                 return Ok(false);
             }
             let Some(found) = self.run_scenario(cluster_test, lines.to_vec())? else {
@@ -146,7 +146,7 @@ impl CheckRunner<'_> {
             lines = without;
         }
         // Always keep the first line, which creates the cluster.
-        lines = leave_out(lines, 1, SHRINK_TRIES_MAX, &mut fails)?;
+        lines = shrink_list(lines, 1, SHRINK_TRIES_MAX, &mut fails)?;
         for at in 1..lines.len() {
             let words: Vec<String> = lines[at].split(' ').map(str::to_owned).collect();
             let settings = words.iter().filter(|word| word.contains('='));
@@ -176,12 +176,16 @@ impl CheckRunner<'_> {
         {
             wrong.why.push_str(&format!(
                 " The same calls return {} when this is the only object. Do your objects share state?",
-                alone.told(self.language)
+                alone.format_for_report(self.language)
             ));
         }
     }
 
-    fn scenario_failure(&self, cluster_test: &dyn ClusterTest, fall: FailedScenario) -> Failure {
+    fn build_scenario_failure(
+        &self,
+        cluster_test: &dyn ClusterTest,
+        fall: FailedScenario,
+    ) -> Failure {
         let options = SpacetimeOptions {
             // End the diagram at the last action. The remaining lines only wait and check assertions.
             to: Some(fall.ran.acted_until),
@@ -194,13 +198,14 @@ impl CheckRunner<'_> {
             script: fall.ran.script,
             events: events.lines().map(str::to_owned).collect(),
             picture: spacetime_svg(trace, &SpacetimeOptions::default()),
-            kept: self.exercise.card.diagram_path(),
+            kept: self.exercise.card.failure_diagram_path(),
         };
         if let Some(mut miss) = fall.miss {
-            let is_small = !ends_process(&miss);
+            let is_small = !is_timeout_or_exit(&miss);
             self.replay_in_isolation(&mut miss);
             let left_out = miss.steps.len().saturating_sub(STEPS_SHOWN);
-            let mut failure = self.case_failure(Layer::Cluster, cluster_test.name(), miss);
+            let mut failure =
+                self.save_case_and_build_failure(Layer::Cluster, cluster_test.name(), miss);
             if left_out > 0 {
                 let gap = format!("... {left_out} more calls ...");
                 drop(failure.program.splice(1..=left_out, [gap]));
@@ -223,14 +228,14 @@ impl CheckRunner<'_> {
             run: Some(run),
             printed: fall.printed,
             more: fall.more,
-            ..self.violation_failure(cluster_test.name(), &why)
+            ..self.build_violation_failure(cluster_test.name(), &why)
         }
     }
 }
 
 /// Returns whether the failure was a timeout or a process exit. Such runs are slow to reproduce, so they aren't shrunk
 /// and their script isn't shown.
-fn ends_process(miss: &FailedCase) -> bool {
+fn is_timeout_or_exit(miss: &FailedCase) -> bool {
     matches!(
         miss.what,
         FailureCause::Raised(Raised::Stuck { .. } | Raised::Gone { .. })

@@ -10,21 +10,21 @@ use crate::check::CheckRunner;
 use crate::error::ExerciseError;
 use crate::failure::Failure;
 use crate::form::Layer;
-use crate::script_run::{ScriptEvents, ScriptOutcome, TracedRun, plain_step};
+use crate::script_run::{ScriptEvents, ScriptOutcome, TracedRun, step_without_expectation};
 
-fn invalid_request(error: impl ToString) -> ExerciseError {
+fn invalid_request_error(error: impl ToString) -> ExerciseError {
     ExerciseError::Request(error.to_string())
 }
 
 impl CheckRunner<'_> {
     /// Runs a script as `kvorum run` does, with the learner's part in every node.
-    pub(crate) fn run_part_script(
+    pub(crate) fn run_component_script(
         &self,
         part: &Part,
         name: &str,
         text: &str,
     ) -> Result<ScriptOutcome, ExerciseError> {
-        let text = script::check(name, text).map_err(invalid_request)?;
+        let text = script::check(name, text).map_err(invalid_request_error)?;
         let stop = Stop::default();
         let stage = Stage::new(self.harness, stop.clone());
         let mut session = Session::recorded(&RunOptions {
@@ -37,7 +37,7 @@ impl CheckRunner<'_> {
             match session.execute(name, number, line) {
                 Ok(step) => steps.extend(step),
                 Err(_) if stop.is_stopped() => {}
-                Err(error) => return Err(invalid_request(error)),
+                Err(error) => return Err(invalid_request_error(error)),
             }
             if stop.is_stopped() {
                 break;
@@ -46,19 +46,19 @@ impl CheckRunner<'_> {
         let cluster = session.into_cluster().ok().map(Box::new);
         Ok(ScriptOutcome {
             steps,
-            failure: self.stopping_failure(&stage, part.name)?,
+            failure: self.take_stopping_failure(&stage, part.name)?,
             events: cluster.map(ScriptEvents::Recorded),
         })
     }
 
     /// Runs a script's reads and writes through the learner's cache.
-    pub(crate) fn run_front_script(
+    pub(crate) fn run_cache_script(
         &self,
         front: &Front,
         name: &str,
         text: &str,
     ) -> Result<ScriptOutcome, ExerciseError> {
-        let text = script::check(name, text).map_err(invalid_request)?;
+        let text = script::check(name, text).map_err(invalid_request_error)?;
         let mut lines = Vec::new();
         // The run with the cache silently skips lines that it can't execute. Run the script on a cluster without the
         // cache first, so that those lines are reported.
@@ -74,33 +74,38 @@ impl CheckRunner<'_> {
                 _ => !code.contains("->"),
             };
             if !is_valid {
-                return Err(invalid_request(format!(
+                return Err(invalid_request_error(format!(
                     "{name}:{number}: a cache takes only `get k1` and `put k1 VALUE`, with numbered keys and no \
                      expected results"
                 )));
             }
-            let step = plain.execute(name, number, line).map_err(invalid_request)?;
+            let step = plain
+                .execute(name, number, line)
+                .map_err(invalid_request_error)?;
             let is_request = matches!(words.first(), Some(&("get" | "put")));
             if let Some(step) = step.filter(|step| !step.ok && !is_request) {
                 let why = step.detail.unwrap_or(step.printed);
-                return Err(invalid_request(format!("{name}:{number}: {why}")));
+                return Err(invalid_request_error(format!("{name}:{number}: {why}")));
             }
             lines.extend((!words.is_empty()).then(|| words.join(" ")));
         }
         let stop = Stop::default();
         let stage = Stage::new(self.harness, stop.clone());
-        let ran: Ran = ClusterTest::run(front, &lines, &stage, stop).map_err(invalid_request)?;
-        let stopped = self.stopping_failure(&stage, front.name)?;
+        let ran: Ran =
+            ClusterTest::run(front, &lines, &stage, stop).map_err(invalid_request_error)?;
+        let stopped = self.take_stopping_failure(&stage, front.name)?;
         let broken = ran.broken.as_ref();
-        let failure =
-            stopped.or_else(|| Some(self.violation_failure(front.name, &format!("{}.", broken?))));
+        let failure = stopped
+            .or_else(|| Some(self.build_violation_failure(front.name, &format!("{}.", broken?))));
         // A cache hit leaves no event, so only the two ends of the script have a known place in the trace.
         let trace = ran.cluster.trace().clone();
         let mut starts = vec![(0, Mono(0)); ran.script.len().saturating_sub(1)];
         starts.push((trace.events().len(), ran.cluster.now()));
         let steps = (1..).zip(&ran.script);
         Ok(ScriptOutcome {
-            steps: steps.map(|(at, line)| plain_step(at, line, "")).collect(),
+            steps: steps
+                .map(|(at, line)| step_without_expectation(at, line, ""))
+                .collect(),
             failure,
             events: Some(ScriptEvents::Traced(Box::new(TracedRun {
                 trace,
@@ -114,12 +119,12 @@ impl CheckRunner<'_> {
     }
 
     /// Returns the exception, timeout or invalid result that stopped a run, if there was one.
-    fn stopping_failure(
+    fn take_stopping_failure(
         &self,
         stage: &Stage,
         test: &str,
     ) -> Result<Option<Failure>, ExerciseError> {
         let miss = stage.lock_state().over.take().transpose()?;
-        Ok(miss.map(|miss| self.case_failure(Layer::Cluster, test, miss)))
+        Ok(miss.map(|miss| self.save_case_and_build_failure(Layer::Cluster, test, miss)))
     }
 }

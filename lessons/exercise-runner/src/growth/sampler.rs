@@ -57,7 +57,7 @@ impl<'a, 't> GrowthSampler<'a, 't> {
 
     /// Returns the nanoseconds per round of the filling loop and of the timed loop, on small objects. Each object is
     /// used only once, because the timed calls may make it grow.
-    pub(super) fn sample_small(&self) -> Result<[f64; 2], TimingError> {
+    pub(super) fn sample_small_object_ns(&self) -> Result<[f64; 2], TimingError> {
         let size = SMALL_ROUNDS;
         let [new, first] = self.creation_steps(size);
         let fill = self.loop_step("run", &self.test.fill, 0, size, size);
@@ -65,19 +65,22 @@ impl<'a, 't> GrowthSampler<'a, 't> {
         let steps = vec![[new, first, fill, timed]; SMALL_OBJECTS_MIN].concat();
         let mut loops_ns = [Vec::new(), Vec::new()];
         loop {
-            for results in self.send(&steps)?.chunks_exact(4) {
+            for results in self.run_measurement_steps(&steps)?.chunks_exact(4) {
                 loops_ns[0].push(results[2]);
                 loops_ns[1].push(results[3]);
             }
-            if let [Some(fill_ns), Some(timed_ns)] = loops_ns.each_ref().map(|all| estimate_ns(all))
+            if let [Some(fill_ns), Some(timed_ns)] = loops_ns
+                .each_ref()
+                .map(|all| estimate_loop_duration_ns(all))
             {
                 return Ok([fill_ns, timed_ns].map(|ns| ns / size as f64));
             }
         }
     }
 
-    pub(super) fn create_large(&self) -> Result<(), TimingError> {
-        self.send(&self.creation_steps(LARGE_ROUNDS)).map(drop)
+    pub(super) fn create_large_object(&self) -> Result<(), TimingError> {
+        self.run_measurement_steps(&self.creation_steps(LARGE_ROUNDS))
+            .map(drop)
     }
 
     pub(super) fn check_results(&self) -> Result<(), TimingError> {
@@ -93,7 +96,7 @@ impl<'a, 't> GrowthSampler<'a, 't> {
     }
 
     /// Narrows `latest_calls` to one call, if it takes more than three quarters of the time.
-    pub(super) fn find_slowest_call(&mut self) -> Result<(), TimingError> {
+    pub(super) fn narrow_to_slowest_call(&mut self) -> Result<(), TimingError> {
         let calls = self.latest_calls;
         let mut fastest_ns = vec![u64::MAX; calls.len()];
         for round in (self.next_round..).take(PROFILED_ROUNDS) {
@@ -102,7 +105,7 @@ impl<'a, 't> GrowthSampler<'a, 't> {
                 .map(|call| self.loop_step("run", call, round, 1, LARGE_ROUNDS));
             for (fastest, ns) in fastest_ns
                 .iter_mut()
-                .zip(self.send(&Vec::from_iter(steps))?)
+                .zip(self.run_measurement_steps(&Vec::from_iter(steps))?)
             {
                 *fastest = ns.min(*fastest);
             }
@@ -115,7 +118,7 @@ impl<'a, 't> GrowthSampler<'a, 't> {
     }
 
     /// Runs `calls` on the large object for one sample, or up to the round `end`. Returns the nanoseconds per round.
-    pub(super) fn sample_large(
+    pub(super) fn sample_large_object_ns(
         &mut self,
         calls: &'a [LoopCall],
         end: u64,
@@ -128,7 +131,8 @@ impl<'a, 't> GrowthSampler<'a, 't> {
         let (start, mut spent_ns) = (self.next_round, 0);
         let end = end.min(start + BATCH_ROUNDS_MAX);
         while spent_ns < sample_ns && self.next_round < end {
-            let batch_ns = self.run_large(calls, self.batch_rounds.min(end - self.next_round))?;
+            let batch_ns =
+                self.time_large_object_rounds(calls, self.batch_rounds.min(end - self.next_round))?;
             spent_ns += batch_ns;
             if batch_ns < SAMPLE_NS {
                 self.batch_rounds = BATCH_ROUNDS_MAX.min(2 * self.batch_rounds);
@@ -141,13 +145,13 @@ impl<'a, 't> GrowthSampler<'a, 't> {
 
     /// Runs `calls` on the large object, and returns whether the adapter counts linear work in most rounds. If so, it
     /// narrows `latest_calls` to the call that does the work. An amortized rebuild does as much, but only in one round.
-    pub(super) fn counts_linear_work(
+    pub(super) fn probe_for_linear_work(
         &mut self,
         calls: &'a [LoopCall],
     ) -> Result<bool, TimingError> {
         let mut linear_rounds = 0;
         for _ in 0..WATCHED_ROUNDS {
-            let position = self.call_large("count_work", calls, 1)? as usize;
+            let position = self.call_adapter_on_large_object("count_work", calls, 1)? as usize;
             linear_rounds += u64::from(position > 0);
             if 2 * linear_rounds > WATCHED_ROUNDS {
                 self.latest_calls = calls.get(position - 1..position).unwrap_or(calls);
@@ -158,23 +162,24 @@ impl<'a, 't> GrowthSampler<'a, 't> {
     }
 
     /// Runs the timed loop on the large object, and returns whether most of its rounds shift a long array.
-    pub(super) fn shifts_an_array(&mut self) -> Result<bool, TimingError> {
+    pub(super) fn probe_for_array_shifts(&mut self) -> Result<bool, TimingError> {
         // The timed calls may be far slower than those that filled the object.
         self.batch_rounds = 1;
-        let shifts = self.call_large("count_shifts", &self.test.timed, WATCHED_ROUNDS)?;
+        let shifts =
+            self.call_adapter_on_large_object("count_shifts", &self.test.timed, WATCHED_ROUNDS)?;
         Ok(2 * shifts > WATCHED_ROUNDS)
     }
 
     /// Runs the next rounds on the large object, and returns their duration in nanoseconds.
-    pub(super) fn run_large(
+    pub(super) fn time_large_object_rounds(
         &mut self,
         calls: &'a [LoopCall],
         rounds: u64,
     ) -> Result<u64, TimingError> {
-        self.call_large("run", calls, rounds)
+        self.call_adapter_on_large_object("run", calls, rounds)
     }
 
-    fn call_large(
+    fn call_adapter_on_large_object(
         &mut self,
         function: &'static str,
         calls: &'a [LoopCall],
@@ -183,7 +188,7 @@ impl<'a, 't> GrowthSampler<'a, 't> {
         let step = self.loop_step(function, calls, self.next_round, rounds, LARGE_ROUNDS);
         self.latest_calls = calls;
         self.next_round += rounds;
-        Ok(self.send(&[step])?.pop().unwrap_or(0))
+        Ok(self.run_measurement_steps(&[step])?.pop().unwrap_or(0))
     }
 
     fn creation_steps(&self, size: u64) -> [Step; 2] {
@@ -215,7 +220,7 @@ impl<'a, 't> GrowthSampler<'a, 't> {
         Step::new(function, with).on(size)
     }
 
-    fn send(&self, steps: &[Step]) -> Result<Vec<u64>, TimingError> {
+    fn run_measurement_steps(&self, steps: &[Step]) -> Result<Vec<u64>, TimingError> {
         let replies = lock_harness(self.runner.harness).calls(steps);
         let replies = replies.map_err(TimingError::Harness)?.into_iter();
         let numbers = replies.map(|reply| Ok(reply.answer?.int().unwrap_or(0) as u64));
@@ -226,7 +231,7 @@ impl<'a, 't> GrowthSampler<'a, 't> {
 }
 
 /// Estimates a loop's duration from repeated readings, or returns `None` if it needs more of them.
-fn estimate_ns(readings_ns: &[u64]) -> Option<f64> {
+fn estimate_loop_duration_ns(readings_ns: &[u64]) -> Option<f64> {
     let mut sorted = readings_ns.to_vec();
     sorted.sort_unstable();
     if *sorted.first()? > 0 {

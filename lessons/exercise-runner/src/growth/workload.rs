@@ -98,15 +98,18 @@ impl LoopArgument {
 impl LoopCall {
     pub(super) fn encode(&self, size: u64, language: Language) -> Value {
         let with = self.with.iter().map(|argument| argument.encode(size));
-        let method = language.named(self.method);
+        let method = language.convert_identifier(self.method);
         Value::List(vec![method.into(), Value::List(with.collect())])
     }
 }
 
 /// Returns the names of the called methods, such as `put or get`.
-pub(super) fn method_names(calls: &[LoopCall], language: Language) -> String {
+pub(super) fn format_method_names(calls: &[LoopCall], language: Language) -> String {
     let mut names = Vec::new();
-    for name in calls.iter().map(|call| language.named(call.method)) {
+    for name in calls
+        .iter()
+        .map(|call| language.convert_identifier(call.method))
+    {
         if !names.contains(&name) {
             names.push(name);
         }
@@ -120,7 +123,7 @@ pub(super) fn method_names(calls: &[LoopCall], language: Language) -> String {
 
 impl GrowthTest {
     /// Adds a call that must return `result` once the large object is filled.
-    pub(crate) fn expecting(mut self, step: Step, result: impl Into<Value>) -> Self {
+    pub(crate) fn with_expected_result(mut self, step: Step, result: impl Into<Value>) -> Self {
         self.expected.push((step, result.into()));
         self
     }

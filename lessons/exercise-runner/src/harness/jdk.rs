@@ -14,9 +14,9 @@ use std::process::Command;
 use kvorum::base::hash::{hash64, hash64_with};
 
 use super::process::describe_exit;
-use super::runtime::start_error;
+use super::runtime::startup_error;
 use crate::error::ExerciseError;
-use crate::host::{configured_runtime, on_path, program_under_variable};
+use crate::host::{configured_runtime, find_program_via_env_var, on_path};
 use crate::language::Language;
 
 const HARNESS: &str = include_str!("Harness.java");
@@ -39,7 +39,7 @@ pub(super) struct Jdk {
 impl Jdk {
     /// Tries the JDKs named by `KVORUM_JAVA`, `JAVA_HOME` and `PATH` in that order, and returns the first success.
     /// If none works, the error is that of the first one.
-    pub(super) fn first_working<T>(
+    pub(super) fn try_each_installed<T>(
         mut attempt: impl FnMut(&Self) -> Result<T, ExerciseError>,
     ) -> Result<T, ExerciseError> {
         let beside = |program: PathBuf| program.with_file_name(format!("javac{EXE_SUFFIX}"));
@@ -48,7 +48,7 @@ impl Jdk {
             configured_runtime(Language::Java)
                 .map(beside)
                 .filter(|compiler| compiler.is_file()),
-            program_under_variable("JAVA_HOME", "bin/javac"),
+            find_program_via_env_var("JAVA_HOME", "bin/javac"),
             on_path("javac"),
         ];
         let mut first_error = None;
@@ -74,18 +74,18 @@ impl Jdk {
         if kept.is_dir() {
             return Ok(kept);
         }
-        std::fs::create_dir_all(cache).map_err(ExerciseError::for_file(cache))?;
-        let folder = tempfile::tempdir_in(cache).map_err(ExerciseError::for_file(cache))?;
+        std::fs::create_dir_all(cache).map_err(ExerciseError::map_io_error(cache))?;
+        let folder = tempfile::tempdir_in(cache).map_err(ExerciseError::map_io_error(cache))?;
         let source = folder.path().join("Harness.java");
-        std::fs::write(&source, HARNESS).map_err(ExerciseError::for_file(&source))?;
+        std::fs::write(&source, HARNESS).map_err(ExerciseError::map_io_error(&source))?;
         let made = folder.path().join("made");
-        self.compile(&source, &made)?;
+        self.compile_harness(&source, &made)?;
         match std::fs::rename(&made, &kept) {
             // Another process created the directory first.
             Err(_) if kept.is_dir() => Ok(kept),
             moved => moved
                 .map(|()| kept.clone())
-                .map_err(ExerciseError::for_file(kept)),
+                .map_err(ExerciseError::map_io_error(kept)),
         }
     }
 
@@ -105,9 +105,9 @@ impl Jdk {
     }
 
     /// Compiles the harness and creates the archive in one `javac` run, which dumps its own loaded classes on exit.
-    fn compile(&self, source: &Path, made: &Path) -> Result<(), ExerciseError> {
+    fn compile_harness(&self, source: &Path, made: &Path) -> Result<(), ExerciseError> {
         let classes = made.join(CLASSES);
-        std::fs::create_dir_all(&classes).map_err(ExerciseError::for_file(&classes))?;
+        std::fs::create_dir_all(&classes).map_err(ExerciseError::map_io_error(&classes))?;
         let compiler = self.program_path("javac");
         let run = |options: &[OsString]| {
             Command::new(&compiler)
@@ -116,7 +116,7 @@ impl Jdk {
                 .args(["-nowarn", "-encoding", "UTF-8", "-d"])
                 .args([&classes, source])
                 .output()
-                .map_err(|error| start_error(&compiler, &error.to_string()))
+                .map_err(|error| startup_error(&compiler, &error.to_string()))
         };
         let mut archive = OsString::from("-J-XX:ArchiveClassesAtExit=");
         archive.push(made.join(ARCHIVE));
@@ -137,7 +137,7 @@ impl Jdk {
             }
             _ => {
                 let output = [plain.stderr, plain.stdout].concat();
-                start_error(&compiler, &describe_exit(plain.status, &output))
+                startup_error(&compiler, &describe_exit(plain.status, &output))
             }
         })
     }

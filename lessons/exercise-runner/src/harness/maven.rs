@@ -27,13 +27,16 @@ const SHOWN_LINES_MAX: usize = 6;
 const MAVEN: &str = if cfg!(windows) { "mvn.cmd" } else { "mvn" };
 
 /// Returns the JAR files that the Java file `source` may use. There are none if it isn't in a Maven project.
-pub(super) fn library_jars(source: &Path, stop: &Stop) -> Result<Vec<PathBuf>, ExerciseError> {
+pub(super) fn resolve_library_jars(
+    source: &Path,
+    stop: &Stop,
+) -> Result<Vec<PathBuf>, ExerciseError> {
     let root = source.ancestors().find(|it| it.ends_with("src/main/java"));
     let Some(project) = root.and_then(|root| root.ancestors().nth(3)) else {
         return Ok(Vec::new());
     };
     let pom = std::fs::read(project.join("pom.xml")).unwrap_or_default();
-    if !has_libraries(&String::from_utf8_lossy(&pom)) {
+    if !has_non_test_dependencies(&String::from_utf8_lossy(&pom)) {
         return Ok(Vec::new());
     }
     let target = project.join("target");
@@ -47,16 +50,16 @@ pub(super) fn library_jars(source: &Path, stop: &Stop) -> Result<Vec<PathBuf>, E
     if let Some(jars) = cached().filter(|jars| jars.iter().all(|jar| jar.exists())) {
         return Ok(jars);
     }
-    std::fs::create_dir_all(&target).map_err(ExerciseError::for_file(&target))?;
-    let scratch = tempfile::tempdir_in(&target).map_err(ExerciseError::for_file(&target))?;
+    std::fs::create_dir_all(&target).map_err(ExerciseError::map_io_error(&target))?;
+    let scratch = tempfile::tempdir_in(&target).map_err(ExerciseError::map_io_error(&target))?;
     let list = scratch.path().join("classpath");
-    resolve_class_path(project, &list, stop)?;
-    std::fs::rename(&list, &cache).map_err(ExerciseError::for_file(&cache))?;
+    write_class_path_file(project, &list, stop)?;
+    std::fs::rename(&list, &cache).map_err(ExerciseError::map_io_error(&cache))?;
     Ok(cached().unwrap_or_default())
 }
 
 /// Returns whether `pom` has a dependency that is not only for tests.
-fn has_libraries(pom: &str) -> bool {
+fn has_non_test_dependencies(pom: &str) -> bool {
     let mut parts = pom.split("<!--");
     let first = parts.next().unwrap_or_default();
     let after_comments = parts.filter_map(|part| Some(part.split_once("-->")?.1));
@@ -67,7 +70,7 @@ fn has_libraries(pom: &str) -> bool {
 }
 
 /// Runs Maven in `project`, which writes the class path to the file `list`.
-fn resolve_class_path(project: &Path, list: &Path, stop: &Stop) -> Result<(), ExerciseError> {
+fn write_class_path_file(project: &Path, list: &Path, stop: &Stop) -> Result<(), ExerciseError> {
     let failed = |why: &str| {
         let pom = project.join("pom.xml");
         ExerciseError::NoLanguage(format!(
@@ -76,8 +79,10 @@ fn resolve_class_path(project: &Path, list: &Path, stop: &Stop) -> Result<(), Ex
         ))
     };
     let log = list.with_extension("log");
-    let output = File::create(&log).map_err(ExerciseError::for_file(&log))?;
-    let errors = output.try_clone().map_err(ExerciseError::for_file(&log))?;
+    let output = File::create(&log).map_err(ExerciseError::map_io_error(&log))?;
+    let errors = output
+        .try_clone()
+        .map_err(ExerciseError::map_io_error(&log))?;
     let home = std::env::var_os("MAVEN_HOME").map(|it| Path::new(&it).join("bin").join(MAVEN));
     let mut maven = Command::new(home.filter(|it| it.is_file()).unwrap_or(MAVEN.into()))
         .args([
@@ -100,7 +105,10 @@ fn resolve_class_path(project: &Path, list: &Path, stop: &Stop) -> Result<(), Ex
         })?;
     let deadline = Instant::now() + Duration::from_secs(MAVEN_SECONDS_MAX);
     let status = loop {
-        if let Some(status) = maven.try_wait().map_err(ExerciseError::for_file(project))? {
+        if let Some(status) = maven
+            .try_wait()
+            .map_err(ExerciseError::map_io_error(project))?
+        {
             break status;
         }
         if stop.is_stopped() || Instant::now() > deadline {
@@ -137,17 +145,19 @@ fn resolve_class_path(project: &Path, list: &Path, stop: &Stop) -> Result<(), Ex
 
 #[cfg(test)]
 mod tests {
-    use super::has_libraries;
+    use super::has_non_test_dependencies;
 
     #[test]
     fn maven_is_needed_only_for_a_dependency_outside_comments_and_tests() {
         let pom = include_str!("../project/pom.xml");
         let with = |text: &str| pom.replace("<dependencies>", &format!("<dependencies>{text}"));
         let guava = "<dependency><artifactId>guava</artifactId></dependency>";
-        assert!(!has_libraries(pom));
-        assert!(has_libraries(&with(guava)));
-        assert!(!has_libraries(&with(&format!("<!-- {guava} -->"))));
-        assert!(!has_libraries(&with(
+        assert!(!has_non_test_dependencies(pom));
+        assert!(has_non_test_dependencies(&with(guava)));
+        assert!(!has_non_test_dependencies(&with(&format!(
+            "<!-- {guava} -->"
+        ))));
+        assert!(!has_non_test_dependencies(&with(
             "<dependency><scope> test </scope></dependency>"
         )));
     }

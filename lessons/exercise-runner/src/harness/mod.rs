@@ -109,7 +109,7 @@ impl Harness {
     /// Returns [`ExerciseError::NoLanguage`] if there is no usable runtime, and [`ExerciseError::File`] if the cache
     /// can't be written.
     pub fn start(language: Language, cache: &Path) -> Result<Self, ExerciseError> {
-        let (runtime, process) = Runtime::find(language, cache)?;
+        let (runtime, process) = Runtime::find_and_start(language, cache)?;
         Ok(Self {
             transport: HarnessTransport::Child {
                 runtime,
@@ -146,7 +146,7 @@ impl Harness {
     }
 
     /// Returns whether the loaded adapter has a function called `name`.
-    pub(crate) fn adapter_defines(&self, name: &str) -> bool {
+    pub(crate) fn adapter_has_function(&self, name: &str) -> bool {
         let adapter = self.source.as_ref().and_then(|source| source.adapter);
         adapter.is_some_and(|adapter| adapter.contains(&format!(" {name}(")))
     }
@@ -170,7 +170,7 @@ impl Harness {
     pub fn prepare(language: Language, cache: &Path) -> Result<(), ExerciseError> {
         match language {
             Language::Python => Ok(()),
-            Language::Java => Jdk::first_working(|jdk| jdk.prepare_harness(cache).map(drop)),
+            Language::Java => Jdk::try_each_installed(|jdk| jdk.prepare_harness(cache).map(drop)),
         }
     }
 
@@ -192,7 +192,7 @@ impl Harness {
     }
 
     /// Replaces the harness's cancellation flag, its [`stopper`](Self::stopper), with `stop`.
-    pub fn heed(&mut self, stop: Stop) {
+    pub fn set_stopper(&mut self, stop: Stop) {
         self.stop = stop;
     }
 
@@ -219,7 +219,7 @@ impl Harness {
     ) -> Result<Reply, ExerciseError> {
         self.load_source(Source {
             // Use an absolute path, because the process may have a different working directory.
-            file: std::path::absolute(file).map_err(ExerciseError::for_file(file))?,
+            file: std::path::absolute(file).map_err(ExerciseError::map_io_error(file))?,
             text: None,
             class: class.map(str::to_owned),
             adapter,
@@ -320,7 +320,7 @@ impl Harness {
     fn encode_request(&self, step: &Step) -> Json {
         let name = match step.method {
             "new" => "new".to_owned(),
-            method => self.language().named(method),
+            method => self.language().convert_identifier(method),
         };
         let with: Vec<Json> = step.with.iter().map(Value::to_json).collect();
         json!({ "call": name, "on": step.on, "with": with, "may_raise": step.may_raise })
@@ -335,7 +335,7 @@ impl Harness {
         else {
             return Ok(None);
         };
-        *process = Some(runtime.start()?);
+        *process = Some(runtime.start_process()?);
         self.send_load_request().map(Some)
     }
 
@@ -358,7 +358,7 @@ impl Harness {
             load["text"] = text.as_str().into();
         }
         if self.language() == Language::Java {
-            let libraries = maven::library_jars(file, &self.stop)?;
+            let libraries = maven::resolve_library_jars(file, &self.stop)?;
             load["libraries"] = libraries.iter().map(|it| it.to_string_lossy()).collect();
         }
         let compile_seconds_max = match &self.transport {
@@ -409,7 +409,7 @@ impl Harness {
                     |answer: &Json| answer["setup_failed"].as_str().map(str::to_owned);
                 if let Some(cause) = answers.iter().find_map(setup_failure) {
                     *running = None;
-                    return Err(runtime.start_error(&cause));
+                    return Err(runtime.startup_error(&cause));
                 }
                 // A harness asks for a new process when it can't stop a call that timed out.
                 must_restart = answers.iter().any(|answer| answer["restart"] == true);
@@ -475,5 +475,13 @@ impl Reply {
             printed: text("printed"),
             more: answer["more"].as_u64().unwrap_or(0),
         }
+    }
+}
+
+impl Harness {
+    /// The old name of [`Self::set_stopper`].
+    #[deprecated(since = "0.2.0", note = "renamed to `set_stopper`")]
+    pub fn heed(&mut self, stop: Stop) {
+        self.set_stopper(stop)
     }
 }

@@ -50,13 +50,13 @@ pub struct Ran {
 
 impl Harness {
     /// Runs a file as a program. The program is killed after [`PROGRAM_SECONDS_MAX`], or when the cancellation flag
-    /// passed to [`heed`](Self::heed) is set. `library` is a JAR to put on the class path of a Java program.
+    /// passed to [`set_stopper`](Self::set_stopper) is set. `library` is a JAR to put on the class path of a Java program.
     ///
     /// # Errors
     /// Returns [`ExerciseError::Stopped`] if the run was canceled, and [`ExerciseError::File`] if the program can't be
     /// started.
     pub fn run(&self, file: &Path, library: Option<&Path>) -> Result<Ran, ExerciseError> {
-        let failed = |error| ExerciseError::for_file(file)(error);
+        let failed = |error| ExerciseError::map_io_error(file)(error);
         let HarnessTransport::Child { runtime, .. } = &self.transport else {
             return Err(failed(std::io::ErrorKind::Unsupported.into()));
         };
@@ -198,7 +198,7 @@ mod tests {
             return;
         };
         let stop = Stop::default();
-        harness.heed(stop.clone());
+        harness.set_stopper(stop.clone());
         let begin = Instant::now();
         let ended = std::thread::scope(|scope| {
             scope.spawn(|| {

@@ -9,7 +9,7 @@ use super::jdk::{ARCHIVE, CLASSES, JAVA_QUICK, Jdk};
 use super::process::{NoResponse, Process};
 use super::{CALL_SECONDS_MAX, MEMORY_MIB_MAX};
 use crate::error::ExerciseError;
-use crate::host::{configured_runtime, on_path, program_under_variable};
+use crate::host::{configured_runtime, find_program_via_env_var, on_path};
 use crate::language::Language;
 
 pub(super) const PYTHON_HARNESS: &str = include_str!("harness.py");
@@ -49,23 +49,26 @@ pub(super) struct Runtime {
 
 impl Runtime {
     /// Finds the first usable runtime for `language` and returns it with a running harness process.
-    pub(super) fn find(language: Language, cache: &Path) -> Result<(Self, Process), ExerciseError> {
+    pub(super) fn find_and_start(
+        language: Language,
+        cache: &Path,
+    ) -> Result<(Self, Process), ExerciseError> {
         match language {
             Language::Python => Self::start_python(),
-            Language::Java => Jdk::first_working(|jdk| Self::start_java(jdk, cache)),
+            Language::Java => Jdk::try_each_installed(|jdk| Self::start_java(jdk, cache)),
         }
     }
 
     /// Starts a new harness process.
-    pub(super) fn start(&self) -> Result<Process, ExerciseError> {
-        match Process::start(&mut self.command()) {
+    pub(super) fn start_process(&self) -> Result<Process, ExerciseError> {
+        match Process::start(&mut self.harness_command()) {
             Ok((process, _)) => Ok(process),
-            Err(silence) => Err(self.start_error(&silence.to_string())),
+            Err(silence) => Err(self.startup_error(&silence.to_string())),
         }
     }
 
-    pub(super) fn start_error(&self, cause: &str) -> ExerciseError {
-        start_error(&self.program, cause)
+    pub(super) fn startup_error(&self, cause: &str) -> ExerciseError {
+        startup_error(&self.program, cause)
     }
 
     /// Returns the extra time allowed for compiling a file, in seconds, on top of the normal call timeout.
@@ -76,7 +79,7 @@ impl Runtime {
         }
     }
 
-    fn command(&self) -> Command {
+    fn harness_command(&self) -> Command {
         let mut command = Command::new(&self.program);
         command.args(&self.options).args(&self.arguments);
         if let Some(folder) = &self.folder {
@@ -92,7 +95,7 @@ impl Runtime {
     fn start_python() -> Result<(Self, Process), ExerciseError> {
         let launcher = PYTHON_LAUNCHER.replace("PYTHON_MIN", &format!("{PYTHON_MIN:?}"));
         let (mut too_old, mut first_error) = (Vec::new(), None);
-        for program in python_programs() {
+        for program in python_interpreter_candidates() {
             let runtime = Self {
                 language: Language::Python,
                 program,
@@ -108,12 +111,12 @@ impl Runtime {
                 folder: None,
             };
             let shown = runtime.program.display();
-            match Process::start(&mut runtime.command()) {
+            match Process::start(&mut runtime.harness_command()) {
                 Ok((process, version)) if version >= PYTHON_MIN => return Ok((runtime, process)),
                 Ok((_, (major, minor))) => too_old.push(format!("{shown} is {major}.{minor}")),
                 Err(NoResponse::NotRun(error)) if error.kind() == ErrorKind::NotFound => {}
                 Err(silence) => {
-                    first_error.get_or_insert_with(|| runtime.start_error(&silence.to_string()));
+                    first_error.get_or_insert_with(|| runtime.startup_error(&silence.to_string()));
                 }
             }
         }
@@ -167,22 +170,22 @@ impl Runtime {
         quick
             .arguments
             .splice(..0, [archive, "-Xshare:auto".into()]);
-        match quick.start() {
+        match quick.start_process() {
             Ok(process) => Ok((quick, process)),
             // The options that save time can conflict with those in `JAVA_TOOL_OPTIONS`.
-            Err(_) => plain.start().map(|process| (plain, process)),
+            Err(_) => plain.start_process().map(|process| (plain, process)),
         }
     }
 }
 
 /// The Python interpreters to try, in order of preference.
-fn python_programs() -> impl Iterator<Item = PathBuf> {
+fn python_interpreter_candidates() -> impl Iterator<Item = PathBuf> {
     let (major, minor_min) = PYTHON_MIN;
     let newest_first = (minor_min..=PYTHON_NAMED_MINOR_MAX).rev();
     let usual = [
         configured_runtime(Language::Python),
-        program_under_variable("VIRTUAL_ENV", "bin/python"),
-        program_under_variable("VIRTUAL_ENV", "Scripts/python"),
+        find_program_via_env_var("VIRTUAL_ENV", "bin/python"),
+        find_program_via_env_var("VIRTUAL_ENV", "Scripts/python"),
         Some("python3".into()),
         Some("python".into()),
         // The python.org installer for Windows puts only this launcher on the PATH by default.
@@ -194,6 +197,6 @@ fn python_programs() -> impl Iterator<Item = PathBuf> {
 }
 
 /// The error for a program that is installed but can't run the checks.
-pub(super) fn start_error(program: &Path, cause: &str) -> ExerciseError {
+pub(super) fn startup_error(program: &Path, cause: &str) -> ExerciseError {
     ExerciseError::NoLanguage(format!("could not start {}: {cause}", program.display()))
 }

@@ -71,7 +71,7 @@ impl LevelClock<'_> {
     }
 
     /// Records the elapsed time for each of the first `passed` levels, unless that level already has a time.
-    pub(super) fn record_splits(self, passed: usize, settings: &mut Settings, now_ms: i64) {
+    pub(super) fn record_level_times(self, passed: usize, settings: &mut Settings, now_ms: i64) {
         let Some(spent_ms) = self.elapsed_ms(settings, now_ms) else {
             return;
         };
@@ -81,7 +81,10 @@ impl LevelClock<'_> {
                 spent_ms,
                 outcome: None,
             };
-            settings.work.entry(self.split_key(level)).or_insert(split);
+            settings
+                .work
+                .entry(self.level_time_key(level))
+                .or_insert(split);
         }
     }
 
@@ -92,7 +95,7 @@ impl LevelClock<'_> {
     }
 
     fn level_time_ms(self, level: usize, settings: &Settings) -> Option<u64> {
-        Some(settings.work.get(&self.split_key(level))?.spent_ms)
+        Some(settings.work.get(&self.level_time_key(level))?.spent_ms)
     }
 
     fn limit_ms(self) -> u64 {
@@ -103,7 +106,7 @@ impl LevelClock<'_> {
         self.levels.settings_key("clock")
     }
 
-    fn split_key(self, level: usize) -> String {
+    fn level_time_key(self, level: usize) -> String {
         format!("{}/{level}", self.settings_key())
     }
 }

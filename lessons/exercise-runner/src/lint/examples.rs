@@ -28,14 +28,16 @@ impl ExerciseLinter<'_> {
     /// need a Maven project, so they are left to `lessons/tests`.
     pub(super) fn lint_examples(&self) -> Result<Report, ExerciseError> {
         let (exercise, language) = (self.exercise, self.language);
-        let Some(example) = exercise.first_example(language) else {
+        let Some(example) = exercise.starter_example_code(language) else {
             return Ok(Report::default());
         };
         let example = example.join("\n");
-        let folder = tempfile::tempdir().map_err(ExerciseError::for_file(std::env::temp_dir()))?;
-        let (file, _) = Workshop::around(folder.path(), 0)?.start(exercise, language)?;
-        let write =
-            |path, text: &str| std::fs::write(path, text).map_err(ExerciseError::for_file(&file));
+        let folder =
+            tempfile::tempdir().map_err(ExerciseError::map_io_error(std::env::temp_dir()))?;
+        let (file, _) = Workshop::discover(folder.path(), 0)?.start(exercise, language)?;
+        let write = |path, text: &str| {
+            std::fs::write(path, text).map_err(ExerciseError::map_io_error(&file))
+        };
         let (solution, stem) = (
             exercise.solution(language),
             exercise.card.file_stem(language),
@@ -62,10 +64,10 @@ impl ExerciseLinter<'_> {
                 let body = declaration.and_then(|at| Some(at + solution[at..].find('{')? + 1));
                 let (head, rest) = solution.split_at(body.unwrap_or(0));
                 let method = format!("static void example() throws Throwable {{\n{example}\n}}");
-                let java = exercise.java_file(solution);
-                let head = exercise.java_file("").in_package(head);
+                let java = exercise.parse_java_file(solution);
+                let head = exercise.parse_java_file("").rewrite_package_line(head);
                 let source = format!("import java.util.*;\n{head}{method}{rest}");
-                write(&file, &java.in_package(&source))?;
+                write(&file, &java.rewrite_package_line(&source))?;
                 steps.push(call!("example"));
             }
         }

@@ -43,22 +43,22 @@ pub(super) fn lint_java_wording(exercise: &Exercise) -> Vec<String> {
         ("solution", exercise.solution(java).to_owned()),
     ];
     let hints = exercise.card.hints.iter();
-    texts.extend(hints.map(|hint| ("hint", java.prose(hint))));
+    texts.extend(hints.map(|hint| ("hint", java.adapt_text(hint))));
     let notes = exercise.notes().into_iter();
     texts.extend(notes.map(|(_, note)| ("note", note.to_owned())));
     let examples = (exercise.checks.examples)().into_iter().map(|it| it.name);
     let names = examples.chain(exercise.checks.properties.iter().map(|it| it.name));
     texts.extend(names.map(|name| ("test name", name.to_owned())));
 
-    let enums = exercise.java_starter();
+    let enums = exercise.parse_java_starter();
     // The example is generated. If it calls the fakes, its arguments and results really are strings.
-    let example = exercise.first_example(java).unwrap_or_default();
+    let example = exercise.starter_example_code(java).unwrap_or_default();
     let mut findings = Vec::new();
     for (place, text) in texts {
         for line in text.lines() {
             let mut found = find_python_wording(line);
             if ["task or starter", "hint"].contains(&place)
-                && enums.with_enums(line) != line
+                && enums.substitute_enum_constants(line) != line
                 && !example.iter().any(|code| line.ends_with(code.as_str()))
             {
                 found.push(("a string".to_owned(), "the enum constant"));
@@ -81,7 +81,7 @@ fn find_python_wording(line: &str) -> Vec<(String, &'static str)> {
     for word in line.split(|c: char| !c.is_alphanumeric() && c != '_') {
         if let Some((_, java)) = PYTHON_WORDS.iter().find(|(python, _)| *python == word) {
             found.push((format!("`{word}`"), *java));
-        } else if Language::Java.named(word) != word {
+        } else if Language::Java.convert_identifier(word) != word {
             found.push((format!("`{word}`"), "camel case"));
         }
     }

@@ -18,9 +18,11 @@ const TASK_COLUMNS_MAX: usize = 80;
 
 /// Returns the problems in an exercise's metadata, task, hints and generated calls.
 pub(super) fn lint_texts(exercise: &Exercise) -> Vec<String> {
-    if let Some(levels) = ExerciseLevels::of(exercise) {
+    if let Some(levels) = ExerciseLevels::for_exercise(exercise) {
         let each = (1..=levels.count()).flat_map(|level| lint_texts(&levels.as_exercise(level)));
-        return Vec::from_iter(BTreeSet::from_iter(each.chain(levels.lint_finding())));
+        return Vec::from_iter(BTreeSet::from_iter(
+            each.chain(levels.lint_heading_and_hint_counts()),
+        ));
     }
     let mut findings = lint_card(exercise);
     findings.extend(lint_task(exercise));

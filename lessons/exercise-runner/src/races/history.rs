@@ -96,7 +96,7 @@ impl RaceHistory {
     }
 
     /// Returns whether this thread blocked during a turn of the schedule.
-    pub(super) fn has_waited(&self, thread: usize) -> bool {
+    pub(super) fn was_blocked(&self, thread: usize) -> bool {
         let mut own = self.events.iter().filter(|one| one.thread == Some(thread));
         own.any(|event| matches!(event.kind, RaceEventKind::Wait(_)))
     }
@@ -176,19 +176,26 @@ impl RaceHistory {
             let text = match kind {
                 RaceEventKind::Call => {
                     let with = Vec::from_iter(step.with.iter().map(|one| one.code(language)));
-                    let call = format!("{}({})", language.named(step.method), with.join(", "));
+                    let call = format!(
+                        "{}({})",
+                        language.convert_identifier(step.method),
+                        with.join(", ")
+                    );
                     let returns = |next: &&RaceEvent| {
                         next.thread == *thread && matches!(next.kind, RaceEventKind::Return(_))
                     };
                     match events.next_if(returns).map(|next| &next.kind) {
                         Some(RaceEventKind::Return(answer)) => {
-                            format!("calls {call}, which returns {}", answer.told(language))
+                            format!(
+                                "calls {call}, which returns {}",
+                                answer.format_for_report(language)
+                            )
                         }
                         _ => format!("calls {call}"),
                     }
                 }
                 RaceEventKind::Return(answer) => {
-                    format!("resumes and returns {}", answer.told(language))
+                    format!("resumes and returns {}", answer.format_for_report(language))
                 }
                 RaceEventKind::Raise(_, line) => format!("fails{}", at(line)),
                 RaceEventKind::Pause(line) => format!("is paused{}", at(line)),

@@ -30,36 +30,36 @@ impl<'a> TestCode<'a> {
         }
     }
 
-    pub(super) fn import(&mut self, from: &str, name: &str) {
+    pub(super) fn add_import(&mut self, from: &str, name: &str) {
         self.imports.insert((from.to_owned(), name.to_owned()));
     }
 
     /// Imports a helper from `kvorum_testing.py` or `Solution.java`, and returns its name.
     fn import_helper(&mut self, name: &str) -> String {
-        let name = self.language.named(name);
+        let name = self.language.convert_identifier(name);
         match self.language {
-            Language::Python => self.import("kvorum_testing", &name),
-            Language::Java => self.import("static kvorum.Solution", &name),
+            Language::Python => self.add_import("kvorum_testing", &name),
+            Language::Java => self.add_import("static kvorum.Solution", &name),
         }
         name
     }
 
     /// Returns the statement that defines `solution`, using the exercise's fakes if it has any.
-    pub(super) fn solution_statement(&mut self) -> String {
-        let fakes = self.exercise.fakes_name(self.language);
-        self.solution_statement_with(self.exercise.fakes().map(|_| fakes))
+    pub(super) fn format_solution_definition(&mut self) -> String {
+        let fakes = self.exercise.fakes_module_name(self.language);
+        self.format_solution_with_fakes(self.exercise.test_adapters().map(|_| fakes))
     }
 
-    pub(super) fn solution_statement_with(&mut self, fakes: Option<String>) -> String {
+    pub(super) fn format_solution_with_fakes(&mut self, fakes: Option<String>) -> String {
         let card = &self.exercise.card;
         let number = &card.number;
         match (self.language, fakes) {
             (Language::Python, Some(fakes)) => {
-                self.import(&fakes, "with_fakes");
+                self.add_import(&fakes, "with_fakes");
                 "solution = with_fakes()".to_owned()
             }
             (Language::Python, None) => {
-                self.import("pathlib", "Path");
+                self.add_import("pathlib", "Path");
                 self.import_helper("Solution");
                 let class = card.class.as_ref();
                 let class = class.map_or(String::new(), |class| format!(", \"{class}\""));
@@ -79,22 +79,22 @@ impl<'a> TestCode<'a> {
     }
 
     /// Returns the statements that run an example and compare its result.
-    pub(super) fn example_statements(&mut self, example: &Example) -> Vec<String> {
+    pub(super) fn format_example_statements(&mut self, example: &Example) -> Vec<String> {
         let is_direct = self.language == Language::Python
             && !self.limits_time
             && self.exercise.checks.adapters.is_none()
             && !example.steps.iter().any(|step| step.may_raise);
         let mut lines = match is_direct {
-            true => self.direct_calls(&example.steps),
+            true => self.format_direct_calls(&example.steps),
             false => [
-                vec![self.solution_statement()],
+                vec![self.format_solution_definition()],
                 self.format_calls(&example.steps, false),
             ]
             .concat(),
         };
         let (assert, expected) = (
             self.import_helper("assert_result"),
-            example.expected.plain(),
+            example.expected.with_records_as_lists(),
         );
         let expected = self.format_value(&expected);
         let last = lines.pop().unwrap_or_default();
@@ -114,9 +114,9 @@ impl<'a> TestCode<'a> {
     }
 
     /// Returns an example for the comment at the top of a starter.
-    pub(super) fn starter_example(mut self, example: &Example) -> Vec<String> {
+    pub(super) fn format_starter_example(mut self, example: &Example) -> Vec<String> {
         let (fakes, stem) = (
-            self.exercise.fakes_name(self.language),
+            self.exercise.fakes_module_name(self.language),
             self.exercise.card.file_stem(self.language),
         );
         let mut lines = match self.language {
@@ -125,21 +125,21 @@ impl<'a> TestCode<'a> {
                 "// This runs as the first test in {stem}Test.java."
             )],
         };
-        lines.push(self.solution_statement());
+        lines.push(self.format_solution_definition());
         let calls = self.format_calls(&example.steps, false);
         lines.extend(calls.iter().flat_map(|call| wrap_line(call)));
         with_result_comment(lines, &example.expected, self.language)
     }
 
     /// Formats steps as plain Python calls to the learner's class or functions.
-    fn direct_calls(&mut self, steps: &[Step]) -> Vec<String> {
+    fn format_direct_calls(&mut self, steps: &[Step]) -> Vec<String> {
         let card = &self.exercise.card;
         let module = card.file_stem(Language::Python);
         for step in steps {
-            self.import(module, card.class.as_deref().unwrap_or(step.method));
+            self.add_import(module, card.class.as_deref().unwrap_or(step.method));
         }
-        for name in record_type_names(steps) {
-            self.import(if name == "Random" { "random" } else { module }, name);
+        for name in collect_record_type_names(steps) {
+            self.add_import(if name == "Random" { "random" } else { module }, name);
         }
         card.format_calls(steps, Language::Python)
     }
@@ -155,9 +155,11 @@ impl<'a> TestCode<'a> {
             let number = (is_new && numbered && !is_next).then_some(step.on);
             let is_declaration = is_new && created.insert(step.on);
             lines.push(match self.language {
-                Language::Python => self.python_call(step, number),
-                Language::Java if is_declaration => format!("var {}", self.java_call(step, number)),
-                Language::Java => self.java_call(step, number),
+                Language::Python => self.format_python_call(step, number),
+                Language::Java if is_declaration => {
+                    format!("var {}", self.format_java_call(step, number))
+                }
+                Language::Java => self.format_java_call(step, number),
             });
         }
         lines
@@ -170,7 +172,7 @@ impl<'a> TestCode<'a> {
         }
     }
 
-    fn python_call(&mut self, step: &Step, number: Option<u64>) -> String {
+    fn format_python_call(&mut self, step: &Step, number: Option<u64>) -> String {
         let mut with = self.format_values(&step.with);
         with.extend(number.map(|number| format!("number={number}")));
         with.extend(step.may_raise.then(|| "may_raise=True".to_owned()));
@@ -181,14 +183,17 @@ impl<'a> TestCode<'a> {
         }
     }
 
-    fn java_call(&mut self, step: &Step, number: Option<u64>) -> String {
+    fn format_java_call(&mut self, step: &Step, number: Option<u64>) -> String {
         let (object, mut with) = (self.receiver_name(step), self.format_values(&step.with));
         if step.method == "new" {
             with.splice(..0, number.map(|number| number.to_string()));
             let create = number.map_or("create", |_| "createNumbered");
             return format!("{object} = solution.{create}({});", with.join(", "));
         }
-        with.insert(0, format!("\"{}\"", Language::Java.named(step.method)));
+        with.insert(
+            0,
+            format!("\"{}\"", Language::Java.convert_identifier(step.method)),
+        );
         let call = match step.may_raise {
             true => "callOrCatch",
             false => "call",
@@ -197,7 +202,7 @@ impl<'a> TestCode<'a> {
     }
 
     /// Returns the lines that assign `value` to a new variable.
-    pub(super) fn assign_variable(&mut self, name: &str, value: &Value) -> Vec<String> {
+    pub(super) fn format_assignment(&mut self, name: &str, value: &Value) -> Vec<String> {
         let value = self.format_value(value);
         wrap_line(&match self.language {
             Language::Python => format!("{name} = {value}"),
@@ -218,12 +223,12 @@ impl<'a> TestCode<'a> {
 
     fn format_value(&mut self, value: &Value) -> String {
         match self.language {
-            Language::Python => self.python_value(value),
-            Language::Java => self.java_value(value),
+            Language::Python => self.format_python_value(value),
+            Language::Java => self.format_java_value(value),
         }
     }
 
-    fn python_value(&mut self, value: &Value) -> String {
+    fn format_python_value(&mut self, value: &Value) -> String {
         let mut dict = |pairs: &[(Value, Value)]| {
             let entry = |(key, item): &(Value, Value)| {
                 format!("{}: {}", self.format_value(key), self.format_value(item))
@@ -241,7 +246,7 @@ impl<'a> TestCode<'a> {
         }
     }
 
-    fn java_value(&mut self, value: &Value) -> String {
+    fn format_java_value(&mut self, value: &Value) -> String {
         let flat = |pairs: &[(Value, Value)]| -> Vec<Value> {
             let pairs = pairs.iter().cloned();
             pairs.flat_map(|(key, item)| [key, item]).collect()
@@ -271,22 +276,22 @@ impl<'a> TestCode<'a> {
             Language::Python => format!(
                 "def test_{}() -> None:\n{}",
                 words.join("_"),
-                indented(body, 4)
+                indent_lines(body, 4)
             ),
             Language::Java => format!(
                 "    @Test\n    void {}() throws Throwable {{\n{}    }}\n",
                 join_camel_case(&words),
-                indented(body, 8)
+                indent_lines(body, 8)
             ),
         });
     }
 
     /// Adds the test that runs `kvorum exercise check`.
-    pub(super) fn add_full_check(&mut self) {
+    pub(super) fn add_full_check_test(&mut self) {
         let number = &self.exercise.card.number;
         match self.language {
             Language::Python => {
-                self.import("collections.abc", "Callable");
+                self.add_import("collections.abc", "Callable");
                 self.tests.push(format!(
                     "def test_the_whole_check(check: Callable[[str], None]) -> None:\n    check(\"{number}\")\n"
                 ));
@@ -306,12 +311,12 @@ impl<'a> TestCode<'a> {
             return format!(
                 "\"\"\"{summary}{}\"\"\"\n\n{}\n\n{}",
                 if summary.contains('\n') { "\n" } else { "" },
-                self.python_imports(),
+                self.format_python_imports(),
                 self.tests.join("\n\n")
             );
         }
-        self.import("kvorum", "Solution");
-        self.import("org.junit.jupiter.api", "Test");
+        self.add_import("kvorum", "Solution");
+        self.add_import("org.junit.jupiter.api", "Test");
         let mut imports = Vec::from_iter(&self.imports);
         imports.sort_by_key(|(from, _)| !from.starts_with("static"));
         let imports = imports
@@ -325,14 +330,14 @@ impl<'a> TestCode<'a> {
         format!(
             "{}\n/**\n{} */\n{time_limit}class {}{suffix} {{\n{}}}\n",
             String::from_iter(imports),
-            indented(&Vec::from_iter(summary), 0),
+            indent_lines(&Vec::from_iter(summary), 0),
             self.exercise.card.file_stem(Language::Java),
             self.tests.join("\n")
         )
     }
 
     /// Formats the imports in two groups: the standard library, and the learner's folder.
-    fn python_imports(&self) -> String {
+    fn format_python_imports(&self) -> String {
         let modules: BTreeSet<&str> = self.imports.iter().map(|(from, _)| &**from).collect();
         let mut groups = [String::new(), String::new()];
         for module in modules {
@@ -345,7 +350,7 @@ impl<'a> TestCode<'a> {
     }
 }
 
-fn indented(lines: &[String], spaces: usize) -> String {
+fn indent_lines(lines: &[String], spaces: usize) -> String {
     let indent = |line: &String| format!("{:spaces$}{line}", "").trim_end().to_owned() + "\n";
     lines.iter().map(indent).collect()
 }
@@ -385,7 +390,7 @@ fn join_camel_case(words: &[String]) -> String {
 }
 
 /// Returns the names of the record types in the arguments of `steps`.
-pub(super) fn record_type_names(steps: &[Step]) -> BTreeSet<&'static str> {
+pub(super) fn collect_record_type_names(steps: &[Step]) -> BTreeSet<&'static str> {
     let mut names = BTreeSet::new();
     let mut open: Vec<&Value> = steps.iter().flat_map(|step| &step.with).collect();
     while let Some(value) = open.pop() {

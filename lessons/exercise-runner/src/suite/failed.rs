@@ -17,7 +17,7 @@ const COMMENT_LINES_MAX: usize = 6;
 
 impl Exercise {
     /// Returns a `pytest` or JUnit file with one test, which fails until `failure` is fixed.
-    pub(crate) fn failure_test(
+    pub(crate) fn render_failure_test(
         &self,
         language: Language,
         failure: &Failure,
@@ -27,14 +27,17 @@ impl Exercise {
         code.limits_time = failure.happened == Happened::Stuck;
         let call = |method: &str, argument: &str| {
             let end = if language == Language::Java { ";" } else { "" };
-            format!("solution.{}({argument}){end}", language.named(method))
+            format!(
+                "solution.{}({argument}){end}",
+                language.convert_identifier(method)
+            )
         };
         let quoted = |text: &str| serde_json::Value::from(text).to_string();
-        let mut body = failure_comment(failure, language);
+        let mut body = format_failure_comment(failure, language);
         match case {
-            FailingCase::Example(example) => body.extend(code.example_statements(example)),
+            FailingCase::Example(example) => body.extend(code.format_example_statements(example)),
             FailingCase::Calls { rule, steps } => {
-                body.push(code.solution_statement());
+                body.push(code.format_solution_definition());
                 body.extend(
                     code.format_calls(steps, true)
                         .iter()
@@ -43,7 +46,7 @@ impl Exercise {
                 body.push(call("assert_rule", &quoted(rule)));
             }
             FailingCase::Script(lines) => {
-                body.push(code.solution_statement());
+                body.push(code.format_solution_definition());
                 let escaped = |line: &String| line.replace('\\', "\\\\").replace('"', "\\\"");
                 let lines = lines.iter().map(|line| format!("    {}\n", escaped(line)));
                 let script = format!("\"\"\"\n{}    \"\"\"", String::from_iter(lines));
@@ -55,15 +58,15 @@ impl Exercise {
                 body.extend(format_comment(format, language));
                 let names = ["before", "threads", "after", "schedule"];
                 for (name, value) in names.iter().zip(&race.with) {
-                    body.extend(code.assign_variable(name, value));
+                    body.extend(code.format_assignment(name, value));
                 }
-                body.push(code.solution_statement());
+                body.push(code.format_solution_definition());
                 body.push(call("assert_thread_safe", &names.join(", ")));
             }
             FailingCase::Growth => {
                 let timer = format!("{}Timer", self.card.file_stem(language));
                 body.push(
-                    code.solution_statement_with((language == Language::Java).then_some(timer)),
+                    code.format_solution_with_fakes((language == Language::Java).then_some(timer)),
                 );
                 body.push(call("assert_time_complexity", ""));
             }
@@ -71,7 +74,7 @@ impl Exercise {
                 let why = "This test runs all the checks, because the failure didn't happen when its case ran alone. \
                            Do your objects share state?";
                 body.extend(format_comment(why, language));
-                body.push(code.solution_statement());
+                body.push(code.format_solution_definition());
                 body.push(match language {
                     Language::Python => call("run_checks", &seed.to_string()),
                     Language::Java => call("run_checks", &quoted(&seed.to_string())),
@@ -85,7 +88,7 @@ impl Exercise {
                  failure depends on the order of a set, set PYTHONHASHSEED=0 as the checks do."
             }
             Language::Java => {
-                code.import("org.junit.jupiter.api", "Timeout");
+                code.add_import("org.junit.jupiter.api", "Timeout");
                 "Your code runs in this JVM, so your IDE's debugger stops at your breakpoints."
             }
         };
@@ -98,7 +101,7 @@ impl Exercise {
 }
 
 /// Returns a comment that says what went wrong.
-fn failure_comment(failure: &Failure, language: Language) -> Vec<String> {
+fn format_failure_comment(failure: &Failure, language: Language) -> Vec<String> {
     let mut parts = vec![failure.headline()];
     match &failure.happened {
         Happened::Wrong { got, expected, why } => {

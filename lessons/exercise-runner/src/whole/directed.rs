@@ -44,7 +44,7 @@ impl CheckRunner<'_> {
             if let NodeFailureCause::Rule(why) = &mut miss.what {
                 *why = format!("{why} This scenario tests {}", test.rule);
             }
-            self.node_failure(layer, test.name, miss)
+            self.build_node_failure(layer, test.name, miss)
         }))
     }
 }

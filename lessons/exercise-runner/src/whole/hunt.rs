@@ -16,7 +16,7 @@ use crate::harness::Harness;
 ///
 /// # Errors
 /// Returns [`ExerciseError`] for problems that the learner's code didn't cause.
-pub fn first_broken(
+pub fn find_first_failing_seed(
     exercise: &Exercise,
     harness: &Arc<Mutex<Harness>>,
     file: &Path,
@@ -28,8 +28,8 @@ pub fn first_broken(
     };
     let has_network = |stage: &&Stage| stage.layer == Layer::Cluster;
     let quiet = &mut |_: &str| ();
-    let mut failure =
-        CheckRunner::new(exercise, harness, file, CheckAudience::Learner, quiet)?.load(file)?;
+    let mut failure = CheckRunner::new(exercise, harness, file, CheckAudience::Learner, quiet)?
+        .load_learner_file(file)?;
     for seed in seeds {
         let mut runner = CheckRunner::new(exercise, harness, file, CheckAudience::Learner, quiet)?;
         for stage in profile.stages.iter().filter(has_network) {
@@ -38,7 +38,7 @@ pub fn first_broken(
             }
         }
         if failure.is_some() {
-            return Ok(Some((seed, runner.finish(failure))));
+            return Ok(Some((seed, runner.into_result(failure))));
         }
         if !go_on() {
             break;
@@ -46,3 +46,7 @@ pub fn first_broken(
     }
     Ok(None)
 }
+
+/// The old name of [`find_first_failing_seed`].
+#[deprecated(since = "0.2.0", note = "renamed to `find_first_failing_seed`")]
+pub use find_first_failing_seed as first_broken;

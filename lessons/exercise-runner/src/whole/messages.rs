@@ -41,7 +41,7 @@ pub(super) fn with_message_summaries(
         if let EventKind::Send { label, .. } = &mut what
             && let Some(text) = texts.next()
         {
-            let named = is_raft.then(|| raft_summary(text)).flatten();
+            let named = is_raft.then(|| summarize_raft_message(text)).flatten();
             *label = named
                 .unwrap_or_else(|| summarize_message(text, has_types))
                 .into();
@@ -126,7 +126,7 @@ fn split_type_and_fields(text: &str) -> (&str, &str) {
 }
 
 /// Summarizes a Raft message with short names for its fields, because nearly all of its values are numbers.
-fn raft_summary(text: &str) -> Option<String> {
+fn summarize_raft_message(text: &str) -> Option<String> {
     let (name, fields) = split_type_and_fields(text);
     let labels: &[&str] = match name {
         _ if fields.is_empty() => return None,

@@ -24,7 +24,7 @@ use super::form::Layer;
 
 pub(crate) use directed::DirectedTest;
 pub use history::{Asked, Ended};
-pub use hunt::first_broken;
+pub use hunt::{find_first_failing_seed, first_broken};
 pub use output::NodeOutputLine;
 pub(crate) use run::FinalPhase;
 pub use scenario::{Act, Scene};
@@ -56,7 +56,7 @@ pub struct Stage {
 
 impl Stage {
     /// Returns the random number generator for this stage's scenarios, derived from `seed` and the stage's name.
-    fn rng(&self, seed: u64) -> Rng {
+    fn scenario_rng(&self, seed: u64) -> Rng {
         Rng::from_seed(hash64_with(seed, self.name.as_bytes()))
     }
 }

@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 
 use kvorum::NodeId;
 
-pub(crate) use action::{ReportedAction, ReportedEntry, ReportedRole, entries_text};
+pub(crate) use action::{ReportedAction, ReportedEntry, ReportedRole, format_entries};
 pub use recording::RaftNodeState;
 pub(super) use recording::RaftRecording;
 pub use safety::RaftSafetyCheck;
@@ -66,17 +66,17 @@ pub(super) struct RaftObserver {
 
 impl RaftObserver {
     /// Returns whether the nodes run Raft.
-    pub(super) fn is_active(&self) -> bool {
+    pub(super) fn has_raft_nodes(&self) -> bool {
         !self.nodes.is_empty()
     }
 
     /// Returns whether the nodes replicate commands, and don't only elect a leader.
-    pub(super) fn has_commands(&self) -> bool {
+    pub(super) fn is_replicating_commands(&self) -> bool {
         self.nodes.values().all(|node| node.fixed_log.is_none())
     }
 
     /// Returns the running leader with the highest term, and that term.
-    pub(super) fn leader(&self) -> Option<(NodeId, i64)> {
+    pub(super) fn leader_and_term(&self) -> Option<(NodeId, i64)> {
         let all = self.nodes.iter();
         let leaders = all.filter(|(_, node)| node.role == Some(ReportedRole::Leader));
         let leaders = leaders.map(|(id, node)| (*id, node.term));
@@ -84,8 +84,8 @@ impl RaftObserver {
     }
 
     /// Returns the leader and its term, if every other node is a follower in that term.
-    pub(super) fn accepted_leader(&self) -> Option<(NodeId, i64)> {
-        self.leader().filter(|(leader, term)| {
+    pub(super) fn unanimous_leader_and_term(&self) -> Option<(NodeId, i64)> {
+        self.leader_and_term().filter(|(leader, term)| {
             self.nodes.iter().all(|(id, node)| {
                 node.term == *term && (id == leader || node.role == Some(ReportedRole::Follower))
             })
@@ -93,15 +93,17 @@ impl RaftObserver {
     }
 
     /// Returns whether every node has applied `command`.
-    pub(super) fn all_applied(&self, command: &str) -> bool {
+    pub(super) fn is_applied_on_all_nodes(&self, command: &str) -> bool {
         let mut committed = self.committed.iter();
         let at = committed.rposition(|commit| commit.entry.command == command);
         at.is_some_and(|at| self.nodes.values().all(|node| node.applied > at))
     }
 
     /// Replaces [`LEADER`] in an action with the current leader, or with n1 if there is none.
-    pub(super) fn resolve_leader(&self, act: &Act) -> Act {
-        let leader = self.leader().map_or(NodeId(1), |(leader, _)| leader);
+    pub(super) fn resolve_leader_placeholder(&self, act: &Act) -> Act {
+        let leader = self
+            .leader_and_term()
+            .map_or(NodeId(1), |(leader, _)| leader);
         let mut act = act.clone();
         match &mut act {
             Act::Ask { via: node, .. }
@@ -149,7 +151,11 @@ impl RaftObserver {
     }
 
     /// Returns the diagram's caption for an action that is about to be observed.
-    pub(super) fn caption(&self, id: NodeId, action: &ReportedAction) -> Option<RaftCaption> {
+    pub(super) fn diagram_caption(
+        &self,
+        id: NodeId,
+        action: &ReportedAction,
+    ) -> Option<RaftCaption> {
         let node = self.nodes.get(&id).filter(|node| node.role.is_some())?;
         Some(match action {
             ReportedAction::Save { log: Some(log), .. } if *log != node.log => {
@@ -170,7 +176,11 @@ impl RaftObserver {
     }
 
     /// Records a node's action. If that violates a property, returns the property's name and the evidence.
-    pub(super) fn observe(&mut self, id: NodeId, action: ReportedAction) -> Result<(), String> {
+    pub(super) fn record_and_check_action(
+        &mut self,
+        id: NodeId,
+        action: ReportedAction,
+    ) -> Result<(), String> {
         let node = self.nodes.entry(id).or_default();
         match action {
             ReportedAction::LastEntry { index, term } => node.fixed_log = Some((term, index)),
@@ -197,10 +207,12 @@ impl RaftObserver {
             ReportedAction::Status { role, term } => {
                 (node.role, node.term, node.role_term) = (Some(role), term, term);
                 if role == ReportedRole::Leader {
-                    self.check_election(id, term)?;
+                    self.record_and_check_election(id, term)?;
                 }
             }
-            ReportedAction::Apply { index, command } => self.check_apply(id, index, &command)?,
+            ReportedAction::Apply { index, command } => {
+                self.record_and_check_apply(id, index, &command)?
+            }
             ReportedAction::Send { .. } | ReportedAction::Ticks(_) | ReportedAction::Return(_) => {}
         }
         Ok(())
@@ -215,7 +227,7 @@ impl RaftObserver {
         voters.map_or(&[], Vec::as_slice)
     }
 
-    fn check_election(&mut self, id: NodeId, term: i64) -> Result<(), String> {
+    fn record_and_check_election(&mut self, id: NodeId, term: i64) -> Result<(), String> {
         let first = *self.leaders.entry(term).or_insert(id);
         let voters = self.voters(term, id);
         if first != id {
@@ -282,7 +294,12 @@ impl RaftObserver {
         Ok(())
     }
 
-    fn check_apply(&mut self, id: NodeId, index: i64, command: &str) -> Result<(), String> {
+    fn record_and_check_apply(
+        &mut self,
+        id: NodeId,
+        index: i64,
+        command: &str,
+    ) -> Result<(), String> {
         let node = self.nodes.entry(id).or_default();
         let (at, term) = (node.applied, node.term);
         if usize::try_from(index) != Ok(at + 1) {
@@ -347,8 +364,8 @@ fn format_log_tail(log: &[ReportedEntry]) -> String {
     const SHOWN_ENTRIES_MAX: usize = 3;
     let hidden = log.len().saturating_sub(SHOWN_ENTRIES_MAX);
     match hidden {
-        0 => entries_text(log),
-        _ => entries_text(&log[hidden..]).replacen('[', &format!("[({hidden} more), "), 1),
+        0 => format_entries(log),
+        _ => format_entries(&log[hidden..]).replacen('[', &format!("[({hidden} more), "), 1),
     }
 }
 

@@ -7,14 +7,14 @@ use core::time::Duration;
 use std::sync::Mutex;
 
 use kvorum::NodeId;
-use kvorum::base::shrink::leave_out;
+use kvorum::base::shrink::shrink_list;
 use kvorum::base::time::Mono;
 use kvorum::sim::trace::Trace;
 
 use super::NodeFaultProfile;
 use super::history::{Asked, Ended};
 use super::scenario::{Act, Scene, format_result};
-use super::world::{Halt, NodeWorld, USUAL};
+use super::world::{NodeWorld, ScenarioStopReason, USUAL};
 use crate::budget::TimeBudget;
 use crate::check::lock_harness;
 use crate::error::ExerciseError;
@@ -102,9 +102,13 @@ struct ScriptLines {
 }
 
 impl ScriptLines {
-    fn apply_and_record(&mut self, world: &mut NodeWorld<'_>, act: &Act) -> Result<(), Halt> {
+    fn apply_and_record(
+        &mut self,
+        world: &mut NodeWorld<'_>,
+        act: &Act,
+    ) -> Result<(), ScenarioStopReason> {
         self.last = world.now;
-        let act = &world.raft.resolve_leader(act);
+        let act = &world.raft.resolve_leader_placeholder(act);
         let before = world.asked.len();
         let is_request = matches!(act, Act::Ask { via, .. } if world.is_up(*via));
         self.acts.push((act.clone(), is_request.then_some(before)));
@@ -115,12 +119,12 @@ impl ScriptLines {
         self,
         scenario: &Scene,
         world: Option<NodeWorld<'_>>,
-        halt: Halt,
+        halt: ScenarioStopReason,
     ) -> Result<Option<NodeScenarioFailure>, ExerciseError> {
         let what = match halt {
-            Halt::Raised(raised) => NodeFailureCause::Raised(raised),
-            Halt::Broken(why) => NodeFailureCause::Rule(why),
-            Halt::Failed(error) => return Err(error),
+            ScenarioStopReason::Raised(raised) => NodeFailureCause::Raised(raised),
+            ScenarioStopReason::Broken(why) => NodeFailureCause::Rule(why),
+            ScenarioStopReason::Failed(error) => return Err(error),
         };
         let answered = |request: usize| world.as_ref()?.asked.get(request).map(format_outcome);
         let line = |(act, request): &(Act, Option<usize>)| {
@@ -142,7 +146,11 @@ impl ScriptLines {
         script.extend(self.seen);
         script.extend(world.iter().flat_map(|world| world.raft.describe_nodes()));
         let ((trace, messages), printed, more) = match world {
-            Some(mut world) => (world.labeled_trace(), world.printed, world.more),
+            Some(mut world) => (
+                world.trace_with_message_summaries(),
+                world.printed,
+                world.more,
+            ),
             None => ((Trace::new(Vec::new()), Vec::new()), String::new(), 0),
         };
         let then = self.then.unwrap_or(FinalPhase::Stop);
@@ -176,7 +184,7 @@ fn heal_and_converge(
     world: &mut NodeWorld<'_>,
     scenario: &Scene,
     lines: &mut ScriptLines,
-) -> Result<(), Halt> {
+) -> Result<(), ScenarioStopReason> {
     for node in (1..=scenario.nodes).map(NodeId) {
         if world.is_up(node) {
             world.cancel_pending_kill(node)?;
@@ -198,13 +206,13 @@ fn heal_and_converge(
         lines.apply_and_record(world, &Act::Network(USUAL))?;
     }
     lines.last = world.now;
-    if world.raft.is_active() {
+    if world.raft.has_raft_nodes() {
         return raft::wait_for_recovery(world, lines);
     }
-    let end = world.last_resume().after(SETTLE);
+    let end = world.last_pause_end_time().after(SETTLE);
     let mut before = Vec::new();
     loop {
-        let held = world.stored_values()?;
+        let held = world.fetch_stored_values()?;
         let agree = |held: &[(NodeId, Value)]| held.windows(2).all(|two| two[0].1 == two[1].1);
         let apart = held.iter().find(|(_, held)| !agree(held));
         if apart.is_none() && before == held {
@@ -217,7 +225,7 @@ fn heal_and_converge(
                     .seen
                     .push(format!("# {node} holds {}", format_result(items)));
             }
-            return Err(Halt::Broken(format!(
+            return Err(ScenarioStopReason::Broken(format!(
                 "{} s after the last fault, the replicas of {key} still hold different items.",
                 SETTLE.as_secs(),
             )));
@@ -249,7 +257,7 @@ pub(crate) fn shrink_scenario(
     let then = miss.then;
     let mut smallest = miss;
     let fails = |acts: &[Act]| -> Result<bool, ExerciseError> {
-        if end.is_spent() {
+        if end.is_exhausted() {
             return Ok(false);
         }
         let fewer = Scene {
@@ -265,6 +273,6 @@ pub(crate) fn shrink_scenario(
             None => false,
         })
     };
-    leave_out(acts, 0, SHRINK_TRIES_MAX, fails)?;
+    shrink_list(acts, 0, SHRINK_TRIES_MAX, fails)?;
     Ok(smallest)
 }

@@ -78,7 +78,7 @@ impl Scene {
     }
 
     /// Returns a random node of the cluster.
-    pub fn node(&self, rng: &mut Rng) -> NodeId {
+    pub fn random_node(&self, rng: &mut Rng) -> NodeId {
         NodeId(rng.between(1, u64::from(self.nodes)) as u32)
     }
 }
@@ -150,7 +150,15 @@ pub(super) fn format_result(answer: &Value) -> String {
     match answer.texts() {
         Some(items) if items.is_empty() => "(nothing)".to_owned(),
         Some(items) => items.join(", "),
-        None => answer.told(crate::Language::Python),
+        None => answer.format_for_report(crate::Language::Python),
+    }
+}
+
+impl Scene {
+    /// The old name of [`Self::random_node`].
+    #[deprecated(since = "0.2.0", note = "renamed to `random_node`")]
+    pub fn node(&self, rng: &mut Rng) -> NodeId {
+        self.random_node(rng)
     }
 }
 

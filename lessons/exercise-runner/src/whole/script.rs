@@ -49,7 +49,7 @@ pub(super) struct ScenarioScript {
 
 /// Formats an action. The current leader is written as `leader`, because which node leads depends on the learner's
 /// code.
-pub(super) fn script_line(act: &Act) -> String {
+pub(super) fn format_script_line(act: &Act) -> String {
     let (line, leader) = (act.to_string(), LEADER.to_string());
     let words = line
         .split(' ')
@@ -70,7 +70,7 @@ impl Scene {
     /// Returns the script of the first `acts` actions.
     pub(super) fn to_script(&self, acts: usize, then: FinalPhase) -> Vec<String> {
         let mut lines = self.script_header();
-        lines.extend(self.acts.iter().take(acts).map(script_line));
+        lines.extend(self.acts.iter().take(acts).map(format_script_line));
         lines.extend((then == FinalPhase::Settle).then(|| "settle".to_owned()));
         lines
     }
@@ -192,7 +192,9 @@ impl ScriptVocabulary {
         };
         Ok(Some(match words {
             ["cluster", settings @ ..] if script.last_line == 0 => {
-                return self.set_cluster(settings, scenario).map(|()| None);
+                return self
+                    .apply_cluster_settings(settings, scenario)
+                    .map(|()| None);
             }
             ["cluster", ..] => return Err("`cluster` must be the first line".to_owned()),
             ["replicas", key, replicas @ ..] if !replicas.is_empty() => {
@@ -240,7 +242,11 @@ impl ScriptVocabulary {
         }))
     }
 
-    fn set_cluster(&self, settings: &[&str], scenario: &mut Scene) -> Result<(), String> {
+    fn apply_cluster_settings(
+        &self,
+        settings: &[&str],
+        scenario: &mut Scene,
+    ) -> Result<(), String> {
         for setting in settings {
             match setting.split_once('=') {
                 Some(("nodes", count)) => scenario.nodes = values::count(count)?,

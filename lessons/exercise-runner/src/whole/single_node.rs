@@ -110,7 +110,7 @@ impl SingleNodeRecorder {
                 let items = answer.items().unwrap_or_default().iter();
                 let actions = Vec::from_iter(items.flat_map(ReportedAction::parse));
                 match actions.is_empty() {
-                    true => answer.told(self.language),
+                    true => answer.format_for_report(self.language),
                     false => self.record_actions(actions),
                 }
             }
@@ -119,7 +119,7 @@ impl SingleNodeRecorder {
         result
     }
 
-    pub(crate) fn finish(self) -> TracedRun {
+    pub(crate) fn into_traced_run(self) -> TracedRun {
         let described = Vec::from_iter(self.run.messages.iter().map(String::as_str));
         let (trace, messages) = with_message_summaries(&self.run.trace, &described, true);
         TracedRun {
@@ -149,7 +149,8 @@ impl SingleNodeRecorder {
                     .push(self.now, EventKind::Restart { node: NODE });
             }
             (_, Some((kind, ..)), [Value::Text(from), fields @ ..]) => {
-                let delivery = self.send(from.parse().unwrap_or(NODE), NODE, kind, fields);
+                let delivery =
+                    self.record_sent_message(from.parse().unwrap_or(NODE), NODE, kind, fields);
                 self.now = self.now.after(FLIGHT);
                 self.run.trace.push(self.now, delivery);
             }
@@ -163,7 +164,7 @@ impl SingleNodeRecorder {
         for peer in known + 1..=size.int().unwrap_or(0) as u32 {
             self.run.trace.add_node(NodeId(peer));
         }
-        let log = log.map_or(Value::Nothing, Value::plain);
+        let log = log.map_or(Value::Nothing, Value::with_records_as_lists);
         let entries = ReportedEntry::parse_all(&log).unwrap_or_else(|| {
             let terms = log
                 .items()
@@ -192,7 +193,12 @@ impl SingleNodeRecorder {
                     }
                 }
                 ReportedAction::Send { to, kind, fields } => {
-                    deliveries.push(self.send(NODE, to.parse().unwrap_or(NODE), &kind, &fields));
+                    deliveries.push(self.record_sent_message(
+                        NODE,
+                        to.parse().unwrap_or(NODE),
+                        &kind,
+                        &fields,
+                    ));
                 }
                 ReportedAction::Apply { index, command } => {
                     self.state.commit_index = Some(usize::try_from(index).unwrap_or(0));
@@ -218,11 +224,21 @@ impl SingleNodeRecorder {
     }
 
     /// Records that a message is sent, and returns the event of its arrival.
-    fn send(&mut self, from: NodeId, to: NodeId, kind: &str, values: &[Value]) -> EventKind {
+    fn record_sent_message(
+        &mut self,
+        from: NodeId,
+        to: NodeId,
+        kind: &str,
+        values: &[Value],
+    ) -> EventKind {
         let names = MESSAGES.iter().filter(|(known, ..)| *known == kind);
         let names = names.flat_map(|(.., names)| names.split(' '));
         let fields = names.zip(values).map(|(name, value)| {
-            format!("{}={}", self.language.named(name), self.format_field(value))
+            format!(
+                "{}={}",
+                self.language.convert_identifier(name),
+                self.format_field(value)
+            )
         });
         let contents = format!("{kind}({})", Vec::from_iter(fields).join(", "));
         let message = MessageId(self.run.messages.len() as u64);
@@ -242,8 +258,8 @@ impl SingleNodeRecorder {
     }
 
     fn format_field(&self, value: &Value) -> String {
-        let Some(entries) = ReportedEntry::parse_all(&value.plain()) else {
-            return value.told(self.language);
+        let Some(entries) = ReportedEntry::parse_all(&value.with_records_as_lists()) else {
+            return value.format_for_report(self.language);
         };
         let entries = entries
             .iter()

@@ -55,11 +55,11 @@ impl CheckRunner<'_> {
         cases_max: u32,
     ) -> Result<Option<Failure>, ExerciseError> {
         (self.on_progress)(stage.name);
-        let mut rng = stage.rng(seed);
+        let mut rng = stage.scenario_rng(seed);
         let end = self.generation_deadline();
         let mut cases = 0;
         let mut found = None;
-        while found.is_none() && cases < cases_max && (cases == 0 || !end.is_spent()) {
+        while found.is_none() && cases < cases_max && (cases == 0 || !end.is_exhausted()) {
             cases += 1;
             let scenario = (stage.draw)(&mut rng);
             found = run_scenario(profile, self.harness, &scenario, FinalPhase::Settle)?
@@ -73,21 +73,22 @@ impl CheckRunner<'_> {
             Some(end) => shrink_scenario(profile, self.harness, &scenario, miss, end)?,
             None => miss,
         };
-        Ok(Some(self.node_failure(stage.layer, stage.name, miss)))
+        Ok(Some(self.build_node_failure(stage.layer, stage.name, miss)))
     }
 
-    pub(super) fn node_failure(
+    pub(super) fn build_node_failure(
         &self,
         layer: Layer,
         test: &str,
         miss: NodeScenarioFailure,
     ) -> Failure {
         let (method, (happened, line)) = match miss.what {
-            NodeFailureCause::Raised(raised) => {
-                (outermost_method(&raised), self.describe_raised(raised))
-            }
+            NodeFailureCause::Raised(raised) => (
+                outermost_method(&raised),
+                self.describe_error_with_line(raised),
+            ),
             NodeFailureCause::Rule(why) => {
-                let why = self.language.told(&why);
+                let why = self.language.convert_inline_code(&why);
                 (String::new(), (Happened::Broken(why), None))
             }
         };
@@ -111,7 +112,7 @@ impl CheckRunner<'_> {
         Failure {
             layer,
             test: test.to_owned(),
-            file: self.file_name(),
+            file: self.learner_file_name(),
             line,
             method,
             happened,
@@ -120,7 +121,7 @@ impl CheckRunner<'_> {
                 script: miss.script,
                 events,
                 picture: spacetime_svg(&miss.trace, &options),
-                kept: self.exercise.card.diagram_path(),
+                kept: self.exercise.card.failure_diagram_path(),
             }),
             printed: miss.printed,
             more: miss.more,

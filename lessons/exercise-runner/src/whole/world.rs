@@ -52,7 +52,7 @@ pub const USUAL: NetworkConfig = NetworkConfig {
 const TIMER: Duration = Duration::from_millis(200);
 
 /// The reason that a run stopped before the end of its scenario.
-pub(super) enum Halt {
+pub(super) enum ScenarioStopReason {
     /// The learner's code threw an exception, timed out or exited.
     Raised(Raised),
     /// The learner's nodes violated a rule, which the string describes.
@@ -61,7 +61,7 @@ pub(super) enum Halt {
     Failed(ExerciseError),
 }
 
-impl From<ExerciseError> for Halt {
+impl From<ExerciseError> for ScenarioStopReason {
     fn from(error: ExerciseError) -> Self {
         Self::Failed(error)
     }
@@ -129,7 +129,7 @@ impl<'a> NodeWorld<'a> {
         scenario: &'a Scene,
         judge: fn(&[Asked], usize) -> Result<(), String>,
         output: Option<OutputRecording>,
-    ) -> Result<Self, Halt> {
+    ) -> Result<Self, ScenarioStopReason> {
         let nodes: Vec<NodeId> = (1..=scenario.nodes).map(NodeId).collect();
         let names: Vec<String> = nodes.iter().map(ToString::to_string).collect();
         let owners = scenario.owners.iter().map(|(key, owners)| {
@@ -139,12 +139,12 @@ impl<'a> NodeWorld<'a> {
         let seed = scenario.seed & u64::from(u32::MAX);
         let with = vec![names.into(), Value::Map(owners.collect()), seed.into()];
         let made = harness.call(&Step::new("new", with), 0)?;
-        made.answer.map_err(Halt::Raised)?;
+        made.answer.map_err(ScenarioStopReason::Raised)?;
         let network = Post::new(USUAL, Rng::from_seed(scenario.seed));
         let mut world = Self {
             harness,
             scenario,
-            post: network.map_err(|wrong| Halt::Broken(wrong.to_string()))?,
+            post: network.map_err(|wrong| ScenarioStopReason::Broken(wrong.to_string()))?,
             machines: BTreeMap::new(),
             now: Mono(0),
             order: 0,
@@ -175,16 +175,16 @@ impl<'a> NodeWorld<'a> {
     }
 
     /// Starts to record the state of the nodes, if they run Raft.
-    pub(super) fn start_recording(&mut self) {
+    pub(super) fn start_raft_recording(&mut self) {
         let recording = self.recording.insert(RaftRecording::default());
         for node in self.machines.keys() {
-            recording.record(&self.raft, *node, 0, self.now);
+            recording.record_state_if_changed(&self.raft, *node, 0, self.now);
         }
     }
 
     /// Applies one action of the scenario. An action that doesn't apply, such as killing a node that is down, is
     /// ignored.
-    pub(super) fn apply_action(&mut self, act: &Act) -> Result<(), Halt> {
+    pub(super) fn apply_action(&mut self, act: &Act) -> Result<(), ScenarioStopReason> {
         match act {
             Act::Ask { via, step, waits } => self.send_request(*via, step, *waits)?,
             Act::Run(span) => self.run_until(self.now.after(*span))?,
@@ -205,7 +205,8 @@ impl<'a> NodeWorld<'a> {
                 let machine = self.machines.get_mut(node);
                 if let Some(machine) = machine.filter(|machine| machine.is_up) {
                     machine.paused_until = machine.paused_until.max(Some(until));
-                    self.post.remind(until, *node, NodeInput::Resume);
+                    self.post
+                        .schedule_local_message(until, *node, NodeInput::Resume);
                     let (node, span) = (*node, *span);
                     self.trace.push(self.now, EventKind::Pause { node, span });
                 }
@@ -226,17 +227,17 @@ impl<'a> NodeWorld<'a> {
             }
             Act::Clock(node, fault) => {
                 if let Some(machine) = self.machines.get_mut(node) {
-                    machine.clock.strike(self.now, *fault);
+                    machine.clock.apply_fault(self.now, *fault);
                 }
                 let (node, fault) = (*node, *fault);
                 self.trace.push(self.now, EventKind::Clock { node, fault });
             }
             Act::Network(config) => {
                 let set = self.post.network(*config);
-                set.map_err(|wrong| Halt::Broken(wrong.to_string()))?;
+                set.map_err(|wrong| ScenarioStopReason::Broken(wrong.to_string()))?;
             }
         }
-        self.relax_guarantees();
+        self.relax_open_request_guarantees();
         Ok(())
     }
 
@@ -247,33 +248,34 @@ impl<'a> NodeWorld<'a> {
     }
 
     /// Returns the time at which the last pause ends, or the current time if no node is paused.
-    pub(super) fn last_resume(&self) -> Mono {
+    pub(super) fn last_pause_end_time(&self) -> Mono {
         let pauses = self.machines.values().filter_map(|it| it.paused_until);
         pauses.fold(self.now, Mono::max)
     }
 
     /// Processes all events up to the time `until`.
-    pub(super) fn run_until(&mut self, until: Mono) -> Result<(), Halt> {
+    pub(super) fn run_until(&mut self, until: Mono) -> Result<(), ScenarioStopReason> {
         while self.post.next_at().is_some_and(|at| at <= until) {
-            self.deliver_window(until)?;
+            self.deliver_next_event_batch(until)?;
         }
         self.now = until;
         self.check_timeouts()
     }
 
-    fn start_node(&mut self, node: NodeId) -> Result<(), Halt> {
+    fn start_node(&mut self, node: NodeId) -> Result<(), ScenarioStopReason> {
         let at = self.now.after(TIMER);
         if let Some(machine) = self.machines.get_mut(&node) {
             machine.incarnation += 1;
             machine.is_up = true;
             let incarnation = machine.incarnation;
-            self.post.remind(at, node, NodeInput::Timer { incarnation });
+            self.post
+                .schedule_local_message(at, node, NodeInput::Timer { incarnation });
         }
         self.send_control_event(node, "start", Vec::new())
     }
 
     /// Delivers the next batch of events that fall within one `WINDOW`, up to `until`.
-    fn deliver_window(&mut self, until: Mono) -> Result<(), Halt> {
+    fn deliver_next_event_batch(&mut self, until: Mono) -> Result<(), ScenarioStopReason> {
         let Some(first) = self.post.next_at() else {
             return Ok(());
         };
@@ -284,7 +286,7 @@ impl<'a> NodeWorld<'a> {
             .next_at()
             .is_some_and(|at| at < end && at <= until)
         {
-            let Some((at, posted)) = self.post.arrive() else {
+            let Some((at, posted)) = self.post.pop_next_message() else {
                 break;
             };
             self.now = at;

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use super::{Workshop, back_up, write_new};
+use super::{Workshop, rename_to_backup, write_if_missing};
 use crate::catalogue::Exercise;
 use crate::error::ExerciseError;
 use crate::language::Language;
@@ -13,22 +13,22 @@ impl Workshop {
     #[must_use]
     pub fn level_file(&self, exercise: &Exercise, level: usize, language: Language) -> PathBuf {
         let name = format!("level-{level}-{}.md", language.name());
-        self.folder(exercise).join(name)
+        self.exercise_folder(exercise).join(name)
     }
 
     /// Creates the missing files of the revealed levels.
-    pub(crate) fn write_levels(
+    pub(crate) fn write_revealed_level_files(
         &self,
         exercise: &Exercise,
         language: Language,
     ) -> Result<(), ExerciseError> {
-        let Some(levels) = ExerciseLevels::of(exercise) else {
+        let Some(levels) = ExerciseLevels::for_exercise(exercise) else {
             return Ok(());
         };
         for level in 2..=levels.current(&self.settings) {
             let (title, task) = (levels.title(level), levels.task(level, language));
             let file = self.level_file(exercise, level, language);
-            write_new(&file, &format!("# {title}\n\n{task}"))?;
+            write_if_missing(&file, &format!("# {title}\n\n{task}"))?;
 
             let path = self.level_tests_path(exercise, level, language);
             let mut tests = levels.as_exercise(level).tests(language);
@@ -36,40 +36,40 @@ impl Workshop {
                 let stem = exercise.card.file_stem(language);
                 let class = format!("class {stem}Level{level}Test");
                 tests = tests.replace(&format!("class {stem}Test"), &class);
-                tests = self.java_file(exercise).in_package(&tests);
+                tests = self.read_java_file(exercise).rewrite_package_line(&tests);
             }
-            write_new(&path, &tests)?;
+            write_if_missing(&path, &tests)?;
         }
         Ok(())
     }
 
     /// Returns to the first level. The later levels' tests become backups, because they don't fit the starter.
-    pub(super) fn hide_levels(
+    pub(super) fn reset_to_first_level(
         &mut self,
         exercise: &Exercise,
         language: Language,
     ) -> Result<(), ExerciseError> {
-        let Some(levels) = ExerciseLevels::of(exercise) else {
+        let Some(levels) = ExerciseLevels::for_exercise(exercise) else {
             return Ok(());
         };
-        levels.start_over(&mut self.settings);
+        levels.reset_to_first_level(&mut self.settings);
         let tests =
             (2..=levels.count()).map(|level| self.level_tests_path(exercise, level, language));
         tests
             .filter(|file| file.is_file())
-            .try_for_each(|file| back_up(&file).map(drop))
+            .try_for_each(|file| rename_to_backup(&file).map(drop))
     }
 
     fn level_tests_path(&self, exercise: &Exercise, level: usize, language: Language) -> PathBuf {
         let stem = exercise.card.file_stem(language);
         match language {
             Language::Python => self
-                .folder(exercise)
+                .exercise_folder(exercise)
                 .join(format!("test_{stem}_level_{level}.py")),
             Language::Java => {
                 let folder = self
                     .java_tests_folder()
-                    .join(self.java_file(exercise).package_folder());
+                    .join(self.read_java_file(exercise).package_folder());
                 folder.join(format!("{stem}Level{level}Test.java"))
             }
         }

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use super::{JAVA, Workshop, back_up};
+use super::{JAVA, Workshop, rename_to_backup};
 use crate::catalogue::Exercise;
 use crate::error::ExerciseError;
 use crate::language::Language;
@@ -16,7 +16,7 @@ impl Workshop {
         let root = self.root.join(JAVA).join("src/main/java");
         let name = &exercise.card.java;
         find_file_below(&root, name).unwrap_or_else(|| {
-            root.join(exercise.java_starter().package_folder())
+            root.join(exercise.parse_java_starter().package_folder())
                 .join(name)
         })
     }
@@ -29,10 +29,10 @@ impl Workshop {
         source: &str,
     ) -> Result<(), ExerciseError> {
         let name = format!("{}Test.java", exercise.card.file_stem(Language::Java));
-        if exercise.java_file(source) != exercise.java_starter()
+        if exercise.parse_java_file(source) != exercise.parse_java_starter()
             && let Some(test) = find_file_below(&self.root.join(JAVA).join("src/test/java"), &name)
         {
-            back_up(&test)?;
+            rename_to_backup(&test)?;
         }
         Ok(())
     }

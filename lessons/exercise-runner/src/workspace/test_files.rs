@@ -6,7 +6,7 @@
 use std::path::{Path, PathBuf};
 
 use super::packages::find_file_below;
-use super::{JAVA, Workshop, back_up, write_new};
+use super::{JAVA, Workshop, rename_to_backup, write_if_missing};
 use crate::catalogue::Exercise;
 use crate::check::FailingCase;
 use crate::error::ExerciseError;
@@ -27,9 +27,9 @@ const JUNIT_SETTINGS: &str = "junit.jupiter.execution.timeout.mode = disabled_on
 
 impl Workshop {
     /// Returns whether the learner's file can have tests. A Java file outside the Maven project can't.
-    pub(super) fn has_tests(&self, exercise: &Exercise, language: Language) -> bool {
+    pub(super) fn supports_tests(&self, exercise: &Exercise, language: Language) -> bool {
         let file = self.file(exercise, language);
-        language == Language::Python || !file.starts_with(self.folder(exercise))
+        language == Language::Python || !file.starts_with(self.exercise_folder(exercise))
     }
 
     /// Returns the path of the test for the latest failure, if there is one.
@@ -49,7 +49,7 @@ impl Workshop {
     /// Returns the path at which the latest failing script is saved.
     #[must_use]
     pub fn failure_script(&self, exercise: &Exercise) -> PathBuf {
-        self.folder(exercise).join(SCRIPT)
+        self.exercise_folder(exercise).join(SCRIPT)
     }
 
     /// Returns the folder of the Maven project.
@@ -66,12 +66,12 @@ impl Workshop {
         // pytest requires test file names to be unique across folders.
         let number = exercise.card.number.replace('.', "_");
         let name = format!("test_failure_{number}.py");
-        self.folder(exercise).join(name)
+        self.exercise_folder(exercise).join(name)
     }
 
-    pub(super) fn java_file(&self, exercise: &Exercise) -> JavaFile {
+    pub(super) fn read_java_file(&self, exercise: &Exercise) -> JavaFile {
         let source = std::fs::read(self.file(exercise, Language::Java)).unwrap_or_default();
-        exercise.java_file(&String::from_utf8_lossy(&source))
+        exercise.parse_java_file(&String::from_utf8_lossy(&source))
     }
 
     /// Writes the tests of the examples unless they exist.
@@ -84,10 +84,12 @@ impl Workshop {
         match language {
             Language::Python => {
                 let name = format!("test_{}", exercise.card.python);
-                write_new(&self.folder(exercise).join(name), &tests).map(drop)
+                write_if_missing(&self.exercise_folder(exercise).join(name), &tests).map(drop)
             }
             Language::Java if find_file_below(&self.java_tests_folder(), &name).is_some() => Ok(()),
-            Language::Java => self.write_java(&self.java_file(exercise), &name, &tests),
+            Language::Java => {
+                self.write_java_test_class(&self.read_java_file(exercise), &name, &tests)
+            }
         }
     }
 
@@ -98,7 +100,7 @@ impl Workshop {
         language: Language,
     ) -> Result<(), ExerciseError> {
         match language {
-            _ if !self.has_tests(exercise, language) => Ok(()),
+            _ if !self.supports_tests(exercise, language) => Ok(()),
             Language::Python => self.update_python_helpers(exercise),
             Language::Java => self.update_java_helpers(exercise),
         }
@@ -108,17 +110,17 @@ impl Workshop {
         for (name, text) in PYTHON_HELPERS {
             write_if_changed(&self.root.join("kvorum_testing").join(name), text)?;
         }
-        let Some(adapters) = exercise.fakes() else {
+        let Some(adapters) = exercise.test_adapters() else {
             return Ok(());
         };
-        let fakes = self.folder(exercise);
-        let fakes = fakes.join(exercise.fakes_name(Language::Python));
-        write_if_changed(&fakes.join("__init__.py"), &exercise.fakes_package())?;
+        let fakes = self.exercise_folder(exercise);
+        let fakes = fakes.join(exercise.fakes_module_name(Language::Python));
+        write_if_changed(&fakes.join("__init__.py"), &exercise.fakes_package_source())?;
         write_if_changed(&fakes.join("adapter.py"), adapters.python)
     }
 
     fn update_java_helpers(&self, exercise: &Exercise) -> Result<(), ExerciseError> {
-        let (tests, java) = (self.java_tests_folder(), self.java_file(exercise));
+        let (tests, java) = (self.java_tests_folder(), self.read_java_file(exercise));
         let harness = concat!(
             "package kvorum;\n\n",
             include_str!("../harness/Harness.java")
@@ -127,13 +129,13 @@ impl Workshop {
         let solution = include_str!("../project/Solution.java");
         write_if_changed(&tests.join("kvorum/Solution.java"), solution)?;
         let settings = tests.with_file_name("resources/junit-platform.properties");
-        write_new(&settings, JUNIT_SETTINGS)?;
+        write_if_missing(&settings, JUNIT_SETTINGS)?;
         let timer = (!(exercise.growth)().is_empty()).then_some(TIMERS);
-        for (suffix, adapters) in [("Fakes", exercise.fakes()), ("Timer", timer)] {
+        for (suffix, adapters) in [("Fakes", exercise.test_adapters()), ("Timer", timer)] {
             let Some(adapters) = adapters else { continue };
             let class = format!("{}{suffix}", exercise.card.file_stem(Language::Java));
             let text = adapters.java.replace("Adapter", &class);
-            self.write_java(&java, &java_file_name(exercise, suffix), &text)?;
+            self.write_java_test_class(&java, &java_file_name(exercise, suffix), &text)?;
         }
         let levels = (2..exercise.later_levels.len() + 2).map(|level| format!("Level{level}Test"));
         for suffix in levels.chain(["Test", "FailureTest"].map(str::to_owned)) {
@@ -144,38 +146,43 @@ impl Workshop {
             else {
                 continue;
             };
-            if exercise.java_file(&text).package_folder() == java.package_folder() {
+            if exercise.parse_java_file(&text).package_folder() == java.package_folder() {
                 continue;
             }
             if text.contains("Kvorum.") {
                 // A test from version 0.1 uses a helper in the default package, which other packages can't see.
-                back_up(&path)?;
+                rename_to_backup(&path)?;
                 self.write_example_tests(exercise, Language::Java)?;
             } else {
-                self.write_java(&java, &name, &text)?;
+                self.write_java_test_class(&java, &name, &text)?;
             }
         }
         Ok(())
     }
 
     /// Writes a test class in the solution's package, and removes the class from its earlier package.
-    fn write_java(&self, java: &JavaFile, name: &str, text: &str) -> Result<(), ExerciseError> {
+    fn write_java_test_class(
+        &self,
+        java: &JavaFile,
+        name: &str,
+        text: &str,
+    ) -> Result<(), ExerciseError> {
         let earlier = find_file_below(&self.java_tests_folder(), name);
         let path = self
             .java_tests_folder()
             .join(java.package_folder())
             .join(name);
-        write_if_changed(&path, &java.in_package(text))?;
+        write_if_changed(&path, &java.rewrite_package_line(text))?;
         match earlier.filter(|earlier| *earlier != path) {
             Some(earlier) => {
-                std::fs::remove_file(&earlier).map_err(ExerciseError::for_file(earlier))
+                std::fs::remove_file(&earlier).map_err(ExerciseError::map_io_error(earlier))
             }
             None => Ok(()),
         }
     }
 
     /// Writes the test that reproduces `failure`, and its script if it has one.
-    pub(crate) fn write_failure(
+    pub(crate) fn write_failure_test(
         &self,
         exercise: &Exercise,
         language: Language,
@@ -195,13 +202,13 @@ impl Workshop {
         {
             write_if_changed(&self.failure_script(exercise), &(lines.join("\n") + "\n"))?;
         }
-        let text = exercise.failure_test(language, failure, case);
+        let text = exercise.render_failure_test(language, failure, case);
         match language {
-            _ if !self.has_tests(exercise, language) => Ok(()),
+            _ if !self.supports_tests(exercise, language) => Ok(()),
             Language::Python => write_if_changed(&self.python_failure_test_path(exercise), &text),
             Language::Java => {
                 let name = java_file_name(exercise, "FailureTest");
-                self.write_java(&self.java_file(exercise), &name, &text)
+                self.write_java_test_class(&self.read_java_file(exercise), &name, &text)
             }
         }
     }
@@ -213,8 +220,9 @@ fn java_file_name(exercise: &Exercise, suffix: &str) -> String {
 
 /// Writes a generated file unless it already has this text, so that editors and build tools see no change.
 pub(super) fn write_if_changed(path: &Path, text: &str) -> Result<(), ExerciseError> {
-    if write_new(path, text)? || std::fs::read(path).is_ok_and(|old| old == text.as_bytes()) {
+    if write_if_missing(path, text)? || std::fs::read(path).is_ok_and(|old| old == text.as_bytes())
+    {
         return Ok(());
     }
-    std::fs::write(path, text).map_err(ExerciseError::for_file(path))
+    std::fs::write(path, text).map_err(ExerciseError::map_io_error(path))
 }

@@ -13,7 +13,7 @@ use crate::transcript::Event;
 use crate::{estimates, report, review, scenario, score};
 
 /// Returns what the page needs before an interview begins.
-pub(super) fn lobby_json(sessions: &[(String, Session)], interview: Value) -> Value {
+pub(super) fn start_page_json(sessions: &[(String, Session)], interview: Value) -> Value {
     let scenarios = scenario::all()
         .iter()
         .map(|one| json!({ "id": one.id, "title": one.title }));
@@ -45,7 +45,7 @@ pub(super) fn past_interviews_json(sessions: &[(String, Session)]) -> Value {
             "finished": session.has_ended(),
             "ended_early": session.transcript.has(&Event::EndedEarly),
             "verdict": card.verdict.filter(|_| session.has_ended()),
-            "scored": card.marks().len(),
+            "scored": card.scores_by_dimension().len(),
             "dimensions": card.scores.len(),
             "legacy": session.is_legacy(),
         })
@@ -86,13 +86,13 @@ pub(super) fn interview_json(id: &str, session: &Session, now_ms: i64, holds: bo
         "length": session.length.describe(),
         "drill": session.is_drill(),
         "checklists": session.uses_checklists(),
-        "phase": current.map(|phase| json!({ "id": phase.name(), "title": phase.title(), "board": phase.board() })),
+        "phase": current.map(|phase| json!({ "id": phase.name(), "title": phase.title(), "board": phase.expected_whiteboard_summary() })),
         "phases": phases.collect::<Value>(),
         "left_ms": session.left_ms(now_ms),
         "spent_ms": transcript.spent_ms(now_ms),
-        "total_ms": session.length.total() * 60_000,
+        "total_ms": session.length.total_minutes() * 60_000,
         "paused": transcript.is_paused(),
-        "clock_runs": transcript.clock_runs(),
+        "clock_runs": transcript.is_clock_running(),
         "topics": topics_json(facts::sheet(session.scenario)),
         "design": transcript.design(),
         "said": transcript_json(session),
@@ -122,7 +122,7 @@ fn step_json(session: &Session, now_ms: i64) -> Value {
             if session.wants_estimates() {
                 let fields = estimate_questions(session.scenario).into_iter();
                 let fields = fields.map(|one| json!({ "id": one.id, "label": one.label, "unit": one.unit, "hint": one.hint }));
-                step["estimate"] = json!({ "given": estimates::given_load_lines(session.scenario), "fields": fields.collect::<Value>() });
+                step["estimate"] = json!({ "given": estimates::describe_assumed_load(session.scenario), "fields": fields.collect::<Value>() });
             }
             step
         }
@@ -144,7 +144,7 @@ fn step_json(session: &Session, now_ms: i64) -> Value {
             json!({ "kind": "run", "say": say, "predictions": predictions })
         }
         Step::Mark(dimension) => {
-            json!({ "kind": "mark", "review": review::for_dimension(session, dimension).map(|one| review_json(session, &one)), "proposal": proposal_json(session, dimension) })
+            json!({ "kind": "mark", "review": review::review_dimension(session, dimension).map(|one| review_json(session, &one)), "proposal": proposed_score_json(session, dimension) })
         }
         Step::OwnLimit => {
             let say =
@@ -162,9 +162,9 @@ fn review_json(session: &Session, review: &review::PhaseReview) -> Value {
 }
 
 /// Returns a dimension's proposed score and allowed range, in the format that the page of version 0.1.0 expects.
-fn proposal_json(session: &Session, id: &str) -> Option<Value> {
+fn proposed_score_json(session: &Session, id: &str) -> Option<Value> {
     let dimension = rubric().dimension(id)?;
-    let score = score::for_dimension(session, dimension);
+    let score = score::score_dimension(session, dimension);
     let grounds = score
         .evidence
         .iter()
@@ -265,7 +265,7 @@ fn run_json(session: &Session, run: &RecordedRun<'_>) -> Value {
             "status": claim.outcome(),
             "required": required.contains(&claim),
             "claimed": claimed.contains(&claim.claim),
-            "load": run.is_load_run(claim),
+            "load": run.is_load_model_outcome(claim),
             "why": claim.why,
             "script": claim.script,
             "step": search.and_then(|search| search.step),

@@ -7,7 +7,7 @@ use kvorum_estimator::{
 use kvorum_quiz::typed;
 use serde::{Deserialize, Serialize};
 
-use crate::design::{Design, scenario_load};
+use crate::design::{Design, scenario_workload};
 use crate::scenario::Scenario;
 
 /// How far a rate or a size may be from the computed one, as a factor in either direction.
@@ -70,7 +70,7 @@ pub fn estimate_questions(scenario: &Scenario) -> Vec<EstimateQuestion> {
             "B" => "A size such as 50 GB or 2 TB.".to_owned(),
             _ => format!(
                 "Assume that {}.",
-                describe_hardware(&scenario_load(scenario))
+                describe_hardware(&scenario_workload(scenario))
             ),
         },
     };
@@ -80,7 +80,7 @@ pub fn estimate_questions(scenario: &Scenario) -> Vec<EstimateQuestion> {
 /// Returns what the estimates assume before there is a design: the scenario's load, with one replica in each zone.
 /// There are three zones unless the scenario fixes their number.
 pub(crate) fn assumed_load(scenario: &Scenario) -> Inputs {
-    let load = scenario_load(scenario);
+    let load = scenario_workload(scenario);
     let given = |name: &str| scenario.given.get(name)?.parse::<f64>().ok();
     let zones = given("zones").unwrap_or(load.zones);
     Inputs {
@@ -105,7 +105,7 @@ pub fn read_estimate(id: &str, text: &str) -> Result<f64, String> {
         {
             return Err(format!("'{text}' needs a unit, as in 50 GB or 2 TB"));
         }
-        "B" => return typed::size(text).map(|size| size.bytes),
+        "B" => return typed::parse_size(text).map(|size| size.bytes),
         "/s" => ("requests/s", &["/s", "/sec", "per second", "qps", "rps"]),
         _ => ("nodes", &["nodes", "node", "servers", "machines"]),
     };
@@ -113,8 +113,8 @@ pub fn read_estimate(id: &str, text: &str) -> Result<f64, String> {
         let (number, rest) = text.split_at_checked(text.len().checked_sub(unit.len())?)?;
         rest.eq_ignore_ascii_case(unit).then_some(number)
     });
-    let value = typed::count(number.unwrap_or(text))
-        .or_else(|problem| typed::in_unit(text, counted).map_err(|_| problem));
+    let value = typed::parse_count(number.unwrap_or(text))
+        .or_else(|problem| typed::parse_in_unit(text, counted).map_err(|_| problem));
     match value? {
         value if value > 0.0 && value.is_finite() => Ok(value),
         _ => Err(format!("'{text}' must be more than 0")),
@@ -165,7 +165,10 @@ pub fn check_estimate(
         _ => explain_node_count(&inputs, &sheet),
     };
     let (tolerance, fewest) = match id {
-        "nodes" => (NODES_TOLERANCE, nodes_for_bytes(&inputs, &sheet)),
+        "nodes" => (
+            NODES_TOLERANCE,
+            node_count_ignoring_request_limits(&inputs, &sheet),
+        ),
         _ => (TOLERANCE, expected),
     };
     let lacks_replicas = id == "nodes" && value < inputs.copies;
@@ -190,7 +193,7 @@ pub fn check_estimate(
 /// that the design follows that estimate.
 #[must_use]
 pub fn check_capacity(design: &Design, estimated_nodes: Option<f64>) -> Vec<EstimateCheck> {
-    let inputs = design.estimator_inputs_for_load(scenario_load(design.scenario));
+    let inputs = design.estimator_inputs_for_load(scenario_workload(design.scenario));
     let nodes = f64::from(design.number("nodes"));
     let mut checks = Vec::new();
     if let Ok(sheet) = compute_worksheet(&inputs) {
@@ -210,7 +213,7 @@ pub fn check_capacity(design: &Design, estimated_nodes: Option<f64>) -> Vec<Esti
         checks.push(EstimateCheck {
             id: "capacity".to_owned(),
             label: "The design can carry the load".to_owned(),
-            ok: usable * NODES_TOLERANCE >= nodes_for_bytes(&inputs, &sheet)
+            ok: usable * NODES_TOLERANCE >= node_count_ignoring_request_limits(&inputs, &sheet)
                 && usable >= inputs.copies,
             given: format_quantity(usable, "nodes"),
             expected: format_quantity(sheet.nodes, "nodes"),
@@ -234,13 +237,13 @@ fn is_within_factor(value: f64, expected: f64, tolerance: f64) -> bool {
     (expected / tolerance..=expected * tolerance).contains(&value)
 }
 
-fn is_in_memory(inputs: &Inputs) -> bool {
+fn is_in_memory_workload(inputs: &Inputs) -> bool {
     inputs.miss_rate == 0.0
 }
 
 /// Returns the machine that the interview assumes for a workload.
 pub(crate) fn assumed_hardware(inputs: &Inputs) -> &'static Hardware {
-    Catalog::built_in().default_hardware(match is_in_memory(inputs) {
+    Catalog::built_in().default_hardware(match is_in_memory_workload(inputs) {
         true => HardwareRole::Cache,
         false => HardwareRole::Store,
     })
@@ -252,7 +255,7 @@ pub(super) fn compute_worksheet(inputs: &Inputs) -> Result<Worksheet, String> {
 }
 
 /// Returns the node count without the limits on requests and IOPS, which a candidate can avoid by caching or batching.
-fn nodes_for_bytes(inputs: &Inputs, sheet: &Worksheet) -> f64 {
+fn node_count_ignoring_request_limits(inputs: &Inputs, sheet: &Worksheet) -> f64 {
     estimate(inputs).map_or(sheet.nodes, |bytes| bytes.nodes.min(sheet.nodes))
 }
 
@@ -261,7 +264,7 @@ fn describe_hardware(inputs: &Inputs) -> String {
     let fill = (inputs.disk_fill * 100.0).round();
     let requests = format_quantity(assumed_hardware(inputs).requests_per_second, "/s")
         .replace("/s", " requests/s");
-    let storage = match is_in_memory(inputs) {
+    let storage = match is_in_memory_workload(inputs) {
         true => format!("{size} of memory"),
         false => format!(
             "a {size} disk that sustains {}",
@@ -275,7 +278,7 @@ fn describe_hardware(inputs: &Inputs) -> String {
 fn explain_node_count(inputs: &Inputs, sheet: &Worksheet) -> String {
     let limit = match sheet.decisive {
         "N" => "the replication factor",
-        "nodes by space" if is_in_memory(inputs) => "memory",
+        "nodes by space" if is_in_memory_workload(inputs) => "memory",
         "nodes by space" => "disk space",
         "nodes by network" => "network bandwidth",
         "nodes by IOPS" => "random disk reads",
@@ -289,7 +292,7 @@ fn explain_node_count(inputs: &Inputs, sheet: &Worksheet) -> String {
         ),
         false => String::new(),
     };
-    let fewest = nodes_for_bytes(inputs, sheet);
+    let fewest = node_count_ignoring_request_limits(inputs, sheet);
     let reduced = match fewest < sheet.nodes {
         true => format!(
             ". Caching or batching could reduce that to {}",

@@ -65,7 +65,7 @@ impl DesignArchitecture {
     }
 
     /// Returns the consistency level of a read or write for which the design doesn't give one.
-    pub(super) fn default_level(self, reads: bool) -> &'static str {
+    pub(super) fn default_consistency_level(self, reads: bool) -> &'static str {
         match (self, reads) {
             (Self::Leaderless, _) | (Self::Raft, false) => "quorum",
             (Self::Raft | Self::Primary, true) => "leader",

@@ -137,7 +137,7 @@ fn apply_edits(
             wiring::redraw_arrows(&mut board);
             board.validate()?;
         }
-        let before = file.synced_drawing();
+        let before = file.drawing_synced_to_settings();
         file.set_drawing(&board);
         if let (Some(scenario), BoardMode::Sandbox) = (scenario, mode) {
             update_service_claims(&mut file, scenario, &before);
@@ -151,7 +151,7 @@ fn apply_edits(
         );
     }
     if let Some(events) = &request.events {
-        file.set_events(events);
+        file.set_workload_events(events);
     }
     let text = file.text();
     match text.len() <= TEXT_BYTES_MAX {
@@ -198,10 +198,11 @@ fn board_json(scenario: &'static Scenario, text: &str) -> Value {
         Ok(file) => file,
         Err(problem) => return unreadable_file_json(text, &problem),
     };
-    let board = file.synced_drawing();
+    let board = file.drawing_synced_to_settings();
     let mut fields = form::form_fields(scenario, &file, &board);
     // In an interview, the scenario decides the workload.
-    let system = system_form::form_fields(&file, Some(&super::scenario_load(scenario))).into_iter();
+    let system =
+        system_form::form_fields(&file, Some(&super::scenario_workload(scenario))).into_iter();
     fields.extend(system.filter(|field| {
         !field.name.starts_with("workload.") && !SERVICE_WORKLOAD.contains(&field.name.as_str())
     }));
@@ -231,7 +232,7 @@ fn find_file_problems(
         box_id: None,
         line: None,
     };
-    if file.get("scenario").as_ref() != Some(&scenario.id) {
+    if file.setting_value("scenario").as_ref() != Some(&scenario.id) {
         let message = format!(
             "This file is not for this interview. In the TOML tab, set scenario = \"{}\".",
             scenario.id
@@ -241,7 +242,7 @@ fn find_file_problems(
     let has_claims = !file.claims().is_empty();
     let mut found = Design::read(text).err().unwrap_or_default();
     found.retain(|problem| has_claims || !problem.message.contains("claim"));
-    let mut problems = locate_problems(found, text, board, fields);
+    let mut problems = attach_problems_to_boxes(found, text, board, fields);
     if !has_claims {
         let message = "Pick at least one claim for the simulator to test, under Claims.";
         problems.push(general(message.to_owned()));
@@ -250,7 +251,7 @@ fn find_file_problems(
 }
 
 /// Attaches each problem to the box that has the setting on its line.
-fn locate_problems(
+fn attach_problems_to_boxes(
     found: Vec<Problem>,
     text: &str,
     board: &BoardGraph,

@@ -50,35 +50,35 @@ pub enum Claim {
 
 /// A sentence template for one kind of claim.
 #[derive(Clone, Copy, Debug)]
-struct Form {
+struct ClaimTemplate {
     /// The sentence with its placeholders, such as `no {operation} is refused`.
     sentence: &'static str,
     /// An explanation of the claim, which is shown in the design template.
     about: &'static str,
-    make: fn(Places) -> Claim,
+    make: fn(PlaceholderValues) -> Claim,
 }
 
 /// The values parsed from the placeholders of a claim.
 #[derive(Debug, Default)]
-struct Places {
+struct PlaceholderValues {
     names: [String; 2],
     time: Duration,
     number: f64,
 }
 
-const fn claim_form(
+const fn claim_template(
     sentence: &'static str,
     about: &'static str,
-    make: fn(Places) -> Claim,
-) -> Form {
-    Form {
+    make: fn(PlaceholderValues) -> Claim,
+) -> ClaimTemplate {
+    ClaimTemplate {
         sentence,
         about,
         make,
     }
 }
 
-fn visibility_claim(places: Places) -> Claim {
+fn visibility_claim(places: PlaceholderValues) -> Claim {
     let [read, write] = places.names;
     Claim::Shows {
         read,
@@ -88,94 +88,94 @@ fn visibility_claim(places: Places) -> Claim {
 }
 
 /// The sentence templates of all supported claims.
-const FORMS: &[Form] = &[
-    claim_form(
+const FORMS: &[ClaimTemplate] = &[
+    claim_template(
         "no acknowledged {write} is lost",
         "Every acknowledged write is still there after the failure ends.",
-        |Places {
+        |PlaceholderValues {
              names: [write, _], ..
          }| Claim::Kept(write),
     ),
-    claim_form(
+    claim_template(
         "no {operation} is refused",
         "Requests succeed on both sides of a partition, at worst after a retry.",
-        |Places {
+        |PlaceholderValues {
              names: [operation, _],
              ..
          }| Claim::Answered(operation),
     ),
-    claim_form(
+    claim_template(
         "no {operation} is refused by the majority",
         "Requests resume after a crash, and on the side with most of the nodes.",
-        |Places {
+        |PlaceholderValues {
              names: [operation, _],
              ..
          }| Claim::MajorityServed(operation),
     ),
-    claim_form(
+    claim_template(
         "{read} shows every acknowledged {write}",
         "A successful read sees every write that was acknowledged before it.",
         visibility_claim,
     ),
-    claim_form(
+    claim_template(
         "{read} shows every acknowledged {write} within {time}",
         "A successful read sees every write acknowledged at least this long ago.",
         visibility_claim,
     ),
-    claim_form(
+    claim_template(
         "a deleted item stays deleted",
         "The item doesn't reappear after a partition or a node outage.",
         |_| Claim::StaysDeleted,
     ),
-    claim_form(
+    claim_template(
         "the minority refuses every {write}",
         "Clients on the minority side of a partition get an error.",
-        |Places {
+        |PlaceholderValues {
              names: [write, _], ..
          }| Claim::MinorityRefuses(write),
     ),
-    claim_form(
+    claim_template(
         "two clients cannot both {take}",
         "If two clients try, at most one of them succeeds.",
-        |Places {
+        |PlaceholderValues {
              names: [take, _], ..
          }| Claim::OneWins(take),
     ),
-    claim_form(
+    claim_template(
         "each {count} counts once",
         "A retry after a lost response isn't counted a second time.",
-        |Places {
+        |PlaceholderValues {
              names: [count, _], ..
          }| Claim::CountsOnce(count),
     ),
-    claim_form(
+    claim_template(
         "p99 {operation} under {time}",
         "Measured with and without a failure, but not during the failover.",
-        |Places {
+        |PlaceholderValues {
              names: [operation, _],
              time,
              ..
          }| Claim::Fast(operation, time),
     ),
-    claim_form(
+    claim_template(
         "a value ends within {time}",
         "No node returns the value this long after it was written.",
         |places| Claim::Ends(places.time),
     ),
-    claim_form(
+    claim_template(
         "no node does more than {number} times its share",
         "One hot item's load is this even, in a cluster of two nodes per zone.",
         |places| Claim::EvenLoad(places.number),
     ),
-    claim_form(
+    claim_template(
         "at most {number} times the limit gets through",
         "The bound applies no matter which nodes the clients contact.",
         |places| Claim::LimitHolds(places.number),
     ),
-    claim_form(
+    claim_template(
         "{read} finds at most {number} versions",
         "The bound applies while bots write the item 500 times per second.",
-        |Places {
+        |PlaceholderValues {
              names: [read, _],
              number,
              ..
@@ -208,7 +208,7 @@ fn kinds_for_placeholder(place: &str) -> &'static [OperationKind] {
     }
 }
 
-impl Form {
+impl ClaimTemplate {
     /// Returns whether this kind of claim applies to `scenario`.
     fn applies_to(&self, scenario: &Scenario) -> bool {
         match self.sentence {
@@ -234,12 +234,12 @@ impl Claim {
         let (form, found) = said
             .next()
             .ok_or_else(|| unknown_claim_message(scenario, text))?;
-        let mut places = Places::default();
+        let mut places = PlaceholderValues::default();
         let mut names = 0;
         for (place, word) in &found {
             match *place {
                 "{time}" => places.time = parse_duration(word)?,
-                "{number}" => places.number = typed::count(word)?,
+                "{number}" => places.number = typed::parse_count(word)?,
                 place => {
                     places.names[names] = parse_operation(scenario, place, word)?;
                     names += 1;
@@ -281,7 +281,7 @@ impl Claim {
 
 /// Parses the duration in a claim. It must be positive and no longer than the simulator's maximum run time.
 pub(super) fn parse_duration(text: &str) -> Result<Duration, String> {
-    let seconds = typed::seconds(text)?;
+    let seconds = typed::parse_seconds(text)?;
     match seconds > 0.0 && seconds <= RUN_SECONDS_MAX as f64 {
         true => Ok(Duration::from_secs_f64(seconds)),
         false => Err(format!(
@@ -316,7 +316,7 @@ pub(super) fn match_template<'a>(
 }
 
 fn parse_operation(scenario: &Scenario, place: &str, word: &str) -> Result<String, String> {
-    let names = operation_names(scenario, place);
+    let names = operation_names_for_placeholder(scenario, place);
     match names.contains(&word) {
         true => Ok(word.to_owned()),
         false if names.is_empty() => Err(format!(
@@ -351,7 +351,9 @@ pub fn claim_choices(scenario: &Scenario) -> Vec<(String, &'static str)> {
         let words = form.sentence.split(' ').map(|word| match word {
             "{time}" => "10ms".to_owned(),
             "{number}" => "2".to_owned(),
-            place if place.starts_with('{') => operation_names(scenario, place).join("|"),
+            place if place.starts_with('{') => {
+                operation_names_for_placeholder(scenario, place).join("|")
+            }
             word => word.to_owned(),
         });
         let words: Vec<String> = words.collect();
@@ -379,7 +381,7 @@ fn expand_template(scenario: &Scenario, sentence: &str) -> Vec<String> {
         let words: Vec<&str> = match word {
             "{time}" => vec!["10ms"],
             "{number}" => vec!["2"],
-            place if place.starts_with('{') => operation_names(scenario, place),
+            place if place.starts_with('{') => operation_names_for_placeholder(scenario, place),
             word => vec![word],
         };
         let longer = |begun: &String| {
@@ -393,7 +395,7 @@ fn expand_template(scenario: &Scenario, sentence: &str) -> Vec<String> {
 }
 
 /// Returns the names of the scenario's operations that can fill the given placeholder.
-fn operation_names<'a>(scenario: &'a Scenario, place: &str) -> Vec<&'a str> {
+fn operation_names_for_placeholder<'a>(scenario: &'a Scenario, place: &str) -> Vec<&'a str> {
     let fits = |known: &&ClientOperation| kinds_for_placeholder(place).contains(&known.kind);
     let fitting = scenario.operations.iter().filter(fits);
     fitting.map(|known| known.name.as_str()).collect()

@@ -134,7 +134,7 @@ impl Design {
     }
 
     /// Checks that the store supports the services. The error holds the offending section and a message.
-    pub(super) fn check_services(&self) -> Result<(), (String, String)> {
+    pub(super) fn check_services_supported(&self) -> Result<(), (String, String)> {
         for section in SERVICE_SECTIONS
             .into_iter()
             .filter(|it| self.has_section(it))
@@ -147,7 +147,8 @@ impl Design {
                     "Kvorum's transactions can't write keys that expire; remove the ttl or the service"
                 }
                 "stream"
-                    if self.system_sections().get("stream.invalidate") == Some("on")
+                    if self.surrounding_system_settings().get("stream.invalidate")
+                        == Some("on")
                         && !self.has_section("cache") =>
                 {
                     "there is no cache to invalidate; add one, or turn invalidate off"
@@ -170,7 +171,7 @@ impl Design {
             "The search doesn't run a migration together with consumers, indexes or large values."
         } else if self.setting("durability") == "memory" {
             "This service relies on durable writes, and the store acknowledges them from memory."
-        } else if self.has_region_lag() {
+        } else if self.has_async_region_replication() {
             "The search doesn't run this service with asynchronous replication between regions."
         } else {
             // Every service relies on the store to keep its writes.
@@ -199,7 +200,7 @@ impl Design {
             .or_insert(Value::Table(Table::new()));
         section.as_table_mut()?.insert(key.to_owned(), value.into());
         super::system::apply_settings(&other.sections, &mut Default::default()).ok()?;
-        other.check_services().is_ok().then_some(other)
+        other.check_services_supported().is_ok().then_some(other)
     }
 
     /// Returns the edits that give this design the services of `other`, which is one of its cures.
@@ -207,7 +208,7 @@ impl Design {
         if self.sections == other.sections {
             return Vec::new();
         }
-        let systems = [self, other].map(Self::system_sections);
+        let systems = [self, other].map(Self::surrounding_system_settings);
         let edit = |name: &str| {
             let (section, _) = name.split_once('.')?;
             let [old, new] = systems

@@ -23,17 +23,19 @@ impl Design {
         for setting in unused.collect::<Vec<_>>() {
             other.settings.remove(setting.name);
         }
-        if self.architecture() != other.architecture() || self.is_agreed() != other.is_agreed() {
+        if self.architecture() != other.architecture()
+            || self.uses_leaderless_consensus() != other.uses_leaderless_consensus()
+        {
             other.levels.clear();
         }
-        other.validate_with_nodes(self.number("nodes"))
+        other.with_node_count_if_valid(self.number("nodes"))
     }
 
     /// Returns a copy of the design with one operation's consistency level changed, or `None` if the result is invalid.
-    pub(crate) fn with_level(&self, operation: &str, level: &str) -> Option<Self> {
+    pub(crate) fn with_consistency_level(&self, operation: &str, level: &str) -> Option<Self> {
         let mut other = self.clone();
         other.levels.insert(operation.to_owned(), level.to_owned());
-        other.validate_with_nodes(self.number("nodes"))
+        other.with_node_count_if_valid(self.number("nodes"))
     }
 
     /// Returns a copy of the design with the settings and consistency levels of the reference design `model`. The node
@@ -47,13 +49,13 @@ impl Design {
         }
         // The model may rely on a second node in each zone, for example as a fallback node.
         let least = model.number("nodes").min(2 * model.number("zones"));
-        other.validate_with_nodes(self.number("nodes").max(least))
+        other.with_node_count_if_valid(self.number("nodes").max(least))
     }
 
     /// Like [`Design::with_settings_from`], but also takes the model's number of nodes.
     pub(crate) fn with_settings_and_size_from(&self, model: &Self) -> Option<Self> {
         self.with_settings_from(model)?
-            .validate_with_nodes(model.number("nodes"))
+            .with_node_count_if_valid(model.number("nodes"))
     }
 
     /// Returns a copy of the design without the parts around its store.
@@ -89,10 +91,10 @@ impl Design {
             }
         }
         let nodes = other.number("nodes");
-        other.validate_with_nodes(nodes)
+        other.with_node_count_if_valid(nodes)
     }
 
-    fn validate_with_nodes(mut self, nodes: u32) -> Option<Self> {
+    fn with_node_count_if_valid(mut self, nodes: u32) -> Option<Self> {
         let least = self.number("zones").max(self.number("replication"));
         self.settings.insert("nodes", nodes.max(least).to_string());
         self.check_compatibility().is_ok().then_some(self)
@@ -121,7 +123,7 @@ impl Design {
             let (was_set, level) = (self.levels.contains_key(name), other.level(name));
             let before = match was_set {
                 true => self.level(name),
-                false => other.default_level(name),
+                false => other.default_consistency_level(name),
             };
             if before != level {
                 edit(format!("levels.{name}"), Some(level));

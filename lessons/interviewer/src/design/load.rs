@@ -20,17 +20,17 @@ const INPUTS: &[(&str, &str)] = &[
 ];
 
 /// Parses `text` and stores it in the workload input called `name`.
-pub(super) fn set_input(load: &mut Inputs, name: &str, text: &str) -> Result<(), String> {
+pub(super) fn set_workload_input(load: &mut Inputs, name: &str, text: &str) -> Result<(), String> {
     match name {
-        "users" => load.users = typed::count(text)?,
-        "requests" => load.requests_a_day = typed::count(text)?,
-        "peak" => load.peak = typed::count(text)?,
-        "writes" => load.write_share = typed::share(text)?,
-        "items" => load.items = typed::count(text)?,
-        "item" => load.item_bytes = typed::size(text)?.bytes,
+        "users" => load.users = typed::parse_count(text)?,
+        "requests" => load.requests_a_day = typed::parse_count(text)?,
+        "peak" => load.peak = typed::parse_count(text)?,
+        "writes" => load.write_share = typed::parse_fraction(text)?,
+        "items" => load.items = typed::parse_count(text)?,
+        "item" => load.item_bytes = typed::parse_size(text)?.bytes,
         "memory" => {
             // Memory takes the place of the disk, and there is no compaction.
-            load.disk_bytes = typed::size(text)?.bytes;
+            load.disk_bytes = typed::parse_size(text)?.bytes;
             (load.write_amplification, load.miss_rate) = (1.0, 0.0);
         }
         _ => {
@@ -45,11 +45,11 @@ pub(super) fn set_input(load: &mut Inputs, name: &str, text: &str) -> Result<(),
 }
 
 /// Returns the workload that a scenario specifies.
-pub(crate) fn scenario_load(scenario: &Scenario) -> Inputs {
+pub(crate) fn scenario_workload(scenario: &Scenario) -> Inputs {
     let mut load = Inputs::default();
     for (name, text) in &scenario.load {
         // This can't fail, because the tests parse every scenario.
-        let set = set_input(&mut load, name, text);
+        let set = set_workload_input(&mut load, name, text);
         assert_eq!(set, Ok(()), "{}: {name}", scenario.id);
     }
     load
@@ -68,14 +68,14 @@ impl Design {
         let read = self.scenario.operation_of_kind(OperationKind::Read);
         Inputs {
             copies: f64::from(self.number("replication")),
-            read_replicas: read.map_or(1, |read| self.replicas_needed(read)) as f64,
+            read_replicas: read.map_or(1, |read| self.replicas_needed_for_operation(read)) as f64,
             zones: f64::from(self.number("zones")),
             ..load
         }
     }
 
     /// Returns the number of replicas that store a write before it is acknowledged, or that look up a read's value.
-    pub(crate) fn replicas_needed(&self, operation: &ClientOperation) -> usize {
+    pub(crate) fn replicas_needed_for_operation(&self, operation: &ClientOperation) -> usize {
         let copies = self.number("replication") as usize;
         match self.level(&operation.name) {
             // Followers may confirm that the leader still leads, but only one node reads the value.

@@ -22,7 +22,7 @@ pub use claim::claim_choices;
 pub use claim::{Claim, format_duration, sentences};
 pub(crate) use data_services::ServiceClaim;
 pub use edit::SettingEdit;
-pub(crate) use load::scenario_load;
+pub(crate) use load::scenario_workload;
 pub use setting::toml_value;
 pub use setting::{DesignSetting, SETTINGS};
 pub use table::{SettingInput, SettingOption, SettingRow, setting_table};
@@ -116,15 +116,15 @@ impl Design {
     #[must_use]
     pub fn level(&self, operation: &str) -> &str {
         let level = self.levels.get(operation);
-        level.map_or(self.default_level(operation), String::as_str)
+        level.map_or(self.default_consistency_level(operation), String::as_str)
     }
 
-    fn default_level(&self, operation: &str) -> &'static str {
+    fn default_consistency_level(&self, operation: &str) -> &'static str {
         let operation = self.scenario.operation(operation);
         let reads = operation.is_some_and(|it| it.kind == OperationKind::Read);
-        match self.is_agreed() {
+        match self.uses_leaderless_consensus() {
             true => "serial",
-            false => self.architecture().default_level(reads),
+            false => self.architecture().default_consistency_level(reads),
         }
     }
 
@@ -148,7 +148,7 @@ impl Design {
     }
 
     /// Returns whether a read in a leader-based design may go to any replica.
-    pub(crate) fn reads_one_replica(&self, read: &ClientOperation) -> bool {
+    pub(crate) fn can_read_any_replica(&self, read: &ClientOperation) -> bool {
         matches!(self.level(&read.name), "replica" | "one" | "1")
     }
 
@@ -156,7 +156,7 @@ impl Design {
     pub(crate) fn has_lease_reads(&self) -> bool {
         self.architecture() == DesignArchitecture::Raft
             && (self.levels.values().any(|level| level == "lease")
-                || self.system_sections().get("leasereads") == Some("on"))
+                || self.surrounding_system_settings().get("leasereads") == Some("on"))
     }
 
     /// Returns whether a setting has an effect in this design.
@@ -167,7 +167,7 @@ impl Design {
 
     /// Returns whether the design is leaderless, and every write goes through consensus (`conflict = "cas"`).
     #[must_use]
-    pub fn is_agreed(&self) -> bool {
+    pub fn uses_leaderless_consensus(&self) -> bool {
         self.setting("conflict") == "cas"
     }
 
@@ -236,13 +236,13 @@ impl Design {
         }
         for operation in &self.scenario.operations {
             let level = self.level(&operation.name);
-            self.check_level(operation, level, &line)
+            self.check_consistency_level(operation, level, &line)
                 .map_err(|message| (operation.name.clone(), message))?;
         }
-        self.check_services()
+        self.check_services_supported()
     }
 
-    fn check_level(
+    fn check_consistency_level(
         &self,
         operation: &ClientOperation,
         level: &str,
@@ -251,7 +251,7 @@ impl Design {
         let is_serial = matches!(level, "serial" | "local_serial");
         let reads = operation.kind == OperationKind::Read;
         if self.architecture().has_leaders() || level.contains(char::is_whitespace) {
-            return self.check_leader_level(operation, level);
+            return self.check_leader_consistency_level(operation, level);
         }
         if reads && self.splits_item_across_keys() && level.contains('_') {
             return Err(format!(
@@ -260,7 +260,7 @@ impl Design {
                 operation.name
             ));
         }
-        match (self.is_agreed(), is_serial) {
+        match (self.uses_leaderless_consensus(), is_serial) {
             (true, true) if reads || level == "serial" => Ok(()),
             (true, _) if reads => Err(format!(
                 "{} = {level}: with conflict = \"cas\", reads must use serial or local_serial",
@@ -282,7 +282,11 @@ impl Design {
         }
     }
 
-    fn check_leader_level(&self, operation: &ClientOperation, level: &str) -> Result<(), String> {
+    fn check_leader_consistency_level(
+        &self,
+        operation: &ClientOperation,
+        level: &str,
+    ) -> Result<(), String> {
         let copies = self.number("replication");
         let (is_valid, advice) = match (self.architecture(), operation.kind) {
             (DesignArchitecture::Leaderless, _) => {
@@ -291,7 +295,7 @@ impl Design {
             (_, OperationKind::Read) => (
                 matches!(level, "leader" | "quorum" | "serial")
                     || level == "lease" && self.architecture() == DesignArchitecture::Raft
-                    || self.reads_one_replica(operation),
+                    || self.can_read_any_replica(operation),
                 "a read goes to the leader or to any one replica; use \"leader\" or \"replica\", or \"lease\" with Raft"
                     .to_owned(),
             ),
@@ -349,3 +353,12 @@ pub use format_duration as span;
 /// The old name of [`compatible_conflict_policies`].
 #[deprecated(since = "0.2.0", note = "renamed to `compatible_conflict_policies`")]
 pub use compatible_conflict_policies as fitting;
+
+impl Design {
+    /// The old name of [`Self::uses_leaderless_consensus`].
+    #[deprecated(since = "0.2.0", note = "renamed to `uses_leaderless_consensus`")]
+    #[must_use]
+    pub fn is_agreed(&self) -> bool {
+        self.uses_leaderless_consensus()
+    }
+}

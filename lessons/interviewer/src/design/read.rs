@@ -84,7 +84,7 @@ impl DesignReader<'_> {
             scenario,
             claims: Vec::new(),
             service_claims: Vec::new(),
-            load: load::scenario_load(scenario),
+            load: load::scenario_workload(scenario),
             settings: BTreeMap::new(),
             levels: BTreeMap::new(),
             sections: toml::Table::new(),
@@ -97,8 +97,8 @@ impl DesignReader<'_> {
                 "scenario" | "board" => {}
                 name if system_keys.contains(&name) => {}
                 "claims" => self.read_claims(&mut design, value),
-                "levels" => self.read_levels(&mut design, value),
-                "load" => self.load(&mut design, value),
+                "levels" => self.read_consistency_levels(&mut design, value),
+                "load" => self.read_load_section(&mut design, value),
                 name => self.read_setting(&mut design, name, span, value),
             }
         }
@@ -134,12 +134,13 @@ impl DesignReader<'_> {
             .into_iter()
             .filter(|(name, _)| keys.contains(&name.as_str()))
         {
-            self.lines
-                .extend(system::find_line(self.text, &name).map(|line| (name.clone(), line)));
-            match SystemDesign::default().set_toml(&name, &value) {
+            self.lines.extend(
+                system::find_setting_line_number(self.text, &name).map(|line| (name.clone(), line)),
+            );
+            match SystemDesign::default().set_from_toml(&name, &value) {
                 Ok(()) => drop(design.sections.insert(name, value)),
                 Err(error) => self.problems.push(Problem {
-                    line: system::find_line(self.text, &error.setting).unwrap_or(1),
+                    line: system::find_setting_line_number(self.text, &error.setting).unwrap_or(1),
                     message: error.message,
                 }),
             }
@@ -238,7 +239,7 @@ impl DesignReader<'_> {
         design.settings.insert(setting.name, text);
     }
 
-    fn read_levels(&mut self, design: &mut Design, value: &Value<'_>) {
+    fn read_consistency_levels(&mut self, design: &mut Design, value: &Value<'_>) {
         let operations = design.scenario.operations.iter();
         let names: Vec<&str> = operations.map(|known| known.name.as_str()).collect();
         let Some(levels) = value.get_ref().as_table() else {
@@ -269,7 +270,7 @@ impl DesignReader<'_> {
         }
     }
 
-    fn load(&mut self, design: &mut Design, value: &Value<'_>) {
+    fn read_load_section(&mut self, design: &mut Design, value: &Value<'_>) {
         let Some(inputs) = value.get_ref().as_table() else {
             return self.add_problem(
                 value.span(),
@@ -278,7 +279,8 @@ impl DesignReader<'_> {
         };
         for (name, value) in inputs.iter() {
             let text = scalar_to_text(value.get_ref()).unwrap_or_default();
-            if let Err(message) = load::set_input(&mut design.load, name.get_ref(), &text) {
+            if let Err(message) = load::set_workload_input(&mut design.load, name.get_ref(), &text)
+            {
                 self.add_problem(value.span(), message);
             }
         }

@@ -68,19 +68,19 @@ impl Claim {
 impl Design {
     /// Returns the policy in the design's `[client]` section, or `None` if that section sets nothing.
     pub(crate) fn client_policy(&self) -> Option<ClientPolicy> {
-        if !system::has_values(self, "client") {
+        if !system::section_has_values(self, "client") {
             return None;
         }
-        let system = self.system_sections();
+        let system = self.surrounding_system_settings();
         let get = |name: &str| system.get(&format!("client.{name}")).unwrap_or_default();
-        let retries = typed::count(get("retries")).unwrap_or_default() as u32;
+        let retries = typed::parse_count(get("retries")).unwrap_or_default() as u32;
         let mut settings = ClientSettings::default();
         settings.timeout = values::duration(get("timeout")).ok();
         settings.hedge = values::duration(get("hedge")).ok();
         if retries > 0 {
             settings.backoff = values::duration(get("backoff")).unwrap_or_default();
             settings.jitter = get("jitter") == "on" && !settings.backoff.is_zero();
-            settings.budget = typed::share(get("budget")).ok();
+            settings.budget = typed::parse_fraction(get("budget")).ok();
             settings.idempotent = self.setting("retries") == "token";
         }
         Some(ClientPolicy { retries, settings })
@@ -88,17 +88,19 @@ impl Design {
 
     /// Returns the number of regions.
     pub(crate) fn region_count(&self) -> u32 {
-        let system = self.system_sections();
-        typed::count(system.get("regions.count").unwrap_or_default()).map_or(1, |it| it as u32)
+        let system = self.surrounding_system_settings();
+        typed::parse_count(system.get("regions.count").unwrap_or_default())
+            .map_or(1, |it| it as u32)
     }
 
     /// Returns whether the design replicates between regions asynchronously.
-    pub(crate) fn has_region_lag(&self) -> bool {
-        self.region_count() > 1 && self.system_sections().get("regions.design") != Some("consensus")
+    pub(crate) fn has_async_region_replication(&self) -> bool {
+        self.region_count() > 1
+            && self.surrounding_system_settings().get("regions.design") != Some("consensus")
     }
 
     /// Returns a copy of the design without its further regions.
-    pub(crate) fn in_one_region(&self) -> Self {
+    pub(crate) fn with_single_region(&self) -> Self {
         let mut other = self.clone();
         other.sections.remove("regions");
         other
@@ -106,7 +108,7 @@ impl Design {
 
     /// Returns how long a region is down before the others take over.
     pub(crate) fn region_failover_time(&self) -> Duration {
-        let system = self.system_sections();
+        let system = self.surrounding_system_settings();
         values::duration(system.get("regions.failover").unwrap_or_default()).unwrap_or_default()
     }
 
@@ -121,7 +123,7 @@ impl Design {
         other.settings.remove("minreplicas");
         other.settings.remove("sloppy");
         other.levels.clear();
-        let architecture = match self.system_sections().get("regions.design") {
+        let architecture = match self.surrounding_system_settings().get("regions.design") {
             Some("consensus") => {
                 replicas = self.number("replication");
                 other.levels.clone_from(&self.levels);
@@ -129,7 +131,7 @@ impl Design {
             }
             Some("active-active") => {
                 // A leader or a Paxos round orders writes only within its region. Between regions, the last one wins.
-                if self.architecture().has_leaders() || self.is_agreed() {
+                if self.architecture().has_leaders() || self.uses_leaderless_consensus() {
                     other.settings.insert("conflict", "lww".to_owned());
                 }
                 for name in self.scenario.operations.iter().map(|it| &it.name) {

@@ -23,7 +23,7 @@ pub struct DesignSetting {
     pub always: bool,
 }
 
-const fn store_setting(
+const fn free_value_setting(
     name: &'static str,
     usual: &'static str,
     about: &'static str,
@@ -156,39 +156,40 @@ pub const SETTINGS: &[DesignSetting] = &[
         "how keys are partitioned: by hash or by range",
     )
     .in_every_template(),
-    store_setting("nodes", "5", "total number of nodes"),
-    store_setting(
+    free_value_setting("nodes", "5", "total number of nodes"),
+    free_value_setting(
         "zones",
         "1",
         "failure domains, such as racks or data centers",
     ),
-    store_setting("replication", "3", "replication factor (N)"),
-    store_setting(
+    free_value_setting("replication", "3", "replication factor (N)"),
+    free_value_setting(
         "partitions",
         "64",
         "number of partitions, each with its own leader",
     ),
-    store_setting(
+    free_value_setting(
         "minreplicas",
         "0",
         "replicas that a primary needs to accept writes",
     ),
-    store_setting("conflict", "siblings", "how concurrent writes are resolved"),
-    store_setting(
+    free_value_setting("conflict", "siblings", "how concurrent writes are resolved"),
+    free_value_setting(
         "sloppy",
         "off",
         "sloppy quorum: fallback nodes accept writes",
     ),
-    store_setting("placement", "ring", "how keys are mapped to nodes").only_in_some_templates(),
-    store_setting("tokens", "16", "virtual nodes per node").only_in_some_templates(),
-    store_setting("ttl", "", "time until a value expires").only_in_some_templates(),
-    store_setting(
+    free_value_setting("placement", "ring", "how keys are mapped to nodes")
+        .only_in_some_templates(),
+    free_value_setting("tokens", "16", "virtual nodes per node").only_in_some_templates(),
+    free_value_setting("ttl", "", "time until a value expires").only_in_some_templates(),
+    free_value_setting(
         "purge",
         "safe",
         "tombstone purge: safe (all confirm) or grace (age)",
     )
     .only_in_some_templates(),
-    store_setting(
+    free_value_setting(
         "grace",
         "60s",
         "minimum age of a tombstone before it is purged",

@@ -45,7 +45,7 @@ pub(super) fn keys_with_line_numbers(text: &str) -> Vec<(String, usize)> {
 }
 
 /// Returns the 1-based line that sets `name`, if there is one.
-pub(super) fn find_line(text: &str, name: &str) -> Option<usize> {
+pub(super) fn find_setting_line_number(text: &str, name: &str) -> Option<usize> {
     Some(
         keys_with_line_numbers(text)
             .into_iter()
@@ -65,7 +65,7 @@ pub(super) fn workload_defaults(load: &Inputs, catalog: &Catalog) -> Vec<(&'stat
         ("workload.size", format!("{:.0}B", load.item_bytes)),
         ("workload.keys", format!("{:.0}", load.items.max(2.0))),
     ];
-    if is_in_memory(load) {
+    if is_in_memory_workload(load) {
         defaults.push((
             "store.hardware",
             catalog.default_hardware(HardwareRole::Cache).name.clone(),
@@ -74,7 +74,7 @@ pub(super) fn workload_defaults(load: &Inputs, catalog: &Catalog) -> Vec<(&'stat
     defaults
 }
 
-fn is_in_memory(load: &Inputs) -> bool {
+fn is_in_memory_workload(load: &Inputs) -> bool {
     load.miss_rate == 0.0
 }
 
@@ -82,7 +82,7 @@ fn is_in_memory(load: &Inputs) -> bool {
 pub(super) fn apply_settings(table: &Table, system: &mut SystemDesign) -> Result<(), DesignError> {
     table
         .iter()
-        .try_for_each(|(name, value)| system.set_toml(name, value))
+        .try_for_each(|(name, value)| system.set_from_toml(name, value))
 }
 
 /// Translates a design for the load model. Each note names something that the translation leaves out.
@@ -115,7 +115,7 @@ pub(super) fn to_system_design(
             {
                 system.set("store.hotsplit", value)?
             }
-            "conflict" if design.is_agreed() => {}
+            "conflict" if design.uses_leaderless_consensus() => {}
             _ if design.differs_from_default(name) => {
                 omitted.push(format!("{name} = {}", toml_value(value)))
             }
@@ -132,10 +132,13 @@ pub(super) fn to_system_design(
             ),
             _ => ("levels.put", scenario.first_write_operation()),
         };
-        let modeled = load_model_level(design, first.unwrap_or(operation));
+        let modeled = load_model_consistency_level(design, first.unwrap_or(operation));
         system.set(name, &modeled)?;
         let level = design.level(&operation.name);
-        if level.contains('_') || level == "any" || load_model_level(design, operation) != modeled {
+        if level.contains('_')
+            || level == "any"
+            || load_model_consistency_level(design, operation) != modeled
+        {
             omitted.push(format!(
                 "levels.{} = {} (it uses {modeled})",
                 operation.name,
@@ -146,7 +149,7 @@ pub(super) fn to_system_design(
     apply_settings(&design.sections, &mut system)?;
 
     let memory = catalog.default_hardware(HardwareRole::Cache).memory_bytes;
-    if is_in_memory(&design.load) && design.load.disk_bytes != memory {
+    if is_in_memory_workload(&design.load) && design.load.disk_bytes != memory {
         omitted.push("load.memory (it uses the hardware profile's memory)".to_owned());
     }
     let delay = values::duration(scenario.data.delay.split("..").next().unwrap_or_default());
@@ -166,13 +169,13 @@ impl Design {
     ///
     /// The scenario's first read stands for the bulk of the `rate`. If this one contacts more replicas, there are
     /// correspondingly fewer reads, so that the nodes stay as busy as they were.
-    pub(crate) fn apply_operation_level(
+    pub(crate) fn apply_operation_consistency(
         &self,
         system: &mut SystemDesign,
         operation: &ClientOperation,
         rate: f64,
     ) -> Result<(), DesignError> {
-        let level = load_model_level(self, operation);
+        let level = load_model_consistency_level(self, operation);
         if operation.kind != OperationKind::Read {
             return system.set("levels.put", &level);
         }
@@ -181,11 +184,11 @@ impl Design {
             .scenario
             .operation_of_kind(OperationKind::Read)
             .unwrap_or(operation);
-        let [usual, own] = [usual, operation].map(|it| self.replicas_needed(it));
+        let [usual, own] = [usual, operation].map(|it| self.replicas_needed_for_operation(it));
         if own == usual {
             return Ok(());
         }
-        let writes = super::scenario_load(self.scenario).write_share;
+        let writes = super::scenario_workload(self.scenario).write_share;
         let reads = (1.0 - writes) * usual as f64 / own as f64;
         system.set(
             "workload.rate",
@@ -213,15 +216,15 @@ impl Design {
     }
 }
 
-fn load_model_level(design: &Design, operation: &ClientOperation) -> String {
+fn load_model_consistency_level(design: &Design, operation: &ClientOperation) -> String {
     match design.level(&operation.name) {
         level if level == "serial" || design.architecture().has_leaders() => level.to_owned(),
-        _ => design.replicas_needed(operation).to_string(),
+        _ => design.replicas_needed_for_operation(operation).to_string(),
     }
 }
 
 /// Returns whether a section sets anything.
-pub(super) fn has_values(design: &Design, section: &str) -> bool {
+pub(super) fn section_has_values(design: &Design, section: &str) -> bool {
     let table = design.sections.get(section).and_then(Value::as_table);
     table.is_some_and(|table| !table.is_empty())
 }

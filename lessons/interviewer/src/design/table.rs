@@ -192,7 +192,7 @@ fn consistency_level_row(
         label: format!("{what} level for {}", operation.name),
         help: format!("{}.", capitalize(&operation.about)),
         kind: SettingInput::Choice,
-        default: architecture.default_level(reads).to_owned(),
+        default: architecture.default_consistency_level(reads).to_owned(),
         choices,
         common: true,
         fixed: None,

@@ -68,7 +68,7 @@ pub fn template(scenario: &Scenario) -> String {
     text.push_str(LEVELS_HELP);
     for operation in &scenario.operations {
         let line = format!("# {} = \"quorum\"", operation.name);
-        push_commented_line(&mut text, &line, &operation.about);
+        push_line_with_comment(&mut text, &line, &operation.about);
     }
     text.push_str("\n# Available claims and their meanings. Where you see a|b, pick one word.\n");
     for (sentence, about) in claim_choices(scenario) {
@@ -100,9 +100,9 @@ fn push_setting_line(
     let is_set = is_set || given(setting.name).is_some();
     let mark = if is_set { "" } else { "# " };
     let line = format!("{mark}{} = {}", setting.name, toml_value(value));
-    push_commented_line(text, &line, setting.about);
+    push_line_with_comment(text, &line, setting.about);
 }
 
-fn push_commented_line(text: &mut String, line: &str, about: &str) {
+fn push_line_with_comment(text: &mut String, line: &str, about: &str) {
     let _ = writeln!(text, "{:COMMENT_COLUMN$}# {about}", format!("{line} "));
 }

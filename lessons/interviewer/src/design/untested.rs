@@ -19,7 +19,7 @@ pub(crate) const CACHE: &str = "the cache";
 const PROMPT_HEALTH_CHECKS: RangeInclusive<Duration> =
     Duration::from_millis(500)..=Duration::from_secs(2);
 
-fn describe(mut parts: Vec<String>) -> Option<String> {
+fn describe_untested_parts(mut parts: Vec<String>) -> Option<String> {
     let last = parts.pop()?;
     let listed = match parts.is_empty() {
         true => last,
@@ -33,24 +33,24 @@ fn describe(mut parts: Vec<String>) -> Option<String> {
 impl Design {
     /// Returns why the simulator can't confirm `claim` for this design, or `None` if it can.
     pub(crate) fn untested_reason(&self, claim: &Claim) -> Option<String> {
-        describe(self.unsimulated_parts(claim))
+        describe_untested_parts(self.unsimulated_parts(claim))
     }
 
     /// Like `untested_reason`, for a claim that the cache is known to preserve.
     pub(crate) fn untested_reason_besides_cache(&self, claim: &Claim) -> Option<String> {
         let mut parts = self.unsimulated_parts(claim);
         parts.retain(|part| part != CACHE);
-        describe(parts)
+        describe_untested_parts(parts)
     }
 
     /// Returns why no run can confirm anything about the whole design, if a free-form box is on a request's path.
-    pub(crate) fn free_form_reason(&self) -> Option<String> {
-        describe(self.free_form.clone())
+    pub(crate) fn free_form_untested_reason(&self) -> Option<String> {
+        describe_untested_parts(self.free_form.clone())
     }
 
     /// Returns why a load run can't confirm that the busiest node keeps up, if the design spreads its keys much less evenly
     /// than the model does.
-    pub(crate) fn uneven_placement_reason(&self) -> Option<String> {
+    pub(crate) fn uneven_placement_untested_reason(&self) -> Option<String> {
         let tokens = setting::find("tokens")?;
         let is_uneven = self.uses_setting(tokens)
             && self.setting("placement") == "ring"
@@ -77,12 +77,12 @@ impl Design {
                 table.remove(key);
             }
         }
-        design.load = super::scenario_load(self.scenario);
+        design.load = super::scenario_workload(self.scenario);
         Ok(system::to_system_design(&design, catalog)?.0)
     }
 
     /// Returns the settings of the system around the store.
-    pub(crate) fn system_sections(&self) -> SystemDesign {
+    pub(crate) fn surrounding_system_settings(&self) -> SystemDesign {
         let mut system = SystemDesign::default();
         system::apply_settings(&self.sections, &mut system)
             .expect("the reader has checked the sections");
@@ -97,7 +97,7 @@ impl Design {
     }
 
     fn unsimulated_parts(&self, claim: &Claim) -> Vec<String> {
-        let (system, defaults) = (self.system_sections(), SystemDesign::default());
+        let (system, defaults) = (self.surrounding_system_settings(), SystemDesign::default());
         let has = |section: &str| system.has_section(section);
         let changes = |name: &str| system.get(name) != defaults.get(name);
 
@@ -141,7 +141,7 @@ impl Design {
             (
                 "the clients' retry policy",
                 changes("client.retries") && matches!(claim, Claim::Ends(_))
-                    || system::has_values(self, "client") && uses_routing,
+                    || system::section_has_values(self, "client") && uses_routing,
             ),
             (
                 "replication between regions",

@@ -9,9 +9,9 @@ const SEPARATORS: [&str; 10] = [" to ", " and ", "...", "..", "--", "-", "–", 
 /// Parses a number or a range for the quantity `id`.
 pub(super) fn parse_estimate(id: &str, text: &str) -> Result<f64, String> {
     let Some((low, high)) = split_range(text) else {
-        return read_number(id, text);
+        return parse_number(id, text);
     };
-    let top = read_number(id, &high)?;
+    let top = parse_number(id, &high)?;
     // In "150-200k" and "1-2 TB", both ends share the unit. In "500-2k", they don't.
     let unit =
         high.trim_start_matches(|letter: char| letter.is_ascii_digit() || ".,".contains(letter));
@@ -20,7 +20,7 @@ pub(super) fn parse_estimate(id: &str, text: &str) -> Result<f64, String> {
     let readings = [Some(&low), is_bare.then_some(&shared)]
         .into_iter()
         .flatten();
-    let mut bottoms = readings.filter_map(|low| read_number(id, low).ok());
+    let mut bottoms = readings.filter_map(|low| parse_number(id, low).ok());
     match bottoms.find(|bottom| *bottom < top && top <= bottom * WIDTH_MAX) {
         Some(bottom) => Ok(bottom.sqrt() * top.sqrt()),
         None => Err(format!(
@@ -48,7 +48,7 @@ pub(super) fn split_range(text: &str) -> Option<(String, String)> {
     })
 }
 
-fn read_number(id: &str, text: &str) -> Result<f64, String> {
+fn parse_number(id: &str, text: &str) -> Result<f64, String> {
     let numbers = text.split(|letter: char| !letter.is_ascii_digit() && !".,_eE".contains(letter));
     let numbers: Vec<&str> = numbers
         .map(|part| part.trim_matches(|letter: char| !letter.is_ascii_digit()))
@@ -61,7 +61,7 @@ fn read_number(id: &str, text: &str) -> Result<f64, String> {
             "'{text}' has more than one number; give one, or a range such as 150k-200k"
         ));
     }
-    if numbers.iter().any(|number| has_unclear_separator(number)) {
+    if numbers.iter().any(|number| has_ambiguous_separator(number)) {
         return Err(format!(
             "'{text}' could be read in two ways; write thousands as in 150,000 and decimals as in 1.5"
         ));
@@ -70,7 +70,7 @@ fn read_number(id: &str, text: &str) -> Result<f64, String> {
 }
 
 /// Returns whether a comma might be a decimal point, as in `1,5`, or a point might group thousands, as in `150.000`.
-fn has_unclear_separator(number: &str) -> bool {
+fn has_ambiguous_separator(number: &str) -> bool {
     let (whole, decimals) = number.split_once('.').unwrap_or((number, ""));
     whole.split(',').skip(1).any(|group| group.len() != 3)
         || decimals.len() == 3 && decimals.ends_with("00") && whole != "0"

@@ -11,12 +11,12 @@ pub(super) fn placeholder_values(
     scenario: &Scenario,
 ) -> Result<Vec<(&'static str, String)>, String> {
     let text = |name: &str| scenario.load.get(name).map_or("", String::as_str);
-    let users = typed::count(text("users"))?;
-    let requests = typed::count(text("requests"))?;
-    let peak = typed::count(text("peak"))?;
-    let writes = typed::share(text("writes"))?;
-    let items = typed::count(text("items"))?;
-    let item_bytes = typed::size(text("item"))?.bytes;
+    let users = typed::parse_count(text("users"))?;
+    let requests = typed::parse_count(text("requests"))?;
+    let peak = typed::parse_count(text("peak"))?;
+    let writes = typed::parse_fraction(text("writes"))?;
+    let items = typed::parse_count(text("items"))?;
+    let item_bytes = typed::parse_size(text("item"))?.bytes;
     let daily = users * requests;
     let qps = daily / SECONDS_PER_DAY;
     Ok(vec![
@@ -41,12 +41,12 @@ pub(super) fn placeholder_values(
 }
 
 /// Rounds a positive number to two significant digits.
-fn round_to_two_digits(value: f64) -> f64 {
+fn round_to_two_significant_digits(value: f64) -> f64 {
     format!("{value:.1e}").parse().unwrap_or(value)
 }
 
 pub(crate) fn format_count(value: f64) -> String {
-    match round_to_two_digits(value) {
+    match round_to_two_significant_digits(value) {
         value if value >= 1e9 => format!("{} billion", value / 1e9),
         value if value >= 1e6 => format!("{} million", value / 1e6),
         value if value >= 1e3 => format!("{},{:03}", value as u32 / 1000, value as u32 % 1000),
@@ -59,5 +59,5 @@ fn format_size(bytes: f64) -> String {
     let (scale, unit) = units
         .find(|(scale, _)| bytes >= *scale)
         .unwrap_or((1.0, "bytes"));
-    format!("{} {unit}", round_to_two_digits(bytes / scale))
+    format!("{} {unit}", round_to_two_significant_digits(bytes / scale))
 }

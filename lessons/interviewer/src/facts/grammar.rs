@@ -267,7 +267,7 @@ pub(super) fn is_question(words: &[String]) -> bool {
 
 /// Returns whether a sentence is a statement that starts like a question, such as "Any two quorums overlap." Only a
 /// final period or a greater length distinguishes it from a terse question such as "any latency targets".
-pub(super) fn only_opens_like_question(words: &[String], has_period: bool) -> bool {
+pub(super) fn is_statement_with_question_opener(words: &[String], has_period: bool) -> bool {
     let mut rest = words
         .iter()
         .skip_while(|word| list_contains(LEAD_INS, word));
@@ -283,14 +283,14 @@ pub(super) fn only_opens_like_question(words: &[String], has_period: bool) -> bo
 }
 
 /// Returns whether the words are a short fragment without a verb, such as "read write ratio".
-pub(super) fn is_fragment(words: &[String]) -> bool {
+pub(super) fn is_verbless_fragment(words: &[String]) -> bool {
     let is_stating = |word: &String| word == "#" || list_contains(STATEMENT_WORDS, word);
     let mut clauses = words.split(|word| word == ",");
     clauses.all(|clause| clause.len() <= FRAGMENT_WORDS_MAX) && !words.iter().any(is_stating)
 }
 
 /// Returns whether the words offer a choice without a verb, as in "text only or images too".
-pub(super) fn is_choice(words: &[String]) -> bool {
+pub(super) fn is_verbless_choice(words: &[String]) -> bool {
     words.len() <= 2 * FRAGMENT_WORDS_MAX
         && words.iter().any(|word| list_contains("or vs versus", word))
         && !words

@@ -41,7 +41,7 @@ struct TopicFit<'s> {
 impl TopicFit<'_> {
     /// Returns the rank of this fit. At equal scores, a scenario's own topic beats its own pattern for a shared topic,
     /// which beats a shared pattern.
-    fn rank(&self) -> (i32, bool, bool) {
+    fn ranking_key(&self) -> (i32, bool, bool) {
         (
             self.score,
             self.is_own,
@@ -65,7 +65,7 @@ const UNEXPLAINED_WORD_PENALTY: i32 = 2;
 
 /// Returns the score of a topic's strongest match, and the most unexplained words that it tolerates with and without a
 /// rival.
-fn score_and_tolerance(strength: Option<PatternStrength>) -> (i32, u32, u32) {
+fn score_and_unexplained_word_limits(strength: Option<PatternStrength>) -> (i32, u32, u32) {
     match strength {
         None | Some(PatternStrength::Vague) => (0, 0, 0),
         Some(PatternStrength::Fair) => (1, 0, 0),
@@ -106,7 +106,7 @@ impl FactSheet {
     }
 
     /// Returns whether a fragment consists of nothing but topics and filler.
-    pub(super) fn is_only_topics(&self, words: &[String]) -> bool {
+    pub(super) fn has_only_topics_and_filler(&self, words: &[String]) -> bool {
         let stems = word_stems(words);
         let matches = self.find_matches(&stems).into_iter();
         let facts = matches.filter(|one| one.topic.is_fact() && !one.topic.fact.open);
@@ -156,7 +156,7 @@ impl FactSheet {
             (_, Some(topic)) => vec![topic],
             _ => Some(items(&[",", "and", "or"]))
                 .filter(|all| all.len() > 1)
-                .unwrap_or_else(|| self.clearest_topics(stems, &matches)),
+                .unwrap_or_else(|| self.most_clearly_named_topics(stems, &matches)),
         }
     }
 
@@ -216,7 +216,7 @@ impl FactSheet {
                     && content().any(|(_, stem)| topic.related.contains(stem));
             has_evidence.then(|| TopicFit {
                 topic,
-                score: score_and_tolerance(strength).0
+                score: score_and_unexplained_word_limits(strength).0
                     - UNEXPLAINED_WORD_PENALTY * unexplained.count_ones() as i32,
                 strength,
                 is_own: own().any(|one| one.is_own && Some(one.strength) == strength),
@@ -225,7 +225,7 @@ impl FactSheet {
             })
         };
         let mut fits: Vec<_> = self.topics.iter().filter_map(fit).collect();
-        fits.sort_by_key(|fit| Reverse(fit.rank()));
+        fits.sort_by_key(|fit| Reverse(fit.ranking_key()));
         fits
     }
 
@@ -237,14 +237,16 @@ impl FactSheet {
     ) -> Option<&'s SheetTopic> {
         let fits = self.rank_topics(stems, matches);
         let (first, rest) = fits.split_first()?;
-        let is_tied = (rest.first()).is_some_and(|second| second.rank() == first.rank());
-        let is_explained = first.unexplained.count_ones() <= score_and_tolerance(first.strength).1;
+        let is_tied =
+            (rest.first()).is_some_and(|second| second.ranking_key() == first.ranking_key());
+        let is_explained =
+            first.unexplained.count_ones() <= score_and_unexplained_word_limits(first.strength).1;
         (is_explained && !is_tied).then_some(first.topic)
     }
 
     /// Returns the fact that a wordy question names more clearly than any other, or two facts that it names equally
     /// clearly with different words.
-    fn clearest_topics<'s>(
+    fn most_clearly_named_topics<'s>(
         &'s self,
         stems: &[String],
         matches: &[TopicMatch<'_>],
@@ -259,7 +261,7 @@ impl FactSheet {
         if score == top_score {
             fits.retain(|fit| Some(fit.score) == score);
         }
-        let (_, with_rival, alone) = score_and_tolerance(strongest);
+        let (_, with_rival, alone) = score_and_unexplained_word_limits(strongest);
         let is_clear = match &fits[..] {
             _ if strongest < Some(PatternStrength::Sure) => false,
             [one]
@@ -283,7 +285,7 @@ impl FactSheet {
     }
 
     /// Returns whether the words are about something that no fact mentions.
-    pub(super) fn is_unlisted(&self, words: &[String]) -> bool {
+    pub(super) fn is_about_unlisted_topic(&self, words: &[String]) -> bool {
         let mut stems = word_stems(words);
         let has_match = self
             .find_matches(&stems)

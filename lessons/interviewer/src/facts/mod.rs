@@ -108,15 +108,15 @@ pub(crate) fn reply_role(scenario: &Scenario, reply: &Clarification) -> Option<T
 }
 
 /// Returns whether `say` is the fixed reply to a remark.
-pub(crate) fn is_small_talk(scenario: &Scenario, say: &str) -> bool {
+pub(crate) fn is_small_talk_reply(scenario: &Scenario, say: &str) -> bool {
     embedded_sheet(scenario)
         .reply_role(say)
         .is_some_and(|role| role != TopicRole::Unlisted)
 }
 
 /// Returns whether a message is only about the conversation.
-pub(crate) fn is_remark(scenario: &Scenario, text: &str) -> bool {
-    embedded_sheet(scenario).is_only_remarks(text)
+pub(crate) fn is_conversational_remark(scenario: &Scenario, text: &str) -> bool {
+    embedded_sheet(scenario).is_remark_only_message(text)
 }
 
 /// A word that carries meaning.
@@ -177,16 +177,16 @@ impl FactSheet {
         let mut clarified = Clarified::default();
         if let Some(topic) = self
             .topic_by_name(text)
-            .or_else(|| self.picked_topic(text, asked_in))
+            .or_else(|| self.find_selected_topic(text, asked_in))
         {
             clarified.push_answer(text.trim(), topic, asked_in);
             return clarified;
         }
         let mut sentences = self.split_sentences(text, asked_in.phase);
-        let is_only_remarks = self.is_only_remarks(text);
+        let is_only_remarks = self.is_remark_only_message(text);
         for one in &mut sentences {
             let is_hint = |topic: &SheetTopic| topic.role == TopicRole::Hint;
-            one.asks |= self.is_only_remark(&one.words)
+            one.asks |= self.is_remark_with_filler(&one.words)
                 && (is_only_remarks || self.find_remark_topic(&one.words).is_some_and(is_hint));
         }
         let mut unclear = Vec::new();
@@ -250,7 +250,7 @@ impl FactSheet {
         }
         if let Some((_, question, _)) = questions.next() {
             let say = "That's a lot of questions at once. Ask me the rest in your next message.";
-            clarified.push(question, ClarificationKind::GoAhead, say.to_owned());
+            clarified.push_unique_reply(question, ClarificationKind::GoAhead, say.to_owned());
         }
         clarified
     }
@@ -267,9 +267,9 @@ impl FactSheet {
             .find_remark_topic(clause.whole)
             .filter(|remark| match remark.role {
                 TopicRole::Hint | TopicRole::Time => true,
-                TopicRole::Courtesy => self.is_only_remark(clause.whole),
+                TopicRole::Courtesy => self.is_remark_with_filler(clause.whole),
                 _ => {
-                    self.is_only_remark(clause.whole) && !self.mentions_fact(clause.asking)
+                    self.is_remark_with_filler(clause.whole) && !self.mentions_fact(clause.asking)
                         || !topics.iter().any(|one| one.is_fact())
                             && !self.mentions_fact(clause.asking)
                 }
@@ -330,8 +330,8 @@ impl FactSheet {
                 .iter()
                 .map(|word| self.known.correct_typo(word))
                 .collect();
-            let is_answer =
-                !is_clarifying && grammar::only_opens_like_question(&words, text.ends_with('.'));
+            let is_answer = !is_clarifying
+                && grammar::is_statement_with_question_opener(&words, text.ends_with('.'));
             let asks = text.ends_with(['?', '？']) || grammar::is_question(&words) && !is_answer;
             CandidateSentence { text, words, asks }
         };
@@ -344,12 +344,12 @@ impl FactSheet {
                 asking: &one.words,
                 whole: &one.words,
             };
-            let is_fragment = grammar::is_fragment(&one.words);
+            let is_fragment = grammar::is_verbless_fragment(&one.words);
             // Without a final period, the words read as a question even if some are unfamiliar.
             let is_unfinished = !one.text.ends_with(['.', '!']);
             !one.text.ends_with(':')
-                && (is_fragment && self.is_only_topics(&one.words)
-                    || is_unfinished && grammar::is_choice(&one.words)
+                && (is_fragment && self.has_only_topics_and_filler(&one.words)
+                    || is_unfinished && grammar::is_verbless_choice(&one.words)
                     || is_unfinished
                         && is_fragment
                         && self
@@ -379,7 +379,7 @@ impl FactSheet {
     }
 
     /// Returns the offered topic that a message such as "2" or "the second one" picks.
-    fn picked_topic(
+    fn find_selected_topic(
         &'static self,
         text: &str,
         asked_in: &AskedIn<'_>,
@@ -436,7 +436,7 @@ impl Clarified {
             }
             _ => true,
         };
-        self.push(question, kind, say);
+        self.push_unique_reply(question, kind, say);
     }
 
     /// Offers the closest topics. If the message had several questions, the reply says that one of them was unclear.
@@ -460,10 +460,10 @@ impl Clarified {
         );
         self.waits = true;
         let offered = topics.iter().map(|topic| &topic.fact).collect();
-        self.push(question, ClarificationKind::Unsure(offered), say);
+        self.push_unique_reply(question, ClarificationKind::Unsure(offered), say);
     }
 
-    fn push(&mut self, question: &str, kind: ClarificationKind, say: String) {
+    fn push_unique_reply(&mut self, question: &str, kind: ClarificationKind, say: String) {
         if self.replies.iter().all(|reply| reply.say != say) {
             let question = question.to_owned();
             self.replies.push(Clarification {

@@ -22,7 +22,12 @@ pub(super) fn parse_synonyms<'t>(
     phrases: impl Iterator<Item = &'t str>,
     known: &mut KnownWords,
 ) -> Synonyms {
-    let stems = |phrase: &str| phrase.split('-').map(|word| known.add_word(word)).collect();
+    let stems = |phrase: &str| {
+        phrase
+            .split('-')
+            .map(|word| known.add_word_and_get_stem(word))
+            .collect()
+    };
     Arc::new(phrases.map(stems).collect())
 }
 

@@ -33,11 +33,11 @@ impl FactSheet {
                 .iter()
                 .any(|one| one.find_match(&stems).is_some())
         });
-        topic.filter(|_| self.is_unlisted(words))
+        topic.filter(|_| self.is_about_unlisted_topic(words))
     }
 
     /// Returns whether the words are a remark with little but filler around it.
-    pub(super) fn is_only_remark(&self, words: &[String]) -> bool {
+    pub(super) fn is_remark_with_filler(&self, words: &[String]) -> bool {
         /// A longer sentence says something, even if all of its words are common.
         const WORDS_MAX: usize = 18;
         let Some(topic) = self
@@ -66,14 +66,14 @@ impl FactSheet {
     }
 
     /// Returns whether a whole message consists of remarks.
-    pub(super) fn is_only_remarks(&self, text: &str) -> bool {
+    pub(super) fn is_remark_only_message(&self, text: &str) -> bool {
         /// The length of a sentence such as "Hmm, okay", which adds nothing to a remark.
         const FILLER_WORDS_MAX: usize = 3;
         let sentences = grammar::split_sentences(text)
             .into_iter()
             .map(words::split_words);
         let (remarks, others): (Vec<_>, Vec<_>) =
-            sentences.partition(|words| self.is_only_remark(words));
+            sentences.partition(|words| self.is_remark_with_filler(words));
         !remarks.is_empty()
             && others
                 .iter()

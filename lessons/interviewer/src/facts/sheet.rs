@@ -164,7 +164,9 @@ impl FactSheet {
                 .map(|text| TopicPattern::parse(text, &classes, &mut known))
                 .collect::<Result<_, _>>()?;
             let related = entry.related.split_whitespace();
-            let mut related = related.map(|word| known.add_word(word)).collect();
+            let mut related = related
+                .map(|word| known.add_word_and_get_stem(word))
+                .collect();
             // A scenario can add patterns to a shared topic.
             if let Some(topic) = topics.iter_mut().find(|topic| topic.fact.id == entry.id) {
                 topic.patterns.append(&mut patterns);

@@ -98,7 +98,7 @@ pub(super) struct KnownWords {
 
 impl KnownWords {
     /// Adds a word, and returns its stem.
-    pub(super) fn add_word(&mut self, word: &str) -> String {
+    pub(super) fn add_word_and_get_stem(&mut self, word: &str) -> String {
         self.spellings.insert(word.to_owned());
         self.allow_spelling(word)
     }

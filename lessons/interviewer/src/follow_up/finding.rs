@@ -30,7 +30,7 @@ impl BoardFinding {
         match self {
             Self::UnneededBox => describe_unneeded_box(text),
             Self::SinglePointOfFailure => {
-                let system = session.design()?.system_sections();
+                let system = session.design()?.surrounding_system_settings();
                 let (name, _) = OPTIONAL_BOXES.into_iter().find(|(section, _)| {
                     system.has_section(section)
                         && system.get(&format!("{section}.nodes")) == Some("1")

@@ -116,6 +116,6 @@ impl ChatAttempt {
             }
             _ => {}
         }
-        self.tries.after(outcome)
+        self.tries.decide_retry(outcome)
     }
 }

@@ -42,7 +42,7 @@ impl ModelEndpoint {
     /// # Errors
     /// Says what to correct. The message never repeats the URL, which may contain a secret.
     pub fn new(base: &str, model: &str) -> Result<Self, String> {
-        let (url, is_local) = completions_url(base)?;
+        let (url, is_local) = completions_url_and_is_local(base)?;
         let model =
             validate_model_name(&to_single_line(model)).map_err(|refusal| refusal.message)?;
         Ok(Self {
@@ -67,7 +67,7 @@ impl ModelEndpoint {
     /// Returns whether the base URL `base` names this endpoint.
     #[must_use]
     pub fn is_at(&self, base: &str) -> bool {
-        completions_url(base).is_ok_and(|(url, _)| url == self.url)
+        completions_url_and_is_local(base).is_ok_and(|(url, _)| url == self.url)
     }
 
     /// Returns whether the endpoint is reached over TLS and isn't on this computer.
@@ -101,7 +101,7 @@ impl ModelEndpoint {
 }
 
 /// Returns the URL for chat completions, and whether its host is this computer.
-fn completions_url(base: &str) -> Result<(String, bool), String> {
+fn completions_url_and_is_local(base: &str) -> Result<(String, bool), String> {
     let expected =
         || "the endpoint must be an http or https URL, such as http://localhost:11434/v1";
     let base = base.trim();
@@ -290,7 +290,7 @@ impl ChatOutcome {
     ) -> Self {
         let mut response = ChatResponse::default();
         response.push(body);
-        response.finish(code, retry_after, key)
+        response.into_outcome(code, retry_after, key)
     }
 }
 
@@ -315,7 +315,7 @@ pub enum ChatProgress {
 
 impl ChatTries {
     /// Decides whether to try again.
-    pub fn after(&mut self, outcome: ChatOutcome) -> ChatProgress {
+    pub fn decide_retry(&mut self, outcome: ChatOutcome) -> ChatProgress {
         let message = match outcome {
             ChatOutcome::Reply { text } => return ChatProgress::Done(Ok(text)),
             ChatOutcome::Status {
@@ -380,5 +380,13 @@ impl ChatOutcome {
     #[must_use]
     pub fn of(code: u16, retry_after: Option<&str>, body: &[u8], key: Option<&ApiKey>) -> Self {
         Self::from_response(code, retry_after, body, key)
+    }
+}
+
+impl ChatTries {
+    /// The old name of [`Self::decide_retry`].
+    #[deprecated(since = "0.2.0", note = "renamed to `decide_retry`")]
+    pub fn after(&mut self, outcome: ChatOutcome) -> ChatProgress {
+        self.decide_retry(outcome)
     }
 }

@@ -66,8 +66,8 @@ pub enum ModelTask {
 impl ModelTask {
     /// Returns the task that follows the candidate's last message. Call this before [`Session::advance`].
     #[must_use]
-    pub fn after_speech(session: &Session) -> Option<Self> {
-        if let Some(response) = session.pending_clarification() {
+    pub fn for_last_message(session: &Session) -> Option<Self> {
+        if let Some(response) = session.pending_clarification_replies() {
             let replies = response.replies.into_iter();
             let unclear = replies.filter(|one| matches!(one.kind, ClarificationKind::Unsure(_)));
             let questions: Vec<String> = unclear.map(|one| one.question).collect();
@@ -85,7 +85,8 @@ impl ModelTask {
             (latest.next(), latest.next()),
             (Some(Event::Said { text }), Some(Event::Asked { .. })) if !text.is_empty()
         );
-        (is_answer && session.takes_follow_up(last_entry_ms(session))).then_some(Self::FollowUp)
+        (is_answer && session.takes_follow_up(last_entry_time_ms(session)))
+            .then_some(Self::FollowUp)
     }
 
     /// Returns the task of scoring a dimension. Returns `None` if its phase isn't over, if an automatic check or a
@@ -93,7 +94,7 @@ impl ModelTask {
     #[must_use]
     pub fn scoring(session: &Session, id: &str) -> Option<Self> {
         let dimension = session.assessable_dimension(id).ok()?;
-        let source = score::for_dimension(session, dimension).source;
+        let source = score::score_dimension(session, dimension).source;
         let is_open = !matches!(source, Some(ScoreSource::Checked | ScoreSource::Model));
         let answers = session.transcript.answers();
         let has_spoken = answers
@@ -108,9 +109,9 @@ impl ModelTask {
     /// Fails if the candidate's answers are too long to send.
     pub fn request(&self, session: &Session) -> Result<ChatRequest, ModelFailure> {
         match self {
-            Self::Clarify(questions) => prompt::clarify_request(session, questions),
-            Self::FollowUp => prompt::follow_up_request(session),
-            Self::Score(dimension) => prompt::score_request(session, dimension),
+            Self::Clarify(questions) => prompt::build_clarification_request(session, questions),
+            Self::FollowUp => prompt::build_follow_up_request(session),
+            Self::Score(dimension) => prompt::build_scoring_request(session, dimension),
         }
     }
 
@@ -127,7 +128,7 @@ impl ModelTask {
         reply: Result<String, ModelFailure>,
     ) -> Result<(), ModelFailure> {
         let recorded = reply.and_then(|reply| match self {
-            Self::Clarify(_) => record_facts(session, model, &reply),
+            Self::Clarify(_) => reply_with_selected_facts(session, model, &reply),
             Self::FollowUp => record_question(session, model, &reply),
             Self::Score(dimension) => record_score(session, now_ms, model, dimension, &reply),
         });
@@ -171,7 +172,7 @@ fn is_evidence_for(phase: Phase, dimension: &Dimension) -> bool {
     own == phase || own == Phase::WrapUp
 }
 
-fn last_entry_ms(session: &Session) -> i64 {
+fn last_entry_time_ms(session: &Session) -> i64 {
     let last = session.transcript.entries.last();
     last.map_or(0, |entry| entry.at_ms)
 }
@@ -196,7 +197,11 @@ fn truncate(text: &str, chars_max: usize) -> String {
 }
 
 /// Replies with the fact sheet's own text for the facts that the model selected, so that it can't invent a number.
-fn record_facts(session: &mut Session, model: &str, reply: &str) -> Result<(), ModelFailure> {
+fn reply_with_selected_facts(
+    session: &mut Session,
+    model: &str,
+    reply: &str,
+) -> Result<(), ModelFailure> {
     #[derive(Deserialize)]
     struct SelectedFacts {
         facts: Vec<String>,
@@ -214,17 +219,17 @@ fn record_facts(session: &mut Session, model: &str, reply: &str) -> Result<(), M
     }
     // If the model finds no fact either, the scripted interviewer offers the closest topics.
     let Some(response) = session
-        .pending_clarification()
+        .pending_clarification_replies()
         .filter(|_| !selected.is_empty())
     else {
         return Ok(());
     };
-    let at_ms = last_entry_ms(session);
+    let at_ms = last_entry_time_ms(session);
     let replies = response.replies.into_iter();
     let clear = replies.filter(|one| !matches!(one.kind, ClarificationKind::Unsure(_)));
     let clear: Vec<String> = clear.map(|one| one.say).collect();
     for fact in selected.iter().filter(|fact| !clear.contains(&fact.say)) {
-        session.model_line(at_ms, model, &fact.say, false)?;
+        session.record_model_message(at_ms, model, &fact.say, false)?;
     }
     for say in clear {
         session.record_event(at_ms, Event::Told { say });
@@ -233,7 +238,7 @@ fn record_facts(session: &mut Session, model: &str, reply: &str) -> Result<(), M
 }
 
 /// Returns whether `text` asks the candidate for something, with a question or with a clause in the imperative.
-fn is_request(text: &str) -> bool {
+fn is_question_or_instruction(text: &str) -> bool {
     let has = |list: &str, word: &str| list.split(' ').any(|listed| listed == word);
     let is_imperative = |clause: &str| {
         let words: Vec<String> = clause
@@ -269,13 +274,13 @@ fn record_question(session: &mut Session, model: &str, reply: &str) -> Result<()
     if question.is_empty() || is_repeated {
         return Ok(());
     }
-    if !is_request(&question)
+    if !is_question_or_instruction(&question)
         || question.split(' ').count() < QUESTION_WORDS_MIN
         || question.chars().count() > QUESTION_CHARS_MAX
     {
         return Err(ModelFailure::unusable_reply("it wasn't one short question"));
     }
-    Ok(session.model_line(last_entry_ms(session), model, &question, true)?)
+    Ok(session.record_model_message(last_entry_time_ms(session), model, &question, true)?)
 }
 
 fn record_score(
@@ -308,5 +313,14 @@ fn record_score(
         quote: &quote,
         reason: &reason,
     };
-    Ok(session.model_score(now_ms, scored)?)
+    Ok(session.record_model_score(now_ms, scored)?)
+}
+
+impl ModelTask {
+    /// The old name of [`Self::for_last_message`].
+    #[deprecated(since = "0.2.0", note = "renamed to `for_last_message`")]
+    #[must_use]
+    pub fn after_speech(session: &Session) -> Option<Self> {
+        Self::for_last_message(session)
+    }
 }

@@ -66,7 +66,7 @@ pub(crate) fn handle_model_read(sent: &Value) -> Result<Value, InterviewRefusal>
     response.push(required_field::<String>(sent, "body", "text")?.as_bytes());
     Ok(match sent["partial"] == true {
         true => json!({ "preview": response.question_preview(key.as_ref()) }),
-        false => json!(response.finish(status, sent["retry_after"].as_str(), key.as_ref())),
+        false => json!(response.into_outcome(status, sent["retry_after"].as_str(), key.as_ref())),
     })
 }
 
@@ -87,7 +87,7 @@ pub(crate) fn handle_model_turn(
     let model = validate_model_name(&required_field::<String>(sent, "model", "text")?)?;
     let task = match optional_field::<String>(sent, "dimension", "text")? {
         Some(dimension) => ModelTask::scoring(session, &dimension),
-        None => ModelTask::after_speech(session),
+        None => ModelTask::for_last_message(session),
     };
     let Some(task) = task else {
         return Ok(ModelTurn::Over(json!({ "used": false })));

@@ -187,7 +187,7 @@ fn object_schema(properties: Value) -> Value {
     json!({ "type": "object", "properties": properties, "required": required, "additionalProperties": false })
 }
 
-pub(super) fn clarify_request(
+pub(super) fn build_clarification_request(
     session: &Session,
     questions: &[String],
 ) -> Result<ChatRequest, ModelFailure> {
@@ -216,7 +216,7 @@ pub(super) fn clarify_request(
     })
 }
 
-pub(super) fn follow_up_request(session: &Session) -> Result<ChatRequest, ModelFailure> {
+pub(super) fn build_follow_up_request(session: &Session) -> Result<ChatRequest, ModelFailure> {
     let phase = session.transcript.phase().unwrap_or(Phase::Requirements);
     let settled = session.revealed_key_requirement();
     let settled = settled.map(|settled| format!(" Agreed so far: {settled}"));
@@ -230,7 +230,7 @@ pub(super) fn follow_up_request(session: &Session) -> Result<ChatRequest, ModelF
              If there is nothing to probe, leave the question empty. {DATA_RULE}",
             describe_interview(session),
             settled.unwrap_or_default(),
-            phase.board()
+            phase.expected_whiteboard_summary()
         ),
         user: design_excerpt(session, DESIGN_BYTES_MAX)
             + &describe_results(session, 1)
@@ -242,7 +242,7 @@ pub(super) fn follow_up_request(session: &Session) -> Result<ChatRequest, ModelF
     })
 }
 
-pub(super) fn score_request(
+pub(super) fn build_scoring_request(
     session: &Session,
     dimension: &Dimension,
 ) -> Result<ChatRequest, ModelFailure> {
@@ -295,7 +295,7 @@ pub fn export(session: &Session) -> String {
                 session.can_reveal_answer(Phase::for_dimension(&dimension.id))
             )
         );
-        let score = score::for_dimension(session, dimension);
+        let score = score::score_dimension(session, dimension);
         if let (Some(ScoreSource::Checked), Some(mark)) = (score.source, score.score) {
             text += &format!("Checked score: {mark}. {}\n", score.summary);
         }

@@ -124,7 +124,7 @@ impl ChatResponse {
 
     /// Interprets the response to a request that was sent with `key`.
     #[must_use]
-    pub fn finish(
+    pub fn into_outcome(
         mut self,
         code: u16,
         retry_after: Option<&str>,

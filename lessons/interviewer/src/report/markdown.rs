@@ -83,7 +83,10 @@ pub fn markdown(session: &Session) -> String {
 /// Returns the table of requirements from the last run. Each failure links to its counterexample in the transcript.
 fn render_requirements(session: &Session) -> String {
     let runs = measure::runs(session);
-    let Some(run) = runs.last().filter(|_| session.checks_requirements()) else {
+    let Some(run) = runs
+        .last()
+        .filter(|_| session.should_check_all_requirements())
+    else {
         return String::new();
     };
     let mut table = "\n## Requirements\n\n| Requirement | Result |\n|---|---|\n".to_owned();
@@ -179,7 +182,7 @@ fn render_transcript(session: &Session) -> String {
 fn render_run(session: &Session, number: usize, run: &RecordedRun<'_>) -> String {
     let (mut text, mut failures) = (String::new(), 0);
     for claim in run.claims {
-        let outcome = session.outcome_word(claim);
+        let outcome = session.claim_outcome_label(claim);
         text += &format!(
             "- **{outcome}**: {}. {}",
             escape_inline(&claim.claim),
@@ -189,9 +192,9 @@ fn render_run(session: &Session, number: usize, run: &RecordedRun<'_>) -> String
             text += &format!(" Possible fix: {}", escape_inline(cure));
         }
         text += "\n";
-        if claim.is_refuted() && session.checks_requirements() {
+        if claim.is_refuted() && session.should_check_all_requirements() {
             failures += 1;
-            let command = if run.is_load_run(claim) {
+            let command = if run.is_load_model_outcome(claim) {
                 "design"
             } else {
                 "run"

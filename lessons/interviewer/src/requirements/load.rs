@@ -65,7 +65,7 @@ pub(super) fn throughput_sentence(scenario: &Scenario, target: LoadTarget) -> St
 
 /// Describes the machine that the checks run and price unless a design names another.
 pub(super) fn hardware_sentence(scenario: &Scenario) -> String {
-    let inputs = load::scenario_load(scenario);
+    let inputs = load::scenario_workload(scenario);
     let machine = crate::cost::assumed_hardware(&inputs);
     let memory = format_quantity(machine.memory_bytes, "B");
     let (storage, space) = match machine.role {
@@ -141,7 +141,11 @@ impl LoadCase {
         }
     }
 
-    fn apply(self, system: &mut SystemDesign, target: LoadTarget) -> Result<(), DesignError> {
+    fn configure_workload(
+        self,
+        system: &mut SystemDesign,
+        target: LoadTarget,
+    ) -> Result<(), DesignError> {
         system.set("workload.rate", &format!("{:.0}", target.rate.max(1.0)))?;
         system.set("workload.duration", self.id_title_and_duration().2)?;
         match self {
@@ -182,9 +186,9 @@ fn run_load_case(
     let run = design
         .system_at_scenario_load(catalog)
         .and_then(|mut system| {
-            case.apply(&mut system, target)?;
+            case.configure_workload(&mut system, target)?;
             if let Some(operation) = operation {
-                design.apply_operation_level(&mut system, operation, target.rate)?;
+                design.apply_operation_consistency(&mut system, operation, target.rate)?;
             }
             if matches!(case, LoadCase::ZoneDown | LoadCase::RegionDown) {
                 design.apply_minimum_replicas(&mut system)?;
@@ -200,7 +204,7 @@ fn run_load_case(
         }
     };
     let ((passes, why), (id, title, _)) = (judge(&result), case.id_title_and_duration());
-    if let Some(reason) = design.free_form_reason().filter(|_| passes) {
+    if let Some(reason) = design.free_form_untested_reason().filter(|_| passes) {
         return ClaimFinding::untested(format!("{reason} {why}"));
     }
     let example = ExampleRun {
@@ -228,7 +232,7 @@ fn run_load_case(
 
 /// Withdraws a pass if it relies on an even spread of keys that the design doesn't have.
 fn require_even_placement(design: &Design, finding: ClaimFinding) -> ClaimFinding {
-    match design.uneven_placement_reason() {
+    match design.uneven_placement_untested_reason() {
         Some(reason) if finding.status == ClaimStatus::Held => ClaimFinding::untested(reason),
         _ => finding,
     }
@@ -250,7 +254,7 @@ pub(super) fn test_throughput(design: &Design, target: LoadTarget, case: LoadCas
         let passes = has_recovered
             && !result.boxes.iter().any(is_overloaded)
             && !(is_full && case == LoadCase::Peak);
-        let fill_max = load::scenario_load(design.scenario).disk_fill;
+        let fill_max = load::scenario_workload(design.scenario).disk_fill;
         if passes && case == LoadCase::Peak && result.mean_fill > fill_max + FILL_ROUNDING_MAX {
             let [fill, fill_max] = [result.mean_fill, fill_max].map(|it| 100.0 * it);
             let why = format!(

@@ -34,7 +34,7 @@ pub struct RequirementCheck {
     name: String,
     topic: String,
     pub(crate) test: RequirementTest,
-    terms: twists::Terms,
+    terms: twists::RequirementTargets,
 }
 
 #[derive(Clone, Debug)]
@@ -53,7 +53,7 @@ impl Requirements {
     #[must_use]
     pub fn new(scenario: &Scenario, twists: usize) -> Self {
         let file = &scenario.requirements;
-        let mut terms = twists::Terms::new(scenario);
+        let mut terms = twists::RequirementTargets::new(scenario);
         file.twist
             .iter()
             .take(twists)
@@ -134,7 +134,7 @@ impl RequirementCheck {
 
     /// Returns the id of the requirement that the check belongs to, such as `durability`.
     #[must_use]
-    pub fn topic(&self) -> &str {
+    pub fn requirement_id(&self) -> &str {
         &self.topic
     }
 
@@ -157,7 +157,7 @@ impl RequirementCheck {
                 // The search fails a region only in a design that has several.
                 let needs_regions = self.terms.survives_region && *scope == FaultScope::Always;
                 needs_regions
-                    .then(|| trial::destroy_only_region(design, claim))
+                    .then(|| trial::test_loss_of_only_region(design, claim))
                     .flatten()
                     .unwrap_or_else(|| trial::search_in_scope(design, claim, *scope, progress))
             }
@@ -198,7 +198,7 @@ impl RequirementCheck {
 
 /// Returns each requirement's placeholder in a fact sheet, such as `{durability}`, with the sentence that replaces it.
 pub(crate) fn placeholder_sentences(scenario: &Scenario) -> Vec<(String, String)> {
-    let terms = twists::Terms::new(scenario);
+    let terms = twists::RequirementTargets::new(scenario);
     let budget = match terms.budget {
         Some(dollars) => format!(
             "The budget for machines and traffic is {} per month.",

@@ -7,7 +7,7 @@ use serde::Deserialize;
 
 use super::file::format_spoken_duration;
 use super::load::{LoadCase, LoadTarget, format_dollars, format_request_rate};
-use crate::design::{Design, ServiceClaim, scenario_load};
+use crate::design::{Design, ServiceClaim, scenario_workload};
 use crate::scenario::Scenario;
 use crate::trial::FaultScope;
 
@@ -50,16 +50,16 @@ pub struct RequirementTwist {
 
 /// The figures that twists can change.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Terms {
+pub(super) struct RequirementTargets {
     pub(super) target: LoadTarget,
     pub(super) budget: Option<f64>,
     pub(super) extra_latency: Duration,
     pub(super) survives_region: bool,
 }
 
-impl Terms {
+impl RequirementTargets {
     pub(super) fn new(scenario: &Scenario) -> Self {
-        let (file, load) = (&scenario.requirements, scenario_load(scenario));
+        let (file, load) = (&scenario.requirements, scenario_workload(scenario));
         let peak = load.users * load.requests_a_day * load.peak / 86_400.0;
         Self {
             target: LoadTarget {
@@ -98,7 +98,7 @@ impl Terms {
 }
 
 impl RequirementTwist {
-    pub(super) fn apply(&self, terms: &mut Terms) {
+    pub(super) fn apply(&self, terms: &mut RequirementTargets) {
         match self.change {
             TwistChange::TenTimesTheLoad => terms.target.rate *= LOAD_FACTOR,
             TwistChange::LoseARegion => {
@@ -134,7 +134,7 @@ impl RequirementTwist {
 
 /// Returns a scenario's twists in order, each with the words in which the interviewer announces it.
 pub fn scenario_twists(scenario: &Scenario) -> impl Iterator<Item = (String, &RequirementTwist)> {
-    let mut terms = Terms::new(scenario);
+    let mut terms = RequirementTargets::new(scenario);
     scenario.requirements.twist.iter().map(move |twist| {
         twist.apply(&mut terms);
         let budget = terms.budget.map_or_else(String::new, format_dollars);

@@ -24,7 +24,7 @@ fn last_run_of_each_round(session: &Session) -> Vec<RecordedRun<'_>> {
 
 /// Returns how many requirements held in a run, and how many there are.
 fn count_met_requirements(session: &Session, run: &RecordedRun<'_>) -> (usize, usize) {
-    let held: Vec<bool> = match session.checks_requirements() {
+    let held: Vec<bool> = match session.should_check_all_requirements() {
         true => measure::requirement_outcomes(session, run)
             .iter()
             .map(|it| it.held)
@@ -116,7 +116,7 @@ pub(super) fn score_failure_handling(
     } else {
         3
     };
-    let mut summary = match session.checks_requirements() {
+    let mut summary = match session.should_check_all_requirements() {
         true => format!("Requirements that held: {held} of {required}."),
         false => format!("Required claims that held in the last run: {held} of {required}."),
     };
@@ -144,7 +144,7 @@ fn describe_run_outcomes(session: &Session, run: &RecordedRun<'_>) -> Vec<ScoreE
             (true, false) => "Your claim",
         };
         let outcome = match claim.held || claim.is_refuted() {
-            true => session.outcome_word(claim),
+            true => session.claim_outcome_label(claim),
             false => "couldn't be tested",
         };
         evidence.push(ScoreEvidence {

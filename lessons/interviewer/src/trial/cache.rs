@@ -50,7 +50,7 @@ const RACES: [(CacheRace, &str); 3] = [
 /// Returns whether the design has a cache that serves its reads. An item that is spread over several keys is read with a
 /// scan, which the cache doesn't serve.
 fn is_cached(design: &Design) -> bool {
-    design.system_sections().has_section("cache") && !design.splits_item_across_keys()
+    design.surrounding_system_settings().has_section("cache") && !design.splits_item_across_keys()
 }
 
 /// Returns the freshness guarantee that a claim needs from the cache. A deleted item comes back if any cached read can
@@ -70,7 +70,7 @@ fn required_freshness(design: &Design, claim: &Claim) -> Option<Claim> {
 
 /// Runs each race once. Returns no results if the design has no cache, or the races don't apply to the claim.
 pub(super) fn run_cache_races(design: &Design, claim: &Claim) -> Vec<RunResult> {
-    let (system, scenario) = (design.system_sections(), design.scenario);
+    let (system, scenario) = (design.surrounding_system_settings(), design.scenario);
     let Some(Claim::Shows {
         read,
         write,
@@ -101,7 +101,7 @@ pub(super) fn run_late_fills(design: &Design, claim: &Claim) -> Vec<RunResult> {
     let (Claim::Ends(within), true) = (claim, is_cached(design)) else {
         return Vec::new();
     };
-    let system = design.system_sections();
+    let system = design.surrounding_system_settings();
     let needs = RunNeeds {
         wait: *within,
         ..RunNeeds::default()
@@ -141,11 +141,11 @@ pub(super) fn preserves_claim(design: &Design, claim: &Claim) -> bool {
 /// A write removes the entry and revokes every lease before it's acknowledged, so a later hit comes from a store read
 /// that began after the write. That doesn't preserve bounded staleness, because a stale fill can outlive the bound.
 fn preserves_freshness(design: &Design, claim: &Claim) -> bool {
-    let system = design.system_sections();
+    let system = design.surrounding_system_settings();
     let is = |name, value| system.get(name) == Some(value);
     let follows_writes = match is("cache.policy", "through") {
         // Without one order of writes, the cached value can hide a sibling.
-        true => design.architecture().has_leaders() || design.is_agreed(),
+        true => design.architecture().has_leaders() || design.uses_leaderless_consensus(),
         false => is("cache.invalidate", "on"),
     };
     // All reads share the cache, so a read at a weaker level could fill it with a stale value.
@@ -217,7 +217,7 @@ fn run_late_fill(
     let mut get = String::new();
     // One client's replica may have a slower clock, so each client gets an empty cache to fill.
     for side in Client::BOTH {
-        get = format!("{} cached=yes", fixture.read_request_line(read, side));
+        get = format!("{} cached=yes", fixture.build_client_read_line(read, side));
         fixture.play.run_action(&cache_script_line(system))?;
         if !is_gone(&fixture.play.run_request(&get)?) {
             break;
@@ -269,7 +269,7 @@ fn run_cache_race(
     let is_slow = race != CacheRace::FillThenWrite;
     let mut get = format!(
         "{} cached=yes",
-        fixture.read_request_line(read, Client::Far)
+        fixture.build_client_read_line(read, Client::Far)
     );
     let mut old = String::new();
     if is_slow {
@@ -346,7 +346,7 @@ fn run_cache_race(
     Ok(RunOutput::Tested(format!(
         "The {} from client {} was acknowledged, but client {} then reads '{seen}' through the cache.{cause}",
         write.name,
-        fixture.name(Client::Near),
-        fixture.name(Client::Far),
+        fixture.client_name(Client::Near),
+        fixture.client_name(Client::Far),
     )))
 }

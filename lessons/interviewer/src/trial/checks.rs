@@ -131,9 +131,9 @@ pub(super) fn covered_faults(design: &Design, claim: &Claim) -> Vec<&'static Int
         // A store that acknowledges from memory doesn't wait for its disk.
         _ if fault.script_contains(" slow=") && design.setting("durability") == "memory" => false,
         Claim::MinorityRefuses(_) => fault.partitions_network(),
-        Claim::EvenLoad(_) | Claim::FewVersions(..) => fault.is_quiet(),
+        Claim::EvenLoad(_) | Claim::FewVersions(..) => fault.is_fault_free(),
         // A long fault is simulated with slow heartbeats, which would make followers look staler than they are.
-        Claim::Shows { .. } => !(has_leaders && fault.is_long()),
+        Claim::Shows { .. } => !(has_leaders && fault.is_long_running()),
         _ => true,
     };
     faults.filter(covers).collect()
@@ -290,14 +290,14 @@ impl DesignFixture<'_> {
                 .operation(name)
                 .expect("a claim must name an operation that its scenario defines")
         };
-        let has_skew = !self.fault.clock_skew().is_zero();
+        let has_skew = !self.fault.total_clock_skew().is_zero();
         let tests_loss = self.run_spec.seed % 4 == 2
             && fault::parse_duration(self.design.setting("ttl"))
                 .is_none_or(|ttl| ttl >= LOSS_TTL_MIN);
         match claim {
             Claim::Kept(write) => match operation(write) {
                 write if write.kind == OperationKind::Delete => self.check_stays_deleted(),
-                write if self.has_lone_writer() => self.check_write_survives(write),
+                write if self.has_single_writer() => self.check_write_survives(write),
                 write if write.kind == OperationKind::Put => self.check_last_write_survives(write),
                 write => self.check_all_writes_survive(write),
             },
@@ -320,10 +320,10 @@ impl DesignFixture<'_> {
                     self.check_last_write_survives(operation(write))
                 }
                 OperationKind::Delete if tests_loss && has_skew => {
-                    self.delete_beats_fast_clock(operation(write))
+                    self.check_delete_with_clock_skew(operation(write))
                 }
                 OperationKind::Add | OperationKind::Count
-                    if tests_loss && self.fault.is_quiet() =>
+                    if tests_loss && self.fault.is_fault_free() =>
                 {
                     self.check_all_writes_survive(operation(write))
                 }

@@ -5,7 +5,7 @@ use kvorum::script::ScriptError;
 
 use super::answer::{ReadAnswer, is_success, store_was_available};
 use super::fixture::{Client, DesignFixture, MergeStyle, key_for_value, key_prefix};
-use super::setup::default_level_operation;
+use super::setup::operation_for_default_consistency;
 use crate::design::DesignArchitecture;
 use crate::scenario::{ClientOperation, OperationKind};
 
@@ -27,9 +27,10 @@ impl DesignFixture<'_> {
         match kind {
             OperationKind::Read => false,
             OperationKind::Put => {
-                self.merge_policy() == MergeStyle::Versions || self.design.is_agreed()
+                self.merge_policy() == MergeStyle::Versions
+                    || self.design.uses_leaderless_consensus()
             }
-            OperationKind::Add | OperationKind::Delete if self.is_split() => false,
+            OperationKind::Add | OperationKind::Delete if self.is_item_split_across_keys() => false,
             OperationKind::Delete
                 if self
                     .scenario()
@@ -63,7 +64,7 @@ impl DesignFixture<'_> {
         let (key, via, name) = (
             key_for_value(self.design, word),
             self.via_clause(side),
-            self.name(side),
+            self.client_name(side),
         );
         let line = format!("get {key}{via} as ${name}");
         let printed = match want == WantedAnswer::Success && !self.can_write_without_read(kind) {
@@ -82,7 +83,7 @@ impl DesignFixture<'_> {
 
     /// Builds the script line for an operation. If the earlier read makes the client give up, returns the error that
     /// the client sees.
-    fn request_line(
+    fn build_request_line(
         &self,
         operation: &ClientOperation,
         word: &str,
@@ -93,12 +94,12 @@ impl DesignFixture<'_> {
         let (key, via, name) = (
             key_for_value(self.design, word),
             self.via_clause(side),
-            self.name(side),
+            self.client_name(side),
         );
         let mut known = match store {
             MergeStyle::Agreed if seen.is_some() => format!(" if=version:${name}"),
             // Without a leader, a write to a register has to state a condition.
-            MergeStyle::Agreed if self.design.is_agreed() => " if=any".to_owned(),
+            MergeStyle::Agreed if self.design.uses_leaderless_consensus() => " if=any".to_owned(),
             MergeStyle::Versions | MergeStyle::Latest if seen.is_some() => {
                 format!(" context=${name}")
             }
@@ -115,7 +116,7 @@ impl DesignFixture<'_> {
         }
         let there = seen.map(ReadAnswer::distinct_items).unwrap_or_default();
         let request = match (kind, store) {
-            (OperationKind::Read, _) => return Ok(self.read_request_line(operation, side)),
+            (OperationKind::Read, _) => return Ok(self.build_client_read_line(operation, side)),
             (OperationKind::Add, MergeStyle::Items) => format!("add {key} {word}"),
             (OperationKind::Add, MergeStyle::Fields) => format!("set {key} {word}:1"),
             (OperationKind::Delete, MergeStyle::Items) => format!("remove {key} {word}"),
@@ -159,19 +160,23 @@ impl DesignFixture<'_> {
         let token = token.filter(|_| !is_lease).unwrap_or_default();
         let level = match is_lease {
             true => String::new(),
-            false => self.level_option(operation),
+            false => self.consistency_level_option(operation),
         };
         Ok(format!("{request}{via}{level}{token}"))
     }
 
     /// Builds the script line for a read at the operation's consistency level.
-    pub(super) fn read_request_line(&self, operation: &ClientOperation, side: Client) -> String {
-        let level = self.level_option(operation);
-        self.read_line(&format!("{}{level}", self.via_clause(side)))
+    pub(super) fn build_client_read_line(
+        &self,
+        operation: &ClientOperation,
+        side: Client,
+    ) -> String {
+        let level = self.consistency_level_option(operation);
+        self.build_get_or_scan_line(&format!("{}{level}", self.via_clause(side)))
     }
 
-    pub(super) fn read_line(&self, rest: &str) -> String {
-        match self.is_split() {
+    pub(super) fn build_get_or_scan_line(&self, rest: &str) -> String {
+        match self.is_item_split_across_keys() {
             true => format!("scan prefix={}{rest}", key_prefix(self.design)),
             false => format!("get {}{rest}", self.scenario().data.key),
         }
@@ -179,23 +184,25 @@ impl DesignFixture<'_> {
 
     /// Returns the `read=` or `write=` option for an operation, or an empty string if it uses the cluster's default
     /// consistency level.
-    fn level_option(&self, operation: &ClientOperation) -> String {
+    fn consistency_level_option(&self, operation: &ClientOperation) -> String {
         let design = self.design;
         let level = design.level(&operation.name);
         let is_read = operation.kind == OperationKind::Read;
-        let usual = match design.is_agreed() {
+        let usual = match design.uses_leaderless_consensus() {
             true => "serial",
-            false => {
-                default_level_operation(design, is_read).map_or(level, |it| design.level(&it.name))
-            }
+            false => operation_for_default_consistency(design, is_read)
+                .map_or(level, |it| design.level(&it.name)),
         };
         match (design.architecture(), is_read) {
             (DesignArchitecture::Leaderless, true) if level != usual => format!(" read={level}"),
             (DesignArchitecture::Leaderless, false) if level != usual => format!(" write={level}"),
             (DesignArchitecture::Leaderless, _) => String::new(),
-            (_, true) if design.reads_one_replica(operation) => " read=one".to_owned(),
+            (_, true) if design.can_read_any_replica(operation) => " read=one".to_owned(),
             (DesignArchitecture::Primary, false) if level != usual => {
-                format!(" wait={}", design.replicas_needed(operation) - 1)
+                format!(
+                    " wait={}",
+                    design.replicas_needed_for_operation(operation) - 1
+                )
             }
             _ => String::new(),
         }
@@ -231,7 +238,7 @@ impl DesignFixture<'_> {
         side: Client,
         want: WantedAnswer,
     ) -> Result<String, ScriptError> {
-        match self.request_line(operation, word, side, seen) {
+        match self.build_request_line(operation, word, side, seen) {
             Ok(line) => self.send_request(&line, |fixture, line| {
                 fixture.send_expecting(operation.kind, line, want)
             }),
@@ -247,7 +254,7 @@ impl DesignFixture<'_> {
         finish: impl FnOnce(&mut Self, &str) -> Result<String, ScriptError>,
     ) -> Result<String, ScriptError> {
         if self.is_fault_due_in_flight() {
-            let unsent = self.play.start("first", request)?;
+            let unsent = self.play.start_request("first", request)?;
             self.inject_fault_in_flight()?;
             return unsent.map_or_else(|| finish(self, "wait first"), Ok);
         }
@@ -306,11 +313,12 @@ impl DesignFixture<'_> {
         }
         let mut told = [String::new(), String::new()];
         for (side, seen) in &lines {
-            match self.request_line(operation, self.client_value(*side), *side, seen.as_ref()) {
+            match self.build_request_line(operation, self.client_value(*side), *side, seen.as_ref())
+            {
                 Ok(line) => {
                     told[*side as usize] = self
                         .play
-                        .start(self.name(*side), &line)?
+                        .start_request(self.client_name(*side), &line)?
                         .unwrap_or_default()
                 }
                 Err(refused) => told[*side as usize] = refused,
@@ -319,7 +327,7 @@ impl DesignFixture<'_> {
         self.inject_fault_in_flight()?;
         for side in sides {
             if told[side as usize].is_empty() {
-                let line = format!("wait {}", self.name(side));
+                let line = format!("wait {}", self.client_name(side));
                 let first_won = side == Client::Far && is_success(&told[0]);
                 told[side as usize] = match (first_won, second) {
                     (true, WantedAnswer::Conflict) => {
@@ -345,10 +353,10 @@ impl DesignFixture<'_> {
             MergeStyle::Agreed => "",
             _ => " read=all",
         };
-        let line = self.read_line(&format!(
+        let line = self.build_get_or_scan_line(&format!(
             " via {}{level}{}",
             self.contact_node(Client::Near),
-            self.own_timeout_option()
+            self.timeout_override_option()
         ));
         let holds = |told: &str| holds(&ReadAnswer(told.to_owned()));
         let mut printed = self
@@ -371,7 +379,7 @@ impl DesignFixture<'_> {
         right: &str,
         holds: impl FnOnce(&ReadAnswer) -> bool,
     ) -> Result<ReadAnswer, ScriptError> {
-        let line = self.read_request_line(operation, side);
+        let line = self.build_client_read_line(operation, side);
         let printed = self
             .play
             .assert_response(&line, right, |told| holds(&ReadAnswer(told.to_owned())))?;

@@ -9,7 +9,7 @@ use super::answer::{ReadAnswer, is_success};
 use super::checks::RunOutput;
 use super::client::WantedAnswer;
 use super::fixture::{Client, DesignFixture};
-use super::run_spec::{ClientSpot, FaultTiming};
+use super::run_spec::{ContactNodeChoice, FaultTiming};
 use crate::fault::parse_duration;
 use crate::scenario::{ClientOperation, OperationKind};
 
@@ -21,10 +21,10 @@ const OUTLIVED: &str = "A write was acknowledged, but it is gone, because its TT
 impl DesignFixture<'_> {
     /// Returns whether only one client should write in this run. The faulty node may acknowledge a write at the last
     /// moment and then lose it, and a second write would hide that loss.
-    pub(super) fn has_lone_writer(&self) -> bool {
+    pub(super) fn has_single_writer(&self) -> bool {
         let timing = self.run_spec.timing;
         matches!(timing, FaultTiming::AtOnce | FaultTiming::AfterAnswer)
-            && self.run_spec.spots[0] == ClientSpot::Victim
+            && self.run_spec.spots[0] == ContactNodeChoice::Victim
     }
 
     /// Has one client write, then checks that the write survived the fault if it was acknowledged.
@@ -36,7 +36,7 @@ impl DesignFixture<'_> {
         let begun = self.cluster().now();
         let told = self.run_operation(write, Client::Near, WantedAnswer::Any)?;
         let done = is_success(&told).then_some(Client::Near);
-        self.find_writes(write, done.as_slice(), begun)
+        self.end_fault_and_check_writes(write, done.as_slice(), begun)
     }
 
     /// Has both clients write concurrently, then checks that every acknowledged write survived the fault.
@@ -49,11 +49,11 @@ impl DesignFixture<'_> {
         let told = self.run_concurrently(write, WantedAnswer::Any)?;
         let mut done = Client::BOTH.to_vec();
         done.retain(|side| is_success(&told[*side as usize]));
-        self.find_writes(write, &done, begun)
+        self.end_fault_and_check_writes(write, &done, begun)
     }
 
     /// Ends the fault, and checks that a read returns the writes of the clients in `done`.
-    fn find_writes(
+    fn end_fault_and_check_writes(
         &mut self,
         write: &ClientOperation,
         done: &[Client],
@@ -202,8 +202,8 @@ impl DesignFixture<'_> {
                     return Ok(RunOutput::Tested(format!(
                         "The {} from client {} was acknowledged, but client {} then reads '{}'.",
                         write.name,
-                        self.name(writer),
-                        self.name(reader),
+                        self.client_name(writer),
+                        self.client_name(reader),
                         seen.0
                     )));
                 }
@@ -231,8 +231,8 @@ impl DesignFixture<'_> {
             .operation_of_kind(OperationKind::Delete)
             .expect("a scenario with a deletion claim must define a delete operation");
         let first = known.data.first.as_str();
-        if !self.fault.clock_skew().is_zero() && self.run_spec.seed.is_multiple_of(2) {
-            return self.delete_beats_fast_clock(delete);
+        if !self.fault.total_clock_skew().is_zero() && self.run_spec.seed.is_multiple_of(2) {
+            return self.check_delete_with_clock_skew(delete);
         }
         self.write_initial_value()?;
         // The other client adds an item to what it has read. In half of the runs, it reads before the delete.
@@ -275,7 +275,7 @@ impl DesignFixture<'_> {
     }
 
     /// Writes an item through the node with the fast clock, deletes it through another, and checks that it's gone.
-    pub(super) fn delete_beats_fast_clock(
+    pub(super) fn check_delete_with_clock_skew(
         &mut self,
         delete: &ClientOperation,
     ) -> Result<RunOutput, ScriptError> {
@@ -325,7 +325,11 @@ impl DesignFixture<'_> {
             let gone = |seen: &ReadAnswer| seen.distinct_items().is_empty();
             let seen = self.read_and_assert(read, side, "(nothing)", gone)?;
             if !gone(&seen) {
-                let why = format!("Client {} still reads '{}'.", self.name(side), seen.0);
+                let why = format!(
+                    "Client {} still reads '{}'.",
+                    self.client_name(side),
+                    seen.0
+                );
                 return Ok(RunOutput::Tested(why));
             }
             if !seen.is_refused() {
@@ -340,7 +344,7 @@ impl DesignFixture<'_> {
     pub(super) fn written_value(&self, write: &ClientOperation, side: Client) -> &'static str {
         match write.kind {
             OperationKind::Delete => &self.scenario().data.first,
-            OperationKind::Take => self.name(side),
+            OperationKind::Take => self.client_name(side),
             _ => self.client_value(side),
         }
     }
@@ -354,8 +358,9 @@ impl DesignFixture<'_> {
         let lease = self.scenario().data.lease.as_deref();
         let lease = lease.filter(|_| self.is_lease(write));
         let ttl = parse_duration(lease.unwrap_or(self.design.setting("ttl")));
-        let age =
-            self.cluster().now().since(begun) + self.fault.clock_skew() + self.read_time_max();
+        let age = self.cluster().now().since(begun)
+            + self.fault.total_clock_skew()
+            + self.read_time_max();
         write.kind != OperationKind::Delete && ttl.is_some_and(|ttl| age >= ttl)
     }
 }

@@ -93,7 +93,10 @@ pub fn find_cure(
 }
 
 /// Returns the change to a service's own setting with which `claim` holds, if there is one.
-pub(super) fn find_service_setting(design: &Design, claim: ServiceClaim) -> Option<VerifiedCure> {
+pub(super) fn find_service_setting_fix(
+    design: &Design,
+    claim: ServiceClaim,
+) -> Option<VerifiedCure> {
     let cured = design.with_service_for_claim(claim).or_else(|| {
         design
             .with_setting("architecture", "raft")?
@@ -101,7 +104,7 @@ pub(super) fn find_service_setting(design: &Design, claim: ServiceClaim) -> Opti
     })?;
     let finding = search_service_claim(&cured, claim, &mut |_| {});
     (finding.status == ClaimStatus::Held)
-        .then(|| describe(design, [&cured, &cured], finding.runs, None))
+        .then(|| build_verified_fix(design, [&cured, &cured], finding.runs, None))
 }
 
 impl<'a> FixSearch<'a> {
@@ -151,7 +154,7 @@ impl<'a> FixSearch<'a> {
     }
 
     /// Adds a claim that a cure should preserve. Call this before searching for any cure.
-    pub(super) fn keep_service_claim(&mut self, claim: ServiceClaim) {
+    pub(super) fn add_service_claim_to_preserve(&mut self, claim: ServiceClaim) {
         self.add_goal(FixGoal::for_service_claim(claim));
         self.kept = self.goals.len();
     }
@@ -201,7 +204,7 @@ impl<'a> FixSearch<'a> {
                         .test_variant(&cured, &[target], progress)
                         .unwrap_or_default();
                     let essential = self.minimize_fix(cured.clone(), &[target], progress);
-                    return Some(describe(
+                    return Some(build_verified_fix(
                         self.design,
                         [&essential, &cured],
                         runs,
@@ -218,7 +221,7 @@ impl<'a> FixSearch<'a> {
         variants.iter().find_map(|variant| {
             let runs = self.test_variant(variant, &[target], progress).ok()?;
             let broken = self.test_variant(variant, &met, progress).err()?;
-            Some(describe(
+            Some(build_verified_fix(
                 self.design,
                 [variant, variant],
                 runs,
@@ -378,7 +381,7 @@ impl<'a> FixSearch<'a> {
 }
 
 /// Lists changes as a phrase, which is empty if none of them needs to be mentioned.
-fn list_changes<'a>(changes: impl Iterator<Item = &'a SettingEdit>) -> String {
+fn format_change_list<'a>(changes: impl Iterator<Item = &'a SettingEdit>) -> String {
     let mut lines = Vec::new();
     for change in changes {
         let name = change.key.trim_start_matches("levels.");
@@ -397,7 +400,7 @@ fn list_changes<'a>(changes: impl Iterator<Item = &'a SettingEdit>) -> String {
 }
 
 /// Describes a cure. `essential` has only the changes that the claim needs, and `cured` has all of them.
-fn describe(
+fn build_verified_fix(
     design: &Design,
     [essential, cured]: [&Design; 2],
     runs: u32,
@@ -407,8 +410,8 @@ fn describe(
         design.edits_to_match(essential),
         design.edits_to_match(cured),
     );
-    let listed = list_changes(needed.iter());
-    let others = list_changes(changes.iter().filter(|it| !needed.contains(it)));
+    let listed = format_change_list(needed.iter());
+    let others = format_change_list(changes.iter().filter(|it| !needed.contains(it)));
     let mut text = match breaks {
         None => format!("The claim passes with {listed}."),
         Some(FixGoal {

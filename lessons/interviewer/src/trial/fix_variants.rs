@@ -50,16 +50,17 @@ pub(super) fn candidate_fixes(design: &Design, claim: Option<&Claim>) -> Vec<Des
             (_, OperationKind::Read) => &["leader", "replica"],
             _ => &["1", "quorum", "all"],
         };
-        let changed = |level: &&str| design.with_level(&operation.name, level);
+        let changed = |level: &&str| design.with_consistency_level(&operation.name, level);
         variants.extend(levels.iter().map(changed));
     }
     let mut operations = scenario.operations.iter();
-    variants
-        .push(operations.try_fold(design.clone(), |all, it| all.with_level(&it.name, "quorum")));
+    variants.push(operations.try_fold(design.clone(), |all, it| {
+        all.with_consistency_level(&it.name, "quorum")
+    }));
     if !design.architecture().has_leaders() {
         let sloppy = scenario
             .first_write_operation()
-            .and_then(|write| design.with_level(&write.name, "quorum"));
+            .and_then(|write| design.with_consistency_level(&write.name, "quorum"));
         variants.push(sloppy.and_then(|it| it.with_setting("sloppy", "on")));
         let policies = compatible_conflict_policies(scenario).iter();
         variants.extend(policies.map(|policy| design.with_setting("conflict", policy)));
@@ -101,6 +102,8 @@ pub(super) fn candidate_fixes(design: &Design, claim: Option<&Claim>) -> Vec<Des
     let variants = variants.into_iter().flatten().chain(models);
     let mut variants: Vec<Design> = variants.filter(is_new).collect();
     // A Paxos round for every request fixes almost anything, but it's rarely the answer that an interviewer wants.
-    variants.sort_by_key(|variant| variant.is_agreed() && !design.is_agreed());
+    variants.sort_by_key(|variant| {
+        variant.uses_leaderless_consensus() && !design.uses_leaderless_consensus()
+    });
     variants
 }

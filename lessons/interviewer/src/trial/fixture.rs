@@ -11,7 +11,7 @@ use super::injection::Injection;
 use super::roles::NodeRoles;
 use super::run_spec::RunSpec;
 use super::setup::{RunNeeds, RunSetup};
-use super::written_script::WrittenScript;
+use super::written_script::ScriptRecorder;
 use crate::design::{Design, DesignArchitecture};
 use crate::fault::{self, InterviewFault};
 use crate::scenario::{OperationKind, Scenario};
@@ -57,7 +57,7 @@ pub(crate) struct DesignFixture<'a> {
     pub(super) injection: Injection,
     /// The node that each client contacts now.
     pub(super) contacts: [NodeId; 2],
-    pub(super) play: WrittenScript,
+    pub(super) play: ScriptRecorder,
     /// The idempotency key to attach to subsequent writes, if any.
     pub(super) token: Option<u32>,
     /// Whether requests leave the choice of their node to the router.
@@ -70,7 +70,7 @@ impl<'a> DesignFixture<'a> {
 
     /// Creates the design's simulated cluster without a fault, and starts a script with `heading` as a comment.
     /// `settings` are added to the script's `cluster` line.
-    pub(crate) fn open(
+    pub(crate) fn without_fault(
         design: &'a Design,
         settings: &str,
         heading: &str,
@@ -79,7 +79,7 @@ impl<'a> DesignFixture<'a> {
         let (fault, needs) = (fault::built_in_fault("quiet"), RunNeeds::default());
         let mut setup = RunSetup::for_run(design, fault, &RunSpec::PLAIN, needs);
         setup.line = format!("{} {settings}", setup.line).trim_end().to_owned();
-        Self::start(design, fault, RunSpec::PLAIN, setup, false, heading, keep)
+        Self::from_setup(design, fault, RunSpec::PLAIN, setup, false, heading, keep)
     }
 
     /// Creates the cluster for one run of a counterexample search.
@@ -91,7 +91,7 @@ impl<'a> DesignFixture<'a> {
         heading: &str,
     ) -> Result<Self, ScriptError> {
         let setup = RunSetup::for_run(design, fault, &run_spec, needs);
-        let mut fixture = Self::start(
+        let mut fixture = Self::from_setup(
             design,
             fault,
             run_spec,
@@ -111,7 +111,7 @@ impl<'a> DesignFixture<'a> {
         Ok(fixture)
     }
 
-    fn start(
+    fn from_setup(
         design: &'a Design,
         fault: &'a InterviewFault,
         run_spec: RunSpec,
@@ -120,7 +120,7 @@ impl<'a> DesignFixture<'a> {
         heading: &str,
         keep: TraceKeep,
     ) -> Result<Self, ScriptError> {
-        let mut play = WrittenScript::new(keep);
+        let mut play = ScriptRecorder::new(keep);
         play.add_comment(heading);
         play.run_action(&setup.line)?;
         let cluster = play
@@ -146,7 +146,7 @@ impl<'a> DesignFixture<'a> {
             fixture.play.add_comment(
                 "durability = \"memory\": these disks skip fsync, as if data were in RAM.",
             );
-            let nodes = match fixture.is_split() {
+            let nodes = match fixture.is_item_split_across_keys() {
                 true => fixture.cluster().nodes(),
                 false => fixture.roles.owners.clone(),
             };
@@ -178,7 +178,7 @@ impl<'a> DesignFixture<'a> {
         self.design.scenario
     }
 
-    pub(super) fn name(&self, side: Client) -> &'static str {
+    pub(super) fn client_name(&self, side: Client) -> &'static str {
         &self.scenario().data.clients[side as usize]
     }
 
@@ -199,7 +199,7 @@ impl<'a> DesignFixture<'a> {
     }
 
     /// Returns the option that exempts one of the check's own requests from a short timeout in the design.
-    pub(super) fn own_timeout_option(&self) -> &'static str {
+    pub(super) fn timeout_override_option(&self) -> &'static str {
         self.design.client_policy().map_or("", |_| " timeout=1s")
     }
 
@@ -222,7 +222,7 @@ impl<'a> DesignFixture<'a> {
         }
     }
 
-    pub(super) fn is_split(&self) -> bool {
+    pub(super) fn is_item_split_across_keys(&self) -> bool {
         self.design.splits_item_across_keys()
     }
 
@@ -241,12 +241,16 @@ impl<'a> DesignFixture<'a> {
             MergeStyle::Fields => format!("set {key} {first}:1 write=all"),
             MergeStyle::Counter => format!("incr {key} write=all"),
             MergeStyle::Register => format!("set {key} {first} write=all"),
-            MergeStyle::Agreed if self.design.is_agreed() => format!("put {key} {first} if=any"),
+            MergeStyle::Agreed if self.design.uses_leaderless_consensus() => {
+                format!("put {key} {first} if=any")
+            }
             MergeStyle::Agreed => format!("put {key} {first}"),
             MergeStyle::Versions | MergeStyle::Latest => format!("put {key} {first} write=all"),
         };
-        self.play
-            .run_request(&format!("{request} via {via}{}", self.own_timeout_option()))?;
+        self.play.run_request(&format!(
+            "{request} via {via}{}",
+            self.timeout_override_option()
+        ))?;
         match self.merge_policy() {
             // The write may not wait for every replica, so give the other replicas time to catch up.
             MergeStyle::Agreed => self.wait_for_delivery(),

@@ -58,9 +58,9 @@ impl DesignFixture<'_> {
             self.merge_policy(),
             MergeStyle::Latest | MergeStyle::Register
         );
-        if self.fault.is_quiet() && overwrites && self.run_spec.seed.is_multiple_of(4) {
-            through = self.admit_in_rounds(limit, most)?;
-        } else if self.fault.is_quiet() && self.run_spec.seed.is_multiple_of(2) {
+        if self.fault.is_fault_free() && overwrites && self.run_spec.seed.is_multiple_of(4) {
+            through = self.admit_with_racing_servers(limit, most)?;
+        } else if self.fault.is_fault_free() && self.run_spec.seed.is_multiple_of(2) {
             let has_room = [
                 self.is_rate_limit_unused(Client::Near)?,
                 self.is_rate_limit_unused(Client::Far)?,
@@ -101,7 +101,7 @@ impl DesignFixture<'_> {
 
     /// Has several servers read the count together, and then each write it back with its own requests added. Returns how
     /// many requests got through. A counter would be full after one round, but here the writes replace each other.
-    fn admit_in_rounds(&mut self, limit: u64, most: u64) -> Result<u64, ScriptError> {
+    fn admit_with_racing_servers(&mut self, limit: u64, most: u64) -> Result<u64, ScriptError> {
         let (key, via) = (
             key_for_value(self.design, ""),
             self.contact_node(Client::Near),
@@ -140,7 +140,7 @@ impl DesignFixture<'_> {
         let (key, via, name) = (
             key_for_value(self.design, ""),
             self.contact_node(side),
-            self.name(side),
+            self.client_name(side),
         );
         Ok(self
             .play
@@ -158,7 +158,7 @@ impl DesignFixture<'_> {
         let (key, via, name) = (
             key_for_value(self.design, ""),
             self.contact_node(side),
-            self.name(side),
+            self.client_name(side),
         );
         let line = match self.merge_policy() {
             MergeStyle::Counter | MergeStyle::Agreed => format!("incr {key} {limit} via {via}"),
@@ -189,7 +189,7 @@ impl DesignFixture<'_> {
         ) {
             // `load` appends a number from 0 to its prefix. With `keys=1`, stripping the key's final 0 makes it write
             // exactly this key.
-            let (prefix, keys) = match self.is_split() {
+            let (prefix, keys) = match self.is_item_split_across_keys() {
                 true => (key_prefix(self.design), self.design.setting("split")),
                 false => (key.strip_suffix('0').unwrap_or(key).to_owned(), "1"),
             };
@@ -210,7 +210,7 @@ impl DesignFixture<'_> {
             }
         }
         let is_one = self.merge_policy() != MergeStyle::Versions;
-        let is_split = self.is_split();
+        let is_split = self.is_item_split_across_keys();
         let versions = |told: &str| match (is_one, is_split) {
             (true, _) => 1,
             // A scan prints `key=value|value, ...`, so count the siblings of each key separately.

@@ -29,7 +29,7 @@ pub(super) struct Injection {
 impl DesignFixture<'_> {
     /// Returns whether the cluster is large enough for the fault. For example, one node can't be partitioned.
     pub(super) fn can_inject_fault(&self) -> bool {
-        let mut faults = self.fault.strikes.iter().filter(|line| !is_wait(line));
+        let mut faults = self.fault.strikes.iter().filter(|line| !is_wait_line(line));
         let is_possible = |line: &String| {
             self.roles.fill_placeholders(line).is_some()
                 && (self.roles.all.len() > 1 || !line.contains("{leader}"))
@@ -41,7 +41,7 @@ impl DesignFixture<'_> {
     pub(super) fn inject_fault(&mut self) -> Result<(), ScriptError> {
         let strikes = self.fault.strikes.as_slice();
         let before_wait = match strikes.split_last() {
-            Some((last, before)) if is_wait(last) => before,
+            Some((last, before)) if is_wait_line(last) => before,
             _ => strikes,
         };
         match self.run_spec.timing {
@@ -78,7 +78,9 @@ impl DesignFixture<'_> {
     /// Injects a fault that was waiting for the first write, without any pause.
     pub(super) fn inject_deferred_fault(&mut self) -> Result<(), ScriptError> {
         match core::mem::take(&mut self.injection.is_deferred) {
-            true => self.run_fault_lines(self.fault.strikes.iter().filter(|line| !is_wait(line))),
+            true => {
+                self.run_fault_lines(self.fault.strikes.iter().filter(|line| !is_wait_line(line)))
+            }
             false => Ok(()),
         }
     }
@@ -97,21 +99,25 @@ impl DesignFixture<'_> {
         self.inject_between_requests()?;
         // A fault that struck just before the requests has to last long enough for another node to take over.
         let was_cut_short = self.run_spec.timing == FaultTiming::AtOnce
-            && self.fault.strikes.last().is_some_and(|line| is_wait(line));
+            && self
+                .fault
+                .strikes
+                .last()
+                .is_some_and(|line| is_wait_line(line));
         if was_cut_short && self.design.architecture().has_leaders() {
             self.wait(self.setup.failover)?;
         }
-        self.finish(self.fault.ends.len())
+        self.run_fault_end_lines(self.fault.ends.len())
     }
 
     /// Ends the fault, but doesn't wait for the cluster to recover.
     pub(super) fn end_fault_without_recovery(&mut self) -> Result<(), ScriptError> {
         let ends = &self.fault.ends;
-        let waits = ends.last().is_some_and(|line| is_wait(line));
-        self.finish(ends.len() - usize::from(waits))
+        let waits = ends.last().is_some_and(|line| is_wait_line(line));
+        self.run_fault_end_lines(ends.len() - usize::from(waits))
     }
 
-    fn finish(&mut self, lines: usize) -> Result<(), ScriptError> {
+    fn run_fault_end_lines(&mut self, lines: usize) -> Result<(), ScriptError> {
         self.inject_between_requests()?;
         match core::mem::replace(&mut self.injection.has_ended, true) {
             true => Ok(()),
@@ -129,13 +135,15 @@ impl DesignFixture<'_> {
         lines: impl IntoIterator<Item = &'l String>,
     ) -> Result<(), ScriptError> {
         for line in lines {
-            self.act_on_victim(&line.replace(FAILOVER, &format_duration(self.setup.failover)))?;
+            self.fill_and_run_fault_line(
+                &line.replace(FAILOVER, &format_duration(self.setup.failover)),
+            )?;
         }
         Ok(())
     }
 
     /// Fills in a line's placeholders and runs it, unless one of them matches no nodes.
-    pub(super) fn act_on_victim(&mut self, line: &str) -> Result<(), ScriptError> {
+    pub(super) fn fill_and_run_fault_line(&mut self, line: &str) -> Result<(), ScriptError> {
         let with_nodes = self
             .roles
             .fill_placeholders(&line.replace("{region}", "{rack}"));
@@ -194,7 +202,7 @@ impl DesignFixture<'_> {
         let links = self.injection.links.iter();
         let client = |side| {
             [
-                self.name(side).to_owned(),
+                self.client_name(side).to_owned(),
                 self.contact_node(side).to_string(),
             ]
         };
@@ -232,6 +240,6 @@ impl Injection {
     }
 }
 
-fn is_wait(line: &str) -> bool {
+fn is_wait_line(line: &str) -> bool {
     line.starts_with("run ")
 }

@@ -49,12 +49,12 @@ use fix_search::FixSearch;
 pub use fix_search::find_cure;
 pub(super) use fixture::{Client, DesignFixture};
 pub(crate) use retention::test_retention;
-pub(crate) use run_spec::{ClientSpot, FaultTiming, RunSpec, victim_count};
+pub(crate) use run_spec::{ContactNodeChoice, FaultTiming, RunSpec, victim_count};
 pub(crate) use search::search_in_scope;
 pub use search::{script_error, search_claim};
 pub(crate) use service_search::search_service_claim;
 pub(crate) use setup::RunNeeds;
-pub(crate) use system::destroy_only_region;
+pub(crate) use system::test_loss_of_only_region;
 
 use super::cost::Cost;
 use super::design::{Claim, Design};
@@ -94,7 +94,7 @@ pub fn test_claim_at_index(design: &Design, index: usize) -> Option<ClaimFinding
     let claim = *design.service_claims.get(index - design.claims.len())?;
     let mut finding = search_service_claim(design, claim, &mut |_| {});
     if finding.status == ClaimStatus::Fell {
-        finding.cure = fix_search::find_service_setting(design, claim);
+        finding.cure = fix_search::find_service_setting_fix(design, claim);
     }
     Some(finding)
 }
@@ -138,12 +138,12 @@ fn test_claims_and_requirements(
         .iter()
         .filter(|(_, it)| it.status == ClaimStatus::Held)
     {
-        cures.keep_service_claim(*claim);
+        cures.add_service_claim_to_preserve(*claim);
     }
     for (claim, finding) in design.claims.iter().zip(&mut claims) {
         if finding.status == ClaimStatus::Fell {
             finding.cure = cures.find_fix_for_claim(claim, &mut count);
-            add_caveat(design, claim, finding);
+            add_store_only_fix_caveat(design, claim, finding);
         }
     }
     for (claim, mut finding) in services {
@@ -160,7 +160,7 @@ fn test_claims_and_requirements(
         if finding.status == ClaimStatus::Fell {
             finding.cure = cures.find_fix(index, &mut count);
             if let RequirementTest::Claim(claim, _) = &check.test {
-                add_caveat(design, claim, &mut finding);
+                add_store_only_fix_caveat(design, claim, &mut finding);
             }
         }
         claims.push(finding);
@@ -173,11 +173,11 @@ fn test_claims_and_requirements(
 }
 
 /// Says so if a cure was tested without some part of the design.
-fn add_caveat(design: &Design, claim: &Claim, finding: &mut ClaimFinding) {
+fn add_store_only_fix_caveat(design: &Design, claim: &Claim, finding: &mut ClaimFinding) {
     let reason = design.untested_reason(claim);
     if let Some(cure) = &mut finding.cure
         && (reason.is_some()
-            || system::test_parts_around_store(design, claim)
+            || system::test_non_store_components(design, claim)
                 .next()
                 .is_some())
     {

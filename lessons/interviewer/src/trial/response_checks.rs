@@ -57,7 +57,7 @@ impl DesignFixture<'_> {
                 return Ok(RunOutput::Tested(format!(
                     "The {} request from client {} returned '{told}', {cause}.",
                     operation.name,
-                    self.name(side)
+                    self.client_name(side)
                 )));
             }
             let why = "A request failed before the cluster had reacted, and its retry succeeded.";
@@ -77,7 +77,7 @@ impl DesignFixture<'_> {
                 .is_some_and(|side| side.is_lt())
             {
                 let told = self.run_operation(write, side, WantedAnswer::Refusal)?;
-                let client = format!("Client {} is on the minority side", self.name(side));
+                let client = format!("Client {} is on the minority side", self.client_name(side));
                 return Ok(RunOutput::Tested(match is_success(&told) {
                     true => format!("{client}, but its write returned '{told}'."),
                     false => format!("{client}, and its write wasn't acknowledged."),
@@ -101,7 +101,7 @@ impl DesignFixture<'_> {
             1 => RunOutput::Tested(
                 "Two clients tried at the same time, and only one succeeded.".to_owned(),
             ),
-            _ => self.both_won_output(),
+            _ => self.both_clients_succeeded_output(),
         })
     }
 
@@ -111,14 +111,17 @@ impl DesignFixture<'_> {
     ) -> Result<RunOutput, ScriptError> {
         let lease = self.scenario().data.lease.is_some();
         let fenced = lease && self.design.setting("fencing") == "on";
-        let races = match self.fault.is_quiet() {
+        let races = match self.fault.is_fault_free() {
             true => self.run_spec.seed.is_multiple_of(2),
             false => self.run_spec.timing == FaultTiming::InFlight && !fenced,
         };
         if races {
             return self.check_race_has_one_winner(take);
         }
-        let (first, second) = (self.name(Client::Near), self.name(Client::Far));
+        let (first, second) = (
+            self.client_name(Client::Near),
+            self.client_name(Client::Far),
+        );
         self.inject_fault()?;
         let told = self.run_operation(take, Client::Near, WantedAnswer::Any)?;
         if !is_success(&told) {
@@ -150,12 +153,12 @@ impl DesignFixture<'_> {
                 "Client {first} got fencing token {told} and client {second} then got {again}, so the resource can't \
                  tell which one holds the lock."
             )),
-            (true, None) => self.both_won_output(),
+            (true, None) => self.both_clients_succeeded_output(),
         })
     }
 
-    fn both_won_output(&self) -> RunOutput {
-        let [first, second] = Client::BOTH.map(|side| self.name(side));
+    fn both_clients_succeeded_output(&self) -> RunOutput {
+        let [first, second] = Client::BOTH.map(|side| self.client_name(side));
         RunOutput::Tested(format!("Clients {first} and {second} both succeeded."))
     }
 
@@ -210,7 +213,7 @@ impl DesignFixture<'_> {
                 return Ok(RunOutput::Tested(format!(
                     "The {} request from client {} took {}, and the one before it was too slow as well.",
                     operation.name,
-                    self.name(side),
+                    self.client_name(side),
                     Pretty(took)
                 )));
             }

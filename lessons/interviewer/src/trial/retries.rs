@@ -9,7 +9,7 @@ use super::checks::{RunOutput, RunResult, run_titled_check};
 use super::client::WantedAnswer;
 use super::data_checks::{WRITE_GAP, unacknowledged_output};
 use super::fixture::{Client, DesignFixture};
-use super::run_spec::{ClientSpot, RunSpec};
+use super::run_spec::{ContactNodeChoice, RunSpec};
 use super::setup::RunNeeds;
 use crate::design::{Claim, Design, format_duration};
 use crate::scenario::{ClientOperation, OperationKind};
@@ -42,7 +42,7 @@ pub(super) fn run_retry_race(design: &Design, claim: &Claim) -> Vec<RunResult> {
     };
     // The first client's node must not be the leader, or the retry would have to wait for an election.
     let run_spec = RunSpec {
-        spots: [ClientSpot::Peer, ClientSpot::Victim],
+        spots: [ContactNodeChoice::Peer, ContactNodeChoice::Victim],
         ..RunSpec::PLAIN
     };
     let check =
@@ -133,9 +133,9 @@ fn race_retry_with_later_write(
     };
     Ok(RunOutput::Tested(format!(
         "Client {}'s abandoned {} took effect after its retry and after client {}'s {}, so a read returns '{}'. {advice}",
-        fixture.name(Client::Near),
+        fixture.client_name(Client::Near),
         first.name,
-        fixture.name(Client::Far),
+        fixture.client_name(Client::Far),
         later.name,
         seen.0,
     )))

@@ -6,8 +6,8 @@ use kvorum::blocking::Cluster;
 use kvorum::{NodeId, Zone};
 
 use super::finding::SimulatedNode;
-use super::run_spec::{ClientSpot, RunSpec};
-use super::setup::default_level_operation;
+use super::run_spec::{ContactNodeChoice, RunSpec};
+use super::setup::operation_for_default_consistency;
 use crate::design::Design;
 use crate::fault::InterviewFault;
 
@@ -74,8 +74,8 @@ impl NodeRoles {
             victim = side.first().copied().unwrap_or(victim);
             side
         } else if fault.script_contains("{write quorum}") {
-            let write = default_level_operation(design, false);
-            owners[..write.map_or(1, |write| design.replicas_needed(write))].to_vec()
+            let write = operation_for_default_consistency(design, false);
+            owners[..write.map_or(1, |write| design.replicas_needed_for_operation(write))].to_vec()
         } else if rack.len() == all.len() || fault.script_contains("{leader}") {
             vec![victim]
         } else {
@@ -87,10 +87,10 @@ impl NodeRoles {
             nodes.find(|node| !far_side.contains(node))
         };
         let contacts = run_spec.spots.map(|spot| match spot {
-            ClientSpot::Victim => victim,
-            ClientSpot::Peer => spared(&owners).unwrap_or(victim),
-            ClientSpot::Bystander => spared(&bystanders).unwrap_or(victim),
-            ClientSpot::Any(index) => all[index % all.len()],
+            ContactNodeChoice::Victim => victim,
+            ContactNodeChoice::Peer => spared(&owners).unwrap_or(victim),
+            ContactNodeChoice::Bystander => spared(&bystanders).unwrap_or(victim),
+            ContactNodeChoice::Any(index) => all[index % all.len()],
         });
         let elsewhere = nodes(&|node| !rack.contains(&node));
         let other = elsewhere.get(run_spec.seed as usize % elsewhere.len().max(1));

@@ -11,7 +11,7 @@ use super::answer::store_was_available;
 use super::checks::{RunOutput, RunResult, run_titled_check};
 use super::client::WantedAnswer;
 use super::fixture::{Client, DesignFixture};
-use super::run_spec::{ClientSpot, RunSpec};
+use super::run_spec::{ContactNodeChoice, RunSpec};
 use super::setup::RunNeeds;
 use crate::design::{Claim, Design, format_duration};
 use crate::scenario::{ClientOperation, OperationKind};
@@ -34,7 +34,10 @@ pub(super) fn run_routing_faults(design: &Design, claim: &Claim) -> Vec<RunResul
     let Some(operation) = design.scenario.operation(name) else {
         return Vec::new();
     };
-    let (system, regional) = (design.system_sections(), design.with_regions_as_zones());
+    let (system, regional) = (
+        design.surrounding_system_settings(),
+        design.with_regions_as_zones(),
+    );
     let has = |section| system.has_section(section).then_some(design);
     let faults = [
         (
@@ -60,7 +63,7 @@ pub(super) fn run_routing_faults(design: &Design, claim: &Claim) -> Vec<RunResul
             ..RunNeeds::default()
         };
         let run_spec = RunSpec {
-            spots: [ClientSpot::Victim, ClientSpot::Peer],
+            spots: [ContactNodeChoice::Victim, ContactNodeChoice::Peer],
             ..RunSpec::PLAIN
         };
         let check =
@@ -92,12 +95,12 @@ fn run_routing_fault(
         }
     }
     if fault == RoutingFault::RegionOutage {
-        fixture.act_on_victim("from {region}")?;
+        fixture.fill_and_run_fault_line("from {region}")?;
     }
     // This request gives the client its partition map.
     fixture.is_routed = true;
     fixture.run_operation(operation, Client::Near, WantedAnswer::Any)?;
-    fixture.act_on_victim(match fault {
+    fixture.fill_and_run_fault_line(match fault {
         RoutingFault::NodeCrash => "kill {other}",
         RoutingFault::MetadataOutage => "metadata kill",
         RoutingFault::RegionOutage => "kill {region}",

@@ -41,7 +41,7 @@ impl FaultTiming {
 
 /// The node that a client contacts, relative to the fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum ClientSpot {
+pub(crate) enum ContactNodeChoice {
     /// The node that the fault hits.
     Victim,
     /// A replica that the fault spares.
@@ -60,7 +60,7 @@ pub(crate) struct RunSpec {
     /// The index of the node that the fault hits. The key's replicas come first, starting with the leader.
     pub(crate) victim: usize,
     /// Where the first and the second client are.
-    pub(crate) spots: [ClientSpot; 2],
+    pub(crate) spots: [ContactNodeChoice; 2],
     pub(crate) timing: FaultTiming,
     /// Whether message delays vary.
     pub(crate) jitter: bool,
@@ -71,7 +71,7 @@ impl RunSpec {
     pub(crate) const PLAIN: Self = Self {
         seed: FIRST_SEED,
         victim: 0,
-        spots: [ClientSpot::Victim, ClientSpot::Peer],
+        spots: [ContactNodeChoice::Victim, ContactNodeChoice::Peer],
         timing: FaultTiming::Settled,
         jitter: false,
     };
@@ -91,7 +91,7 @@ impl RunSpec {
         fault: &InterviewFault,
         timings: &[FaultTiming],
     ) -> Vec<Self> {
-        use ClientSpot::{Any, Bystander, Peer, Victim};
+        use ContactNodeChoice::{Any, Bystander, Peer, Victim};
 
         let timings = distinct_timings(fault, timings);
         let victims = victim_count(design, fault);
@@ -104,7 +104,11 @@ impl RunSpec {
         runs.push((0, [Bystander, Victim], timings[0]));
         let planned = runs.len();
         // Days of simulated time are expensive, so a long fault gets no additional random runs.
-        let random = if fault.is_long() { 0 } else { RANDOM_RUNS };
+        let random = if fault.is_long_running() {
+            0
+        } else {
+            RANDOM_RUNS
+        };
         let name = fault.id.bytes().map(u64::from).sum();
         let mut rng = Rng::from_seed(name);
         for _ in 0..random {
@@ -140,10 +144,10 @@ fn distinct_timings(fault: &InterviewFault, timings: &[FaultTiming]) -> Vec<Faul
     let waits = last.starts_with("run ");
     let differs = |timing: &FaultTiming| match timing {
         FaultTiming::Settled => waits || !timings.contains(&FaultTiming::AtOnce),
-        FaultTiming::AtOnce => !waits || !fault.is_long(),
+        FaultTiming::AtOnce => !waits || !fault.is_long_running(),
         FaultTiming::AfterAnswer => true,
-        FaultTiming::InFlight => !fault.is_long(),
-        FaultTiming::Midway => waits && !fault.is_long(),
+        FaultTiming::InFlight => !fault.is_long_running(),
+        FaultTiming::Midway => waits && !fault.is_long_running(),
     };
     timings.iter().copied().filter(differs).collect()
 }

@@ -41,7 +41,7 @@ pub(crate) fn search_in_scope(
             match result {
                 RunResult::Failed(run) => return mark_refuted(finding, run),
                 RunResult::Passed { run, degraded } => {
-                    count_run(&mut finding.faults, &run);
+                    add_run_to_fault_tally(&mut finding.faults, &run);
                     // The most instructive passing run has a visible fault that the clients noticed.
                     let interest = usize::from(!run.hit.nodes.is_empty()) + usize::from(degraded);
                     if best.as_ref().is_none_or(|(most, _)| interest > *most) {
@@ -58,10 +58,10 @@ pub(crate) fn search_in_scope(
     let regional = design;
     let design = &match scope {
         FaultScope::Always => design.clone(),
-        _ => design.in_one_region(),
+        _ => design.with_single_region(),
     };
     let (mut inconclusive, mut assumptions) = (None, String::new());
-    for part in system::test_parts_around_store(design, claim) {
+    for part in system::test_non_store_components(design, claim) {
         if !part.have_passed() {
             inconclusive.get_or_insert(part.name);
         } else if !part.assumption.is_empty() {
@@ -79,7 +79,7 @@ pub(crate) fn search_in_scope(
             });
             match result {
                 RunResult::Failed(run) => return mark_refuted(finding, run),
-                RunResult::Passed { run, .. } => count_run(&mut finding.faults, &run),
+                RunResult::Passed { run, .. } => add_run_to_fault_tally(&mut finding.faults, &run),
                 RunResult::Inconclusive(_) => {}
                 RunResult::Broken(_) => broken += 1,
             }
@@ -87,7 +87,7 @@ pub(crate) fn search_in_scope(
     }
     if scope != FaultScope::Always
         && matches!(claim, Claim::Shows { .. })
-        && regional.has_region_lag()
+        && regional.has_async_region_replication()
     {
         untested =
             Some("The search doesn't simulate the replication lag between regions.".to_owned());
@@ -127,7 +127,7 @@ pub(crate) fn search_in_scope(
 }
 
 pub(super) fn mark_refuted(mut finding: ClaimFinding, run: ExampleRun) -> ClaimFinding {
-    count_run(&mut finding.faults, &run);
+    add_run_to_fault_tally(&mut finding.faults, &run);
     finding.status = ClaimStatus::Fell;
     finding.summary = format!("Run {} found this counterexample.", finding.runs);
     finding.example = Some(run);
@@ -142,14 +142,14 @@ pub fn script_error(design: &Design, claim: &Claim) -> Option<ScriptError> {
         let run_specs = plan_runs(design, claim, fault).into_iter();
         run_specs.map(move |run_spec| test_claim(design, claim, fault, run_spec))
     });
-    let part_runs = system::test_parts_around_store(design, claim).flat_map(|part| part.results);
+    let part_runs = system::test_non_store_components(design, claim).flat_map(|part| part.results);
     store_runs.chain(part_runs).find_map(|result| match result {
         RunResult::Broken(error) => Some(error),
         _ => None,
     })
 }
 
-pub(super) fn count_run(faults: &mut Vec<FaultTally>, run: &ExampleRun) {
+pub(super) fn add_run_to_fault_tally(faults: &mut Vec<FaultTally>, run: &ExampleRun) {
     match faults.iter_mut().find(|fault| fault.id == run.fault) {
         Some(fault) => fault.runs += 1,
         None => faults.push(FaultTally {

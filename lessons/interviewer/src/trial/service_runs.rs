@@ -34,7 +34,8 @@ pub(super) enum ServiceFault {
 impl ServiceFault {
     /// Returns the faults to combine with each fault of the store, with the most instructive first.
     pub(super) fn for_claim(design: &Design, claim: ServiceClaim) -> &'static [Self] {
-        let has_local_index = design.system_sections().get("index.scope") == Some("local");
+        let has_local_index =
+            design.surrounding_system_settings().get("index.scope") == Some("local");
         match claim {
             ServiceClaim::Atomic => &[
                 Self::CoordinatorCrash("first-commit"),
@@ -57,7 +58,10 @@ impl ServiceFault {
     pub(super) fn title(self, claim: ServiceClaim) -> Option<String> {
         Some(match self {
             Self::None => return None,
-            Self::Missing => format!("The design has no {}.", describe_workaround(claim)[0]),
+            Self::Missing => format!(
+                "The design has no {}.",
+                service_name_and_workaround(claim)[0]
+            ),
             Self::CoordinatorCrash(step) => format!(
                 "The transaction coordinator crashes after the {}.",
                 step.replace('-', " ")
@@ -73,7 +77,7 @@ impl ServiceFault {
 }
 
 /// Returns the name of a claim's service, and the key that an application would write in its place, with its meaning.
-fn describe_workaround(claim: ServiceClaim) -> [&'static str; 3] {
+fn service_name_and_workaround(claim: ServiceClaim) -> [&'static str; 3] {
     match claim {
         ServiceClaim::Atomic => ["transaction coordinator", "other", "the second key"],
         ServiceClaim::Delivered(_) => ["change stream", "downstream", "the downstream system"],
@@ -170,7 +174,7 @@ impl ServiceRun<'_, '_> {
     }
 
     fn test_workaround(&mut self, claim: ServiceClaim) -> RunStep<&'static str> {
-        let (key, [_, second, meaning]) = (self.key, describe_workaround(claim));
+        let (key, [_, second, meaning]) = (self.key, service_name_and_workaround(claim));
         self.fixture.play.add_comment(&format!(
             "The application writes twice. The key '{second}' stands for {meaning}."
         ));
@@ -207,7 +211,7 @@ impl ServiceRun<'_, '_> {
         }
         let is_acknowledged =
             self.try_write(&format!("transact put {key} new, put {other} new"))?;
-        self.end_fault_and_settle()?;
+        self.end_fault_and_wait()?;
         let allowed = allowed_values(&["new; new", "old; old"], is_acknowledged);
         self.assert_read(
             &format!("mget {key} {other}"),
@@ -244,7 +248,7 @@ impl ServiceRun<'_, '_> {
             }
         }
         self.run_line("consumer restart downstream")?;
-        self.end_fault_and_settle()?;
+        self.end_fault_and_wait()?;
         self.assert_value_survived(is_acknowledged)?;
         self.run_expectation(
             "stream",
@@ -267,13 +271,13 @@ impl ServiceRun<'_, '_> {
                 "The write was acknowledged, but the index lags behind it.",
             ) {
                 // The claim allows a query to fail during a fault.
-                Err(EarlyEnd::Unavailable(_)) if !self.fixture.fault.is_quiet() => {}
+                Err(EarlyEnd::Unavailable(_)) if !self.fixture.fault.is_fault_free() => {}
                 result => result?,
             }
         }
         self.fixture.end_fault()?;
         self.run_line_if_fault(ServiceFault::WorkerCrash, "index restart byvalue")?;
-        self.end_fault_and_settle()?;
+        self.end_fault_and_wait()?;
         self.assert_value_survived(is_acknowledged)?;
         self.run_expectation(
             "indexes",
@@ -293,7 +297,7 @@ impl ServiceRun<'_, '_> {
             ""
         };
         let is_acknowledged = self.try_write(&format!("blob put {key} {new}{crash}"))?;
-        self.end_fault_and_settle()?;
+        self.end_fault_and_wait()?;
         self.run_required_request("blob collect")?;
         let why = "A reader doesn't get the last complete upload.";
         self.assert_read(
@@ -313,7 +317,7 @@ impl ServiceRun<'_, '_> {
         self.run_line_if_fault(ServiceFault::TargetOutage, "target kill n1 n2 n3")?;
         self.run_line_if_fault(ServiceFault::WorkerCrash, "migration kill")?;
         let is_acknowledged = self.put_new_value()?;
-        self.end_fault_and_settle()?;
+        self.end_fault_and_wait()?;
         self.run_line_if_fault(ServiceFault::TargetOutage, "target restart n1 n2 n3")?;
         self.run_line_if_fault(ServiceFault::WorkerCrash, "migration restart")?;
         self.fixture.wait(SETTLE_TIME)?;
@@ -361,7 +365,7 @@ impl ServiceRun<'_, '_> {
         if !self.fixture.is_fault_due_in_flight() {
             return Ok(is_success(&self.fixture.play.run_request(line)?));
         }
-        let has_started = self.fixture.play.start("change", line)?.is_none();
+        let has_started = self.fixture.play.start_request("change", line)?.is_none();
         self.fixture.inject_fault_in_flight()?;
         Ok(has_started && is_success(&self.fixture.play.run_request("wait change")?))
     }
@@ -374,7 +378,7 @@ impl ServiceRun<'_, '_> {
         ))
     }
 
-    fn end_fault_and_settle(&mut self) -> RunStep {
+    fn end_fault_and_wait(&mut self) -> RunStep {
         self.fixture.end_fault()?;
         Ok(self.fixture.wait(SETTLE_TIME)?)
     }

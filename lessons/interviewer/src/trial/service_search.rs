@@ -3,7 +3,7 @@
 use super::checks::{RunResult, run_check};
 use super::finding::{ClaimFinding, ClaimStatus, SearchProgress};
 use super::run_spec::{FaultTiming, RunSpec};
-use super::search::{count_run, mark_refuted};
+use super::search::{add_run_to_fault_tally, mark_refuted};
 use super::service_runs::{ServiceFault, run_service_test};
 use super::setup::RunNeeds;
 use crate::design::{Design, ServiceClaim};
@@ -41,7 +41,7 @@ pub(crate) fn search_service_claim(
         match result {
             RunResult::Failed(run) => return mark_refuted(finding, run),
             RunResult::Passed { run, .. } => {
-                count_run(&mut finding.faults, &run);
+                add_run_to_fault_tally(&mut finding.faults, &run);
                 example.get_or_insert(run);
             }
             RunResult::Inconclusive(why) => {
@@ -80,7 +80,7 @@ fn plan_runs(
         // A free-form box may be the candidate's own version of the service.
         return Vec::from_iter(
             design
-                .free_form_reason()
+                .free_form_untested_reason()
                 .is_none()
                 .then(|| alone(ServiceFault::Missing)),
         );
@@ -89,7 +89,7 @@ fn plan_runs(
     if let ServiceClaim::Delivered(outage) = claim {
         runs.push(alone(ServiceFault::ConsumerOutage(outage)));
     }
-    let spans_regions = design.region_count() > 1 && !design.has_region_lag();
+    let spans_regions = design.region_count() > 1 && !design.has_async_region_replication();
     let ids = STORE_FAULTS
         .into_iter()
         .chain(REGION_FAULTS.into_iter().filter(|_| spans_regions));
@@ -132,12 +132,15 @@ fn run_service_claim_once(
     ] {
         store = store.with_setting(name, value).unwrap_or(store);
     }
-    let title = match (fault.title(claim), store_fault.is_quiet()) {
+    let title = match (fault.title(claim), store_fault.is_fault_free()) {
         (None, _) => store_fault.title.clone(),
         (Some(title), true) => title,
         (Some(title), false) => format!("{} {title}", store_fault.title),
     };
-    let (heading, system) = (format!("Claim: {claim}. {title}"), design.system_sections());
+    let (heading, system) = (
+        format!("Claim: {claim}. {title}"),
+        design.surrounding_system_settings(),
+    );
     let mut result = run_check(&store, store_fault, run_spec, needs, &heading, &|fixture| {
         run_service_test(fixture, &system, claim, fault)
     });

@@ -87,7 +87,7 @@ impl RunSetup {
         }
         configure_replication(design, needs, &mut set);
         if !needs.is_brief
-            && fault.total_wait() > HINT_WINDOW
+            && fault.total_wait_time() > HINT_WINDOW
             && !design.architecture().has_leaders()
         {
             // The hints would expire during the fault anyway. Turning them off saves checking them every simulated
@@ -122,8 +122,8 @@ impl RunSetup {
 /// Returns the fewest nodes with which the cluster behaves as the full design would.
 fn min_node_count(design: &Design, fault: &InterviewFault) -> u32 {
     let (zones, copies) = (design.number("zones"), design.number("replication"));
-    let quorum =
-        default_level_operation(design, false).map_or(1, |it| design.replicas_needed(it)) as u32;
+    let quorum = operation_for_default_consistency(design, false)
+        .map_or(1, |it| design.replicas_needed_for_operation(it)) as u32;
     // Three nodes are the fewest that can be divided into a majority and a minority.
     let mut enough = (zones * design.scenario.data.nodes_a_zone)
         .max(copies)
@@ -142,7 +142,7 @@ fn min_node_count(design: &Design, fault: &InterviewFault) -> u32 {
 
 /// Returns the operation whose consistency level is the cluster's default for reads or for writes. For writes, it is
 /// the one that acquires a resource if there is one, because the `lease` command can't choose its own level.
-pub(super) fn default_level_operation(
+pub(super) fn operation_for_default_consistency(
     design: &Design,
     reads: bool,
 ) -> Option<&'static ClientOperation> {
@@ -174,8 +174,8 @@ fn configure_replication(design: &Design, needs: RunNeeds, set: &mut dyn FnMut(&
         if design.has_lease_reads() {
             set("leasereads", "on");
         }
-        let copies =
-            default_level_operation(design, false).map_or(1, |it| design.replicas_needed(it));
+        let copies = operation_for_default_consistency(design, false)
+            .map_or(1, |it| design.replicas_needed_for_operation(it));
         if architecture == DesignArchitecture::Primary && copies > 1 {
             set("wait", &(copies - 1).to_string());
         }
@@ -186,12 +186,12 @@ fn configure_replication(design: &Design, needs: RunNeeds, set: &mut dyn FnMut(&
         set("placement", "slots");
     }
     for (name, reads) in [("read", true), ("write", false)] {
-        if let Some(operation) =
-            default_level_operation(design, reads).filter(|_| !design.is_agreed())
+        if let Some(operation) = operation_for_default_consistency(design, reads)
+            .filter(|_| !design.uses_leaderless_consensus())
         {
             let level = design.level(&operation.name);
-            let is_default =
-                matches!(level, "2" | "quorum") && design.replicas_needed(operation) == 2;
+            let is_default = matches!(level, "2" | "quorum")
+                && design.replicas_needed_for_operation(operation) == 2;
             if !is_default {
                 set(name, level);
             }
@@ -207,7 +207,7 @@ fn configure_timers(
     set: &mut dyn FnMut(&str, &str),
 ) -> Duration {
     let architecture = design.architecture();
-    let total = wait + fault.total_wait();
+    let total = wait + fault.total_wait_time();
     let round = Duration::from_secs((total / LONG_WAIT_ROUNDS).as_secs()).min(GOSSIP_MAX);
     let round = (total > LONG_WAIT).then_some(round);
     let mut gossip = GOSSIP;

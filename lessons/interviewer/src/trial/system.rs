@@ -11,7 +11,7 @@ use crate::design::{CACHE, Claim, Design};
 use crate::fault;
 
 /// The results of testing one part.
-pub(super) struct PartRuns {
+pub(super) struct ComponentTestResults {
     /// The part, as the object of a sentence.
     pub(super) name: &'static str,
     pub(super) results: Vec<RunResult>,
@@ -21,7 +21,7 @@ pub(super) struct PartRuns {
     needs_every_run: bool,
 }
 
-impl PartRuns {
+impl ComponentTestResults {
     /// Returns whether the runs tested the claim, and found no counterexample.
     pub(super) fn have_passed(&self) -> bool {
         let passed = |result: &RunResult| matches!(result, RunResult::Passed { .. });
@@ -33,10 +33,10 @@ impl PartRuns {
 }
 
 /// Tests each part that could break the claim. The parts run lazily, so that a search can stop at a counterexample.
-pub(super) fn test_parts_around_store(
+pub(super) fn test_non_store_components(
     design: &Design,
     claim: &Claim,
-) -> impl Iterator<Item = PartRuns> {
+) -> impl Iterator<Item = ComponentTestResults> {
     type Runs = fn(&Design, &Claim) -> Vec<RunResult>;
     let parts: [(Runs, _, _, _); 5] = [
         (
@@ -70,12 +70,14 @@ pub(super) fn test_parts_around_store(
     ];
     let runs = parts
         .into_iter()
-        .map(move |(run, name, assumption, needs_every_run)| PartRuns {
-            name,
-            results: run(design, claim),
-            assumption,
-            needs_every_run,
-        });
+        .map(
+            move |(run, name, assumption, needs_every_run)| ComponentTestResults {
+                name,
+                results: run(design, claim),
+                assumption,
+                needs_every_run,
+            },
+        );
     runs.filter(|part| !part.results.is_empty())
 }
 
@@ -109,7 +111,7 @@ fn run_region_faults(design: &Design, claim: &Claim) -> Vec<RunResult> {
 }
 
 /// Returns a counterexample to a durability or availability claim of a design that has one region and loses it.
-pub(crate) fn destroy_only_region(design: &Design, claim: &Claim) -> Option<ClaimFinding> {
+pub(crate) fn test_loss_of_only_region(design: &Design, claim: &Claim) -> Option<ClaimFinding> {
     let applies = matches!(
         claim,
         Claim::Kept(_) | Claim::Answered(_) | Claim::MajorityServed(_)

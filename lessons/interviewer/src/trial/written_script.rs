@@ -11,14 +11,14 @@ const FILE: &str = "trial.kv";
 
 /// A simulator session that records each executed line, producing a script that can be replayed.
 #[derive(Debug)]
-pub(super) struct WrittenScript {
+pub(super) struct ScriptRecorder {
     session: Session,
     lines: Vec<String>,
     /// The 1-based number of the first line whose assertion failed, if any.
     pub(super) fell: Option<usize>,
 }
 
-impl WrittenScript {
+impl ScriptRecorder {
     pub(super) fn new(keep: TraceKeep) -> Self {
         let options = RunOptions {
             keep,
@@ -64,7 +64,7 @@ impl WrittenScript {
     }
 
     /// Sends a request without waiting for it. Returns the error if it can't be sent, because its node is down.
-    pub(super) fn start(
+    pub(super) fn start_request(
         &mut self,
         label: &str,
         request: &str,

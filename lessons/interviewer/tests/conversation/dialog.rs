@@ -70,10 +70,14 @@ fn a_remark_gets_a_reply_and_leaves_the_question_open_in_every_phase() {
             ("Let me think for a moment.", "Of course."),
         ] {
             let mut session = at("cart", phase);
-            let question = session.pending().unwrap().to_owned();
+            let question = session.unanswered_question().unwrap().to_owned();
             let got = say(&mut session, text);
             assert!(got.starts_with(reply), "{phase:?}: {text}: {got}");
-            assert_eq!(session.pending(), Some(question.as_str()), "{text}");
+            assert_eq!(
+                session.unanswered_question(),
+                Some(question.as_str()),
+                "{text}"
+            );
         }
     }
 }
@@ -97,8 +101,11 @@ fn a_check_in_about_the_requirements_says_what_is_missing() {
         "Should I go into more detail or keep it high level?",
     );
     assert!(reply.starts_with("Keep it high level"), "{reply}");
-    assert!(!say(&mut session, "hint").contains(Phase::Requirements.board()));
-    assert_eq!(session.pending(), Some(session.scenario.prompt.as_str()));
+    assert!(!say(&mut session, "hint").contains(Phase::Requirements.expected_whiteboard_summary()));
+    assert_eq!(
+        session.unanswered_question(),
+        Some(session.scenario.prompt.as_str())
+    );
 }
 
 #[test]
@@ -147,13 +154,13 @@ fn a_message_that_ends_in_a_question_never_ends_a_phase() {
             reply = say(&mut session, &format!("{ANSWER} Does that sound good?"));
         }
         assert_eq!(session.transcript.phase(), Some(phase));
-        assert!(session.pending().is_some());
+        assert!(session.unanswered_question().is_some());
         if phase != Phase::Requirements {
             assert!(reply.ends_with("or shall we move on?"), "{reply}");
             say(&mut session, "Shall we move on?");
             assert!(
                 session.has_ended()
-                    || session.pending().is_none()
+                    || session.unanswered_question().is_none()
                     || session.transcript.phase() != Some(phase)
             );
         }
@@ -205,7 +212,10 @@ fn an_answer_is_not_mistaken_for_a_remark_or_for_nonsense() {
     ] {
         let mut session = at("kv", Phase::DeepDive);
         assert_eq!(say(&mut session, text), reply, "{text}");
-        assert!(!session.pending().unwrap().contains("simpler"), "{text}");
+        assert!(
+            !session.unanswered_question().unwrap().contains("simpler"),
+            "{text}"
+        );
     }
 }
 
@@ -244,10 +254,13 @@ fn silence_and_nonsense_get_a_simpler_question_and_then_the_next_phase() {
             .iter()
             .for_each(|text| drop(say(&mut session, text)));
         assert!(
-            session.pending().unwrap().contains("simpler"),
+            session.unanswered_question().unwrap().contains("simpler"),
             "{messages:?}"
         );
-        assert_ne!(session.pending(), answered.pending());
+        assert_ne!(
+            session.unanswered_question(),
+            answered.unanswered_question()
+        );
         messages
             .iter()
             .for_each(|text| drop(say(&mut session, text)));
@@ -286,12 +299,12 @@ fn only_a_drill_or_an_older_interview_shows_a_model_answer_after_its_phase() {
         session.advance(0);
         assert_eq!(session.step(0) == Step::Mark("requirements"), is_shown);
         assert_eq!(
-            review::for_dimension(&session, "requirements").is_some(),
+            review::review_dimension(&session, "requirements").is_some(),
             is_shown
         );
         assert_eq!(session.assess(0, "requirements", None).is_ok(), is_shown);
         session.end(0).unwrap();
-        assert!(review::for_dimension(&session, "requirements").is_some());
+        assert!(review::review_dimension(&session, "requirements").is_some());
     }
 }
 
@@ -324,7 +337,7 @@ fn a_verdict_needs_a_model_unless_the_interview_is_older() {
                 quote: ANSWER,
                 reason: "It has replicas.",
             };
-            session.model_score(0, scored).unwrap();
+            session.record_model_score(0, scored).unwrap();
         }
         assert_eq!(score::score_card(&session).verdict, Some("lean no hire"));
     }
@@ -336,7 +349,7 @@ fn questions_about(design: &str) -> String {
     session.submit_design(0, Some(design)).unwrap();
     let mut questions = String::new();
     while session.transcript.phase() == Some(Phase::HighLevel) {
-        questions += &format!("{}\n", session.pending().unwrap());
+        questions += &format!("{}\n", session.unanswered_question().unwrap());
         say(&mut session, ANSWER);
     }
     questions
@@ -393,7 +406,7 @@ fn the_interviewer_asks_about_a_wrong_prediction() {
             session.record_event(0, event);
         }
         session.advance(0);
-        let question = session.pending().unwrap();
+        let question = session.unanswered_question().unwrap();
         assert_eq!(
             question.contains("You predicted \"Yes\", but"),
             is_asked,
@@ -447,7 +460,7 @@ fn the_interviewer_blames_a_claim_only_if_the_candidate_made_it() {
             },
         );
         session.advance(0);
-        let question = session.pending().unwrap();
+        let question = session.unanswered_question().unwrap();
         assert!(question.starts_with(opening), "{question}");
         assert!(probe::strong_answer(&session, question).is_some());
         let earlier = probe::EXPLAIN.replace("failed", "fell");

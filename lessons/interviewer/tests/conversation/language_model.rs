@@ -60,7 +60,10 @@ fn a_score_needs_a_substantial_quote_in_the_candidates_words() {
         scored("get and put", &quoting("get and put", 2)).unwrap(),
         "get and put"
     );
-    let question = drill(Phase::Api).pending().unwrap().replace('?', ".");
+    let question = drill(Phase::Api)
+        .unanswered_question()
+        .unwrap()
+        .replace('?', ".");
     for (answer, reply, problem) in [
         (
             ANSWER,
@@ -192,7 +195,7 @@ fn the_model_sees_the_run_but_cannot_score_it() {
 fn an_unclear_question_is_answered_only_with_the_sheets_sentences() {
     let mut clear = drill(Phase::Requirements);
     clear.clarify(0, "What is the latency target?").unwrap();
-    assert!(ModelTask::after_speech(&clear).is_none());
+    assert!(ModelTask::for_last_message(&clear).is_none());
     let latency = facts::sheet(clear.scenario)
         .iter()
         .find(|fact| fact.id == "latency")
@@ -210,7 +213,7 @@ fn an_unclear_question_is_answered_only_with_the_sheets_sentences() {
         session
             .clarify(1000, "Would the zebras be grumpy?")
             .unwrap();
-        let task = ModelTask::after_speech(&session).unwrap();
+        let task = ModelTask::for_last_message(&session).unwrap();
         assert_eq!(
             task.apply(&mut session, 90_000, "m", Ok(reply.to_owned()))
                 .is_ok(),
@@ -242,7 +245,7 @@ fn the_model_follows_up_once_and_only_with_a_question() {
     ] {
         let mut session = drill(Phase::Api);
         session.say(0, ANSWER).unwrap();
-        let task = ModelTask::after_speech(&session).unwrap();
+        let task = ModelTask::for_last_message(&session).unwrap();
         let reply = json!({ "question": question }).to_string();
         // The reply arrives after the drill's ten minutes, which the candidate hasn't used.
         assert_eq!(
@@ -251,11 +254,11 @@ fn the_model_follows_up_once_and_only_with_a_question() {
         );
         session.advance(700_000);
         assert_eq!(
-            session.pending().unwrap() == "What does a timeout mean?",
+            session.unanswered_question().unwrap() == "What does a timeout mean?",
             is_asked
         );
         session.say(700_000, "It may have been applied.").unwrap();
-        assert_eq!(ModelTask::after_speech(&session).is_none(), is_asked);
+        assert_eq!(ModelTask::for_last_message(&session).is_none(), is_asked);
     }
 }
 
@@ -383,7 +386,7 @@ fn a_follow_up_can_be_an_imperative() {
         ModelTask::FollowUp
             .apply(&mut session, 0, "m", Ok(reply))
             .unwrap();
-        assert_eq!(session.pending().unwrap(), question);
+        assert_eq!(session.unanswered_question().unwrap(), question);
     }
 }
 

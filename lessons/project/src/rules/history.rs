@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 use super::raft::node_id;
 use super::{BrokenRule, PROTOCOL, RuleResult, require};
-use crate::protocol::{code, excerpt, group_name};
+use crate::protocol::{code, group_name, printable_excerpt};
 
 const SHOWN_VALUE_CHARS_MAX: usize = 32;
 
@@ -99,7 +99,7 @@ impl StoreRequest {
         )
     }
 
-    pub(crate) fn describe_results(&self) -> &'static str {
+    pub(crate) fn describe_valid_results(&self) -> &'static str {
         match self {
             Self::Get(_) => "`get_ok` with a string `value` and an integer `version`, or error 20",
             Self::Put(..) => "`put_ok` with an integer `version`",
@@ -109,7 +109,7 @@ impl StoreRequest {
         }
     }
 
-    fn to_asked(&self) -> Asked {
+    fn to_history_request(&self) -> Asked {
         let put = |value: &String| Edit::Put(value.clone().into());
         let (conditions, edit) = match self {
             Self::Get(_) | Self::Move { .. } => return Asked::Get,
@@ -126,7 +126,7 @@ impl StoreRequest {
     }
 }
 
-fn quote(value: &str) -> String {
+fn quote_and_truncate(value: &str) -> String {
     match value.char_indices().nth(SHOWN_VALUE_CHARS_MAX) {
         Some((end, _)) => format!("{:?}... ({} bytes)", &value[..end], value.len()),
         None => format!("{value:?}"),
@@ -137,11 +137,13 @@ impl fmt::Display for StoreRequest {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Get(key) => write!(f, "get {key:?}"),
-            Self::Put(key, value) => write!(f, "put {key:?} = {}", quote(value)),
+            Self::Put(key, value) => write!(f, "put {key:?} = {}", quote_and_truncate(value)),
             Self::Delete(key) => write!(f, "delete {key:?}"),
             Self::Cas { key, from, to } => {
-                let from = from.as_deref().map_or("null".to_owned(), quote);
-                write!(f, "cas {key:?} from {from} to {}", quote(to))
+                let from = from
+                    .as_deref()
+                    .map_or("null".to_owned(), quote_and_truncate);
+                write!(f, "cas {key:?} from {from} to {}", quote_and_truncate(to))
             }
             Self::Move {
                 shard,
@@ -160,7 +162,11 @@ impl fmt::Display for StoreResult {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Read(value, version) => {
-                write!(f, "{} at version {version}", excerpt(&format!("{value:?}")))
+                write!(
+                    f,
+                    "{} at version {version}",
+                    printable_excerpt(&format!("{value:?}"))
+                )
             }
             Self::Written(version) => write!(f, "version {version}"),
             Self::Rejected(code) => write!(f, "error {code}"),
@@ -206,7 +212,7 @@ pub(crate) struct ClientHistory {
     keys: BTreeMap<String, KeyModel>,
 }
 
-fn to_mono(ms: u64) -> Mono {
+fn ms_to_monotonic_time(ms: u64) -> Mono {
     Mono(ms * 1_000_000)
 }
 
@@ -223,7 +229,7 @@ impl ClientHistory {
         self.keys.keys().cloned().collect()
     }
 
-    fn rule(&self) -> &'static str {
+    fn stage_rule_name(&self) -> &'static str {
         match self.stage {
             1 => "Store semantics",
             2 => "Durability",
@@ -232,7 +238,7 @@ impl ClientHistory {
     }
 
     /// Records the start of a request. Returns its number, if it has a key.
-    pub(crate) fn open(
+    pub(crate) fn record_request_start(
         &mut self,
         client: usize,
         via: usize,
@@ -252,13 +258,13 @@ impl ClientHistory {
             via: node_id(via),
             // The engine's keys start with a table id.
             key: format!("\0{key}").into(),
-            asked: request.to_asked(),
+            asked: request.to_history_request(),
             token: None,
             level: Level::Serial,
             quorum: 1,
             expires: false,
             promise: Promise::Strict,
-            called: to_mono(now_ms),
+            called: ms_to_monotonic_time(now_ms),
             ended: None,
             outcome: Outcome::Open,
         });
@@ -268,14 +274,14 @@ impl ClientHistory {
         })
     }
 
-    pub(crate) fn close(
+    pub(crate) fn record_and_check_result(
         &mut self,
         number: usize,
         request: &StoreRequest,
         result: &StoreResult,
         now_ms: u64,
     ) -> RuleResult {
-        let rule = self.rule();
+        let rule = self.stage_rule_name();
         let model = self
             .keys
             .entry(request.key().unwrap_or_default().to_owned())
@@ -315,14 +321,15 @@ impl ClientHistory {
                 "`{request}` returned {result}, but after the earlier requests, it must return {expected}."
             );
         }
-        self.history.close(number, to_mono(now_ms), &answer);
+        self.history
+            .close(number, ms_to_monotonic_time(now_ms), &answer);
         Ok(())
     }
 
     /// Checks the whole history. A search that is inconclusive fails too.
-    pub(crate) fn check(&self) -> RuleResult {
+    pub(crate) fn check_linearizability(&self) -> RuleResult {
         linearizable(&self.history).map_err(|violation| BrokenRule {
-            rule: self.rule(),
+            rule: self.stage_rule_name(),
             message: violation.words,
         })
     }

@@ -10,7 +10,7 @@ use kvorum::NodeId;
 use kvorum_exercise_runner::RaftSafetyCheck;
 
 use super::{BrokenRule, RuleResult, require};
-use crate::protocol::{Entry, Role, StateReport, excerpt, node_name};
+use crate::protocol::{Entry, Role, StateReport, node_name, printable_excerpt};
 
 const REPORTS: &str = "State reports";
 const COMPLETENESS: &str = "Leader Completeness";
@@ -18,7 +18,7 @@ const COMPLETENESS: &str = "Leader Completeness";
 const COMMAND_CHARS_MAX: usize = 60;
 
 /// The term and the abbreviated command of each entry, from index 1.
-type WholeLog = Vec<(u64, String)>;
+type FullLog = Vec<(u64, String)>;
 
 /// What a node last reported.
 #[derive(Clone, Debug, Default)]
@@ -28,7 +28,7 @@ pub(crate) struct MemberState {
     vote: Option<String>,
     pub(crate) commit_index: usize,
     pub(crate) snapshot_index: u64,
-    pub(crate) log: WholeLog,
+    pub(crate) log: FullLog,
     /// The number of entries that a restart must recover.
     durable_entries: usize,
 }
@@ -36,7 +36,7 @@ pub(crate) struct MemberState {
 #[derive(Debug)]
 pub(crate) struct GroupMonitor {
     pub(crate) members: BTreeMap<usize, MemberState>,
-    pub(crate) committed: WholeLog,
+    pub(crate) committed: FullLog,
     safety: RaftSafetyCheck,
 }
 
@@ -44,7 +44,7 @@ pub(crate) fn node_id(node: usize) -> NodeId {
     NodeId(node as u32 + 1)
 }
 
-fn abbreviate(entry: &Entry) -> (u64, String) {
+fn term_and_short_command(entry: &Entry) -> (u64, String) {
     let text = entry.command.to_string();
     match text.char_indices().nth(COMMAND_CHARS_MAX) {
         Some((end, _)) => (
@@ -59,14 +59,14 @@ fn abbreviate(entry: &Entry) -> (u64, String) {
     }
 }
 
-fn common_prefix(left: &WholeLog, right: &WholeLog) -> usize {
+fn common_prefix_len(left: &FullLog, right: &FullLog) -> usize {
     left.iter()
         .zip(right)
         .take_while(|(left, right)| left == right)
         .count()
 }
 
-fn name_property(message: String) -> BrokenRule {
+fn broken_rule_from_message(message: String) -> BrokenRule {
     let mut names = [
         "Election Safety",
         "Leader Append-Only",
@@ -89,7 +89,7 @@ impl MemberState {
 
     fn describe_vote_change(&self, report: &StateReport) -> String {
         let [old, new] = [&self.vote, &report.voted_for]
-            .map(|vote| excerpt(vote.as_deref().unwrap_or("no node")));
+            .map(|vote| printable_excerpt(vote.as_deref().unwrap_or("no node")));
         format!(
             "from term {} with a vote for {old} to term {} with a vote for {new}",
             self.term, report.term
@@ -115,7 +115,7 @@ impl GroupMonitor {
     }
 
     /// Returns the log that a report describes, including the entries that its snapshot covers.
-    fn whole_log(&self, node: usize, report: &StateReport) -> RuleResult<WholeLog> {
+    fn reconstruct_full_log(&self, node: usize, report: &StateReport) -> RuleResult<FullLog> {
         let (old, name) = (&self.members[&node].log, node_name(node));
         let covered = report.snapshot_index as usize;
         let mut log = self.committed[..covered.min(self.committed.len())].to_vec();
@@ -146,26 +146,30 @@ impl GroupMonitor {
             old.len()
         );
         log.extend_from_slice(old.get(covered..from - 1).unwrap_or_default());
-        log.extend(report.entries.iter().map(abbreviate));
+        log.extend(report.entries.iter().map(term_and_short_command));
         Ok(log)
     }
 
     /// Notes the report of a step that a crash interrupted. Entries that the step was replacing may be gone.
-    pub(crate) fn on_interrupted(&mut self, node: usize, report: &StateReport) -> RuleResult {
-        let log = self.whole_log(node, report)?;
+    pub(crate) fn on_interrupted_step(&mut self, node: usize, report: &StateReport) -> RuleResult {
+        let log = self.reconstruct_full_log(node, report)?;
         let member = self.members.entry(node).or_default();
-        member.durable_entries = common_prefix(&member.log, &log);
+        member.durable_entries = common_prefix_len(&member.log, &log);
         Ok(())
     }
 
     /// Checks the report of an `init` step against the node's state before its crash.
-    pub(crate) fn on_start(&mut self, node: usize, report: Option<&StateReport>) -> RuleResult {
+    pub(crate) fn on_node_start(
+        &mut self,
+        node: usize,
+        report: Option<&StateReport>,
+    ) -> RuleResult {
         let name = node_name(node);
         let report = report.ok_or_else(|| BrokenRule {
             rule: REPORTS,
             message: format!("{name} didn't report its role, term and vote in its `init` step."),
         })?;
-        let log = self.whole_log(node, report)?;
+        let log = self.reconstruct_full_log(node, report)?;
         let old = self.members.entry(node).or_default();
         require!(
             report.role != Role::Leader,
@@ -179,7 +183,7 @@ impl GroupMonitor {
              didn't find them, for example behind the remains of an earlier torn write.",
             old.describe_vote_change(report)
         );
-        let kept = common_prefix(&old.log, &log);
+        let kept = common_prefix_len(&old.log, &log);
         require!(
             kept >= old.durable_entries,
             "Persistence",
@@ -195,7 +199,7 @@ impl GroupMonitor {
 
     pub(crate) fn on_report(&mut self, node: usize, report: &StateReport) -> RuleResult {
         let (id, term, commit_index) = (node_id(node), report.term, report.commit_index as usize);
-        let log = self.whole_log(node, report)?;
+        let log = self.reconstruct_full_log(node, report)?;
         let new = MemberState {
             role: report.role,
             term,
@@ -213,7 +217,7 @@ impl GroupMonitor {
             "{id} went {}.",
             old.describe_vote_change(report)
         );
-        let kept = common_prefix(&old.log, log);
+        let kept = common_prefix_len(&old.log, log);
         let mut removed = kept..old.log.len().min(self.committed.len());
         require!(
             kept >= old.commit_index
@@ -237,16 +241,18 @@ impl GroupMonitor {
         let changed = (kept < log.len().max(old.log.len())).then_some(log.as_slice());
         self.safety
             .on_save(id, term, report.voted_for.clone(), changed)
-            .map_err(name_property)?;
+            .map_err(broken_rule_from_message)?;
         if report.role == Role::Leader && (old.role, old.term) != (Role::Leader, term) {
-            self.safety.on_elected(id, term).map_err(name_property)?;
+            self.safety
+                .on_elected(id, term)
+                .map_err(broken_rule_from_message)?;
         }
         for (index, (_, command)) in
             (old.commit_index + 1..).zip(&log[old.commit_index..commit_index])
         {
             self.safety
                 .on_commit(id, index, command)
-                .map_err(name_property)?;
+                .map_err(broken_rule_from_message)?;
         }
         if let [.., (entry_term, _)] = &log[old.commit_index..commit_index] {
             require!(

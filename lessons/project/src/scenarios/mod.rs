@@ -26,7 +26,7 @@ pub(crate) struct StageScenario {
 }
 
 /// Returns the scenarios of a stage.
-pub(crate) fn generate(stage: u8, seed: u64) -> Vec<StageScenario> {
+pub(crate) fn generate_scenarios(stage: u8, seed: u64) -> Vec<StageScenario> {
     let rng = Rng::from_seed(seed ^ (u64::from(stage) << 56));
     let mut writer = ScenarioWriter {
         stage,
@@ -35,14 +35,14 @@ pub(crate) fn generate(stage: u8, seed: u64) -> Vec<StageScenario> {
         written: Vec::new(),
     };
     let stages = [
-        single_node::store,
-        single_node::write_ahead_log,
-        replicated::election,
-        replicated::replication,
-        replicated::reads_and_retries,
-        replicated::snapshots,
-        sharded::routing,
-        sharded::moves,
+        single_node::add_basic_store_scenarios,
+        single_node::add_write_ahead_log_scenarios,
+        replicated::add_election_scenarios,
+        replicated::add_replication_scenarios,
+        replicated::add_read_and_retry_scenarios,
+        replicated::add_snapshot_scenarios,
+        sharded::add_routing_scenarios,
+        sharded::add_shard_move_scenarios,
     ];
     stages[usize::from(stage) - 1](&mut writer);
     writer.scenarios
@@ -84,11 +84,11 @@ struct ScenarioWriter {
 
 impl ScenarioWriter {
     /// Starts a scenario with one group.
-    fn begin(&mut self, name: &'static str, nodes: usize) {
-        self.begin_with_layout(name, Layout::new(1, nodes));
+    fn begin_scenario(&mut self, name: &'static str, nodes: usize) {
+        self.begin_scenario_with_layout(name, Layout::new(1, nodes));
     }
 
-    fn begin_with_layout(&mut self, name: &'static str, mut layout: Layout) {
+    fn begin_scenario_with_layout(&mut self, name: &'static str, mut layout: Layout) {
         if self.stage >= 6 {
             layout.log_entries_max = SHORT_LOG_ENTRIES;
         }
@@ -101,13 +101,13 @@ impl ScenarioWriter {
         });
     }
 
-    fn add(&mut self, actions: impl IntoIterator<Item = ScenarioAction>) {
+    fn add_actions(&mut self, actions: impl IntoIterator<Item = ScenarioAction>) {
         if let Some(scenario) = self.scenarios.last_mut() {
             scenario.actions.extend(actions);
         }
     }
 
-    fn new_value(&mut self, key: &str) -> String {
+    fn allocate_unique_value(&mut self, key: &str) -> String {
         let value = format!("v{}", self.written.len() + 1);
         self.written.push((key.to_owned(), value.clone()));
         value
@@ -116,8 +116,8 @@ impl ScenarioWriter {
     /// Adds `count` puts of distinct values, one after another.
     fn add_puts(&mut self, slot: usize, key: &str, count: usize) {
         for _ in 0..count {
-            let value = self.new_value(key);
-            self.add([Call(slot, put(key, &value))]);
+            let value = self.allocate_unique_value(key);
+            self.add_actions([Call(slot, put(key, &value))]);
         }
     }
 
@@ -131,9 +131,9 @@ impl ScenarioWriter {
         match self.rng.below(10) {
             0..=2 if self.stage != 4 => get(key),
             3 => delete(key),
-            4 => cas(key, None, &self.new_value(key)),
-            5 | 6 => cas(key, latest.as_deref(), &self.new_value(key)),
-            _ => put(key, &self.new_value(key)),
+            4 => cas(key, None, &self.allocate_unique_value(key)),
+            5 | 6 => cas(key, latest.as_deref(), &self.allocate_unique_value(key)),
+            _ => put(key, &self.allocate_unique_value(key)),
         }
     }
 
@@ -144,20 +144,20 @@ impl ScenarioWriter {
                 Start(self.rng.index(nodes), self.random_request(keys)),
                 Run(self.rng.below(25)),
             ];
-            self.add(actions);
+            self.add_actions(actions);
         }
     }
 
     /// Adds a random fault, often at a leader, with requests before, during and after it.
     fn add_fault_round(&mut self, layout: &Layout, keys: &[impl AsRef<str>]) {
         let (group, nodes) = (
-            layout.members(self.rng.index(layout.groups)),
+            layout.group_members(self.rng.index(layout.groups)),
             layout.node_count(),
         );
         let requests = if keys.is_empty() { 0 } else { 3 };
         let first = group.start + usize::from(self.rng.chance(0.3));
         let minority = first..first + 1 + self.rng.index(group.len() / 2);
-        self.add([AwaitWinner(group.start)]);
+        self.add_actions([AwaitWinner(group.start)]);
         self.add_traffic(nodes, keys, requests);
         let fault = match self.rng.below(8) {
             0 => Crash(minority),
@@ -168,25 +168,25 @@ impl ScenarioWriter {
             6 => Arm(group, CrashTrigger::TornWrite),
             _ => Network(NetworkQuality::Faulty),
         };
-        self.add([fault]);
+        self.add_actions([fault]);
         if self.rng.chance(0.3) {
-            self.add([Network(NetworkQuality::Faulty)]);
+            self.add_actions([Network(NetworkQuality::Faulty)]);
         }
         self.add_traffic(nodes, keys, requests);
         let span_ms = self.rng.between(200, 900);
-        self.add([Run(span_ms)]);
+        self.add_actions([Run(span_ms)]);
         self.add_traffic(nodes, keys, requests);
         if self.rng.chance(0.75) {
-            self.add([Heal]);
+            self.add_actions([Heal]);
         }
     }
 
     fn add_random_scenario(&mut self, keys: &[&str], rounds: usize) {
         let layout = Layout::new(1, [3, 3, 4, 5][self.rng.index(4)]);
-        self.begin_with_layout("Random faults", layout.clone());
+        self.begin_scenario_with_layout("Random faults", layout.clone());
         for _ in 0..rounds {
             self.add_fault_round(&layout, keys);
         }
-        self.add([Redeliver]);
+        self.add_actions([Redeliver]);
     }
 }

@@ -17,7 +17,7 @@ const AWKWARD: [&str; 9] = [
     "__proto__",
 ];
 
-fn add_awkward_strings(s: &mut ScenarioWriter) {
+fn add_edge_case_string_requests(s: &mut ScenarioWriter) {
     for text in AWKWARD {
         let requests = [
             put(text, text),
@@ -25,20 +25,20 @@ fn add_awkward_strings(s: &mut ScenarioWriter) {
             cas(text, None, "x"),
             cas(text, Some(text), text),
         ];
-        s.add(requests.map(|request| Call(0, request)));
+        s.add_actions(requests.map(|request| Call(0, request)));
     }
 }
 
-fn add_random_calls(s: &mut ScenarioWriter, count: usize) {
+fn add_random_requests(s: &mut ScenarioWriter, count: usize) {
     for _ in 0..count {
         let request = s.random_request(&["a", "b", "c"]);
-        s.add([Call(0, request)]);
+        s.add_actions([Call(0, request)]);
     }
 }
 
-pub(super) fn store(s: &mut ScenarioWriter) {
-    s.begin("Put, get and delete", 1);
-    s.add(
+pub(super) fn add_basic_store_scenarios(s: &mut ScenarioWriter) {
+    s.begin_scenario("Put, get and delete", 1);
+    s.add_actions(
         [
             put("a", "x"),
             get("a"),
@@ -48,7 +48,7 @@ pub(super) fn store(s: &mut ScenarioWriter) {
         ]
         .map(|it| Call(0, it)),
     );
-    s.add(
+    s.add_actions(
         [
             delete("a"),
             get("a"),
@@ -59,26 +59,28 @@ pub(super) fn store(s: &mut ScenarioWriter) {
         .map(|it| Call(0, it)),
     );
 
-    s.begin("Compare-and-set", 1);
+    s.begin_scenario("Compare-and-set", 1);
     for from in [Some("x"), Some(""), None, None, Some("y"), Some("x")] {
-        s.add([Call(0, cas("a", from, "x")), Call(0, get("a"))]);
+        s.add_actions([Call(0, cas("a", from, "x")), Call(0, get("a"))]);
     }
-    s.add([delete("a"), cas("a", Some("x"), "y"), cas("a", None, "z")].map(|it| Call(0, it)));
+    s.add_actions(
+        [delete("a"), cas("a", Some("x"), "y"), cas("a", None, "z")].map(|it| Call(0, it)),
+    );
 
-    s.begin("Unusual keys and values", 1);
-    add_awkward_strings(s);
+    s.begin_scenario("Unusual keys and values", 1);
+    add_edge_case_string_requests(s);
 
-    s.begin("Random requests from several clients", 1);
-    add_random_calls(s, 30);
+    s.begin_scenario("Random requests from several clients", 1);
+    add_random_requests(s, 30);
     for _ in 0..5 {
         let requests = [(); 4].map(|()| Start(0, s.random_request(&["a", "b"])));
-        s.add(requests);
-        s.add([Run(20)]);
+        s.add_actions(requests);
+        s.add_actions([Run(20)]);
     }
 }
 
-pub(super) fn write_ahead_log(s: &mut ScenarioWriter) {
-    s.begin("Restarts between requests", 1);
+pub(super) fn add_write_ahead_log_scenarios(s: &mut ScenarioWriter) {
+    s.begin_scenario("Restarts between requests", 1);
     for request in [
         put("a", "x"),
         cas("a", Some("x"), "y"),
@@ -86,14 +88,14 @@ pub(super) fn write_ahead_log(s: &mut ScenarioWriter) {
         delete("a"),
         put("a", "w"),
     ] {
-        s.add([Call(0, request), Crash(0..1), Verify]);
+        s.add_actions([Call(0, request), Crash(0..1), Verify]);
     }
-    add_awkward_strings(s);
-    s.add([Crash(0..1), Restart(0..1), Crash(0..1)]);
+    add_edge_case_string_requests(s);
+    s.add_actions([Crash(0..1), Restart(0..1), Crash(0..1)]);
 
-    s.begin("A crash right after a reply", 1);
+    s.begin_scenario("A crash right after a reply", 1);
     for request in [put("a", "x"), cas("a", Some("x"), "y"), delete("a")] {
-        s.add([
+        s.add_actions([
             Call(0, get("a")),
             Arm(0..1, MissingFsync),
             Call(0, request),
@@ -101,27 +103,27 @@ pub(super) fn write_ahead_log(s: &mut ScenarioWriter) {
             Verify,
         ]);
     }
-    s.add([Start(0, put("a", "z")), Call(0, get("a")), Crash(0..1)]);
+    s.add_actions([Start(0, put("a", "z")), Call(0, get("a")), Crash(0..1)]);
 
     // Several short runs are cheaper than a long one, because every restart replays the log.
     for _ in 0..8 {
-        s.begin("Torn writes", 1);
+        s.begin_scenario("Torn writes", 1);
         for _ in 0..6 {
             let value = random_text(&mut s.rng, 400);
             s.add_puts(0, "b", 1);
-            s.add([Arm(0..1, TornWrite), Call(0, put("a", &value)), Verify]);
+            s.add_actions([Arm(0..1, TornWrite), Call(0, put("a", &value)), Verify]);
         }
     }
 
-    s.begin("Crashes at any point, including recovery", 1);
+    s.begin_scenario("Crashes at any point, including recovery", 1);
     for _ in 0..10 {
-        add_random_calls(s, 2);
-        s.add([Arm(0..1, AnyWrite)]);
+        add_random_requests(s, 2);
+        s.add_actions([Arm(0..1, AnyWrite)]);
         s.add_traffic(1, &["a", "b", "c"], 2);
-        s.add([Arm(0..1, TornWrite), Call(0, put("d", "x")), Crash(0..1)]);
-        s.add([Arm(0..1, AnyWrite), Restart(0..1), Verify]);
+        s.add_actions([Arm(0..1, TornWrite), Call(0, put("d", "x")), Crash(0..1)]);
+        s.add_actions([Arm(0..1, AnyWrite), Restart(0..1), Verify]);
     }
 
-    s.begin("Many keys", 1);
-    s.add([ExpectSmallAppends, Crash(0..1)]);
+    s.begin_scenario("Many keys", 1);
+    s.add_actions([ExpectSmallAppends, Crash(0..1)]);
 }

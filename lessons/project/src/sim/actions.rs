@@ -63,24 +63,24 @@ pub(crate) enum ScenarioAction {
 }
 
 impl ProjectSim<'_> {
-    pub(crate) fn perform(&mut self, action: &ScenarioAction) -> RuleResult {
+    pub(crate) fn perform_action(&mut self, action: &ScenarioAction) -> RuleResult {
         use ScenarioAction as A;
         match action.clone() {
             A::Run(span_ms) => self.run_for(span_ms)?,
             A::Elect(slot) => {
-                let leader = self.expect_leader(self.layout.group_of(slot))?;
-                self.assign_leader(slot, leader);
+                let leader = self.expect_leader(self.layout.group_for_node(slot))?;
+                self.move_leader_to_slot(slot, leader);
             }
             A::AwaitWinner(slot) => {
-                let group = self.layout.group_of(slot);
+                let group = self.layout.group_for_node(slot);
                 self.run_until(PROGRESS_MS_MAX, |sim| {
-                    sim.quorum(group).is_empty() || sim.leader(group).is_some()
+                    sim.connected_majority(group).is_empty() || sim.leader(group).is_some()
                 })?;
-                self.assign_leader(slot, self.leader(group));
+                self.move_leader_to_slot(slot, self.leader(group));
             }
             A::AwaitCandidate(slot) => {
                 self.run_until(PROGRESS_MS_MAX / 4, |sim| {
-                    sim.state(sim.slots[slot]).role == Role::Candidate
+                    sim.reported_state(sim.slots[slot]).role == Role::Candidate
                 })?;
             }
             A::Crash(mut slots) => {
@@ -92,14 +92,18 @@ impl ProjectSim<'_> {
             A::Arm(slots, trigger) => {
                 slots.for_each(|slot| self.nodes[self.slots[slot]].trigger = Some(trigger))
             }
-            A::Pause(slots) => slots.for_each(|slot| self.pause(self.slots[slot])),
-            A::Resume => self.resume(),
-            A::Partition(slots) => self.partition(self.slots[slots].to_vec()),
-            A::Network(quality) => self.set_network(quality),
-            A::Redeliver => self.redeliver()?,
-            A::Heal => self.heal()?,
-            A::Call(slot, request) => self.expect_result(self.slots[slot], &request, false)?,
-            A::LoseResult(slot, request) => self.expect_result(self.slots[slot], &request, true)?,
+            A::Pause(slots) => slots.for_each(|slot| self.pause_node(self.slots[slot])),
+            A::Resume => self.resume_paused_nodes(),
+            A::Partition(slots) => self.partition_network(self.slots[slots].to_vec()),
+            A::Network(quality) => self.set_network_quality(quality),
+            A::Redeliver => self.redeliver_old_messages()?,
+            A::Heal => self.end_all_faults()?,
+            A::Call(slot, request) => {
+                self.send_and_expect_result(self.slots[slot], &request, false)?
+            }
+            A::LoseResult(slot, request) => {
+                self.send_and_expect_result(self.slots[slot], &request, true)?
+            }
             A::Start(slot, request) => {
                 if self
                     .clients
@@ -113,48 +117,48 @@ impl ProjectSim<'_> {
             }
             A::Move(shard, to) => self.move_shard(shard, to, true)?,
             A::StartMove(shard, to) => self.move_shard(shard, to, false)?,
-            A::Verify => self.verify()?,
+            A::Verify => self.read_back_and_check_history()?,
             A::ExpectSmallAppends => self.expect_small_appends()?,
             A::ExpectStableLeader => self.expect_stable_leader()?,
             A::ExpectUnloggedReads => self.expect_unlogged_reads()?,
             A::ExpectBoundedDisk => self.expect_bounded_disk()?,
-            A::ExpectPlacement(key) => self.expect_placement(key)?,
-            A::ExpectCleanup(moved, kept) => self.expect_cleanup(moved, kept)?,
+            A::ExpectPlacement(key) => self.expect_key_in_owning_group(key)?,
+            A::ExpectCleanup(moved, kept) => self.expect_moved_shard_cleanup(moved, kept)?,
         }
         Ok(())
     }
 
-    fn note(&mut self, text: String) {
-        self.narrate(&text);
+    fn add_to_trace_and_timeline(&mut self, text: String) {
+        self.add_to_timeline(&text);
         self.records.push(Record::Note {
             at_ms: self.now_ms,
             text,
         });
     }
 
-    fn assign_leader(&mut self, slot: usize, leader: Option<usize>) {
+    fn move_leader_to_slot(&mut self, slot: usize, leader: Option<usize>) {
         if let Some(old) = self.slots.iter().position(|node| Some(*node) == leader) {
             self.slots.swap(slot, old);
             let node = self.slots[slot];
-            self.narrate(&format!(
+            self.add_to_timeline(&format!(
                 "{} leads term {}",
                 node_name(node),
-                self.state(node).term
+                self.reported_state(node).term
             ));
         }
     }
 
-    fn pause(&mut self, node: usize) {
+    fn pause_node(&mut self, node: usize) {
         if self.nodes[node].is_up && !core::mem::replace(&mut self.nodes[node].is_paused, true) {
-            self.note(format!("{} pauses", node_name(node)));
+            self.add_to_trace_and_timeline(format!("{} pauses", node_name(node)));
         }
     }
 
     /// Resumes the paused nodes. Each handles its messages before its overdue timers.
-    fn resume(&mut self) {
+    fn resume_paused_nodes(&mut self) {
         for node in 0..self.nodes.len() {
             if core::mem::take(&mut self.nodes[node].is_paused) {
-                self.note(format!("{} resumes", node_name(node)));
+                self.add_to_trace_and_timeline(format!("{} resumes", node_name(node)));
             }
             for event in core::mem::take(&mut self.nodes[node].held) {
                 if let QueuedEvent::Timer(_, name) = event {
@@ -166,7 +170,7 @@ impl ProjectSim<'_> {
         }
     }
 
-    fn partition(&mut self, mut side: Vec<usize>) {
+    fn partition_network(&mut self, mut side: Vec<usize>) {
         if side.is_empty() && self.nodes.iter().all(|node| !node.is_split_off) {
             return;
         }
@@ -175,7 +179,7 @@ impl ProjectSim<'_> {
         }
         side.sort_unstable();
         let names = Vec::from_iter(side.iter().copied().map(node_name)).join(", ");
-        self.narrate(&match side.is_empty() {
+        self.add_to_timeline(&match side.is_empty() {
             true => "The partition heals".to_owned(),
             false => format!("A partition separates {names} from the other nodes"),
         });
@@ -185,21 +189,21 @@ impl ProjectSim<'_> {
         });
     }
 
-    fn set_network(&mut self, quality: NetworkQuality) {
+    fn set_network_quality(&mut self, quality: NetworkQuality) {
         if core::mem::replace(&mut self.network, quality) != quality {
             let behavior = match quality {
                 NetworkQuality::Reliable => "is reliable again",
                 NetworkQuality::Duplicating => "starts to duplicate messages",
                 NetworkQuality::Faulty => "starts to lose, duplicate and delay messages",
             };
-            self.note(format!("The network {behavior}"));
+            self.add_to_trace_and_timeline(format!("The network {behavior}"));
         }
     }
 
-    pub(super) fn heal(&mut self) -> RuleResult {
-        self.partition(Vec::new());
-        self.set_network(NetworkQuality::Reliable);
-        self.resume();
+    pub(super) fn end_all_faults(&mut self) -> RuleResult {
+        self.partition_network(Vec::new());
+        self.set_network_quality(NetworkQuality::Reliable);
+        self.resume_paused_nodes();
         (0..self.nodes.len()).try_for_each(|node| {
             self.nodes[node].trigger = None;
             self.start_node(node)
@@ -207,13 +211,13 @@ impl ProjectSim<'_> {
     }
 
     /// For each sender, receiver and type, delivers the first, the last and a random message again.
-    fn redeliver(&mut self) -> RuleResult {
-        self.note("Late copies of earlier messages arrive".to_owned());
+    fn redeliver_old_messages(&mut self) -> RuleResult {
+        self.add_to_trace_and_timeline("Late copies of earlier messages arrive".to_owned());
         let mut kinds: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for record in &self.records {
             if let Record::Step(step) = record
                 && step.event.src != KVORUM
-                && (step.cause.is_some() || self.clients_retry())
+                && (step.cause.is_some() || self.should_clients_retry())
                 && let Some(node) = self.layout.find_node(&step.event.dest)
             {
                 kinds
@@ -247,7 +251,7 @@ impl ProjectSim<'_> {
             return Ok(());
         }
         let (via, request) = (
-            self.contact(from),
+            self.best_contact_node(from),
             StoreRequest::Move {
                 shard,
                 from,
@@ -256,7 +260,7 @@ impl ProjectSim<'_> {
             },
         );
         match waits {
-            true => self.expect_result(via, &request, false),
+            true => self.send_and_expect_result(via, &request, false),
             false => self.start_request(via, request, false).map(drop),
         }
     }

@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::{InFlightMessage, NetworkQuality, ProjectSim, QueueKey, QueuedEvent};
 use crate::limits::CLIENT_TIMEOUT_MS;
-use crate::protocol::{code, excerpt, node_name};
+use crate::protocol::{code, node_name, printable_excerpt};
 use crate::rules::history::{StoreRequest, StoreResult};
 use crate::rules::{BrokenRule, PROTOCOL, RuleResult, require};
 
@@ -58,7 +58,7 @@ pub(super) struct OpenStoreRequest {
 }
 
 impl ProjectSim<'_> {
-    pub(super) fn clients_retry(&self) -> bool {
+    pub(super) fn should_clients_retry(&self) -> bool {
         self.stage >= 5
     }
 
@@ -74,7 +74,7 @@ impl ProjectSim<'_> {
         if idle.is_none() {
             self.clients.push(SimulatedClient::default());
         }
-        self.narrate(&format!(
+        self.add_to_timeline(&format!(
             "c{} asks {}: {request}",
             index + 1,
             node_name(via)
@@ -82,7 +82,9 @@ impl ProjectSim<'_> {
         let client = &mut self.clients[index];
         (client.seq, client.result) = (client.seq + 1, None);
         client.open = Some(OpenStoreRequest {
-            history_number: self.history.open(index, via, &request, self.now_ms)?,
+            history_number: self
+                .history
+                .record_request_start(index, via, &request, self.now_ms)?,
             first_msg_id: client.attempts.len() + 1,
             committed_before: self.groups[0].committed.len(),
             hint: None,
@@ -120,7 +122,7 @@ impl ProjectSim<'_> {
             body,
             cause: None,
         };
-        if self.clients_retry() && self.network != NetworkQuality::Reliable {
+        if self.should_clients_retry() && self.network != NetworkQuality::Reliable {
             self.transmit(message);
         } else {
             self.schedule(0, QueuedEvent::Message(message));
@@ -139,7 +141,9 @@ impl ProjectSim<'_> {
         };
         open.is_waiting = false;
         if self.layout.groups == 1 || open.request.key().is_none() {
-            let members = self.layout.members(self.layout.group_of(open.via));
+            let members = self
+                .layout
+                .group_members(self.layout.group_for_node(open.via));
             // Stale hints can form a cycle, so a client never follows two in a row.
             open.hint = hint.filter(|hint| open.hint.is_none() && members.contains(hint));
             if open.hint.is_none() {
@@ -151,11 +155,11 @@ impl ProjectSim<'_> {
     }
 
     pub(super) fn on_unknown_outcome(&mut self, index: usize) {
-        if self.clients_retry() {
+        if self.should_clients_retry() {
             self.retry_later(index, None);
         } else if self.clients[index].open.take().is_some() {
             self.set_client_timer(index, None);
-            self.narrate(&format!(
+            self.add_to_timeline(&format!(
                 "c{} gives up, and doesn't know the outcome",
                 index + 1
             ));
@@ -179,7 +183,7 @@ impl ProjectSim<'_> {
             (1..=self.clients.len()).contains(&number),
             PROTOCOL,
             "{name} sent a message to `{}`, which isn't a node or a client.",
-            excerpt(dest)
+            printable_excerpt(dest)
         );
         let (index, msg_id) = (
             number - 1,
@@ -191,7 +195,7 @@ impl ProjectSim<'_> {
             PROTOCOL,
             "{name} sent {dest} a reply whose `in_reply_to` isn't the `msg_id` of a request that {dest} sent to \
              {name}: {}",
-            excerpt(body)
+            printable_excerpt(body)
         );
         let Some(open) = client
             .open
@@ -217,7 +221,7 @@ impl ProjectSim<'_> {
                     self.stage > 1,
                     "Availability",
                     "Nothing has failed, but {name} answered `{request}` with {}.",
-                    excerpt(body)
+                    printable_excerpt(body)
                 );
                 self.on_unknown_outcome(index);
             }
@@ -228,13 +232,13 @@ impl ProjectSim<'_> {
                     } else {
                         "Shard handoff"
                     },
-                    message: match (error, request.describe_results()) {
+                    message: match (error, request.describe_valid_results()) {
                         (Some(code::NOT_SUPPORTED), valid) => {
                             format!("{name} doesn't support `{request}` yet. Reply with {valid}.")
                         }
                         (_, valid) => format!(
                             "{name} answered `{request}` with {}. Reply with {valid}.",
-                            excerpt(body)
+                            printable_excerpt(body)
                         ),
                     },
                 })?;
@@ -257,7 +261,8 @@ impl ProjectSim<'_> {
         let Some(mut open) = self.clients[index].open.take() else {
             return Ok(());
         };
-        let is_lost = open.loses_result || self.clients_retry() && self.draw_network_fault();
+        let is_lost =
+            open.loses_result || self.should_clients_retry() && self.sample_network_fault();
         let attempts = self.clients[index].attempts.len() + 1 - open.first_msg_id;
         let retried = if attempts > 1 {
             format!(" after {attempts} attempts")
@@ -269,7 +274,7 @@ impl ProjectSim<'_> {
         } else {
             ""
         };
-        self.narrate(&format!(
+        self.add_to_timeline(&format!(
             "{} answers c{}{retried}: {result}{fate}",
             node_name(node),
             index + 1
@@ -293,7 +298,8 @@ impl ProjectSim<'_> {
         if is_lost {
             self.clients[index].open = Some(open);
         } else if let Some(number) = open.history_number {
-            self.history.close(number, request, &result, self.now_ms)?;
+            self.history
+                .record_and_check_result(number, request, &result, self.now_ms)?;
         } else if let StoreRequest::Move {
             shard, to, epoch, ..
         } = *request
@@ -313,7 +319,7 @@ impl ProjectSim<'_> {
             if let Some(open) = &mut self.clients[index].open
                 && core::mem::take(&mut open.loses_result)
             {
-                self.narrate(&format!("c{} retries", index + 1));
+                self.add_to_timeline(&format!("c{} retries", index + 1));
                 self.send_attempt(index);
             }
         }

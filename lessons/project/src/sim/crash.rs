@@ -19,7 +19,7 @@ pub(crate) enum CrashTrigger {
 
 impl CrashTrigger {
     /// Returns how many effects happen before the crash, or `None` if this step doesn't trigger it.
-    pub(super) fn find_cut(
+    pub(super) fn effect_count_before_crash(
         self,
         effects: &[Effect],
         snapshot_index: u64,

@@ -18,7 +18,7 @@ pub(crate) struct NodeDisk {
 }
 
 impl NodeDisk {
-    pub(crate) fn bytes(&self) -> usize {
+    pub(crate) fn used_bytes(&self) -> usize {
         self.files.values().map(Vec::len).sum()
     }
 
@@ -53,7 +53,7 @@ impl NodeDisk {
             self.unsynced.insert(name.to_owned(), from);
         }
         self.files.insert(name.to_owned(), contents);
-        self.peak_bytes = self.peak_bytes.max(self.bytes());
+        self.peak_bytes = self.peak_bytes.max(self.used_bytes());
         require!(
             self.peak_bytes <= DISK_BYTES_MAX,
             PROTOCOL,
@@ -64,7 +64,7 @@ impl NodeDisk {
     }
 
     /// Damages the bytes that weren't fsynced, and describes the damage.
-    pub(super) fn crash(&mut self, rng: &mut Rng, loses_all: bool) -> String {
+    pub(super) fn damage_unsynced_data(&mut self, rng: &mut Rng, loses_all: bool) -> String {
         let mut damage = Vec::new();
         for (name, from) in core::mem::take(&mut self.unsynced) {
             let contents = self.files.entry(name.clone()).or_default();

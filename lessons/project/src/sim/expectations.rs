@@ -16,10 +16,10 @@ impl ProjectSim<'_> {
     }
 
     /// Returns a group's running nodes on one side of the partition, if they are a majority. Otherwise, it's empty.
-    pub(super) fn quorum(&self, group: usize) -> Vec<usize> {
+    pub(super) fn connected_majority(&self, group: usize) -> Vec<usize> {
         let running = self
             .layout
-            .members(group)
+            .group_members(group)
             .filter(|node| self.is_running(*node));
         let (left, right): (Vec<_>, Vec<_>) =
             running.partition(|node| self.nodes[*node].is_split_off);
@@ -31,38 +31,42 @@ impl ProjectSim<'_> {
 
     pub(super) fn leader(&self, group: usize) -> Option<usize> {
         let leaders = self
-            .quorum(group)
+            .connected_majority(group)
             .into_iter()
-            .filter(|node| self.state(*node).role == Role::Leader);
-        leaders.max_by_key(|node| self.state(*node).term)
+            .filter(|node| self.reported_state(*node).role == Role::Leader);
+        leaders.max_by_key(|node| self.reported_state(*node).term)
     }
 
     /// Returns the leader and its term, if the rest of the quorum follows it.
-    fn agreed_leader(&self, group: usize) -> Option<(usize, u64)> {
+    fn agreed_leader_and_term(&self, group: usize) -> Option<(usize, u64)> {
         let leader = self.leader(group)?;
-        let term = self.state(leader).term;
-        let follows =
-            |node| (self.state(node).role, self.state(node).term) == (Role::Follower, term);
-        self.quorum(group)
+        let term = self.reported_state(leader).term;
+        let follows = |node| {
+            (
+                self.reported_state(node).role,
+                self.reported_state(node).term,
+            ) == (Role::Follower, term)
+        };
+        self.connected_majority(group)
             .into_iter()
             .all(|node| node == leader || follows(node))
             .then_some((leader, term))
     }
 
     /// Returns the best node of a group to send a request to.
-    pub(super) fn contact(&self, group: usize) -> usize {
+    pub(super) fn best_contact_node(&self, group: usize) -> usize {
         self.leader(group)
-            .unwrap_or(self.layout.members(group).start)
+            .unwrap_or(self.layout.group_members(group).start)
     }
 
-    fn is_calm(&self) -> bool {
+    fn has_no_random_faults(&self) -> bool {
         self.network != NetworkQuality::Faulty
             && self.nodes.iter().all(|node| node.trigger.is_none())
     }
 
     fn describe_nodes(&self) -> String {
         let describe = |node| {
-            let (name, state) = (node_name(node), self.state(node));
+            let (name, state) = (node_name(node), self.reported_state(node));
             let role = format!("{:?}", state.role).to_lowercase();
             match self.is_running(node) {
                 true => format!(
@@ -81,12 +85,13 @@ impl ProjectSim<'_> {
     }
 
     pub(super) fn expect_leader(&mut self, group: usize) -> RuleResult<Option<usize>> {
-        if !self.is_replicated() || self.quorum(group).is_empty() {
+        if !self.is_replicated() || self.connected_majority(group).is_empty() {
             return Ok(None);
         }
-        let is_required = self.is_calm();
-        let is_elected =
-            self.run_until(PROGRESS_MS_MAX, |sim| sim.agreed_leader(group).is_some())?;
+        let is_required = self.has_no_random_faults();
+        let is_elected = self.run_until(PROGRESS_MS_MAX, |sim| {
+            sim.agreed_leader_and_term(group).is_some()
+        })?;
         require!(
             is_elected || !is_required,
             "Leader election",
@@ -98,13 +103,13 @@ impl ProjectSim<'_> {
     }
 
     /// Returns the rule that requires this request to finish under the current faults, if there is one.
-    fn progress_rule(&self, via: usize, request: &StoreRequest) -> Option<&'static str> {
+    fn applicable_liveness_rule(&self, via: usize, request: &StoreRequest) -> Option<&'static str> {
         let side = |group| {
-            self.quorum(group)
+            self.connected_majority(group)
                 .first()
                 .map(|node| self.nodes[*node].is_split_off)
         };
-        if !self.is_calm() {
+        if !self.has_no_random_faults() {
             return None;
         }
         if self.layout.groups == 1 {
@@ -113,24 +118,24 @@ impl ProjectSim<'_> {
         if let StoreRequest::Move { from, to, .. } = *request {
             return (side(from)? == side(to)?).then_some("Shard handoff");
         }
-        let shard = self.shards[self.layout.shard_of(request.key()?)];
+        let shard = self.shards[self.layout.shard_for_key(request.key()?)];
         let reaches = |group| side(group) == Some(self.nodes[via].is_split_off);
         if shard.is_moving || !self.is_running(via) || !reaches(shard.owner) {
             None
         } else if shard.epoch == 0 || (0..self.layout.groups).all(reaches) {
             Some("Routing")
         } else {
-            (self.layout.group_of(via) == shard.owner).then_some("Shard handoff")
+            (self.layout.group_for_node(via) == shard.owner).then_some("Shard handoff")
         }
     }
 
-    pub(super) fn expect_result(
+    pub(super) fn send_and_expect_result(
         &mut self,
         mut via: usize,
         request: &StoreRequest,
         loses_result: bool,
     ) -> RuleResult {
-        let rule = self.progress_rule(via, request);
+        let rule = self.applicable_liveness_rule(via, request);
         let deadline = self.now_ms + rule.map_or(2 * CLIENT_TIMEOUT_MS, |_| PROGRESS_MS_MAX);
         loop {
             let client = self.start_request(via, request.clone(), loses_result)?;
@@ -149,7 +154,7 @@ impl ProjectSim<'_> {
                 "{}",
                 self.describe_stall(request)
             );
-            via = self.contact(0);
+            via = self.best_contact_node(0);
         }
     }
 
@@ -157,7 +162,7 @@ impl ProjectSim<'_> {
         let shard = request
             .key()
             .filter(|_| self.layout.groups > 1)
-            .map(|key| self.layout.shard_of(key));
+            .map(|key| self.layout.shard_for_key(key));
         let owner = shard.map(|shard| {
             format!(
                 " The key is in shard {shard}, which {} owns.",
@@ -172,14 +177,16 @@ impl ProjectSim<'_> {
     }
 
     /// Sends a request `count` times to the leader of the group that owns its key.
-    fn call_owner(&mut self, request: &StoreRequest, count: usize) -> RuleResult {
-        let owner = self.shards[self.layout.shard_of(request.key().unwrap_or_default())].owner;
-        (0..count).try_for_each(|_| self.expect_result(self.contact(owner), request, false))
+    fn send_to_owning_group(&mut self, request: &StoreRequest, count: usize) -> RuleResult {
+        let owner = self.shards[self.layout.shard_for_key(request.key().unwrap_or_default())].owner;
+        (0..count).try_for_each(|_| {
+            self.send_and_expect_result(self.best_contact_node(owner), request, false)
+        })
     }
 
     /// Ends all faults, and waits for leaders, open requests and lagging followers.
-    fn settle(&mut self) -> RuleResult {
-        self.heal()?;
+    fn end_faults_and_converge(&mut self) -> RuleResult {
+        self.end_all_faults()?;
         for group in 0..self.layout.groups {
             self.expect_leader(group)?;
         }
@@ -197,7 +204,7 @@ impl ProjectSim<'_> {
             .iter()
             .filter_map(|client| client.open.as_ref())
         {
-            let rule = self.progress_rule(open.via, &open.request);
+            let rule = self.applicable_liveness_rule(open.via, &open.request);
             require!(
                 rule.is_none(),
                 rule.unwrap_or_default(),
@@ -206,11 +213,13 @@ impl ProjectSim<'_> {
             );
         }
         for group in (0..self.layout.groups).filter(|_| self.layout.group_size > 1) {
-            let index = self.state(self.contact(group)).commit_index;
+            let index = self
+                .reported_state(self.best_contact_node(group))
+                .commit_index;
             let has_caught_up = |sim: &Self| {
                 sim.layout
-                    .members(group)
-                    .all(|node| sim.state(node).commit_index >= index)
+                    .group_members(group)
+                    .all(|node| sim.reported_state(node).commit_index >= index)
             };
             require!(
                 self.stage < 4 || self.run_until(PROGRESS_MS_MAX, has_caught_up)?,
@@ -223,18 +232,21 @@ impl ProjectSim<'_> {
         Ok(())
     }
 
-    pub(super) fn verify(&mut self) -> RuleResult {
-        self.history.check()?;
-        self.settle()?;
+    pub(super) fn read_back_and_check_history(&mut self) -> RuleResult {
+        self.history.check_linearizability()?;
+        self.end_faults_and_converge()?;
         if self.stage == 4 {
             // This stage promises that reads follow an acknowledged write.
-            self.call_owner(&StoreRequest::Put("last".to_owned(), "write".to_owned()), 1)?;
-            self.settle()?;
+            self.send_to_owning_group(
+                &StoreRequest::Put("last".to_owned(), "write".to_owned()),
+                1,
+            )?;
+            self.end_faults_and_converge()?;
         }
         for key in self.history.keys() {
-            self.call_owner(&StoreRequest::Get(key), 1)?;
+            self.send_to_owning_group(&StoreRequest::Get(key), 1)?;
         }
-        self.history.check()
+        self.history.check_linearizability()
     }
 
     pub(super) fn expect_small_appends(&mut self) -> RuleResult {
@@ -242,7 +254,7 @@ impl ProjectSim<'_> {
         let before = self.nodes[0].disk.appended_bytes;
         for number in 0..60 {
             let value = random_text(&mut self.rng, 200);
-            self.call_owner(&StoreRequest::Put(format!("key{number}"), value), 1)?;
+            self.send_to_owning_group(&StoreRequest::Put(format!("key{number}"), value), 1)?;
         }
         let bytes = self.nodes[0].disk.appended_bytes - before;
         require!(
@@ -258,9 +270,9 @@ impl ProjectSim<'_> {
         const WATCHED_SECONDS: usize = 4;
         let deadline = self.now_ms + PROGRESS_MS_MAX;
         let leader = loop {
-            self.settle()?;
-            let leader = self.agreed_leader(0);
-            if !self.run_until(1_000, |sim| sim.agreed_leader(0) != leader)?
+            self.end_faults_and_converge()?;
+            let leader = self.agreed_leader_and_term(0);
+            if !self.run_until(1_000, |sim| sim.agreed_leader_and_term(0) != leader)?
                 || self.now_ms > deadline
             {
                 break leader;
@@ -268,7 +280,8 @@ impl ProjectSim<'_> {
         };
         let before = self.messages;
         require!(
-            !self.run_until(WATCHED_SECONDS as u64 * 1_000, |sim| sim.agreed_leader(0)
+            !self.run_until(WATCHED_SECONDS as u64 * 1_000, |sim| sim
+                .agreed_leader_and_term(0)
                 != leader)?,
             RULE,
             "A node left its leader, although nothing had failed. Heartbeats must keep resetting each follower's \
@@ -286,12 +299,12 @@ impl ProjectSim<'_> {
     }
 
     /// Sends a request several times, and returns the groups whose logs grew by at least an entry each time.
-    fn groups_that_log(&mut self, request: &StoreRequest) -> RuleResult<Vec<usize>> {
-        self.settle()?;
-        let length = |sim: &Self, group| sim.state(sim.contact(group)).log.len();
+    fn send_and_find_logging_groups(&mut self, request: &StoreRequest) -> RuleResult<Vec<usize>> {
+        self.end_faults_and_converge()?;
+        let length = |sim: &Self, group| sim.reported_state(sim.best_contact_node(group)).log.len();
         let before = Vec::from_iter((0..self.layout.groups).map(|group| length(self, group)));
         for _ in 0..PROBE_REQUESTS {
-            self.expect_result(self.contact(0), request, false)?;
+            self.send_and_expect_result(self.best_contact_node(0), request, false)?;
         }
         self.run_for(super::DELAY_MS_MAX)?;
         Ok((0..before.len())
@@ -301,7 +314,7 @@ impl ProjectSim<'_> {
 
     pub(super) fn expect_unlogged_reads(&mut self) -> RuleResult {
         require!(
-            self.groups_that_log(&StoreRequest::Get("a".to_owned()))?
+            self.send_and_find_logging_groups(&StoreRequest::Get("a".to_owned()))?
                 .is_empty(),
             "Reads skip the log",
             "Each get added an entry to the log. Confirm leadership with a round of heartbeats instead."
@@ -309,9 +322,10 @@ impl ProjectSim<'_> {
         Ok(())
     }
 
-    pub(super) fn expect_placement(&mut self, key: String) -> RuleResult {
-        let shard = self.layout.shard_of(&key);
-        let groups = self.groups_that_log(&StoreRequest::Put(key.clone(), "x".to_owned()))?;
+    pub(super) fn expect_key_in_owning_group(&mut self, key: String) -> RuleResult {
+        let shard = self.layout.shard_for_key(&key);
+        let groups =
+            self.send_and_find_logging_groups(&StoreRequest::Put(key.clone(), "x".to_owned()))?;
         let names = Vec::from_iter(groups.iter().copied().map(group_name)).join(" and ");
         let owner = self.shards[shard].owner;
         require!(
@@ -326,13 +340,13 @@ impl ProjectSim<'_> {
     }
 
     pub(super) fn expect_bounded_disk(&mut self) -> RuleResult {
-        self.settle()?;
+        self.end_faults_and_converge()?;
         let put = StoreRequest::Put("a".to_owned(), random_text(&mut self.rng, 20));
-        self.call_owner(&put, 30)?;
+        self.send_to_owning_group(&put, 30)?;
         let peaks = Vec::from_iter(self.nodes.iter().map(|node| node.disk.peak_bytes));
-        self.call_owner(&put, 70)?;
+        self.send_to_owning_group(&put, 70)?;
         for (node, peak) in peaks.into_iter().enumerate() {
-            let bytes = self.nodes[node].disk.bytes();
+            let bytes = self.nodes[node].disk.used_bytes();
             require!(
                 bytes <= 2 * peak,
                 "Bounded disk",
@@ -344,20 +358,20 @@ impl ProjectSim<'_> {
         Ok(())
     }
 
-    pub(super) fn expect_cleanup(&mut self, moved: String, kept: String) -> RuleResult {
+    pub(super) fn expect_moved_shard_cleanup(&mut self, moved: String, kept: String) -> RuleResult {
         const SHARD_BYTES: usize = 32_000;
-        self.settle()?;
-        let shard = self.layout.shard_of(&moved);
+        self.end_faults_and_converge()?;
+        let shard = self.layout.shard_for_key(&moved);
         let (from, value) = (
             self.shards[shard].owner,
             random_text(&mut self.rng, SHARD_BYTES),
         );
-        self.call_owner(&StoreRequest::Put(moved, value), 1)?;
+        self.send_to_owning_group(&StoreRequest::Put(moved, value), 1)?;
         self.move_shard(shard, (from + 1) % self.layout.groups, true)?;
         self.run_for(1_000)?;
-        self.call_owner(&StoreRequest::Put(kept, "x".to_owned()), 40)?;
-        for node in self.layout.members(from) {
-            let bytes = self.nodes[node].disk.bytes();
+        self.send_to_owning_group(&StoreRequest::Put(kept, "x".to_owned()), 40)?;
+        for node in self.layout.group_members(from) {
+            let bytes = self.nodes[node].disk.used_bytes();
             require!(
                 bytes < SHARD_BYTES,
                 "Shard cleanup",

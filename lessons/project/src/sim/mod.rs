@@ -142,7 +142,7 @@ impl<'a> ProjectSim<'a> {
                 .collect(),
             slots: (0..layout.node_count()).collect(),
             groups: (0..layout.groups)
-                .map(|group| GroupMonitor::new(layout.members(group)))
+                .map(|group| GroupMonitor::new(layout.group_members(group)))
                 .collect(),
             clients: Vec::new(),
             shards: layout
@@ -173,11 +173,11 @@ impl<'a> ProjectSim<'a> {
         self.layout.group_size > 1
     }
 
-    fn state(&self, node: usize) -> &MemberState {
-        &self.groups[self.layout.group_of(node)].members[&node]
+    fn reported_state(&self, node: usize) -> &MemberState {
+        &self.groups[self.layout.group_for_node(node)].members[&node]
     }
 
-    fn narrate(&mut self, text: &str) {
+    fn add_to_timeline(&mut self, text: &str) {
         self.timeline.push(format!("{:>6} ms  {text}", self.now_ms));
     }
 
@@ -225,12 +225,20 @@ impl<'a> ProjectSim<'a> {
                 cause,
             }) => {
                 if self.nodes[node].is_up {
-                    self.step(node, Event::message(&src, node, self.now_ms, body), cause)?;
+                    self.run_step_and_apply_effects(
+                        node,
+                        Event::message(&src, node, self.now_ms, body),
+                        cause,
+                    )?;
                 }
             }
             QueuedEvent::Timer(node, name) => {
                 self.nodes[node].timers.remove(&name);
-                self.step(node, Event::timer(node, self.now_ms, &name), None)?;
+                self.run_step_and_apply_effects(
+                    node,
+                    Event::timer(node, self.now_ms, &name),
+                    None,
+                )?;
             }
             QueuedEvent::Reboot(node) => self.start_node(node)?,
             QueuedEvent::ClientTimeout(client) => self.on_unknown_outcome(client),
@@ -240,13 +248,13 @@ impl<'a> ProjectSim<'a> {
     }
 
     /// Runs a step in the node's process, and records it even if the process fails.
-    fn record_step(
+    fn run_and_record_step(
         &mut self,
         node: usize,
         event: Event,
         cause: Option<(usize, usize)>,
     ) -> RuleResult<Vec<Effect>> {
-        let result = self.processes[node].step(&event);
+        let result = self.processes[node].deliver_event(&event);
         let effects = result.clone().unwrap_or_default();
         self.records.push(Record::Step(Step {
             event,
@@ -267,12 +275,21 @@ impl<'a> ProjectSim<'a> {
         Ok(effects)
     }
 
-    fn step(&mut self, node: usize, event: Event, cause: Option<(usize, usize)>) -> RuleResult {
+    fn run_step_and_apply_effects(
+        &mut self,
+        node: usize,
+        event: Event,
+        cause: Option<(usize, usize)>,
+    ) -> RuleResult {
         let (record, is_init) = (self.records.len(), event.is_init());
-        let mut effects = self.record_step(node, event, cause)?;
-        let (trigger, snapshot_index) = (self.nodes[node].trigger, self.state(node).snapshot_index);
-        let cut =
-            trigger.and_then(|trigger| trigger.find_cut(&effects, snapshot_index, &mut self.rng));
+        let mut effects = self.run_and_record_step(node, event, cause)?;
+        let (trigger, snapshot_index) = (
+            self.nodes[node].trigger,
+            self.reported_state(node).snapshot_index,
+        );
+        let cut = trigger.and_then(|trigger| {
+            trigger.effect_count_before_crash(&effects, snapshot_index, &mut self.rng)
+        });
         let is_complete = cut.is_none_or(|cut| cut == effects.len());
         if self.is_replicated() {
             self.check_report(node, merge_reports(&effects), is_init, is_complete)?;
@@ -282,7 +299,7 @@ impl<'a> ProjectSim<'a> {
             effects.truncate(cut);
         }
         for (at, effect) in effects.into_iter().enumerate() {
-            self.execute(node, effect, (record, at), is_complete)?;
+            self.execute_effect(node, effect, (record, at), is_complete)?;
         }
         if cut.is_some() {
             self.nodes[node].trigger = None;
@@ -299,14 +316,14 @@ impl<'a> ProjectSim<'a> {
         is_init: bool,
         is_complete: bool,
     ) -> RuleResult {
-        let group = &mut self.groups[self.layout.group_of(node)];
+        let group = &mut self.groups[self.layout.group_for_node(node)];
         match &report {
-            _ if is_init => group.on_start(node, report.as_ref())?,
+            _ if is_init => group.on_node_start(node, report.as_ref())?,
             Some(report) if is_complete => group.on_report(node, report)?,
-            Some(report) => group.on_interrupted(node, report)?,
+            Some(report) => group.on_interrupted_step(node, report)?,
             None => {}
         }
-        let (state, limit) = (self.state(node), self.layout.log_entries_max);
+        let (state, limit) = (self.reported_state(node), self.layout.log_entries_max);
         let entries = state.commit_index as u64 - state.snapshot_index;
         require!(
             self.stage < 6 || entries <= limit,
@@ -317,7 +334,7 @@ impl<'a> ProjectSim<'a> {
         Ok(())
     }
 
-    fn execute(
+    fn execute_effect(
         &mut self,
         node: usize,
         effect: Effect,
@@ -357,17 +374,17 @@ impl<'a> ProjectSim<'a> {
         self.nodes[node].timers.insert(name, key);
     }
 
-    fn draw_network_fault(&mut self) -> bool {
+    fn sample_network_fault(&mut self) -> bool {
         self.network == NetworkQuality::Faulty && self.rng.chance(FAULT_PROBABILITY)
     }
 
     fn transmit(&mut self, message: InFlightMessage) {
         // Duplicating every message would make any exchange of requests and replies grow exponentially.
         let is_duplicated = self.network == NetworkQuality::Duplicating && self.rng.chance(0.5)
-            || self.draw_network_fault();
-        let copies = usize::from(!self.draw_network_fault()) + usize::from(is_duplicated);
+            || self.sample_network_fault();
+        let copies = usize::from(!self.sample_network_fault()) + usize::from(is_duplicated);
         for copy in core::iter::repeat_n(message, copies) {
-            let delay_max = if self.draw_network_fault() {
+            let delay_max = if self.sample_network_fault() {
                 FAULTY_DELAY_MS_MAX
             } else {
                 DELAY_MS_MAX
@@ -377,7 +394,7 @@ impl<'a> ProjectSim<'a> {
         }
     }
 
-    fn init_event(&mut self, node: usize) -> Event {
+    fn build_init_event(&mut self, node: usize) -> Event {
         Event::init(
             self.layout,
             node,
@@ -392,10 +409,10 @@ impl<'a> ProjectSim<'a> {
             return Ok(());
         }
         if self.records.len() >= self.nodes.len() {
-            self.narrate(&format!("{} restarts", node_name(node)));
+            self.add_to_timeline(&format!("{} restarts", node_name(node)));
         }
-        let event = self.init_event(node);
-        self.step(node, event, None)
+        let event = self.build_init_event(node);
+        self.run_step_and_apply_effects(node, event, None)
     }
 
     fn crash_node(&mut self, node: usize, trigger: Option<CrashTrigger>) -> RuleResult {
@@ -410,13 +427,13 @@ impl<'a> ProjectSim<'a> {
         }
         let damage = host
             .disk
-            .crash(&mut self.rng, trigger == Some(CrashTrigger::MissingFsync));
+            .damage_unsynced_data(&mut self.rng, trigger == Some(CrashTrigger::MissingFsync));
         let when = match self.records.last().filter(|_| trigger.is_some()) {
             Some(Record::Step(step)) => format!(" while handling {}", step.event.body["type"]),
             _ => String::new(),
         };
         let separator = if damage.is_empty() { "" } else { ": " };
-        self.narrate(&format!(
+        self.add_to_timeline(&format!(
             "{} crashes{when}{separator}{damage}",
             node_name(node)
         ));
@@ -431,9 +448,9 @@ impl<'a> ProjectSim<'a> {
         }
         // Only the program can read its files, and the checks need to know now which votes and entries survived. So it
         // runs a recovery whose effects are discarded. That step stays in the trace only if it fails.
-        let event = self.init_event(node);
-        self.narrate(&format!("{} recovers from its files", node_name(node)));
-        let effects = self.record_step(node, event, None)?;
+        let event = self.build_init_event(node);
+        self.add_to_timeline(&format!("{} recovers from its files", node_name(node)));
+        let effects = self.run_and_record_step(node, event, None)?;
         self.check_report(node, merge_reports(&effects), true, true)?;
         self.records.pop();
         self.timeline.pop();

@@ -60,7 +60,7 @@ fn each_misbehavior_is_named() {
     ] {
         let failure = with_statement(statement)
             .checker()
-            .check(&STAGES[0], 1)
+            .check_stage(&STAGES[0], 1)
             .unwrap()
             .expect(statement);
         assert!(
@@ -77,7 +77,7 @@ fn a_hang_is_named() {
     let mut program = reference.workspace.build().unwrap();
     program.step_timeout = Duration::from_millis(500);
     let failure = StageChecker::new(program)
-        .check(&STAGES[0], 1)
+        .check_stage(&STAGES[0], 1)
         .unwrap()
         .unwrap();
     assert!(failure.message.contains("n1 hung"), "{}", failure.message);
@@ -88,7 +88,7 @@ fn printed_lines_may_differ_between_runs() {
     assert!(
         with_statement("print(time.time())")
             .checker()
-            .check(&STAGES[0], 1)
+            .check_stage(&STAGES[0], 1)
             .unwrap()
             .is_none()
     );
@@ -111,7 +111,7 @@ fn a_global_variable_is_no_substitute_for_the_disk() {
     assert_eq!(
         program
             .checker()
-            .check(&STAGES[1], 1)
+            .check_stage(&STAGES[1], 1)
             .unwrap()
             .unwrap()
             .rule,

@@ -58,7 +58,7 @@ fn assert_passes(
     for stage in stages {
         for seed in seeds.clone() {
             let failure = checker
-                .check(stage, seed)
+                .check_stage(stage, seed)
                 .unwrap()
                 .map(|it| (it.scenario, it.actions, it.message));
             assert!(
@@ -93,7 +93,7 @@ fn every_planted_bug_fails_with_its_rule() {
     let (bugs, mut missed) = (Patch::load("planted_bugs.toml", "bug"), Vec::new());
     let mut texts = String::new();
     for stage in &STAGES {
-        texts.push_str(stage.contract());
+        texts.push_str(stage.text_without_hints());
         let bugs = Vec::from_iter(bugs.iter().filter(|bug| bug.stage == stage.number));
         assert!(bugs.len() >= 5);
         if std::env::var("STAGE").is_ok_and(|only| only.parse::<u8>().unwrap() != stage.number) {
@@ -111,7 +111,7 @@ fn every_planted_bug_fails_with_its_rule() {
             let mut checker = program.checker().without_shrinking();
             for seed in seeds(20) {
                 let failure = checker
-                    .check(stage, seed)
+                    .check_stage(stage, seed)
                     .unwrap()
                     .map(|it| (it.rule, it.scenario, it.message));
                 if !failure
@@ -133,11 +133,16 @@ fn a_failure_is_shrunk_and_repeats_exactly() {
     let found = program
         .checker()
         .without_shrinking()
-        .check(&STAGES[4], 7)
+        .check_stage(&STAGES[4], 7)
         .unwrap()
         .unwrap();
-    let [shrunk, again] =
-        [(); 2].map(|()| program.checker().check(&STAGES[4], 7).unwrap().unwrap());
+    let [shrunk, again] = [(); 2].map(|()| {
+        program
+            .checker()
+            .check_stage(&STAGES[4], 7)
+            .unwrap()
+            .unwrap()
+    });
     let requests = |actions: &[String]| {
         actions
             .iter()

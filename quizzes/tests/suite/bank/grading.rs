@@ -124,8 +124,8 @@ fn a_known_wrong_answer_names_its_misconception() {
             continue;
         };
         let asked = DrawnQuestion::new(question, 7);
-        assert_eq!(asked.known_wrong().len(), wrong.len());
-        for (input, misconception) in asked.known_wrong() {
+        assert_eq!(asked.anticipated_wrong_answers().len(), wrong.len());
+        for (input, misconception) in asked.anticipated_wrong_answers() {
             let verdict = asked.grade(&input).unwrap();
             let named = verdict.misconceptions.first().map(|shown| &shown.id);
             assert_eq!(
@@ -269,7 +269,12 @@ fn no_text_makes_a_short_answer_right_or_ticks_a_point() {
             assert!(verdict.misconceptions.is_empty(), "{text}");
         }
         let all: Vec<usize> = (1..=points.len()).collect();
-        assert!(DrawnQuestion::new(question, 0).mark(&all).unwrap().right);
+        assert!(
+            DrawnQuestion::new(question, 0)
+                .grade_self_assessment(&all)
+                .unwrap()
+                .right
+        );
         checked += 1;
     }
     assert!(checked > 0);
@@ -279,10 +284,10 @@ fn no_text_makes_a_short_answer_right_or_ticks_a_point() {
 fn the_ticks_decide_a_short_answer() {
     let bank = bank();
     let asked = DrawnQuestion::new(question(&bank, "product page"), 0);
-    let brief = asked.mark(&[1, 2]).unwrap();
+    let brief = asked.grade_self_assessment(&[1, 2]).unwrap();
     assert!(brief.right && brief.misconceptions.is_empty());
     // The first key point is required, however many other points the answer covers.
-    let beside = asked.mark(&[2, 3]).unwrap();
+    let beside = asked.grade_self_assessment(&[2, 3]).unwrap();
     assert!(!beside.right && beside.partial.unwrap().hit == 2);
     assert_eq!(beside.misconceptions[0].id, "vnodes-cure-hot-key");
 }

@@ -1,6 +1,6 @@
 //! Tests each lint rule by violating it in a small question bank that follows all the other rules.
 
-use kvorum_quiz::lint::{Finding, LintReport, lint, lint_watched};
+use kvorum_quiz::lint::{Finding, LintReport, lint, lint_with_progress};
 use toml::Table;
 
 use super::mistakes;
@@ -219,7 +219,7 @@ fn a_report_fits_its_width_and_serializes_to_json() {
 fn lint_reports_progress_for_every_script_run() {
     let mut counts = Vec::new();
     let bank = read(&completed(&format!("{TEXT}{NUMBER}")), MISCONCEPTIONS, "");
-    let report = lint_watched(&bank, &exists, &mut |done, all| counts.push((done, all)));
+    let report = lint_with_progress(&bank, &exists, &mut |done, all| counts.push((done, all)));
     assert!(report.is_clean(), "{}", report.render(80));
     assert_eq!(counts, Vec::from_iter((0..=200).map(|done| (done, 200))));
 }

@@ -1,6 +1,6 @@
 //! Checks that the built-in question bank passes the linter. Run with `--nocapture` to see the bank's statistics.
 
-use kvorum_lessons::has_place;
+use kvorum_lessons::anchor_exists;
 use kvorum_quiz::bank::Body;
 use kvorum_quiz::lint::{lint, lint_prompts, measure_guessing_advantage};
 use kvorum_quiz::{AnswerInput, DrawnQuestion, Prompt};
@@ -17,9 +17,9 @@ fn every_question_variant_can_be_generated() {
 
 #[test]
 fn the_shipped_bank_passes_lint() {
-    let mut report = lint(&bank(), &has_place);
+    let mut report = lint(&bank(), &anchor_exists);
     let prompts = Prompt::embedded().unwrap_or_else(|error| panic!("{error}"));
-    lint_prompts(&prompts, &bank(), &has_place, &mut report);
+    lint_prompts(&prompts, &bank(), &anchor_exists, &mut report);
     println!("{}", report.render(80));
     assert!(report.spelling, "the tests have the dictionaries");
     assert!(report.whole, "every lesson has questions");

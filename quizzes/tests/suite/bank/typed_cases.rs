@@ -32,11 +32,15 @@ type Reader = fn(&str) -> Result<f64, String>;
 #[test]
 fn human_readable_numbers_sizes_fractions_and_durations_are_parsed() {
     let readers: [(&str, Reader); 5] = [
-        ("counts", typed::count),
-        ("sizes", |text| typed::size(text).map(|size| size.bytes)),
-        ("rates", |text| typed::rate(text).map(|size| size.bytes)),
-        ("shares", typed::share),
-        ("times", typed::seconds),
+        ("counts", typed::parse_count),
+        ("sizes", |text| {
+            typed::parse_size(text).map(|size| size.bytes)
+        }),
+        ("rates", |text| {
+            typed::parse_data_rate(text).map(|size| size.bytes)
+        }),
+        ("shares", typed::parse_fraction),
+        ("times", typed::parse_seconds),
     ];
     for (name, read) in readers {
         for case in cases(name) {
@@ -46,7 +50,7 @@ fn human_readable_numbers_sizes_fractions_and_durations_are_parsed() {
     }
     for case in cases("numbers") {
         let [told, unit] = [0, 1].map(|at| case[at].as_str().unwrap());
-        check(told, typed::in_unit(told, unit), &case[2]);
+        check(told, typed::parse_in_unit(told, unit), &case[2]);
     }
 }
 
@@ -54,7 +58,7 @@ fn human_readable_numbers_sizes_fractions_and_durations_are_parsed() {
 fn common_date_formats_are_parsed_and_ambiguous_dates_list_both_meanings() {
     for case in cases("days") {
         let [told, expected] = [0, 1].map(|at| case[at].as_str().unwrap());
-        match typed::day(told, date(2026, 12, 21)) {
+        match typed::parse_date(told, date(2026, 12, 21)) {
             Ok(day) => assert_eq!(day.to_string(), expected, "{told:?}"),
             Err(error) => assert!(error.contains(expected), "{told:?}: {error}"),
         }

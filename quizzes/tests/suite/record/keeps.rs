@@ -199,7 +199,7 @@ fn a_file_copy_of_an_open_database_has_every_answer() {
         let copy = Record::open(&copy).unwrap();
         copy.check().unwrap();
         assert_eq!(copy.count().unwrap(), at_ms as u64 + 1);
-        assert!(!copy.lacks_log());
+        assert!(!copy.may_be_missing_wal());
     }
 }
 

@@ -112,11 +112,11 @@ fn a_database_and_an_export_from_release_0_1_0_load_without_loss() {
     assert_eq!(record.learner().unwrap(), imported.learner().unwrap());
 
     // The first new answer takes the database out of WAL mode, so the main file then holds all the data.
-    assert!(record.lacks_log(), "a log may have been there");
+    assert!(record.may_be_missing_wal(), "a log may have been there");
     record.append(&in_v1(9)).unwrap();
     drop(record);
     assert_eq!(fs::read(&path).unwrap()[18..20], [1, 1]);
-    assert!(!Record::open(&path).unwrap().lacks_log());
+    assert!(!Record::open(&path).unwrap().may_be_missing_wal());
 }
 
 #[test]

@@ -136,7 +136,7 @@ fn due_questions_come_before_new_ones_unless_the_interview_is_near() {
     let fresh: BTreeSet<_> = questions[6..9].iter().map(|question| question.id).collect();
 
     let mut far = chooser(&bank, learner.clone(), QuestionPool::Practice, FAR_MS);
-    assert_eq!(far.due(NOW_MS), 6);
+    assert_eq!(far.due_count(NOW_MS), 6);
     let pick = far.next(NOW_MS).unwrap();
     assert!(due.contains(&pick.question.id));
     assert!(
@@ -191,8 +191,8 @@ fn a_missed_question_in_a_small_pool_repeats_after_at_least_three_others() {
 #[test]
 fn with_repeats_enabled_a_missed_question_is_asked_once_more_after_three_others() {
     let bank = bank();
-    let mut chooser =
-        chooser(&bank, Learner::default(), QuestionPool::Practice, FAR_MS).with_missed_repeated();
+    let mut chooser = chooser(&bank, Learner::default(), QuestionPool::Practice, FAR_MS)
+        .with_missed_questions_repeated();
     let asked = answer(&mut chooser, 12, |place| place != 2);
     assert_eq!(asked[6].id, asked[2].id);
     let times = asked

@@ -228,7 +228,7 @@ pub fn right_line(asked: &DrawnQuestion<'_>) -> String {
         Body::Predict {
             reads: PrintReading::Text,
             ..
-        } => vec![unwrapped(&asked.script_output().unwrap().unwrap())],
+        } => vec![unwrapped(&asked.run_prediction_script().unwrap().unwrap())],
         Body::Numeric { .. } | Body::Predict { .. } => vec![number(key(AnswerInput::Number(0.5)))],
     };
     let is_right = |line: &String| {

@@ -5,7 +5,8 @@ use std::collections::VecDeque;
 use std::io;
 
 use kvorum_quiz::{
-    AnswerInput, Circumstances, DrawnQuestion, Line, Terminal, answer, mark, regrade_as_correct,
+    AnswerInput, Circumstances, DrawnQuestion, Line, Terminal, grade_and_save_answer,
+    regrade_as_correct, save_self_assessment,
 };
 
 use super::desk::{Desk, options};
@@ -25,9 +26,10 @@ fn proposed_and_self_assessed_scores_are_both_saved_and_the_latter_counts() {
     let desk = Desk::new();
     let asked = short(&desk, 1);
     let input = AnswerInput::Text("My own words, which no keyword knows.".to_owned());
-    let judged = answer(&desk.record, &asked, &input, &Circumstances::default()).unwrap();
+    let judged =
+        grade_and_save_answer(&desk.record, &asked, &input, &Circumstances::default()).unwrap();
     assert!(judged.verdict.is_proposed && !judged.verdict.right);
-    let verdict = mark(&desk.record, &asked, judged.attempt, &[1, 2]).unwrap();
+    let verdict = save_self_assessment(&desk.record, &asked, judged.attempt, &[1, 2]).unwrap();
     assert!(verdict.right && !verdict.is_proposed);
     let kept = desk.attempts();
     let marks: Vec<bool> = kept.iter().map(|attempt| attempt.right).collect();
@@ -48,8 +50,8 @@ fn proposed_and_self_assessed_scores_are_both_saved_and_the_latter_counts() {
     );
     assert_eq!(desk.record.count().unwrap(), 1);
     // A nonexistent key point, another question's attempt and a nonexistent attempt are all rejected.
-    assert!(mark(&desk.record, &asked, judged.attempt, &[9]).is_err());
-    assert!(mark(&desk.record, &short(&desk, 2), judged.attempt, &[1]).is_err());
+    assert!(save_self_assessment(&desk.record, &asked, judged.attempt, &[9]).is_err());
+    assert!(save_self_assessment(&desk.record, &short(&desk, 2), judged.attempt, &[1]).is_err());
     assert!(regrade_as_correct(&desk.record, 99).is_err());
 
     let mut lines = Vec::new();

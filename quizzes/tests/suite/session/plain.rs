@@ -64,7 +64,7 @@ fn plain_mode_announces_a_script_line_by_line() {
 fn plain_mode_prompts_for_input_in_words() {
     let desk = Desk::new();
     let mut output = Vec::new();
-    let mut typed = Lines::new(&b"?\nq\n"[..], &mut output).typed();
+    let mut typed = Lines::new(&b"?\nq\n"[..], &mut output).with_interactive_input();
     desk.run(&mut typed, &plain(Mode::Practice)).unwrap();
     let screen = unwrapped(&String::from_utf8(output).unwrap());
     assert!(

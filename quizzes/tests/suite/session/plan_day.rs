@@ -3,11 +3,12 @@
 use kvorum_quiz::choose::{Depth, placement_question};
 use kvorum_quiz::learner::ability::Challenge;
 use kvorum_quiz::learner::memory::DAY_MS;
-use kvorum_quiz::plan::{DailyPlan, Offer, StudyBlock, StudyKind, check_off_reading};
+use kvorum_quiz::plan::{DailyPlan, Offer, StudyBlock, StudyKind, mark_reading_task_done};
 use kvorum_quiz::store::{InterviewPlan, ParsedExport, export_lines};
 use kvorum_quiz::typed::at_utc_offset;
 use kvorum_quiz::{
-    Attempt, AttemptKind, Bank, MemoryStudyStore, Progress, Question, Record, StudyStore, read_mark,
+    Attempt, AttemptKind, Bank, MemoryStudyStore, Progress, Question, Record, StudyStore,
+    lesson_read_attempt,
 };
 
 /// 2026-11-28 at 00:00 UTC.
@@ -57,11 +58,11 @@ impl Student {
     fn look_in(&self, store: &dyn StudyStore, offers: &[Offer]) -> DailyPlan {
         let minutes = store.plan().unwrap().unwrap().minutes;
         let (date, now_ms) = (Some(INTERVIEW_MS), self.now_ms);
-        let gather = || DailyPlan::gather(store, &self.bank, date, minutes, now_ms, offers);
+        let gather = || DailyPlan::from_store(store, &self.bank, date, minutes, now_ms, offers);
         let mut daily = at_utc_offset(60 * self.hours_east, gather)
             .unwrap()
             .unwrap();
-        daily.save(store).unwrap();
+        daily.save_todays_tasks(store).unwrap();
         daily
     }
 
@@ -129,7 +130,7 @@ fn questions_neither_check_off_a_lesson_nor_remove_it() {
         let reading = find(&student.tasks(), StudyKind::Reading, 1);
         assert!(reading.is_some_and(|task| !task.is_done), "day {day}");
     }
-    student.save(read_mark(1, 0));
+    student.save(lesson_read_attempt(1, 0));
     assert!(
         find(&student.tasks(), StudyKind::Reading, 1)
             .unwrap()
@@ -194,7 +195,7 @@ fn placement_shortens_a_lesson_until_its_questions_are_missed() {
         assert!(tasks[0].work == StudyKind::Placement && tasks[0].is_done);
         let skim = find(&tasks, StudyKind::Reading, 1).unwrap();
         assert_eq!(skim.command, "kvorum cheatsheet 1");
-        check_off_reading(&student.store, &skim, student.now_ms).unwrap();
+        mark_reading_task_done(&student.store, &skim, student.now_ms).unwrap();
         student.practice(1, 3 - misses, true);
         student.practice(1, misses, false);
         assert!(
@@ -221,7 +222,7 @@ fn travel_changes_neither_the_streak_nor_the_plan() {
         student.go(day, hour, hours_east);
         let tasks = student.tasks();
         assert!(tasks.iter().all(|task| !task.is_done), "{day}: {tasks:#?}");
-        student.save(read_mark(streak, 0));
+        student.save(lesson_read_attempt(streak, 0));
         student.practice(streak, 8, true);
         assert_eq!(student.streak(), u32::from(streak), "day {day}");
     }
@@ -247,7 +248,7 @@ fn the_day_after_the_interview_is_recognized_in_local_time() {
 fn the_calendar_has_one_event_per_day_and_ends_with_the_interview() {
     let student = Student::new(30);
     let daily = student.look_in(&student.store, &student.offers);
-    let calendar = |home| at_utc_offset(0, || daily.to_calendar(Some(home))).unwrap();
+    let calendar = |home| at_utc_offset(0, || daily.to_icalendar(Some(home))).unwrap();
     let text = calendar("https://example.org/course/");
     assert!(text.starts_with("BEGIN:VCALENDAR\r\n") && text.ends_with("END:VCALENDAR\r\n"));
     let mut lines = text.split("\r\n");

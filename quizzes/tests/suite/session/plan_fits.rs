@@ -6,7 +6,7 @@ use kvorum_quiz::interview::{Mark, save_score};
 use kvorum_quiz::learner::ability::Challenge;
 use kvorum_quiz::learner::memory::DAY_MS;
 use kvorum_quiz::plan::{Offer, ReadingLength, StudyKind, StudyPlan};
-use kvorum_quiz::{Attempt, AttemptKind, Question, mock_completed, read_mark};
+use kvorum_quiz::{Attempt, AttemptKind, Question, lesson_read_attempt, mock_completed};
 
 use super::desk::Desk;
 
@@ -26,7 +26,9 @@ impl Desk {
 
     /// Reads a lesson and answers `count` of its practice questions, alternating between correct and wrong answers.
     fn practises(&self, lesson: u8, count: usize, at_ms: i64) {
-        self.record.append(&read_mark(lesson, at_ms)).unwrap();
+        self.record
+            .append(&lesson_read_attempt(lesson, at_ms))
+            .unwrap();
         let questions = self.bank.lesson_questions(lesson);
         let practice = questions.iter().filter(|question| !question.is_exam);
         for (at, question) in practice.take(count).enumerate() {

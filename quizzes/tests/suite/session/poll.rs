@@ -106,7 +106,7 @@ fn an_unanswered_poll_saves_nothing_and_stays_open() {
         assert!(!screen.contains("for a hint"), "{screen}");
     }
     assert!(desk.attempts().is_empty());
-    let mut lines = Lines::new(&b"b\n"[..], Vec::new()).typed();
+    let mut lines = Lines::new(&b"b\n"[..], Vec::new()).with_interactive_input();
     assert!(lines.is_typed_into() && !lines.has_keys());
     assert_eq!(desk.run(&mut lines, &poll(2, false)).unwrap().answered, 1);
 }

@@ -211,7 +211,7 @@ fn plain_mode_announces_the_remaining_time() {
 fn with_line_buffered_input_enter_ends_a_spoken_answer() {
     let lectern = Lectern::new();
     let mut screen = Vec::new();
-    let mut lines = Lines::new(&b"\nhard\n"[..], &mut screen).typed();
+    let mut lines = Lines::new(&b"\nhard\n"[..], &mut screen).with_interactive_input();
     let clock = Waited::default();
     let ending = run_speaking(
         &mut lines,

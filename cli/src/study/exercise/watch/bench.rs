@@ -9,10 +9,10 @@ use kvorum::base::stop::Stop;
 use kvorum_lessons::exercise::{Checked, ExerciseError, Harness, Language, Sheet, check};
 
 /// A handle to the check thread. It reports results only for the most recently requested check.
-pub(super) struct WatchBench {
+pub(super) struct CheckWorker {
     /// The job queue. `Drop` sets it to `None`, which tells the thread to exit.
     jobs: Option<Sender<WatchJob>>,
-    told: Receiver<Told>,
+    told: Receiver<CheckWorkerMessage>,
     thread: Option<JoinHandle<()>>,
     /// Cancels the running check. This is `None` until the child process has started.
     stopper: Option<Stop>,
@@ -27,7 +27,7 @@ struct WatchJob {
     sheet: Sheet,
 }
 
-enum Told {
+enum CheckWorkerMessage {
     Ready(Stop),
     /// A progress update: the job number, the number of tests passed so far, and the name of the next test.
     Holds(u64, usize, String),
@@ -37,7 +37,7 @@ enum Told {
 }
 
 /// An update about the most recently requested check.
-pub(super) enum WatchNews {
+pub(super) enum CheckUpdate {
     /// The number of tests passed so far, and the name of the next test.
     Holds(usize, String),
     Checked(Box<Checked>),
@@ -47,14 +47,14 @@ pub(super) enum WatchNews {
     Closed(ExerciseError),
 }
 
-impl WatchBench {
+impl CheckWorker {
     pub(super) fn start(language: Language, cache: PathBuf) -> Self {
         let (jobs, orders) = channel();
         let (tell, told) = channel();
         let work = move || {
             if let Err(error) = run_check_loop(language, &cache, &orders, &tell) {
                 // If the receiver is gone, nothing needs this error.
-                drop(tell.send(Told::Closed(error)));
+                drop(tell.send(CheckWorkerMessage::Closed(error)));
             }
         };
         let thread = std::thread::Builder::new().name("checks".to_owned());
@@ -86,38 +86,38 @@ impl WatchBench {
     }
 
     /// Returns the next update without blocking, or `None` if there isn't one.
-    pub(super) fn poll_update(&mut self) -> Option<WatchNews> {
+    pub(super) fn poll_update(&mut self) -> Option<CheckUpdate> {
         while let Ok(told) = self.told.try_recv() {
             match told {
-                Told::Ready(stopper) => self.stopper = Some(stopper),
-                Told::Holds(number, count, test) if number == self.asked => {
-                    return Some(WatchNews::Holds(count, test));
+                CheckWorkerMessage::Ready(stopper) => self.stopper = Some(stopper),
+                CheckWorkerMessage::Holds(number, count, test) if number == self.asked => {
+                    return Some(CheckUpdate::Holds(count, test));
                 }
                 // If the latest job was hit by a cancellation meant for its predecessor, submit it again.
-                Told::Ended(number, Err(ExerciseError::Stopped)) => {
+                CheckWorkerMessage::Ended(number, Err(ExerciseError::Stopped)) => {
                     let job = self.job.take_if(|job| job.number == number);
                     if let Some(job) = job {
                         self.request_check(&job.sheet);
                     }
                 }
-                Told::Ended(number, checked) if number == self.asked => {
+                CheckWorkerMessage::Ended(number, checked) if number == self.asked => {
                     self.job = None;
-                    return Some(checked.map_or_else(WatchNews::Unchecked, WatchNews::Checked));
+                    return Some(checked.map_or_else(CheckUpdate::Unchecked, CheckUpdate::Checked));
                 }
-                Told::Closed(error) => return Some(WatchNews::Closed(error)),
-                Told::Holds(..) | Told::Ended(..) => {}
+                CheckWorkerMessage::Closed(error) => return Some(CheckUpdate::Closed(error)),
+                CheckWorkerMessage::Holds(..) | CheckWorkerMessage::Ended(..) => {}
             }
         }
         None
     }
 }
 
-impl Drop for WatchBench {
+impl Drop for CheckWorker {
     /// Stops the child process, even if the learner's code hangs.
     fn drop(&mut self) {
         self.jobs = None;
         while let Ok(told) = self.told.try_recv() {
-            if let Told::Ready(stopper) = told {
+            if let CheckWorkerMessage::Ready(stopper) = told {
                 self.stopper = Some(stopper);
             }
         }
@@ -134,11 +134,11 @@ fn run_check_loop(
     language: Language,
     cache: &Path,
     orders: &Receiver<WatchJob>,
-    tell: &Sender<Told>,
+    tell: &Sender<CheckWorkerMessage>,
 ) -> Result<(), ExerciseError> {
     let harness = Harness::start(language, cache)?;
     let stopper = harness.stopper();
-    drop(tell.send(Told::Ready(stopper.clone())));
+    drop(tell.send(CheckWorkerMessage::Ready(stopper.clone())));
     let harness = Arc::new(Mutex::new(harness));
     while let Ok(first) = orders.recv() {
         // Clear the stop flag before taking the newest job. A stop that arrives after this point either cancels an
@@ -147,14 +147,14 @@ fn run_check_loop(
         let WatchJob { number, sheet } = orders.try_iter().last().unwrap_or(first);
         let mut begun = 0;
         let mut hear = |test: &str| {
-            drop(tell.send(Told::Holds(number, begun, test.to_owned())));
+            drop(tell.send(CheckWorkerMessage::Holds(number, begun, test.to_owned())));
             begun += 1;
         };
         let checked = check(sheet.exercise, &harness, &sheet.file, sheet.seed, &mut hear);
         let checked =
             checked.and_then(|checked| sheet.save_test(&checked, &harness).map(|()| checked));
         if tell
-            .send(Told::Ended(number, checked.map(Box::new)))
+            .send(CheckWorkerMessage::Ended(number, checked.map(Box::new)))
             .is_err()
         {
             break;

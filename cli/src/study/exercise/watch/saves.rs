@@ -6,7 +6,7 @@ use std::time::SystemTime;
 
 /// Watches all source files in the folder of the learner's solution, because the solution may import them.
 #[derive(Debug)]
-pub(super) struct Saves {
+pub(super) struct SaveWatcher {
     file: PathBuf,
     /// The state of the files when a save was last reported.
     told: Option<Sources>,
@@ -17,7 +17,7 @@ pub(super) struct Saves {
 /// The name, modification time and size in bytes of each source file.
 type Sources = Vec<(OsString, SystemTime, u64)>;
 
-impl Saves {
+impl SaveWatcher {
     /// Starts watching the folder of `file`. The existing files are reported as the first save.
     pub(super) fn watch(file: &Path) -> Self {
         Self {
@@ -71,7 +71,7 @@ fn list_sources(file: &Path) -> Option<Sources> {
 mod tests {
     use std::fs::{remove_file, rename, write};
 
-    use super::Saves;
+    use super::SaveWatcher;
 
     #[test]
     fn a_save_is_detected_once_however_the_editor_writes_the_file() {
@@ -79,7 +79,7 @@ mod tests {
         let path = |name: &str| folder.path().join(name);
         let file = path("ring.py");
         write(&file, "one").unwrap();
-        let mut saves = Saves::watch(&file);
+        let mut saves = SaveWatcher::watch(&file);
         let mut looks = || {
             [
                 saves.poll_for_save(),

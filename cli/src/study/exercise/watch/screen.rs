@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::Asking;
+use super::InputMode;
 use crate::console::keyboard::{Keyboard, Pressed};
 use crate::console::terminal::{COLUMNS_MAX, Terminal};
 use crate::exit::Stop;
@@ -22,7 +22,7 @@ impl Screen<'_> {
     /// terminal was closed.
     pub(super) fn wait_for_key(&mut self, timeout: Duration) -> Result<Option<char>, Stop> {
         match self {
-            Self::Keys(keyboard) => match keyboard.press(timeout)? {
+            Self::Keys(keyboard) => match keyboard.wait_for_key(timeout)? {
                 Pressed::Char(key) => Ok(Some(key)),
                 Pressed::Nothing => Ok(None),
                 Pressed::Interrupt => Err(Stop::Interrupted),
@@ -38,7 +38,7 @@ impl Screen<'_> {
     /// Returns the terminal for printing, after erasing the footer.
     pub(super) fn clear_footer_for_output(&mut self) -> Result<&mut Terminal, Stop> {
         match self {
-            Self::Keys(keyboard) => Ok(keyboard.printer()?),
+            Self::Keys(keyboard) => Ok(keyboard.clear_footer_for_output()?),
             Self::Plain(terminal) => Ok(terminal),
         }
     }
@@ -51,10 +51,10 @@ impl Screen<'_> {
         }
     }
 
-    pub(super) fn input_mode(&self) -> Asking {
+    pub(super) fn input_mode(&self) -> InputMode {
         match self {
-            Self::Keys(_) => Asking::ByKey,
-            Self::Plain(_) => Asking::ByCommand,
+            Self::Keys(_) => InputMode::ByKey,
+            Self::Plain(_) => InputMode::ByCommand,
         }
     }
 

@@ -31,7 +31,7 @@ pub(in crate::commands) enum ScoreAggregate {
 }
 
 impl ScoreAggregate {
-    fn apply(self, total: f64, score: f64) -> f64 {
+    fn combine_scores(self, total: f64, score: f64) -> f64 {
         match self {
             Self::Sum => zero_if_nan(total + score),
             Self::Min => total.min(score),
@@ -79,8 +79,8 @@ impl CombinedInput {
             Self::Missing => {}
             Self::Set(set) => {
                 let mut cursor = set.cursor();
-                while let Some(key) = set.next(keyspace, &mut cursor)? {
-                    let member = set.name(keyspace, &key)?;
+                while let Some(key) = set.next_key(keyspace, &mut cursor)? {
+                    let member = set.read_name(keyspace, &key)?;
                     if !visit(keyspace, (member, 1.0))? {
                         break;
                     }
@@ -88,7 +88,7 @@ impl CombinedInput {
             }
             Self::Sorted(mut set) => {
                 for rank in 0..set.len() {
-                    let member = set.get(keyspace, rank)?;
+                    let member = set.member_at_rank(keyspace, rank)?;
                     if !visit(keyspace, member)? {
                         break;
                     }
@@ -139,18 +139,18 @@ impl SetCombination {
         })
     }
 
-    pub(in crate::commands) fn weights(&mut self) -> impl Iterator<Item = &mut f64> {
+    pub(in crate::commands) fn weights_mut(&mut self) -> impl Iterator<Item = &mut f64> {
         self.inputs.iter_mut().map(|(_, weight)| weight)
     }
 
     /// Returns the result, in no particular order.
-    pub(in crate::commands) fn members(
+    pub(in crate::commands) fn into_members(
         self,
         keyspace: &mut Keyspace<'_>,
     ) -> Fallible<Vec<ScoredMember>> {
         let (mut members, mut size) = (Vec::new(), ReplySize::default());
         self.for_each_member(keyspace, &mut |_, (member, score)| {
-            members.push((size.track(member)?, score));
+            members.push((size.track_string(member)?, score));
             Ok(true)
         })?;
         Ok(members)
@@ -163,7 +163,7 @@ impl SetCombination {
     ) -> Fallible<StoredSortedSet> {
         let (mut members, mut size) = (Vec::new(), CombinedSize::default());
         self.for_each_member(keyspace, &mut |_, member| {
-            size.track(&member.0)?;
+            size.track_member(&member.0)?;
             members.push(member);
             Ok(true)
         })?;
@@ -171,7 +171,7 @@ impl SetCombination {
     }
 
     /// Counts the result. The count stops at `limit`, unless that is 0.
-    pub(in crate::commands) fn count(
+    pub(in crate::commands) fn count_reply(
         self,
         keyspace: &mut Keyspace<'_>,
         limit: u64,
@@ -211,10 +211,10 @@ impl SetCombination {
                     let score = zero_if_nan(score * weight);
                     match union.entry(member) {
                         Entry::Occupied(mut total) => {
-                            *total.get_mut() = self.aggregate.apply(*total.get(), score)
+                            *total.get_mut() = self.aggregate.combine_scores(*total.get(), score)
                         }
                         Entry::Vacant(new) => {
-                            size.track(new.key())?;
+                            size.track_member(new.key())?;
                             new.insert(score);
                         }
                     }
@@ -236,7 +236,7 @@ impl SetCombination {
                 step(&member)?;
                 match (self.operator, other.score(keyspace, &member)?) {
                     (SetOperator::Intersection, Some(score)) => {
-                        total = self.aggregate.apply(total, score * weight)
+                        total = self.aggregate.combine_scores(total, score * weight)
                     }
                     (SetOperator::Difference, None) => {}
                     _ => return Ok(true),

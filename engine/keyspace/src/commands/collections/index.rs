@@ -28,7 +28,7 @@ use bytes::{Buf as _, Bytes};
 use kvorum::base::codec::{Reader, put_varint};
 use smallvec::SmallVec;
 
-use super::{corruption_error, names, numbered_key, read_required};
+use super::{corruption_error, names, numbered_key, read_required_element};
 use crate::data::{DataKey, Fallible, KeyRecord, Keyspace};
 
 const NODE: u8 = b'i';
@@ -61,7 +61,7 @@ impl OrderedScore {
         })
     }
 
-    pub(super) fn get(self) -> f64 {
+    pub(super) fn to_f64(self) -> f64 {
         f64::from_bits(if self.0 & Self::SIGN == 0 {
             !self.0
         } else {
@@ -95,13 +95,13 @@ impl PackedEntries {
         }
     }
 
-    fn pack(score: OrderedScore, key: &[u8]) -> Bytes {
+    fn encode_entry(score: OrderedScore, key: &[u8]) -> Bytes {
         let mut packed = Vec::with_capacity(ENTRY_HEAD_BYTES + key.len());
-        Self::pack_into(&mut packed, score, key);
+        Self::encode_entry_into(&mut packed, score, key);
         packed.into()
     }
 
-    fn pack_into(packed: &mut Vec<u8>, score: OrderedScore, key: &[u8]) {
+    fn encode_entry_into(packed: &mut Vec<u8>, score: OrderedScore, key: &[u8]) {
         packed.extend_from_slice(&score.0.to_be_bytes());
         packed.push(key.len() as u8);
         packed.extend_from_slice(key);
@@ -111,7 +111,7 @@ impl PackedEntries {
         self.ends.len()
     }
 
-    fn packed(&self, entries: Range<usize>) -> &[u8] {
+    fn encoded_range(&self, entries: Range<usize>) -> &[u8] {
         let start = |entry: usize| {
             entry
                 .checked_sub(1)
@@ -120,22 +120,22 @@ impl PackedEntries {
         &self.bytes[start(entries.start)..start(entries.end)]
     }
 
-    fn get(&self, at: usize) -> (OrderedScore, &[u8]) {
-        let mut entry = self.packed(at..at + 1);
+    fn score_and_key_at(&self, at: usize) -> (OrderedScore, &[u8]) {
+        let mut entry = self.encoded_range(at..at + 1);
         (OrderedScore(entry.get_u64()), &entry[1..])
     }
 
     fn owned_entry(&self, at: usize) -> IndexEntry {
-        let (score, key) = self.get(at);
+        let (score, key) = self.score_and_key_at(at);
         (score, self.bytes.slice_ref(key))
     }
 
     /// Replaces a range of entries with other packed entries.
     fn splice(&mut self, entries: Range<usize>, with: &[u8]) -> Fallible<()> {
         let parts = [
-            self.packed(0..entries.start),
+            self.encoded_range(0..entries.start),
             with,
-            self.packed(entries.end..self.len()),
+            self.encoded_range(entries.end..self.len()),
         ];
         *self = Self::parse(parts.concat().into())?;
         Ok(())
@@ -188,26 +188,30 @@ impl IndexChild {
         };
         Self {
             id,
-            count: node.count(),
+            count: node.member_count(),
             node: Some(Box::new(node)),
         }
     }
 
-    fn load(&mut self, storage: &mut IndexStorage<'_, '_>) -> Fallible<&mut IndexNode> {
+    fn get_or_load_node(&mut self, storage: &mut IndexStorage<'_, '_>) -> Fallible<&mut IndexNode> {
         let node = match self.node.take() {
             Some(node) => node,
-            None => Box::new(self.read(storage)?),
+            None => Box::new(self.read_node(storage)?),
         };
         Ok(self.node.insert(node))
     }
 
-    fn read(&self, storage: &mut IndexStorage<'_, '_>) -> Fallible<IndexNode> {
-        let stored = read_required(storage.keyspace, storage.of, &numbered_key(NODE, self.id))?;
+    fn read_node(&self, storage: &mut IndexStorage<'_, '_>) -> Fallible<IndexNode> {
+        let stored =
+            read_required_element(storage.keyspace, storage.of, &numbered_key(NODE, self.id))?;
         let (mut reader, mut node) = (Reader::new(&stored), IndexNode::default());
         let children = reader.varint()?;
         if children > 0 {
-            node.stored_counts =
-                read_required(storage.keyspace, storage.of, &numbered_key(COUNTS, self.id))?;
+            node.stored_counts = read_required_element(
+                storage.keyspace,
+                storage.of,
+                &numbered_key(COUNTS, self.id),
+            )?;
             node.children.reserve(CHILDREN_MAX.min(children as usize));
             let mut counts = Reader::new(&node.stored_counts);
             for _ in 0..children {
@@ -219,7 +223,7 @@ impl IndexChild {
             }
         }
         node.entries = PackedEntries::parse(stored.slice_ref(reader.rest()))?;
-        let is_valid = node.count() == self.count
+        let is_valid = node.member_count() == self.count
             && (node.is_leaf() || node.entries.len() + 1 == node.children.len());
         if is_valid {
             Ok(node)
@@ -229,7 +233,7 @@ impl IndexChild {
     }
 
     /// Writes the changed nodes of this subtree.
-    fn write(&self, storage: &mut IndexStorage<'_, '_>) -> Fallible<()> {
+    fn write_changed_nodes(&self, storage: &mut IndexStorage<'_, '_>) -> Fallible<()> {
         let Some(node) = &self.node else {
             return Ok(());
         };
@@ -260,12 +264,12 @@ impl IndexChild {
         }
         node.children
             .iter()
-            .try_for_each(|child| child.write(storage))
+            .try_for_each(|child| child.write_changed_nodes(storage))
     }
 
     /// Deletes the node from the store, and returns its contents.
-    fn delete(mut self, storage: &mut IndexStorage<'_, '_>) -> Fallible<IndexNode> {
-        let node = core::mem::take(self.load(storage)?);
+    fn delete_and_take_node(mut self, storage: &mut IndexStorage<'_, '_>) -> Fallible<IndexNode> {
+        let node = core::mem::take(self.get_or_load_node(storage)?);
         storage
             .keyspace
             .delete_element(storage.of, &numbered_key(NODE, self.id))?;
@@ -282,17 +286,17 @@ impl IndexChild {
         &mut self,
         storage: &mut IndexStorage<'_, '_>,
         next_id: &mut u64,
-        place: IndexPlace<'_>,
+        place: InsertPosition<'_>,
         packed: &[u8],
         count: u64,
     ) -> Fallible<()> {
-        let node = self.load(storage)?;
+        let node = self.get_or_load_node(storage)?;
         let (at, place) = match place {
-            IndexPlace::Sorted(target) => (node.search(storage, target)?, place),
-            IndexPlace::Rank(rank) if node.is_leaf() || rank == 0 => (rank as usize, place),
-            IndexPlace::Rank(rank) => {
-                let (at, previous) = node.child_for_rank(rank - 1);
-                (at, IndexPlace::Rank(previous + 1))
+            InsertPosition::Sorted(target) => (node.binary_search(storage, target)?, place),
+            InsertPosition::Rank(rank) if node.is_leaf() || rank == 0 => (rank as usize, place),
+            InsertPosition::Rank(rank) => {
+                let (at, previous) = node.child_index_and_rank(rank - 1);
+                (at, InsertPosition::Rank(previous + 1))
             }
         };
         if node.is_leaf() {
@@ -311,14 +315,14 @@ impl IndexChild {
         next_id: &mut u64,
         rank: u64,
     ) -> Fallible<IndexEntry> {
-        let node = self.load(storage)?;
+        let node = self.get_or_load_node(storage)?;
         let removed = if node.is_leaf() {
             let at = rank as usize;
             let removed = node.entries.owned_entry(at);
             node.splice(at..at + 1, &[])?;
             removed
         } else {
-            let (at, rank) = node.child_for_rank(rank);
+            let (at, rank) = node.child_index_and_rank(rank);
             let removed = node.children[at].remove(storage, next_id, rank)?;
             node.merge_if_underfull(storage, next_id, at)?;
             removed
@@ -333,7 +337,7 @@ type IndexTarget<'a> = (OrderedScore, &'a [u8]);
 
 /// Where new entries go.
 #[derive(Clone, Copy)]
-enum IndexPlace<'a> {
+enum InsertPosition<'a> {
     Sorted(IndexTarget<'a>),
     Rank(u64),
 }
@@ -343,7 +347,7 @@ impl IndexNode {
         self.children.is_empty()
     }
 
-    fn count(&self) -> u64 {
+    fn member_count(&self) -> u64 {
         if self.is_leaf() {
             self.entries.len() as u64
         } else {
@@ -352,7 +356,7 @@ impl IndexNode {
     }
 
     /// Returns the number of members or children, and its maximum.
-    fn occupancy(&self) -> (usize, usize) {
+    fn len_and_capacity(&self) -> (usize, usize) {
         if self.is_leaf() {
             (self.entries.len(), LEAF_ENTRIES_MAX)
         } else {
@@ -366,7 +370,7 @@ impl IndexNode {
     }
 
     /// Returns the child that contains the member at `rank`, and the member's rank within that child.
-    fn child_for_rank(&self, mut rank: u64) -> (usize, u64) {
+    fn child_index_and_rank(&self, mut rank: u64) -> (usize, u64) {
         let mut at = 0;
         while rank >= self.children[at].count {
             rank -= self.children[at].count;
@@ -376,34 +380,36 @@ impl IndexNode {
     }
 
     /// Returns the whole text of a member or a separator.
-    fn full_text(&self, storage: &mut IndexStorage<'_, '_>, at: usize) -> Fallible<Bytes> {
+    fn read_full_name(&self, storage: &mut IndexStorage<'_, '_>, at: usize) -> Fallible<Bytes> {
         let (score, key) = self.entries.owned_entry(at);
         match !self.is_leaf() && names::is_long(&key) {
-            true => read_required(storage.keyspace, storage.of, &separator_key(score, &key)),
-            false => names::load(storage.keyspace, storage.of, key),
+            true => {
+                read_required_element(storage.keyspace, storage.of, &separator_key(score, &key))
+            }
+            false => names::load_full_name(storage.keyspace, storage.of, key),
         }
     }
 
-    fn compare(
+    fn compare_entry_to_target(
         &self,
         storage: &mut IndexStorage<'_, '_>,
         at: usize,
         (score, member): IndexTarget<'_>,
     ) -> Fallible<Ordering> {
-        let (own_score, key) = self.entries.get(at);
+        let (own_score, key) = self.entries.score_and_key_at(at);
         if !names::is_long(key) {
             return Ok((own_score, key).cmp(&(score, member)));
         }
         let prefix = &member[..member.len().min(names::PREFIX_BYTES)];
         match (own_score, &key[..names::PREFIX_BYTES]).cmp(&(score, prefix)) {
-            Ordering::Equal => Ok(self.full_text(storage, at)?[..].cmp(member)),
+            Ordering::Equal => Ok(self.read_full_name(storage, at)?[..].cmp(member)),
             order => Ok(order),
         }
     }
 
     /// In a leaf, returns the number of members before the target. In an inner node, returns the index of the child
     /// that the target belongs in.
-    fn search(
+    fn binary_search(
         &self,
         storage: &mut IndexStorage<'_, '_>,
         target: IndexTarget<'_>,
@@ -411,7 +417,7 @@ impl IndexNode {
         let (mut low, mut high) = (0, self.entries.len());
         while low < high {
             let middle = low.midpoint(high);
-            match self.compare(storage, middle, target)? {
+            match self.compare_entry_to_target(storage, middle, target)? {
                 Ordering::Less => low = middle + 1,
                 Ordering::Equal => return Ok(middle + usize::from(!self.is_leaf())),
                 Ordering::Greater => high = middle,
@@ -422,13 +428,13 @@ impl IndexNode {
 
     /// Creates the shortest separator between a leaf's entry `at` and the entry before it.
     fn new_separator(&self, storage: &mut IndexStorage<'_, '_>, at: usize) -> Fallible<Bytes> {
-        let (score, _) = self.entries.get(at);
-        if self.entries.get(at - 1).0 != score {
-            return Ok(PackedEntries::pack(score, b""));
+        let (score, _) = self.entries.score_and_key_at(at);
+        if self.entries.score_and_key_at(at - 1).0 != score {
+            return Ok(PackedEntries::encode_entry(score, b""));
         }
         let (before, after) = (
-            self.full_text(storage, at - 1)?,
-            self.full_text(storage, at)?,
+            self.read_full_name(storage, at - 1)?,
+            self.read_full_name(storage, at)?,
         );
         let shared = before
             .iter()
@@ -445,7 +451,7 @@ impl IndexNode {
                 after.slice_ref(text),
             )?;
         }
-        Ok(PackedEntries::pack(score, &key))
+        Ok(PackedEntries::encode_entry(score, &key))
     }
 
     /// Splits child `at` in half if it is too large.
@@ -455,18 +461,20 @@ impl IndexNode {
         next_id: &mut u64,
         at: usize,
     ) -> Fallible<()> {
-        let left = self.children[at].load(storage)?;
-        let (size, most) = left.occupancy();
+        let left = self.children[at].get_or_load_node(storage)?;
+        let (size, most) = left.len_and_capacity();
         if size <= most {
             return Ok(());
         }
         let (half, end) = (size / 2, left.entries.len());
-        let entries = PackedEntries::parse(Bytes::copy_from_slice(left.entries.packed(half..end)))?;
+        let entries = PackedEntries::parse(Bytes::copy_from_slice(
+            left.entries.encoded_range(half..end),
+        ))?;
         let (separator, kept, children) = match left.is_leaf() {
             true => (left.new_separator(storage, half)?, half, Vec::new()),
             // The separator between the halves moves up.
             false => (
-                Bytes::copy_from_slice(left.entries.packed(half - 1..half)),
+                Bytes::copy_from_slice(left.entries.encoded_range(half - 1..half)),
                 half - 1,
                 left.children.split_off(half),
             ),
@@ -486,16 +494,18 @@ impl IndexNode {
         next_id: &mut u64,
         at: usize,
     ) -> Fallible<()> {
-        let (size, most) = self.children[at].load(storage)?.occupancy();
+        let (size, most) = self.children[at]
+            .get_or_load_node(storage)?
+            .len_and_capacity();
         if size >= most / 4 {
             return Ok(());
         }
         let at = at.saturating_sub(1);
-        let right = self.children.remove(at + 1).delete(storage)?;
-        let moved = right.count();
-        let separator = match (right.is_leaf(), self.entries.get(at)) {
+        let right = self.children.remove(at + 1).delete_and_take_node(storage)?;
+        let moved = right.member_count();
+        let separator = match (right.is_leaf(), self.entries.score_and_key_at(at)) {
             // The separator between inner nodes moves down.
-            (false, _) => self.entries.packed(at..at + 1),
+            (false, _) => self.entries.encoded_range(at..at + 1),
             (true, (score, key)) => {
                 if names::is_long(key) {
                     storage
@@ -505,7 +515,7 @@ impl IndexNode {
                 &[]
             }
         };
-        let left = self.children[at].load(storage)?;
+        let left = self.children[at].get_or_load_node(storage)?;
         let end = left.entries.len();
         left.splice(end..end, &[separator, &right.entries.bytes].concat())?;
         left.children.extend(right.children);
@@ -544,8 +554,11 @@ impl RankIndex {
     }
 
     /// Writes the changed nodes, and returns the id of the root and the next unused id, for the caller to store.
-    pub(super) fn write(&self, storage: &mut IndexStorage<'_, '_>) -> Fallible<Bytes> {
-        self.root.write(storage)?;
+    pub(super) fn save_and_encode_header(
+        &self,
+        storage: &mut IndexStorage<'_, '_>,
+    ) -> Fallible<Bytes> {
+        self.root.write_changed_nodes(storage)?;
         let mut body = Vec::new();
         put_varint(&mut body, self.root.id);
         put_varint(&mut body, self.next_id);
@@ -553,8 +566,8 @@ impl RankIndex {
     }
 
     /// Deletes the only node of an index without entries.
-    pub(super) fn delete_empty(self, storage: &mut IndexStorage<'_, '_>) -> Fallible<()> {
-        self.root.delete(storage).map(drop)
+    pub(super) fn delete_empty_root(self, storage: &mut IndexStorage<'_, '_>) -> Fallible<()> {
+        self.root.delete_and_take_node(storage).map(drop)
     }
 
     pub(super) fn len(&self) -> u64 {
@@ -567,9 +580,9 @@ impl RankIndex {
         storage: &mut IndexStorage<'_, '_>,
         target: IndexTarget<'_>,
     ) -> Fallible<u64> {
-        let (mut node, mut rank) = (self.root.load(storage)?, 0);
+        let (mut node, mut rank) = (self.root.get_or_load_node(storage)?, 0);
         loop {
-            let at = node.search(storage, target)?;
+            let at = node.binary_search(storage, target)?;
             if node.is_leaf() {
                 return Ok(rank + at as u64);
             }
@@ -577,7 +590,7 @@ impl RankIndex {
                 .iter()
                 .map(|child| child.count)
                 .sum::<u64>();
-            node = node.children[at].load(storage)?;
+            node = node.children[at].get_or_load_node(storage)?;
         }
     }
 
@@ -587,11 +600,11 @@ impl RankIndex {
         storage: &mut IndexStorage<'_, '_>,
         mut rank: u64,
     ) -> Fallible<IndexEntry> {
-        let mut node = self.root.load(storage)?;
+        let mut node = self.root.get_or_load_node(storage)?;
         while !node.is_leaf() {
             let at;
-            (at, rank) = node.child_for_rank(rank);
-            node = node.children[at].load(storage)?;
+            (at, rank) = node.child_index_and_rank(rank);
+            node = node.children[at].get_or_load_node(storage)?;
         }
         Ok(node.entries.owned_entry(rank as usize))
     }
@@ -603,8 +616,8 @@ impl RankIndex {
         new: IndexTarget<'_>,
         key: &[u8],
     ) -> Fallible<()> {
-        let packed = PackedEntries::pack(new.0, key);
-        self.insert_packed(storage, IndexPlace::Sorted(new), &packed, 1)
+        let packed = PackedEntries::encode_entry(new.0, key);
+        self.insert_packed(storage, InsertPosition::Sorted(new), &packed, 1)
     }
 
     /// Inserts scores and keys so that the first has the given rank. In a sorted index, they must go at the end, because
@@ -619,7 +632,7 @@ impl RankIndex {
         loop {
             let mut count = 0;
             for (score, key) in entries.by_ref().take(BULK_ENTRIES) {
-                PackedEntries::pack_into(&mut packed, score, key.as_ref());
+                PackedEntries::encode_entry_into(&mut packed, score, key.as_ref());
                 count += 1;
             }
             if count == 0 {
@@ -627,7 +640,7 @@ impl RankIndex {
             }
             storage.keyspace.charge(1);
             storage.keyspace.check_time()?;
-            self.insert_packed(storage, IndexPlace::Rank(rank), &packed, count)?;
+            self.insert_packed(storage, InsertPosition::Rank(rank), &packed, count)?;
             rank += count;
             packed.clear();
         }
@@ -636,13 +649,13 @@ impl RankIndex {
     fn insert_packed(
         &mut self,
         storage: &mut IndexStorage<'_, '_>,
-        place: IndexPlace<'_>,
+        place: InsertPosition<'_>,
         packed: &[u8],
         count: u64,
     ) -> Fallible<()> {
         self.root
             .insert(storage, &mut self.next_id, place, packed, count)?;
-        let (size, most) = self.root.load(storage)?.occupancy();
+        let (size, most) = self.root.get_or_load_node(storage)?.len_and_capacity();
         if size > most {
             let old_root = IndexChild {
                 node: self.root.node.take(),
@@ -650,9 +663,11 @@ impl RankIndex {
             };
             self.root = IndexChild::new(self.next_id, PackedEntries::default(), vec![old_root]);
             self.next_id += 1;
-            self.root
-                .load(storage)?
-                .split_if_overfull(storage, &mut self.next_id, 0)?;
+            self.root.get_or_load_node(storage)?.split_if_overfull(
+                storage,
+                &mut self.next_id,
+                0,
+            )?;
         }
         Ok(())
     }
@@ -664,12 +679,12 @@ impl RankIndex {
         rank: u64,
     ) -> Fallible<IndexEntry> {
         let removed = self.root.remove(storage, &mut self.next_id, rank)?;
-        if let [only] = &mut self.root.load(storage)?.children[..] {
+        if let [only] = &mut self.root.get_or_load_node(storage)?.children[..] {
             let only = IndexChild {
                 node: only.node.take(),
                 ..*only
             };
-            core::mem::replace(&mut self.root, only).delete(storage)?;
+            core::mem::replace(&mut self.root, only).delete_and_take_node(storage)?;
         }
         Ok(removed)
     }

@@ -17,7 +17,7 @@ use bytes::Bytes;
 use kvorum::base::codec::{Reader, put_varint, varint_len};
 
 use super::index::{IndexStorage, OrderedScore, RankIndex};
-use super::{corruption_error, names, read_required, tagged_key};
+use super::{corruption_error, names, read_required_element, tagged_key};
 use crate::data::{Fallible, KeyRecord, Keyspace};
 
 const ROOT: &[u8] = b"o";
@@ -34,7 +34,7 @@ pub(in crate::commands) struct OrderedMaps {
     is_changed: bool,
 }
 
-fn stored_name(map: u64, name: &[u8]) -> Bytes {
+fn name_with_map_prefix(map: u64, name: &[u8]) -> Bytes {
     let mut stored = Vec::with_capacity(varint_len(map) + name.len());
     put_varint(&mut stored, map);
     stored.extend_from_slice(name);
@@ -67,18 +67,18 @@ impl OrderedMaps {
         }
         let storage = &mut IndexStorage::new(keyspace, &self.record);
         if self.index.len() == 0 {
-            self.index.delete_empty(storage)?;
+            self.index.delete_empty_root(storage)?;
             return keyspace.delete_element(&self.record, ROOT);
         }
         let mut root = Vec::new();
         put_varint(&mut root, self.last_map);
         put_varint(&mut root, self.index.len());
-        root.extend(self.index.write(storage)?);
+        root.extend(self.index.save_and_encode_header(storage)?);
         keyspace.put_element(&self.record, ROOT, root.into())
     }
 
     /// Returns the number of names in all maps.
-    pub(in crate::commands) fn len(&self) -> u64 {
+    pub(in crate::commands) fn total_len(&self) -> u64 {
         self.index.len()
     }
 
@@ -95,7 +95,7 @@ impl OrderedMaps {
         map: u64,
         name: &[u8],
     ) -> Fallible<Option<Bytes>> {
-        let key = names::key_for_name(&stored_name(map, name));
+        let key = names::key_for_name(&name_with_map_prefix(map, name));
         keyspace.element(&self.record, &tagged_key(VALUE, &key))
     }
 
@@ -107,12 +107,12 @@ impl OrderedMaps {
         name: &[u8],
         value: Bytes,
     ) -> Fallible<Option<Bytes>> {
-        let name = stored_name(map, name);
+        let name = name_with_map_prefix(map, name);
         let key = names::key_for_name(&name);
         let old = keyspace.element(&self.record, &tagged_key(VALUE, &key))?;
         if old.is_none() {
             self.is_changed = true;
-            names::store(keyspace, &self.record, &key, &name)?;
+            names::store_if_long(keyspace, &self.record, &key, &name)?;
             let storage = &mut IndexStorage::new(keyspace, &self.record);
             self.index
                 .insert(storage, (OrderedScore(map), &name), &key)?;
@@ -133,10 +133,10 @@ impl OrderedMaps {
         let old = self.get(keyspace, map, name)?;
         if old.is_some() {
             let rank = self.rank(keyspace, map, name)?;
-            if rank == self.len() {
+            if rank == self.total_len() {
                 return Err(corruption_error());
             }
-            self.remove_rank(keyspace, rank)?;
+            self.remove_at_rank(keyspace, rank)?;
         }
         Ok(old)
     }
@@ -147,14 +147,14 @@ impl OrderedMaps {
         keyspace: &mut Keyspace<'_>,
         map: u64,
     ) -> Fallible<()> {
-        self.ranks(keyspace, map, b"")?
+        self.ranks_from(keyspace, map, b"")?
             .rev()
-            .try_for_each(|rank| self.remove_rank(keyspace, rank))
+            .try_for_each(|rank| self.remove_at_rank(keyspace, rank))
     }
 
     /// Returns the ranks of a map's names, starting at `first`. They are valid until a name is added to any map or
     /// removed from it.
-    pub(in crate::commands) fn ranks(
+    pub(in crate::commands) fn ranks_from(
         &mut self,
         keyspace: &mut Keyspace<'_>,
         map: u64,
@@ -164,29 +164,31 @@ impl OrderedMaps {
     }
 
     /// Returns the name and the value at a rank.
-    pub(in crate::commands) fn entry(
+    pub(in crate::commands) fn entry_at_rank(
         &mut self,
         keyspace: &mut Keyspace<'_>,
         rank: u64,
     ) -> Fallible<(Bytes, Bytes)> {
         let storage = &mut IndexStorage::new(keyspace, &self.record);
         let (OrderedScore(map), key) = self.index.get(storage, rank)?;
-        let value = read_required(keyspace, &self.record, &tagged_key(VALUE, &key))?;
-        let name = names::load(keyspace, &self.record, key)?;
+        let value = read_required_element(keyspace, &self.record, &tagged_key(VALUE, &key))?;
+        let name = names::load_full_name(keyspace, &self.record, key)?;
         Ok((name.slice(varint_len(map)..), value))
     }
 
     fn rank(&mut self, keyspace: &mut Keyspace<'_>, map: u64, name: &[u8]) -> Fallible<u64> {
         let storage = &mut IndexStorage::new(keyspace, &self.record);
-        self.index
-            .rank(storage, (OrderedScore(map), &stored_name(map, name)))
+        self.index.rank(
+            storage,
+            (OrderedScore(map), &name_with_map_prefix(map, name)),
+        )
     }
 
-    fn remove_rank(&mut self, keyspace: &mut Keyspace<'_>, rank: u64) -> Fallible<()> {
+    fn remove_at_rank(&mut self, keyspace: &mut Keyspace<'_>, rank: u64) -> Fallible<()> {
         self.is_changed = true;
         let storage = &mut IndexStorage::new(keyspace, &self.record);
         let (_, key) = self.index.remove(storage, rank)?;
         keyspace.delete_element(&self.record, &tagged_key(VALUE, &key))?;
-        names::delete(keyspace, &self.record, &key)
+        names::delete_if_long(keyspace, &self.record, &key)
     }
 }

@@ -42,7 +42,7 @@ pub(super) struct ReplySize(usize);
 
 impl ReplySize {
     /// Counts some bytes, or fails if the reply has become too large.
-    pub(super) fn add(&mut self, bytes: usize) -> Fallible<()> {
+    pub(super) fn add_bytes(&mut self, bytes: usize) -> Fallible<()> {
         self.0 += bytes;
         if self.0 > REPLY_BYTES_MAX {
             Err(Resp::too_long())
@@ -52,18 +52,19 @@ impl ReplySize {
     }
 
     /// Counts a string and returns it.
-    pub(super) fn track(&mut self, string: Bytes) -> Fallible<Bytes> {
-        self.add(size_of::<Resp>() + string.len()).map(|()| string)
+    pub(super) fn track_string(&mut self, string: Bytes) -> Fallible<Bytes> {
+        self.add_bytes(size_of::<Resp>() + string.len())
+            .map(|()| string)
     }
 
     /// Counts a part of the reply and returns it.
     pub(super) fn track_reply(&mut self, part: Resp) -> Fallible<Resp> {
-        self.add(part.bytes()).map(|()| part)
+        self.add_bytes(part.bytes()).map(|()| part)
     }
 
     /// Like [`track`](Self::track), but returns a bulk string.
     pub(super) fn track_bulk(&mut self, string: Bytes) -> Fallible<Resp> {
-        self.track(string).map(Resp::Bulk)
+        self.track_string(string).map(Resp::Bulk)
     }
 }
 
@@ -72,7 +73,7 @@ impl ReplySize {
 struct CombinedSize(usize);
 
 impl CombinedSize {
-    fn track(&mut self, member: &[u8]) -> Fallible<()> {
+    fn track_member(&mut self, member: &[u8]) -> Fallible<()> {
         self.0 += size_of::<sorted::ScoredMember>() + member.len();
         if self.0 > COMBINE_BYTES_MAX {
             return Err(Resp::err(format_args!(
@@ -93,7 +94,7 @@ pub(super) struct CollectionPage {
 
 impl CollectionPage {
     /// Runs a scan command. `fill` adds the elements and returns the next cursor.
-    pub(super) fn reply<C>(
+    pub(super) fn run_scan_command<C>(
         keyspace: &mut Keyspace<'_>,
         words: &[Bytes],
         open: impl FnOnce(&mut Keyspace<'_>, &Bytes) -> Fallible<Option<C>>,
@@ -109,17 +110,17 @@ impl CollectionPage {
         if let Some(mut collection) = open(keyspace, &words[1])? {
             page.options = ScanWords::read(&words[2..])?;
             if page.options.of_type.is_some() {
-                return Err(words::syntax());
+                return Err(words::syntax_error());
             }
             next = fill(&mut collection, keyspace, &mut page)?;
         }
         Ok(Resp::array([Resp::text(next), Resp::Array(page.items)]))
     }
 
-    fn add(&mut self, name: Bytes, value: Option<Bytes>) {
+    fn add_if_matching(&mut self, name: Bytes, value: Option<Bytes>) {
         self.examined_bytes +=
             size_of::<Resp>() + name.len() + value.as_ref().map_or(0, Bytes::len);
-        if self.options.wants(&name) {
+        if self.options.matches(&name) {
             self.items
                 .extend([name].into_iter().chain(value).map(Resp::Bulk));
         }
@@ -149,7 +150,7 @@ pub(super) fn numbered_key(tag: u8, number: u64) -> DataKey {
 }
 
 /// Reads an element that the layout guarantees to exist.
-pub(super) fn read_required(
+pub(super) fn read_required_element(
     keyspace: &mut Keyspace<'_>,
     of: &KeyRecord,
     key: &[u8],

@@ -11,7 +11,7 @@
 use bytes::Bytes;
 use kvorum::base::hash::hash64;
 
-use super::{read_required, tagged_key};
+use super::{read_required_element, tagged_key};
 use crate::data::{DataKey, Fallible, KeyRecord, Keyspace};
 
 /// The number of bytes of a name that its key contains.
@@ -28,7 +28,7 @@ pub(super) fn key_for_name(name: &[u8]) -> DataKey {
 }
 
 /// Returns the stored size of a name, in bytes. Each layout has its key twice: once to look it up, and once to list it.
-pub(in crate::commands) fn stored_bytes(name: &[u8]) -> usize {
+pub(in crate::commands) fn stored_size(name: &[u8]) -> usize {
     match is_long(name) {
         true => 3 * key_for_name(name).len() + name.len(),
         false => 2 * name.len(),
@@ -41,16 +41,20 @@ pub(super) fn is_long(name_or_key: &[u8]) -> bool {
 }
 
 /// Returns the name that a key stands for.
-pub(super) fn load(keyspace: &mut Keyspace<'_>, of: &KeyRecord, key: Bytes) -> Fallible<Bytes> {
+pub(super) fn load_full_name(
+    keyspace: &mut Keyspace<'_>,
+    of: &KeyRecord,
+    key: Bytes,
+) -> Fallible<Bytes> {
     if is_long(&key) {
-        read_required(keyspace, of, &tagged_key(TEXT, &key))
+        read_required_element(keyspace, of, &tagged_key(TEXT, &key))
     } else {
         Ok(key)
     }
 }
 
 /// Stores a name if its key doesn't contain all of it.
-pub(super) fn store(
+pub(super) fn store_if_long(
     keyspace: &mut Keyspace<'_>,
     of: &KeyRecord,
     key: &[u8],
@@ -63,8 +67,12 @@ pub(super) fn store(
     }
 }
 
-/// Deletes what [`store`] has stored.
-pub(super) fn delete(keyspace: &mut Keyspace<'_>, of: &KeyRecord, key: &[u8]) -> Fallible<()> {
+/// Deletes what [`store_if_long`] has stored.
+pub(super) fn delete_if_long(
+    keyspace: &mut Keyspace<'_>,
+    of: &KeyRecord,
+    key: &[u8],
+) -> Fallible<()> {
     if is_long(key) {
         keyspace.delete_element(of, &tagged_key(TEXT, key))
     } else {

@@ -38,7 +38,7 @@ impl RandomPicks {
         let with_values = match (words::optional(words, 3)?, option) {
             (None, _) => false,
             (Some(word), Some(option)) if word.eq_ignore_ascii_case(option.as_bytes()) => true,
-            _ => return Err(words::syntax()),
+            _ => return Err(words::syntax_error()),
         };
         if with_values && count.is_some_and(|count| count.abs() > i64::MAX / 2) {
             return Err(Resp::err("value is out of range"));
@@ -47,12 +47,12 @@ impl RandomPicks {
     }
 
     /// Returns the reply for a key that doesn't exist.
-    pub(in crate::commands) fn empty_reply(self) -> Resp {
+    pub(in crate::commands) fn missing_key_reply(self) -> Resp {
         self.count.map_or(Resp::Nil, |_| Resp::Array(Vec::new()))
     }
 
     /// Picks from `len` positions. `read` returns the name at a position, and its value if the reply needs one.
-    pub(in crate::commands) fn reply(
+    pub(in crate::commands) fn pick_and_reply(
         self,
         keyspace: &mut Keyspace<'_>,
         len: u64,

@@ -9,7 +9,7 @@ use crate::resp::{Resp, words};
 pub(in crate::commands) const TIMEOUT_MS_MAX: f64 = (1_u64 << 40) as f64;
 
 /// Parses a timeout in seconds. Returns it in milliseconds, or `None` to wait forever.
-pub(in crate::commands) fn timeout_ms(word: &[u8]) -> Fallible<Option<u64>> {
+pub(in crate::commands) fn parse_timeout_to_ms(word: &[u8]) -> Fallible<Option<u64>> {
     let seconds =
         words::float(word).map_err(|_| Resp::err("timeout is not a float or out of range"))?;
     let ms = (seconds * 1000.0).ceil();
@@ -21,11 +21,14 @@ pub(in crate::commands) fn timeout_ms(word: &[u8]) -> Fallible<Option<u64>> {
 }
 
 /// Parses the name of an end of a collection. Returns the order in which elements are popped from that end.
-pub(in crate::commands) fn parse_end(word: &[u8], [first, last]: [&str; 2]) -> Fallible<ScanOrder> {
+pub(in crate::commands) fn parse_collection_end(
+    word: &[u8],
+    [first, last]: [&str; 2],
+) -> Fallible<ScanOrder> {
     match word {
         _ if word.eq_ignore_ascii_case(first.as_bytes()) => Ok(ScanOrder::Ascending),
         _ if word.eq_ignore_ascii_case(last.as_bytes()) => Ok(ScanOrder::Descending),
-        _ => Err(words::syntax()),
+        _ => Err(words::syntax_error()),
     }
 }
 
@@ -63,9 +66,9 @@ impl<'a> MultiPop<'a> {
         let words = &words[1 + usize::from(blocks)..];
         let keys = words::at_least(&words[0], 1, "numkeys should be greater than 0")?;
         let Some((keys, [end, options @ ..])) = words[1..].split_at_checked(keys as usize) else {
-            return Err(words::syntax());
+            return Err(words::syntax_error());
         };
-        let end = parse_end(end, ends)?;
+        let end = parse_collection_end(end, ends)?;
         let (count, rest) = match options {
             [option, count, rest @ ..] if option.eq_ignore_ascii_case(b"count") => (
                 words::at_least(count, 1, "count should be greater than 0")?,
@@ -81,18 +84,21 @@ impl<'a> MultiPop<'a> {
                 timeout,
             })
         } else {
-            Err(words::syntax())
+            Err(words::syntax_error())
         }
     }
 
     /// Pops, or blocks if no key exists. The reply is the key, followed by what `show` makes of the elements.
-    pub(in crate::commands) fn run<T>(
+    pub(in crate::commands) fn pop_or_block<T>(
         &self,
         keyspace: &mut Keyspace<'_>,
         pop: PopFn<T>,
         show: fn(Vec<T>) -> Vec<Resp>,
     ) -> Fallible<Resp> {
-        let timeout = self.timeout.map(|word| timeout_ms(word)).transpose()?;
+        let timeout = self
+            .timeout
+            .map(|word| parse_timeout_to_ms(word))
+            .transpose()?;
         for key in self.keys {
             if let Some(popped) = pop(keyspace, key, self.end, self.count)? {
                 return Ok(Resp::array(

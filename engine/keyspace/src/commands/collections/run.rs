@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 
 use bytes::Bytes;
 
-use super::{corruption_error, numbered_key, read_required};
+use super::{corruption_error, numbered_key, read_required_element};
 use crate::data::{Fallible, KeyRecord, Keyspace, ScanOrder};
 
 /// The length up to which a run is read with point reads, which never step over old versions of an element.
@@ -18,14 +18,14 @@ const AHEAD_BYTES_MAX: usize = 1 << 20;
 /// A cursor over the elements with a tag and a range of positions. The caller can use the keyspace between two steps, but
 /// must not change the elements that the cursor hasn't returned yet.
 #[derive(Debug)]
-pub(super) struct ElementRun {
+pub(super) struct ElementRangeCursor {
     tag: u8,
     unread: Range<u64>,
     order: ScanOrder,
     ahead: VecDeque<Bytes>,
 }
 
-impl ElementRun {
+impl ElementRangeCursor {
     pub(super) fn new(tag: u8, positions: Range<u64>, order: ScanOrder) -> Self {
         Self {
             tag,
@@ -43,8 +43,10 @@ impl ElementRun {
         if self.ahead.is_empty() {
             if self.unread.end - self.unread.start <= POINT_READS_MAX {
                 return self
-                    .advance()
-                    .map(|position| read_required(keyspace, of, &numbered_key(self.tag, position)))
+                    .next_position()
+                    .map(|position| {
+                        read_required_element(keyspace, of, &numbered_key(self.tag, position))
+                    })
                     .transpose();
             }
             let (from, to) = (
@@ -53,7 +55,7 @@ impl ElementRun {
             );
             let mut bytes = 0;
             keyspace.scan_elements(of, (&from, Some(&to)), self.order, &mut |_, value| {
-                self.advance();
+                self.next_position();
                 self.ahead.push_back(Bytes::copy_from_slice(value));
                 bytes += value.len();
                 self.ahead.len() < AHEAD_ELEMENTS_MAX
@@ -67,7 +69,7 @@ impl ElementRun {
             .ok_or_else(corruption_error)
     }
 
-    fn advance(&mut self) -> Option<u64> {
+    fn next_position(&mut self) -> Option<u64> {
         match self.order {
             ScanOrder::Ascending => self.unread.next(),
             ScanOrder::Descending => self.unread.next_back(),

@@ -23,8 +23,8 @@ use bytes::Bytes;
 use kvorum::base::codec::{Reader, put_varint};
 
 use super::index::{IndexStorage, OrderedScore, RankIndex};
-use super::run::ElementRun;
-use super::{numbered_key, read_required};
+use super::run::ElementRangeCursor;
+use super::{numbered_key, read_required_element};
 use crate::data::ScanOrder::{Ascending, Descending};
 use crate::data::{Fallible, KeyRecord, Keyspace, ScanOrder};
 
@@ -72,7 +72,7 @@ impl SequenceSplit {
 /// A cursor over a range of indexes.
 #[derive(Debug)]
 pub(in crate::commands) struct SequenceCursor {
-    run: ElementRun,
+    run: ElementRangeCursor,
     /// The indexes that come after `run`.
     unread: Range<u64>,
     order: ScanOrder,
@@ -81,7 +81,7 @@ pub(in crate::commands) struct SequenceCursor {
 impl SequenceCursor {
     pub(in crate::commands) fn new(indexes: Range<u64>, order: ScanOrder) -> Self {
         Self {
-            run: ElementRun::new(POSITION, 0..0, order),
+            run: ElementRangeCursor::new(POSITION, 0..0, order),
             unread: indexes,
             order,
         }
@@ -135,7 +135,7 @@ impl ElementSequence {
             body.extend(
                 split
                     .middle
-                    .write(&mut IndexStorage::new(keyspace, &self.record))?,
+                    .save_and_encode_header(&mut IndexStorage::new(keyspace, &self.record))?,
             );
         }
         self.record.body = body.into();
@@ -151,7 +151,7 @@ impl ElementSequence {
     }
 
     /// Returns the index of the element that has `distance` elements between it and an end.
-    pub(in crate::commands) fn index_from(&self, end: ScanOrder, distance: u64) -> u64 {
+    pub(in crate::commands) fn index_from_end(&self, end: ScanOrder, distance: u64) -> u64 {
         match end {
             Ascending => distance,
             Descending => self.len() - 1 - distance,
@@ -163,7 +163,7 @@ impl ElementSequence {
         take_from_end(&mut (0..self.len()), end, count)
     }
 
-    pub(in crate::commands) fn position(
+    pub(in crate::commands) fn storage_position(
         &mut self,
         keyspace: &mut Keyspace<'_>,
         index: u64,
@@ -184,8 +184,8 @@ impl ElementSequence {
         keyspace: &mut Keyspace<'_>,
         index: u64,
     ) -> Fallible<Bytes> {
-        let key = numbered_key(POSITION, self.position(keyspace, index)?);
-        read_required(keyspace, &self.record, &key)
+        let key = numbered_key(POSITION, self.storage_position(keyspace, index)?);
+        read_required_element(keyspace, &self.record, &key)
     }
 
     pub(in crate::commands) fn set(
@@ -194,11 +194,11 @@ impl ElementSequence {
         index: u64,
         value: Bytes,
     ) -> Fallible<()> {
-        let key = numbered_key(POSITION, self.position(keyspace, index)?);
+        let key = numbered_key(POSITION, self.storage_position(keyspace, index)?);
         keyspace.put_element(&self.record, &key, value)
     }
 
-    pub(in crate::commands) fn next(
+    pub(in crate::commands) fn read_next(
         &mut self,
         keyspace: &mut Keyspace<'_>,
         cursor: &mut SequenceCursor,
@@ -208,15 +208,15 @@ impl ElementSequence {
             if element.is_some() || cursor.unread.is_empty() {
                 return Ok(element);
             }
-            let count = self.count_consecutive(keyspace, &cursor.unread, cursor.order)?;
+            let count = self.count_consecutive_positions(keyspace, &cursor.unread, cursor.order)?;
             let indexes = take_from_end(&mut cursor.unread, cursor.order, count);
-            let first = self.position(keyspace, indexes.start)?;
-            cursor.run = ElementRun::new(POSITION, first..first + count, cursor.order);
+            let first = self.storage_position(keyspace, indexes.start)?;
+            cursor.run = ElementRangeCursor::new(POSITION, first..first + count, cursor.order);
         }
     }
 
     /// Returns a number of elements, at one end of a range of indexes, whose positions are consecutive.
-    fn count_consecutive(
+    fn count_consecutive_positions(
         &mut self,
         keyspace: &mut Keyspace<'_>,
         indexes: &Range<u64>,
@@ -231,7 +231,7 @@ impl ElementSequence {
                 Ascending => indexes.start + distance,
                 Descending => indexes.end - 1 - distance,
             };
-            Ok(self.position(keyspace, index)?.wrapping_sub(index))
+            Ok(self.storage_position(keyspace, index)?.wrapping_sub(index))
         };
         let (first, mut count) = (offset_at(0)?, 1);
         while count < len.min(LOOKUPS_AHEAD_MAX) && offset_at(count)? == first {
@@ -253,7 +253,7 @@ impl ElementSequence {
             }
         }
         self.record.len += 1;
-        self.set(keyspace, self.index_from(end, 0), value)
+        self.set(keyspace, self.index_from_end(end, 0), value)
     }
 
     /// Inserts an element so that it has the given index.
@@ -284,7 +284,7 @@ impl ElementSequence {
         keyspace: &mut Keyspace<'_>,
         index: u64,
     ) -> Fallible<()> {
-        let key = numbered_key(POSITION, self.position(keyspace, index)?);
+        let key = numbered_key(POSITION, self.storage_position(keyspace, index)?);
         keyspace.delete_element(&self.record, &key)?;
         if index > 0 && index < self.len() - 1 {
             self.extend_middle(keyspace, index..index + 1)?;
@@ -307,23 +307,23 @@ impl ElementSequence {
             if split.left_len == 0 {
                 self.head = split.right_head;
             }
-            split.middle.delete_empty(storage)?;
+            split.middle.delete_empty_root(storage)?;
         }
         Ok(())
     }
 
     /// Deletes `count` elements at an end.
-    pub(in crate::commands) fn shrink(
+    pub(in crate::commands) fn remove_from_end(
         &mut self,
         keyspace: &mut Keyspace<'_>,
         end: ScanOrder,
         count: u64,
     ) -> Fallible<()> {
-        (0..count).try_for_each(|_| self.remove(keyspace, self.index_from(end, 0)))
+        (0..count).try_for_each(|_| self.remove(keyspace, self.index_from_end(end, 0)))
     }
 
     /// Copies a range of indexes to a new record, which replaces the old one. Saving it drops all other elements at once.
-    pub(in crate::commands) fn rebuild(
+    pub(in crate::commands) fn rebuild_from_range(
         &mut self,
         keyspace: &mut Keyspace<'_>,
         indexes: Range<u64>,
@@ -331,7 +331,7 @@ impl ElementSequence {
         let mut kept = Self::new(keyspace.create(self.record.kind), self.head + indexes.start);
         kept.record.deadline_ms = self.record.deadline_ms;
         let mut cursor = SequenceCursor::new(indexes, Ascending);
-        while let Some(element) = self.next(keyspace, &mut cursor)? {
+        while let Some(element) = self.read_next(keyspace, &mut cursor)? {
             kept.push(keyspace, Descending, element)?;
         }
         *self = kept;

@@ -48,7 +48,7 @@ fn member_key(key: &[u8]) -> DataKey {
     element
 }
 
-fn stored_score(stored: &[u8]) -> Fallible<OrderedScore> {
+fn decode_score(stored: &[u8]) -> Fallible<OrderedScore> {
     Ok(OrderedScore(u64::from_be_bytes(
         stored.try_into().map_err(|_| corruption_error())?,
     )))
@@ -91,7 +91,7 @@ impl StoredSortedSet {
         entries.sort_unstable();
         for (_, member) in entries.iter_mut().filter(|entry| names::is_long(&entry.1)) {
             let key = names::key_for_name(member);
-            names::store(keyspace, &set.record, &key, member)?;
+            names::store_if_long(keyspace, &set.record, &key, member)?;
             *member = Bytes::copy_from_slice(&key);
         }
         let storage = &mut IndexStorage::new(keyspace, &set.record);
@@ -114,7 +114,7 @@ impl StoredSortedSet {
         if self.record.len > 0 {
             self.record.body = self
                 .index
-                .write(&mut IndexStorage::new(keyspace, &self.record))?;
+                .save_and_encode_header(&mut IndexStorage::new(keyspace, &self.record))?;
         }
         keyspace.save(key, &self.record)
     }
@@ -130,12 +130,12 @@ impl StoredSortedSet {
     ) -> Fallible<Option<f64>> {
         let stored = keyspace.element(&self.record, &member_key(&names::key_for_name(member)))?;
         stored
-            .map(|stored| stored_score(&stored).map(OrderedScore::get))
+            .map(|stored| decode_score(&stored).map(OrderedScore::to_f64))
             .transpose()
     }
 
     /// Sets a member's score. `old` must be its present score, or `None` if the member is new.
-    pub(in crate::commands) fn set(
+    pub(in crate::commands) fn set_score(
         &mut self,
         keyspace: &mut Keyspace<'_>,
         member: &Bytes,
@@ -150,11 +150,11 @@ impl StoredSortedSet {
         )?;
         match old {
             Some(old) => {
-                let rank = self.rank_at(keyspace, member, old)?;
+                let rank = self.rank_with_score(keyspace, member, old)?;
                 self.index
                     .remove(&mut IndexStorage::new(keyspace, &self.record), rank)?;
             }
-            None => names::store(keyspace, &self.record, &key, member)?,
+            None => names::store_if_long(keyspace, &self.record, &key, member)?,
         }
         self.index.insert(
             &mut IndexStorage::new(keyspace, &self.record),
@@ -169,12 +169,12 @@ impl StoredSortedSet {
         member: &[u8],
     ) -> Fallible<Option<u64>> {
         self.score(keyspace, member)?
-            .map(|score| self.rank_at(keyspace, member, score))
+            .map(|score| self.rank_with_score(keyspace, member, score))
             .transpose()
     }
 
     /// Returns the member at `rank`, which must be less than the number of members.
-    pub(in crate::commands) fn get(
+    pub(in crate::commands) fn member_at_rank(
         &mut self,
         keyspace: &mut Keyspace<'_>,
         rank: u64,
@@ -184,11 +184,14 @@ impl StoredSortedSet {
         let (score, key) = self
             .index
             .get(&mut IndexStorage::new(keyspace, &self.record), rank)?;
-        Ok((names::load(keyspace, &self.record, key)?, score.get()))
+        Ok((
+            names::load_full_name(keyspace, &self.record, key)?,
+            score.to_f64(),
+        ))
     }
 
     /// Removes the member at `rank`, which must be less than the number of members.
-    pub(in crate::commands) fn remove(
+    pub(in crate::commands) fn remove_at_rank(
         &mut self,
         keyspace: &mut Keyspace<'_>,
         rank: u64,
@@ -197,7 +200,7 @@ impl StoredSortedSet {
             .index
             .remove(&mut IndexStorage::new(keyspace, &self.record), rank)?;
         keyspace.delete_element(&self.record, &member_key(&key))?;
-        names::delete(keyspace, &self.record, &key)
+        names::delete_if_long(keyspace, &self.record, &key)
     }
 
     pub(in crate::commands) fn remove_ranks(
@@ -207,38 +210,40 @@ impl StoredSortedSet {
     ) -> Fallible<()> {
         let removed = ranks.end - ranks.start;
         if removed < self.len() && !is_cheaper_to_rebuild(self.len() - removed, removed) {
-            return ranks.rev().try_for_each(|rank| self.remove(keyspace, rank));
+            return ranks
+                .rev()
+                .try_for_each(|rank| self.remove_at_rank(keyspace, rank));
         }
-        let mut rest = self.copy(keyspace, (0..ranks.start).chain(ranks.end..self.len()))?;
+        let mut rest = self.copy_ranks(keyspace, (0..ranks.start).chain(ranks.end..self.len()))?;
         rest.record.deadline_ms = self.record.deadline_ms;
         *self = rest;
         Ok(())
     }
 
     /// Returns a new sorted set with some of the members.
-    pub(in crate::commands) fn copy(
+    pub(in crate::commands) fn copy_ranks(
         &mut self,
         keyspace: &mut Keyspace<'_>,
         ranks: impl Iterator<Item = u64>,
     ) -> Fallible<Self> {
         let (mut members, mut size) = (Vec::new(), CombinedSize::default());
         for rank in ranks {
-            let member = self.get(keyspace, rank)?;
-            size.track(&member.0)?;
+            let member = self.member_at_rank(keyspace, rank)?;
+            size.track_member(&member.0)?;
             members.push(member);
         }
         Self::from_members(keyspace, members)
     }
 
     /// Returns the ranks of the members in a range.
-    pub(in crate::commands) fn ranks(
+    pub(in crate::commands) fn ranks_in_range(
         &mut self,
         keyspace: &mut Keyspace<'_>,
         range: &MemberRange<'_>,
     ) -> Fallible<Range<u64>> {
         let (start, end) = match range {
             MemberRange::Ranks(first, last) => {
-                let places = words::places(*first, *last, self.len() as usize);
+                let places = words::resolve_index_range(*first, *last, self.len() as usize);
                 (places.start as u64, places.end as u64)
             }
             MemberRange::Scores(low, high) => {
@@ -253,31 +258,37 @@ impl StoredSortedSet {
                         .rank(&mut IndexStorage::new(keyspace, &self.record), (above, b""))
                 };
                 (
-                    count(bound_position(low, false, &f64::NEG_INFINITY))?,
-                    count(bound_position(high, true, &f64::INFINITY))?,
+                    count(bound_to_partition_point(low, false, &f64::NEG_INFINITY))?,
+                    count(bound_to_partition_point(high, true, &f64::INFINITY))?,
                 )
             }
             MemberRange::Names(low, high) => (
-                self.count_names(keyspace, bound_position(low, false, &NameEdge::BeforeAll))?,
-                self.count_names(keyspace, bound_position(high, true, &NameEdge::AfterAll))?,
+                self.count_members_before_name(
+                    keyspace,
+                    bound_to_partition_point(low, false, &NameEdge::BeforeAll),
+                )?,
+                self.count_members_before_name(
+                    keyspace,
+                    bound_to_partition_point(high, true, &NameEdge::AfterAll),
+                )?,
             ),
         };
         Ok(start..end.max(start))
     }
 
     /// Fills a page of a scan, and returns the next cursor.
-    pub(in crate::commands) fn scan(
+    pub(in crate::commands) fn scan_page(
         &mut self,
         keyspace: &mut Keyspace<'_>,
         page: &mut CollectionPage,
     ) -> Fallible<u64> {
         let add = |page: &mut CollectionPage, member, score| {
-            page.add(member, Some(format_double(score).into()))
+            page.add_if_matching(member, Some(format_double(score).into()))
         };
         let (cursor, count) = (page.options.cursor, page.options.count);
         if cursor == 0 && self.len() <= ONE_PAGE_LEN_MAX {
             for rank in 0..self.len() {
-                let (member, score) = self.get(keyspace, rank)?;
+                let (member, score) = self.member_at_rank(keyspace, rank)?;
                 add(page, member, score);
                 if page.is_full() {
                     break;
@@ -306,7 +317,7 @@ impl StoredSortedSet {
                     next = hash;
                     return false;
                 }
-                found.push((hash, Bytes::copy_from_slice(key), stored_score(score)));
+                found.push((hash, Bytes::copy_from_slice(key), decode_score(score)));
                 true
             },
         )?;
@@ -318,15 +329,20 @@ impl StoredSortedSet {
             last = hash;
             add(
                 page,
-                names::load(keyspace, &self.record, key)?,
-                score?.get(),
+                names::load_full_name(keyspace, &self.record, key)?,
+                score?.to_f64(),
             );
         }
         Ok(next)
     }
 
     /// Returns the rank of a member that has the given score.
-    fn rank_at(&mut self, keyspace: &mut Keyspace<'_>, member: &[u8], score: f64) -> Fallible<u64> {
+    fn rank_with_score(
+        &mut self,
+        keyspace: &mut Keyspace<'_>,
+        member: &[u8],
+        score: f64,
+    ) -> Fallible<u64> {
         let rank = self.index.rank(
             &mut IndexStorage::new(keyspace, &self.record),
             (OrderedScore::new(score), member),
@@ -340,7 +356,7 @@ impl StoredSortedSet {
 
     /// Counts the members before a name with a binary search. As in Redis, this assumes that the ranks are in the order of
     /// the names, which is true if all scores are equal.
-    fn count_names(
+    fn count_members_before_name(
         &mut self,
         keyspace: &mut Keyspace<'_>,
         (name, with_equal): (&NameEdge<'_>, bool),
@@ -353,7 +369,7 @@ impl StoredSortedSet {
         let (mut low, mut high) = (0, self.len());
         while low < high {
             let middle = low.midpoint(high);
-            let (member, _) = self.get(keyspace, middle)?;
+            let (member, _) = self.member_at_rank(keyspace, middle)?;
             if member[..] < *name || with_equal && member == name {
                 low = middle + 1
             } else {
@@ -365,7 +381,11 @@ impl StoredSortedSet {
 }
 
 /// Returns a bound's value, and whether the members that equal it come before the bound.
-fn bound_position<'a, T>(bound: &'a Bound<T>, is_upper: bool, extreme: &'a T) -> (&'a T, bool) {
+fn bound_to_partition_point<'a, T>(
+    bound: &'a Bound<T>,
+    is_upper: bool,
+    extreme: &'a T,
+) -> (&'a T, bool) {
     match bound {
         Bound::Included(value) => (value, is_upper),
         Bound::Excluded(value) => (value, !is_upper),

@@ -17,9 +17,9 @@
 use bytes::Bytes;
 use kvorum::base::codec::{Reader, put_varint, varint_len};
 
-use super::run::ElementRun;
+use super::run::ElementRangeCursor;
 use super::{
-    CollectionPage, ONE_PAGE_LEN_MAX, corruption_error, names, numbered_key, read_required,
+    CollectionPage, ONE_PAGE_LEN_MAX, corruption_error, names, numbered_key, read_required_element,
     tagged_key,
 };
 use crate::data::{Fallible, KeyRecord, Keyspace, ScanOrder, ValueType};
@@ -40,7 +40,7 @@ pub(in crate::commands) struct TableKey(Bytes);
 
 /// A cursor over a table's keys.
 #[derive(Debug)]
-pub(in crate::commands) struct SlotCursor(ElementRun);
+pub(in crate::commands) struct SlotCursor(ElementRangeCursor);
 
 /// The contents of an `n` element.
 struct TableEntry {
@@ -91,7 +91,9 @@ impl SlotTable {
         keyspace: &mut Keyspace<'_>,
         name: &[u8],
     ) -> Fallible<bool> {
-        Ok(self.entry(keyspace, &names::key_for_name(name))?.is_some())
+        Ok(self
+            .read_entry(keyspace, &names::key_for_name(name))?
+            .is_some())
     }
 
     pub(in crate::commands) fn get(
@@ -110,8 +112,8 @@ impl SlotTable {
         value: &Bytes,
     ) -> Fallible<bool> {
         let key = names::key_for_name(name);
-        let old = self.entry(keyspace, &key)?;
-        self.replace(keyspace, (name, &key), old, value)
+        let old = self.read_entry(keyspace, &key)?;
+        self.upsert_entry(keyspace, (name, &key), old, value)
     }
 
     /// Adds a member that is known not to be in the set.
@@ -121,11 +123,11 @@ impl SlotTable {
         name: &Bytes,
     ) -> Fallible<()> {
         let key = names::key_for_name(name);
-        self.replace(keyspace, (name, &key), None, &Bytes::new())
+        self.upsert_entry(keyspace, (name, &key), None, &Bytes::new())
             .map(drop)
     }
 
-    fn replace(
+    fn upsert_entry(
         &mut self,
         keyspace: &mut Keyspace<'_>,
         (name, key): (&Bytes, &[u8]),
@@ -147,7 +149,7 @@ impl SlotTable {
             }
             Some(_) => {}
             None => {
-                names::store(keyspace, &self.0, key, name)?;
+                names::store_if_long(keyspace, &self.0, key, name)?;
                 keyspace.put_element(
                     &self.0,
                     &numbered_key(SLOT, new.slot),
@@ -167,18 +169,20 @@ impl SlotTable {
         name: &[u8],
     ) -> Fallible<bool> {
         let key = names::key_for_name(name);
-        let Some(removed) = self.entry(keyspace, &key)? else {
+        let Some(removed) = self.read_entry(keyspace, &key)? else {
             return Ok(false);
         };
         keyspace.delete_element(&self.0, &tagged_key(NAME, &key))?;
-        names::delete(keyspace, &self.0, &key)?;
+        names::delete_if_long(keyspace, &self.0, &key)?;
         if removed.inline.is_none() {
             keyspace.delete_element(&self.0, &tagged_key(LARGE_VALUE, &key))?;
         }
         self.0.len -= 1;
         if removed.slot != self.0.len {
             let TableKey(last) = self.key_at(keyspace, self.0.len)?;
-            let moved = self.entry(keyspace, &last)?.ok_or_else(corruption_error)?;
+            let moved = self
+                .read_entry(keyspace, &last)?
+                .ok_or_else(corruption_error)?;
             self.put_entry(
                 keyspace,
                 &last,
@@ -194,7 +198,7 @@ impl SlotTable {
     }
 
     /// Implements `HDEL` and `SREM`, and returns the number of names that existed.
-    pub(in crate::commands) fn remove_all(
+    pub(in crate::commands) fn run_remove_command(
         keyspace: &mut Keyspace<'_>,
         words: &[Bytes],
         kind: ValueType,
@@ -217,15 +221,19 @@ impl SlotTable {
         keyspace: &mut Keyspace<'_>,
         slot: u64,
     ) -> Fallible<TableKey> {
-        read_required(keyspace, &self.0, &numbered_key(SLOT, slot)).map(TableKey)
+        read_required_element(keyspace, &self.0, &numbered_key(SLOT, slot)).map(TableKey)
     }
 
-    /// Returns a cursor for [`next`](Self::next). Until a name is removed, the order is that of insertion.
+    /// Returns a cursor for [`next_key`](Self::next_key). Until a name is removed, the order is that of insertion.
     pub(in crate::commands) fn cursor(&self) -> SlotCursor {
-        SlotCursor(ElementRun::new(SLOT, 0..self.0.len, ScanOrder::Ascending))
+        SlotCursor(ElementRangeCursor::new(
+            SLOT,
+            0..self.0.len,
+            ScanOrder::Ascending,
+        ))
     }
 
-    pub(in crate::commands) fn next(
+    pub(in crate::commands) fn next_key(
         &self,
         keyspace: &mut Keyspace<'_>,
         cursor: &mut SlotCursor,
@@ -233,15 +241,15 @@ impl SlotTable {
         Ok(cursor.0.next(keyspace, &self.0)?.map(TableKey))
     }
 
-    pub(in crate::commands) fn name(
+    pub(in crate::commands) fn read_name(
         &self,
         keyspace: &mut Keyspace<'_>,
         key: &TableKey,
     ) -> Fallible<Bytes> {
-        names::load(keyspace, &self.0, key.0.clone())
+        names::load_full_name(keyspace, &self.0, key.0.clone())
     }
 
-    pub(in crate::commands) fn value(
+    pub(in crate::commands) fn read_value(
         &self,
         keyspace: &mut Keyspace<'_>,
         key: &TableKey,
@@ -251,7 +259,7 @@ impl SlotTable {
     }
 
     /// Fills a page of a scan, and returns the next cursor.
-    pub(in crate::commands) fn scan(
+    pub(in crate::commands) fn scan_page(
         &mut self,
         keyspace: &mut Keyspace<'_>,
         page: &mut CollectionPage,
@@ -265,17 +273,19 @@ impl SlotTable {
         } else {
             page.options.count as u64
         };
-        let mut cursor = SlotCursor(ElementRun::new(
+        let mut cursor = SlotCursor(ElementRangeCursor::new(
             SLOT,
             left.saturating_sub(count)..left,
             ScanOrder::Descending,
         ));
         let is_hash = self.0.kind == ValueType::Hash;
         while !page.is_full()
-            && let Some(key) = self.next(keyspace, &mut cursor)?
+            && let Some(key) = self.next_key(keyspace, &mut cursor)?
         {
-            let value = is_hash.then(|| self.value(keyspace, &key)).transpose()?;
-            page.add(self.name(keyspace, &key)?, value);
+            let value = is_hash
+                .then(|| self.read_value(keyspace, &key))
+                .transpose()?;
+            page.add_if_matching(self.read_name(keyspace, &key)?, value);
             left -= 1;
         }
         // Each page lists its names in the order of their slots, as `HGETALL` does.
@@ -287,15 +297,15 @@ impl SlotTable {
     }
 
     fn value_for_key(&self, keyspace: &mut Keyspace<'_>, key: &[u8]) -> Fallible<Option<Bytes>> {
-        match self.entry(keyspace, key)? {
+        match self.read_entry(keyspace, key)? {
             Some(TableEntry { inline: None, .. }) => {
-                read_required(keyspace, &self.0, &tagged_key(LARGE_VALUE, key)).map(Some)
+                read_required_element(keyspace, &self.0, &tagged_key(LARGE_VALUE, key)).map(Some)
             }
             entry => Ok(entry.and_then(|entry| entry.inline)),
         }
     }
 
-    fn entry(&self, keyspace: &mut Keyspace<'_>, key: &[u8]) -> Fallible<Option<TableEntry>> {
+    fn read_entry(&self, keyspace: &mut Keyspace<'_>, key: &[u8]) -> Fallible<Option<TableEntry>> {
         let Some(stored) = keyspace.element(&self.0, &tagged_key(NAME, key))? else {
             return Ok(None);
         };

@@ -9,9 +9,9 @@ pub(super) const FUNCTIONS: &[(&str, LibraryFn)] = &[
     ("tobit", |call| call.return_values(bits_argument(call, 0)?)),
     ("bnot", |call| call.return_values(!bits_argument(call, 0)?)),
     ("bswap", |call| call.return_values(bits_argument(call, 0)?.swap_bytes())),
-    ("band", |call| fold(call, |one, other| one & other)),
-    ("bor", |call| fold(call, |one, other| one | other)),
-    ("bxor", |call| fold(call, |one, other| one ^ other)),
+    ("band", |call| fold_arguments(call, |one, other| one & other)),
+    ("bor", |call| fold_arguments(call, |one, other| one | other)),
+    ("bxor", |call| fold_arguments(call, |one, other| one ^ other)),
     ("lshift", |call| shift(call, i32::wrapping_shl)),
     ("rshift", |call| shift(call, |bits, by| bits.cast_unsigned().wrapping_shr(by).cast_signed())),
     ("arshift", |call| shift(call, i32::wrapping_shr)),
@@ -25,7 +25,7 @@ fn bits_argument(call: &LibraryCall<'_>, index: usize) -> Result<i32> {
     Ok(call.number_argument(index)?.round_ties_even() as i64 as i32)
 }
 
-fn fold(call: &LibraryCall<'_>, combine: fn(i32, i32) -> i32) -> Result<MultiValue> {
+fn fold_arguments(call: &LibraryCall<'_>, combine: fn(i32, i32) -> i32) -> Result<MultiValue> {
     let step = |result, index| bits_argument(call, index).map(|bits| combine(result, bits));
     call.return_values((1..call.arguments.len()).try_fold(bits_argument(call, 0)?, step)?)
 }

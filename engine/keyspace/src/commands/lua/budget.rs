@@ -83,7 +83,7 @@ impl ScriptBudget {
             .spent_ns
             .replace(self.spent_ns.get().saturating_add(ns));
         if before_ns / CLOCK_INTERVAL_NS != self.spent_ns.get() / CLOCK_INTERVAL_NS {
-            return self.check_clock();
+            return self.check_time_limit();
         }
         if self.spent_ns.get() > self.allowed_ns.get() {
             self.mark_exceeded(ScriptLimit::Time);
@@ -95,14 +95,14 @@ impl ScriptBudget {
     }
 
     /// Checks the size of a buffer that is built outside Lua's heap.
-    pub(super) fn check_buffer(&self, bytes: usize) -> Result<()> {
+    pub(super) fn check_buffer_size(&self, bytes: usize) -> Result<()> {
         if bytes > SCRIPT_MEMORY_BYTES_MAX {
             self.mark_exceeded(ScriptLimit::Memory);
         }
         self.charge(0)
     }
 
-    pub(super) fn check_clock(&self) -> Result<()> {
+    pub(super) fn check_time_limit(&self) -> Result<()> {
         if let Some((clock, started)) = self.started.get()
             && clock().saturating_sub(started) > Duration::from_millis(SCRIPT_ELAPSED_MS_MAX)
         {
@@ -114,10 +114,10 @@ impl ScriptBudget {
     }
 
     /// Charges for the instructions since the last check, and one nanosecond for each byte that they allocated.
-    pub(super) fn count_instructions(&self, lua: &Lua) -> Result<()> {
+    pub(super) fn charge_for_instructions(&self, lua: &Lua) -> Result<()> {
         let heap_bytes = lua.used_memory();
         let allocated = heap_bytes.saturating_sub(self.heap_bytes.replace(heap_bytes));
         self.charge(INSTRUCTIONS_PER_CHECK as usize * INSTRUCTION_NS + allocated)?;
-        self.check_clock()
+        self.check_time_limit()
     }
 }

@@ -5,7 +5,8 @@ use mlua::{Error, MultiValue, Result, Table, Value};
 
 use super::budget::VALUE_NS;
 use super::library::{
-    LibraryCall, LibraryFn, NESTING_MAX, as_number, format_number, table_shape, type_name,
+    LibraryCall, LibraryFn, NESTING_MAX, as_number, format_number, key_count_and_max_index,
+    type_name,
 };
 
 pub(super) const FUNCTIONS: &[(&str, LibraryFn)] = &[("encode", encode), ("decode", decode)];
@@ -24,15 +25,15 @@ const ESCAPES: [(u8, u8); 8] = [
     (b'\r', b'r'),
 ];
 
-fn only_argument(call: &LibraryCall<'_>) -> Result<Value> {
+fn require_single_argument(call: &LibraryCall<'_>) -> Result<Value> {
     (call.arguments.len() == 1)
         .then(|| call.value_argument(0))
-        .ok_or_else(|| call.bad_argument(0, "expected 1 argument"))
+        .ok_or_else(|| call.bad_argument_error(0, "expected 1 argument"))
 }
 
 fn encode(call: &LibraryCall<'_>) -> Result<MultiValue> {
     let mut out = Vec::new();
-    write_value(call, &only_argument(call)?, 1, &mut out)?;
+    write_value(call, &require_single_argument(call)?, 1, &mut out)?;
     call.return_values(call.new_string(&out)?)
 }
 
@@ -47,7 +48,7 @@ fn write_value(
     out: &mut Vec<u8>,
 ) -> Result<()> {
     call.budget.charge(2 * VALUE_NS)?;
-    call.budget.check_buffer(out.len())?;
+    call.budget.check_buffer_size(out.len())?;
     match (value, as_number(value)) {
         (_, Some(number)) if number.is_finite() => {
             out.extend_from_slice(format_number(number, DIGITS).as_bytes())
@@ -63,7 +64,7 @@ fn write_value(
                 "Cannot serialise, excessive nesting ({depth})"
             )));
         }
-        (Value::Table(table), _) => match table_shape(table, call.budget)? {
+        (Value::Table(table), _) => match key_count_and_max_index(table, call.budget)? {
             (count, Some(length)) if length > 10 && length > 2 * count => {
                 return Err(unsupported_value_error(value, "excessively sparse array"));
             }
@@ -129,7 +130,7 @@ fn write_string(call: &LibraryCall<'_>, text: &[u8], out: &mut Vec<u8>) -> Resul
 }
 
 fn decode(call: &LibraryCall<'_>) -> Result<MultiValue> {
-    only_argument(call)?;
+    require_single_argument(call)?;
     let text = call.string_argument(0)?.as_bytes();
     call.budget.charge(4 * text.len())?;
     let mut parser = JsonParser {
@@ -142,7 +143,7 @@ fn decode(call: &LibraryCall<'_>) -> Result<MultiValue> {
     let value = parser.parse_value(first, 1)?;
     match parser.next_token()? {
         JsonToken::End => call.return_values(value),
-        other => Err(parser.expected_error("the end", other.name())),
+        other => Err(parser.unexpected_token_error("the end", other.name())),
     }
 }
 
@@ -182,7 +183,7 @@ struct JsonParser<'a> {
 }
 
 impl JsonParser<'_> {
-    fn expected_error(&self, wanted: &str, found: &str) -> Error {
+    fn unexpected_token_error(&self, wanted: &str, found: &str) -> Error {
         Error::runtime(format!(
             "Expected {wanted} but found {found} at character {}",
             self.token_at + 1
@@ -194,7 +195,7 @@ impl JsonParser<'_> {
             JsonToken::Scalar(value) => return Ok(value),
             JsonToken::Mark(b'[') => (b']', "comma or array end"),
             JsonToken::Mark(b'{') => (b'}', "comma or object end"),
-            other => return Err(self.expected_error("value", other.name())),
+            other => return Err(self.unexpected_token_error("value", other.name())),
         };
         if depth > NESTING_MAX {
             return Err(Error::runtime(format!(
@@ -214,15 +215,15 @@ impl JsonParser<'_> {
                         token = self.next_token()?;
                         key
                     }
-                    other => return Err(self.expected_error("colon", other.name())),
+                    other => return Err(self.unexpected_token_error("colon", other.name())),
                 },
-                other => return Err(self.expected_error("object key string", other.name())),
+                other => return Err(self.unexpected_token_error("object key string", other.name())),
             };
             table.raw_set(key, self.parse_value(token, depth + 1)?)?;
             token = match self.next_token()? {
                 JsonToken::Mark(b',') => self.next_token()?,
                 JsonToken::Mark(mark) if mark == close => break,
-                other => return Err(self.expected_error(wanted, other.name())),
+                other => return Err(self.unexpected_token_error(wanted, other.name())),
             };
         }
         Ok(Value::Table(table))
@@ -237,7 +238,7 @@ impl JsonParser<'_> {
             [mark @ (b'{' | b'}' | b'[' | b']' | b':' | b','), ..] => (JsonToken::Mark(*mark), 1),
             [b'"', ..] => return self.parse_string(),
             [b'-' | b'+' | b'0'..=b'9', ..] => {
-                let length = number_length(rest);
+                let length = number_prefix_len(rest);
                 let number = str::from_utf8(&rest[..length])
                     .ok()
                     .and_then(|text| text.parse().ok());
@@ -268,7 +269,7 @@ impl JsonParser<'_> {
                 }
                 [b'\\', b'u', ..] => {
                     let Some(Ok(letter)) =
-                        char::decode_utf16(rest.chunks(6).map_while(utf16_unit)).next()
+                        char::decode_utf16(rest.chunks(6).map_while(parse_unicode_escape)).next()
                     else {
                         break "invalid unicode escape code";
                     };
@@ -297,7 +298,7 @@ impl JsonParser<'_> {
 }
 
 /// Parses an escape such as `\u00e9`.
-fn utf16_unit(escape: &[u8]) -> Option<u16> {
+fn parse_unicode_escape(escape: &[u8]) -> Option<u16> {
     let digits = escape
         .strip_prefix(b"\\u")
         .filter(|digits| digits.len() == 4)?;
@@ -307,7 +308,7 @@ fn utf16_unit(escape: &[u8]) -> Option<u16> {
 }
 
 /// Returns the length of the number at the start of a text. Like C's `strtod`, it takes the longest valid prefix.
-fn number_length(text: &[u8]) -> usize {
+fn number_prefix_len(text: &[u8]) -> usize {
     let skip_one =
         |at: usize, of: &[u8]| at + usize::from(text.get(at).is_some_and(|byte| of.contains(byte)));
     let skip_digits = |at: usize| {

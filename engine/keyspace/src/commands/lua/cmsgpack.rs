@@ -3,19 +3,21 @@
 use mlua::{Error, MultiValue, Result, Value};
 
 use super::budget::VALUE_NS;
-use super::library::{LibraryCall, LibraryFn, NESTING_MAX, RESULTS_MAX, as_number, table_shape};
+use super::library::{
+    LibraryCall, LibraryFn, NESTING_MAX, RESULTS_MAX, as_number, key_count_and_max_index,
+};
 
 pub(super) const FUNCTIONS: &[(&str, LibraryFn)] = &[
     ("pack", pack),
     ("unpack", |call| unpack(call, None, 0)),
     ("unpack_one", |call| {
-        unpack(call, Some(1), call.integer_or(1, 0)?)
+        unpack(call, Some(1), call.integer_argument_or(1, 0)?)
     }),
     ("unpack_limit", |call| {
         unpack(
             call,
             Some(call.number_argument(1)? as i64),
-            call.integer_or(2, 0)?,
+            call.integer_argument_or(2, 0)?,
         )
     }),
 ];
@@ -43,7 +45,7 @@ fn write_with_marker(marker: u8, number: u64, bytes: usize, out: &mut Vec<u8>) {
 }
 
 /// Writes the start of an array or map. `short` is the marker for up to 15 items, and `long` for a 16-bit count.
-fn write_count(count: usize, short: u8, long: u8, out: &mut Vec<u8>) {
+fn write_collection_header(count: usize, short: u8, long: u8, out: &mut Vec<u8>) {
     match count {
         0..16 => out.push(short | count as u8),
         16..0x1_0000 => write_with_marker(long, count as u64, 2, out),
@@ -80,7 +82,7 @@ fn write_value(
     out: &mut Vec<u8>,
 ) -> Result<()> {
     call.budget.charge(VALUE_NS)?;
-    call.budget.check_buffer(out.len())?;
+    call.budget.check_buffer_size(out.len())?;
     match (value, as_number(value)) {
         (_, Some(number)) => write_number(number, out),
         (Value::Boolean(holds), _) => out.push(0xc2 | u8::from(*holds)),
@@ -96,15 +98,15 @@ fn write_value(
             out.extend_from_slice(&text);
         }
         (Value::Table(table), _) if depth < PACKED_DEPTH_MAX => {
-            match table_shape(table, call.budget)? {
+            match key_count_and_max_index(table, call.budget)? {
                 (count, Some(length)) if count == length => {
-                    write_count(count, 0x90, 0xdc, out);
+                    write_collection_header(count, 0x90, 0xdc, out);
                     (1..=count).try_for_each(|index| {
                         write_value(call, &table.raw_get(index)?, depth + 1, out)
                     })?;
                 }
                 (count, _) => {
-                    write_count(count, 0x80, 0xde, out);
+                    write_collection_header(count, 0x80, 0xde, out);
                     for pair in table.pairs::<Value, Value>() {
                         let (key, value) = pair?;
                         write_value(call, &key, depth + 1, out)?;
@@ -146,21 +148,21 @@ fn unpack(call: &LibraryCall<'_>, limit: Option<i64>, offset: i64) -> Result<Mul
     Ok(results)
 }
 
-fn take<'a>(input: &mut &'a [u8], bytes: u64) -> Result<&'a [u8]> {
+fn take_bytes<'a>(input: &mut &'a [u8], bytes: u64) -> Result<&'a [u8]> {
     input
         .split_off(..bytes as usize)
         .ok_or_else(|| Error::runtime("Missing bytes in input."))
 }
 
 fn read_unsigned(input: &mut &[u8], bytes: u64) -> Result<u64> {
-    Ok(take(input, bytes)?
+    Ok(take_bytes(input, bytes)?
         .iter()
         .fold(0, |number, byte| number << 8 | u64::from(*byte)))
 }
 
 fn read_value(call: &LibraryCall<'_>, input: &mut &[u8], depth: usize) -> Result<Value> {
     call.budget.charge(2 * VALUE_NS)?;
-    let marker = take(input, 1)?[0];
+    let marker = take_bytes(input, 1)?[0];
     let count = match marker {
         0x80..=0x9f => u64::from(marker & 0xf),
         0xdc..=0xdf => read_unsigned(input, 2 << (marker & 1))?,
@@ -186,7 +188,7 @@ fn read_value(call: &LibraryCall<'_>, input: &mut &[u8], depth: usize) -> Result
 fn read_scalar(call: &LibraryCall<'_>, marker: u8, input: &mut &[u8]) -> Result<Value> {
     Ok(Value::Number(match marker {
         0x00..=0x7f | 0xe0..=0xff => marker.cast_signed().into(),
-        0xa0..=0xbf => return call.new_string(take(input, u64::from(marker & 0x1f))?),
+        0xa0..=0xbf => return call.new_string(take_bytes(input, u64::from(marker & 0x1f))?),
         0xc0 => return Ok(Value::Nil),
         0xc2 | 0xc3 => return Ok(Value::Boolean(marker == 0xc3)),
         0xca => f32::from_bits(read_unsigned(input, 4)? as u32).into(),
@@ -199,7 +201,7 @@ fn read_scalar(call: &LibraryCall<'_>, marker: u8, input: &mut &[u8]) -> Result<
         }
         0xd9..=0xdb => {
             let length = read_unsigned(input, 1 << (marker - 0xd9))?;
-            return call.new_string(take(input, length)?);
+            return call.new_string(take_bytes(input, length)?);
         }
         _ => return Err(Error::runtime("Bad data format in input.")),
     }))

@@ -2,7 +2,7 @@
 
 use crate::data::Fallible;
 use crate::resp::Resp;
-use crate::resp::words::shown;
+use crate::resp::words::display_argument;
 
 pub(super) struct ScriptHeader<'a> {
     /// The source without the header. It keeps the header's line break, so that errors have the right line numbers.
@@ -33,11 +33,16 @@ impl<'a> ScriptHeader<'a> {
         if let Some(engine) = parts.next().filter(|engine| engine != b"#!lua") {
             return Err(Resp::err(format_args!(
                 "Unexpected engine in script shebang: {}",
-                shown(engine)
+                display_argument(engine)
             )));
         }
         for part in parts {
-            let unknown = || Resp::err(format_args!("Unknown lua shebang option: {}", shown(part)));
+            let unknown = || {
+                Resp::err(format_args!(
+                    "Unknown lua shebang option: {}",
+                    display_argument(part)
+                ))
+            };
             for flag in part
                 .strip_prefix(b"flags=")
                 .ok_or_else(unknown)?
@@ -50,7 +55,7 @@ impl<'a> ScriptHeader<'a> {
                     _ => {
                         return Err(Resp::err(format_args!(
                             "Unexpected flag in script shebang: {}",
-                            shown(flag)
+                            display_argument(flag)
                         )));
                     }
                 }
@@ -60,7 +65,7 @@ impl<'a> ScriptHeader<'a> {
     }
 
     /// Checks that the script may run, and returns whether it must not write.
-    pub(super) fn is_read_only(
+    pub(super) fn validate_and_resolve_read_only(
         &self,
         is_read_only_command: bool,
         has_shards: bool,

@@ -40,14 +40,14 @@ impl LibraryCall<'_> {
             .ok_or_else(|| self.type_error(index, "number"))
     }
 
-    pub(super) fn integer_or(&self, index: usize, default: i64) -> Result<i64> {
+    pub(super) fn integer_argument_or(&self, index: usize, default: i64) -> Result<i64> {
         match self.value_argument(index) {
             Value::Nil => Ok(default),
             _ => Ok(self.number_argument(index)? as i64),
         }
     }
 
-    pub(super) fn bad_argument(&self, index: usize, why: &str) -> Error {
+    pub(super) fn bad_argument_error(&self, index: usize, why: &str) -> Error {
         Error::runtime(format!(
             "bad argument #{} to '{}' ({why})",
             index + 1,
@@ -57,7 +57,7 @@ impl LibraryCall<'_> {
 
     fn type_error(&self, index: usize, kind: &str) -> Error {
         let got = self.arguments.get(index).map_or("no value", type_name);
-        self.bad_argument(index, &format!("{kind} expected, got {got}"))
+        self.bad_argument_error(index, &format!("{kind} expected, got {got}"))
     }
 
     pub(super) fn return_values(&self, values: impl IntoLuaMulti) -> Result<MultiValue> {
@@ -89,7 +89,7 @@ pub(super) fn create_library(
                 name,
             })
             .map_err(|error| match error {
-                Error::RuntimeError(why) => Error::runtime(with_position(lua, &why)),
+                Error::RuntimeError(why) => Error::runtime(prefix_with_script_line(lua, &why)),
                 Error::MemoryError(_) => {
                     budget.mark_exceeded(ScriptLimit::Memory);
                     error
@@ -103,7 +103,7 @@ pub(super) fn create_library(
 }
 
 /// Returns the line of the script that is running.
-pub(super) fn script_line(lua: &Lua) -> Option<usize> {
+pub(super) fn current_script_line(lua: &Lua) -> Option<usize> {
     // Only a few frames of library code can be above the script's own.
     (0..8).find_map(|level| {
         lua.inspect_stack(level, |frame| {
@@ -115,8 +115,8 @@ pub(super) fn script_line(lua: &Lua) -> Option<usize> {
 }
 
 /// Puts the script's current line in front of an error message, as Lua does.
-pub(super) fn with_position(lua: &Lua, message: &str) -> String {
-    script_line(lua).map_or_else(
+pub(super) fn prefix_with_script_line(lua: &Lua, message: &str) -> String {
+    current_script_line(lua).map_or_else(
         || message.to_owned(),
         |line| format!("user_script:{line}: {message}"),
     )
@@ -141,7 +141,10 @@ pub(super) fn as_number(value: &Value) -> Option<f64> {
 }
 
 /// Returns a table's number of keys, and its highest key if all keys are positive integers.
-pub(super) fn table_shape(table: &Table, budget: &ScriptBudget) -> Result<(usize, Option<usize>)> {
+pub(super) fn key_count_and_max_index(
+    table: &Table,
+    budget: &ScriptBudget,
+) -> Result<(usize, Option<usize>)> {
     let (mut count, mut highest) = (0, Some(0));
     table.for_each(|key: Value, _: Value| {
         count += 1;

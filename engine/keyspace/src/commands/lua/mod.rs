@@ -29,10 +29,11 @@ pub use self::budget::ScriptClock;
 use self::budget::{INSTRUCTIONS_PER_CHECK, OPERATION_NS, ScriptBudget, ScriptLimit, VALUE_NS};
 use self::header::ScriptHeader;
 use self::library::{
-    LibraryCall, LibraryFn, SCRIPT_NAME, create_library, script_line, with_position,
+    LibraryCall, LibraryFn, SCRIPT_NAME, create_library, current_script_line,
+    prefix_with_script_line,
 };
 use self::redis::RaisedReply;
-use self::replies::{ReplyConverter, line_field, tagged_table};
+use self::replies::{ReplyConverter, field_as_single_line, single_field_table};
 use crate::data::{Fallible, Keyspace, RunsScripts, ScriptCall};
 use crate::limits::{
     COMPILED_BYTES_MAX, SCRIPT_BYTES_MAX, SCRIPT_JUMPS_MAX, SCRIPT_MEMORY_BYTES_MAX,
@@ -103,7 +104,8 @@ impl RunsScripts for LuaScripts {
 
     fn run(&self, keyspace: &mut Keyspace<'_>, mut call: ScriptCall<'_>) -> Fallible<Resp> {
         let header = ScriptHeader::parse(call.source)?;
-        call.read_only = match header.is_read_only(call.read_only, keyspace.context.slots.is_some())
+        call.read_only = match header
+            .validate_and_resolve_read_only(call.read_only, keyspace.context.slots.is_some())
         {
             Ok(read_only) => read_only,
             // Return the error reply as `Ok`, because `Err` would undo storing the script. Redis keeps the script too.
@@ -118,7 +120,7 @@ impl RunsScripts for LuaScripts {
                 operations as usize * OPERATION_NS,
                 self.clock,
             );
-            let reply = interpreter.run(keyspace, &script, call);
+            let reply = interpreter.run_with_limits(keyspace, &script, call);
             (keyspace.db, keyspace.protocol) = (db, protocol);
             let counted = (keyspace.operations() - operations) as usize;
             keyspace.charge((interpreter.budget.spent_ns() / OPERATION_NS).saturating_sub(counted));
@@ -177,7 +179,7 @@ impl LuaInterpreter {
             ))?;
         let noted_line = Rc::clone(&failed_line);
         let note_line = lua.create_function(move |lua, error: Value| {
-            noted_line.set(script_line(lua));
+            noted_line.set(current_script_line(lua));
             Ok(error)
         })?;
         let (xpcall, cache) = (lua.globals().raw_get("xpcall")?, lua.create_table()?);
@@ -242,7 +244,7 @@ impl LuaInterpreter {
     }
 
     /// Runs a script with its limits in force.
-    fn run(
+    fn run_with_limits(
         &self,
         keyspace: &mut Keyspace<'_>,
         script: &Function,
@@ -254,15 +256,19 @@ impl LuaInterpreter {
         // Coroutines inherit a global hook.
         lua.set_global_hook(
             HookTriggers::new().every_nth_instruction(INSTRUCTIONS_PER_CHECK),
-            move |lua, _| budget.count_instructions(lua).map(|()| VmState::Continue),
+            move |lua, _| {
+                budget
+                    .charge_for_instructions(lua)
+                    .map(|()| VmState::Continue)
+            },
         )?;
-        let reply = self.call(keyspace, script, call);
+        let reply = self.call_script(keyspace, script, call);
         lua.remove_global_hook();
         lua.set_memory_limit(0)?;
         reply
     }
 
-    fn call(
+    fn call_script(
         &self,
         keyspace: &mut Keyspace<'_>,
         script: &Function,
@@ -278,7 +284,7 @@ impl LuaInterpreter {
         for (name, words) in [("KEYS", call.keys), ("ARGV", call.arguments)] {
             let string = |word: &Bytes| lua.create_string(word).map(Value::String);
             self.globals
-                .raw_set(name, converter.convert_sequence(words, string)?)?;
+                .raw_set(name, converter.sequence_to_lua(words, string)?)?;
         }
         keyspace.protocol = Protocol::Resp2;
         self.failed_line.set(None);
@@ -287,7 +293,7 @@ impl LuaInterpreter {
         let (is_ok, result): (bool, Value) = lua.scope(|scope| {
             for (name, raises) in [("call", true), ("pcall", false)] {
                 let run = move |lua: &Lua, arguments: MultiValue| {
-                    redis::call(
+                    redis::call_command(
                         (lua, budget),
                         &mut keyspace.borrow_mut(),
                         &arguments,
@@ -316,9 +322,8 @@ impl LuaInterpreter {
         let line = self.failed_line.get();
         let position = line.map_or_else(String::new, |line| format!("user_script:{line}: "));
         let mut text = match error_to_lua_value(&self.lua, &self.budget, error)? {
-            Value::Table(table) => {
-                line_field(&table, "err")?.unwrap_or_else(|| "ERR unknown error".to_owned())
-            }
+            Value::Table(table) => field_as_single_line(&table, "err")?
+                .unwrap_or_else(|| "ERR unknown error".to_owned()),
             Value::String(text) => {
                 let text = text.to_string_lossy();
                 match text
@@ -353,10 +358,10 @@ fn error_to_lua_value(lua: &Lua, budget: &ScriptBudget, error: Value) -> Result<
         return Ok(error);
     };
     match (root_cause(error), root_cause(error).downcast_ref()) {
-        (_, Some(RaisedReply(text))) => tagged_table(lua, "err", &**text),
+        (_, Some(RaisedReply(text))) => single_field_table(lua, "err", &**text),
         (Error::RuntimeError(text), _) => lua.create_string(text).map(Value::String),
         (other, _) => lua
-            .create_string(with_position(lua, &other.to_string()))
+            .create_string(prefix_with_script_line(lua, &other.to_string()))
             .map(Value::String),
     }
 }

@@ -10,8 +10,8 @@ use super::library::{LibraryCall, LibraryFn};
 /// implement `gmatch` and `gsub`.
 pub(super) const FUNCTIONS: &[(&str, LibraryFn)] = &[
     ("find", find),
-    ("match", |call| search(call, false)),
-    ("search", |call| search(call, true)),
+    ("match", |call| search_pattern(call, false)),
+    ("search", |call| search_pattern(call, true)),
 ];
 
 const CAPTURES_MAX: usize = 32;
@@ -35,7 +35,7 @@ struct PatternMatcher<'a> {
 
 /// Returns the offset at which a search starts.
 fn start_offset(call: &LibraryCall<'_>, length: usize) -> Result<usize> {
-    let position = call.integer_or(2, 1)?;
+    let position = call.integer_argument_or(2, 1)?;
     let offset = if position < 0 {
         position + length as i64
     } else {
@@ -52,7 +52,7 @@ fn find(call: &LibraryCall<'_>) -> Result<MultiValue> {
     call.budget.charge(wanted.len())?;
     let is_plain = !matches!(call.value_argument(3), Value::Nil | Value::Boolean(false));
     if !is_plain && wanted.iter().any(|byte| b"^$*+?.([%-".contains(byte)) {
-        return search(call, true);
+        return search_pattern(call, true);
     }
     for start in start_offset(call, text.len())?..=text.len() {
         if wanted.is_empty() || text.get(start) == wanted.first() {
@@ -66,7 +66,7 @@ fn find(call: &LibraryCall<'_>) -> Result<MultiValue> {
     call.return_values(Value::Nil)
 }
 
-fn search(call: &LibraryCall<'_>, with_positions: bool) -> Result<MultiValue> {
+fn search_pattern(call: &LibraryCall<'_>, with_positions: bool) -> Result<MultiValue> {
     let (text, pattern) = (
         call.string_argument(0)?.as_bytes(),
         call.string_argument(1)?.as_bytes(),
@@ -130,7 +130,7 @@ impl PatternMatcher<'_> {
                 }
                 [b'%', b'b', ..] => return Err(Error::runtime("unbalanced pattern")),
                 [b'%', b'f', b'[', ..] => {
-                    let (class, rest) = self.split_class(&pattern[2..])?;
+                    let (class, rest) = self.split_first_class(&pattern[2..])?;
                     let has = |at: Option<usize>| {
                         class_matches(class, *at.and_then(|at| self.text.get(at)).unwrap_or(&0))
                     };
@@ -142,8 +142,10 @@ impl PatternMatcher<'_> {
                 [b'%', b'f', ..] => {
                     return Err(Error::runtime("missing '[' after '%f' in pattern"));
                 }
-                [b'%', digit @ b'0'..=b'9', rest @ ..] => (self.back_reference(at, *digit)?, rest),
-                _ => match self.split_class(pattern)? {
+                [b'%', digit @ b'0'..=b'9', rest @ ..] => {
+                    (self.match_back_reference(at, *digit)?, rest)
+                }
+                _ => match self.split_first_class(pattern)? {
                     (class, [b'*', rest @ ..]) => {
                         return self.match_greedy(at, class, 0, rest, depth);
                     }
@@ -170,7 +172,7 @@ impl PatternMatcher<'_> {
     }
 
     /// Splits a pattern after its first character class.
-    fn split_class<'p>(&self, pattern: &'p [u8]) -> Result<(&'p [u8], &'p [u8])> {
+    fn split_first_class<'p>(&self, pattern: &'p [u8]) -> Result<(&'p [u8], &'p [u8])> {
         let length = match pattern {
             [b'%'] => return Err(Error::runtime("malformed pattern (ends with '%')")),
             [b'%', ..] => 2,
@@ -286,7 +288,7 @@ impl PatternMatcher<'_> {
         Ok(None)
     }
 
-    fn back_reference(&self, at: usize, digit: u8) -> Result<Option<usize>> {
+    fn match_back_reference(&self, at: usize, digit: u8) -> Result<Option<usize>> {
         match digit
             .checked_sub(b'1')
             .and_then(|index| self.captures.get(usize::from(index)))
@@ -307,13 +309,13 @@ fn class_matches(class: &[u8], byte: u8) -> bool {
     match class {
         [b'.'] => true,
         [b'%', letter] => named_class_matches(*letter, byte),
-        [b'[', b'^', members @ .., b']'] => !set_has(members, byte),
-        [b'[', members @ .., b']'] => set_has(members, byte),
+        [b'[', b'^', members @ .., b']'] => !bracket_set_matches(members, byte),
+        [b'[', members @ .., b']'] => bracket_set_matches(members, byte),
         _ => class == [byte],
     }
 }
 
-fn set_has(mut members: &[u8], byte: u8) -> bool {
+fn bracket_set_matches(mut members: &[u8], byte: u8) -> bool {
     loop {
         let (has, rest) = match members {
             [] => return false,

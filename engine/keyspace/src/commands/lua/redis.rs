@@ -7,7 +7,7 @@ use mlua::{Error, Lua, MultiValue, Result, Value};
 
 use super::budget::{OPERATION_NS, ScriptBudget, VALUE_NS};
 use super::library::{LibraryCall, LibraryFn, format_number};
-use super::replies::{ReplyConverter, tagged_table};
+use super::replies::{ReplyConverter, single_field_table};
 use super::sha1_hex;
 use crate::commands::{KeyspaceCall, KeyspaceCommand, scripting, streams};
 use crate::data::{Fallible, Keyspace};
@@ -18,9 +18,9 @@ use crate::session::SESSION_COMMANDS;
 /// The functions that don't depend on the running script.
 pub(super) const FUNCTIONS: &[(&str, LibraryFn)] = &[
     ("sha1hex", sha1hex),
-    ("error_reply", |call| reply_table(call, "err")),
-    ("status_reply", |call| reply_table(call, "ok")),
-    ("log", log),
+    ("error_reply", |call| status_or_error_table(call, "err")),
+    ("status_reply", |call| status_or_error_table(call, "ok")),
+    ("log", validate_log_call),
 ];
 
 /// An error reply that was raised in a script. It has its own error code, unlike Lua's errors.
@@ -40,7 +40,7 @@ pub(super) fn script_error(message: &str) -> Error {
 }
 
 /// Runs a command for `redis.call`, which raises an error reply, or for `redis.pcall`, which returns it.
-pub(super) fn call(
+pub(super) fn call_command(
     (lua, budget): (&Lua, &ScriptBudget),
     keyspace: &mut Keyspace<'_>,
     arguments: &MultiValue,
@@ -49,7 +49,7 @@ pub(super) fn call(
 ) -> Result<Value> {
     budget.charge(OPERATION_NS + VALUE_NS * arguments.len())?;
     let before = keyspace.operations();
-    let reply = parse(arguments, read_only).map_or_else(
+    let reply = parse_command(arguments, read_only).map_or_else(
         |error| error,
         |call| {
             keyspace.charge(call.words().iter().map(Bytes::len).sum::<usize>() / OPERATION_NS);
@@ -58,7 +58,7 @@ pub(super) fn call(
     );
     keyspace.wait = None;
     budget.charge((keyspace.operations() - before) as usize * OPERATION_NS)?;
-    budget.check_clock()?;
+    budget.check_time_limit()?;
     match reply {
         Resp::Error(text) if raises => Err(Error::external(RaisedReply(text))),
         reply => ReplyConverter {
@@ -70,7 +70,7 @@ pub(super) fn call(
     }
 }
 
-fn parse(arguments: &MultiValue, read_only: bool) -> Fallible<KeyspaceCall> {
+fn parse_command(arguments: &MultiValue, read_only: bool) -> Fallible<KeyspaceCall> {
     let (mut words, mut bytes) = (Vec::with_capacity(arguments.len()), 0);
     for argument in arguments {
         let word = match argument {
@@ -107,7 +107,7 @@ fn parse(arguments: &MultiValue, read_only: bool) -> Fallible<KeyspaceCall> {
             },
         );
     };
-    let call = KeyspaceCall::of(command, words)
+    let call = KeyspaceCall::for_command(command, words)
         .map_err(|_| Resp::err("Wrong number of args calling Redis command from script"))?;
     if scripting::COMMANDS
         .iter()
@@ -120,7 +120,7 @@ fn parse(arguments: &MultiValue, read_only: bool) -> Fallible<KeyspaceCall> {
             "Write commands are not allowed from read-only scripts.",
         ));
     }
-    streams::check_for_script(call.words())?;
+    streams::reject_block_in_script(call.words())?;
     Ok(call)
 }
 
@@ -152,22 +152,22 @@ fn sha1hex(call: &LibraryCall<'_>) -> Result<MultiValue> {
     call.return_values(sha1_hex(text))
 }
 
-fn reply_table(call: &LibraryCall<'_>, tag: &str) -> Result<MultiValue> {
+fn status_or_error_table(call: &LibraryCall<'_>, tag: &str) -> Result<MultiValue> {
     let (Value::String(text), 1) = (call.value_argument(0), call.arguments.len()) else {
-        return call.return_values(tagged_table(
+        return call.return_values(single_field_table(
             call.lua,
             "err",
             "ERR wrong number or type of arguments",
         )?);
     };
     if tag == "ok" {
-        return call.return_values(tagged_table(call.lua, tag, text)?);
+        return call.return_values(single_field_table(call.lua, tag, text)?);
     }
     call.budget.charge(text.as_bytes().len())?;
     let text = text.to_string_lossy();
     let text = text.strip_prefix('-').unwrap_or(&text);
     let (code, message) = text.split_once(' ').unwrap_or(("ERR", text));
-    call.return_values(tagged_table(
+    call.return_values(single_field_table(
         call.lua,
         tag,
         format!("{code} {}", message.trim_matches(['\r', '\n'])),
@@ -175,7 +175,7 @@ fn reply_table(call: &LibraryCall<'_>, tag: &str) -> Result<MultiValue> {
 }
 
 /// Checks the arguments of `redis.log` and drops the message, because commands do no I/O.
-fn log(call: &LibraryCall<'_>) -> Result<MultiValue> {
+fn validate_log_call(call: &LibraryCall<'_>) -> Result<MultiValue> {
     match call.number_argument(0).map(|level| level as i64) {
         _ if call.arguments.len() < 2 => {
             Err(script_error("redis.log() requires two arguments or more."))

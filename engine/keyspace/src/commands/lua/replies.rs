@@ -15,12 +15,12 @@ pub(super) struct ReplyConverter<'a> {
 }
 
 /// Creates a table with one field, such as `{ok = "OK"}`.
-pub(super) fn tagged_table(lua: &Lua, tag: &str, value: impl IntoLua) -> Result<Value> {
+pub(super) fn single_field_table(lua: &Lua, tag: &str, value: impl IntoLua) -> Result<Value> {
     lua.create_table_from([(tag, value)]).map(Value::Table)
 }
 
 /// Returns a field of a table if it is a string, as one line of text.
-pub(super) fn line_field(table: &Table, name: &str) -> Result<Option<String>> {
+pub(super) fn field_as_single_line(table: &Table, name: &str) -> Result<Option<String>> {
     Ok(table
         .raw_get::<Value>(name)?
         .as_string()
@@ -32,12 +32,12 @@ impl ReplyConverter<'_> {
         self.budget.charge(VALUE_NS)?;
         let lua = self.lua;
         match (reply, self.protocol) {
-            (Resp::Status(text), _) => tagged_table(lua, "ok", &**text),
-            (Resp::Error(text), _) => tagged_table(lua, "err", &**text),
+            (Resp::Status(text), _) => single_field_table(lua, "ok", &**text),
+            (Resp::Error(text), _) => single_field_table(lua, "err", &**text),
             (Resp::Integer(number), _) => Ok(Value::Number(*number as f64)),
             (Resp::Bulk(bytes), _) => lua.create_string(bytes).map(Value::String),
             (Resp::Double(number), Protocol::Resp2) => format_number(*number, 17).into_lua(lua),
-            (Resp::Double(number), Protocol::Resp3) => tagged_table(lua, "double", *number),
+            (Resp::Double(number), Protocol::Resp3) => single_field_table(lua, "double", *number),
             (Resp::Nil | Resp::NilArray, Protocol::Resp2) => Ok(Value::Boolean(false)),
             (Resp::Nil | Resp::NilArray, Protocol::Resp3) => Ok(Value::Nil),
             (Resp::Set(members), Protocol::Resp3) => {
@@ -45,28 +45,28 @@ impl ReplyConverter<'_> {
                 members
                     .iter()
                     .try_for_each(|member| table.raw_set(self.to_lua(member)?, true))?;
-                tagged_table(lua, "set", table)
+                single_field_table(lua, "set", table)
             }
             (Resp::Array(items) | Resp::Set(items), _) => {
-                self.convert_sequence(items, |item| self.to_lua(item))
+                self.sequence_to_lua(items, |item| self.to_lua(item))
             }
             (Resp::Map(pairs) | Resp::Pairs(pairs), Protocol::Resp2) => {
-                self.convert_sequence(pairs.as_flattened(), |item| self.to_lua(item))
+                self.sequence_to_lua(pairs.as_flattened(), |item| self.to_lua(item))
             }
             (Resp::Map(pairs), Protocol::Resp3) => {
                 let table = lua.create_table()?;
                 pairs.iter().try_for_each(|[key, value]| {
                     table.raw_set(self.to_lua(key)?, self.to_lua(value)?)
                 })?;
-                tagged_table(lua, "map", table)
+                single_field_table(lua, "map", table)
             }
-            (Resp::Pairs(pairs), Protocol::Resp3) => self.convert_sequence(pairs, |pair| {
-                self.convert_sequence(pair, |item| self.to_lua(item))
+            (Resp::Pairs(pairs), Protocol::Resp3) => self.sequence_to_lua(pairs, |pair| {
+                self.sequence_to_lua(pair, |item| self.to_lua(item))
             }),
         }
     }
 
-    pub(super) fn convert_sequence<T>(
+    pub(super) fn sequence_to_lua<T>(
         &self,
         items: &[T],
         convert: impl Fn(&T) -> Result<Value>,
@@ -93,9 +93,9 @@ impl ReplyConverter<'_> {
             (Value::Boolean(holds), _) if self.protocol == Protocol::Resp3 => Resp::from(*holds),
             (Value::Boolean(true), _) => Resp::Integer(1),
             (Value::Table(_), _) if depth == NESTING_MAX => Resp::err("reached lua stack limit"),
-            (Value::Table(table), _) => match Self::tagged_scalar(table)? {
+            (Value::Table(table), _) => match Self::table_to_scalar_reply(table)? {
                 Some(reply) => reply,
-                None => return self.convert_collection(table, depth, bytes),
+                None => return self.table_to_collection_reply(table, depth, bytes),
             },
             _ => Resp::Nil,
         };
@@ -105,18 +105,18 @@ impl ReplyConverter<'_> {
             } else {
                 0
             };
-        self.budget.check_buffer(*bytes)?;
+        self.budget.check_buffer_size(*bytes)?;
         Ok(reply)
     }
 
-    fn tagged_scalar(table: &Table) -> Result<Option<Resp>> {
-        Ok(if let Some(text) = line_field(table, "err")? {
+    fn table_to_scalar_reply(table: &Table) -> Result<Option<Resp>> {
+        Ok(if let Some(text) = field_as_single_line(table, "err")? {
             Some(Resp::Error(text))
         } else if let Value::String(text) = table.raw_get("ok")? {
             Some(Resp::status_from_bytes(&text.as_bytes()))
         } else if let Some(number) = as_number(&table.raw_get("double")?) {
             Some(Resp::Double(number))
-        } else if let Some(digits) = line_field(table, "big_number")? {
+        } else if let Some(digits) = field_as_single_line(table, "big_number")? {
             Some(Resp::Bulk(digits.into()))
         } else if let Value::Table(verbatim) = table.raw_get("verbatim_string")? {
             let text: Value = verbatim.raw_get("string")?;
@@ -127,7 +127,12 @@ impl ReplyConverter<'_> {
         })
     }
 
-    fn convert_collection(&self, table: &Table, depth: usize, bytes: &mut usize) -> Result<Resp> {
+    fn table_to_collection_reply(
+        &self,
+        table: &Table,
+        depth: usize,
+        bytes: &mut usize,
+    ) -> Result<Resp> {
         self.budget.charge(8 * VALUE_NS)?;
         let mut convert = |value: Value| self.to_reply(&value, depth + 1, bytes);
         if let Value::Table(map) = table.raw_get("map")? {

@@ -41,7 +41,7 @@ impl<'a> PackedFormat<'a> {
         })
     }
 
-    fn number_or(&mut self, default: usize) -> Result<usize> {
+    fn parse_number_or(&mut self, default: usize) -> Result<usize> {
         let (digits, rest) = self.rest.split_at(
             self.rest
                 .iter()
@@ -72,7 +72,7 @@ impl<'a> PackedFormat<'a> {
                 b'b' | b'B' => (integer, 1),
                 b'h' | b'H' => (integer, 2),
                 b'l' | b'L' | b'T' => (integer, 8),
-                b'i' | b'I' => match self.number_or(4)? {
+                b'i' | b'I' => match self.parse_number_or(4)? {
                     size @ 0..=INTEGER_BYTES_MAX => (integer, size),
                     size => {
                         return Err(Error::runtime(format!(
@@ -83,7 +83,13 @@ impl<'a> PackedFormat<'a> {
                 b'f' => (PackedKind::Float, 4),
                 b'd' => (PackedKind::Float, 8),
                 b'x' => (PackedKind::Padding, 1),
-                b'c' => return Ok(Some((PackedKind::Characters, offset, self.number_or(1)?))),
+                b'c' => {
+                    return Ok(Some((
+                        PackedKind::Characters,
+                        offset,
+                        self.parse_number_or(1)?,
+                    )));
+                }
                 b's' => (PackedKind::Terminated, 0),
                 _ => {
                     self.apply_option(call, letter)?;
@@ -103,7 +109,7 @@ impl<'a> PackedFormat<'a> {
         match letter {
             b' ' => {}
             b'<' | b'>' => self.is_big_endian = letter == b'>',
-            b'!' => match self.number_or(8)? {
+            b'!' => match self.parse_number_or(8)? {
                 alignment if alignment.is_power_of_two() => self.alignment = alignment,
                 alignment => {
                     return Err(Error::runtime(format!(
@@ -112,7 +118,7 @@ impl<'a> PackedFormat<'a> {
                 }
             },
             _ => {
-                return Err(call.bad_argument(
+                return Err(call.bad_argument_error(
                     0,
                     &format!("invalid format option '{}'", char::from(letter)),
                 ));
@@ -145,7 +151,7 @@ fn pack(call: &LibraryCall<'_>) -> Result<MultiValue> {
                     text.get(..size)
                 };
                 out.extend_from_slice(
-                    text.ok_or_else(|| call.bad_argument(argument + 1, "string too short"))?,
+                    text.ok_or_else(|| call.bad_argument_error(argument + 1, "string too short"))?,
                 );
                 out.extend((kind == PackedKind::Terminated).then_some(0));
             }
@@ -161,7 +167,7 @@ fn pack(call: &LibraryCall<'_>) -> Result<MultiValue> {
                 format.convert_endianness(&mut out[offset..]);
             }
         }
-        call.budget.check_buffer(out.len())?;
+        call.budget.check_buffer_size(out.len())?;
     }
     call.return_values(call.new_string(&out)?)
 }
@@ -173,12 +179,12 @@ fn unpack(call: &LibraryCall<'_>) -> Result<MultiValue> {
         call.string_argument(1)?.as_bytes(),
     );
     let (mut format, mut results) = (PackedFormat::new(call, &letters)?, MultiValue::new());
-    let start = usize::try_from(call.integer_or(2, 1)?.min(i32::MAX.into()))
+    let start = usize::try_from(call.integer_argument_or(2, 1)?.min(i32::MAX.into()))
         .ok()
         .and_then(|start| start.checked_sub(1));
-    let mut end = start.ok_or_else(|| call.bad_argument(2, "offset must be 1 or greater"))?;
+    let mut end = start.ok_or_else(|| call.bad_argument_error(2, "offset must be 1 or greater"))?;
     while let Some((kind, offset, mut size)) = format.next_field(call, end)? {
-        let too_short = || call.bad_argument(1, "data string too short");
+        let too_short = || call.bad_argument_error(1, "data string too short");
         let rest = data.get(offset..).ok_or_else(too_short)?;
         if kind == PackedKind::Terminated {
             size = rest
@@ -226,10 +232,10 @@ fn size(call: &LibraryCall<'_>) -> Result<MultiValue> {
     while let Some((kind, offset, size)) = format.next_field(call, end)? {
         match (kind, size) {
             (PackedKind::Terminated, _) => {
-                return Err(call.bad_argument(0, "option 's' has no fixed size"));
+                return Err(call.bad_argument_error(0, "option 's' has no fixed size"));
             }
             (PackedKind::Characters, 0) => {
-                return Err(call.bad_argument(0, "option 'c0' has no fixed size"));
+                return Err(call.bad_argument_error(0, "option 'c0' has no fixed size"));
             }
             _ => end = offset + size,
         }

@@ -26,14 +26,14 @@ pub(in crate::commands) fn dump_stream(
     key: &Bytes,
 ) -> Fallible<Vec<Bytes>> {
     let mut stream = StoredStream::open_existing(keyspace, key)?;
-    let head = stream.entries.position(keyspace, 0)?;
+    let head = stream.entries.storage_position(keyspace, 0)?;
     let (mut strings, mut size) = (
         vec![stream.history.encode(head).into()],
         ReplySize::default(),
     );
     let mut cursor = SequenceCursor::new(0..stream.len(), ScanOrder::Ascending);
-    while let Some(entry) = stream.entries.next(keyspace, &mut cursor)? {
-        strings.push(size.track(entry)?);
+    while let Some(entry) = stream.entries.read_next(keyspace, &mut cursor)? {
+        strings.push(size.track_string(entry)?);
     }
     strings.push(Bytes::new());
     let mut groups = StoredGroups::open(keyspace, &stream)?;
@@ -51,13 +51,13 @@ fn dump_group(
     size: &mut ReplySize,
 ) -> Fallible<Bytes> {
     let mut out = Vec::new();
-    put_slice(&mut out, &size.track(group.name.clone())?);
+    put_slice(&mut out, &size.track_string(group.name.clone())?);
     out.extend(group.last_id.to_bytes());
     put_signed(&mut out, group.entries_read.unwrap_or(-1));
     for rank in groups.consumer_ranks(keyspace, group)? {
         let consumer = groups.consumer_at(keyspace, rank)?;
         let ranks = groups.pending_ranks(keyspace, group, Some(&consumer), StreamEntryId::MIN)?;
-        put_slice(&mut out, &size.track(consumer.name)?);
+        put_slice(&mut out, &size.track_string(consumer.name)?);
         put_varint(&mut out, consumer.seen_ms);
         put_varint(&mut out, ranks.end - ranks.start);
         for rank in ranks {
@@ -65,7 +65,7 @@ fn dump_group(
             out.extend(entry.id.to_bytes());
             put_varint(&mut out, entry.delivered_ms);
             put_varint(&mut out, entry.deliveries);
-            size.add(out.len() - before)?;
+            size.add_bytes(out.len() - before)?;
         }
     }
     Ok(out.into())
@@ -79,18 +79,18 @@ pub(in crate::commands) fn restore_stream(
 ) -> Fallible<()> {
     let mut parts = strings.splitn(2, Bytes::is_empty);
     let Some([body, entries @ ..]) = parts.next() else {
-        return Err(format_error());
+        return Err(bad_format_error());
     };
-    let (history, head) = parsed(StreamHistory::read(
+    let (history, head) = or_format_error(StreamHistory::decode_with_head(
         &mut Reader::new(body),
         entries.len() as u64,
     ))?;
     let mut stream = StoredStream::create(keyspace);
     stream.entries.head = head % BLOCK_ENTRIES;
     for entry in entries {
-        let StreamEntry { id, strings } = parsed(StreamEntry::decode(entry))?;
-        require(id > stream.history.last_id && id <= history.last_id)?;
-        require(!strings.is_empty() && strings.len() % 2 == 0)?;
+        let StreamEntry { id, strings } = or_format_error(StreamEntry::decode(entry))?;
+        require_valid_format(id > stream.history.last_id && id <= history.last_id)?;
+        require_valid_format(!strings.is_empty() && strings.len() % 2 == 0)?;
         stream.append(keyspace, id, &strings)?;
     }
     stream.history = history;
@@ -108,19 +108,23 @@ fn restore_group(
     dumped: &Bytes,
 ) -> Fallible<()> {
     let reader = &mut Reader::new(dumped);
-    let name = dumped.slice_ref(parsed(reader.slice(dumped.len()))?);
-    require(groups.group(keyspace, &name)?.is_none())?;
-    let last_id = parsed(StreamEntryId::read(reader))?;
-    let entries_read = Some(parsed(reader.signed())?).filter(|read| *read != -1);
+    let name = dumped.slice_ref(or_format_error(reader.slice(dumped.len()))?);
+    require_valid_format(groups.group(keyspace, &name)?.is_none())?;
+    let last_id = or_format_error(StreamEntryId::decode(reader))?;
+    let entries_read = Some(or_format_error(reader.signed())?).filter(|read| *read != -1);
     let group = groups.create_group(keyspace, &name, last_id, entries_read)?;
     while !reader.rest().is_empty() {
-        let name = dumped.slice_ref(parsed(reader.slice(dumped.len()))?);
-        require(groups.consumer(keyspace, &group, &name)?.is_none())?;
-        let consumer = groups.create_consumer(keyspace, &group, &name, parsed(reader.varint())?)?;
-        for _ in 0..parsed(reader.varint())? {
-            let id = parsed(StreamEntryId::read(reader))?;
-            require(groups.pending(keyspace, &group, id)?.is_none())?;
-            let (delivered_ms, deliveries) = (parsed(reader.varint())?, parsed(reader.varint())?);
+        let name = dumped.slice_ref(or_format_error(reader.slice(dumped.len()))?);
+        require_valid_format(groups.consumer(keyspace, &group, &name)?.is_none())?;
+        let consumer =
+            groups.create_consumer(keyspace, &group, &name, or_format_error(reader.varint())?)?;
+        for _ in 0..or_format_error(reader.varint())? {
+            let id = or_format_error(StreamEntryId::decode(reader))?;
+            require_valid_format(groups.pending_entry(keyspace, &group, id)?.is_none())?;
+            let (delivered_ms, deliveries) = (
+                or_format_error(reader.varint())?,
+                or_format_error(reader.varint())?,
+            );
             let entry = PendingEntry::new(id, &consumer, delivered_ms, deliveries);
             groups.put_pending(keyspace, &group, &entry)?;
         }
@@ -129,14 +133,14 @@ fn restore_group(
 }
 
 /// Replaces a decoding error, which would blame the store for the client's input.
-fn parsed<T, E>(result: Result<T, E>) -> Fallible<T> {
-    result.map_err(|_| format_error())
+fn or_format_error<T, E>(result: Result<T, E>) -> Fallible<T> {
+    result.map_err(|_| bad_format_error())
 }
 
-fn require(is_valid: bool) -> Fallible<()> {
-    is_valid.then_some(()).ok_or_else(format_error)
+fn require_valid_format(is_valid: bool) -> Fallible<()> {
+    is_valid.then_some(()).ok_or_else(bad_format_error)
 }
 
-fn format_error() -> Resp {
+fn bad_format_error() -> Resp {
     Resp::err("Bad data format")
 }

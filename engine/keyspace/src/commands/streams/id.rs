@@ -23,7 +23,7 @@ impl StreamEntryId {
         Self(u128::from(ms) << 64 | u128::from(sequence))
     }
 
-    pub(super) fn read(stored: &mut Reader<'_>) -> Fallible<Self> {
+    pub(super) fn decode(stored: &mut Reader<'_>) -> Fallible<Self> {
         Ok(Self(stored.take(size_of::<Self>())?.get_u128()))
     }
 
@@ -32,7 +32,7 @@ impl StreamEntryId {
         self.0.to_be_bytes()
     }
 
-    pub(super) fn ms(self) -> u64 {
+    pub(super) fn timestamp_ms(self) -> u64 {
         (self.0 >> 64) as u64
     }
 
@@ -47,12 +47,12 @@ impl StreamEntryId {
     }
 
     /// Parses the lower end of a range, and returns the first ID in the range.
-    pub(super) fn parse_start(word: &[u8]) -> Fallible<Self> {
+    pub(super) fn parse_range_start(word: &[u8]) -> Fallible<Self> {
         Self::parse_bound(word, 0, 1)?.ok_or_else(|| Resp::err("invalid start ID for the interval"))
     }
 
     /// Parses the upper end of a range, and returns the last ID in the range.
-    pub(super) fn parse_end(word: &[u8]) -> Fallible<Self> {
+    pub(super) fn parse_range_end(word: &[u8]) -> Fallible<Self> {
         Self::parse_bound(word, u64::MAX, -1)?
             .ok_or_else(|| Resp::err("invalid end ID for the interval"))
     }
@@ -74,7 +74,7 @@ impl StreamEntryId {
 
 impl fmt::Display for StreamEntryId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}-{}", self.ms(), self.0 as u64)
+        write!(f, "{}-{}", self.timestamp_ms(), self.0 as u64)
     }
 }
 
@@ -106,7 +106,9 @@ impl RequestedEntryId {
         })?;
         match self {
             Self::Automatic => Ok(next.max(StreamEntryId::new(now_ms, 0))),
-            Self::AtTime(ms) if ms >= next.ms() => Ok(next.max(StreamEntryId::new(ms, 0))),
+            Self::AtTime(ms) if ms >= next.timestamp_ms() => {
+                Ok(next.max(StreamEntryId::new(ms, 0)))
+            }
             Self::Exact(id) if id >= next => Ok(id),
             _ => Err(Resp::err(
                 "The ID specified in XADD is equal or smaller than the target stream top item",

@@ -11,7 +11,7 @@ use crate::commands::collections::ReplySize;
 use crate::data::ScanOrder::{Ascending, Descending};
 use crate::data::{Fallible, Keyspace};
 use crate::resp::Resp;
-use crate::resp::words::{integer, option, unknown_subcommand, wrong_count};
+use crate::resp::words::{integer, lowercase_argument, unknown_subcommand, wrong_arity_error};
 
 const HELP: [&str; 3] = [
     "XINFO STREAM <key> [FULL [COUNT <count>]]: describes a stream. FULL adds its entries, groups and pending entries.",
@@ -23,32 +23,34 @@ const LISTED_ENTRIES: u64 = 10;
 
 type InfoFields = Vec<(&'static str, Resp)>;
 
-pub(super) fn run(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
-    let subcommand = option(&words[1]);
+pub(super) fn xinfo_command(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    let subcommand = lowercase_argument(&words[1]);
     match (&*subcommand, &words[2..]) {
         ("stream", [key, ..]) => {
-            StreamReport::open(keyspace, key)?.describe_stream(parse_full(words)?)
+            StreamReport::open(keyspace, key)?.describe_stream(parse_full_option(words)?)
         }
         ("groups", [key]) => StreamReport::open(keyspace, key)?.describe_groups(None),
         ("consumers", [key, name]) => {
             let mut report = StreamReport::open(keyspace, key)?;
-            let group = report.groups.existing_group(report.keyspace, key, name)?;
+            let group = report.groups.require_group(report.keyspace, key, name)?;
             report.describe_consumers(&group, None)
         }
         ("help", []) => Ok(Resp::array(HELP.map(Resp::status))),
         ("stream" | "groups" | "consumers" | "help", _) => {
-            Err(wrong_count(format!("xinfo|{subcommand}").as_bytes()))
+            Err(wrong_arity_error(format!("xinfo|{subcommand}").as_bytes()))
         }
         _ => Err(unknown_subcommand("XINFO", &words[1])),
     }
 }
 
 /// Returns the maximum length of each list of entries, or `None` if the command doesn't have `FULL`.
-fn parse_full(words: &[Bytes]) -> Fallible<Option<u64>> {
+fn parse_full_option(words: &[Bytes]) -> Fallible<Option<u64>> {
     match &words[3..] {
         [] => Ok(None),
-        [full] if option(full) == "full" => Ok(Some(LISTED_ENTRIES)),
-        [full, name, count] if option(full) == "full" && option(name) == "count" => {
+        [full] if lowercase_argument(full) == "full" => Ok(Some(LISTED_ENTRIES)),
+        [full, name, count]
+            if lowercase_argument(full) == "full" && lowercase_argument(name) == "count" =>
+        {
             Ok(Some(match integer(count)? {
                 ..0 => LISTED_ENTRIES,
                 0 => u64::MAX,
@@ -59,7 +61,7 @@ fn parse_full(words: &[Bytes]) -> Fallible<Option<u64>> {
     }
 }
 
-/// Builds a reply. The `full` argument of each method is the result of [`parse_full`].
+/// Builds a reply. The `full` argument of each method is the result of [`parse_full_option`].
 struct StreamReport<'a, 'k> {
     keyspace: &'a mut Keyspace<'k>,
     stream: StoredStream,
@@ -97,7 +99,7 @@ impl<'a, 'k> StreamReport<'a, 'k> {
         let mut read = |order, count| {
             let all = StreamEntryId::MIN..=StreamEntryId::MAX;
             self.stream
-                .read(self.keyspace, all, order, count, &mut self.size)
+                .read_range(self.keyspace, all, order, count, &mut self.size)
         };
         match full {
             Some(count) => fields.extend([
@@ -135,7 +137,7 @@ impl<'a, 'k> StreamReport<'a, 'k> {
                 fields.push(("consumers", count_reply(&consumers)));
                 fields.extend(pending.into_iter().chain(progress));
             }
-            rows.push(self.finish_row(fields)?);
+            rows.push(self.fields_to_reply(fields)?);
         }
         Ok(Resp::Array(rows))
     }
@@ -155,7 +157,7 @@ impl<'a, 'k> StreamReport<'a, 'k> {
                 Some(_) => fields.insert(1, ("seen-time", Resp::Integer(consumer.seen_ms as i64))),
                 None => fields.push(("idle", Resp::Integer(idle_ms as i64))),
             }
-            rows.push(self.finish_row(fields)?);
+            rows.push(self.fields_to_reply(fields)?);
         }
         Ok(Resp::Array(rows))
     }
@@ -184,8 +186,8 @@ impl<'a, 'k> StreamReport<'a, 'k> {
         Ok(vec![("pel-count", total), ("pending", Resp::Array(rows))])
     }
 
-    fn finish_row(&mut self, fields: InfoFields) -> Fallible<Resp> {
-        self.size.add(2 * fields.len() * size_of::<Resp>())?;
+    fn fields_to_reply(&mut self, fields: InfoFields) -> Fallible<Resp> {
+        self.size.add_bytes(2 * fields.len() * size_of::<Resp>())?;
         Ok(Resp::fields(fields))
     }
 }

@@ -25,24 +25,24 @@ impl LagCounter {
     }
 
     /// Moves a group past the entry that follows its last one.
-    pub(super) fn advance(&self, group: &mut ConsumerGroup, id: StreamEntryId) {
+    pub(super) fn advance_group_to(&self, group: &mut ConsumerGroup, id: StreamEntryId) {
         group.last_id = id;
         group.entries_read = match group.entries_read {
-            Some(read) if !self.has_gap_from(id) => Some(read.wrapping_add(1)),
+            Some(read) if !self.has_deletion_from(id) => Some(read.wrapping_add(1)),
             _ => self.count_added_through(id),
         };
     }
 
     /// Returns the number of entries that a group has yet to read.
     pub(super) fn lag(&self, group: &ConsumerGroup) -> Option<i64> {
-        let is_reliable = self.history.added != 0 && !self.has_gap_from(group.last_id);
+        let is_reliable = self.history.added != 0 && !self.has_deletion_from(group.last_id);
         let read = group.entries_read.filter(|_| is_reliable);
         let read = read.or_else(|| self.count_added_through(group.last_id))?;
         Some(self.history.added.wrapping_sub(read))
     }
 
     /// Returns whether an entry was deleted that is neither before `id` nor before the first entry.
-    fn has_gap_from(&self, id: StreamEntryId) -> bool {
+    fn has_deletion_from(&self, id: StreamEntryId) -> bool {
         self.len > 0 && self.history.max_deleted_id >= id.max(self.first_id)
     }
 
@@ -53,6 +53,6 @@ impl LagCounter {
             return Some(added);
         }
         let later = self.len - i64::from(id == self.first_id);
-        (id <= self.first_id && !self.has_gap_from(id)).then_some(added.wrapping_sub(later))
+        (id <= self.first_id && !self.has_deletion_from(id)).then_some(added.wrapping_sub(later))
     }
 }

@@ -7,10 +7,10 @@ use super::stored::StoredStream;
 use super::stored_groups::{
     ConsumerGroup, PendingEntry, StoredGroups, no_key_or_group_error, open_group,
 };
-use super::{count_reply, entry_count};
+use super::{count_reply, parse_entry_count};
 use crate::commands::collections::ReplySize;
 use crate::data::{Fallible, Keyspace};
-use crate::resp::words::{integer, keyword, shown, syntax};
+use crate::resp::words::{display_argument, integer, keyword, syntax_error};
 use crate::resp::{Resp, whole_number};
 
 /// `XAUTOCLAIM` examines at most this many pending entries for each one that it may claim.
@@ -18,7 +18,7 @@ const EXAMINED_PER_CLAIM: i64 = 10;
 /// The highest `COUNT` that Redis accepts for `XAUTOCLAIM`.
 const CLAIMS_MAX: i64 = i64::MAX / 16;
 
-fn open(
+fn open_existing_group(
     keyspace: &mut Keyspace<'_>,
     words: &[Bytes],
 ) -> Fallible<(StoredStream, StoredGroups, ConsumerGroup)> {
@@ -38,29 +38,29 @@ pub(super) fn acknowledge(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Falli
     Ok(Resp::Integer(count))
 }
 
-pub(super) fn list(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+pub(super) fn list_pending(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let (min_idle_ms, rest) = match &words[3..] {
-        [] => return summarize(keyspace, words),
-        rest if !(3..=6).contains(&rest.len()) => return Err(syntax()),
+        [] => return summarize_pending(keyspace, words),
+        rest if !(3..=6).contains(&rest.len()) => return Err(syntax_error()),
         [name, ms, rest @ ..] if name.eq_ignore_ascii_case(b"idle") => (integer(ms)?, rest),
         rest => (0, rest),
     };
     let [first, last, count, owner @ ..] = rest else {
-        return Err(syntax());
+        return Err(syntax_error());
     };
-    let count = entry_count(count)?;
+    let count = parse_entry_count(count)?;
     let (first, last) = (
-        StreamEntryId::parse_start(first)?,
-        StreamEntryId::parse_end(last)?,
+        StreamEntryId::parse_range_start(first)?,
+        StreamEntryId::parse_range_end(last)?,
     );
-    let (_, mut groups, group) = open(keyspace, words)?;
+    let (_, mut groups, group) = open_existing_group(keyspace, words)?;
     let owner = match owner {
         [] => None,
         [name] => match groups.consumer(keyspace, &group, name)? {
             None => return Ok(Resp::Array(Vec::new())),
             owner => owner,
         },
-        _ => return Err(syntax()),
+        _ => return Err(syntax_error()),
     };
     let (mut rows, mut size) = (Vec::new(), ReplySize::default());
     for rank in groups.pending_ranks(keyspace, &group, owner.as_ref(), first)? {
@@ -82,8 +82,8 @@ pub(super) fn list(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Res
 }
 
 /// Replies with the number of pending entries, their lowest and highest IDs, and how many each consumer has.
-fn summarize(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
-    let (_, mut groups, group) = open(keyspace, words)?;
+fn summarize_pending(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+    let (_, mut groups, group) = open_existing_group(keyspace, words)?;
     let all = groups.pending_ranks(keyspace, &group, None, StreamEntryId::MIN)?;
     if all.is_empty() {
         return Ok(Resp::array([
@@ -133,7 +133,7 @@ struct EntryClaim<'a> {
 
 impl<'a> EntryClaim<'a> {
     fn open(keyspace: &mut Keyspace<'_>, words: &'a [Bytes]) -> Fallible<Self> {
-        let (stream, groups, group) = open(keyspace, words)?;
+        let (stream, groups, group) = open_existing_group(keyspace, words)?;
         Ok(Self {
             key: &words[1],
             consumer: &words[3],
@@ -155,8 +155,12 @@ impl<'a> EntryClaim<'a> {
     fn parse_options(&mut self, options: &[Bytes], now_ms: u64) -> Fallible<()> {
         let (mut options, mut last_id, mut time_ms) = (options.iter(), StreamEntryId::MIN, -1);
         while let Some(word) = options.next() {
-            let unknown =
-                || Resp::err(format_args!("Unrecognized XCLAIM option '{}'", shown(word)));
+            let unknown = || {
+                Resp::err(format_args!(
+                    "Unrecognized XCLAIM option '{}'",
+                    display_argument(word)
+                ))
+            };
             let mut argument = || options.next().ok_or_else(unknown);
             let mut number = |name| parse_number(argument()?, name, "XCLAIM");
             match &keyword(word)[..] {
@@ -178,13 +182,13 @@ impl<'a> EntryClaim<'a> {
     /// Claims an entry if it has been idle for long enough.
     fn try_claim(&mut self, keyspace: &mut Keyspace<'_>, id: StreamEntryId) -> Fallible<()> {
         let (groups, group) = (&mut self.groups, &self.group);
-        let Some(index) = self.stream.find(keyspace, id)? else {
+        let Some(index) = self.stream.index_of(keyspace, id)? else {
             if groups.remove_pending(keyspace, group, id)? {
                 self.deleted.push(self.size.track_reply(Resp::text(id))?);
             }
             return Ok(());
         };
-        let earlier = match groups.pending(keyspace, group, id)? {
+        let earlier = match groups.pending_entry(keyspace, group, id)? {
             Some(entry) if entry.idle_ms(keyspace) >= self.min_idle_ms => entry.deliveries,
             None if self.is_forced => 1,
             _ => return Ok(()),
@@ -202,7 +206,7 @@ impl<'a> EntryClaim<'a> {
     }
 
     /// Returns the lowest pending ID that is at least `first`.
-    fn next_pending(
+    fn next_pending_id(
         &mut self,
         keyspace: &mut Keyspace<'_>,
         first: StreamEntryId,
@@ -236,21 +240,21 @@ pub(super) fn claim_by_id(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Falli
 
 pub(super) fn claim_idle(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let min_idle_ms = parse_number(&words[4], "min-idle-time", "XAUTOCLAIM")?;
-    let first = StreamEntryId::parse_start(&words[5])?;
+    let first = StreamEntryId::parse_range_start(&words[5])?;
     let (mut count, mut wants_ids_only, mut options) = (100, false, words[6..].iter());
     while let Some(word) = options.next() {
         match &keyword(word)[..] {
             b"justid" => wants_ids_only = true,
-            b"count" => match whole_number(options.next().ok_or_else(syntax)?) {
+            b"count" => match whole_number(options.next().ok_or_else(syntax_error)?) {
                 Some(number @ 1..=CLAIMS_MAX) => count = number,
                 _ => return Err(Resp::err("COUNT must be > 0")),
             },
-            _ => return Err(syntax()),
+            _ => return Err(syntax_error()),
         }
     }
     let mut claim = EntryClaim::open(keyspace, words)?;
     (claim.min_idle_ms, claim.wants_ids_only) = (min_idle_ms, wants_ids_only);
-    let (mut cursor, mut examined) = (claim.next_pending(keyspace, first)?, 0);
+    let (mut cursor, mut examined) = (claim.next_pending_id(keyspace, first)?, 0);
     while let Some(id) = cursor
         && examined < count * EXAMINED_PER_CLAIM
         && ((claim.claimed.len() + claim.deleted.len()) as i64) < count
@@ -258,7 +262,7 @@ pub(super) fn claim_idle(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallib
         claim.try_claim(keyspace, id)?;
         examined += 1;
         cursor = match id.next() {
-            Some(next) => claim.next_pending(keyspace, next)?,
+            Some(next) => claim.next_pending_id(keyspace, next)?,
             None => None,
         };
     }

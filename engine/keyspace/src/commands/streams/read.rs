@@ -2,18 +2,18 @@
 
 use bytes::Bytes;
 
-use super::entry_count;
 use super::id::StreamEntryId;
 use super::lag::LagCounter;
+use super::parse_entry_count;
 use super::stored::{StoredStream, StreamEntry};
 use super::stored_groups::{PendingEntry, no_key_or_group_error, open_group};
 use crate::commands::collections::ReplySize;
 use crate::commands::collections::pops::TIMEOUT_MS_MAX;
 use crate::data::{Fallible, Keyspace, ScanOrder};
-use crate::resp::words::{keyword, parse_timeout_ms, shown, syntax};
+use crate::resp::words::{display_argument, keyword, parse_timeout_ms, syntax_error};
 use crate::resp::{Protocol, Resp};
 
-pub(super) fn range(
+pub(super) fn range_command(
     keyspace: &mut Keyspace<'_>,
     words: &[Bytes],
     order: ScanOrder,
@@ -22,19 +22,21 @@ pub(super) fn range(
         ScanOrder::Ascending => (&words[2], &words[3]),
         ScanOrder::Descending => (&words[3], &words[2]),
     };
-    let ids = StreamEntryId::parse_start(first)?..=StreamEntryId::parse_end(last)?;
+    let ids = StreamEntryId::parse_range_start(first)?..=StreamEntryId::parse_range_end(last)?;
     let mut count = u64::MAX;
     for option in words[4..].chunks(2) {
         match option {
-            [name, value] if name.eq_ignore_ascii_case(b"count") => count = entry_count(value)?,
-            _ => return Err(syntax()),
+            [name, value] if name.eq_ignore_ascii_case(b"count") => {
+                count = parse_entry_count(value)?
+            }
+            _ => return Err(syntax_error()),
         }
     }
     match StoredStream::open(keyspace, &words[1])? {
         None => Ok(Resp::Array(Vec::new())),
         Some(_) if count == 0 => Ok(Resp::NilArray),
         Some(mut stream) => stream
-            .read(keyspace, ids, order, count, &mut ReplySize::default())
+            .read_range(keyspace, ids, order, count, &mut ReplySize::default())
             .map(Resp::array),
     }
 }
@@ -59,15 +61,15 @@ impl<'a> StreamRead<'a> {
         let is_for_group = words[0].eq_ignore_ascii_case(b"xreadgroup");
         let (mut read, mut rest) = (Self::default(), &words[1..]);
         while read.keys.is_empty() {
-            let (word, arguments) = rest.split_first().ok_or_else(syntax)?;
+            let (word, arguments) = rest.split_first().ok_or_else(syntax_error)?;
             match (&keyword(word)[..], arguments) {
                 (b"count", [value, later @ ..]) => {
-                    (read.count, rest) = (entry_count(value)?, later)
+                    (read.count, rest) = (parse_entry_count(value)?, later)
                 }
                 (b"block", [_, ..]) if is_in_script => {
                     return Err(Resp::err(format_args!(
                         "{} command is not allowed with BLOCK option from scripts",
-                        shown(&words[0])
+                        display_argument(&words[0])
                     )));
                 }
                 (b"block", [value, later @ ..]) => {
@@ -84,14 +86,14 @@ impl<'a> StreamRead<'a> {
                 (b"group", [_, _, ..]) | (b"noack", _) if !is_for_group => {
                     return Err(Resp::err(format_args!(
                         "The {} option is only supported by XREADGROUP. You called XREAD instead.",
-                        shown(word).to_ascii_uppercase()
+                        display_argument(word).to_ascii_uppercase()
                     )));
                 }
                 (b"group", [group, consumer, later @ ..]) => {
                     (read.member, rest) = (Some([group, consumer]), later)
                 }
                 (b"noack", _) => (read.skips_ack, rest) = (true, arguments),
-                _ => return Err(syntax()),
+                _ => return Err(syntax_error()),
             }
         }
         if is_for_group && read.member.is_none() {
@@ -113,12 +115,12 @@ impl<'a> StreamRead<'a> {
             return Ok(Vec::new());
         };
         let (ids, order) = (first..=StreamEntryId::MAX, ScanOrder::Ascending);
-        stream.read(keyspace, ids, order, self.count, &mut self.size)
+        stream.read_range(keyspace, ids, order, self.count, &mut self.size)
     }
 
     /// Reads one stream for `XREAD`. It replaces `$` in `id` with the stream's last ID. Otherwise a blocked command would
     /// evaluate `$` again when it resumes, and miss the entries that were added while it waited.
-    fn read_alone(
+    fn read_without_group(
         &mut self,
         keyspace: &mut Keyspace<'_>,
         key: &Bytes,
@@ -157,12 +159,12 @@ impl<'a> StreamRead<'a> {
         let (mut stream, mut groups, mut group) = open_group(keyspace, key, group)?
             .ok_or_else(|| no_key_or_group_error(key, group, " in XREADGROUP with GROUP option"))?;
         let (now_ms, mut replies) = (keyspace.context.now_ms, Vec::new());
-        if let Some(first) = parse_first_pending(id)? {
+        if let Some(first) = parse_pending_start_id(id)? {
             let consumer = groups.touch_consumer(keyspace, key, &group, consumer)?;
             let ranks = groups.pending_ranks(keyspace, &group, Some(&consumer), first)?;
             for rank in ranks.take(self.count as usize) {
                 let mut pending = groups.pending_at(keyspace, &group, rank)?;
-                let Some(index) = stream.find(keyspace, pending.id)? else {
+                let Some(index) = stream.index_of(keyspace, pending.id)? else {
                     let deleted = Resp::array([Resp::text(pending.id), Resp::NilArray]);
                     replies.push(self.size.track_reply(deleted)?);
                     continue;
@@ -180,7 +182,7 @@ impl<'a> StreamRead<'a> {
             let consumer = groups.touch_consumer(keyspace, key, &group, consumer)?;
             let counter = LagCounter::new(keyspace, &mut stream)?;
             for entry in entries {
-                counter.advance(&mut group, entry.id);
+                counter.advance_group_to(&mut group, entry.id);
                 if !self.skips_ack {
                     let pending = PendingEntry::new(entry.id, &consumer, now_ms, 1);
                     groups.put_pending(keyspace, &group, &pending)?;
@@ -195,7 +197,7 @@ impl<'a> StreamRead<'a> {
 }
 
 /// Parses an ID of `XREADGROUP`. Returns where to start in the consumer's pending entries, or `None` to read new entries.
-fn parse_first_pending(word: &[u8]) -> Fallible<Option<StreamEntryId>> {
+fn parse_pending_start_id(word: &[u8]) -> Fallible<Option<StreamEntryId>> {
     match word {
         b">" => Ok(None),
         b"$" => Err(Resp::err(
@@ -208,20 +210,20 @@ fn parse_first_pending(word: &[u8]) -> Fallible<Option<StreamEntryId>> {
 }
 
 /// Rejects a read with `BLOCK`, which a script isn't allowed to call.
-pub(in crate::commands) fn check_for_script(words: &[Bytes]) -> Fallible<()> {
+pub(in crate::commands) fn reject_block_in_script(words: &[Bytes]) -> Fallible<()> {
     match &keyword(&words[0])[..] {
         b"xread" | b"xreadgroup" => StreamRead::parse(words, true).map(drop),
         _ => Ok(()),
     }
 }
 
-pub(super) fn read(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+pub(super) fn read_streams(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let mut read = StreamRead::parse(words, false)?;
     let (mut found, mut ids) = (Vec::new(), read.ids.to_vec());
     for (key, id) in read.keys.iter().zip(&mut ids) {
         let entries = match read.member {
             Some(member) => read.read_in_group(keyspace, key, id, member)?,
-            None => read.read_alone(keyspace, key, id)?,
+            None => read.read_without_group(keyspace, key, id)?,
         };
         found.extend(entries.map(|entries| [key.into(), entries]));
     }

@@ -33,7 +33,7 @@ pub(super) struct StreamEntry {
 impl StreamEntry {
     pub(super) fn decode(stored: &Bytes) -> Fallible<Self> {
         let mut reader = Reader::new(stored);
-        let (id, mut strings) = (StreamEntryId::read(&mut reader)?, Vec::new());
+        let (id, mut strings) = (StreamEntryId::decode(&mut reader)?, Vec::new());
         while !reader.rest().is_empty() {
             strings.push(stored.slice_ref(reader.slice(stored.len())?));
         }
@@ -43,7 +43,7 @@ impl StreamEntry {
     /// Decodes an entry that will be part of a reply.
     fn decode_for_reply(stored: &Bytes, size: &mut ReplySize) -> Fallible<Self> {
         let entry = Self::decode(stored)?;
-        size.add((3 + entry.strings.len()) * size_of::<Resp>() + stored.len())?;
+        size.add_bytes((3 + entry.strings.len()) * size_of::<Resp>() + stored.len())?;
         Ok(entry)
     }
 }
@@ -68,11 +68,11 @@ pub(super) struct StreamHistory {
 
 impl StreamHistory {
     /// Reads the body of a stream with `len` entries, and also returns its head.
-    pub(super) fn read(body: &mut Reader<'_>, len: u64) -> Fallible<(Self, u64)> {
-        let (last_id, head) = (StreamEntryId::read(body)?, body.varint()?);
+    pub(super) fn decode_with_head(body: &mut Reader<'_>, len: u64) -> Fallible<(Self, u64)> {
+        let (last_id, head) = (StreamEntryId::decode(body)?, body.varint()?);
         let (added, max_deleted_id) = match body.rest() {
             [] => (len, StreamEntryId::MIN),
-            _ => (body.varint()?, StreamEntryId::read(body)?),
+            _ => (body.varint()?, StreamEntryId::decode(body)?),
         };
         Ok((
             Self {
@@ -110,7 +110,7 @@ impl StoredStream {
         };
         let body = core::mem::take(&mut record.body);
         let mut body = Reader::new(&body);
-        let (history, head) = StreamHistory::read(&mut body, record.len)?;
+        let (history, head) = StreamHistory::decode_with_head(&mut body, record.len)?;
         let entries = ElementSequence::open(record, head, body)?;
         Ok(Some(Self { entries, history }))
     }
@@ -165,7 +165,7 @@ impl StoredStream {
         if index >= self.len() {
             return Ok(StreamEntryId::MIN);
         }
-        StreamEntryId::read(&mut Reader::new(&self.entries.get(keyspace, index)?))
+        StreamEntryId::decode(&mut Reader::new(&self.entries.get(keyspace, index)?))
     }
 
     /// Returns the number of entries with a lower ID.
@@ -189,7 +189,7 @@ impl StoredStream {
     }
 
     /// Returns the index of an entry.
-    pub(super) fn find(
+    pub(super) fn index_of(
         &mut self,
         keyspace: &mut Keyspace<'_>,
         id: StreamEntryId,
@@ -208,7 +208,7 @@ impl StoredStream {
     }
 
     /// Returns up to `count` entries from one end of a range of IDs.
-    pub(super) fn read(
+    pub(super) fn read_range(
         &mut self,
         keyspace: &mut Keyspace<'_>,
         ids: RangeInclusive<StreamEntryId>,
@@ -216,15 +216,15 @@ impl StoredStream {
         count: u64,
         size: &mut ReplySize,
     ) -> Fallible<Vec<StreamEntry>> {
-        let indexes = take_from_end(&mut self.indexes(keyspace, ids)?, order, count);
+        let indexes = take_from_end(&mut self.indexes_in_range(keyspace, ids)?, order, count);
         let (mut cursor, mut entries) = (SequenceCursor::new(indexes, order), Vec::new());
-        while let Some(stored) = self.entries.next(keyspace, &mut cursor)? {
+        while let Some(stored) = self.entries.read_next(keyspace, &mut cursor)? {
             entries.push(StreamEntry::decode_for_reply(&stored, size)?);
         }
         Ok(entries)
     }
 
-    fn indexes(
+    fn indexes_in_range(
         &mut self,
         keyspace: &mut Keyspace<'_>,
         ids: RangeInclusive<StreamEntryId>,
@@ -244,8 +244,9 @@ impl StoredStream {
         mut count: u64,
     ) -> Fallible<u64> {
         if count < self.len() {
-            let block = self.entries.position(keyspace, count)? / BLOCK_ENTRIES;
-            while count > 0 && self.entries.position(keyspace, count - 1)? / BLOCK_ENTRIES == block
+            let block = self.entries.storage_position(keyspace, count)? / BLOCK_ENTRIES;
+            while count > 0
+                && self.entries.storage_position(keyspace, count - 1)? / BLOCK_ENTRIES == block
             {
                 count -= 1;
             }
@@ -261,10 +262,11 @@ impl StoredStream {
     ) -> Fallible<()> {
         // Rebuilding would drop the consumer groups together with the old entries.
         if is_cheaper_to_rebuild(self.len() - count, count)
-            && OrderedMaps::open(keyspace, self.entries.record())?.len() == 0
+            && OrderedMaps::open(keyspace, self.entries.record())?.total_len() == 0
         {
-            return self.entries.rebuild(keyspace, count..self.len());
+            return self.entries.rebuild_from_range(keyspace, count..self.len());
         }
-        self.entries.shrink(keyspace, ScanOrder::Ascending, count)
+        self.entries
+            .remove_from_end(keyspace, ScanOrder::Ascending, count)
     }
 }

@@ -20,7 +20,7 @@ use crate::commands::collections::corruption_error;
 use crate::commands::collections::maps::OrderedMaps;
 use crate::data::{EventClass, Fallible, Keyspace};
 use crate::resp::Resp;
-use crate::resp::words::shown;
+use crate::resp::words::display_argument;
 
 const GROUPS: u64 = 0;
 
@@ -39,7 +39,7 @@ impl ConsumerGroup {
         let mut reader = Reader::new(&stored);
         Ok(Self {
             name,
-            last_id: StreamEntryId::read(&mut reader)?,
+            last_id: StreamEntryId::decode(&mut reader)?,
             entries_read: Some(reader.signed()?).filter(|read| *read != -1),
             consumer_map: reader.varint()?,
             pending_map: reader.varint()?,
@@ -126,7 +126,7 @@ pub(super) fn open_group(
 
 /// Returns the error for a failed [`open_group`].
 pub(super) fn no_key_or_group_error(key: &[u8], name: &[u8], suffix: &str) -> Resp {
-    let (key, name) = (shown(key), shown(name));
+    let (key, name) = (display_argument(key), display_argument(name));
     Resp::Error(format!(
         "NOGROUP No such key '{key}' or consumer group '{name}'{suffix}"
     ))
@@ -158,14 +158,14 @@ impl StoredGroups {
             .transpose()
     }
 
-    pub(super) fn existing_group(
+    pub(super) fn require_group(
         &self,
         keyspace: &mut Keyspace<'_>,
         key: &[u8],
         name: &Bytes,
     ) -> Fallible<ConsumerGroup> {
         self.group(keyspace, name)?.ok_or_else(|| {
-            let (key, name) = (shown(key), shown(name));
+            let (key, name) = (display_argument(key), display_argument(name));
             Resp::Error(format!(
                 "NOGROUP No such consumer group '{name}' for key name '{key}'"
             ))
@@ -173,7 +173,7 @@ impl StoredGroups {
     }
 
     pub(super) fn group_ranks(&mut self, keyspace: &mut Keyspace<'_>) -> Fallible<Range<u64>> {
-        self.0.ranks(keyspace, GROUPS, b"")
+        self.0.ranks_from(keyspace, GROUPS, b"")
     }
 
     pub(super) fn group_at(
@@ -181,7 +181,7 @@ impl StoredGroups {
         keyspace: &mut Keyspace<'_>,
         rank: u64,
     ) -> Fallible<ConsumerGroup> {
-        ConsumerGroup::decode(self.0.entry(keyspace, rank)?)
+        ConsumerGroup::decode(self.0.entry_at_rank(keyspace, rank)?)
     }
 
     /// Adds a group whose name is unused.
@@ -249,7 +249,7 @@ impl StoredGroups {
         keyspace: &mut Keyspace<'_>,
         group: &ConsumerGroup,
     ) -> Fallible<Range<u64>> {
-        self.0.ranks(keyspace, group.consumer_map, b"")
+        self.0.ranks_from(keyspace, group.consumer_map, b"")
     }
 
     pub(super) fn consumer_at(
@@ -257,7 +257,7 @@ impl StoredGroups {
         keyspace: &mut Keyspace<'_>,
         rank: u64,
     ) -> Fallible<GroupConsumer> {
-        GroupConsumer::decode(self.0.entry(keyspace, rank)?)
+        GroupConsumer::decode(self.0.entry_at_rank(keyspace, rank)?)
     }
 
     /// Records that a consumer of the stream `key` is active now, and creates it if it is new.
@@ -270,7 +270,7 @@ impl StoredGroups {
     ) -> Fallible<GroupConsumer> {
         let now_ms = keyspace.context.now_ms;
         let Some(mut consumer) = self.consumer(keyspace, group, name)? else {
-            keyspace.notify(EventClass::Stream, "xgroup-createconsumer", key)?;
+            keyspace.notify_key_event(EventClass::Stream, "xgroup-createconsumer", key)?;
             return self.create_consumer(keyspace, group, name, now_ms);
         };
         consumer.seen_ms = now_ms;
@@ -315,8 +315,8 @@ impl StoredGroups {
         consumer: &GroupConsumer,
     ) -> Fallible<usize> {
         let mut ids = Vec::new();
-        for rank in self.0.ranks(keyspace, consumer.pending_map, b"")? {
-            ids.push(self.0.entry(keyspace, rank)?.0);
+        for rank in self.0.ranks_from(keyspace, consumer.pending_map, b"")? {
+            ids.push(self.0.entry_at_rank(keyspace, rank)?.0);
         }
         for id in &ids {
             self.0.remove(keyspace, group.pending_map, id)?;
@@ -327,7 +327,7 @@ impl StoredGroups {
         Ok(ids.len())
     }
 
-    pub(super) fn pending(
+    pub(super) fn pending_entry(
         &self,
         keyspace: &mut Keyspace<'_>,
         group: &ConsumerGroup,
@@ -348,7 +348,7 @@ impl StoredGroups {
         first: StreamEntryId,
     ) -> Fallible<Range<u64>> {
         let map = owner.map_or(group.pending_map, |owner| owner.pending_map);
-        self.0.ranks(keyspace, map, &first.to_bytes())
+        self.0.ranks_from(keyspace, map, &first.to_bytes())
     }
 
     pub(super) fn pending_at(
@@ -357,11 +357,11 @@ impl StoredGroups {
         group: &ConsumerGroup,
         rank: u64,
     ) -> Fallible<PendingEntry> {
-        let (id, stored) = self.0.entry(keyspace, rank)?;
-        let id = StreamEntryId::read(&mut Reader::new(&id))?;
+        let (id, stored) = self.0.entry_at_rank(keyspace, rank)?;
+        let id = StreamEntryId::decode(&mut Reader::new(&id))?;
         match stored.is_empty() {
             true => self
-                .pending(keyspace, group, id)?
+                .pending_entry(keyspace, group, id)?
                 .ok_or_else(corruption_error),
             false => PendingEntry::decode(id, &stored),
         }

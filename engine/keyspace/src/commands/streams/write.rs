@@ -6,7 +6,7 @@ use super::id::{RequestedEntryId, StreamEntryId};
 use super::stored::{BLOCK_ENTRIES, StoredStream};
 use crate::data::{EventClass, Fallible, Keyspace};
 use crate::resp::Resp;
-use crate::resp::words::{integer, keyword, syntax, wrong_count};
+use crate::resp::words::{integer, keyword, syntax_error, wrong_arity_error};
 
 /// The number of entries that approximate trimming removes at most, unless the command has a `LIMIT`.
 const TRIMMED_ENTRIES_MAX: u64 = 100 * BLOCK_ENTRIES;
@@ -63,7 +63,7 @@ impl<'a> StreamUpdate<'a> {
                         _ => StreamRetention::MinId(StreamEntryId::parse(threshold, 0)?),
                     });
                 }
-                _ if !adds => return Err(syntax()),
+                _ if !adds => return Err(syntax_error()),
                 _ => {
                     id = RequestedEntryId::parse(word)?;
                     break;
@@ -92,7 +92,7 @@ impl<'a> StreamUpdate<'a> {
             (limit, true) => limit,
         };
         if adds && (rest.is_empty() || rest.len() % 2 == 1) {
-            return Err(wrong_count(&words[0]));
+            return Err(wrong_arity_error(&words[0]));
         }
         if id == RequestedEntryId::Exact(StreamEntryId::MIN) {
             return Err(Resp::err(
@@ -123,7 +123,7 @@ impl<'a> StreamUpdate<'a> {
     }
 }
 
-pub(super) fn add(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+pub(super) fn add_entry(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let (key, update) = (&words[1], StreamUpdate::parse(words, true)?);
     let mut stream = match StoredStream::open(keyspace, key)? {
         Some(stream) => stream,
@@ -136,9 +136,9 @@ pub(super) fn add(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp
     stream.append(keyspace, id, update.fields_and_values)?;
     let trimmed = update.trim(keyspace, &mut stream)?;
     stream.save(keyspace, key)?;
-    keyspace.notify(EventClass::Stream, "xadd", key)?;
+    keyspace.notify_key_event(EventClass::Stream, "xadd", key)?;
     if trimmed > 0 {
-        keyspace.notify(EventClass::Stream, "xtrim", key)?;
+        keyspace.notify_key_event(EventClass::Stream, "xtrim", key)?;
     }
     Ok(Resp::text(id))
 }
@@ -151,19 +151,19 @@ pub(super) fn trim(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Res
     let trimmed = update.trim(keyspace, &mut stream)?;
     if trimmed > 0 {
         stream.save(keyspace, key)?;
-        keyspace.notify(EventClass::Stream, "xtrim", key)?;
+        keyspace.notify_key_event(EventClass::Stream, "xtrim", key)?;
     }
     Ok(Resp::Integer(trimmed as i64))
 }
 
-pub(super) fn delete(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+pub(super) fn delete_entries(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let (key, mut deleted) = (&words[1], 0);
     let Some(mut stream) = StoredStream::open(keyspace, key)? else {
         return Ok(Resp::Integer(0));
     };
     for id in &words[2..] {
         let id = StreamEntryId::parse(id, 0)?;
-        if let Some(index) = stream.find(keyspace, id)? {
+        if let Some(index) = stream.index_of(keyspace, id)? {
             stream.entries.remove(keyspace, index)?;
             stream.history.max_deleted_id = stream.history.max_deleted_id.max(id);
             deleted += 1;
@@ -171,12 +171,12 @@ pub(super) fn delete(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<R
     }
     if deleted > 0 {
         stream.save(keyspace, key)?;
-        keyspace.notify(EventClass::Stream, "xdel", key)?;
+        keyspace.notify_key_event(EventClass::Stream, "xdel", key)?;
     }
     Ok(Resp::Integer(deleted))
 }
 
-pub(super) fn set_id(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
+pub(super) fn set_last_id(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<Resp> {
     let too_small = |what, than| {
         Err(Resp::err(format_args!(
             "The {what} specified in XSETID is smaller than {than}"
@@ -191,7 +191,7 @@ pub(super) fn set_id(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<R
                 count => added = Some(count),
             },
             (b"maxdeletedid", Some(deleted)) => max_deleted_id = StreamEntryId::parse(deleted, 0)?,
-            _ => return Err(syntax()),
+            _ => return Err(syntax_error()),
         }
         if id < max_deleted_id {
             return too_small("ID", "the provided max_deleted_entry_id");
@@ -209,6 +209,6 @@ pub(super) fn set_id(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fallible<R
         stream.history.max_deleted_id = max_deleted_id;
     }
     stream.save(keyspace, key)?;
-    keyspace.notify(EventClass::Stream, "xsetid", key)?;
+    keyspace.notify_key_event(EventClass::Stream, "xsetid", key)?;
     Ok(Resp::OK)
 }

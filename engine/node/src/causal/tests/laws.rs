@@ -179,7 +179,7 @@ proptest! {
     ) {
         let resolve: &dyn Resolve = if latest { &KeepLatest } else { &KeepSiblings };
         for cell in play(&steps, resolve) {
-            prop_assert_eq!(cell.is_empty(), cell.shown().next().is_none(), "{:?}", cell);
+            prop_assert_eq!(cell.is_empty(), cell.deduplicated_versions().next().is_none(), "{:?}", cell);
         }
     }
 }

@@ -40,11 +40,11 @@ proptest! {
             if left.is_empty() {
                 prop_assert!(met.is_clear());
             }
-            if kind.counts() {
+            if kind.is_counter() {
                 // A retry of a deleted increment counts as deleted too.
                 left.retain(|number| world.done[*number].origin.token.is_none_or(|token| !tokens.contains(&token)));
             }
-            if kind.counts() || kind == Kind::OrSet {
+            if kind.is_counter() || kind == Kind::OrSet {
                 prop_assert_eq!(met.values(), world.model(&left));
             }
         }

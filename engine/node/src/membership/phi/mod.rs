@@ -153,7 +153,7 @@ impl<S: Suspicion> PhiAccrual<S> {
         }
     }
 
-    fn start_period(&mut self, now: Mono, out: &mut Vec<Envelope>) {
+    fn start_gossip_period(&mut self, now: Mono, out: &mut Vec<Envelope>) {
         self.periods += 1;
         self.period_due = now.after(self.settings.period);
         let own = &mut self.peers[self.roster.own_index()].newest;
@@ -169,7 +169,7 @@ impl<S: Suspicion> PhiAccrual<S> {
         let peers = &self.peers;
         let fits = |place: usize| peers[place].liveness == liveness;
         if let Some(place) = self.roster.random_peer_where(&mut self.rng, fits) {
-            let to = self.roster.id(place);
+            let to = self.roster.id_at(place);
             let gossip = Gossip::Offer(self.heartbeats_newer_than(&[]));
             out.push(Envelope { to, gossip });
         }
@@ -181,7 +181,7 @@ impl<S: Suspicion> PhiAccrual<S> {
         let newer = |(place, peer): (usize, &PhiPeer<S>)| {
             let known = theirs.get(place).copied().unwrap_or_default();
             (peer.newest > known).then(|| Heartbeat {
-                node: self.roster.id(place),
+                node: self.roster.id_at(place),
                 life: peer.newest.0,
                 beat: peer.newest.1,
             })
@@ -230,7 +230,7 @@ impl<S: Suspicion> PhiAccrual<S> {
             peer.liveness = Liveness::Alive;
             self.dead -= 1;
             self.changes
-                .push(self.roster.id(place), Liveness::Alive, now);
+                .push(self.roster.id_at(place), Liveness::Alive, now);
         }
     }
 
@@ -251,7 +251,7 @@ impl<S: Suspicion> PhiAccrual<S> {
                 peer.liveness = Liveness::Dead;
                 self.dead += 1;
                 self.changes
-                    .push(self.roster.id(*place), Liveness::Dead, now);
+                    .push(self.roster.id_at(*place), Liveness::Dead, now);
             } else {
                 self.convict_from = self.convict_from.min(at);
             }
@@ -286,7 +286,7 @@ impl<S: Suspicion> Detector for PhiAccrual<S> {
         self.detect_local_pause(now);
         self.mark_failed_members(now);
         if self.period_due <= now {
-            self.start_period(now, out);
+            self.start_gossip_period(now, out);
         }
     }
 
@@ -315,7 +315,7 @@ impl<S: Suspicion> Detector for PhiAccrual<S> {
 
     fn view(&self, now: Mono) -> Vec<MemberView> {
         let seen = |(place, peer): (usize, &PhiPeer<S>)| MemberView {
-            node: self.roster.id(place),
+            node: self.roster.id_at(place),
             liveness: peer.liveness,
             incarnation: Incarnation::starting(peer.newest.0),
             suspicion: if place == self.roster.own_index() {

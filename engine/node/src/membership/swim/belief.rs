@@ -20,7 +20,11 @@ pub(super) struct SwimPeer {
 impl SwimPeer {
     /// Makes `me` the accuser if the current accuser has left the cluster, because peers ignore reports from unknown
     /// nodes.
-    pub(super) fn accused_by_member(&mut self, me: NodeId, is_member: impl Fn(NodeId) -> bool) {
+    pub(super) fn replace_departed_accuser(
+        &mut self,
+        me: NodeId,
+        is_member: impl Fn(NodeId) -> bool,
+    ) {
         self.accuser = self
             .accuser
             .map(|accuser| if is_member(accuser) { accuser } else { me });
@@ -85,13 +89,13 @@ impl Swim {
             self.updates.push(place, update);
         }
         if after.incarnation.life > before.incarnation.life {
-            self.queue_updates_about_dead();
+            self.requeue_suspect_and_dead_updates();
         }
     }
 
     /// Queues the reports about suspect and dead members for gossip again, because a node that has just started assumes
     /// that all members are alive.
-    fn queue_updates_about_dead(&mut self) {
+    fn requeue_suspect_and_dead_updates(&mut self) {
         if self.dead + self.suspects.len() == 0 {
             return;
         }
@@ -109,7 +113,7 @@ impl Swim {
     fn confirm_suspicion(&mut self, now: Mono, place: usize, update: Update) {
         if let Some(suspicion) = &mut self.peers[place].suspicion
             && update.accuser != update.node
-            && suspicion.confirm(now, update.accuser, &self.suspicion_timeout)
+            && suspicion.add_accuser(now, update.accuser, &self.suspicion_timeout)
         {
             self.updates.push(place, update);
         }
@@ -130,7 +134,7 @@ impl Swim {
         if state.liveness == Liveness::Alive {
             self.incarnation = state.incarnation;
         } else {
-            self.incarnation = state.incarnation.above();
+            self.incarnation = state.incarnation.successor();
             self.local_health.raise_score();
         }
         self.announce_self();
@@ -145,7 +149,7 @@ impl Swim {
     /// Returns the current state of the member at roster index `place`, as an update to gossip.
     pub(super) fn member_update(&self, place: usize) -> Update {
         let peer = &self.peers[place];
-        let node = self.roster.id(place);
+        let node = self.roster.id_at(place);
         Update {
             node,
             state: peer.state,
@@ -172,7 +176,7 @@ impl Swim {
         }) {
             let place = self.suspects[at];
             let dead = Update {
-                node: self.roster.id(place),
+                node: self.roster.id_at(place),
                 state: MemberState {
                     liveness: Liveness::Dead,
                     ..self.peers[place].state

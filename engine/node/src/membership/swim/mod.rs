@@ -43,9 +43,9 @@ mod updates;
 use belief::SwimPeer;
 use local_health::LocalHealth;
 use order::ProbeOrder;
-use relay::Relays;
+use relay::RelayedPingQueue;
 use suspicion::{Suspicion, SuspicionTimeout};
-use updates::Updates;
+use updates::UpdateQueue;
 
 pub use local_health::HEALTH_SCORE_MAX;
 pub use settings::{HELPERS_MAX, SwimSettings};
@@ -100,8 +100,8 @@ pub struct Swim {
     local_health: LocalHealth,
     order: ProbeOrder,
     probe: Probe,
-    relays: Relays,
-    updates: Updates,
+    relays: RelayedPingQueue,
+    updates: UpdateQueue,
     changes: LivenessChanges,
     sequence: u64,
     periods: u64,
@@ -152,8 +152,8 @@ impl Swim {
                 helpers: Vec::with_capacity(settings.helpers),
                 heard: 0,
             },
-            relays: Relays::default(),
-            updates: Updates::new(settings.retransmit_mult * ceil_log2(members + 1)),
+            relays: RelayedPingQueue::default(),
+            updates: UpdateQueue::new(settings.retransmit_mult * ceil_log2(members + 1)),
             changes: LivenessChanges::default(),
             // Put the generation in the high bits, so that an ack sent before a restart cannot match a new probe.
             sequence: u64::from(generation) << 32,
@@ -231,7 +231,7 @@ impl Detector for Swim {
         self.expire_relays(now, out);
         self.expire_suspicions(now);
         if self.period_due <= now {
-            self.start_period(now, out);
+            self.start_probe_period(now, out);
         } else if let ProbeStage::Direct { ack_due } = self.probe.stage
             && ack_due <= now
         {
@@ -305,7 +305,7 @@ impl Detector for Swim {
                 continue;
             };
             let mut peer = core::mem::take(&mut self.peers[known]);
-            peer.accused_by_member(me, |node| next.roster.index_of(node).is_some());
+            peer.replace_departed_accuser(me, |node| next.roster.index_of(node).is_some());
             match peer.state.liveness {
                 Liveness::Suspect => next.suspects.push(place),
                 Liveness::Dead => next.dead += 1,

@@ -20,7 +20,11 @@ impl ProbeOrder {
     }
 
     /// Returns the next member that satisfies `fits`, or `None` if no member does.
-    pub(super) fn next(&mut self, rng: &mut Rng, fits: impl Fn(usize) -> bool) -> Option<usize> {
+    pub(super) fn next_matching(
+        &mut self,
+        rng: &mut Rng,
+        fits: impl Fn(usize) -> bool,
+    ) -> Option<usize> {
         // Two passes' worth of steps covers the rest of this pass and all of the next, so every member is checked.
         for _ in 0..2 * self.pass.len() {
             if self.at == self.pass.len() {

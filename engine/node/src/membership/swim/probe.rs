@@ -1,6 +1,6 @@
 //! SWIM probes. A node probes one member per period, first directly and then through helpers.
 
-use super::relay::Relay;
+use super::relay::RelayedPing;
 use super::{ProbeStage, Swim};
 use crate::NodeId;
 use crate::base::time::Mono;
@@ -10,13 +10,13 @@ use crate::membership::incarnation::{Liveness, MemberState};
 
 impl Swim {
     /// Finishes the previous period's probe and starts the next one.
-    pub(super) fn start_period(&mut self, now: Mono, out: &mut Vec<Envelope>) {
+    pub(super) fn start_probe_period(&mut self, now: Mono, out: &mut Vec<Envelope>) {
         self.finish_probe(now);
         self.periods += 1;
         self.period_due = now.after(self.local_health.scale_timeout(self.settings.period));
         let peers = &self.peers;
         let is_alive = |place: usize| peers[place].state.liveness != Liveness::Dead;
-        if let Some(target) = self.order.next(&mut self.rng, is_alive) {
+        if let Some(target) = self.order.next_matching(&mut self.rng, is_alive) {
             self.probe.target = target;
             self.probe.sequence = self.next_sequence();
             self.ping_target(now, out);
@@ -35,12 +35,12 @@ impl Swim {
         self.probe.stage = ProbeStage::Direct { ack_due };
         self.probe.helpers.clear();
         self.probe.heard = 0;
-        let to = self.roster.id(self.probe.target);
+        let to = self.roster.id_at(self.probe.target);
         let sequence = self.probe.sequence;
-        self.ping(to, sequence, out);
+        self.send_ping(to, sequence, out);
     }
 
-    fn ping(&mut self, to: NodeId, sequence: u64, out: &mut Vec<Envelope>) {
+    fn send_ping(&mut self, to: NodeId, sequence: u64, out: &mut Vec<Envelope>) {
         let piggyback = self.build_piggyback(to, None);
         let gossip = Gossip::Ping {
             sequence,
@@ -56,7 +56,7 @@ impl Swim {
         let is_dead = |place: usize| peers[place].state.liveness == Liveness::Dead;
         if let Some(place) = self.roster.random_peer_where(&mut self.rng, is_dead) {
             let sequence = self.next_sequence();
-            self.ping(self.roster.id(place), sequence, out);
+            self.send_ping(self.roster.id_at(place), sequence, out);
         }
     }
 
@@ -71,10 +71,10 @@ impl Swim {
         self.probe.stage = ProbeStage::Indirect;
         let sequence = self.probe.sequence;
         for at in 0..self.probe.helpers.len() {
-            let to = self.roster.id(self.probe.helpers[at]);
+            let to = self.roster.id_at(self.probe.helpers[at]);
             let gossip = Gossip::PingReq {
                 sequence,
-                target: self.roster.id(target),
+                target: self.roster.id_at(target),
                 news: self.build_piggyback(to, Some(target)),
             };
             out.push(Envelope { to, gossip });
@@ -95,7 +95,7 @@ impl Swim {
         let place = self.probe.target;
         let incarnation = self.peers[place].state.incarnation;
         let suspect = Update {
-            node: self.roster.id(place),
+            node: self.roster.id_at(place),
             state: MemberState {
                 incarnation,
                 liveness: Liveness::Suspect,
@@ -127,7 +127,7 @@ impl Swim {
             return;
         }
         let sequence = self.next_sequence();
-        self.relays.push(Relay {
+        self.relays.push(RelayedPing {
             asker,
             asker_sequence,
             target,
@@ -136,7 +136,7 @@ impl Swim {
             // period ends.
             due: now.after(self.settings.probe_timeout * 4 / 5),
         });
-        self.ping(target, sequence, out);
+        self.send_ping(target, sequence, out);
     }
 
     pub(super) fn on_ack(&mut self, from: NodeId, sequence: u64, out: &mut Vec<Envelope>) {
@@ -158,7 +158,7 @@ impl Swim {
         let awaited =
             !matches!(self.probe.stage, ProbeStage::Idle) && sequence == self.probe.sequence;
         awaited
-            && (from == self.roster.id(self.probe.target)
+            && (from == self.roster.id_at(self.probe.target)
                 || self.indirect_prober_index(from).is_some())
     }
 
@@ -198,7 +198,8 @@ impl Swim {
     fn build_piggyback(&mut self, to: NodeId, about: Option<usize>) -> News {
         let mut updates = Vec::new();
         let addressee = self.roster.index_of(to);
-        let included = [addressee, about].map(|place| place.filter(|place| self.is_held(*place)));
+        let included =
+            [addressee, about].map(|place| place.filter(|place| self.is_suspect_or_dead(*place)));
         for place in included.into_iter().flatten() {
             updates.push(self.member_update(place));
         }
@@ -209,7 +210,7 @@ impl Swim {
         }
     }
 
-    fn is_held(&self, place: usize) -> bool {
+    fn is_suspect_or_dead(&self, place: usize) -> bool {
         self.peers[place].state.liveness != Liveness::Alive
     }
 

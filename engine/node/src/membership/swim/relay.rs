@@ -7,7 +7,7 @@ use crate::base::time::Mono;
 
 /// A ping that this node has sent on behalf of another node.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Relay {
+pub(super) struct RelayedPing {
     /// The node that requested the indirect probe.
     pub(super) asker: NodeId,
     /// The sequence number in the requester's `PingReq`, which the reply must echo.
@@ -23,17 +23,17 @@ pub(super) struct Relay {
 /// The queue of in-flight relayed pings. A node runs one probe at a time, so a new request replaces the requester's
 /// previous one. All entries have the same timeout, so the queue is ordered by deadline.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Relays(VecDeque<Relay>);
+pub(super) struct RelayedPingQueue(VecDeque<RelayedPing>);
 
-impl Relays {
-    pub(super) fn push(&mut self, relay: Relay) {
+impl RelayedPingQueue {
+    pub(super) fn push(&mut self, relay: RelayedPing) {
         self.0.retain(|other| other.asker != relay.asker);
         self.0.push_back(relay);
     }
 
     /// Removes and returns the relayed ping that matches an ack from `target` with the given sequence number.
-    pub(super) fn take_acked(&mut self, target: NodeId, sequence: u64) -> Option<Relay> {
-        let answers = |relay: &Relay| relay.sequence == sequence && relay.target == target;
+    pub(super) fn take_acked(&mut self, target: NodeId, sequence: u64) -> Option<RelayedPing> {
+        let answers = |relay: &RelayedPing| relay.sequence == sequence && relay.target == target;
         let at = self.0.iter().position(answers)?;
         self.0.remove(at)
     }
@@ -43,7 +43,7 @@ impl Relays {
     }
 
     /// Removes and returns the oldest relayed ping if it has timed out.
-    pub(super) fn pop_due(&mut self, now: Mono) -> Option<Relay> {
+    pub(super) fn pop_due(&mut self, now: Mono) -> Option<RelayedPing> {
         self.0.pop_front_if(|relay| relay.due <= now)
     }
 

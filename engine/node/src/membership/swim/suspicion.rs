@@ -85,7 +85,7 @@ impl Suspicion {
     ///
     /// The new deadline is never earlier than `now`, because a deadline in the past would look as if this node had been
     /// paused.
-    pub(super) fn confirm(
+    pub(super) fn add_accuser(
         &mut self,
         now: Mono,
         accuser: NodeId,

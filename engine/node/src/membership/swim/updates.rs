@@ -3,7 +3,7 @@
 use crate::membership::gossip::{UPDATES_PER_MESSAGE_MAX, Update};
 
 #[derive(Clone, Copy, Debug)]
-struct Waiting {
+struct QueuedUpdate {
     place: usize,
     update: Update,
     /// The number of messages that this update has been piggybacked on.
@@ -15,14 +15,14 @@ struct Waiting {
 /// The queue of updates to gossip. It holds only the latest update for each member, and sends the least-sent update
 /// first. An update is dropped after `sent_max` transmissions, so a stable cluster gossips nothing.
 #[derive(Clone, Debug)]
-pub(super) struct Updates {
+pub(super) struct UpdateQueue {
     /// The queued updates, sorted by `(sent, order)`.
-    waiting: Vec<Waiting>,
+    waiting: Vec<QueuedUpdate>,
     sent_max: u32,
     order_next: u64,
 }
 
-impl Updates {
+impl UpdateQueue {
     pub(super) fn new(sent_max: u32) -> Self {
         Self {
             waiting: Vec::new(),
@@ -48,7 +48,7 @@ impl Updates {
         self.order_next += 1;
         self.waiting.insert(
             at,
-            Waiting {
+            QueuedUpdate {
                 place,
                 update,
                 sent,

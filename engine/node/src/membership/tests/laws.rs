@@ -47,7 +47,7 @@ proptest! {
     #[test]
     fn alive_at_a_higher_incarnation_overrides_a_rumor(rumour in states()) {
         prop_assume!(rumour.incarnation != Incarnation::LAST);
-        let refuted = MemberState::alive(rumour.incarnation.above());
+        let refuted = MemberState::alive(rumour.incarnation.successor());
         prop_assert_eq!(merge_member(rumour, refuted), refuted);
     }
 

@@ -74,11 +74,11 @@ enums! {
         9 Io { detail },
         10 DiskFull { detail },
         11 PartFailed { detail },
-    } else as_unknown_outcome;
+    } else to_ambiguous_error;
 }
 
 /// Replaces an error that has no wire format. `Error` is non-exhaustive, so the compiler can't rule one out.
-fn as_unknown_outcome(error: &Error) -> Error {
+fn to_ambiguous_error(error: &Error) -> Error {
     let detail = error.to_string();
     Error::Ambiguous { detail }
 }

@@ -48,8 +48,8 @@ pub(super) struct PartitionDirectory {
 
 /// Returns the members and the replication factor that the partitions should have. During a topology change, those are
 /// the new ones, without the members that the change has stopped waiting for.
-fn desired_placement(cx: &NodeContext) -> (Vec<Member>, usize) {
-    let (topology, replication) = (&cx.view.topology, cx.tables.of(&[0]).replication);
+fn desired_members_and_replication(cx: &NodeContext) -> (Vec<Member>, usize) {
+    let (topology, replication) = (&cx.view.topology, cx.tables.table_for_key(&[0]).replication);
     let Some(pending) = &topology.coming else {
         return (topology.members.clone(), cx.view.copies(&[0], replication));
     };
@@ -64,7 +64,7 @@ fn desired_placement(cx: &NodeContext) -> (Vec<Member>, usize) {
 
 impl PartitionDirectory {
     pub(super) fn new(cx: &NodeContext, settings: &LeaderSettings) -> Self {
-        let (members, replication) = desired_placement(cx);
+        let (members, replication) = desired_members_and_replication(cx);
         Self {
             routes: BTreeMap::new(),
             peers: BTreeMap::new(),
@@ -78,7 +78,7 @@ impl PartitionDirectory {
     }
 
     pub(super) fn reassign_partitions(&mut self, cx: &NodeContext, settings: &LeaderSettings) {
-        let (members, replication) = desired_placement(cx);
+        let (members, replication) = desired_members_and_replication(cx);
         if !self.assignment.was_computed_from(&members, replication) {
             self.assignment = PartitionAssignment::new(members, replication, settings);
         }
@@ -134,7 +134,7 @@ impl PartitionDirectory {
     }
 
     /// Returns the leader of the partition that contains `point`, if it has announced itself recently.
-    pub(super) fn leader(&self, now: Mono, point: PartitionId) -> Option<NodeId> {
+    pub(super) fn live_leader_for_point(&self, now: Mono, point: PartitionId) -> Option<NodeId> {
         let known = self.route_for_point(point)?;
         (now.since(known.heard) < self.timeout).then_some(known.leader)
     }
@@ -208,7 +208,12 @@ impl PartitionDirectory {
 
     /// Returns whether an attempt is arriving for the first time. If a node accepted the duplicate of an attempt that it
     /// had rejected, a write could take effect after its client had received `Unavailable`.
-    pub(super) fn is_new_attempt(&mut self, node: NodeId, incarnation: u32, attempt: u64) -> bool {
+    pub(super) fn record_attempt_if_new(
+        &mut self,
+        node: NodeId,
+        incarnation: u32,
+        attempt: u64,
+    ) -> bool {
         let Some(peer) = self.peer_state_if_current(node, incarnation) else {
             return false;
         };

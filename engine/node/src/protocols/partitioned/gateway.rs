@@ -17,7 +17,7 @@ use crate::base::limits::{REQUESTS_PENDING_MAX, SCAN_BYTES_MAX, SCAN_KEYS_MAX};
 use crate::base::time::{Mono, Pretty};
 use crate::context::{Client, PartitionTimer, expiry_for_write};
 use crate::crdt::Change;
-use crate::messages::{CallId, CallWork, ForwardedCall, PartitionPacket, Refusal};
+use crate::messages::{CallId, CallRejection, CallWork, ForwardedCall, PartitionPacket};
 use crate::replica::KeyQuery;
 use crate::types::service_call::KEY_CALLS;
 use crate::types::{
@@ -49,7 +49,7 @@ struct OpenCall {
     unanswered: Option<SentAttempt>,
     /// The last node that was sent an earlier attempt and never answered it.
     silent: Option<NodeId>,
-    refusal: Option<(NodeId, Refusal)>,
+    refusal: Option<(NodeId, CallRejection)>,
 }
 
 /// The page of a scan, merged from the pages of all partitions.
@@ -62,7 +62,7 @@ struct MergedPage {
 }
 
 impl MergedPage {
-    fn add(&mut self, page: Page) {
+    fn merge_partition_page(&mut self, page: Page) {
         self.rows.extend(page.rows);
         let (mut bytes, mut last) = (0, None::<&Bytes>);
         let mut cut = None;
@@ -99,11 +99,11 @@ pub(super) struct Gateway {
 }
 
 impl Gateway {
-    pub(super) fn len(&self) -> usize {
+    pub(super) fn in_flight_call_count(&self) -> usize {
         self.calls.len()
     }
 
-    pub(super) fn start(
+    pub(super) fn start_request(
         &mut self,
         io: &mut PartitionIo<'_>,
         host: &ReplicaHost,
@@ -156,7 +156,7 @@ impl Gateway {
             refusal: None,
         };
         if !is_scan {
-            self.open(io, host, id, call);
+            self.start_call(io, host, id, call);
             return Ok(());
         }
         // Keys are placed by their hashes, so a scan has to ask every partition.
@@ -165,7 +165,7 @@ impl Gateway {
             while let Some(point) = next {
                 let known = io.shared.directory.route_for_point(point);
                 next = known.and_then(|known| known.route.range.next());
-                self.open(
+                self.start_call(
                     io,
                     host,
                     id,
@@ -180,7 +180,7 @@ impl Gateway {
         Ok(())
     }
 
-    fn open(
+    fn start_call(
         &mut self,
         io: &mut PartitionIo<'_>,
         host: &ReplicaHost,
@@ -285,12 +285,12 @@ impl Gateway {
         }
         let (merged, page) = match (self.scans.get_mut(&id.request), result) {
             (Some(merged), Ok(answer)) => (merged, answer.page.unwrap_or_default()),
-            (_, result) => return self.finish(io, id.request, result),
+            (_, result) => return self.finish_request(io, id.request, result),
         };
         if !range.covers(call.point) {
             return;
         }
-        merged.add(*page);
+        merged.merge_partition_page(*page);
         if let Some(next) = range
             .next()
             .filter(|next| call.end.is_none_or(|end| *next < end))
@@ -312,7 +312,7 @@ impl Gateway {
             rows: core::mem::take(&mut merged.rows).into_iter().collect(),
             after: merged.complete_to.take(),
         };
-        self.finish(io, id.request, Ok(Answer::from_page(page)));
+        self.finish_request(io, id.request, Ok(Answer::from_page(page)));
     }
 
     pub(super) fn on_reject(
@@ -321,7 +321,7 @@ impl Gateway {
         host: &ReplicaHost,
         (from, attempt): (NodeId, u64),
         id: CallId,
-        refusal: Refusal,
+        refusal: CallRejection,
     ) {
         let Some(call) = self.calls.get_mut(&id) else {
             return;
@@ -334,14 +334,14 @@ impl Gateway {
             return;
         }
         call.refusal = Some((from, refusal));
-        let is_temporary = matches!(refusal, Refusal::WrongNode | Refusal::Busy);
+        let is_temporary = matches!(refusal, CallRejection::WrongNode | CallRejection::Busy);
         if !is_temporary && !call.may_take_effect() {
-            let detail = format!("{from} {}; try again later", refusal.explain());
+            let detail = format!("{from} {}; try again later", refusal.reason_phrase());
             let error = match refusal {
-                Refusal::Overloaded => Error::Overloaded { detail },
+                CallRejection::Overloaded => Error::Overloaded { detail },
                 _ => Error::Unavailable { detail },
             };
-            return self.finish(io, id.request, Err(error));
+            return self.finish_request(io, id.request, Err(error));
         }
         let is_for_leader = !matches!(call.work, CallWork::EventualRead(_));
         if is_for_leader && call.choose_destination(io, host) != Some(from) {
@@ -357,11 +357,16 @@ impl Gateway {
     ) {
         if let Some((_, call)) = self.calls.range(call_ids_for_request(request)).next() {
             let error = call.timeout_error(io, host);
-            self.finish(io, request, Err(error));
+            self.finish_request(io, request, Err(error));
         }
     }
 
-    fn finish(&mut self, io: &mut PartitionIo<'_>, request: RequestId, result: Result<Answer>) {
+    fn finish_request(
+        &mut self,
+        io: &mut PartitionIo<'_>,
+        request: RequestId,
+        result: Result<Answer>,
+    ) {
         for (_, call) in self
             .calls
             .extract_if(call_ids_for_request(request), |_, _| true)
@@ -394,7 +399,7 @@ impl OpenCall {
     fn choose_destination(&self, io: &PartitionIo<'_>, host: &ReplicaHost) -> Option<NodeId> {
         let (cx, directory) = (&*io.cx, &io.shared.directory);
         if !matches!(self.work, CallWork::EventualRead(_)) {
-            return directory.leader(cx.now.mono, self.point);
+            return directory.live_leader_for_point(cx.now.mono, self.point);
         }
         let mut replicas = self.pinned.clone();
         if replicas.is_empty() {
@@ -474,7 +479,9 @@ impl OpenCall {
             (Some(node), _, _) => {
                 format!("{node} did not answer a read of {partition} within {timeout}; try again")
             }
-            (None, Some((node, refusal)), _) => format!("{node} {}; try again", refusal.explain()),
+            (None, Some((node, refusal)), _) => {
+                format!("{node} {}; try again", refusal.reason_phrase())
+            }
             (None, None, CallWork::EventualRead(_)) => {
                 format!(
                     "{here} could not reach a replica of {partition} within {timeout}; try another node"

@@ -7,13 +7,13 @@ use kvorum_replication::{
     Rejected, ReplicaId, Replicator,
 };
 
-use super::{AfterTask, HostedReplica, PartitionIo};
+use super::{HostedReplica, PartitionIo, StorageContinuation};
 use crate::NodeId;
 use crate::base::limits::{APPLIED_LOG_BYTES_MAX, REQUESTS_PENDING_MAX};
 use crate::base::time::{Mono, Wall};
 use crate::causal::{Actor, Dot};
 use crate::messages::{
-    CallId, CallWork, ForwardedCall, GroupEnvelope, PartitionPacket, Refusal, Route,
+    CallId, CallRejection, CallWork, ForwardedCall, GroupEnvelope, PartitionPacket, Route,
 };
 use crate::replica::{
     ExpiredValues, KeyQuery, MachineSummary, PartitionTask, ReplicaProgress, ReplicaWork,
@@ -31,7 +31,7 @@ pub(super) struct Caller {
 
 impl Caller {
     /// Tells the caller that its attempt had no effect.
-    pub(super) fn reject(self, io: &mut PartitionIo<'_>, refusal: Refusal) {
+    pub(super) fn reject(self, io: &mut PartitionIo<'_>, refusal: CallRejection) {
         io.send(
             self.node,
             PartitionPacket::Reject(self.call, self.attempt, refusal),
@@ -49,14 +49,14 @@ pub(super) struct WaitingRead {
 
 impl WaitingRead {
     /// Reads the state machine. The disk first applies all entries that are already queued.
-    pub(super) fn run(self, io: &mut PartitionIo<'_>, partition: PartitionId) {
+    pub(super) fn issue_query(self, io: &mut PartitionIo<'_>, partition: PartitionId) {
         let task = PartitionTask::Query {
             partition,
             point: self.point,
             query: self.query.clone(),
             expired: self.expired,
         };
-        io.issue_storage_op(task, AfterTask::Query(partition, self));
+        io.issue_storage_op(task, StorageContinuation::Query(partition, self));
     }
 }
 
@@ -151,7 +151,7 @@ impl HostedGroup {
         self.machine.applied.index > 0
     }
 
-    pub(super) fn view(&self) -> HostedReplica<'_> {
+    pub(super) fn as_hosted_replica(&self) -> HostedReplica<'_> {
         HostedReplica {
             range: self.machine.range,
             id: self.id,
@@ -189,7 +189,7 @@ impl HostedGroup {
         call: ForwardedCall,
     ) {
         let Some(leadership) = &mut self.leadership else {
-            return caller.reject(io, Refusal::WrongNode);
+            return caller.reject(io, CallRejection::WrongNode);
         };
         // Ignore a retry of a call that is still running. A rejection would tell the caller that the call had no
         // effect, but the earlier attempt may still take effect.
@@ -233,18 +233,18 @@ impl HostedGroup {
             leadership.traffic[usize::from(is_upper)] += 1;
             return;
         };
-        self.stop_serving(caller);
+        self.remove_active_call(caller);
         let refusal = match rejected {
-            Rejected::NotLeader => Refusal::WrongNode,
-            Rejected::Busy | Rejected::Invalid => Refusal::Busy,
-            Rejected::Full => Refusal::Overloaded,
-            Rejected::TooFewReplicas => Refusal::TooFewReplicas,
-            Rejected::Isolated => Refusal::Isolated,
+            Rejected::NotLeader => CallRejection::WrongNode,
+            Rejected::Busy | Rejected::Invalid => CallRejection::Busy,
+            Rejected::Full => CallRejection::Overloaded,
+            Rejected::TooFewReplicas => CallRejection::TooFewReplicas,
+            Rejected::Isolated => CallRejection::Isolated,
         };
         caller.reject(io, refusal);
     }
 
-    pub(super) fn stop_serving(&mut self, caller: Caller) {
+    pub(super) fn remove_active_call(&mut self, caller: Caller) {
         if let Some(leadership) = &mut self.leadership {
             leadership.serving.remove(&(caller.node, caller.call));
         }
@@ -291,7 +291,7 @@ impl HostedGroup {
                 ));
             }
             let committed = core::mem::take(&mut self.ready.committed);
-            let step = AfterTask::Advance(
+            let step = StorageContinuation::Advance(
                 partition,
                 self.id.generation,
                 write.as_ref().map(|write| write.id),
@@ -310,17 +310,17 @@ impl HostedGroup {
                 continue;
             };
             match (leadership.reads.remove(&ticket), outcome) {
-                (Some(read), ReadOutcome::Confirmed) => read.run(io, partition),
+                (Some(read), ReadOutcome::Confirmed) => read.issue_query(io, partition),
                 (Some(read), ReadOutcome::LostLeadership) => {
                     leadership
                         .serving
                         .remove(&(read.caller.node, read.caller.call));
-                    read.caller.reject(io, Refusal::WrongNode);
+                    read.caller.reject(io, CallRejection::WrongNode);
                 }
                 (None, _) => {}
             }
         }
-        self.reply_to_replicated(io);
+        self.reply_to_replicated_writes(io);
     }
 
     fn handle_role_change(&mut self, io: &mut PartitionIo<'_>) {
@@ -371,7 +371,7 @@ impl HostedGroup {
     }
 
     /// Handles the result of the work that `drive` gave to the disk. Returns the replicas that splits have created.
-    pub(super) fn on_progress(
+    pub(super) fn on_replica_work_done(
         &mut self,
         io: &mut PartitionIo<'_>,
         write: Option<u64>,
@@ -410,7 +410,7 @@ impl HostedGroup {
                     leadership
                         .serving
                         .remove(&(proposal.caller.node, proposal.caller.call));
-                    proposal.caller.reject(io, Refusal::WrongNode);
+                    proposal.caller.reject(io, CallRejection::WrongNode);
                 }
             }
         }
@@ -420,9 +420,9 @@ impl HostedGroup {
             .is_some()
         {
             for read in leadership.after_expiry.drain(..) {
-                read.run(io, partition);
+                read.issue_query(io, partition);
             }
-            self.expire_if_due(io);
+            self.propose_expiry_if_due(io);
         }
         if before.range != self.machine.range {
             for child in &progress.children {
@@ -438,7 +438,7 @@ impl HostedGroup {
     }
 
     /// Replies to each applied write that has reached enough replicas. In Raft mode, a majority already has it.
-    fn reply_to_replicated(&mut self, io: &mut PartitionIo<'_>) {
+    fn reply_to_replicated_writes(&mut self, io: &mut PartitionIo<'_>) {
         let Some(leadership) = &mut self.leadership else {
             return;
         };
@@ -487,7 +487,11 @@ impl HostedGroup {
 
     /// Logs the removal of an expired value that a read has found, and repeats the read afterward. If the leader only hid
     /// the value, it would return after the clock is set back, or under a later leader with a slower clock.
-    pub(super) fn read_after_expiry(&mut self, io: &mut PartitionIo<'_>, read: WaitingRead) {
+    pub(super) fn propose_expiry_and_retry_read(
+        &mut self,
+        io: &mut PartitionIo<'_>,
+        read: WaitingRead,
+    ) {
         let now = match read.expired {
             ExpiredValues::Report(at) => at.max(io.cx.now.wall),
             ExpiredValues::Return | ExpiredValues::Hide(_) => io.cx.now.wall,
@@ -496,13 +500,13 @@ impl HostedGroup {
         match &mut self.leadership {
             Some(leadership) if leadership.expiring.is_some() => leadership.after_expiry.push(read),
             _ => {
-                self.stop_serving(read.caller);
-                read.caller.reject(io, Refusal::Busy);
+                self.remove_active_call(read.caller);
+                read.caller.reject(io, CallRejection::Busy);
             }
         }
     }
 
-    pub(super) fn expire_if_due(&mut self, io: &PartitionIo<'_>) {
+    pub(super) fn propose_expiry_if_due(&mut self, io: &PartitionIo<'_>) {
         let now = io.cx.now.wall;
         if self
             .machine

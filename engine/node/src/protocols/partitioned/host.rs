@@ -7,10 +7,12 @@ use kvorum_replication::primary::{FailoverRequest, FailoverView, PrimaryMessage,
 use kvorum_replication::{GroupMessage, HardState, LogPosition, ReplicaId};
 
 use super::group::{Caller, HostedGroup, WaitingRead};
-use super::{AfterTask, PartitionIo};
+use super::{PartitionIo, StorageContinuation};
 use crate::base::limits::EARLY_MESSAGES_MAX;
 use crate::base::time::Mono;
-use crate::messages::{CallWork, ForwardedCall, GroupEnvelope, PartitionPacket, Refusal, Route};
+use crate::messages::{
+    CallRejection, CallWork, ForwardedCall, GroupEnvelope, PartitionPacket, Route,
+};
 use crate::replica::{
     ExpiredValues, PartitionTask, QueryResult, StoreResult, StoredPartition, TaskResult,
 };
@@ -45,7 +47,7 @@ impl ReplicaHost {
     }
 
     /// Returns whether the node has read its disk and has no replicas.
-    pub(super) fn is_empty(&self) -> bool {
+    pub(super) fn is_loaded_and_empty(&self) -> bool {
         self.is_loaded && self.groups.is_empty()
     }
 
@@ -77,8 +79,8 @@ impl ReplicaHost {
         }
     }
 
-    pub(super) fn load(&mut self, io: &mut PartitionIo<'_>) {
-        io.issue_storage_op(PartitionTask::Load, AfterTask::Load);
+    pub(super) fn start_loading_replicas(&mut self, io: &mut PartitionIo<'_>) {
+        io.issue_storage_op(PartitionTask::Load, StorageContinuation::Load);
     }
 
     /// Drops all replicas after a disk error, as a crash would. The node keeps forwarding requests to other nodes.
@@ -100,7 +102,7 @@ impl ReplicaHost {
         io.shared.loaded_at = io.shared.next_sequence;
     }
 
-    fn open(&mut self, io: &mut PartitionIo<'_>, stored: StoredPartition, campaigns: bool) {
+    fn open_replica(&mut self, io: &mut PartitionIo<'_>, stored: StoredPartition, campaigns: bool) {
         let partition = stored.range.id;
         self.groups.insert(partition, HostedGroup::new(io, stored));
         self.update_group(io, partition, |group, io| {
@@ -110,7 +112,7 @@ impl ReplicaHost {
         });
     }
 
-    fn remove(&mut self, io: &mut PartitionIo<'_>, partition: PartitionId) {
+    fn delete_replica(&mut self, io: &mut PartitionIo<'_>, partition: PartitionId) {
         self.groups.remove(&partition);
         io.cx
             .add_trace_note(format!("{partition}: deletes its replica"));
@@ -122,7 +124,7 @@ impl ReplicaHost {
             depth: 0,
         };
         let task = PartitionTask::Remove(range.unwrap_or(unsplit));
-        io.issue_storage_op(task, AfterTask::Remove);
+        io.issue_storage_op(task, StorageContinuation::Remove);
     }
 
     fn deliver_early_messages(&mut self, io: &mut PartitionIo<'_>) {
@@ -131,35 +133,35 @@ impl ReplicaHost {
         }
     }
 
-    pub(super) fn on_stored(&mut self, io: &mut PartitionIo<'_>, result: StoreResult) {
+    pub(super) fn on_storage_result(&mut self, io: &mut PartitionIo<'_>, result: StoreResult) {
         let result = match result {
             StoreResult::Partition(result) => *result.0,
             failed => return self.unload_all_replicas(io, failed.into_error()),
         };
         match (io.shared.steps.pop_front(), result) {
             (
-                Some(AfterTask::Advance(partition, generation, write)),
+                Some(StorageContinuation::Advance(partition, generation, write)),
                 TaskResult::Advanced(progress),
             ) => {
                 let group = self.groups.get_mut(&partition);
                 let (children, leads) =
                     match group.filter(|group| group.id.generation == generation) {
                         Some(group) => {
-                            let children = group.on_progress(io, write, progress);
+                            let children = group.on_replica_work_done(io, write, progress);
                             group.process_ready_work(io);
                             (children, group.leadership.is_some())
                         }
                         None => (progress.children, false),
                     };
                 for child in children {
-                    self.open(io, child, leads);
+                    self.open_replica(io, child, leads);
                     self.deliver_early_messages(io);
                 }
             }
-            (Some(AfterTask::Query(partition, read)), TaskResult::Queried(found)) => {
-                self.on_queried(io, partition, read, found)
+            (Some(StorageContinuation::Query(partition, read)), TaskResult::Queried(found)) => {
+                self.on_query_result(io, partition, read, found)
             }
-            (Some(AfterTask::Load), TaskResult::Loaded(replicas, votes)) => {
+            (Some(StorageContinuation::Load), TaskResult::Loaded(replicas, votes)) => {
                 (self.is_loaded, self.failover_votes) = (true, votes);
                 for stored in replicas {
                     let is_preferred = io.shared.directory.assigned_nodes(stored.range.id).first()
@@ -167,29 +169,29 @@ impl ReplicaHost {
                     let is_new_cluster =
                         stored.state.hard.term == 0 && io.cx.actor.incarnation == 1;
                     let is_sole_voter = stored.state.config.voters[..] == [stored.id];
-                    self.open(io, stored, is_preferred && is_new_cluster || is_sole_voter);
+                    self.open_replica(io, stored, is_preferred && is_new_cluster || is_sole_voter);
                 }
                 self.deliver_early_messages(io);
             }
-            (Some(AfterTask::Create(partition, leader)), result) => {
+            (Some(StorageContinuation::Create(partition, leader)), result) => {
                 if let TaskResult::Created(stored) = result {
-                    self.open(io, stored, false);
+                    self.open_replica(io, stored, false);
                 }
                 self.offer_replica(io, leader, partition);
             }
-            (Some(AfterTask::Remove), TaskResult::Removed(children)) => {
+            (Some(StorageContinuation::Remove), TaskResult::Removed(children)) => {
                 for child in children {
-                    self.open(io, child, false);
+                    self.open_replica(io, child, false);
                 }
             }
-            (Some(AfterTask::Vote(partition, to, vote)), _) => {
+            (Some(StorageContinuation::Vote(partition, to, vote)), _) => {
                 io.send(to, PartitionPacket::FailoverVote(partition, vote))
             }
             _ => {}
         }
     }
 
-    fn on_queried(
+    fn on_query_result(
         &mut self,
         io: &mut PartitionIo<'_>,
         partition: PartitionId,
@@ -199,17 +201,18 @@ impl ReplicaHost {
         let caller = read.caller;
         match found {
             QueryResult::Expired => {
-                return self
-                    .update_group(io, partition, |group, io| group.read_after_expiry(io, read));
+                return self.update_group(io, partition, |group, io| {
+                    group.propose_expiry_and_retry_read(io, read)
+                });
             }
-            QueryResult::Moved => caller.reject(io, Refusal::WrongNode),
+            QueryResult::Moved => caller.reject(io, CallRejection::WrongNode),
             QueryResult::Found(range, result) => io.send(
                 caller.node,
                 PartitionPacket::Reply(caller.call, range, result),
             ),
         }
         if let Some(group) = self.groups.get_mut(&partition) {
-            group.stop_serving(caller);
+            group.remove_active_call(caller);
         }
     }
 
@@ -217,7 +220,7 @@ impl ReplicaHost {
         let now = io.cx.now.mono;
         if let Some((_, retry_at)) = &mut self.failure {
             if retry_at.take_if(|at| *at <= now).is_some() {
-                self.load(io);
+                self.start_loading_replicas(io);
             } else if self.is_loaded {
                 self.failure = None;
             }
@@ -240,7 +243,7 @@ impl ReplicaHost {
         let has_left = !io.cx.view.topology.accepts_messages_from(io.cx.id);
         let mut unwanted = Vec::new();
         for (partition, group) in &mut self.groups {
-            if has_left || group.core.status().diverged || is_removed(io, group) {
+            if has_left || group.core.status().diverged || is_removed_from_group(io, group) {
                 unwanted.push(*partition);
                 continue;
             }
@@ -253,7 +256,7 @@ impl ReplicaHost {
             group.process_ready_work(io);
         }
         for partition in unwanted {
-            self.remove(io, partition);
+            self.delete_replica(io, partition);
         }
         for (from, envelope) in core::mem::take(&mut self.early) {
             if self.is_loaded && !self.recipient_awaits_split(&envelope) {
@@ -279,14 +282,14 @@ impl ReplicaHost {
             })
     }
 
-    fn routes(&self) -> Arc<[Route]> {
+    fn led_partition_routes(&self) -> Arc<[Route]> {
         self.groups()
             .filter_map(HostedGroup::route_if_leader)
             .collect()
     }
 
     pub(super) fn send_heartbeats(&self, io: &mut PartitionIo<'_>) {
-        broadcast_routes(io, self.routes());
+        broadcast_routes(io, self.led_partition_routes());
     }
 
     pub(super) fn on_heartbeat(
@@ -317,7 +320,7 @@ impl ReplicaHost {
         }
         if is_first {
             // The sender has just started and can't forward requests until it knows the leaders.
-            send_heartbeat(io, from, self.routes());
+            send_heartbeat(io, from, self.led_partition_routes());
         }
     }
 
@@ -345,7 +348,12 @@ impl ReplicaHost {
         group.process_ready_work(io);
     }
 
-    pub(super) fn on_call(&mut self, io: &mut PartitionIo<'_>, from: NodeId, call: ForwardedCall) {
+    pub(super) fn on_forwarded_call(
+        &mut self,
+        io: &mut PartitionIo<'_>,
+        from: NodeId,
+        call: ForwardedCall,
+    ) {
         // Ignore an attempt that is addressed to an earlier incarnation of this node. A rejection could be wrong,
         // because this node may have accepted a duplicate of the attempt before it restarted.
         let (theirs, ours) = call.incarnations;
@@ -354,7 +362,7 @@ impl ReplicaHost {
                 || !io
                     .shared
                     .directory
-                    .is_new_attempt(from, theirs, call.attempt))
+                    .record_attempt_if_new(from, theirs, call.attempt))
         {
             return;
         }
@@ -364,7 +372,7 @@ impl ReplicaHost {
             attempt: call.attempt,
         };
         let Some(partition) = self.partition_containing(call.point) else {
-            return caller.reject(io, Refusal::WrongNode);
+            return caller.reject(io, CallRejection::WrongNode);
         };
         let CallWork::EventualRead(query) = call.work else {
             return self.update_group(io, partition, |group, io| {
@@ -372,7 +380,7 @@ impl ReplicaHost {
             });
         };
         if io.cx.is_overloaded() {
-            return caller.reject(io, Refusal::Overloaded);
+            return caller.reject(io, CallRejection::Overloaded);
         }
         let read = WaitingRead {
             caller,
@@ -383,12 +391,12 @@ impl ReplicaHost {
                 _ => ExpiredValues::Hide(io.cx.now.wall),
             },
         };
-        read.run(io, partition);
+        read.issue_query(io, partition);
     }
 
     /// Creates an empty replica for a leader that wants to add this node. The node chooses the replica's identity itself,
     /// so a delayed message can never bring a lost replica back without its votes.
-    pub(super) fn on_invite(
+    pub(super) fn on_replica_invite(
         &mut self,
         io: &mut PartitionIo<'_>,
         leader: NodeId,
@@ -414,7 +422,7 @@ impl ReplicaHost {
             };
             io.issue_storage_op(
                 PartitionTask::Create(partition, id),
-                AfterTask::Create(partition, leader),
+                StorageContinuation::Create(partition, leader),
             );
         }
     }
@@ -446,7 +454,9 @@ impl ReplicaHost {
             term: directory
                 .route_for_point(partition)
                 .map_or(0, |known| known.route.term),
-            primary_alive: directory.leader(io.cx.now.mono, partition).is_some(),
+            primary_alive: directory
+                .live_leader_for_point(io.cx.now.mono, partition)
+                .is_some(),
             position: self
                 .group(partition)
                 .and_then(|group| group.core.position_for_failover()),
@@ -456,7 +466,7 @@ impl ReplicaHost {
         match vote.granted {
             true => io.issue_storage_op(
                 PartitionTask::SaveFailoverVote(partition, *last),
-                AfterTask::Vote(partition, from, vote),
+                StorageContinuation::Vote(partition, from, vote),
             ),
             false => io.send(from, PartitionPacket::FailoverVote(partition, vote)),
         }
@@ -472,7 +482,7 @@ impl ReplicaHost {
             }
             PartitionCommand::Transfer(partition, node) => {
                 self.update_group(io, partition, |group, io| {
-                    if let Some(successor) = group.core.config().0.on(node) {
+                    if let Some(successor) = group.core.config().0.member_on_node(node) {
                         // The operator repeats the command until it has taken effect.
                         let _ = group.core.transfer(io.cx.now.mono, successor);
                     }
@@ -483,7 +493,7 @@ impl ReplicaHost {
 }
 
 /// Returns whether the group has removed this replica for good, so that its data can be deleted.
-fn is_removed(io: &PartitionIo<'_>, group: &HostedGroup) -> bool {
+fn is_removed_from_group(io: &PartitionIo<'_>, group: &HostedGroup) -> bool {
     let directory = &io.shared.directory;
     let known = directory.route_for_point(group.partition());
     let Some(route) = known
@@ -502,7 +512,7 @@ fn is_removed(io: &PartitionIo<'_>, group: &HostedGroup) -> bool {
             index: 0,
         }),
     };
-    route.config.on(group.id.node) != Some(group.id)
+    route.config.member_on_node(group.id.node) != Some(group.id)
         && group.leadership.is_none()
         && group.core.log().last() <= current_at
         && !directory
@@ -520,7 +530,7 @@ fn learn_route(io: &mut PartitionIo<'_>, leader: NodeId, route: &Route) {
     if io.shared.settings.mode == ReplicationMode::Primary
         && let Some(newer) = directory.route_for_point(partition)
         && newer.route.term > route.term
-        && directory.leader(now, partition).is_none()
+        && directory.live_leader_for_point(now, partition).is_none()
     {
         let superseded = PrimaryMessage::Superseded {
             epoch: newer.route.term,
@@ -559,9 +569,9 @@ pub(super) fn broadcast_routes(io: &mut PartitionIo<'_>, routes: Arc<[Route]>) {
         .draining
         .iter()
         .copied()
-        .filter(|node| !topology.knows(*node));
+        .filter(|node| !topology.is_current_or_pending_member(*node));
     for node in topology
-        .everybody()
+        .current_and_joining_members()
         .map(|member| member.node)
         .chain(leaving)
     {

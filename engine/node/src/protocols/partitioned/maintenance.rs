@@ -32,9 +32,9 @@ const CAUGHT_UP_LAG_MAX: u64 = 64;
 impl HostedGroup {
     pub(super) fn run_leader_maintenance(&mut self, io: &mut PartitionIo<'_>) {
         if self.leadership.is_some() {
-            self.expire_if_due(io);
+            self.propose_expiry_if_due(io);
             self.split_if_large_or_hot(io);
-            self.move_replicas(io);
+            self.move_replicas_toward_assignment(io);
         }
     }
 
@@ -86,7 +86,7 @@ impl HostedGroup {
     }
 
     /// Takes the next step toward the assigned nodes.
-    fn move_replicas(&mut self, io: &mut PartitionIo<'_>) {
+    fn move_replicas_toward_assignment(&mut self, io: &mut PartitionIo<'_>) {
         let (partition, now) = (self.partition(), io.cx.now.mono);
         let (config, is_committed) = self.core.config();
         let is_unsafe = io.cx.settings.has(Mutant::UnsafeMembership);
@@ -111,7 +111,7 @@ impl HostedGroup {
         // A node also reports a replica as gone while its disk is still creating it, so wait a while.
         leadership
             .gone
-            .retain(|gone, _| config.on(gone.node) == Some(*gone));
+            .retain(|gone, _| config.member_on_node(gone.node) == Some(*gone));
         let timeout = io.shared.settings.election;
         let is_gone = |member: &ReplicaId| {
             leadership
@@ -125,7 +125,7 @@ impl HostedGroup {
             .copied()
             .find(|learner| !is_assigned(learner)));
         if let Some(member) = useless {
-            return self.change_members(io, config_without_member(config, member));
+            return self.propose_membership_change(io, config_without_member(config, member));
         }
 
         // Until a learner's log has the entry that adds the learner to the group, its node may mistake it for a removed
@@ -141,11 +141,14 @@ impl HostedGroup {
                 next.voters
                     .retain(|voter| is_assigned(voter) || *voter == self.id);
             }
-            return self.change_members(io, next);
+            return self.propose_membership_change(io, next);
         }
 
         let mut complete = config.learners.is_empty();
-        for node in assigned.iter().filter(|node| config.on(**node).is_none()) {
+        for node in assigned
+            .iter()
+            .filter(|node| config.member_on_node(**node).is_none())
+        {
             complete = false;
             if io.shared.directory.is_peer_up(io.cx, *node) {
                 io.send(*node, PartitionPacket::Invite(partition));
@@ -163,7 +166,7 @@ impl HostedGroup {
         if let Some(voter) = surplus.min_by_key(|voter| is_active(voter)) {
             let next = config_without_member(config, *voter);
             if 2 * next.voters.iter().filter(|voter| is_active(voter)).count() > next.voters.len() {
-                self.change_members(io, next);
+                self.propose_membership_change(io, next);
             }
             return;
         }
@@ -181,7 +184,7 @@ impl HostedGroup {
         };
         let mut successors = successors
             .iter()
-            .filter_map(|node| config.on(*node))
+            .filter_map(|node| config.member_on_node(*node))
             .filter(may_lead);
         // Writes pause until the successor has the whole log, so it must not be behind already.
         let has_all_committed =
@@ -197,7 +200,7 @@ impl HostedGroup {
         }
     }
 
-    fn change_members(&mut self, io: &PartitionIo<'_>, mut config: GroupConfig) {
+    fn propose_membership_change(&mut self, io: &PartitionIo<'_>, mut config: GroupConfig) {
         config.voters.sort_unstable();
         config.learners.sort_unstable();
         // A rejected change is tried again on the next tick.
@@ -212,15 +215,15 @@ impl HostedGroup {
             .directory
             .assigned_nodes(self.partition())
             .contains(&replica.node);
-        if is_assigned && config.on(replica.node).is_none() {
+        if is_assigned && config.member_on_node(replica.node).is_none() {
             let mut next = config.clone();
             next.learners.push(replica);
-            self.change_members(io, next);
+            self.propose_membership_change(io, next);
         }
     }
 
     pub(super) fn on_replica_gone(&mut self, io: &PartitionIo<'_>, replica: ReplicaId) {
-        let is_member = self.core.config().0.on(replica.node) == Some(replica);
+        let is_member = self.core.config().0.member_on_node(replica.node) == Some(replica);
         if let Some(leadership) = self.leadership.as_mut().filter(|_| is_member) {
             leadership.gone.entry(replica).or_insert(io.cx.now.mono);
         }

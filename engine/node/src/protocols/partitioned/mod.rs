@@ -67,7 +67,7 @@ pub struct HostedReplica<'a> {
 
 /// The step to run when a storage operation completes.
 #[derive(Debug)]
-enum AfterTask {
+enum StorageContinuation {
     Load,
     /// Offer the new replica to this leader.
     Create(PartitionId, NodeId),
@@ -89,7 +89,7 @@ struct SharedState {
     /// The groups' heartbeats that wait to be combined, by node.
     heartbeats: BTreeMap<NodeId, Vec<GroupEnvelope>>,
     /// One step for each storage operation in flight. Operations complete in order.
-    steps: VecDeque<AfterTask>,
+    steps: VecDeque<StorageContinuation>,
     next_sequence: u64,
     /// The sequence number of the latest load. The results of earlier operations are ignored.
     loaded_at: u64,
@@ -120,7 +120,7 @@ impl PartitionIo<'_> {
         }
     }
 
-    fn issue_storage_op(&mut self, task: PartitionTask, step: AfterTask) {
+    fn issue_storage_op(&mut self, task: PartitionTask, step: StorageContinuation) {
         let sequence = self.shared.next_sequence;
         self.shared.next_sequence += 1;
         self.shared.steps.push_back(step);
@@ -141,13 +141,13 @@ impl PartitionIo<'_> {
 
 /// A node's part in a leader-based mode.
 #[derive(Debug)]
-pub(crate) struct Partitioned {
+pub(crate) struct PartitionedProtocol {
     gateway: Gateway,
     host: ReplicaHost,
     shared: SharedState,
 }
 
-impl Partitioned {
+impl PartitionedProtocol {
     pub(crate) fn start(cx: &mut NodeContext) -> Self {
         let settings = *cx.tables.leaders();
         let mut node = Self {
@@ -166,7 +166,7 @@ impl Partitioned {
             },
         };
         node.run_to_completion(cx, |_, host, io| {
-            host.load(io);
+            host.start_loading_replicas(io);
             host.send_heartbeats(io);
             // Nodes that ticked in step would often start elections at the same moment.
             let phase = io.derive_seed(b"tick") % nanos(settings.heartbeat).max(1);
@@ -199,7 +199,9 @@ impl Partitioned {
         id: RequestId,
         request: Request,
     ) -> Result<()> {
-        self.run_to_completion(cx, |gateway, host, io| gateway.start(io, host, id, request))
+        self.run_to_completion(cx, |gateway, host, io| {
+            gateway.start_request(io, host, id, request)
+        })
     }
 
     pub(crate) fn receive(
@@ -213,9 +215,14 @@ impl Partitioned {
         });
     }
 
-    pub(crate) fn on_stored(&mut self, cx: &mut NodeContext, sequence: u64, result: StoreResult) {
+    pub(crate) fn on_storage_result(
+        &mut self,
+        cx: &mut NodeContext,
+        sequence: u64,
+        result: StoreResult,
+    ) {
         if sequence >= self.shared.loaded_at {
-            self.run_to_completion(cx, |_, host, io| host.on_stored(io, result));
+            self.run_to_completion(cx, |_, host, io| host.on_storage_result(io, result));
         }
     }
 
@@ -243,32 +250,36 @@ impl Partitioned {
     }
 
     /// Returns the number of calls in flight.
-    pub(crate) fn len(&self) -> usize {
-        self.gateway.len()
+    pub(crate) fn in_flight_call_count(&self) -> usize {
+        self.gateway.in_flight_call_count()
     }
 
     pub(crate) fn replicas(&self) -> impl Iterator<Item = HostedReplica<'_>> {
-        self.host.groups().map(group::HostedGroup::view)
+        self.host
+            .groups()
+            .map(group::HostedGroup::as_hosted_replica)
     }
 
     /// Returns whether the disk may hold a replica, including one that isn't loaded or is being created.
     pub(crate) fn may_have_replicas(&self) -> bool {
-        !self.host.is_empty() || !self.shared.steps.is_empty()
+        !self.host.is_loaded_and_empty() || !self.shared.steps.is_empty()
     }
 
     pub(crate) fn replica(&self, partition: PartitionId) -> Option<HostedReplica<'_>> {
-        self.host.group(partition).map(group::HostedGroup::view)
+        self.host
+            .group(partition)
+            .map(group::HostedGroup::as_hosted_replica)
     }
 
     /// Returns whether every partition has a live leader and is on its assigned nodes, as far as this node knows.
-    pub(crate) fn is_settled(&self, cx: &NodeContext) -> bool {
+    pub(crate) fn are_partitions_led_and_placed(&self, cx: &NodeContext) -> bool {
         self.shared
             .directory
             .all_replicas_placed(cx.now.mono, |route| {
                 let hosted = self.host.group(route.range.id).map(|group| group.id);
                 route
                     .config
-                    .on(cx.id)
+                    .member_on_node(cx.id)
                     .is_none_or(|listed| hosted == Some(listed))
             })
     }
@@ -294,8 +305,8 @@ fn dispatch_packet(
             routes,
             groups,
         } => host.on_heartbeat(io, (from, incarnation), &routes, groups),
-        PartitionPacket::Forward(call) => host.on_call(io, from, call),
-        PartitionPacket::Invite(partition) => host.on_invite(io, from, partition),
+        PartitionPacket::Forward(call) => host.on_forwarded_call(io, from, call),
+        PartitionPacket::Invite(partition) => host.on_replica_invite(io, from, partition),
         PartitionPacket::Offer(partition, generation) => {
             host.update_group(io, partition, |group, io| {
                 group.on_replica_offer(

@@ -86,11 +86,11 @@ impl RegisterProposer {
             work.doublings = work.doublings.saturating_sub(1);
         }
         if matches!(work.pass, PurgePass::Finished) && work.to_purge.is_empty() {
-            self.read_next_page(cx);
+            self.read_deleted_register_page(cx);
         }
     }
 
-    pub(super) fn read_next_page(&mut self, cx: &mut NodeContext) {
+    pub(super) fn read_deleted_register_page(&mut self, cx: &mut NodeContext) {
         self.background.pass = PurgePass::Reading;
         let op = RegisterOp::Dead(
             self.background.paused_after.take(),
@@ -101,7 +101,7 @@ impl RegisterProposer {
     }
 
     /// Handles a page of deleted registers, which comes with the key after which the next page starts.
-    pub(super) fn on_deleted_page(
+    pub(super) fn on_deleted_register_page(
         &mut self,
         cx: &mut NodeContext,
         page: Result<DeletedPage>,
@@ -159,16 +159,16 @@ impl RegisterProposer {
             }
             if cx.settings.has(Mutant::EraseAtOnce) {
                 self.broadcast_erase(cx, &replicas, &key, Ballot::NONE);
-            } else if !replicas.iter().any(|node| cx.is_dead(*node)) {
+            } else if !replicas.iter().any(|node| cx.is_peer_dead(*node)) {
                 self.background.purging += 1;
-                self.start_background(cx, &key, RegisterGoal::Collect);
+                self.start_background_request(cx, &key, RegisterGoal::Collect);
             }
         }
         if self.background.to_purge.is_empty()
             && let PurgePass::Purging(last) = &self.background.pass
         {
             self.background.paused_after = Some(last.clone());
-            self.read_next_page(cx);
+            self.read_deleted_register_page(cx);
         }
     }
 
@@ -222,7 +222,7 @@ impl RegisterProposer {
         {
             if cx.can_vote_on_register(&key) && !self.has_proposal(&key) {
                 self.background.catching_up += 1;
-                self.start_background(cx, &key, RegisterGoal::CatchUp);
+                self.start_background_request(cx, &key, RegisterGoal::CatchUp);
             }
         }
     }

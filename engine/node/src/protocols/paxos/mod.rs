@@ -49,7 +49,7 @@ use crate::base::mutant::Mutant;
 use crate::context::{NodeContext, PaxosStep, RegisterStep, RegisterTimer};
 use crate::replica::{RegisterOp, StoreOp, StoreResult};
 use crate::types::is_log_key;
-use proposer::key_slot;
+use proposer::abandoned_proposal_slot;
 use request::QueryReply;
 
 pub use crate::messages::PaxosMessage;
@@ -87,7 +87,7 @@ impl RegisterProposer {
             }
             PaxosMessage::Accept(number, key, ballot, next, state) => {
                 if state.value.is_none() && from != cx.id {
-                    self.on_tombstone(&key, next, &state);
+                    self.on_tombstone_proposed(&key, next, &state);
                 }
                 if cx.settings.has(Mutant::EagerAccept) && cx.can_vote_on_register(&key) {
                     self.send(cx, from, PaxosMessage::Accepted(number, ballot));
@@ -97,7 +97,7 @@ impl RegisterProposer {
             }
             // This node stores no copy of the register. The reader only asks which proposals it has abandoned.
             PaxosMessage::Query(id, key) if !cx.paxos_acceptors(&key).contains(cx.id) => {
-                let abandoned = self.abandoned_ballot_bound(cx, key_slot(&key));
+                let abandoned = self.abandoned_ballot_bound(cx, abandoned_proposal_slot(&key));
                 self.send(
                     cx,
                     from,
@@ -106,7 +106,13 @@ impl RegisterProposer {
             }
             PaxosMessage::Query(id, key) => {
                 let op = RegisterOp::Query(key.clone());
-                self.vote_as_acceptor(cx, from, &key, op, PaxosStep::Query(id, key_slot(&key)));
+                self.vote_as_acceptor(
+                    cx,
+                    from,
+                    &key,
+                    op,
+                    PaxosStep::Query(id, abandoned_proposal_slot(&key)),
+                );
             }
             PaxosMessage::Erase(key, ballot) => {
                 let op = RegisterOp::Erase(key.clone(), ballot);
@@ -124,7 +130,7 @@ impl RegisterProposer {
             }
             PaxosMessage::Accepted(number, ballot) => self.on_accepted(cx, from, number, ballot),
             PaxosMessage::Refused(number, ballot, promised) => {
-                self.on_refused(cx, from, number, (ballot, promised));
+                self.on_ballot_rejected(cx, from, number, (ballot, promised));
             }
             PaxosMessage::Report(id, acceptor, abandoned) => {
                 self.on_query_reply(
@@ -151,7 +157,7 @@ impl RegisterProposer {
     ) {
         // It is safe not to reply: the proposer retransmits or reaches a majority without this acceptor.
         if cx.can_vote_on_register(key) && !cx.is_overloaded() {
-            cx.store_in_epoch(StoreOp::Register(op), RegisterStep::Vote(from, step));
+            cx.submit_storage_op_in_epoch(StoreOp::Register(op), RegisterStep::Vote(from, step));
         } else if is_log_key(key)
             && cx.awaiting_readmission
             && from != cx.id
@@ -164,7 +170,7 @@ impl RegisterProposer {
 
     /// Handles a completed register operation: sends the acceptor's reply to the proposer, or processes the result of a
     /// scan for deleted registers.
-    pub(crate) fn on_stored(
+    pub(crate) fn on_storage_result(
         &mut self,
         cx: &mut NodeContext,
         step: RegisterStep,
@@ -173,9 +179,13 @@ impl RegisterProposer {
         let done = match step {
             RegisterStep::Vote(to, step) => {
                 let voted = result.voted();
-                voted.map(|(verdict, acceptor)| self.on_voted(cx, (to, step), verdict, *acceptor))
+                voted.map(|(verdict, acceptor)| {
+                    self.send_vote_to_proposer(cx, (to, step), verdict, *acceptor)
+                })
             }
-            RegisterStep::ScannedForDeleted => self.on_deleted_page(cx, result.deleted_registers()),
+            RegisterStep::ScannedForDeleted => {
+                self.on_deleted_register_page(cx, result.deleted_registers())
+            }
         };
         if let Err(error) = done {
             cx.trace_disk_error(&error);
@@ -187,12 +197,12 @@ impl RegisterProposer {
             RegisterTimer::Deadline(id) => self.on_deadline(cx, id),
             RegisterTimer::QueryUnanswered(id) => self.on_query_timeout(cx, id),
             RegisterTimer::Proposal(number) => self.on_proposal_timer(cx, number),
-            RegisterTimer::NextPage => self.read_next_page(cx),
+            RegisterTimer::NextPage => self.read_deleted_register_page(cx),
             RegisterTimer::Erase => self.erase_oldest_register(cx),
         }
     }
 
-    fn on_voted(
+    fn send_vote_to_proposer(
         &mut self,
         cx: &mut NodeContext,
         (to, step): (NodeId, PaxosStep),

@@ -108,7 +108,7 @@ impl Proposal {
 /// A ballot that a majority has already promised, and the state that the next change builds on. It lets that change
 /// skip phase 1.
 #[derive(Clone, Debug)]
-struct Prepared {
+struct PreparedBallot {
     ballot: Ballot,
     state: Box<RegisterState>,
     /// The earliest time at which the register could have become deleted or expired.
@@ -125,13 +125,13 @@ pub(crate) struct RegisterProposer {
     numbers: BTreeMap<Bytes, u64>,
     /// A cache of the ballot already promised for each register's next change. `prepared_order` lists the keys oldest
     /// first, for eviction.
-    prepared: BTreeMap<Bytes, Prepared>,
+    prepared: BTreeMap<Bytes, PreparedBallot>,
     prepared_order: VecDeque<Bytes>,
     next_number: u64,
     /// The number of internal requests that this node has started, used to generate their ids.
     pub(super) internal_requests: u64,
     pub(super) background: BackgroundWork,
-    /// For each [`key_slot`], a round above every proposal that timed out after it was sent.
+    /// For each [`abandoned_proposal_slot`], a round above every proposal that timed out after it was sent.
     abandoned: BTreeMap<u16, u64>,
     /// The number of operation ids that this incarnation has assigned to changes.
     pub(super) operations: u64,
@@ -203,7 +203,7 @@ impl RegisterProposer {
             return self.end_proposal(cx, number);
         }
         match self.take_prepared_ballot(&key) {
-            Some(prepared) if !collects && self.is_usable(cx, &key, &prepared) => {
+            Some(prepared) if !collects && self.can_reuse_prepared_ballot(cx, &key, &prepared) => {
                 let state = *prepared.state;
                 self.send_accepts(cx, number, prepared.ballot, state, None);
             }
@@ -432,7 +432,7 @@ impl RegisterProposer {
                 self.send(cx, node, PaxosMessage::Chosen(key.clone(), announced));
             }
         }
-        let prepared = Prepared {
+        let prepared = PreparedBallot {
             ballot: next,
             maybe_deleted_since: state.deadline.map_or(cx.now.wall, |at| at.min(cx.now.wall)),
             state,
@@ -457,7 +457,7 @@ impl RegisterProposer {
 
     /// Handles a rejection from an acceptor that has promised a higher ballot. Backs off once the remaining acceptors
     /// can no longer form a majority.
-    pub(super) fn on_refused(
+    pub(super) fn on_ballot_rejected(
         &mut self,
         cx: &mut NodeContext,
         from: NodeId,
@@ -714,9 +714,18 @@ impl RegisterProposer {
     }
 
     /// Returns whether a cached ballot is worth using to skip the prepare phase.
-    fn is_usable(&self, cx: &NodeContext, key: &Bytes, prepared: &Prepared) -> bool {
+    fn can_reuse_prepared_ballot(
+        &self,
+        cx: &NodeContext,
+        key: &Bytes,
+        prepared: &PreparedBallot,
+    ) -> bool {
         // Reads keep running full rounds until a ballot above the abandoned ones is chosen.
-        if prepared.ballot.round < self.abandoned_ballot_bound(cx, key_slot(key)).round {
+        if prepared.ballot.round
+            < self
+                .abandoned_ballot_bound(cx, abandoned_proposal_slot(key))
+                .round
+        {
             return false;
         }
         // A node that isn't an acceptor doesn't see purges. If one rejected its proposal, the outcome would be unknown.
@@ -725,7 +734,7 @@ impl RegisterProposer {
             || cx.paxos_acceptors(key).contains(cx.id)
     }
 
-    fn cache_prepared_ballot(&mut self, key: &Bytes, prepared: Prepared) {
+    fn cache_prepared_ballot(&mut self, key: &Bytes, prepared: PreparedBallot) {
         if self.prepared.insert(key.clone(), prepared).is_some() {
             return;
         }
@@ -739,7 +748,7 @@ impl RegisterProposer {
     }
 
     /// Removes and returns the cached prepared ballot for a register, along with its entry in the eviction order.
-    fn take_prepared_ballot(&mut self, key: &Bytes) -> Option<Prepared> {
+    fn take_prepared_ballot(&mut self, key: &Bytes) -> Option<PreparedBallot> {
         let prepared = self.prepared.remove(key)?;
         // Search from the back, where frequently updated registers are.
         if let Some(place) = self.prepared_order.iter().rposition(|other| other == key) {
@@ -749,8 +758,9 @@ impl RegisterProposer {
     }
 
     /// Records that a change of `key` timed out after it was sent, so that an acceptor may still hold or receive it.
-    pub(super) fn record_abandoned(&mut self, key: &[u8]) {
-        self.abandoned.insert(key_slot(key), self.round);
+    pub(super) fn record_abandoned_proposal(&mut self, key: &[u8]) {
+        self.abandoned
+            .insert(abandoned_proposal_slot(key), self.round);
     }
 
     /// Returns a ballot of this incarnation whose round is above every proposal that it abandoned in this slot.
@@ -766,7 +776,12 @@ impl RegisterProposer {
     ///
     /// A purge needs every acceptor to accept the tombstone, so an acceptor always sees it first. That lets it tell
     /// whether the purge can erase the record of a change that it is still retrying.
-    pub(super) fn on_tombstone(&mut self, key: &Bytes, next: Ballot, state: &RegisterState) {
+    pub(super) fn on_tombstone_proposed(
+        &mut self,
+        key: &Bytes,
+        next: Ballot,
+        state: &RegisterState,
+    ) {
         // After the purge, the acceptors reject lower ballots for every new key.
         self.round = self.round.max(next.round);
         let proposal = self
@@ -786,14 +801,14 @@ impl RegisterProposer {
     }
 
     /// Returns the number of client requests in progress.
-    pub(crate) fn len(&self) -> usize {
+    pub(crate) fn client_request_count(&self) -> usize {
         self.requests.len() + self.pages.len() - self.background.in_flight_count()
     }
 }
 
 /// Maps a key to one of 65,536 slots, which bounds the memory used to track abandoned proposals. A collision only
 /// costs a read one extra Paxos round.
-pub(super) fn key_slot(key: &[u8]) -> u16 {
+pub(super) fn abandoned_proposal_slot(key: &[u8]) -> u16 {
     hash64(key) as u16
 }
 

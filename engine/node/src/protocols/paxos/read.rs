@@ -25,8 +25,8 @@ use core::time::Duration;
 
 use bytes::Bytes;
 
-use super::proposer::{RegisterProposer, key_slot};
-use super::request::{QueryReply, RegisterGoal, RegisterRequest, read_answer};
+use super::proposer::{RegisterProposer, abandoned_proposal_slot};
+use super::request::{QueryReply, RegisterGoal, RegisterRequest, build_read_response};
 use crate::base::id::{Nodes, RequestId};
 use crate::base::mutant::Mutant;
 use crate::base::time::{Mono, Pretty};
@@ -81,10 +81,7 @@ impl RegisterProposer {
         let Some(pending) = self.requests.get_mut(&id) else {
             return;
         };
-        pending.query_due = cx
-            .now
-            .mono
-            .after(cx.peers.percentile99().max(QUERY_TIMEOUT));
+        pending.query_due = cx.now.mono.after(cx.peers.p99_latency().max(QUERY_TIMEOUT));
         if pending.query_due < pending.until {
             cx.set_timer(pending.query_due, RegisterTimer::QueryUnanswered(id));
         }
@@ -111,7 +108,7 @@ impl RegisterProposer {
         let Some(pending) = self.requests.get(&id) else {
             return;
         };
-        match self.read_progress(cx, pending) {
+        match self.evaluate_read_replies(cx, pending) {
             ReadProgress::Done(answer) => self.finish_request(cx, id, Ok(answer)),
             ReadProgress::Ask(node) => {
                 if let Some(pending) = self.requests.get_mut(&id) {
@@ -122,14 +119,16 @@ impl RegisterProposer {
                 cx.send(node, PaxosMessage::Query(id, key));
             }
             ReadProgress::Wait if !all => {}
-            ReadProgress::Wait | ReadProgress::Propose => self.queue_read(cx, id, &key),
+            ReadProgress::Wait | ReadProgress::Propose => {
+                self.fall_back_to_full_round(cx, id, &key)
+            }
         }
     }
 
-    fn read_progress(&self, cx: &NodeContext, pending: &RegisterRequest) -> ReadProgress {
+    fn evaluate_read_replies(&self, cx: &NodeContext, pending: &RegisterRequest) -> ReadProgress {
         if matches!(pending.want, RegisterGoal::CatchUp) {
             return match pending.replies.len() == pending.asked.len() {
-                _ if replicas_differ(pending) => ReadProgress::Propose,
+                _ if accepted_ballots_differ(pending) => ReadProgress::Propose,
                 true => ReadProgress::Done(Answer::default()),
                 false => ReadProgress::Wait,
             };
@@ -148,7 +147,7 @@ impl RegisterProposer {
             return ReadProgress::Wait;
         };
         let done_if = |enough: bool| match enough {
-            true => ReadProgress::Done(read_answer(&newest.state, now)),
+            true => ReadProgress::Done(build_read_response(&newest.state, now)),
             false => ReadProgress::Wait,
         };
         if pending.level == Level::LocalSerial {
@@ -184,23 +183,27 @@ impl RegisterProposer {
         }
         let proposer = chosen.accepted.proposer();
         let abandoned = match pending.replies.iter().find(|reply| reply.from == proposer) {
-            _ if proposer == cx.id => self.abandoned_ballot_bound(cx, key_slot(&pending.key)),
+            _ if proposer == cx.id => {
+                self.abandoned_ballot_bound(cx, abandoned_proposal_slot(&pending.key))
+            }
             Some(reply) => reply.abandoned,
-            None if cx.is_dead(proposer) || !cx.view.topology.knows(proposer) => {
+            None if cx.is_peer_dead(proposer)
+                || !cx.view.topology.is_current_or_pending_member(proposer) =>
+            {
                 return ReadProgress::Propose;
             }
             None if pending.asked.contains(&proposer) => return ReadProgress::Wait,
             None => return ReadProgress::Ask(proposer),
         };
         if abandoned.life == chosen.accepted.life && abandoned.round <= chosen.accepted.round {
-            ReadProgress::Done(read_answer(&chosen.state, now))
+            ReadProgress::Done(build_read_response(&chosen.state, now))
         } else {
             ReadProgress::Propose
         }
     }
 
     /// Falls back to a full Paxos round for a read whose acceptors disagreed or didn't reply in time.
-    fn queue_read(&mut self, cx: &mut NodeContext, id: RequestId, key: &Bytes) {
+    fn fall_back_to_full_round(&mut self, cx: &mut NodeContext, id: RequestId, key: &Bytes) {
         if let Some(pending) = self.requests.get_mut(&id) {
             pending.asked.clear();
             pending.replies.clear();
@@ -230,7 +233,7 @@ impl RegisterProposer {
         silent
             .into_iter()
             .for_each(|node| cx.peers.record_timeout(node));
-        self.queue_read(cx, id, &key);
+        self.fall_back_to_full_round(cx, id, &key);
     }
 
     /// Restarts every serial read that is querying acceptors, discarding the replies received so far.
@@ -246,31 +249,36 @@ impl RegisterProposer {
 
     /// Starts serial reads for the page's unresolved rows. The scan's client gets its response once all of them
     /// complete.
-    pub(crate) fn read_page(&mut self, cx: &mut NodeContext, id: RequestId, page: RegisterPage) {
+    pub(crate) fn resolve_scan_page(
+        &mut self,
+        cx: &mut NodeContext,
+        id: RequestId,
+        page: RegisterPage,
+    ) {
         self.pages.insert(id, page);
-        self.read_more_page_rows(cx, id);
+        self.start_more_row_reads(cx, id);
     }
 
-    fn read_more_page_rows(&mut self, cx: &mut NodeContext, id: RequestId) {
+    fn start_more_row_reads(&mut self, cx: &mut NodeContext, id: RequestId) {
         while let Some(page) = self.pages.get_mut(&id)
             && page.in_flight < READ_AT_ONCE
             && let Some(row) = page.unread.pop()
         {
             page.in_flight += 1;
             let (key, span) = (page.page.rows[row].0.clone(), page.span);
-            self.read_for_page(cx, &key, (id, row), span);
+            self.start_row_read(cx, &key, (id, row), span);
         }
     }
 
     /// Starts a serial read of a register to resolve one row of a scan page.
-    fn read_for_page(
+    fn start_row_read(
         &mut self,
         cx: &mut NodeContext,
         key: &Bytes,
         row: (RequestId, usize),
         deadline: (Mono, Duration),
     ) {
-        let id = self.internal_request_id(cx);
+        let id = self.allocate_internal_request_id(cx);
         let timer = cx.set_timer(deadline.0, RegisterTimer::Deadline(id));
         let pending = RegisterRequest {
             scans: Some(row),
@@ -297,7 +305,7 @@ impl RegisterProposer {
                 page.page.rows[row].1 = answer.values;
                 page.in_flight -= 1;
                 if page.in_flight > 0 || !page.unread.is_empty() {
-                    return self.read_more_page_rows(cx, id);
+                    return self.start_more_row_reads(cx, id);
                 }
                 let mut page = core::mem::take(&mut page.page);
                 page.rows.retain(|(_, values)| !values.is_empty());
@@ -326,7 +334,7 @@ impl RegisterProposer {
 }
 
 /// Returns whether two of the replicas that have replied accepted different ballots.
-fn replicas_differ(pending: &RegisterRequest) -> bool {
+fn accepted_ballots_differ(pending: &RegisterRequest) -> bool {
     let mut ballots = pending.replies.iter().map(|reply| reply.acceptor.accepted);
     let first = ballots.next();
     ballots.any(|ballot| Some(ballot) != first)

@@ -75,7 +75,7 @@ pub(super) struct RegisterRequest {
 }
 
 /// Builds the response to a read of `state` at time `now`.
-pub(super) fn read_answer(state: &RegisterState, now: Wall) -> Answer {
+pub(super) fn build_read_response(state: &RegisterState, now: Wall) -> Answer {
     Answer {
         values: state.value_at(now).cloned().into_iter().collect(),
         version: state.version_at(now),
@@ -150,7 +150,7 @@ impl RegisterRequest {
         }
         let (operation, conditions, edit, deadline) = match &self.want {
             RegisterGoal::Read | RegisterGoal::CatchUp => {
-                self.outcome = Some(Ok(read_answer(&state, now)));
+                self.outcome = Some(Ok(build_read_response(&state, now)));
                 return state;
             }
             RegisterGoal::Collect => {
@@ -227,7 +227,7 @@ impl RegisterRequest {
 const BACKGROUND_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl RegisterProposer {
-    pub(crate) fn start(
+    pub(crate) fn start_request(
         &mut self,
         cx: &mut NodeContext,
         id: RequestId,
@@ -275,13 +275,13 @@ impl RegisterProposer {
     }
 
     /// Starts a purge or a catch-up of a register.
-    pub(super) fn start_background(
+    pub(super) fn start_background_request(
         &mut self,
         cx: &mut NodeContext,
         key: &Bytes,
         want: RegisterGoal,
     ) {
-        let id = self.internal_request_id(cx);
+        let id = self.allocate_internal_request_id(cx);
         let until = cx.now.mono.after(BACKGROUND_TIMEOUT);
         let timer = cx.set_timer(until, RegisterTimer::Deadline(id));
         let pending =
@@ -306,7 +306,7 @@ impl RegisterProposer {
     /// Returns an id for an internal request that differs from all client request ids and from the ids of earlier
     /// incarnations. Acceptors' replies to a read are matched by this id alone, so a reused id would let a late reply
     /// return stale state.
-    pub(super) fn internal_request_id(&mut self, cx: &NodeContext) -> RequestId {
+    pub(super) fn allocate_internal_request_id(&mut self, cx: &NodeContext) -> RequestId {
         self.internal_requests += 1;
         let number = (u64::from(cx.actor.incarnation) << 40).wrapping_add(self.internal_requests);
         // Stay below the top quarter of the id space, which is reserved for topology proposals.
@@ -399,7 +399,7 @@ impl RegisterProposer {
             },
         };
         if pending.sent.is_some() {
-            self.record_abandoned(&key);
+            self.record_abandoned_proposal(&key);
         }
         self.remove_request_from_proposal(cx, id, &key);
         cx.stats.timeouts += 1;

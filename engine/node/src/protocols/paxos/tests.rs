@@ -15,7 +15,7 @@ use crate::types::{Acceptor, Ballot, RegisterState};
 fn registers() -> Settings {
     let table = Table {
         policy: Policy::Cas,
-        ..settings().tables.of(&KEY).clone()
+        ..settings().tables.table_for_key(&KEY).clone()
     };
     Settings {
         tables: Arc::new(Tables::new(table)),

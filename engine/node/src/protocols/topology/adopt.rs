@@ -12,7 +12,7 @@ use crate::types::TopologyView;
 
 impl TopologyProtocol<'_> {
     /// Handles the result of a storage operation. Returns whether the buffered messages should be checked again.
-    pub(crate) fn on_stored(&mut self, step: TopologyStep, result: StoreResult) -> bool {
+    pub(crate) fn on_storage_result(&mut self, step: TopologyStep, result: StoreResult) -> bool {
         match step {
             TopologyStep::Adopted(view) => match result.done() {
                 Ok(()) if view.epoch() <= self.cx.epoch() => false,
@@ -54,7 +54,7 @@ impl TopologyProtocol<'_> {
             ));
             return;
         }
-        let view = match self.cx.view.of(document) {
+        let view = match self.cx.view.for_topology(document) {
             Ok(view) => view,
             Err(error) => {
                 self.cx
@@ -92,13 +92,13 @@ impl TopologyProtocol<'_> {
         let skipped_epoch = view.epoch() != self.cx.epoch() + 1;
         self.cx.view = view;
         if !goes_on {
-            self.start_cleanup();
+            self.start_unowned_key_cleanup();
         }
         self.cx.zones = member_zones(&self.cx.view, &self.cx.tables);
         // Switch to a new actor id. Each write is identified by a dot: an actor id and a counter. If this node drops a
         // range and later regains it, the node must not reuse a dot that it assigned before.
         self.cx.actor.epoch += 1;
-        let members = self.cx.view.topology.everybody();
+        let members = self.cx.view.topology.current_and_joining_members();
         let members: Vec<NodeId> = members.map(|member| member.node).collect();
         self.cx.detector.set_members(self.cx.now.mono, &members);
         self.host.on_members_changed(self.cx);
@@ -116,18 +116,18 @@ impl TopologyProtocol<'_> {
         self.state.ticks = 0;
         self.broadcast_document(&before);
         self.host.restart_requests(self.cx, skipped_epoch);
-        self.check_rejoin(same_owners);
-        self.advance_change();
+        self.update_rejoin_for_new_epoch(same_owners);
+        self.advance_topology_change();
         self.resolve_proposal();
     }
 
     /// Starts deleting the keys that this node no longer replicates. Until the cleanup completes, the node accepts no
     /// data that the cleanup might delete.
-    pub(super) fn start_cleanup(&mut self) {
+    pub(super) fn start_unowned_key_cleanup(&mut self) {
         self.cx.cleanup_pending = true;
         self.cx
             .submit_storage_op(StoreOp::DropStrangers, TopologyStep::CleanedUp);
-        self.tick_range_movement();
+        self.schedule_range_movement_tick();
     }
 
     /// Handles the completion of the cleanup of keys that this node no longer replicates, and resumes the work that was
@@ -135,6 +135,6 @@ impl TopologyProtocol<'_> {
     fn on_cleanup_finished(&mut self, hints: &BTreeMap<NodeId, HintCount>) {
         self.cx.cleanup_pending = false;
         self.host.on_hints_counted(self.cx, hints);
-        self.advance_change();
+        self.advance_topology_change();
     }
 }

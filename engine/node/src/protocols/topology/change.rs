@@ -59,15 +59,18 @@ impl TopologyProtocol<'_> {
         if self.cx.tables.leaders().mode.has_leaders() {
             // A node whose join is canceled may already be a voter, or even hold a partition's only replica. It has to
             // stay until the groups have removed it.
-            let mut dropped: Vec<NodeId> = topology.everybody().map(|it| it.node).collect();
+            let mut dropped: Vec<NodeId> = topology
+                .current_and_joining_members()
+                .map(|it| it.node)
+                .collect();
             dropped.retain(|node| !document.accepts_messages_from(*node));
             document.draining.extend(dropped);
             document.draining.sort_unstable();
         }
-        check_replicas_to_wait_for(self.cx.tables.leaders(), &document)?;
+        check_enough_replicas_for_writes(self.cx.tables.leaders(), &document)?;
         // Check that the new members form a valid placement before proposing, instead of having every node reject the
         // decided document.
-        self.cx.view.of(document.clone())?;
+        self.cx.view.for_topology(document.clone())?;
         self.propose_document(Some(id), document, timeout);
         Ok(())
     }
@@ -93,7 +96,7 @@ impl TopologyProtocol<'_> {
 
     /// Handles the outcome of this node's topology proposal. Adopts the chosen document, which may be another node's,
     /// or reports the error to the operator.
-    pub(crate) fn on_decided(&mut self, request: RequestId, found: Result<Answer>) {
+    pub(crate) fn on_proposal_decided(&mut self, request: RequestId, found: Result<Answer>) {
         let proposal = &mut self.state.proposal;
         let ours = proposal.take_if(|proposal| proposal.request == request);
         let chosen = match &found {
@@ -176,13 +179,13 @@ impl TopologyProtocol<'_> {
 
     /// Advances this node's role in the current topology change, if any: starts streaming the ranges that it gains, or
     /// reports that it has them.
-    pub(crate) fn advance_change(&mut self) {
+    pub(crate) fn advance_topology_change(&mut self) {
         let topology = Arc::clone(&self.cx.view.topology);
-        self.check_draining();
+        self.announce_if_drained();
         let Some(pending) = &topology.coming else {
             return self.host.cancel_range_streaming();
         };
-        self.tick_range_movement();
+        self.schedule_range_movement_tick();
         let waits = self.cx.rebuilding || self.cx.awaiting_readmission || self.cx.cleanup_pending;
         if !self.may_gain_ranges() || waits {
             return;
@@ -228,7 +231,7 @@ impl TopologyProtocol<'_> {
             return;
         }
         self.state.moved.insert(from);
-        self.propose_completion();
+        self.propose_completing_change();
     }
 
     /// Returns whether every member of the new topology has received its ranges, apart from members that are marked as
@@ -243,7 +246,7 @@ impl TopologyProtocol<'_> {
 
     /// Proposes to complete the topology change once all ranges have moved. The member with the lowest id proposes
     /// immediately, and the others follow in turn if it doesn't.
-    fn propose_completion(&mut self) {
+    fn propose_completing_change(&mut self) {
         let busy =
             self.state.proposal.is_some() || self.cx.rebuilding || self.cx.awaiting_readmission;
         if busy || !self.all_ranges_have_moved() || !self.cx.view.topology.has(self.cx.id) {
@@ -264,11 +267,11 @@ impl TopologyProtocol<'_> {
 
     /// If this node is draining, announces `Drained` once it has handed off all data that it holds for other nodes. A
     /// node drains after it leaves the cluster or misses a topology change.
-    fn check_draining(&mut self) {
+    fn announce_if_drained(&mut self) {
         if !self.cx.view.topology.draining.contains(&self.cx.id) {
             return;
         }
-        self.tick_range_movement();
+        self.schedule_range_movement_tick();
         // A node that left gets no new requests, so it waits for its in-flight writes. A draining member keeps serving
         // clients and may never be idle.
         let idle = !self.host.has_writes();
@@ -284,7 +287,7 @@ impl TopologyProtocol<'_> {
     pub(super) fn on_drained(&mut self, from: NodeId) {
         let busy =
             self.state.proposal.is_some() || self.cx.rebuilding || self.cx.awaiting_readmission;
-        let first = |node: &NodeId| *node == self.cx.id || !self.cx.is_dead(*node);
+        let first = |node: &NodeId| *node == self.cx.id || !self.cx.is_peer_dead(*node);
         let mut members = self
             .cx
             .view
@@ -300,7 +303,7 @@ impl TopologyProtocol<'_> {
         }
     }
 
-    pub(super) fn tick_range_movement(&mut self) {
+    pub(super) fn schedule_range_movement_tick(&mut self) {
         if self.state.timer.is_none() {
             let at = self.cx.now.mono.after(TICK);
             self.state.timer = Some(self.cx.set_timer(at, TopologyTimer::Move));
@@ -312,15 +315,15 @@ impl TopologyProtocol<'_> {
         self.state.timer = None;
         self.state.ticks = self.state.ticks.saturating_add(1);
         if self.cx.cleanup_pending {
-            self.start_cleanup();
+            self.start_unowned_key_cleanup();
         }
-        self.check_draining();
+        self.announce_if_drained();
         if self.cx.view.topology.coming.is_none() {
             return;
         }
-        self.advance_change();
-        self.check_down_members();
-        self.propose_completion();
+        self.advance_topology_change();
+        self.propose_skipping_down_members();
+        self.propose_completing_change();
         if self.cx.settings.has(Mutant::SkipEpoch) {
             return;
         }
@@ -330,7 +333,7 @@ impl TopologyProtocol<'_> {
 }
 
 /// Rejects a replication factor that leaves a primary fewer replicas than its writes need.
-fn check_replicas_to_wait_for(settings: &LeaderSettings, document: &Topology) -> Result<()> {
+fn check_enough_replicas_for_writes(settings: &LeaderSettings, document: &Topology) -> Result<()> {
     let needed = settings.wait.max(settings.min_replicas);
     match document
         .coming

@@ -29,14 +29,14 @@ const DOWN_MEMBER_TIMEOUT: Duration = Duration::from_secs(60);
 impl TopologyProtocol<'_> {
     /// Proposes to continue the topology change without the members that have been down for `DOWN_MEMBER_TIMEOUT`. Only
     /// the first live member makes this proposal.
-    pub(super) fn check_down_members(&mut self) {
+    pub(super) fn propose_skipping_down_members(&mut self) {
         let topology = Arc::clone(&self.cx.view.topology);
         let Some(pending) = &topology.coming else {
             return;
         };
         let members: Vec<NodeId> = topology.members.iter().map(|member| member.node).collect();
         for node in &members {
-            if self.cx.is_dead(*node) && !pending.dead.contains(node) {
+            if self.cx.is_peer_dead(*node) && !pending.dead.contains(node) {
                 self.state.down.entry(*node).or_insert(self.cx.now.mono);
             } else {
                 self.state.down.remove(node);
@@ -50,7 +50,7 @@ impl TopologyProtocol<'_> {
             .collect();
         let first = members
             .iter()
-            .find(|node| **node == self.cx.id || !self.cx.is_dead(**node));
+            .find(|node| **node == self.cx.id || !self.cx.is_peer_dead(**node));
         let busy =
             self.state.proposal.is_some() || self.cx.rebuilding || self.cx.awaiting_readmission;
         if down.is_empty() || busy || first != Some(&self.cx.id) {
@@ -88,13 +88,13 @@ impl TopologyProtocol<'_> {
         let silent = self.state.down.len() + pending.dead.len();
         down.iter().all(stay)
             && self
-                .table_replication_factors()
+                .old_and_new_replication_factors()
                 .into_iter()
                 .all(|(old, new)| old == new && silent <= old / 2 && !gains(old))
     }
 
     /// Returns the distinct pairs of a table's replication factor before and after the current topology change.
-    fn table_replication_factors(&self) -> BTreeSet<(usize, usize)> {
+    fn old_and_new_replication_factors(&self) -> BTreeSet<(usize, usize)> {
         let tables = (0..self.cx.tables.len()).filter_map(|id| {
             let table = self.cx.tables.get(id as u8)?;
             let old = self.cx.view.copies(&[id as u8], table.replication);

@@ -16,7 +16,7 @@ impl TopologyProtocol<'_> {
     /// Checks the topology epoch of a peer's message. Returns the message if the epochs match or it is valid in any
     /// epoch. Otherwise buffers it if the sender is ahead, or drops it and sends the current document if the sender is
     /// behind.
-    pub(crate) fn check_epoch(
+    pub(crate) fn filter_message_by_epoch(
         &mut self,
         from: NodeId,
         epoch: u64,
@@ -40,12 +40,12 @@ impl TopologyProtocol<'_> {
             self.resend_document(from);
             return None;
         }
-        if epoch == here && self.cx.cleanup_pending && !message.is_of_every_epoch() {
+        if epoch == here && self.cx.cleanup_pending && !message.is_valid_in_any_epoch() {
             // Buffer the message until the cleanup of keys that this node no longer replicates has finished.
             self.buffer_message(from, epoch, message);
             return None;
         }
-        if epoch == here || message.is_of_every_epoch() || skips {
+        if epoch == here || message.is_valid_in_any_epoch() || skips {
             if epoch < here && !matches!(message, Message::Topology(_)) {
                 self.resend_document(from);
             }
@@ -74,7 +74,7 @@ impl TopologyProtocol<'_> {
         }
     }
 
-    fn may_resend_to_node(&mut self, node: NodeId) -> bool {
+    fn try_acquire_resend_permit(&mut self, node: NodeId) -> bool {
         let last = self.state.last_sent.get(&node);
         let may = last.is_none_or(|last| self.cx.now.mono.since(*last) >= RESEND_INTERVAL);
         if may {
@@ -84,7 +84,7 @@ impl TopologyProtocol<'_> {
     }
 
     fn resend_document(&mut self, node: NodeId) {
-        if self.may_resend_to_node(node) {
+        if self.try_acquire_resend_permit(node) {
             self.send_document(node);
         }
     }
@@ -95,7 +95,7 @@ impl TopologyProtocol<'_> {
     }
 
     fn request_document(&mut self, node: NodeId) {
-        if self.may_resend_to_node(node) {
+        if self.try_acquire_resend_permit(node) {
             let ask = TopologyMessage::Ask(self.cx.epoch());
             self.cx.send(node, ask);
         }

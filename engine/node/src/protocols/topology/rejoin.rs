@@ -34,7 +34,7 @@ impl TopologyProtocol<'_> {
 
     /// Checks whether the new epoch readmits this node, and restarts an unfinished rebuild. `same_owners` says whether
     /// key placement is unchanged from the previous epoch.
-    pub(super) fn check_rejoin(&mut self, same_owners: bool) {
+    pub(super) fn update_rejoin_for_new_epoch(&mut self, same_owners: bool) {
         if self.cx.rebuilding && !self.cx.is_member() {
             // The node is no longer a member, so the cluster doesn't depend on its lost data and there is nothing to
             // rebuild.

@@ -28,7 +28,7 @@ use crate::base::limits::VALUE_BYTES_MAX;
 use crate::base::time::Wall;
 use crate::types::service_call::{POINT_KEY_BYTES, fenced_tables, read_length_prefixed_bytes};
 use crate::types::{
-    Answer, PartitionId, PartitionRange, format_sum, put_optional, read_optional_varint,
+    Answer, PartitionId, PartitionRange, format_sum, put_optional_varint, read_optional_varint,
 };
 use crate::{Error, NodeId, Result};
 
@@ -80,12 +80,12 @@ pub(super) fn deadline_record_name(deadline: Wall, record: &[u8]) -> Vec<u8> {
 /// Splits the name of an index record into its deadline and the name of the record that it expires.
 pub(super) fn split_deadline_name(name: &[u8]) -> Result<(Wall, &[u8])> {
     let parts = name.get(1..).and_then(<[u8]>::split_first_chunk);
-    let (deadline, record) = parts.ok_or_else(malformed_error)?;
+    let (deadline, record) = parts.ok_or_else(malformed_record_error)?;
     Ok((Wall(u64::from_be_bytes(*deadline)), record))
 }
 
 /// Returns the table-prefixed key that a record belongs to.
-pub(super) fn record_key(name: &[u8]) -> Result<&[u8]> {
+pub(super) fn key_from_record_name(name: &[u8]) -> Result<&[u8]> {
     match name {
         [VALUE | LOCK | ABORTED | IMPORTED, key @ ..] => Ok(key),
         [CHANGE, _, _, _, _, _, _, _, _, key @ ..] => Ok(key),
@@ -96,13 +96,13 @@ pub(super) fn record_key(name: &[u8]) -> Result<&[u8]> {
         [GLOBAL_ENTRY, rest @ ..] => Reader::new(rest).take(POINT_KEY_BYTES),
         [RETRY, key @ .., _, _, _, _, _, _, _, _] => Ok(key),
         [DEADLINE, _, _, _, _, _, _, _, _, record @ ..] if record.first() != Some(&DEADLINE) => {
-            record_key(record)
+            key_from_record_name(record)
         }
-        _ => Err(malformed_error()),
+        _ => Err(malformed_record_error()),
     }
 }
 
-pub(super) fn malformed_error() -> Error {
+pub(super) fn malformed_record_error() -> Error {
     Error::corruption("a partition has a malformed record")
 }
 
@@ -182,7 +182,7 @@ impl WriteOutcome {
             2 => Self::Conflict(text(input.slice(VALUE_BYTES_MAX)?)),
             3 => Self::Invalid(text(input.slice(VALUE_BYTES_MAX)?)),
             4 => Self::Blocked(text(input.slice(VALUE_BYTES_MAX)?)),
-            _ => return Err(malformed_error()),
+            _ => return Err(malformed_record_error()),
         })
     }
 }
@@ -215,7 +215,7 @@ impl ServiceState {
     }
 
     fn encode(&self, out: &mut Vec<u8>) {
-        put_optional(out, self.retention_ms);
+        put_optional_varint(out, self.retention_ms);
         let indexes = self.local_indexes.len() as u64;
         for number in [self.last_change, self.trimmed_through, self.fence, indexes] {
             put_varint(out, number);
@@ -264,7 +264,7 @@ impl MachineHeader {
         put_varint(out, self.removed_version);
         put_varint(out, self.keys);
         put_varint(out, self.bytes);
-        put_optional(out, self.next_deadline.map(|deadline| deadline.0));
+        put_optional_varint(out, self.next_deadline.map(|deadline| deadline.0));
         put_varint(out, self.sessions.len() as u64);
         for (node, session) in &self.sessions {
             put_varint(out, u64::from(node.0));

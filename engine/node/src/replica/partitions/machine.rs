@@ -11,7 +11,7 @@ use kvorum_replication::{GroupSnapshot, LogPosition, SNAPSHOT_BYTES_MAX};
 
 use super::layout::{
     DEADLINE, END, FIRST_SLOT, GatewaySession, HEADER, LOG, MachineHeader, RETRY, ReplicaHeader,
-    SECTION_BYTES, VALUE, WriteOutcome, deadline_record_name, record_key, section_prefix,
+    SECTION_BYTES, VALUE, WriteOutcome, deadline_record_name, key_from_record_name, section_prefix,
     split_deadline_name,
 };
 use crate::base::codec::{Reader, put_slice};
@@ -67,7 +67,7 @@ impl PartitionMachine<'_> {
         key
     }
 
-    pub(super) fn get<T>(
+    pub(super) fn read_record<T>(
         &self,
         key: &[u8],
         decode: fn(&mut Reader<'_>) -> Result<T>,
@@ -150,18 +150,18 @@ impl PartitionMachine<'_> {
             return self.apply_edit(now, write);
         };
         let key = self.stored_key(&[&[RETRY], &write.key, &number.to_be_bytes()]);
-        if let Some(outcome) = self.get(&key, WriteOutcome::decode)? {
+        if let Some(outcome) = self.read_record(&key, WriteOutcome::decode)? {
             return Ok(outcome);
         }
         let outcome = self.apply_edit(now, write)?;
         if matches!(outcome, WriteOutcome::Applied(..)) {
-            self.remember_outcome(key, &outcome);
+            self.store_outcome_for_retries(key, &outcome);
         }
         Ok(outcome)
     }
 
     /// Stores the result of a write for its retries, under this stored key.
-    pub(super) fn remember_outcome(&mut self, key: Vec<u8>, outcome: &WriteOutcome) {
+    pub(super) fn store_outcome_for_retries(&mut self, key: Vec<u8>, outcome: &WriteOutcome) {
         let mut record = Vec::new();
         outcome.encode(&mut record);
         self.schedule_expiry(Wall(self.now.0.saturating_add(IDEMPOTENCY_WINDOW_MS)), &key);
@@ -169,8 +169,8 @@ impl PartitionMachine<'_> {
     }
 
     /// Returns the state under a stored key. A key without a value gets the version that a new value must exceed.
-    pub(super) fn read_live(&mut self, key: &[u8]) -> Result<RegisterState> {
-        let mut current = self.get(key, RegisterState::decode)?;
+    pub(super) fn read_live_state(&mut self, key: &[u8]) -> Result<RegisterState> {
+        let mut current = self.read_record(key, RegisterState::decode)?;
         // Even a failed condition reveals that the value has expired, so it must be gone for good.
         if let Some(expired) = current.take_if(|state| state.holds_expired_value(self.now)) {
             self.replace_value(key.to_vec(), Some(&expired), None, None);
@@ -183,13 +183,13 @@ impl PartitionMachine<'_> {
 
     fn apply_edit(&mut self, now: Wall, write: &KeyWrite) -> Result<WriteOutcome> {
         if let [KEY_CALLS | PARTITION_CALLS, ..] = write.key[..] {
-            return self.apply_call(write);
+            return self.apply_service_call(write);
         }
-        if let Some(reason) = self.find_lock_or_fence(&write.key)? {
+        if let Some(reason) = self.write_blocked_reason(&write.key)? {
             return Ok(WriteOutcome::Blocked(reason));
         }
         let key = self.stored_key(&[&[VALUE], &write.key]);
-        let before = self.read_live(&key)?;
+        let before = self.read_live_state(&key)?;
         let current = before.value.is_some().then_some(&before);
         let keeps_deadline =
             matches!(write.edit, Edit::Add(_)) && current.is_some() && !write.renews;
@@ -231,11 +231,11 @@ impl PartitionMachine<'_> {
         transaction: Option<u64>,
     ) {
         let name = &key[SECTION_BYTES..];
-        self.publish_change(&name[1..], old, new, transaction);
+        self.update_indexes_and_change_stream(&name[1..], old, new, transaction);
         if let Some(old) = old {
             let machine = &mut self.header.machine;
             machine.keys = machine.keys.saturating_sub(1);
-            machine.bytes = machine.bytes.saturating_sub(size_of_value(name, old));
+            machine.bytes = machine.bytes.saturating_sub(key_and_value_size(name, old));
             if new.is_none() {
                 machine.removed_version = machine.removed_version.max(old.version);
             }
@@ -282,7 +282,7 @@ impl PartitionMachine<'_> {
             }
             let key = self.stored_key(&[name]);
             if name.first() == Some(&VALUE) {
-                let expired = self.get(&key, RegisterState::decode)?;
+                let expired = self.read_record(&key, RegisterState::decode)?;
                 self.replace_value(key, expired.as_ref(), None, None);
             } else {
                 self.record_trimmed_change(name);
@@ -327,10 +327,10 @@ impl PartitionMachine<'_> {
         while !input.rest().is_empty() {
             let key = self.stored_key(&[input.slice(RECORD_BYTES_MAX)?]);
             self.batch.put(key, input.slice(RECORD_BYTES_MAX)?);
-            self.flush_batch_if_full()?;
+            self.write_without_header_if_large()?;
         }
-        clear(self.batch, partition, old..old + 1);
-        clear(self.batch, partition, LOG..LOG + 1);
+        delete_sections(self.batch, partition, old..old + 1);
+        delete_sections(self.batch, partition, LOG..LOG + 1);
         (self.header.base, self.header.applied) = (snapshot.last, snapshot.last);
         (self.header.config, self.header.machine) = (snapshot.config, machine);
         Ok(())
@@ -354,11 +354,14 @@ impl PartitionMachine<'_> {
         };
         (self.header.machine.range, child.machine.range) = (lower, upper);
         if keep_upper {
-            clear(self.batch, upper.id, HEADER..END);
+            delete_sections(self.batch, upper.id, HEADER..END);
         }
         while let Some((key, value)) = records.next()? {
             let name = &key[SECTION_BYTES..];
-            let half = match lower.covers(PartitionId::of_key(record_key(name)?, self.partitions)) {
+            let half = match lower.covers(PartitionId::of_key(
+                key_from_record_name(name)?,
+                self.partitions,
+            )) {
                 true => &mut *self.header,
                 false if keep_upper => &mut child,
                 false => continue,
@@ -372,9 +375,9 @@ impl PartitionMachine<'_> {
             }
             self.batch
                 .put([&half.record_prefix(), name].concat(), value);
-            self.flush_batch_if_full()?;
+            self.write_without_header_if_large()?;
         }
-        clear(self.batch, lower.id, old..old + 1);
+        delete_sections(self.batch, lower.id, old..old + 1);
         if keep_upper {
             put_header(self.batch, &child);
         }
@@ -389,14 +392,14 @@ impl PartitionMachine<'_> {
         } else {
             FIRST_SLOT
         };
-        clear(self.batch, self.header.partition(), new..new + 1);
+        delete_sections(self.batch, self.header.partition(), new..new + 1);
         self.header.slot = new;
         old
     }
 
     /// Writes the batch if it exceeds `BATCH_BYTES`. The header is left out, so the records stay invisible until a
     /// flush.
-    fn flush_batch_if_full(&mut self) -> Result<()> {
+    fn write_without_header_if_large(&mut self) -> Result<()> {
         match self.batch.record_bytes() > BATCH_BYTES {
             true => write_and_clear_batch(self.store, self.batch),
             false => Ok(()),
@@ -407,7 +410,7 @@ impl PartitionMachine<'_> {
 impl MachineHeader {
     fn add_record_to_totals(&mut self, name: &[u8], state: &RegisterState) {
         self.keys += 1;
-        self.bytes += size_of_value(name, state);
+        self.bytes += key_and_value_size(name, state);
     }
 
     fn track_deadline(&mut self, deadline: Wall) {
@@ -419,11 +422,11 @@ impl MachineHeader {
 }
 
 /// Returns the size of the client's key and value. A name starts with the record's kind and the table id.
-fn size_of_value(name: &[u8], state: &RegisterState) -> u64 {
+fn key_and_value_size(name: &[u8], state: &RegisterState) -> u64 {
     (name.len().saturating_sub(2) + state.value.as_ref().map_or(0, Bytes::len)) as u64
 }
 
-pub(super) fn clear(
+pub(super) fn delete_sections(
     batch: &mut WriteBatch,
     partition: PartitionId,
     sections: core::ops::Range<u8>,

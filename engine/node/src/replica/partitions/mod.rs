@@ -27,7 +27,7 @@ use crate::types::{
 };
 use crate::{Error, NodeId, Result};
 use layout::{END, FAILOVER_VOTES, HEADER, ReplicaHeader, log_key};
-use machine::{PartitionMachine, clear, put_header, write_and_clear_batch};
+use machine::{PartitionMachine, delete_sections, put_header, write_and_clear_batch};
 use read::LogBatches;
 
 pub(crate) use layout::WriteOutcome;
@@ -210,7 +210,7 @@ impl PartitionStorage {
     }
 
     /// Makes all operations fail until the next [`PartitionTask::Load`].
-    pub(super) fn halt(&mut self) {
+    pub(super) fn halt_until_reload(&mut self) {
         *self = Self {
             observed: self.observed.take(),
             ..Self::default()
@@ -231,7 +231,7 @@ impl PartitionStorage {
         };
         match done {
             Ok(_) => self.expected = Some(op.sequence + 1),
-            Err(_) => self.halt(),
+            Err(_) => self.halt_until_reload(),
         }
         done.map(|(result, disk)| (PartitionResult(Box::new(result)), disk))
     }
@@ -289,7 +289,7 @@ impl PartitionStorage {
                     ),
                     None => Vec::new(),
                 };
-                clear(&mut self.batch, range.id, HEADER..END);
+                delete_sections(&mut self.batch, range.id, HEADER..END);
                 write_and_clear_batch(store, &mut self.batch)?;
                 TaskResult::Removed(
                     children
@@ -362,7 +362,7 @@ impl PartitionStorage {
                     create_replicas_for_skipped_splits(machine.batch, &before, range, &hosted);
                 batches.clear();
             }
-            append(machine.batch, partition, batches, &write.entries);
+            append_log_batch(machine.batch, partition, batches, &write.entries);
         }
         for LogEntry { position, payload } in work.committed {
             match payload {
@@ -459,7 +459,7 @@ fn create_replicas_for_skipped_splits(
         if !hosted.contains(&upper.id) {
             let mut child = ReplicaHeader::uninitialized(upper.id, parent.id);
             child.machine.range = upper;
-            clear(batch, upper.id, HEADER..END);
+            delete_sections(batch, upper.id, HEADER..END);
             put_header(batch, &child);
             children.push(child);
         }
@@ -468,7 +468,7 @@ fn create_replicas_for_skipped_splits(
 }
 
 /// Stores entries as one record, so that a batch of entries costs the store one key.
-fn append(
+fn append_log_batch(
     batch: &mut WriteBatch,
     partition: PartitionId,
     batches: &mut LogBatches,

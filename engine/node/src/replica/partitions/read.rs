@@ -8,7 +8,7 @@ use kvorum_replication::{DurableState, HardState, LogEntry, LogPosition, Replica
 
 use super::layout::{
     END, FAILOVER_VOTES, HEADER, LOG, PARTITIONS, ReplicaHeader, SECTION_BYTES, VALUE,
-    malformed_error, section_prefix,
+    malformed_record_error, section_prefix,
 };
 use super::{ExpiredValues, KeyQuery, QueryResult};
 use crate::base::codec::Reader;
@@ -88,7 +88,7 @@ pub(super) fn read_log(
     while let Some((key, value)) = records.next()? {
         let number = key[SECTION_BYTES..]
             .try_into()
-            .map_err(|_| malformed_error())?;
+            .map_err(|_| malformed_record_error())?;
         let (mut input, mut index) = (Reader::new(value), 0);
         while !input.rest().is_empty() {
             let entry = LogEntry::decode(&mut input)?;

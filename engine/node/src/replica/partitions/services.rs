@@ -57,7 +57,7 @@ impl Lock {
         })
     }
 
-    fn describe(&self, key: &[u8]) -> String {
+    fn locked_key_message(&self, key: &[u8]) -> String {
         let key = format_on_one_line(client_key(key), SHOWN_KEY_CHARS_MAX);
         format!(
             "{key} is locked by transaction T{}; try again after it ends",
@@ -73,14 +73,14 @@ fn encode_number(number: u64) -> Vec<u8> {
 }
 
 /// Returns the start of the names of one index list's entries.
-fn list_prefix(start: &[&[u8]], list: &[u8]) -> Vec<u8> {
+fn index_list_prefix(start: &[&[u8]], list: &[u8]) -> Vec<u8> {
     let mut name = start.concat();
     put_slice(&mut name, list);
     name
 }
 
 impl PartitionMachine<'_> {
-    fn services(&mut self) -> &mut ServiceState {
+    fn service_state_mut(&mut self) -> &mut ServiceState {
         self.header.machine.services.get_or_insert_default()
     }
 
@@ -91,18 +91,18 @@ impl PartitionMachine<'_> {
     }
 
     fn get_number(&self, key: &[u8]) -> Result<u64> {
-        Ok(self.get(key, |input| input.varint())?.unwrap_or(0))
+        Ok(self.read_record(key, |input| input.varint())?.unwrap_or(0))
     }
 
     /// Returns why a table-prefixed key can't be written now, if a lock or a fence prevents it.
-    pub(super) fn find_lock_or_fence(&self, key: &[u8]) -> Result<Option<String>> {
+    pub(super) fn write_blocked_reason(&self, key: &[u8]) -> Result<Option<String>> {
         match (&self.header.machine.services, key) {
             (Some(services), [table, ..]) if services.is_fenced(*table) => {
                 Ok(Some(FENCED.to_owned()))
             }
             (Some(_), [0, ..]) => {
-                let lock = self.get(&self.stored_key(&[&[LOCK], key]), Lock::decode)?;
-                Ok(lock.map(|lock| lock.describe(key)))
+                let lock = self.read_record(&self.stored_key(&[&[LOCK], key]), Lock::decode)?;
+                Ok(lock.map(|lock| lock.locked_key_message(key)))
             }
             _ => Ok(None),
         }
@@ -110,13 +110,13 @@ impl PartitionMachine<'_> {
 
     /// Applies a service's call. Except for a prepare, the result's version is the depth of the partition's range, from
     /// which a caller that wants to reach every partition finds the next one.
-    pub(super) fn apply_call(&mut self, write: &KeyWrite) -> Result<WriteOutcome> {
+    pub(super) fn apply_service_call(&mut self, write: &KeyWrite) -> Result<WriteOutcome> {
         let (call, conditions) = match ServiceWrite::from_conditions(&write.conditions) {
             Ok(decoded) => decoded,
             Err(error) => return Ok(WriteOutcome::from_error(error)),
         };
         let key = full_key(0, client_key(&write.key));
-        self.services();
+        self.service_state_mut();
         match call {
             ServiceWrite::Prepare {
                 transaction,
@@ -134,7 +134,7 @@ impl PartitionMachine<'_> {
             }
             ServiceWrite::Import(table, revision, deadline) => {
                 let key = full_key(table, client_key(&key));
-                let current = self.read_live(&self.stored_key(&[&[VALUE], &key]))?;
+                let current = self.read_live_state(&self.stored_key(&[&[VALUE], &key]))?;
                 if current.check(conditions, self.now).is_ok() {
                     self.import_value(&key, &write.edit, revision, deadline)?;
                 }
@@ -143,7 +143,7 @@ impl PartitionMachine<'_> {
                 if let Edit::Put(record) = &write.edit
                     && let Ok(outcome) = WriteOutcome::decode(&mut Reader::new(record))
                 {
-                    self.remember_outcome(
+                    self.store_outcome_for_retries(
                         self.stored_key(&[&[RETRY], &key, &token.to_be_bytes()]),
                         &outcome,
                     );
@@ -156,8 +156,10 @@ impl PartitionMachine<'_> {
                 is_live,
             } => {
                 // A removed entry stays as a tombstone, so that an older write can't bring it back.
-                let entry =
-                    self.stored_key(&[&list_prefix(&[&[GLOBAL_ENTRY], &write.key], &list), &key]);
+                let entry = self.stored_key(&[
+                    &index_list_prefix(&[&[GLOBAL_ENTRY], &write.key], &list),
+                    &key,
+                ]);
                 if revision > self.get_number(&entry)?
                     || self.mutant == Some(Mutant::BackfillOverwrites)
                 {
@@ -167,11 +169,11 @@ impl PartitionMachine<'_> {
                 }
             }
             ServiceWrite::EnableStream(retention_ms) => {
-                self.services().retention_ms = Some(retention_ms)
+                self.service_state_mut().retention_ms = Some(retention_ms)
             }
             ServiceWrite::EnableLocalIndex(field) => self.build_local_index(field)?,
             ServiceWrite::Fence(number) => {
-                self.services().fence = self.services().fence.max(number)
+                self.service_state_mut().fence = self.service_state_mut().fence.max(number)
             }
             ServiceWrite::RaiseVersions(version) => self.raise_version_floor(version),
         }
@@ -194,7 +196,7 @@ impl PartitionMachine<'_> {
         minimum: Option<i64>,
     ) -> Result<WriteOutcome> {
         // A transaction never waits for a lock, so two of them can't deadlock.
-        if let Some(reason) = self.find_lock_or_fence(key)? {
+        if let Some(reason) = self.write_blocked_reason(key)? {
             return Ok(WriteOutcome::Blocked(reason));
         }
         if transaction <= self.get_number(&self.stored_key(&[&[ABORTED], key]))? {
@@ -202,7 +204,7 @@ impl PartitionMachine<'_> {
                 "an abort overtook the prepare; try again".to_owned(),
             ));
         }
-        let before = self.read_live(&self.stored_key(&[&[VALUE], key]))?;
+        let before = self.read_live_state(&self.stored_key(&[&[VALUE], key]))?;
         if before.deadline.is_some() {
             let reason =
                 "it has a TTL, and could expire while it is locked; write it without ttl= first";
@@ -246,7 +248,7 @@ impl PartitionMachine<'_> {
         commits: bool,
     ) -> Result<()> {
         let lock_key = self.stored_key(&[&[LOCK], key]);
-        let lock = self.get(&lock_key, Lock::decode)?;
+        let lock = self.read_record(&lock_key, Lock::decode)?;
         let Some(lock) = lock.filter(|lock| lock.transaction == transaction) else {
             // A prepare that arrived after its abort would take a lock that nobody releases.
             let marker = self.stored_key(&[&[ABORTED], key]);
@@ -270,7 +272,7 @@ impl PartitionMachine<'_> {
         transaction: Option<u64>,
     ) -> Result<()> {
         let key = self.stored_key(&[&[VALUE], key]);
-        let current = self.get(&key, RegisterState::decode)?;
+        let current = self.read_record(&key, RegisterState::decode)?;
         if state.value.is_none() {
             self.raise_version_floor(state.version);
         }
@@ -293,7 +295,8 @@ impl PartitionMachine<'_> {
         let (marker, version) = (self.stored_key(&[&[IMPORTED], key]), revision / 2);
         let imported = self.get_number(&marker)?;
         // After the cutover, a client may have overwritten the imported value. A late import must not undo that.
-        let current = self.get(&self.stored_key(&[&[VALUE], key]), RegisterState::decode)?;
+        let current =
+            self.read_record(&self.stored_key(&[&[VALUE], key]), RegisterState::decode)?;
         if revision <= imported || imported > 0 && current.is_some_and(|it| it.version > version) {
             return Ok(());
         }
@@ -316,7 +319,7 @@ impl PartitionMachine<'_> {
 
     /// Indexes the existing values. The entries are written in the same batch as the header that lists the index.
     fn build_local_index(&mut self, field: Bytes) -> Result<()> {
-        if self.services().local_indexes.contains(&field) {
+        if self.service_state_mut().local_indexes.contains(&field) {
             return Ok(());
         }
         let prefix = self.stored_key(&[&[VALUE, 0]]);
@@ -327,14 +330,14 @@ impl PartitionMachine<'_> {
             keys.push(key.to_vec());
         }
         for key in keys {
-            let state = self.get(&key, RegisterState::decode)?;
+            let state = self.read_record(&key, RegisterState::decode)?;
             if let Some(entry) =
                 self.local_index_entry(&field, &key[SECTION_BYTES + 1..], state.as_ref())
             {
                 self.batch.put(entry, []);
             }
         }
-        self.services().local_indexes.push(field);
+        self.service_state_mut().local_indexes.push(field);
         Ok(())
     }
 
@@ -345,11 +348,11 @@ impl PartitionMachine<'_> {
         state: Option<&RegisterState>,
     ) -> Option<Vec<u8>> {
         let list = index_list_name(field, extract_indexed_field(state?.value.as_ref()?, field)?);
-        Some(self.stored_key(&[&list_prefix(&[&[LOCAL_ENTRY]], &list), key]))
+        Some(self.stored_key(&[&index_list_prefix(&[&[LOCAL_ENTRY]], &list), key]))
     }
 
     /// Updates the local indexes and appends to the change stream, atomically with the write of a table-prefixed key.
-    pub(super) fn publish_change(
+    pub(super) fn update_indexes_and_change_stream(
         &mut self,
         key: &[u8],
         old: Option<&RegisterState>,
@@ -378,7 +381,7 @@ impl PartitionMachine<'_> {
         }
         if let Some(retention_ms) = services.retention_ms {
             let sequence = services.last_change + 1;
-            self.services().last_change = sequence;
+            self.service_state_mut().last_change = sequence;
             let record = self.stored_key(&[&[CHANGE], &sequence.to_be_bytes(), key]);
             self.schedule_expiry(Wall(self.now.0.saturating_add(retention_ms)), &record);
             self.batch.put(record, change().encode());
@@ -390,7 +393,7 @@ impl PartitionMachine<'_> {
         if let [CHANGE, rest @ ..] = name
             && let Some(sequence) = rest.first_chunk()
         {
-            let services = self.services();
+            let services = self.service_state_mut();
             services.trimmed_through = services.trimmed_through.max(u64::from_be_bytes(*sequence));
         }
     }
@@ -407,7 +410,7 @@ pub(super) fn answer_service_query(
     let machine = &header.machine;
     if key.first() == Some(&PARTITION_CALLS) {
         let result = match ServiceQuery::from_key(key) {
-            Ok((query, from)) => Ok(read_page(
+            Ok((query, from)) => Ok(read_service_query_page(
                 store,
                 header,
                 &key[..POINT_KEY_BYTES],
@@ -428,7 +431,7 @@ pub(super) fn answer_service_query(
     }
     let key = full_key(0, client_key(key));
     if let Some(lock) = store.get(&[&header.record_prefix()[..], &[LOCK], &key].concat())? {
-        let detail = Lock::decode(&mut Reader::new(&lock))?.describe(&key);
+        let detail = Lock::decode(&mut Reader::new(&lock))?.locked_key_message(&key);
         return Ok(QueryResult::Found(
             machine.range,
             Err(Error::Unavailable { detail }),
@@ -447,7 +450,7 @@ pub(super) fn answer_service_query(
     Ok(QueryResult::Found(machine.range, Ok(answer)))
 }
 
-fn read_page(
+fn read_service_query_page(
     store: &Store,
     header: &ReplicaHeader,
     point: &[u8],
@@ -460,9 +463,9 @@ fn read_page(
         ServiceQuery::Rows(prefix) => Some([&[VALUE], &prefix[..]].concat()),
         ServiceQuery::Retries => Some(vec![RETRY, 0]),
         ServiceQuery::Locks => Some(vec![LOCK, 0]),
-        ServiceQuery::GlobalIndex(list) => Some(list_prefix(&[&[GLOBAL_ENTRY], point], list)),
+        ServiceQuery::GlobalIndex(list) => Some(index_list_prefix(&[&[GLOBAL_ENTRY], point], list)),
         ServiceQuery::LocalIndex(list) => {
-            Some([list_prefix(&[&[LOCAL_ENTRY]], list), vec![0]].concat())
+            Some([index_list_prefix(&[&[LOCAL_ENTRY]], list), vec![0]].concat())
         }
     };
     let (mut page, mut bytes) = (Page::default(), 0);

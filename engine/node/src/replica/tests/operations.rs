@@ -51,7 +51,7 @@ fn merge_is_idempotent_and_accepts_a_repeated_key_in_a_batch() {
         (key(1), cell(2, Some(b"eggs"))),
     ];
     assert_eq!(merge(&mut replica, cells.clone()), 2);
-    let values = replica.cell(&key(1)).unwrap().shown_values();
+    let values = replica.cell(&key(1)).unwrap().values_ignoring_expiry();
     assert_eq!(values, [&b"eggs"[..], b"milk"], "both writes are there");
     let again = replica.execute(StoreOp::Merge(cells));
     assert!(matches!(
@@ -213,7 +213,7 @@ fn hints_are_read_in_order_and_their_counts_survive_a_restart() {
 fn a_hint_over_the_limit_is_rejected_until_dropping_hints_frees_space() {
     let mut replica = fresh();
     for number in 0..HINTS_PER_TARGET_MAX as u64 {
-        replica.hints.add(TARGET, number + 1, 0);
+        replica.hints.record_stored_hint(TARGET, number + 1, 0);
     }
     let (refused, disk) = hint(&mut replica, TARGET, 1);
     assert!(matches!(
@@ -232,7 +232,7 @@ fn a_hint_over_the_limit_is_rejected_until_dropping_hints_frees_space() {
     assert!(kept.is_empty());
     replica
         .hints
-        .add(NodeId(5), 1, crate::base::limits::HINT_BYTES_MAX - 100);
+        .record_stored_hint(NodeId(5), 1, crate::base::limits::HINT_BYTES_MAX - 100);
     let large = StoreOp::Hint {
         target: TARGET,
         key: key(1),
@@ -248,7 +248,7 @@ fn a_hint_over_the_limit_is_rejected_until_dropping_hints_frees_space() {
         count: 1,
         bytes: crate::base::limits::HINT_BYTES_MAX - 100,
     };
-    replica.hints.remove(NodeId(5), dropped);
+    replica.hints.record_dropped_hints(NodeId(5), dropped);
     assert!(matches!(
         replica.execute(large).0,
         StoreResult::Hinted(Hinted { number: 1, .. })
@@ -329,7 +329,10 @@ fn purge_removes_only_dead_cells_whose_digest_is_unchanged() {
     drop(replica);
     let (replica, found) = open(&disk, 1);
     assert_eq!((found.cells, replica.merkle_trees().roots()), (1, roots));
-    assert_eq!(replica.cell(&key(1)).unwrap().shown_values(), ["back"]);
+    assert_eq!(
+        replica.cell(&key(1)).unwrap().values_ignoring_expiry(),
+        ["back"]
+    );
 }
 
 #[test]

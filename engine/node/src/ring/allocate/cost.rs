@@ -37,7 +37,7 @@ impl SplitCost {
     /// Returns the best offset for the new token, and how much it lowers the cost. `length` must be at least 2.
     ///
     /// Reordering this arithmetic would change its rounding, and therefore the tokens that a seed produces.
-    pub(super) fn best_split(
+    pub(super) fn best_offset_and_gain(
         &self,
         deviations: &Deviations,
         shape: f64,
@@ -55,8 +55,8 @@ impl SplitCost {
 
     /// Returns `true` if no offset, even one outside the segment, lowers the cost by as much as `gain`.
     ///
-    /// This is much cheaper than [`best_split`](Self::best_split), but rounds differently, so `gain` needs a margin.
-    pub(super) fn gains_less_than(
+    /// This is much cheaper than [`best_offset_and_gain`](Self::best_offset_and_gain), but rounds differently, so `gain` needs a margin.
+    pub(super) fn is_max_gain_below(
         &self,
         gain: f64,
         deviations: &Deviations,

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use smallvec::SmallVec;
 
 use super::super::members::MemberList;
-use super::super::sweep::{Indices, MemberIndex, ZoneRule, move_member_to_front};
+use super::super::sweep::{MemberIndex, ReplicaIndexList, ZoneRule, move_member_to_front};
 use super::cost::{Deviations, LoadIndex, SplitCost};
 use super::fair::fair_replica_fractions;
 
@@ -27,7 +27,7 @@ const ROUNDING_MARGIN: f64 = 1e-11;
 const SAMPLE_STEP: u32 = 0x9E37_79B9;
 
 /// A token's position (its upper 32 bits) and the member that owns it.
-pub(super) type Cut = (u32, MemberIndex);
+pub(super) type PlacedToken = (u32, MemberIndex);
 
 /// A candidate position for the joining node's next token.
 #[derive(Clone, Copy, Debug)]
@@ -41,11 +41,11 @@ pub(super) struct Candidate {
 /// A token and the range of the ring that ends at it.
 #[derive(Default)]
 struct LayoutSegment {
-    cut: Cut,
+    cut: PlacedToken,
     /// Its length in units, as counted in the members' holdings.
     length: f64,
     /// Its preference list.
-    list: SmallVec<[MetMember; 4]>,
+    list: SmallVec<[SegmentReplica; 4]>,
     /// The number of further tokens that the clockwise walk visits to build `list`. It is `None` until `refresh_segments_from` has
     /// run.
     reach: Option<usize>,
@@ -93,9 +93,9 @@ pub(super) struct RingLayout {
 /// The load changes that a new token causes. Each entry names a holding, a fixed change from whole segments, and a
 /// change per unit of the new token's offset within the segment it splits.
 #[derive(Default)]
-struct Effects(SmallVec<[(LoadIndex, f64, f64); 12]>);
+struct LoadChanges(SmallVec<[(LoadIndex, f64, f64); 12]>);
 
-impl Effects {
+impl LoadChanges {
     fn add_load_change(&mut self, holding: LoadIndex, whole: f64, each_unit: f64) {
         match self.0.iter_mut().find(|(other, ..)| *other == holding) {
             Some((_, wholes, units)) => {
@@ -122,10 +122,10 @@ impl Effects {
 }
 
 /// One replica of a segment, and the distance in tokens at which the clockwise walk from that segment first meets it.
-type MetMember = (MemberIndex, usize);
+type SegmentReplica = (MemberIndex, usize);
 
 /// The effect that a new token has on the replica list of a segment that precedes it.
-enum CutEffect {
+enum PreferenceListChange {
     /// The clockwise walk finds all its replicas before it reaches the new token, and so does every walk that starts
     /// earlier.
     Unreached,
@@ -158,7 +158,7 @@ fn fair_loads(members: &MemberList, rule: &ZoneRule, copies: usize) -> Vec<f64> 
 impl RingLayout {
     pub(super) fn new(
         members: &MemberList,
-        cuts: impl Iterator<Item = Cut>,
+        cuts: impl Iterator<Item = PlacedToken>,
         copies: usize,
         joiner: MemberIndex,
     ) -> Self {
@@ -255,14 +255,14 @@ impl RingLayout {
 
     /// Updates lists and holdings after a token was added or removed just before the token `start`.
     ///
-    /// Like [`for_each_segment`](super::super::sweep::for_each_segment), this moves backward through the ring. It stops at the first segment
+    /// Like [`for_each_segment`](super::super::sweep::for_each_preference_list), this moves backward through the ring. It stops at the first segment
     /// whose walk ends before the change, because the walks from earlier segments end no later.
     fn refresh_segments_from(&mut self, start: usize) {
         let tokens = self.ring.len();
         // `order` lists the members in the order in which the current walk meets them. `next` holds the index at which
         // the walk first meets each member. Indexes are shifted so that the token `start` has the index `tokens`.
         let (mut order, mut next) = (Vec::new(), vec![usize::MAX; self.members]);
-        let mut list = Indices::new();
+        let mut list = ReplicaIndexList::new();
         let walk = (0..tokens).filter_map(|ahead| {
             let member = self.segment((start + ahead) % tokens).cut.1;
             (next[usize::from(member)] == usize::MAX).then(|| {
@@ -319,7 +319,7 @@ impl RingLayout {
     }
 
     /// Adds a token of the joiner.
-    pub(super) fn insert(&mut self, candidate: Candidate) {
+    pub(super) fn insert_joiner_token(&mut self, candidate: Candidate) {
         let token = self.count_tokens_through(candidate.position);
         let index = self.vacant.take().unwrap_or_else(|| {
             self.segments.push(LayoutSegment::default());
@@ -335,7 +335,7 @@ impl RingLayout {
     }
 
     /// Removes the joiner's token at `position`, and returns the segment that now contains that position.
-    pub(super) fn remove(&mut self, position: u32) -> usize {
+    pub(super) fn remove_joiner_token(&mut self, position: u32) -> usize {
         let token = self.count_tokens_through(position) - 1;
         assert_eq!(self.segment(token).cut, (position, self.joiner));
         self.apply_segment_to_loads(token, -1.0);
@@ -349,7 +349,7 @@ impl RingLayout {
     /// Returns the best position in the whole ring for the joiner's next token. `part` is the fraction of its fair
     /// share that the joiner should hold with that token.
     pub(super) fn best_token_position(&mut self, part: f64) -> Candidate {
-        self.best_in_segments(0..self.ring.len(), part)
+        self.best_position_in_segments(0..self.ring.len(), part)
             .expect("the ring must have a segment wide enough to split for a new token")
     }
 
@@ -366,12 +366,12 @@ impl RingLayout {
         self.sampled = fraction(samples);
         let sample =
             (1..=samples).map(|index| ((u64::from(fraction(index)) * tokens) >> 32) as usize);
-        self.best_in_segments(also.into_iter().chain(sample), part)
+        self.best_position_in_segments(also.into_iter().chain(sample), part)
             .unwrap_or_else(|| self.best_token_position(part))
     }
 
     /// The best place in the given segments. The earlier segment wins a tie.
-    fn best_in_segments(
+    fn best_position_in_segments(
         &mut self,
         segments: impl Iterator<Item = usize>,
         part: f64,
@@ -385,7 +385,7 @@ impl RingLayout {
         let (mut best, mut to_beat) = (None::<Candidate>, f64::NEG_INFINITY);
         for token in segments {
             if self.segment(token).cost_for != Some(self.joiner) {
-                self.update_cost(token);
+                self.cache_split_cost(token);
             }
             let LayoutSegment {
                 cut,
@@ -393,10 +393,10 @@ impl RingLayout {
                 ref cost,
                 ..
             } = *self.segment(token);
-            if length < 2.0 || cost.gains_less_than(to_beat, &deviations, shape, length) {
+            if length < 2.0 || cost.is_max_gain_below(to_beat, &deviations, shape, length) {
                 continue;
             }
-            let (offset, gain) = cost.best_split(&deviations, shape, length);
+            let (offset, gain) = cost.best_offset_and_gain(&deviations, shape, length);
             if best.is_none_or(|best| gain > best.gain) {
                 let position = cut.0.wrapping_sub(length as u32).wrapping_add(offset);
                 best = Some(Candidate { position, gain });
@@ -426,7 +426,7 @@ impl RingLayout {
 
     /// Caches the [`load_changes_for_token`](Self::load_changes_for_token) of a new token in the segment `token`, relative to the fair shares.
     #[cold]
-    fn update_cost(&mut self, token: usize) {
+    fn cache_split_cost(&mut self, token: usize) {
         let effects = self.load_changes_for_token(token, self.joiner);
         let segment = &mut self.segments[self.ring[token] as usize];
         segment.cost.clear();
@@ -445,9 +445,9 @@ impl RingLayout {
     /// Keys in that segment that precede the new token now reach `joiner` first. An earlier segment is affected too if
     /// its clockwise walk extends as far as `before`. Walks that start earlier also end earlier, so the backward scan
     /// stops at the first walk that falls short.
-    fn load_changes_for_token(&self, before: usize, joiner: MemberIndex) -> Effects {
-        let mut effects = Effects::default();
-        if let CutEffect::Takes(from) = self.preference_list_change(before, 0, joiner) {
+    fn load_changes_for_token(&self, before: usize, joiner: MemberIndex) -> LoadChanges {
+        let mut effects = LoadChanges::default();
+        if let PreferenceListChange::Takes(from) = self.preference_list_change(before, 0, joiner) {
             effects.transfer_load(from, joiner, 0.0, 1.0);
         }
         for back in 1..self.ring.len() {
@@ -456,9 +456,9 @@ impl RingLayout {
                 break;
             }
             match self.preference_list_change(token, back, joiner) {
-                CutEffect::Unreached => break,
-                CutEffect::Same => {}
-                CutEffect::Takes(from) => {
+                PreferenceListChange::Unreached => break,
+                PreferenceListChange::Same => {}
+                PreferenceListChange::Takes(from) => {
                     effects.transfer_load(from, joiner, self.segment(token).length, 0.0)
                 }
             }
@@ -481,47 +481,49 @@ impl RingLayout {
         token: usize,
         before: usize,
         joiner: MemberIndex,
-    ) -> CutEffect {
+    ) -> PreferenceListChange {
         let list = self.segment(token).list.as_slice();
         let zone = self.rule.zone_of(joiner);
         let of_zone = list
             .iter()
             .find(|(member, _)| self.rule.zone_of(*member) == zone);
-        let seen = |met: &MetMember| met.1 < before;
+        let seen = |met: &SegmentReplica| met.1 < before;
         let full = list.len() == self.copies;
         if list
             .iter()
             .any(|(member, at)| *member == joiner && *at < before)
         {
-            return CutEffect::Unreached;
+            return PreferenceListChange::Unreached;
         }
         let holds = list.iter().any(|(member, _)| *member == joiner);
         if self.rule.zone_count() >= self.copies {
             return match of_zone {
-                Some(met) if seen(met) => CutEffect::Unreached,
-                _ if holds => CutEffect::Same,
-                Some((member, _)) => CutEffect::Takes(Some(*member)),
+                Some(met) if seen(met) => PreferenceListChange::Unreached,
+                _ if holds => PreferenceListChange::Same,
+                Some((member, _)) => PreferenceListChange::Takes(Some(*member)),
                 None if full => {
                     let farthest = list.iter().max_by_key(|(_, at)| *at);
-                    CutEffect::Takes(farthest.map(|(member, _)| *member))
+                    PreferenceListChange::Takes(farthest.map(|(member, _)| *member))
                 }
-                None => CutEffect::Takes(None),
+                None => PreferenceListChange::Takes(None),
             };
         }
         if holds {
-            return CutEffect::Same;
+            return PreferenceListChange::Same;
         }
         if !full {
-            return CutEffect::Takes(None);
+            return PreferenceListChange::Takes(None);
         }
         // The joining node displaces the last replica on the walk that is not the first of its zone. A full list has
         // more replicas than there are zones, so it ends with that replica. If the joining node now precedes the first
         // replica of its own zone, that replica can be displaced too.
         let last = &list[list.len() - 1];
         match of_zone {
-            Some(first) if seen(first) && seen(last) => CutEffect::Unreached,
-            Some(first) if !seen(first) && first.1 > last.1 => CutEffect::Takes(Some(first.0)),
-            _ => CutEffect::Takes(Some(last.0)),
+            Some(first) if seen(first) && seen(last) => PreferenceListChange::Unreached,
+            Some(first) if !seen(first) && first.1 > last.1 => {
+                PreferenceListChange::Takes(Some(first.0))
+            }
+            _ => PreferenceListChange::Takes(Some(last.0)),
         }
     }
 }
@@ -546,7 +548,7 @@ mod tests {
             let position = hash64_with(nodes.into(), &index.to_le_bytes()) as u32;
             (position, (index % (nodes - 1)) as MemberIndex)
         };
-        let mut cuts: Vec<Cut> = (0..tokens).map(cut).collect();
+        let mut cuts: Vec<PlacedToken> = (0..tokens).map(cut).collect();
         cuts.sort_unstable();
         let layout = RingLayout::new(&members, cuts.into_iter(), copies, nodes as MemberIndex - 1);
         (members, layout)
@@ -566,10 +568,10 @@ mod tests {
             for step in 0..60 {
                 let own = layout.joiner_positions();
                 if step % 3 == 1 {
-                    layout.remove(own[step % own.len()]);
+                    layout.remove_joiner_token(own[step % own.len()]);
                 } else {
                     let best = layout.best_token_position(1.0);
-                    layout.insert(best);
+                    layout.insert_joiner_token(best);
                 }
                 let tokens = 0..layout.ring.len();
                 let cuts = tokens.clone().map(|token| layout.segment(token).cut);
@@ -578,7 +580,7 @@ mod tests {
                 for token in tokens {
                     assert_eq!(layout.segment(token).list, fresh.segment(token).list);
                     if layout.segment(token).cost_for.is_some() {
-                        fresh.update_cost(token);
+                        fresh.cache_split_cost(token);
                         assert_eq!(layout.segment(token).cost, fresh.segment(token).cost);
                     }
                 }
@@ -592,13 +594,13 @@ mod tests {
             let (_, mut layout) = layout(nodes, zones, 8 * nodes, 3);
             for step in 1..=16 {
                 let part = f64::from(step) / 16.0;
-                // Given a single segment, `best_in_segments` has no earlier gain to beat, so it skips nothing.
+                // Given a single segment, `best_position_in_segments` has no earlier gain to beat, so it skips nothing.
                 let expected = (0..layout.token_count())
-                    .filter_map(|token| layout.best_in_segments(token..=token, part))
+                    .filter_map(|token| layout.best_position_in_segments(token..=token, part))
                     .reduce(|best, other| if other.gain > best.gain { other } else { best });
                 let best = layout.best_token_position(part);
                 assert_eq!(best.position, expected.unwrap().position);
-                layout.insert(best);
+                layout.insert_joiner_token(best);
             }
         }
     }
@@ -617,7 +619,7 @@ mod tests {
             let best = layout.best_sampled_position(1.0, 64, None);
             assert_eq!(cached(&layout), 64);
             layout.best_token_position(1.0);
-            layout.insert(best);
+            layout.insert_joiner_token(best);
             assert!(layout.segments.len() - cached(&layout) < 20);
         }
     }

@@ -105,7 +105,7 @@ fn place_joiner_tokens(layout: &mut RingLayout, count: u32) -> Vec<Token> {
             true => layout.best_sampled_position(part, SAMPLED_SEGMENTS, previous),
             false => layout.best_token_position(part),
         };
-        layout.insert(best);
+        layout.insert_joiner_token(best);
     };
     for index in 1..=count {
         place(layout, f64::from(index) / f64::from(count), None);
@@ -113,7 +113,7 @@ fn place_joiner_tokens(layout: &mut RingLayout, count: u32) -> Vec<Token> {
     for _ in 0..PASSES {
         for position in layout.joiner_positions() {
             // The token's previous segment is always a candidate, so an unlucky sample can't make the ring worse.
-            let previous = layout.remove(position);
+            let previous = layout.remove_joiner_token(position);
             place(layout, 1.0, Some(previous));
         }
     }

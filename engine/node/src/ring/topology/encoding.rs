@@ -16,7 +16,7 @@ impl Topology {
         let mut out = Vec::new();
         put_varint(&mut out, self.epoch);
         put_members(&mut out, &self.members);
-        put_copies(&mut out, &self.copies);
+        put_replication_factors(&mut out, &self.copies);
         put_varint(&mut out, self.lives.len() as u64);
         for (node, incarnation) in &self.lives {
             put_varint(&mut out, u64::from(node.0));
@@ -36,7 +36,7 @@ impl Topology {
                 out.push(1);
                 put_varint(&mut out, pending.since);
                 put_members(&mut out, &pending.members);
-                put_copies(&mut out, &pending.copies);
+                put_replication_factors(&mut out, &pending.copies);
                 put_varint(&mut out, pending.dead.len() as u64);
                 for node in &pending.dead {
                     put_varint(&mut out, u64::from(node.0));
@@ -55,7 +55,7 @@ impl Topology {
         let read = Self {
             epoch: reader.varint()?,
             members: read_members(&mut reader)?,
-            copies: read_copies(&mut reader)?,
+            copies: read_replication_factors(&mut reader)?,
             lives: {
                 let count = read_count(&mut reader, NODES_MAX as usize)?;
                 let mut incarnations = BTreeMap::new();
@@ -72,7 +72,7 @@ impl Topology {
             draining: read_nodes(&mut reader)?,
             coming: match reader.byte()? {
                 0 => None,
-                1 => Some(read_pending(&mut reader)?),
+                1 => Some(read_pending_ranges(&mut reader)?),
                 other => {
                     return Err(Error::corruption(format!(
                         "a topology has the invalid pending-change flag {other}"
@@ -94,7 +94,7 @@ fn put_members(out: &mut Vec<u8>, members: &[Member]) {
     }
 }
 
-fn put_copies(out: &mut Vec<u8>, copies: &BTreeMap<u8, usize>) {
+fn put_replication_factors(out: &mut Vec<u8>, copies: &BTreeMap<u8, usize>) {
     put_varint(out, copies.len() as u64);
     for (table, copies) in copies {
         out.push(*table);
@@ -128,7 +128,7 @@ fn read_members(reader: &mut Reader<'_>) -> Result<Vec<Member>> {
     Ok(list)
 }
 
-fn read_copies(reader: &mut Reader<'_>) -> Result<BTreeMap<u8, usize>> {
+fn read_replication_factors(reader: &mut Reader<'_>) -> Result<BTreeMap<u8, usize>> {
     let count = read_count(reader, TABLES_MAX)?;
     let mut copies = BTreeMap::new();
     for _ in 0..count {
@@ -140,11 +140,11 @@ fn read_copies(reader: &mut Reader<'_>) -> Result<BTreeMap<u8, usize>> {
     Ok(copies)
 }
 
-fn read_pending(reader: &mut Reader<'_>) -> Result<PendingRanges> {
+fn read_pending_ranges(reader: &mut Reader<'_>) -> Result<PendingRanges> {
     Ok(PendingRanges {
         since: reader.varint()?,
         members: read_members(reader)?,
-        copies: read_copies(reader)?,
+        copies: read_replication_factors(reader)?,
         dead: read_nodes(reader)?,
     })
 }

@@ -104,13 +104,14 @@ impl Topology {
     /// draining node.
     #[must_use]
     pub fn accepts_messages_from(&self, node: NodeId) -> bool {
-        self.knows(node) || self.draining.contains(&node)
+        self.is_current_or_pending_member(node) || self.draining.contains(&node)
     }
 
     /// Returns `true` if `node` is a current or pending member.
     #[must_use]
-    pub fn knows(&self, node: NodeId) -> bool {
-        self.everybody().any(|member| member.node == node)
+    pub fn is_current_or_pending_member(&self, node: NodeId) -> bool {
+        self.current_and_joining_members()
+            .any(|member| member.node == node)
     }
 
     /// Returns `true` if `node` is a current member.
@@ -120,7 +121,7 @@ impl Topology {
     }
 
     /// Iterates over the current members, followed by the nodes that are joining.
-    pub fn everybody(&self) -> impl Iterator<Item = Member> + '_ {
+    pub fn current_and_joining_members(&self) -> impl Iterator<Item = Member> + '_ {
         let pending = self.coming.iter().flat_map(|pending| &pending.members);
         let pending = pending.filter(|member| !self.has(member.node));
         self.members.iter().chain(pending).copied()
@@ -363,3 +364,18 @@ impl Topology {
 /// The old name of [`derive_placement`].
 #[deprecated(since = "0.2.0", note = "renamed to `derive_placement`")]
 pub use derive_placement as placed;
+
+impl Topology {
+    /// The old name of [`Self::is_current_or_pending_member`].
+    #[deprecated(since = "0.2.0", note = "renamed to `is_current_or_pending_member`")]
+    #[must_use]
+    pub fn knows(&self, node: NodeId) -> bool {
+        self.is_current_or_pending_member(node)
+    }
+
+    /// The old name of [`Self::current_and_joining_members`].
+    #[deprecated(since = "0.2.0", note = "renamed to `current_and_joining_members`")]
+    pub fn everybody(&self) -> impl Iterator<Item = Member> + '_ {
+        self.current_and_joining_members()
+    }
+}

@@ -7,7 +7,7 @@ use super::SpacetimeOptions;
 use super::elections::{initial_election_messages, repeatedly_lost_vote_requests};
 use crate::NodeId;
 use crate::base::time::{Mono, Pretty};
-use crate::draw::text::pluralize;
+use crate::draw::text::format_count_with_noun;
 use crate::sim::trace::{EventKind, Lost, MessageId, MessagePurpose, Trace, TraceEvent};
 
 /// The maximum number of messages in one diagram, regardless of options. More would be unreadable, and label placement
@@ -74,10 +74,10 @@ impl<'a> DiagramContents<'a> {
                 continue;
             }
             if event.at < start {
-                contents.add_before_window(event, options);
+                contents.apply_event_before_window(event, options);
             } else if event.at > end {
                 break;
-            } else if !contents.add_in_window(event, options, &mut drawn) {
+            } else if !contents.add_event_in_window(event, options, &mut drawn) {
                 contents.events_after = trace.count() - index as u64;
                 break;
             }
@@ -92,7 +92,7 @@ impl<'a> DiagramContents<'a> {
         contents
     }
 
-    fn add_before_window(&mut self, event: &'a TraceEvent, options: &SpacetimeOptions) {
+    fn apply_event_before_window(&mut self, event: &'a TraceEvent, options: &SpacetimeOptions) {
         match &event.what {
             EventKind::Kill { node } => {
                 self.down.insert(*node);
@@ -108,7 +108,7 @@ impl<'a> DiagramContents<'a> {
                 to,
                 label,
                 purpose,
-            } if is_shown(*purpose, options) => {
+            } if should_show_message(*purpose, options) => {
                 let flight = MessageFlight::new(*from, *to, label, *purpose, None);
                 self.flights.insert(*message, flight);
             }
@@ -120,7 +120,7 @@ impl<'a> DiagramContents<'a> {
     }
 
     /// Adds an event that falls within the time window. Returns false if the diagram is full.
-    fn add_in_window(
+    fn add_event_in_window(
         &mut self,
         event: &'a TraceEvent,
         options: &SpacetimeOptions,
@@ -128,7 +128,7 @@ impl<'a> DiagramContents<'a> {
     ) -> bool {
         let index = self.events.len();
         match &event.what {
-            EventKind::Send { purpose, label, .. } if !is_shown(*purpose, options) => {
+            EventKind::Send { purpose, label, .. } if !should_show_message(*purpose, options) => {
                 let what = if *label == "heartbeat" {
                     "heartbeat"
                 } else {
@@ -191,13 +191,16 @@ impl<'a> DiagramContents<'a> {
     pub(super) fn omission_notes(&self) -> Vec<String> {
         let mut lines = Vec::new();
         for (what, count) in &self.hidden {
-            lines.push(format!("{} not drawn", pluralize(*count, what)));
+            lines.push(format!(
+                "{} not drawn",
+                format_count_with_noun(*count, what)
+            ));
         }
         if self.events_after > 0 {
             let count = usize::try_from(self.events_after).unwrap_or(usize::MAX);
             lines.push(format!(
                 "the diagram ends here: {} not drawn",
-                pluralize(count, "later event")
+                format_count_with_noun(count, "later event")
             ));
         }
         lines
@@ -214,9 +217,9 @@ impl<'a> DiagramContents<'a> {
         let lost = self.flights.values().filter(lost).count();
         format!(
             "{}, {} between {}, {lost} of them lost",
-            pluralize(self.events.len(), "event"),
-            pluralize(self.flights.len(), "message"),
-            pluralize(self.nodes.len(), "node"),
+            format_count_with_noun(self.events.len(), "event"),
+            format_count_with_noun(self.flights.len(), "message"),
+            format_count_with_noun(self.nodes.len(), "node"),
         )
     }
 }
@@ -262,7 +265,7 @@ fn hidden_election_messages(
         .collect()
 }
 
-fn is_shown(purpose: MessagePurpose, options: &SpacetimeOptions) -> bool {
+fn should_show_message(purpose: MessagePurpose, options: &SpacetimeOptions) -> bool {
     options.upkeep || purpose == MessagePurpose::Request
 }
 

@@ -18,7 +18,7 @@ pub(super) struct Labels {
 
 /// The position of a label along a line: its midpoint and its rotation in degrees.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct LabelPlace {
+pub(super) struct LabelPosition {
     pub middle: Point,
     pub degrees: f64,
 }
@@ -31,7 +31,7 @@ impl Labels {
         self.rooms.push(LabelBox { from, to });
     }
 
-    pub(super) fn add_line(&mut self, from: Point, to: Point) {
+    pub(super) fn add_line_to_avoid(&mut self, from: Point, to: Point) {
         self.lines.push((from, to));
     }
 
@@ -43,19 +43,19 @@ impl Labels {
         tip: Point,
         width: f64,
         stops: &[f64],
-    ) -> LabelPlace {
+    ) -> LabelPosition {
         let (left, right) = if tail.x <= tip.x {
             (tail, tip)
         } else {
             (tip, tail)
         };
         let slope = (right.y - left.y).atan2((right.x - left.x).max(1e-9));
-        let mut best: Option<(f64, LabelPlace)> = None;
+        let mut best: Option<(f64, LabelPosition)> = None;
         for (rank, stop) in stops.iter().enumerate() {
             for (side, offset) in [-4.5, 12.5].into_iter().enumerate() {
                 let x = tail.x + (tip.x - tail.x) * stop - offset * slope.sin();
                 let y = tail.y + (tip.y - tail.y) * stop + offset * slope.cos();
-                let place = LabelPlace {
+                let place = LabelPosition {
                     middle: point_at(x, y),
                     degrees: slope.to_degrees(),
                 };
@@ -80,7 +80,7 @@ impl Labels {
             }
         }
         let place = best.map_or(
-            LabelPlace {
+            LabelPosition {
                 middle: tail,
                 degrees: 0.0,
             },
@@ -92,7 +92,7 @@ impl Labels {
 }
 
 /// Approximates the area of a rotated label with a row of squares along its baseline.
-fn label_boxes(place: LabelPlace, width: f64) -> Vec<LabelBox> {
+fn label_boxes(place: LabelPosition, width: f64) -> Vec<LabelBox> {
     let (sine, cosine) = place.degrees.to_radians().sin_cos();
     let squares = (width / TEXT).ceil().max(1.0);
     (0..squares as usize)
@@ -138,7 +138,7 @@ mod tests {
         let mut labels = Labels::default();
         let (tail, tip) = (point_at(0.0, 0.0), point_at(200.0, 40.0));
         let stops = [0.5, 0.25, 0.75];
-        let places: Vec<LabelPlace> = (0..6)
+        let places: Vec<LabelPosition> = (0..6)
             .map(|_| labels.place_along_line(tail, tip, 40.0, &stops))
             .collect();
         for (index, place) in places.iter().enumerate() {

@@ -100,7 +100,7 @@ impl SpacetimeLayout {
         for (index, event) in contents.events.iter().enumerate() {
             let gap = last.map_or(Duration::ZERO, |last| event.at.since(last));
             last = Some(event.at);
-            y += self.vertical_gap(y, gap, usual);
+            y += self.lay_out_time_gap(y, gap, usual);
             if let Some(text) = full_width_caption(&event.what) {
                 let lines = caption_lines(&text, self.width);
                 let extra = CAPTION_LINE * (lines.len() - 1) as f64;
@@ -127,7 +127,7 @@ impl SpacetimeLayout {
 
     /// Returns the vertical distance for the time interval `gap`, in pixels. A long interval is recorded as a break in
     /// the time axis.
-    fn vertical_gap(&mut self, y: f64, gap: Duration, usual_ns: u64) -> f64 {
+    fn lay_out_time_gap(&mut self, y: f64, gap: Duration, usual_ns: u64) -> f64 {
         let gap_ns = nanos(gap);
         if gap_ns == 0 {
             return 0.0;

@@ -11,7 +11,7 @@ use crate::sim::trace::{EventKind, MessagePurpose};
 
 /// A kind of symbol that the legend explains.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum SpacetimeMark {
+enum SpacetimeSymbol {
     Message,
     Maintenance,
     Lost,
@@ -20,7 +20,7 @@ enum SpacetimeMark {
     Down,
 }
 
-impl SpacetimeMark {
+impl SpacetimeSymbol {
     fn legend_text(self) -> &'static str {
         match self {
             Self::Message => "message",
@@ -79,54 +79,54 @@ impl SpacetimePainter<'_> {
         y + 20.0
     }
 
-    fn used_symbols(&self) -> BTreeSet<SpacetimeMark> {
+    fn used_symbols(&self) -> BTreeSet<SpacetimeSymbol> {
         let mut marks = BTreeSet::new();
         for flight in self.contents.flights.values() {
             let ends = flight
                 .ends
                 .iter()
                 .map(|(_, end)| match (end, flight.purpose) {
-                    (FlightEnd::Lost(_), _) => SpacetimeMark::Lost,
-                    (_, MessagePurpose::Request) => SpacetimeMark::Message,
-                    (_, MessagePurpose::Upkeep) => SpacetimeMark::Maintenance,
+                    (FlightEnd::Lost(_), _) => SpacetimeSymbol::Lost,
+                    (_, MessagePurpose::Request) => SpacetimeSymbol::Message,
+                    (_, MessagePurpose::Upkeep) => SpacetimeSymbol::Maintenance,
                 });
             marks.extend(ends);
             if flight.ends.is_empty() {
-                marks.insert(SpacetimeMark::UnderWay);
+                marks.insert(SpacetimeSymbol::UnderWay);
             }
         }
         if !self.contents.down.is_empty() {
-            marks.insert(SpacetimeMark::Down);
+            marks.insert(SpacetimeSymbol::Down);
         }
         for event in &self.contents.events {
             marks.extend(match event.what {
-                EventKind::Stored { .. } => Some(SpacetimeMark::Stored),
-                EventKind::Kill { .. } => Some(SpacetimeMark::Down),
+                EventKind::Stored { .. } => Some(SpacetimeSymbol::Stored),
+                EventKind::Kill { .. } => Some(SpacetimeSymbol::Down),
                 _ => None,
             });
         }
         marks
     }
 
-    fn draw_symbol(&mut self, mark: SpacetimeMark, left: Point) {
+    fn draw_symbol(&mut self, mark: SpacetimeSymbol, left: Point) {
         let right = point_at(left.x + 26.0, left.y);
         let middle = point_at(left.x + 13.0, left.y);
         match mark {
-            SpacetimeMark::Message => {
+            SpacetimeSymbol::Message => {
                 self.svg.draw_line("kv-msg", left, right);
                 self.svg.draw_arrow_head("kv-msg-tip", left, right);
             }
-            SpacetimeMark::Maintenance => {
+            SpacetimeSymbol::Maintenance => {
                 self.svg.draw_line("kv-upkeep", left, right);
                 self.svg.draw_arrow_head("kv-upkeep-tip", left, right);
             }
-            SpacetimeMark::Lost => {
+            SpacetimeSymbol::Lost => {
                 self.svg.draw_line("kv-lost", left, right);
                 self.draw_cross(point_at(right.x - 2.0, right.y));
             }
-            SpacetimeMark::UnderWay => self.svg.draw_line("kv-open", left, right),
-            SpacetimeMark::Stored => self.svg.draw_circle("kv-disk", middle, 4.5, ""),
-            SpacetimeMark::Down => self.svg.path(
+            SpacetimeSymbol::UnderWay => self.svg.draw_line("kv-open", left, right),
+            SpacetimeSymbol::Stored => self.svg.draw_circle("kv-disk", middle, 4.5, ""),
+            SpacetimeSymbol::Down => self.svg.draw_path(
                 "kv-hatch",
                 &hatching_path(middle.x, left.y - 10.0, left.y + 8.0),
             ),

@@ -30,7 +30,7 @@ impl SpacetimePainter<'_> {
             }
         }
         for (flight, way) in &ways {
-            self.labels.add_line(way.tail, way.tip);
+            self.labels.add_line_to_avoid(way.tail, way.tip);
             self.draw_arrow(flight, way);
         }
         for (flight, way) in &ways {
@@ -52,8 +52,8 @@ impl SpacetimePainter<'_> {
             Some((index, FlightEnd::Arrived)) => (1.0, heights[index]),
             Some((index, FlightEnd::Lost(why))) => {
                 let part = match why {
-                    Lost::Down | Lost::Full => self.last_gap_fraction(flight).max(0.9),
-                    Lost::Network => self.last_gap_fraction(flight),
+                    Lost::Down | Lost::Full => self.path_fraction_before_receiver(flight).max(0.9),
+                    Lost::Network => self.path_fraction_before_receiver(flight),
                     Lost::Partition => self.partition_crossing_fraction(flight, index),
                 };
                 (part, heights[index].max(tail_y + FALL_LOST))
@@ -93,12 +93,12 @@ impl SpacetimePainter<'_> {
         let on_the_way = parts.filter(|part| (0.0..1.0).contains(part));
         on_the_way
             .min_by(f64::total_cmp)
-            .unwrap_or_else(|| self.last_gap_fraction(flight))
+            .unwrap_or_else(|| self.path_fraction_before_receiver(flight))
     }
 
     /// Returns the fraction of a message's path that lies midway between the receiver's line and the previous node's
     /// line. The midpoint of the whole path is unsuitable because it could fall on a third node's line.
-    fn last_gap_fraction(&self, flight: &MessageFlight<'_>) -> f64 {
+    fn path_fraction_before_receiver(&self, flight: &MessageFlight<'_>) -> f64 {
         let distance = (self.layout.node_x(flight.to) - self.layout.node_x(flight.from)).abs();
         1.0 - 0.5 / (distance / self.layout.column_step).max(1.0)
     }
@@ -115,7 +115,7 @@ impl SpacetimePainter<'_> {
             let (bow, x) = (format_number(tail.x + 26.0), format_number(tail.x));
             let (y0, y1) = (format_number(tail.y), format_number(end.y));
             self.svg
-                .path(line, &format!("M{x},{y0}C{bow},{y0} {bow},{y1} {x},{y1}"));
+                .draw_path(line, &format!("M{x},{y0}C{bow},{y0} {bow},{y1} {x},{y1}"));
         } else {
             self.svg.draw_line(line, way.tail, way.tip);
         }

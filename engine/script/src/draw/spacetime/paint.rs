@@ -7,7 +7,7 @@ use super::layout::{BODY_TOP, CAPTION_LINE, LANE_X, SpacetimeLayout};
 use crate::NodeId;
 use crate::base::time::Pretty;
 use crate::draw::svg::{Anchor, Point, Svg, format_number, point_at};
-use crate::draw::text::{clock, display_width, fit_to_width};
+use crate::draw::text::{display_width, fit_to_width, format_instant};
 use crate::sim::trace::{EventKind, Trace};
 
 /// The maximum width, in characters, of a client call or response in the lane to the left of the nodes.
@@ -47,10 +47,10 @@ pub fn spacetime_svg(trace: &Trace, options: &SpacetimeOptions) -> String {
         contents: &contents,
         layout: &layout,
     };
-    painter.draw_partitions();
+    painter.draw_network_partitions();
     painter.draw_lifelines();
     painter.draw_time_breaks();
-    painter.draw_clients();
+    painter.draw_client_events();
     painter.draw_node_events();
     painter.draw_messages();
     painter.draw_stored_markers();
@@ -71,31 +71,31 @@ pub(super) struct SpacetimePainter<'a> {
 }
 
 impl SpacetimePainter<'_> {
-    fn draw_partitions(&mut self) {
+    fn draw_network_partitions(&mut self) {
         let mut open = self.contents.groups.map(|groups| (BODY_TOP - 22.0, groups));
         for (index, event) in self.contents.events.iter().enumerate() {
             let y = self.layout.heights[index];
             match &event.what {
                 EventKind::Partition { groups } => {
                     if let Some((from, before)) = open {
-                        self.draw_partition(from, y, before);
+                        self.draw_network_partition(from, y, before);
                     }
                     open = Some((y, groups));
                 }
                 EventKind::Heal => {
                     if let Some((from, groups)) = open.take() {
-                        self.draw_partition(from, y, groups);
+                        self.draw_network_partition(from, y, groups);
                     }
                 }
                 _ => {}
             }
         }
         if let Some((from, groups)) = open {
-            self.draw_partition(from, self.layout.bottom, groups);
+            self.draw_network_partition(from, self.layout.bottom, groups);
         }
     }
 
-    fn draw_partition(&mut self, from: f64, to: f64, groups: &[Vec<NodeId>]) {
+    fn draw_network_partition(&mut self, from: f64, to: f64, groups: &[Vec<NodeId>]) {
         let (left, right) = (LANE_X + 14.0, self.layout.width - 68.0);
         self.svg.draw_rect(
             "kv-band",
@@ -138,7 +138,7 @@ impl SpacetimePainter<'_> {
                     false => self
                         .svg
                         .draw_line("kv-life", point_at(x, from), point_at(x, to)),
-                    true => self.svg.path("kv-hatch", &hatching_path(x, from, to)),
+                    true => self.svg.draw_path("kv-hatch", &hatching_path(x, from, to)),
                 }
             }
             for end in [30.0, bottom] {
@@ -217,7 +217,7 @@ impl SpacetimePainter<'_> {
     }
 
     /// Draws client calls and responses in the left lane, each with a dashed arrow to or from its node.
-    fn draw_clients(&mut self) {
+    fn draw_client_events(&mut self) {
         for (index, event) in self.contents.events.iter().enumerate() {
             let (request, node, text, call) = match &event.what {
                 EventKind::Call {
@@ -362,7 +362,7 @@ impl SpacetimePainter<'_> {
                 "kv-mono kv-soft kv-halo",
                 point_at(x, y),
                 Anchor::End,
-                &clock(event.at),
+                &format_instant(event.at),
             );
             shown = Some(event.at);
             free = y + TIME_STEP;

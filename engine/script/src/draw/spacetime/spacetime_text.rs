@@ -7,7 +7,9 @@ use super::contents::{
     DiagramContents, describe_loss, format_groups, full_width_caption, node_event_label,
 };
 use crate::NodeId;
-use crate::draw::text::{clock, display_width, fit_to_width, pluralize, wrap_text};
+use crate::draw::text::{
+    display_width, fit_to_width, format_count_with_noun, format_instant, wrap_text,
+};
 use crate::sim::trace::{EventKind, MessageId, Trace, TraceEvent};
 
 const WIDTH_MIN: usize = 40;
@@ -87,7 +89,7 @@ impl<'a> TextPage<'a> {
         CLOCK + 1 + self.step * place.unwrap_or(0)
     }
 
-    fn push(&mut self, cells: &[char]) {
+    fn push_row(&mut self, cells: &[char]) {
         let line: String = cells.iter().collect();
         self.text.push_str(line.trim_end());
         self.text.push('\n');
@@ -106,7 +108,10 @@ impl<'a> TextPage<'a> {
         let cut = (cut + 1).min(lines.len());
         let rest = lines[cut..].join("\n");
         self.text.truncate(body);
-        self.write_caption("", &format!("{} not drawn", pluralize(cut, "line")));
+        self.write_caption(
+            "",
+            &format!("{} not drawn", format_count_with_noun(cut, "line")),
+        );
         self.text.push_str(&rest);
         self.text.push('\n');
     }
@@ -117,7 +122,7 @@ impl<'a> TextPage<'a> {
             write_text_at_column(&mut cells, self.node_column(*node), &node.to_string());
         }
         write_text_at_column(&mut cells, CLOCK - 5, "time");
-        self.push(&cells);
+        self.push_row(&cells);
         if let Some(groups) = self.contents.groups {
             self.write_caption("", &format!("partition: {}", format_groups(groups)));
         }
@@ -152,7 +157,7 @@ impl<'a> TextPage<'a> {
                 );
             }
             write_text_at_column(&mut cells, CLOCK, &format!("── {line}"));
-            self.push(&cells);
+            self.push_row(&cells);
         }
     }
 
@@ -170,11 +175,11 @@ impl<'a> TextPage<'a> {
 
     /// Writes a row with the symbol `mark` on the node's line and `text` next to it.
     fn write_node_row(&mut self, event: &TraceEvent, node: NodeId, mark: char, text: &str) {
-        let mut cells = self.new_row(&clock(event.at));
+        let mut cells = self.new_row(&format_instant(event.at));
         let x = self.node_column(node);
         self.write_label(&mut cells, (x, x), text);
         cells[x] = mark;
-        self.push(&cells);
+        self.push_row(&cells);
     }
 
     /// Writes the event at `index`, along with any following events that share its row. Returns the index of the next
@@ -198,9 +203,11 @@ impl<'a> TextPage<'a> {
             } => {
                 self.write_node_row(event, *node, '◁', &format!("{request} {text}"));
             }
-            EventKind::Send { from, label, .. } => return self.write_sends(index, *from, label),
+            EventKind::Send { from, label, .. } => {
+                return self.write_sent_messages(index, *from, label);
+            }
             EventKind::Deliver { message, from, to } => {
-                self.write_arrival(event, *message, *from, *to)
+                self.write_delivered_message(event, *message, *from, *to)
             }
             EventKind::Drop {
                 message,
@@ -208,9 +215,9 @@ impl<'a> TextPage<'a> {
                 to,
                 why,
             } => {
-                let label = self.label(*message);
+                let label = self.message_label(*message);
                 let why = describe_loss(*why, *to);
-                self.write_loss(event, *from, *to, &format!("{label}: {why}"));
+                self.write_lost_message(event, *from, *to, &format!("{label}: {why}"));
             }
             EventKind::Stored { node, text } => {
                 self.write_node_row(event, *node, '●', &format!("stored {text}"))
@@ -237,11 +244,11 @@ impl<'a> TextPage<'a> {
         if let Some((node, text)) = node_event_label(what) {
             self.write_node_row(event, node, mark, &text);
         } else if let Some(text) = full_width_caption(what) {
-            self.write_caption(&clock(event.at), &text);
+            self.write_caption(&format_instant(event.at), &text);
         }
     }
 
-    fn label(&self, message: MessageId) -> &'a str {
+    fn message_label(&self, message: MessageId) -> &'a str {
         self.contents
             .flights
             .get(&message)
@@ -250,7 +257,7 @@ impl<'a> TextPage<'a> {
 
     /// Writes consecutive messages with the same sender, kind and time as one row. Returns the index of the next event
     /// to write.
-    fn write_sends(&mut self, index: usize, sender: NodeId, kind: &str) -> usize {
+    fn write_sent_messages(&mut self, index: usize, sender: NodeId, kind: &str) -> usize {
         let event = self.contents.events[index];
         let mut receivers = Vec::new();
         for next in &self.contents.events[index..] {
@@ -268,24 +275,30 @@ impl<'a> TextPage<'a> {
         index + receivers.len()
     }
 
-    fn write_arrival(&mut self, event: &TraceEvent, message: MessageId, from: NodeId, to: NodeId) {
-        let label = self.label(message);
+    fn write_delivered_message(
+        &mut self,
+        event: &TraceEvent,
+        message: MessageId,
+        from: NodeId,
+        to: NodeId,
+    ) {
+        let label = self.message_label(message);
         let (tail, tip) = (self.node_column(from), self.node_column(to));
         if tail == tip {
             return self.write_node_row(event, to, '◀', label);
         }
-        let mut cells = self.new_row(&clock(event.at));
+        let mut cells = self.new_row(&format_instant(event.at));
         draw_arrow_shaft(&mut cells, tail, tip, label);
         match tail < tip {
             true => cells[tip - 1] = '▶',
             false => cells[tip + 1] = '◀',
         }
-        self.push(&cells);
+        self.push_row(&cells);
     }
 
-    fn write_loss(&mut self, event: &TraceEvent, from: NodeId, to: NodeId, text: &str) {
+    fn write_lost_message(&mut self, event: &TraceEvent, from: NodeId, to: NodeId, text: &str) {
         let (tail, tip) = (self.node_column(from), self.node_column(to));
-        let mut cells = self.new_row(&clock(event.at));
+        let mut cells = self.new_row(&format_instant(event.at));
         let middle = tail.midpoint(tip);
         if tail != tip {
             draw_arrow_shaft(&mut cells, tail, middle, "");
@@ -293,7 +306,7 @@ impl<'a> TextPage<'a> {
         cells[middle] = '✕';
         let drawn = (middle.min(tail), middle.max(tail));
         self.write_label(&mut cells, drawn, text);
-        self.push(&cells);
+        self.push_row(&cells);
     }
 }
 

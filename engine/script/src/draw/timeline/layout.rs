@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::base::time::clock;
+use crate::base::time::format_instant;
 use crate::check::{
     Asked, Edge, Effect, History, Moment, Operation, Outcome, describe_cas, shown_key,
 };
@@ -73,11 +73,12 @@ impl TimelineLayout {
         }
         let left_out = total - chosen.len();
         let keys: BTreeSet<_> = chosen.iter().map(|place| &history[*place].key).collect();
-        let (lanes, bars) = build_bars(history, &chosen, &marked, &columns, keys.len() > 1);
+        let (lanes, bars) =
+            build_lanes_and_bars(history, &chosen, &marked, &columns, keys.len() > 1);
         Self {
             lanes,
             bars,
-            slots: columns.starts.into_iter().map(clock).collect(),
+            slots: columns.starts.into_iter().map(format_instant).collect(),
             title: match keys.first() {
                 Some(key) if keys.len() == 1 => {
                     format!("Operations on {}", fit_to_width(&shown_key(key), 40))
@@ -184,7 +185,7 @@ impl Columns {
 
 /// Builds the lane names and the bars. Each client gets a lane, and requests from unknown clients get one lane per
 /// node. Overlapping operations are moved to extra lanes.
-fn build_bars(
+fn build_lanes_and_bars(
     history: &History,
     chosen: &[usize],
     marked: &BTreeSet<usize>,
@@ -231,7 +232,7 @@ fn build_bars(
             unknown: operation.effect() == Effect::Unknown,
             writes: operation.writes(),
             label: operation_label(operation, with_keys, history.mode()),
-            times: format_times(operation),
+            times: format_time_span(operation),
         }
     });
     (lanes, bars.collect())
@@ -284,11 +285,11 @@ fn operation_label(operation: &Operation, with_keys: bool, mode: ReplicationMode
     }
 }
 
-fn format_times(operation: &Operation) -> String {
-    let ended = operation.ended.map(clock);
+fn format_time_span(operation: &Operation) -> String {
+    let ended = operation.ended.map(format_instant);
     format!(
         "{} .. {}",
-        clock(operation.called),
+        format_instant(operation.called),
         ended.unwrap_or_default()
     )
     .trim_end()

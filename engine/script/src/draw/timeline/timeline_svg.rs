@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::layout::{Bar, TimelineLayout, TimelineLimits};
 use crate::check::History;
 use crate::draw::svg::{Anchor, Point, Svg, point_at};
-use crate::draw::text::{display_width, fit_to_width, pluralize};
+use crate::draw::text::{display_width, fit_to_width, format_count_with_noun};
 
 const OPERATIONS_MAX: usize = 60;
 const SLOTS_MAX: usize = 40;
@@ -43,7 +43,7 @@ pub fn timeline_svg(history: &History, marked: &[usize]) -> String {
         slots: SLOTS_MAX,
     };
     let layout = TimelineLayout::new(history, marked, room);
-    let slot = slot_width(&layout);
+    let slot = time_column_width(&layout);
     let width = (LEFT + slot * layout.slots.len() as f64 + RIGHT).max(WIDTH_MIN);
     let mut painter = TimelinePainter {
         svg: Svg::new(),
@@ -72,14 +72,17 @@ fn screen_reader_description(layout: &TimelineLayout) -> String {
         let lane = &layout.lanes[bar.lane];
         format!("{lane}: {}, {}{mark}.", bar.label, bar.times)
     };
-    let mut all: Vec<String> = vec![format!("{}.", pluralize(layout.bars.len(), "operation"))];
+    let mut all: Vec<String> = vec![format!(
+        "{}.",
+        format_count_with_noun(layout.bars.len(), "operation")
+    )];
     all.extend(layout.bars.iter().map(describe));
     all.extend(layout.left_out.clone());
     all.join(" ")
 }
 
 /// Returns the column width, in pixels, that fits the text of every bar, clamped between `SLOT_MIN` and `SLOT_MAX`.
-fn slot_width(layout: &TimelineLayout) -> f64 {
+fn time_column_width(layout: &TimelineLayout) -> f64 {
     let needed = layout.bars.iter().map(|bar| {
         let label = display_width(&bar.label) as f64 * MONO + 14.0;
         let times = display_width(&bar.times) as f64 * SMALL + 8.0;
@@ -97,7 +100,7 @@ struct TimelinePainter<'a> {
 }
 
 impl TimelinePainter<'_> {
-    fn slot_x(&self, slot: usize) -> f64 {
+    fn time_column_x(&self, slot: usize) -> f64 {
         LEFT + self.slot * slot as f64
     }
 
@@ -106,7 +109,7 @@ impl TimelinePainter<'_> {
         self.svg
             .draw_text("kv-head", point_at(20.0, 28.0), Anchor::Start, &title);
         for (index, time) in self.layout.slots.iter().enumerate() {
-            let x = self.slot_x(index);
+            let x = self.time_column_x(index);
             self.svg
                 .draw_line("kv-hair", point_at(x, TOP - 8.0), point_at(x, self.bottom));
             self.svg.draw_text(
@@ -131,12 +134,12 @@ impl TimelinePainter<'_> {
 
     fn draw_bar(&mut self, bar: &Bar) {
         let y = TOP + LANE * bar.lane as f64 + 10.0;
-        let left = self.slot_x(bar.from) + GAP;
-        let width = self.slot_x(bar.to + 1) - GAP - left;
+        let left = self.time_column_x(bar.from) + GAP;
+        let width = self.time_column_x(bar.to + 1) - GAP - left;
         if bar.unknown && bar.writes {
             let middle = y + BAR / 2.0;
             let to = match self.layout.dotted_line_end(bar) {
-                Some(slot) => self.slot_x(slot),
+                Some(slot) => self.time_column_x(slot),
                 None => self.width - RIGHT,
             };
             self.svg.draw_line(
@@ -146,7 +149,7 @@ impl TimelinePainter<'_> {
             );
         }
         let (writes, marked) = (bar.writes, bar.marked);
-        self.draw_shape(point_at(left, y), width, BAR, BarStyle { writes, marked });
+        self.draw_bar_rect(point_at(left, y), width, BAR, BarStyle { writes, marked });
         let room = ((width - 10.0) / MONO).max(0.0) as usize;
         let class = match bar.marked {
             true => "kv-mono kv-bold",
@@ -168,7 +171,7 @@ impl TimelinePainter<'_> {
         );
     }
 
-    fn draw_shape(&mut self, corner: Point, width: f64, height: f64, look: BarStyle) {
+    fn draw_bar_rect(&mut self, corner: Point, width: f64, height: f64, look: BarStyle) {
         self.svg.draw_rect("kv-box", corner, width, height, 4.0);
         if look.writes {
             self.svg.draw_rect("kv-bar", corner, width, height, 4.0);
@@ -196,7 +199,7 @@ impl TimelinePainter<'_> {
                 y += 20.0;
             }
             match mark.bar_style() {
-                Some(look) => self.draw_shape(point_at(x, y - 10.0), 24.0, 12.0, look),
+                Some(look) => self.draw_bar_rect(point_at(x, y - 10.0), 24.0, 12.0, look),
                 None => {
                     self.svg
                         .draw_line("kv-open", point_at(x, y - 4.0), point_at(x + 24.0, y - 4.0))
@@ -220,18 +223,18 @@ impl TimelinePainter<'_> {
         y + 20.0
     }
 
-    fn used_symbols(&self) -> BTreeSet<TimelineMark> {
+    fn used_symbols(&self) -> BTreeSet<TimelineSymbol> {
         let mut marks = BTreeSet::new();
         for bar in &self.layout.bars {
             marks.insert(match bar.writes {
-                true => TimelineMark::Write,
-                false => TimelineMark::Read,
+                true => TimelineSymbol::Write,
+                false => TimelineSymbol::Read,
             });
             if bar.marked {
-                marks.insert(TimelineMark::Violation);
+                marks.insert(TimelineSymbol::Violation);
             }
             if bar.unknown && bar.writes {
-                marks.insert(TimelineMark::Unknown);
+                marks.insert(TimelineSymbol::Unknown);
             }
         }
         marks
@@ -246,14 +249,14 @@ struct BarStyle {
 
 /// A kind of symbol in a timeline. The legend lists only the kinds that appear in the diagram.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum TimelineMark {
+enum TimelineSymbol {
     Write,
     Read,
     Violation,
     Unknown,
 }
 
-impl TimelineMark {
+impl TimelineSymbol {
     fn legend_text(self) -> &'static str {
         match self {
             Self::Write => "write",

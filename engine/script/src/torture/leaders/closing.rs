@@ -17,14 +17,14 @@ const ATTEMPTS_MAX: usize = 100;
 const HISTORY_CHECKS: [&str; 3] = ["linearizable stale=yes", "causal", "sessions"];
 
 impl LeaderRun {
-    pub(super) fn close(&mut self) -> Result<()> {
+    pub(super) fn heal_and_run_final_checks(&mut self) -> Result<()> {
         if self.cluster()?.raft_safety().is_err() {
             // A group in this state may never recover. Report what clients saw if possible, because it says more.
             self.run_checks(&HISTORY_CHECKS);
             self.run_checks(&["raft-safe"]);
         }
         self.heal_all_faults()?;
-        let service_checks = self.heal_services()?;
+        let service_checks = self.heal_services_and_list_checks()?;
         self.check_liveness()?;
         self.check_services(&service_checks)?;
         let cluster = self.cluster()?;
@@ -83,7 +83,7 @@ impl LeaderRun {
     }
 
     /// Restarts the data services' processes, and returns the checks for the services that the scenario has used.
-    fn heal_services(&mut self) -> Result<Vec<String>> {
+    fn heal_services_and_list_checks(&mut self) -> Result<Vec<String>> {
         let (mut restarts, mut checks) = (Vec::new(), Vec::new());
         if self.cluster()?.mode() != ReplicationMode::Raft {
             return Ok(checks);
@@ -197,7 +197,7 @@ impl LeaderRun {
     /// Compares [`Cluster::lost_writes`](crate::blocking::Cluster::lost_writes) with what clients can read. A key that
     /// was written only once must be empty if the list has that write, and must hold its value otherwise.
     fn check_list_of_lost_writes(&mut self) -> Result<()> {
-        if self.is_broken() {
+        if self.has_violation() {
             return Ok(());
         }
         let cluster = self.cluster()?;

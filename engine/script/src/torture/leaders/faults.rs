@@ -86,7 +86,7 @@ impl LeaderFaults {
     ) -> Vec<String> {
         let (mut naming, key) = (Vec::new(), pick_random(rng, &SHARED_KEYS));
         let node = self.pick_target(rng, format!("x{step}"), key, &mut naming);
-        let Some((fault, undo)) = self.random_node_fault(rng, mix, &node) else {
+        let Some((fault, undo)) = self.random_node_fault_and_undo(rng, mix, &node) else {
             return Vec::new();
         };
         let mut lines = match self.active.len() >= mix.overlap {
@@ -103,7 +103,7 @@ impl LeaderFaults {
     }
 
     /// Returns the lines that start a fault on `node`, and the lines that end it.
-    fn random_node_fault(
+    fn random_node_fault_and_undo(
         &self,
         rng: &mut Rng,
         mix: &LeaderFaultMix,

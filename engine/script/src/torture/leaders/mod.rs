@@ -65,7 +65,7 @@ pub(super) fn generate_scenario(
         };
         if let Some(bug) = targeted_bug {
             lines.extend(faults.undo_all());
-            lines.extend(targeted::generate_lines(bug, &mix, step));
+            lines.extend(targeted::generate_targeted_fault(bug, &mix, step));
             continue;
         }
         match rng.below(20) {

@@ -44,7 +44,7 @@ pub(in super::super) fn run_leader_scenario(lines: &[String]) -> Result<Ran> {
     for line in &lines[1..] {
         run.run_if_tolerated(line)?;
     }
-    run.close()?;
+    run.heal_and_run_final_checks()?;
     let cluster = run.session.into_cluster()?;
     Ok(Ran {
         broken: run.broken,
@@ -83,13 +83,13 @@ impl LeaderRun {
         self.session.cluster().ok_or(Error::Closed)
     }
 
-    pub(super) fn is_broken(&self) -> bool {
+    pub(super) fn has_violation(&self) -> bool {
         self.broken.is_some()
     }
 
     /// Runs a line that must succeed, unless an earlier one has failed.
     pub(super) fn run_required_line(&mut self, line: &str) {
-        if self.is_broken() {
+        if self.has_violation() {
             return;
         }
         self.script.push(line.to_owned());
@@ -104,7 +104,7 @@ impl LeaderRun {
 
     /// Runs a line that may fail, and returns what it printed. A line that doesn't apply is left out of the script.
     pub(super) fn execute_line(&mut self, line: &str) -> Result<Option<String>> {
-        if self.is_broken() {
+        if self.has_violation() {
             return Ok(None);
         }
         let before = self.cluster()?.now();
@@ -151,20 +151,22 @@ impl LeaderRun {
         let node = words.get(1).and_then(|word| self.resolve_node(word));
         let node = node.filter(|node| self.cluster().is_ok_and(|it| it.nodes().contains(node)));
         let allowed = match (&words[..], node) {
-            (["copies", count, ..], _) => self.may_have_copies(count.parse().unwrap_or(0))?,
+            (["copies", count, ..], _) => {
+                self.try_allow_replica_count(count.parse().unwrap_or(0))?
+            }
             (["leave", _, "dead=yes", ..] | ["replace", ..], Some(node)) => {
-                let allowed = self.can_lose_node_data(node)?;
+                let allowed = self.try_allow_data_loss(node)?;
                 self.declared_dead.extend(allowed.then_some(node));
                 allowed
             }
             (["disk", _, fault @ ("lie" | "flip")], Some(node)) => {
-                let allowed = self.can_lose_node_data(node)?;
+                let allowed = self.try_allow_data_loss(node)?;
                 let cluster = self.cluster()?;
                 if *fault == "lie" || cluster.mode() != ReplicationMode::Raft {
                     self.flipped.remove(&node);
                 } else if allowed && !self.spoiled.contains(&node) {
                     self.flipped
-                        .insert(node, cluster.world().stores_set_aside(node));
+                        .insert(node, cluster.world().quarantined_store_count(node));
                 }
                 self.spoiled.extend(allowed.then_some(node));
                 allowed
@@ -172,7 +174,7 @@ impl LeaderRun {
             (["wipe", _] | ["disk", _, "restore"], Some(node)) => {
                 let is_wipe = words[0] == "wipe";
                 let allowed =
-                    (is_wipe || !self.spoiled.contains(&node)) && self.can_lose_node_data(node)?;
+                    (is_wipe || !self.spoiled.contains(&node)) && self.try_allow_data_loss(node)?;
                 if allowed {
                     self.spoiled.remove(&node);
                     self.flipped.remove(&node);
@@ -181,9 +183,11 @@ impl LeaderRun {
                 allowed
             }
             // A few flipped bits at the end of the WAL look like a torn write, so the damage must be detectable.
-            (["restart", _], Some(node)) if self.flipped.contains_key(&node) => {
-                self.cluster()?.world().partition_key(node, &[0]).is_err()
-            }
+            (["restart", _], Some(node)) if self.flipped.contains_key(&node) => self
+                .cluster()?
+                .world()
+                .applied_key_state(node, &[0])
+                .is_err(),
             (["restart", _] | ["disk", _, "backup"], Some(node)) => !self.spoiled.contains(&node),
             (["disk", _, "failsync" | "full"], Some(node)) => {
                 self.poisoned.insert(node);
@@ -215,7 +219,8 @@ impl LeaderRun {
     /// Treats each node that has set its damaged store aside like one whose disk was wiped.
     pub(super) fn track_replaced_stores(&mut self) -> Result<()> {
         let world = self.session.cluster().ok_or(Error::Closed)?.world();
-        let is_replaced = |node: &NodeId, before: &mut u64| world.stores_set_aside(*node) > *before;
+        let is_replaced =
+            |node: &NodeId, before: &mut u64| world.quarantined_store_count(*node) > *before;
         for (node, _) in self.flipped.extract_if(.., is_replaced) {
             self.spoiled.remove(&node);
             self.wiped.insert(node);
@@ -237,13 +242,13 @@ impl LeaderRun {
     }
 
     /// Returns the nodes whose data the cluster can't count on.
-    fn lost_nodes(&mut self) -> Result<BTreeSet<NodeId>> {
+    fn nodes_with_lost_data(&mut self) -> Result<BTreeSet<NodeId>> {
         if !self.wiped.is_empty() && has_all_replicas(self.cluster()?) {
             self.wiped.clear();
         }
         let topology = self.cluster()?.topology();
         let dead = self.declared_dead.iter();
-        let dead = dead.filter(|node| topology.knows(**node));
+        let dead = dead.filter(|node| topology.is_current_or_pending_member(**node));
         let lost = dead.chain(&self.wiped).chain(&self.spoiled);
         Ok(lost.copied().collect())
     }
@@ -262,8 +267,8 @@ impl LeaderRun {
         Ok(of_group.min(members.saturating_sub(1) / 2))
     }
 
-    fn can_lose_node_data(&mut self, node: NodeId) -> Result<bool> {
-        let mut lost = self.lost_nodes()?;
+    fn try_allow_data_loss(&mut self, node: NodeId) -> Result<bool> {
+        let mut lost = self.nodes_with_lost_data()?;
         lost.insert(node);
         let allowed = self.spoiled.contains(&node)
             || lost.len() <= self.tolerated_node_losses(self.fewest_copies)?;
@@ -271,8 +276,8 @@ impl LeaderRun {
         Ok(allowed)
     }
 
-    fn may_have_copies(&mut self, copies: usize) -> Result<bool> {
-        let allowed = self.lost_nodes()?.len() <= self.tolerated_node_losses(copies)?;
+    fn try_allow_replica_count(&mut self, copies: usize) -> Result<bool> {
+        let allowed = self.nodes_with_lost_data()?.len() <= self.tolerated_node_losses(copies)?;
         if allowed {
             self.fewest_copies = self.fewest_copies.min(copies);
         }

@@ -21,7 +21,11 @@ pub(super) const TARGETS: [Mutant; 9] = [
 
 /// Returns the fragment for `bug`, on a new key. `old` is the key's leader, and `one` and `two` are its followers if the
 /// cluster has three nodes.
-pub(super) fn generate_lines(bug: Mutant, mix: &LeaderFaultMix, step: usize) -> Vec<String> {
+pub(super) fn generate_targeted_fault(
+    bug: Mutant,
+    mix: &LeaderFaultMix,
+    step: usize,
+) -> Vec<String> {
     let (key, election_ms) = (format!("a{step}"), mix.election_ms);
     let brief = format!("timeout={}ms", mix.heartbeat_ms / 2);
     let patient = format!("timeout={}ms", 6 * election_ms);

@@ -22,14 +22,14 @@ const SWEEP_PAGE_RECORDS: usize = 16;
 /// it would mistake a commit for an abort if another node had deleted the record.
 pub(in crate::leaderless) async fn sweep_move_records(shared: Rc<SharedCommandState>) {
     loop {
-        let pause = sweep(&shared)
+        let pause = sweep_once(&shared)
             .await
             .map_or(SWEEP_RETRY, |()| SWEEP_INTERVAL);
         shared.node.sleep(pause).await;
     }
 }
 
-async fn sweep(shared: &SharedCommandState) -> Result<()> {
+async fn sweep_once(shared: &SharedCommandState) -> Result<()> {
     let node = &shared.node;
     // The semicolon is the character after the colon.
     let [start, end] =
@@ -40,12 +40,13 @@ async fn sweep(shared: &SharedCommandState) -> Result<()> {
             to: Some(full_key(0, &end)),
             limit: SWEEP_PAGE_RECORDS,
         };
-        let answer = table::submit(node, &from, scan, None, table::deadline(node)).await?;
+        let answer =
+            table::submit_request(node, &from, scan, None, table::command_deadline(node)).await?;
         let page = answer.page.unwrap_or_default();
         next = page.after.map(|last| [client_key(&last), &[0]].concat());
         for (full, _) in &page.rows {
-            let (name, until) = (client_key(full), table::deadline(node));
-            let seen = table::read(node, name, until).await?;
+            let (name, until) = (client_key(full), table::command_deadline(node));
+            let seen = table::read_register(node, name, until).await?;
             // The check follows the read, so the move that wrote this version has ended if the name is free.
             let is_abandoned = !shared.moves.reserved.borrow().contains(name);
             let Some(stored) = seen.values.first().filter(|_| is_abandoned) else {

@@ -11,7 +11,7 @@ use kvorum_keyspace::host::ShardHost;
 use kvorum_keyspace::resp::Resp;
 use kvorum_keyspace::shard::{ShardExport, ShardReplica};
 
-use super::{count_keys, subcommand, unknown_subcommand};
+use super::{count_keys, subcommand, unknown_subcommand_error};
 use crate::limits::{BACKUP_IDLE_MAX, BACKUPS_MAX};
 
 #[derive(Debug)]
@@ -26,7 +26,7 @@ struct OpenBackup {
 pub(super) struct OpenBackups(BTreeMap<u64, OpenBackup>);
 
 impl OpenBackups {
-    pub(super) fn run(
+    pub(super) fn run_subcommand(
         &mut self,
         host: &ShardHost,
         client: u64,
@@ -34,8 +34,8 @@ impl OpenBackups {
     ) -> Result<Resp, Resp> {
         match (&*subcommand(words), words.len()) {
             ("start", 2) => self.start(host, client),
-            ("next", 2) => self.next(client),
-            _ => Err(unknown_subcommand(
+            ("next", 2) => self.next_chunk(client),
+            _ => Err(unknown_subcommand_error(
                 words,
                 "START and NEXT, which `kvorum backup` sends for you",
             )),
@@ -63,7 +63,7 @@ impl OpenBackups {
         Ok(reply)
     }
 
-    fn next(&mut self, client: u64) -> Result<Resp, Resp> {
+    fn next_chunk(&mut self, client: u64) -> Result<Resp, Resp> {
         // Remove the backup from the map, and reinsert it only after a successful read. A failed read thus ends the
         // backup, so a client can't skip the failed chunk.
         let Some(mut backup) = self.0.remove(&client) else {

@@ -4,20 +4,20 @@ use bytes::Bytes;
 use kvorum_keyspace::limits::{DATABASES, STRING_BYTES_MAX};
 use kvorum_keyspace::resp::Resp;
 use kvorum_keyspace::resp::pattern::KeyPattern;
-use kvorum_keyspace::resp::words::{option, shown, wrong_count};
+use kvorum_keyspace::resp::words::{display_argument, lowercase_argument, wrong_arity_error};
 
-use super::{RaftAdmin, subcommand, unknown_subcommand};
+use super::{RaftAdmin, subcommand, unknown_subcommand_error};
 use crate::cluster::SyncWhen;
 
 impl RaftAdmin {
     pub(super) fn config_command(&self, words: &[Bytes]) -> Result<Resp, Resp> {
         let settings = self.settings();
         match (&*subcommand(words), words.get(2..).unwrap_or_default()) {
-            ("get", []) => Err(wrong_count(b"config|get")),
+            ("get", []) => Err(wrong_arity_error(b"config|get")),
             ("get", patterns) => {
                 let patterns = patterns
                     .iter()
-                    .map(|word| KeyPattern::new(&option(word).into()));
+                    .map(|word| KeyPattern::new(&lowercase_argument(word).into()));
                 let patterns = patterns.collect::<Result<Vec<_>, _>>()?;
                 let is_asked = |name: &str| {
                     patterns
@@ -30,13 +30,13 @@ impl RaftAdmin {
                 ))
             }
             ("set", pairs) if pairs.is_empty() || pairs.len() % 2 == 1 => {
-                Err(wrong_count(b"config|set"))
+                Err(wrong_arity_error(b"config|set"))
             }
             ("set", pairs) => {
                 // Setting a parameter to its current value succeeds, because client libraries set the values they rely
                 // on.
                 for pair in pairs.chunks(2) {
-                    let (name, value) = (shown(&pair[0]), option(&pair[1]));
+                    let (name, value) = (display_argument(&pair[0]), lowercase_argument(&pair[1]));
                     match settings
                         .iter()
                         .find(|(known, _)| known.eq_ignore_ascii_case(&name))
@@ -56,7 +56,7 @@ impl RaftAdmin {
                 }
                 Ok(Resp::OK)
             }
-            _ => Err(unknown_subcommand(words, "GET and SET")),
+            _ => Err(unknown_subcommand_error(words, "GET and SET")),
         }
     }
 

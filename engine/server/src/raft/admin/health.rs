@@ -20,20 +20,23 @@ pub(super) struct LoggedHealth {
 
 impl RaftAdmin {
     /// Fails if the groups have removed this node's damaged replicas. The node sets its store aside when it restarts.
-    pub(in crate::raft) fn stop_if_replaced(&self, host: &ShardHost) -> Result<()> {
-        let Some(damage) = host.damage().filter(|_| host.should_replace_store()) else {
+    pub(in crate::raft) fn fail_if_replaced(&self, host: &ShardHost) -> Result<()> {
+        let Some(damage) = host
+            .damage_description()
+            .filter(|_| host.should_replace_store())
+        else {
             return Ok(());
         };
         self.folder
-            .recovery(self.id)
-            .release_damaged_store(damage)?;
+            .recovery_files(self.id)
+            .mark_damaged_store_released(damage)?;
         Err(Error::io(format!(
             "{damage}, so the other nodes will refill it"
         )))
     }
 
     pub(super) fn refresh_health(&mut self, host: &mut ShardHost) {
-        if let Some(detail) = self.scrubber.damage() {
+        if let Some(detail) = self.scrubber.detected_damage() {
             host.set_damaged(detail);
         }
         let logged = &mut self.logged_health;
@@ -58,12 +61,15 @@ impl RaftAdmin {
     }
 
     /// Returns the fields of `INFO` that `kvorum top` prints below its table.
-    pub(super) fn warnings(&self, host: &ShardHost) -> [(&'static str, Option<String>); 3] {
+    pub(super) fn warning_info_fields(
+        &self,
+        host: &ShardHost,
+    ) -> [(&'static str, Option<String>); 3] {
         [
             ("warning_damage", damage_warning(host)),
             (
                 "warning_replaced_store",
-                self.folder.recovery(self.id).damage_notice(),
+                self.folder.recovery_files(self.id).damage_notice(),
             ),
             ("warning_clock", clock_warning(host)),
         ]
@@ -77,7 +83,7 @@ fn damage_warning(host: &ShardHost) -> Option<String> {
             "The node keeps it until a healthy leader can refill it and the other nodes have a majority without it."
         }
     };
-    Some(format!("Warning: {}. {advice}", host.damage()?))
+    Some(format!("Warning: {}. {advice}", host.damage_description()?))
 }
 
 fn clock_warning(host: &ShardHost) -> Option<String> {

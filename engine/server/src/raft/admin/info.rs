@@ -7,12 +7,12 @@ use kvorum_keyspace::resp::Resp;
 use kvorum_keyspace::session::SessionStats;
 
 use super::RaftAdmin;
-use super::metrics::{blocked_clients, memory_bytes, readable_counts};
-use super::topology::{node_offset, replica_lag, replication_offset};
-use crate::front::{info_field, replica_fields};
+use super::metrics::{blocked_client_count, database_key_counts_or_zero, memory_bytes};
+use super::topology::{node_replication_offset, replica_lag, replication_offset};
+use crate::front::{info_field, replica_info_fields};
 
 impl RaftAdmin {
-    pub(super) fn info(
+    pub(super) fn info_command(
         &self,
         host: &ShardHost,
         stats: &SessionStats,
@@ -20,7 +20,7 @@ impl RaftAdmin {
     ) -> Result<Resp, Resp> {
         let fields = |title: &str| {
             Ok(Some(match title {
-                "Clients" => info_field("blocked_clients", blocked_clients(host)),
+                "Clients" => info_field("blocked_clients", blocked_client_count(host)),
                 "Memory" => self.memory_section(),
                 "Persistence" => self.persistence_section(),
                 "Replication" => self.replication_section(host),
@@ -31,7 +31,7 @@ impl RaftAdmin {
         };
         Ok(self
             .front
-            .info(stats, asked, &|| self.metrics(host, stats), &fields)?)
+            .info_command(stats, asked, &|| self.metrics(host, stats), &fields)?)
     }
 
     fn memory_section(&self) -> String {
@@ -52,7 +52,7 @@ impl RaftAdmin {
     fn persistence_section(&self) -> String {
         [
             info_field("rdb_bgsave_in_progress", 0),
-            info_field("rdb_last_save_time", self.last_sync_seconds()),
+            info_field("rdb_last_save_time", self.last_sync_unix_seconds()),
             info_field("aof_enabled", 1),
             info_field("aof_rewrite_in_progress", 0),
         ]
@@ -65,7 +65,7 @@ impl RaftAdmin {
         let Some(master) = masters.iter().find(|master| master.node == self.id) else {
             let address = self.plan.address(masters[0].node);
             return [
-                replica_fields(address, host.leader(0).is_some()),
+                replica_info_fields(address, host.leader(0).is_some()),
                 info_field("slave_repl_offset", offset),
                 info_field("connected_slaves", 0),
             ]
@@ -80,7 +80,7 @@ impl RaftAdmin {
         let mut text =
             info_field("role", "master") + &info_field("connected_slaves", replicas.len());
         for (number, &node) in replicas.into_iter().enumerate() {
-            let (address, offset) = (self.plan.address(node), node_offset(host, node));
+            let (address, offset) = (self.plan.address(node), node_replication_offset(host, node));
             let value = format!(
                 "ip={},port={},state=online,offset={offset},lag=0",
                 address.ip(),
@@ -119,7 +119,7 @@ impl RaftAdmin {
                 info_field("problem", problem.to_string().replace(['\r', '\n'], " "))
             }),
         );
-        for (name, warning) in self.warnings(host) {
+        for (name, warning) in self.warning_info_fields(host) {
             text.extend(
                 warning.map(|warning| info_field(name, warning.replace(['\r', '\n'], " "))),
             );
@@ -129,7 +129,7 @@ impl RaftAdmin {
 }
 
 fn keyspace_section(host: &ShardHost) -> kvorum::Result<String> {
-    let used = readable_counts(host)?
+    let used = database_key_counts_or_zero(host)?
         .into_iter()
         .enumerate()
         .filter(|(_, counts)| counts.keys > 0);

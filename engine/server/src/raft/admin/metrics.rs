@@ -11,14 +11,14 @@ use kvorum_keyspace::session::SessionStats;
 use kvorum_keyspace::shard::ShardReplica;
 
 use super::topology::replica_lag;
-use super::{RaftAdmin, is_voter};
+use super::{RaftAdmin, is_voter_in_all_shards};
 use crate::driver::free_disk_bytes;
 use crate::front::NodeMetric;
 
 impl RaftAdmin {
     #[rustfmt::skip]
     pub(in crate::raft) fn metrics(&self, host: &ShardHost, stats: &SessionStats) -> Result<Vec<NodeMetric>> {
-        let (store, counts, path) = (self.store.stats(), readable_counts(host)?, self.folder.store(self.id));
+        let (store, counts, path) = (self.store.stats(), database_key_counts_or_zero(host)?, self.folder.store(self.id));
         let leaders = || (0..host.replicas().len()).map(|shard| host.leader(shard));
         let files = fs::read_dir(&path).into_iter().flatten().flatten();
         let disk_bytes = files.filter_map(|file| file.metadata().ok()).map(|file| file.len()).sum();
@@ -30,16 +30,16 @@ impl RaftAdmin {
             ("memory_bytes", memory_bytes(&store), "Resident memory. Outside Linux, only the memtables and caches."),
             ("memtable_bytes", store.memtable_bytes, "Memory that the store's memtables use."),
             ("disk_bytes", disk_bytes, "Size of the files in this node's store."),
-            ("blocked_clients", blocked_clients(host), "Commands that wait for a key in the shards that this node leads."),
+            ("blocked_clients", blocked_client_count(host), "Commands that wait for a key in the shards that this node leads."),
             ("members", self.plan.nodes().count() as u64, "Nodes in the cluster."),
             ("members_up", reachable.count() as u64, "Nodes that this node has heard from recently, including itself."),
             ("shards", host.replicas().len() as u64, "Raft groups in the cluster."),
             ("shards_led", leaders().filter(|node| *node == Some(self.id)).count() as u64, "Shards that this node leads."),
             ("shards_without_leader", leaders().filter(Option::is_none).count() as u64, "Shards whose leader this node doesn't know or can't reach."),
             ("shards_with_problem", problems.count() as u64, "Shards that are stalled by a full disk or too large to copy. The node's log has details."),
-            ("damaged", host.damage().is_some().into(), "1 if a checksum in this node's store has failed."),
+            ("damaged", host.damage_description().is_some().into(), "1 if a checksum in this node's store has failed."),
             ("clock_error_ms", host.clock_error_ms().unsigned_abs(), "How far this node's wall clock is from the cluster's time, or 0 if they agree."),
-            ("rebuilding", (!is_voter(host)).into(), "1 if this node isn't a voter of every shard, because it is joining or being refilled."),
+            ("rebuilding", (!is_voter_in_all_shards(host)).into(), "1 if this node isn't a voter of every shard, because it is joining or being refilled."),
             ("possible_data_loss", self.folder.describe_lost_majority(&self.plan).is_some().into(), "1 if so many nodes have lost their stores that no majority is left."),
             ("life", self.incarnation.into(), "The node's incarnation number, which grows with every start."),
             ("generation", host.options().id.generation, "The generation of the node's replicas, which grows when it gets an empty store."),
@@ -109,16 +109,16 @@ impl RaftAdmin {
     }
 }
 
-/// Like [`database_counts`], but returns zeros if damage hides the counts, so that the node can still report the damage.
-pub(super) fn readable_counts(host: &ShardHost) -> Result<[KeyCounts; DATABASES]> {
-    match database_counts(host) {
+/// Like [`database_key_counts`], but returns zeros if damage hides the counts, so that the node can still report the damage.
+pub(super) fn database_key_counts_or_zero(host: &ShardHost) -> Result<[KeyCounts; DATABASES]> {
+    match database_key_counts(host) {
         Err(Error::Corruption { .. }) => Ok(Default::default()),
         counts => counts,
     }
 }
 
 /// Returns the number of keys in each database, over all of this node's replicas.
-pub(super) fn database_counts(host: &ShardHost) -> Result<[KeyCounts; DATABASES]> {
+pub(super) fn database_key_counts(host: &ShardHost) -> Result<[KeyCounts; DATABASES]> {
     let mut sums = [KeyCounts::default(); DATABASES];
     for replica in host.replicas() {
         for (sum, counts) in sums.iter_mut().zip(replica.counts()?) {
@@ -129,7 +129,7 @@ pub(super) fn database_counts(host: &ShardHost) -> Result<[KeyCounts; DATABASES]
     Ok(sums)
 }
 
-pub(super) fn blocked_clients(host: &ShardHost) -> u64 {
+pub(super) fn blocked_client_count(host: &ShardHost) -> u64 {
     host.replicas()
         .iter()
         .map(|replica| replica.blocked_commands() as u64)

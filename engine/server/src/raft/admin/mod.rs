@@ -20,7 +20,7 @@ use kvorum::storage::Store;
 use kvorum::{Error, NodeId, Result};
 use kvorum_keyspace::host::ShardHost;
 use kvorum_keyspace::resp::Resp;
-use kvorum_keyspace::resp::words::{option, shown};
+use kvorum_keyspace::resp::words::{display_argument, lowercase_argument};
 use kvorum_keyspace::session::{NodeCommands, SessionStats};
 use kvorum_keyspace::shard::shard_of_slot;
 
@@ -80,7 +80,7 @@ impl RaftAdmin {
             mark,
             is_mark_failing: false,
             synced_at: SystemTime::now(),
-            is_refilling: folder.recovery(id).is_refilling(),
+            is_refilling: folder.recovery_files(id).is_refilling(),
             logged: vec![LoggedShard::default(); plan.shards()],
             leader_changes: 0,
             backups: OpenBackups::default(),
@@ -93,10 +93,10 @@ impl RaftAdmin {
     ///
     /// # Errors
     /// Fails if a replica has diverged. The node must then stop, and it discards its store when it restarts.
-    pub(super) fn refresh(&mut self, host: &mut ShardHost) -> Result<()> {
+    pub(super) fn refresh_cluster_state(&mut self, host: &mut ShardHost) -> Result<()> {
         self.wants_refresh = false;
         // If a file can't be read right now, its last contents still apply.
-        drop(self.read_files());
+        drop(self.reload_plan_and_faults());
         host.set_members(self.plan.members().iter().copied());
         // All nodes share this folder, so a request can fail because another node ran out of space first.
         let is_low = free_disk_bytes(&self.folder.0).is_some_and(|free| free < LOW_DISK_BYTES);
@@ -105,21 +105,21 @@ impl RaftAdmin {
             format!("the disk that holds {folder} is full or almost full, so free some space")
         });
         self.backups.close_idle();
-        self.log_changes(host);
+        self.log_shard_changes(host);
         self.refresh_health(host);
         if let Some(shard) = host
             .replicas()
             .iter()
             .position(|replica| replica.status().diverged)
         {
-            self.folder.recovery(self.id).set_diverged(true)?;
+            self.folder.recovery_files(self.id).set_diverged(true)?;
             return Err(Error::corruption(format!(
                 "the log of shard {shard} contradicts the leader's"
             )));
         }
         if self.is_refilling
-            && is_voter(host)
-            && self.folder.recovery(self.id).finish_refill().is_ok()
+            && is_voter_in_all_shards(host)
+            && self.folder.recovery_files(self.id).finish_refill().is_ok()
         {
             self.is_refilling = false;
             log(format_args!(
@@ -130,8 +130,8 @@ impl RaftAdmin {
         Ok(())
     }
 
-    /// Returns whether [`refresh`](Self::refresh) should run now, because `kvorum fault` has changed the faults.
-    pub(super) fn wants_refresh(&self) -> bool {
+    /// Returns whether [`refresh_cluster_state`](Self::refresh_cluster_state) should run now, because `kvorum fault` has changed the faults.
+    pub(super) fn should_refresh(&self) -> bool {
         self.wants_refresh
     }
 
@@ -139,7 +139,7 @@ impl RaftAdmin {
     /// store is replaced by an older copy. Call this before acknowledging those writes. A failure only weakens the
     /// detection.
     pub(super) fn record_synced(&mut self, sequence: u64) {
-        let result = self.mark.advance(sequence);
+        let result = self.mark.record_sequence(sequence);
         if let Err(why) = &result
             && !self.is_mark_failing
         {
@@ -148,12 +148,12 @@ impl RaftAdmin {
         (self.is_mark_failing, self.synced_at) = (result.is_err(), SystemTime::now());
     }
 
-    fn read_files(&mut self) -> Result<()> {
+    fn reload_plan_and_faults(&mut self) -> Result<()> {
         self.plan = self.folder.plan()?;
         self.front.reload_faults(&self.plan)
     }
 
-    fn log_changes(&mut self, host: &ShardHost) {
+    fn log_shard_changes(&mut self, host: &ShardHost) {
         for (shard, (replica, logged)) in host.replicas().iter().zip(&mut self.logged).enumerate() {
             let (leader, term) = (host.leader(shard), replica.status().hard.term);
             if leader != logged.leader {
@@ -204,16 +204,16 @@ impl RaftAdmin {
             }
             ("faults", []) => {
                 self.wants_refresh = true;
-                Ok(self.read_files().map(|()| Resp::OK)?)
+                Ok(self.reload_plan_and_faults().map(|()| Resp::OK)?)
             }
-            _ => Err(unknown_subcommand(
+            _ => Err(unknown_subcommand_error(
                 words,
                 "LEADER key, OWNERS key, SCRUB or FAULTS",
             )),
         }
     }
 
-    fn last_sync_seconds(&self) -> u64 {
+    fn last_sync_unix_seconds(&self) -> u64 {
         let since_1970 = self.synced_at.duration_since(SystemTime::UNIX_EPOCH);
         since_1970.unwrap_or_default().as_secs()
     }
@@ -227,23 +227,23 @@ impl NodeCommands for RaftAdmin {
         client: u64,
         words: &[Bytes],
     ) -> Resp {
-        let reply = match &*option(&words[0]) {
-            "info" => self.info(host, stats, &words[1..]),
+        let reply = match &*lowercase_argument(&words[0]) {
+            "info" => self.info_command(host, stats, &words[1..]),
             "config" => self.config_command(words),
             "cluster" => self.cluster_command(host, words),
-            "role" => Ok(self.role(host)),
-            "lastsave" => Ok(Resp::Integer(self.last_sync_seconds() as i64)),
-            "backup" => self.backups.run(host, client, words),
+            "role" => Ok(self.role_command(host)),
+            "lastsave" => Ok(Resp::Integer(self.last_sync_unix_seconds() as i64)),
+            "backup" => self.backups.run_subcommand(host, client, words),
             "kvorum" => self.kvorum_command(host, words),
             _ => Err(Resp::err(format_args!(
                 "unknown command '{}'",
-                shown(&words[0])
+                display_argument(&words[0])
             ))),
         };
-        reply.unwrap_or_else(|error| match (&error, self.store.damage()) {
+        reply.unwrap_or_else(|error| match (&error, self.store.first_corruption()) {
             (Resp::Error(text), Some(detail)) if text.starts_with("ERR corruption") => {
                 host.set_damaged(detail);
-                Resp::err(host.damage().unwrap_or(detail))
+                Resp::err(host.damage_description().unwrap_or(detail))
             }
             _ => error,
         })
@@ -259,27 +259,33 @@ impl NodeCommands for RaftAdmin {
 }
 
 /// Returns whether this node is a voter of every shard.
-fn is_voter(host: &ShardHost) -> bool {
+fn is_voter_in_all_shards(host: &ShardHost) -> bool {
     let mut replicas = host.replicas().iter();
     replicas.all(|replica| replica.members().voters.contains(&host.options().id))
 }
 
 /// Returns the number of keys in this node's replicas, in all databases.
 fn count_keys(host: &ShardHost) -> Result<u64> {
-    Ok(metrics::database_counts(host)?
+    Ok(metrics::database_key_counts(host)?
         .iter()
         .map(|counts| counts.keys)
         .sum())
 }
 
 fn subcommand(words: &[Bytes]) -> String {
-    words.get(1).map(|word| option(word)).unwrap_or_default()
+    words
+        .get(1)
+        .map(|word| lowercase_argument(word))
+        .unwrap_or_default()
 }
 
-fn unknown_subcommand(words: &[Bytes], known: &str) -> Resp {
-    let asked = words.get(1).map(|word| shown(word)).unwrap_or_default();
+fn unknown_subcommand_error(words: &[Bytes], known: &str) -> Resp {
+    let asked = words
+        .get(1)
+        .map(|word| display_argument(word))
+        .unwrap_or_default();
     Resp::err(format_args!(
         "unknown subcommand or wrong number of arguments for '{asked}'. {} supports {known}.",
-        shown(&words[0]).to_uppercase()
+        display_argument(&words[0]).to_uppercase()
     ))
 }

@@ -15,7 +15,7 @@ use kvorum_keyspace::resp::Resp;
 use kvorum_keyspace::session::advertised_leader;
 use kvorum_keyspace::shard::{ShardReplica, slots_of_shard};
 
-use super::{RaftAdmin, subcommand, unknown_subcommand};
+use super::{RaftAdmin, subcommand, unknown_subcommand_error};
 
 /// A node that is reported as a master.
 #[derive(Debug)]
@@ -66,10 +66,10 @@ impl RaftAdmin {
             ("shards", []) => Resp::array(
                 masters
                     .iter()
-                    .map(|master| self.cluster_shard(host, master)),
+                    .map(|master| self.cluster_shard_entry(host, master)),
             ),
             _ => {
-                return Err(unknown_subcommand(
+                return Err(unknown_subcommand_error(
                     words,
                     "INFO, KEYSLOT key, MYID, NODES, SHARDS and SLOTS",
                 ));
@@ -79,7 +79,7 @@ impl RaftAdmin {
         Ok(reply)
     }
 
-    pub(super) fn role(&self, host: &ShardHost) -> Resp {
+    pub(super) fn role_command(&self, host: &ShardHost) -> Resp {
         let (masters, offset) = (
             self.masters(host),
             Resp::Integer(replication_offset(host) as i64),
@@ -94,7 +94,7 @@ impl RaftAdmin {
                     Resp::array([
                         Resp::text(address.ip()),
                         Resp::text(address.port()),
-                        Resp::text(node_offset(host, node)),
+                        Resp::text(node_replication_offset(host, node)),
                     ])
                 });
             return Resp::array([Resp::text("master"), offset, Resp::array(replicas)]);
@@ -122,7 +122,7 @@ impl RaftAdmin {
             if ok == SLOTS { "ok" } else { "fail" },
             SLOTS - ok,
             self.plan.nodes().count(),
-            epoch = epoch(host),
+            epoch = cluster_epoch(host),
         )
     }
 
@@ -136,7 +136,7 @@ impl RaftAdmin {
                 self.plan.redis_id(node),
                 address.ip(),
                 address.port(),
-                epoch(host),
+                cluster_epoch(host),
             );
             format!("{id} {ip}:{port}@{port} {myself}{role} {master} 0 0 {epoch} {link}")
         };
@@ -189,7 +189,7 @@ impl RaftAdmin {
         }))
     }
 
-    fn cluster_shard(&self, host: &ShardHost, master: &RedisMaster) -> Resp {
+    fn cluster_shard_entry(&self, host: &ShardHost, master: &RedisMaster) -> Resp {
         let described = |&node: &NodeId| {
             let (address, is_master) = (self.plan.address(node), node == master.node);
             Resp::fields([
@@ -203,7 +203,7 @@ impl RaftAdmin {
                 ),
                 (
                     "replication-offset",
-                    Resp::Integer(node_offset(host, node) as i64),
+                    Resp::Integer(node_replication_offset(host, node) as i64),
                 ),
                 (
                     "health",
@@ -228,7 +228,7 @@ impl RaftAdmin {
 }
 
 /// Returns a number that grows with every election, like the epoch of Redis Cluster.
-fn epoch(host: &ShardHost) -> u64 {
+fn cluster_epoch(host: &ShardHost) -> u64 {
     host.replicas()
         .iter()
         .map(|replica| replica.status().hard.term)
@@ -241,7 +241,7 @@ pub(super) fn replication_offset(host: &ShardHost) -> u64 {
 }
 
 /// Returns the replication offset of any node. Only a shard's leader knows by how much a member is behind.
-pub(super) fn node_offset(host: &ShardHost, node: NodeId) -> u64 {
+pub(super) fn node_replication_offset(host: &ShardHost, node: NodeId) -> u64 {
     let lags = (0..host.replicas().len()).filter_map(|shard| replica_lag(host, shard, node));
     replication_offset(host).saturating_sub(lags.sum())
 }
@@ -249,6 +249,6 @@ pub(super) fn node_offset(host: &ShardHost, node: NodeId) -> u64 {
 /// Returns the number of committed entries that another member lacks, if this node leads the shard.
 pub(super) fn replica_lag(host: &ShardHost, shard: usize, node: NodeId) -> Option<u64> {
     let replica = &host.replicas()[shard];
-    let progress = replica.progress(host.now(), replica.members().on(node)?)?;
+    let progress = replica.progress(host.now(), replica.members().member_on_node(node)?)?;
     Some(replica.status().commit.saturating_sub(progress.matched))
 }

@@ -261,7 +261,7 @@ impl<'a> Specification for CasRegister<'a> {
             let one = unplaced.interval_at(at);
             Some((
                 kept,
-                one.operation.is_unknown_addition(),
+                one.operation.is_indeterminate_increment(),
                 Reverse(one.called),
                 at,
             ))

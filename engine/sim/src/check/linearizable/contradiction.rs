@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use super::RULE;
 use super::cas_register::CasRegister;
-use super::expiry::{self, acquires_lease};
+use super::expiry::{self, is_lease_acquisition};
 use super::observed::{KeyObservations, Observation};
 use super::search::{Budget, Interval, first_non_linearizable};
 use crate::check::Violation;
@@ -26,7 +26,7 @@ impl KeyObservations<'_> {
             .or_else(|| self.find_version_regression())?;
         let are_leases = [first, second]
             .iter()
-            .all(|one| acquires_lease(&history[one.place]));
+            .all(|one| is_lease_acquisition(&history[one.place]));
         let why = match are_leases && self.twice.is_none() {
             true => "Both acquired the lease, but its fencing token (the version) did not increase",
             false => why,

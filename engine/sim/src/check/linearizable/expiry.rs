@@ -16,7 +16,7 @@ use super::search::{Budget, Interval, SearchOutcome, Specification, search_linea
 use crate::base::time::Pretty;
 use crate::check::Violation;
 use crate::check::history::{Asked, Effect, History, Operation};
-use crate::check::words::{describe_end, describe_request, describe_result};
+use crate::check::words::{describe_completion, describe_request, describe_result};
 use crate::node::{Condition, Edit, Level};
 
 /// The maximum number of recent writes that an explanation tests for a wrong deadline.
@@ -63,7 +63,11 @@ impl ExpiryBounds {
 }
 
 /// Sets the clock bounds of `intervals`, which were built from the operations at `places`.
-pub(super) fn add_bounds<O>(history: &History, places: &[usize], intervals: &mut [Interval<O>]) {
+pub(super) fn set_expiry_bounds<O>(
+    history: &History,
+    places: &[usize],
+    intervals: &mut [Interval<O>],
+) {
     if !places.iter().any(|place| history[*place].expires) {
         return;
     }
@@ -119,7 +123,7 @@ fn expiry_bounds<O>(history: &History, one: &Interval<O>, attempts: &[usize]) ->
 }
 
 /// Returns whether an operation acquired a lease, which means that it put a value with a TTL into an empty register.
-pub(super) fn acquires_lease(operation: &Operation) -> bool {
+pub(super) fn is_lease_acquisition(operation: &Operation) -> bool {
     let creates = matches!(&operation.asked, Asked::Cas { conditions, edit: Edit::Put(_) } if conditions == &[Condition::Absent]);
     creates && operation.expires && operation.answer().is_some()
 }
@@ -160,7 +164,7 @@ pub(super) fn explain_expiry_violation<S: Specification>(
             continue;
         } else if passes(&with_deadline(earliest_ms)) {
             ("had already", "The value outlived its TTL.")
-        } else if acquires_lease(&history[odd.place]) {
+        } else if is_lease_acquisition(&history[odd.place]) {
             (
                 "had not yet",
                 "Two clients held the lease at the same time.",
@@ -176,7 +180,7 @@ pub(super) fn explain_expiry_violation<S: Specification>(
             describe_result(history, odd.place),
             Pretty(ttl.span),
             describe_request(history, write.place),
-            describe_end(&history[write.place]),
+            describe_completion(&history[write.place]),
         );
         return Some(Violation::new(RULE, words).with_evidence(history, [write.place, odd.place]));
     }

@@ -9,13 +9,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 
-use super::plain::{NOTHING, Plain, ReadOrWrite};
+use super::plain::{NOTHING, ReadOrWrite, ReadWriteRegister};
 use super::search::{
     Budget, Interval, SearchOutcome, first_non_linearizable, history_until, search_linearization,
 };
 use super::{RULE, expiry};
-use crate::base::shrink::leave_out;
-use crate::base::time::clock;
+use crate::base::shrink::shrink_list;
+use crate::base::time::format_instant;
 use crate::check::Violation;
 use crate::check::history::{Asked, Effect, History, Operation};
 use crate::check::words::{format_value, shown_key};
@@ -36,11 +36,11 @@ pub(super) fn explain_violation(
     budget: &Budget,
 ) -> Violation {
     let mut budget = budget.clone();
-    let Some(read) = first_non_linearizable::<Plain>(accesses, &mut budget) else {
+    let Some(read) = first_non_linearizable::<ReadWriteRegister>(accesses, &mut budget) else {
         return Violation::new(RULE, "no order of the operations explains the responses");
     };
     if let Some(violation) =
-        expiry::explain_expiry_violation::<Plain>(history, accesses, read, &budget)
+        expiry::explain_expiry_violation::<ReadWriteRegister>(history, accesses, read, &budget)
     {
         return violation;
     }
@@ -51,16 +51,16 @@ pub(super) fn explain_violation(
         let broken = |rest: &[Intervals]| {
             // A search that runs out of budget doesn't prove a violation.
             Ok::<_, Infallible>(
-                search_linearization::<Plain>(&rest.concat(), None, &mut budget)
+                search_linearization::<ReadWriteRegister>(&rest.concat(), None, &mut budget)
                     == SearchOutcome::NoOrder,
             )
         };
-        let Ok(parts) = leave_out(parts, 1, usize::MAX, broken);
+        let Ok(parts) = shrink_list(parts, 1, usize::MAX, broken);
         parts.concat()
     };
     // A value that expires can explain a get that found no value, so the two are only removed together.
     let expiring = accesses.iter().filter(|one| one.bounds.deadline.is_some());
-    let expiring: BTreeSet<usize> = expiring.map(|one| one.operation.value()).collect();
+    let expiring: BTreeSet<usize> = expiring.map(|one| one.operation.value_id()).collect();
     let group = |value: usize| {
         if expiring.contains(&value) {
             NOTHING
@@ -69,10 +69,10 @@ pub(super) fn explain_violation(
         }
     };
     let mut values: BTreeMap<_, Intervals> = BTreeMap::new();
-    for one in history_until::<Plain>(accesses, read.ended) {
-        let value = group(one.operation.value());
+    for one in history_until::<ReadWriteRegister>(accesses, read.ended) {
+        let value = group(one.operation.value_id());
         values
-            .entry((value != group(read.operation.value()), value))
+            .entry((value != group(read.operation.value_id()), value))
             .or_default()
             .push(one);
     }
@@ -85,7 +85,7 @@ pub(super) fn explain_violation(
     let mut others = thin([kept].into_iter().chain(reads).collect());
     others.retain(|one| !is_read(one));
     others.sort_by_key(|one| one.called);
-    let same = ReadOrWrite::Write(read.operation.value());
+    let same = ReadOrWrite::Write(read.operation.value_id());
     let mut writes = others.iter().filter(|one| one.operation == same);
     if writes.clone().count() > SAME_VALUE_SHOWN_MAX {
         let last = writes.next_back().map(|last| last.place);
@@ -114,10 +114,10 @@ impl Explanation<'_> {
             "{}'s get of {} at {} returned {}",
             read.via,
             shown_key(&read.key),
-            clock(read.called),
+            format_instant(read.called),
             format_value(value)
         );
-        let put = ReadOrWrite::Write(self.read.operation.value());
+        let put = ReadOrWrite::Write(self.read.operation.value_id());
         match value {
             Some(_) if !self.others.iter().any(|one| one.operation == put) => {
                 words = format!("{words}, {}", self.explain_unwritten_value());
@@ -135,7 +135,7 @@ impl Explanation<'_> {
     fn value(&self, one: &Interval<ReadOrWrite>) -> Option<&Bytes> {
         let operation = self.operation(one);
         match &operation.asked {
-            _ if one.operation.value() == NOTHING => None,
+            _ if one.operation.value_id() == NOTHING => None,
             Asked::Put { value, .. } => Some(value),
             _ => operation.answer().and_then(|answer| answer.values.first()),
         }
@@ -144,7 +144,7 @@ impl Explanation<'_> {
     /// Appends the explanation of a stale read: the register held the returned value, but not during the get.
     fn explain_stale_read(&self, words: &mut String) {
         let before = self.others.iter().filter(|one| {
-            let differs = one.operation.value() != self.read.operation.value();
+            let differs = one.operation.value_id() != self.read.operation.value_id();
             differs && one.ended.is_some_and(|ended| ended < self.read.called)
         });
         // Prefer a get over a write as evidence, because the get proves that the other value was visible.
@@ -173,8 +173,8 @@ impl Explanation<'_> {
             (mine, other) if mine == other => "by the same client".to_owned(),
             _ => "by another client".to_owned(),
         };
-        let asked = format!("at {} {whom}", clock(operation.called));
-        let ended = operation.ended.map_or_else(String::new, clock);
+        let asked = format!("at {} {whom}", format_instant(operation.called));
+        let ended = operation.ended.map_or_else(String::new, format_instant);
         let value = format_value(self.value(one));
         match one.operation {
             ReadOrWrite::Read(_) => {
@@ -193,8 +193,11 @@ impl Explanation<'_> {
 
     fn describe_fact(&self, one: &Interval<ReadOrWrite>) -> String {
         let operation = self.operation(one);
-        let (asked, value) = (clock(operation.called), format_value(self.value(one)));
-        let ended = one.ended.and(operation.ended).map(clock);
+        let (asked, value) = (
+            format_instant(operation.called),
+            format_value(self.value(one)),
+        );
+        let ended = one.ended.and(operation.ended).map(format_instant);
         let acknowledged = match &ended {
             Some(ended) => format!("acknowledged at {ended}"),
             None => "not acknowledged by then".to_owned(),
@@ -230,7 +233,7 @@ impl Explanation<'_> {
             }
             Some(put) => format!(
                 "which was not written until {}, after this read had finished",
-                clock(put.called)
+                format_instant(put.called)
             ),
         }
     }

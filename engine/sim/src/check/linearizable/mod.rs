@@ -37,10 +37,10 @@ use bytes::Bytes;
 
 use self::cas_register::CasRegister;
 use self::observed::KeyObservations;
-use self::plain::{Plain, reads_and_writes};
+use self::plain::{ReadWriteRegister, reads_and_writes};
 use self::search::{Budget, SearchOutcome, search_linearization};
 use super::history::{Asked, History};
-use super::words::{describe_end, describe_request, format_values, shown_key};
+use super::words::{describe_completion, describe_request, format_values, shown_key};
 use super::{Verdict, Violation, indexes_by_key};
 
 const RULE: &str = "linearizable";
@@ -193,7 +193,7 @@ fn search_plain_linearization(
     let siblings = siblings.min_by_key(|place| history.ended(*place));
     let last = siblings.and_then(|place| history.ended(place));
     let accesses = reads_and_writes(history, places);
-    let found = search_linearization::<Plain>(&accesses, last, &mut budget.clone());
+    let found = search_linearization::<ReadWriteRegister>(&accesses, last, &mut budget.clone());
     let broken = match (found, siblings) {
         (SearchOutcome::NoOrder, _) => Some(explain::explain_violation(history, &accesses, budget)),
         // A get that returned siblings is a violation by itself, regardless of earlier operations.
@@ -211,7 +211,7 @@ fn multiple_values_violation(history: &History, place: usize) -> Violation {
     let words = format!(
         "{}, {}, returned the siblings {values}, but a linearizable register has only one value",
         describe_request(history, place),
-        describe_end(operation).replace("acknowledged", "answered")
+        describe_completion(operation).replace("acknowledged", "answered")
     );
     Violation::new(RULE, words).with_evidence(history, [place])
 }

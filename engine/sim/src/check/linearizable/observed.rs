@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 
-use super::expiry::{ExpiryBounds, add_bounds};
+use super::expiry::{ExpiryBounds, set_expiry_bounds};
 use super::search::Interval;
 use crate::Code;
 use crate::check::history::{Asked, Effect, History, Operation, Outcome};
@@ -84,7 +84,7 @@ impl<'a> Observation<'a> {
     }
 
     /// Returns whether this is an addition with an unknown outcome.
-    pub(super) fn is_unknown_addition(self) -> bool {
+    pub(super) fn is_indeterminate_increment(self) -> bool {
         matches!(self, Self::Unknown(change) if matches!(change.edit, Edit::Add(_)))
     }
 
@@ -166,7 +166,7 @@ impl<'a> KeyObservations<'a> {
             });
         }
         intervals.sort_by_key(|one| one.called);
-        add_bounds(history, &places, &mut intervals);
+        set_expiry_bounds(history, &places, &mut intervals);
         Self { intervals, twice }
     }
 }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 
-use super::expiry::{DeadlineRange, ExpiryBounds, add_bounds};
+use super::expiry::{DeadlineRange, ExpiryBounds, set_expiry_bounds};
 use super::search::{Interval, Specification};
 use super::unplaced::SearchFrontier;
 use crate::check::history::{Asked, Effect, History, Moment};
@@ -20,7 +20,7 @@ pub(super) enum ReadOrWrite {
 }
 
 impl ReadOrWrite {
-    pub(super) fn value(self) -> usize {
+    pub(super) fn value_id(self) -> usize {
         match self {
             Self::Read(value) | Self::Write(value) => value,
         }
@@ -58,18 +58,18 @@ pub(super) fn reads_and_writes(history: &History, places: &[usize]) -> Vec<Inter
         accesses.push(access);
     }
     accesses.sort_by_key(|access| access.called);
-    add_bounds(history, places, &mut accesses);
+    set_expiry_bounds(history, places, &mut accesses);
     accesses
 }
 
 /// Returns the history indexes of the writes whose values can expire before another write must have replaced them.
-fn expiring_writes(history: &[Interval<ReadOrWrite>]) -> BTreeSet<usize> {
+fn expiring_write_indexes(history: &[Interval<ReadOrWrite>]) -> BTreeSet<usize> {
     if history.iter().all(|one| one.bounds.deadline.is_none()) {
         return BTreeSet::new();
     }
     let writes = history
         .iter()
-        .filter(|one| one.ended.is_some() && !Plain::is_read(&one.operation));
+        .filter(|one| one.ended.is_some() && !ReadWriteRegister::is_read(&one.operation));
     let mut writes: Vec<_> = writes.map(|one| (one.called, one.bounds.peak_ms)).collect();
     writes.sort();
     let expiring = history.iter().filter(|one| {
@@ -86,26 +86,26 @@ fn expiring_writes(history: &[Interval<ReadOrWrite>]) -> BTreeSet<usize> {
 
 /// The [`Specification`] of a read/write register. The search only has to choose the order of concurrent writes whose
 /// values are read.
-pub(super) struct Plain {
+pub(super) struct ReadWriteRegister {
     /// The call time of the last get and of the last put or delete of each value, indexed by value id.
     last_read: Vec<Option<Moment>>,
     last_write: Vec<Option<Moment>>,
     expiring: BTreeSet<usize>,
 }
 
-impl Specification for Plain {
+impl Specification for ReadWriteRegister {
     type Operation = ReadOrWrite;
     /// The id of the current value. `None` represents any value that no remaining get returns, because all such values
     /// are equivalent.
     type State = Option<usize>;
 
     fn new(history: &[Interval<ReadOrWrite>]) -> (Self, Self::State) {
-        let values = history.iter().map(|one| one.operation.value() + 1).max();
+        let values = history.iter().map(|one| one.operation.value_id() + 1).max();
         let none = vec![None; values.unwrap_or(1)];
         let mut plain = Self {
             last_read: none.clone(),
             last_write: none,
-            expiring: expiring_writes(history),
+            expiring: expiring_write_indexes(history),
         };
         for one in history {
             let last = match one.operation {
@@ -186,7 +186,7 @@ impl Specification for Plain {
         }
         let mut ways = Vec::new();
         for (at, one) in window() {
-            let value = one.operation.value();
+            let value = one.operation.value_id();
             let way = |at: usize, is_unknown| {
                 (
                     (value, expires(at).then_some(at)),

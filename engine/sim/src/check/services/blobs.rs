@@ -7,9 +7,9 @@ use kvorum_services::ServiceReply;
 
 use super::format_optional_value;
 use crate::base::hash::hash64;
-use crate::base::time::{Mono, clock};
+use crate::base::time::{Mono, format_instant};
 use crate::check::{Verdict, Violation};
-use crate::node::contents::shown;
+use crate::node::contents::display_bytes;
 use crate::{Code, Error, Result};
 
 #[derive(Debug)]
@@ -39,7 +39,7 @@ impl BlobHistory {
     }
 
     /// Records the start of an upload or a delete, and returns its number among the key's writes.
-    pub(super) fn record_write(
+    pub(super) fn check_and_record_read(
         &mut self,
         key: &Bytes,
         value: Option<&Bytes>,
@@ -77,20 +77,25 @@ impl BlobHistory {
         result: &Result<ServiceReply>,
     ) {
         let problem = match result {
-            Ok(ServiceReply::Blob(value)) => self.find_problem(key, called, value.as_ref()),
+            Ok(ServiceReply::Blob(value)) => self.find_read_violation(key, called, value.as_ref()),
             Err(Error::Corruption { detail }) => Some(format!("failed, because {detail}")),
             _ => None,
         };
         if let Some(problem) = problem {
             self.first_violation.get_or_insert(format!(
                 "at {}, 'blob get {}' {problem}",
-                clock(ended),
-                shown(key)
+                format_instant(ended),
+                display_bytes(key)
             ));
         }
     }
 
-    fn find_problem(&self, key: &Bytes, called: Mono, value: Option<&Bytes>) -> Option<String> {
+    fn find_read_violation(
+        &self,
+        key: &Bytes,
+        called: Mono,
+        value: Option<&Bytes>,
+    ) -> Option<String> {
         let (writes, hash) = (
             self.writes.get(key).map_or(&[][..], Vec::as_slice),
             value.map(|it| hash64(it)),

@@ -18,7 +18,7 @@ use super::{NOT_DECIDED, Verdict, Violation};
 use crate::base::limits::SERVICE_HISTORY_BYTES_MAX;
 use crate::base::time::Mono;
 use crate::node::Edit;
-use crate::node::contents::shown;
+use crate::node::contents::display_bytes;
 use crate::node::service_call::{AppliedEvent, KeyChange};
 use crate::{Code, Result};
 
@@ -95,7 +95,7 @@ pub(crate) struct ServiceHistory {
 }
 
 fn format_optional_value(value: Option<&Bytes>) -> String {
-    value.map_or_else(|| "(nothing)".to_owned(), |value| shown(value))
+    value.map_or_else(|| "(nothing)".to_owned(), |value| display_bytes(value))
 }
 
 fn change_memory_bytes(change: &KeyChange) -> usize {
@@ -122,13 +122,13 @@ impl ServiceHistory {
         self.forked_key.as_ref().map_or(Ok(()), |key| {
             let words = format!(
                 "{} has two different histories, so a committed write was lost",
-                shown(key)
+                display_bytes(key)
             );
             Err(Violation::new("no lost writes", words))
         })
     }
 
-    fn participant(&mut self, transaction: u64, key: &Bytes) -> Option<&mut Participant> {
+    fn participant_mut(&mut self, transaction: u64, key: &Bytes) -> Option<&mut Participant> {
         let participants = &mut self.writes.get_mut(transaction as usize - 1)?.participants;
         participants.iter_mut().find(|it| it.item.key == key)
     }
@@ -141,14 +141,14 @@ impl ServiceHistory {
             AppliedEvent::Prepared(transaction, key, revision, value) => {
                 let bytes = value.as_ref().map_or(0, Bytes::len);
                 if self
-                    .participant(transaction, &key)
+                    .participant_mut(transaction, &key)
                     .is_some_and(|it| it.read.replace((revision, value)).is_none())
                 {
                     self.bytes += bytes;
                 }
             }
             AppliedEvent::Unlocked(transaction, key, commits) => {
-                if let Some(participant) = self.participant(transaction, &key) {
+                if let Some(participant) = self.participant_mut(transaction, &key) {
                     participant.committed = Some(commits);
                 }
             }
@@ -181,7 +181,7 @@ impl ServiceHistory {
         }
         self.change_count += 1;
         self.try_reserve_bytes(bytes);
-        if let Some(participant) = transaction.and_then(|it| self.participant(it, &key)) {
+        if let Some(participant) = transaction.and_then(|it| self.participant_mut(it, &key)) {
             participant.written = Some(value);
         }
     }
@@ -212,10 +212,10 @@ impl ServiceHistory {
                 }
             }
             ServiceCommand::PutBlob { key, value, .. } if self.try_reserve_bytes(key.len()) => {
-                return self.blobs.record_write(key, Some(value), called);
+                return self.blobs.check_and_record_read(key, Some(value), called);
             }
             ServiceCommand::DeleteBlob(key) if self.try_reserve_bytes(key.len()) => {
-                return self.blobs.record_write(key, None, called);
+                return self.blobs.check_and_record_read(key, None, called);
             }
             _ => {}
         }
@@ -288,7 +288,7 @@ impl ServiceHistory {
     }
 
     /// Returns each locked key, with the number of the transaction that holds it.
-    pub(crate) fn locks(&self) -> Vec<(Bytes, u64)> {
+    pub(crate) fn locked_keys(&self) -> Vec<(Bytes, u64)> {
         let mut locks = Vec::new();
         for (number, transaction) in (1..).zip(&self.writes) {
             let locked = transaction.participants.iter().filter(|it| it.is_locked());
@@ -297,11 +297,11 @@ impl ServiceHistory {
         locks
     }
 
-    pub(crate) fn check_unlocked(&self) -> Verdict {
-        self.locks().first().map_or(Ok(()), |(key, number)| {
+    pub(crate) fn check_no_locked_keys(&self) -> Verdict {
+        self.locked_keys().first().map_or(Ok(()), |(key, number)| {
             let words = format!(
                 "{} is still locked, because it waits for the outcome of T{number}",
-                shown(key)
+                display_bytes(key)
             );
             Err(Violation::new("transactions finish", words))
         })
@@ -309,7 +309,7 @@ impl ServiceHistory {
 
     /// Checks that a consumer has received every change since it subscribed, and no other. It may receive a change again,
     /// but never before an earlier change of the same key.
-    pub(crate) fn check_stream(&self, name: &str) -> Verdict {
+    pub(crate) fn check_stream_delivery(&self, name: &str) -> Verdict {
         let fail = |words: String| {
             Err(Violation::new(
                 "the stream is complete and ordered",
@@ -317,8 +317,8 @@ impl ServiceHistory {
             ))
         };
         let describe = |change: &KeyChange| match change.new_value() {
-            Some(value) => format!("{}={}", shown(&change.key), shown(value)),
-            None => format!("the removal of {}", shown(&change.key)),
+            Some(value) => format!("{}={}", display_bytes(&change.key), display_bytes(value)),
+            None => format!("the removal of {}", display_bytes(&change.key)),
         };
         let Some(subscription) = self.subscriptions.iter().find(|it| it.name == name) else {
             return fail("has not reached every partition yet".to_owned());

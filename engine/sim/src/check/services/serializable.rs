@@ -15,9 +15,9 @@ use super::graph::find_cycle;
 use super::{AppliedChange, Participant, ServiceHistory, WriteTransaction, format_optional_value};
 use crate::Code;
 use crate::base::limits::IDEMPOTENCY_WINDOW_MS;
-use crate::base::time::{Mono, clock};
+use crate::base::time::{Mono, format_instant};
 use crate::check::{History, Verdict, Violation, versions};
-use crate::node::contents::shown;
+use crate::node::contents::display_bytes;
 use crate::node::service_call::key_revision;
 use crate::node::{Condition, Edit, client_key};
 
@@ -26,7 +26,7 @@ const SERIALIZABLE: &str = "transactions are serializable";
 
 /// Why one transaction must come before another.
 #[derive(Clone, Copy, Debug)]
-enum Reason<'a> {
+enum DependencyReason<'a> {
     WriteWrite(&'a Bytes),
     WriteRead(&'a Bytes),
     ReadWrite(&'a Bytes),
@@ -52,7 +52,7 @@ struct Graph<'a> {
     nodes: usize,
     edges: Vec<[u32; 2]>,
     /// The reason for each edge. It is kept only when there is a cycle to explain.
-    reasons: Option<Vec<Reason<'a>>>,
+    reasons: Option<Vec<DependencyReason<'a>>>,
     calls: Vec<(Mono, usize)>,
     ends: Vec<(Mono, usize)>,
 }
@@ -84,7 +84,7 @@ impl ServiceHistory {
                 "reads outside transactions, which 'expect linearizable' checks",
             ),
             (
-                self.check_unlocked().is_err(),
+                self.check_no_locked_keys().is_err(),
                 "the outcome of transactions that still hold locks",
             ),
         ];
@@ -134,7 +134,7 @@ impl ServiceHistory {
                     index,
                     format!(
                         "committed on some keys, but not on {}",
-                        shown(&missing.item.key)
+                        display_bytes(&missing.item.key)
                     ),
                 );
             }
@@ -216,7 +216,7 @@ impl<'a> Graph<'a> {
     fn build(
         history: &'a ServiceHistory,
         requests: &History,
-        reasons: Option<Vec<Reason<'a>>>,
+        reasons: Option<Vec<DependencyReason<'a>>>,
     ) -> Result<Self, Violation> {
         let mut graph = Self {
             history,
@@ -228,7 +228,7 @@ impl<'a> Graph<'a> {
         };
         graph.add_transactions()?;
         graph.add_changes(requests);
-        graph.nodes = graph.add_real_time();
+        graph.nodes = graph.add_real_time_edges();
         Ok(graph)
     }
 
@@ -252,7 +252,7 @@ impl<'a> Graph<'a> {
         self.history.changes.get(key).map_or(&[], Vec::as_slice)
     }
 
-    fn add_edge(&mut self, from: usize, to: usize, reason: Reason<'a>) {
+    fn add_edge(&mut self, from: usize, to: usize, reason: DependencyReason<'a>) {
         if from != to {
             self.edges.push([from as u32, to as u32]);
             self.reasons.iter_mut().for_each(|it| it.push(reason));
@@ -265,7 +265,7 @@ impl<'a> Graph<'a> {
     }
 
     /// Orders a reader after the write that it saw, and before the next one.
-    fn add_read(
+    fn add_read_edges(
         &mut self,
         node: usize,
         key: &'a Bytes,
@@ -279,17 +279,25 @@ impl<'a> Graph<'a> {
         if stored.is_some_and(|stored| stored != value) {
             let words = format!(
                 "{} read {}={}, which was never committed",
-                self.name(node),
-                shown(key),
+                self.describe_node(node),
+                display_bytes(key),
                 format_optional_value(value)
             );
             return Err(Violation::new(SERIALIZABLE, words));
         }
         if let Some(seen) = seen {
-            self.add_edge(self.writer_node(seen), node, Reason::WriteRead(key));
+            self.add_edge(
+                self.writer_node(seen),
+                node,
+                DependencyReason::WriteRead(key),
+            );
         }
         if let Some(next) = next {
-            self.add_edge(node, self.writer_node(next), Reason::ReadWrite(key));
+            self.add_edge(
+                node,
+                self.writer_node(next),
+                DependencyReason::ReadWrite(key),
+            );
         }
         Ok(())
     }
@@ -310,8 +318,8 @@ impl<'a> Graph<'a> {
                 else {
                     let words = format!(
                         "{} committed without a valid vote from {}",
-                        self.name(node),
-                        shown(key)
+                        self.describe_node(node),
+                        display_bytes(key)
                     );
                     return Err(Violation::new(ATOMIC, words));
                 };
@@ -324,18 +332,18 @@ impl<'a> Graph<'a> {
                     );
                     let words = format!(
                         "{} left {}={left} instead of {expected}",
-                        self.name(node),
-                        shown(key)
+                        self.describe_node(node),
+                        display_bytes(key)
                     );
                     return Err(Violation::new(ATOMIC, words));
                 }
-                self.add_read(node, key, *revision, read.as_ref())?;
+                self.add_read_edges(node, key, *revision, read.as_ref())?;
             }
         }
         for (node, transaction) in (history.writes.len()..).zip(&history.reads) {
             self.add_interval(node, transaction.called, Some(transaction.ended));
             for (key, it) in &transaction.values {
-                self.add_read(
+                self.add_read_edges(
                     node,
                     key,
                     key_revision(it.version, it.value.is_some()),
@@ -354,7 +362,7 @@ impl<'a> Graph<'a> {
                 self.add_edge(
                     self.writer_node(&pair[0]),
                     self.writer_node(&pair[1]),
-                    Reason::WriteWrite(key),
+                    DependencyReason::WriteWrite(key),
                 );
             }
         }
@@ -366,7 +374,7 @@ impl<'a> Graph<'a> {
         for write in
             writes.filter(|it| it.writes() && it.token.is_none() && it.key.first() == Some(&0))
         {
-            if let Some((version, Some(_))) = versions::state_after_operation(write)
+            if let Some((version, Some(_))) = versions::version_and_value_after(write)
                 && let (Some(change), _) = changes_around_revision(
                     self.changes_to_key(client_key(&write.key)),
                     key_revision(version, true),
@@ -380,30 +388,30 @@ impl<'a> Graph<'a> {
 
     /// Orders each node after all that had ended when it began, through a chain of points in time instead of an edge for
     /// each pair. Returns the number of nodes.
-    fn add_real_time(&mut self) -> usize {
+    fn add_real_time_edges(&mut self) -> usize {
         let (mut ends, first) = (core::mem::take(&mut self.ends), self.first_time_node());
         ends.sort_unstable();
         for (point, (_, node)) in (first..).zip(&ends) {
-            self.add_edge(*node, point + 1, Reason::RealTime);
-            self.add_edge(point, point + 1, Reason::RealTime);
+            self.add_edge(*node, point + 1, DependencyReason::RealTime);
+            self.add_edge(point, point + 1, DependencyReason::RealTime);
         }
         for (called, node) in core::mem::take(&mut self.calls) {
             self.add_edge(
                 first + ends.partition_point(|(ended, _)| *ended <= called),
                 node,
-                Reason::RealTime,
+                DependencyReason::RealTime,
             );
         }
         first + ends.len() + 1
     }
 
-    fn name(&self, node: usize) -> String {
+    fn describe_node(&self, node: usize) -> String {
         let history = self.history;
         let Some(index) = node.checked_sub(history.writes.len()) else {
             return history.describe_write(node);
         };
         if let Some(read) = history.reads.get(index) {
-            return format!("the read transaction at {}", clock(read.called));
+            return format!("the read transaction at {}", format_instant(read.called));
         }
         let found = history
             .changes
@@ -413,7 +421,7 @@ impl<'a> Graph<'a> {
         found.map_or_else(String::new, |it| {
             format!(
                 "the write {}={}",
-                shown(&it.change.key),
+                display_bytes(&it.change.key),
                 format_optional_value(it.change.new_value())
             )
         })
@@ -427,18 +435,27 @@ impl<'a> Graph<'a> {
             .iter()
             .zip(cycle.iter().cycle().skip(1))
             .map(|(edge, next)| {
-                let (first, second) = (self.name(source(edge)), self.name(source(next)));
+                let (first, second) = (
+                    self.describe_node(source(edge)),
+                    self.describe_node(source(next)),
+                );
                 match reasons[*edge] {
-                    Reason::WriteWrite(key) => {
-                        format!("{first} wrote {} before {second} did", shown(key))
+                    DependencyReason::WriteWrite(key) => {
+                        format!("{first} wrote {} before {second} did", display_bytes(key))
                     }
-                    Reason::WriteRead(key) => {
-                        format!("{first} wrote {} before {second} read it", shown(key))
+                    DependencyReason::WriteRead(key) => {
+                        format!(
+                            "{first} wrote {} before {second} read it",
+                            display_bytes(key)
+                        )
                     }
-                    Reason::ReadWrite(key) => {
-                        format!("{first} read {} before {second} changed it", shown(key))
+                    DependencyReason::ReadWrite(key) => {
+                        format!(
+                            "{first} read {} before {second} changed it",
+                            display_bytes(key)
+                        )
                     }
-                    Reason::RealTime => format!("{first} ended before {second} began"),
+                    DependencyReason::RealTime => format!("{first} ended before {second} began"),
                 }
             });
         format!(

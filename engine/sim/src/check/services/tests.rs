@@ -240,7 +240,7 @@ fn a_stream_may_repeat_records_but_not_skip_reorder_or_invent_them() {
             .iter()
             .for_each(|version| history.record_delivery("audit", change(0, *version)));
         assert_eq!(
-            history.check_stream("audit").is_ok(),
+            history.check_stream_delivery("audit").is_ok(),
             holds,
             "{delivered:?}"
         );
@@ -258,10 +258,10 @@ fn a_large_value_must_be_whole_and_current() {
     ] {
         let mut blobs = blobs::BlobHistory::default();
         for version in [1, 2] {
-            let number = blobs.record_write(&key(0), Some(&value(version)), Mono(version));
+            let number = blobs.check_and_record_read(&key(0), Some(&value(version)), Mono(version));
             blobs.record_outcome(&key(0), number, Mono(version + 1), &Ok(ServiceReply::Done));
         }
-        blobs.record_write(&key(0), Some(&value(3)), Mono(3));
+        blobs.check_and_record_read(&key(0), Some(&value(3)), Mono(3));
         blobs.check_read(
             &key(0),
             (Mono(4), Mono(5)),

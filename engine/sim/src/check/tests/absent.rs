@@ -96,7 +96,7 @@ fn a_write_that_can_still_take_effect_lets_the_value_appear() {
     };
     let retried = then_seen([with_key, read(10, &[])]);
     let mut crashed = then_seen([write(0, AMBIGUOUS), read(10, &[])]);
-    crashed.mark_lost_coordinator(0);
+    crashed.mark_coordinator_crashed(0);
     for history in [again, retried, crashed] {
         assert_eq!(stays_absent(&history), Ok(()));
     }

@@ -2,8 +2,8 @@
 
 use core::ops::Range;
 
-use crate::compact::dense::is_dense;
-use crate::compact::expired::has_expired;
+use crate::compact::dense::is_tombstone_dense_or_expired;
+use crate::compact::expired::is_fully_expired;
 use crate::compact::plan::{OutputLimits, RunInput};
 use crate::compact::{CompactionPlan, PickState, Reason, RunTarget, TableLevels};
 use crate::describe::TableMeta;
@@ -43,7 +43,7 @@ pub(super) fn pick_tombstone_dense(
         return None;
     };
     (run.tables().iter().enumerate())
-        .filter(|(_, table)| is_dense(table, percent, state.now_ms))
+        .filter(|(_, table)| is_tombstone_dense_or_expired(table, percent, state.now_ms))
         .find_map(|(index, _)| {
             plan_into_next_level(sizes, levels, state, level, index, Reason::Tombstones)
         })
@@ -54,7 +54,7 @@ fn overlap_ratio(levels: &TableLevels, state: &PickState<'_>, level: u8, table: 
         .flat_map(|run| run.touching(&table.smallest, Some(&table.end)))
         .map(|other| other.bytes)
         .sum();
-    let worth = if has_expired(table, state.now_ms) {
+    let worth = if is_fully_expired(table, state.now_ms) {
         4.0
     } else {
         1.0 + table.deletes as f64 / table.entries.max(1) as f64
@@ -83,7 +83,7 @@ fn plan_into_next_level(
         return plan_trivial_move(
             levels,
             state,
-            RunInput::some(run, index..index + 1),
+            RunInput::from_table_range(run, index..index + 1),
             level,
             RunTarget::New,
             reason,
@@ -95,7 +95,7 @@ fn plan_into_next_level(
         return plan_trivial_move(
             levels,
             state,
-            RunInput::some(run, index..index + 1),
+            RunInput::from_table_range(run, index..index + 1),
             level,
             target,
             reason,
@@ -103,11 +103,11 @@ fn plan_into_next_level(
     }
     let plan = |along: Range<usize>| {
         let inputs = vec![
-            RunInput::some(run, along),
-            RunInput::some(next, below.clone()),
+            RunInput::from_table_range(run, along),
+            RunInput::from_table_range(next, below.clone()),
         ];
         let plan = sizes.plan_merge(levels, inputs, level + 1, target, reason);
-        state.is_free(levels, &plan).then_some(plan)
+        state.can_start_plan(levels, &plan).then_some(plan)
     };
     let wide = expand_inputs(sizes, run.tables(), next.tables(), index, &below);
     if wide.len() > 1
@@ -170,5 +170,5 @@ fn plan_trivial_move(
         target,
         reason,
     };
-    state.is_free(levels, &plan).then_some(plan)
+    state.can_start_plan(levels, &plan).then_some(plan)
 }

@@ -45,7 +45,7 @@ impl OverlapGroup {
             let id = run.ids()[table];
             match inputs.last_mut() {
                 Some(input) if input.run == run.id() => input.tables.push(id),
-                _ => inputs.push(RunInput::some(run, table..table + 1)),
+                _ => inputs.push(RunInput::from_table_range(run, table..table + 1)),
             }
         }
         inputs
@@ -199,11 +199,11 @@ fn plan_merge_into_base_level(
         if let Some(run) = base
             && !group.base.is_empty()
         {
-            inputs.push(RunInput::some(run, group.base.clone()));
+            inputs.push(RunInput::from_table_range(run, group.base.clone()));
         }
         sizes.plan_merge(levels, inputs, targets.base, target, reason)
     };
-    state.is_free(levels, &plan).then_some(plan)
+    state.can_start_plan(levels, &plan).then_some(plan)
 }
 
 /// Plans an intra-level-0 compaction that merges the newest runs into one. Returns `None` if fewer than `runs_min` runs
@@ -239,7 +239,7 @@ fn plan_intra_level_zero_merge(
         RunTarget::Into(runs[0].id()),
         Reason::Level0Inner,
     );
-    state.is_free(levels, &plan).then_some(plan)
+    state.can_start_plan(levels, &plan).then_some(plan)
 }
 
 /// Partitions level 0 and the base level into groups of overlapping SSTables, and returns the groups that include level

@@ -141,7 +141,7 @@ impl Leveled {
                     Reason::ManyRuns,
                 )
             };
-            state.is_free(levels, &plan).then_some(plan)
+            state.can_start_plan(levels, &plan).then_some(plan)
         })
     }
 

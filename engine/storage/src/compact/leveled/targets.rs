@@ -95,5 +95,5 @@ pub(super) fn plan_last_level_move(
         target: RunTarget::New,
         reason: Reason::LevelFull,
     };
-    state.is_free(levels, &plan).then_some(plan)
+    state.can_start_plan(levels, &plan).then_some(plan)
 }

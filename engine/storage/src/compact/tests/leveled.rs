@@ -163,7 +163,7 @@ fn disjoint_compactions_can_run_concurrently() {
         let Some(plan) = usual().pick(&levels, &state) else {
             break;
         };
-        assert!(state.is_free(&levels, &plan));
+        assert!(state.can_start_plan(&levels, &plan));
         claims.extend(plan.claim(&levels));
         busy.extend(plan.files());
         plans += 1;
@@ -265,7 +265,7 @@ fn a_full_last_level_is_trivially_moved_to_the_next_level() {
             ..
         }
     ));
-    let moved = plan.change(&levels, Vec::new(), 99);
+    let moved = plan.to_table_change(&levels, Vec::new(), 99);
     let levels = levels.apply(moved.added, &moved.removed).unwrap();
     assert_eq!(levels.level(2)[0].id(), 99);
     assert_eq!(pick(&usual(), &levels, 0), None);

@@ -235,7 +235,10 @@ impl Model {
         let Some(plan) = self.picker.pick(&picture, &state) else {
             return false;
         };
-        assert!(state.is_free(&picture, &plan), "{plan:?} is not free");
+        assert!(
+            state.can_start_plan(&picture, &plan),
+            "{plan:?} is not free"
+        );
         self.begin(plan);
         true
     }
@@ -274,7 +277,7 @@ impl Model {
             if row.value.is_some() && row.seen(self.now_ms).is_none() {
                 row.value = None;
             }
-            if row.sequence <= snapshot && !older.holds(&key) {
+            if row.sequence <= snapshot && !older.may_contain_key(&key) {
                 if row.value.is_none() {
                     continue;
                 }
@@ -303,7 +306,9 @@ impl Model {
     pub fn finish(&mut self, at: usize) {
         let done = self.running.swap_remove(at);
         check_plan(&self.levels, &done.plan).expect("it held when the plan started");
-        let change = done.plan.change(&self.levels, done.outputs, done.fresh);
+        let change = done
+            .plan
+            .to_table_change(&self.levels, done.outputs, done.fresh);
         self.install(change.added, &change.removed);
     }
 

@@ -154,14 +154,14 @@ fn tombstones_are_kept_for_key_ranges_with_older_data_below() {
     );
     let mut older = older_tables_outside(&levels, &down);
     let held: Vec<u64> = (0..100)
-        .filter(|&key| older.holds(&key_bytes(key)))
+        .filter(|&key| older.may_contain_key(&key_bytes(key)))
         .collect();
     let expected: Vec<u64> = (10..=40).chain(80..=90).collect();
     assert_eq!(held, expected);
     let older = older_tables_outside(&levels, &down);
-    assert!(!older.holds_any(&key_bytes(41), &key_bytes(80)));
-    assert!(older.holds_any(&key_bytes(40), &key_bytes(41)));
-    assert!(older.holds_any(&key_bytes(41), &key_bytes(81)));
+    assert!(!older.may_overlap_range(&key_bytes(41), &key_bytes(80)));
+    assert!(older.may_overlap_range(&key_bytes(40), &key_bytes(41)));
+    assert!(older.may_overlap_range(&key_bytes(41), &key_bytes(81)));
 
     // SSTables above the output level hold newer data, so they don't prevent dropping tombstones.
     let lower = merge(
@@ -181,7 +181,7 @@ fn older_runs_in_the_same_level_prevent_dropping_tombstones() {
         RunTarget::Into(30),
     );
     check_plan(&levels, &newest).unwrap();
-    assert!(older_tables_outside(&levels, &newest).holds(&key_bytes(35)));
+    assert!(older_tables_outside(&levels, &newest).may_contain_key(&key_bytes(35)));
 }
 
 #[test]

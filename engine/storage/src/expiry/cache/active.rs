@@ -49,12 +49,12 @@ pub struct Sweep {
 
 /// An index of the entries that have a TTL.
 #[derive(Debug)]
-pub(super) enum Tracker {
+pub(super) enum ExpiryTracker {
     Wheel(Wheel),
     Sampling { members: SlotSet, rng: Rng },
 }
 
-impl Tracker {
+impl ExpiryTracker {
     pub(super) fn new(way: ActiveExpiry, rng: Rng) -> Self {
         match way {
             ActiveExpiry::Wheel => Self::Wheel(Wheel::new(0)),
@@ -82,7 +82,7 @@ impl Tracker {
     }
 
     /// Removes and returns an expired entry from the timing wheel. With sampling, this always returns `None`.
-    pub(super) fn pop_due(&mut self, now_ms: u64) -> Option<Slot> {
+    pub(super) fn pop_expired(&mut self, now_ms: u64) -> Option<Slot> {
         match self {
             Self::Wheel(wheel) => wheel.pop_due(now_ms).map(|due| due.id),
             Self::Sampling { .. } => None,
@@ -108,15 +108,15 @@ impl ByteCache {
     /// [`EXPIRE_ENTRIES_USUAL`] is a good limit for ten calls per second.
     pub fn expire_due(&mut self, now_ms: u64, entries_max: usize) -> Sweep {
         match self.tracker {
-            Tracker::Wheel(_) => self.expire_from_wheel(now_ms, entries_max),
-            Tracker::Sampling { .. } => self.expire_by_samples(now_ms, entries_max),
+            ExpiryTracker::Wheel(_) => self.expire_from_wheel(now_ms, entries_max),
+            ExpiryTracker::Sampling { .. } => self.expire_by_samples(now_ms, entries_max),
         }
     }
 
     fn expire_from_wheel(&mut self, now_ms: u64, entries_max: usize) -> Sweep {
         let mut sweep = Sweep::default();
         while sweep.examined < entries_max {
-            let Some(slot) = self.tracker.pop_due(now_ms) else {
+            let Some(slot) = self.tracker.pop_expired(now_ms) else {
                 sweep.is_idle = true;
                 break;
             };

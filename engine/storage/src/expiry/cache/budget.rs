@@ -7,7 +7,7 @@ use crate::expiry::{NEVER_MS, Slot};
 use crate::{Error, Result};
 
 impl ByteCache {
-    pub(super) fn check_sizes(&self, key: &[u8], value: &[u8]) -> Result<()> {
+    pub(super) fn check_entry_size_limits(&self, key: &[u8], value: &[u8]) -> Result<()> {
         let bytes = key.len() + value.len() + ENTRY_OVERHEAD_BYTES;
         let budget_bytes = usize::try_from(self.budget_bytes).unwrap_or(usize::MAX);
         let limits = [
@@ -27,7 +27,7 @@ impl ByteCache {
 
     /// Returns the slot of `key`. If the entry has expired, this removes it and returns `None`.
     pub(super) fn find_unexpired(&mut self, key: &[u8], now_ms: u64) -> Option<Slot> {
-        let slot = self.entries.find(self.entries.hash(key), key)?;
+        let slot = self.entries.find_slot(self.entries.hash(key), key)?;
         if self.entries.get(slot).deadline_ms > now_ms {
             return Some(slot);
         }
@@ -45,23 +45,23 @@ impl ByteCache {
     ) -> Result<bool> {
         let incoming = u64::from(item.weight_bytes);
         loop {
-            let own = self.entries.find(item.key_hash, key);
+            let own = self.entries.find_slot(item.key_hash, key);
             let after = self.bytes - self.entry_weight_bytes(own) + incoming;
             if after <= self.budget_bytes {
                 return Ok(true);
             }
-            if let Some(slot) = self.tracker.pop_due(now_ms) {
+            if let Some(slot) = self.tracker.pop_expired(now_ms) {
                 self.remove(slot, RemovalCause::ExpiredActively);
                 continue;
             }
             if after - self.evictable_bytes_except(own) > self.budget_bytes {
-                return Err(self.overloaded_error(after));
+                return Err(self.over_budget_error(after));
             }
             let policy = self.policy.as_mut();
             let Some((victim, policy)) =
                 policy.and_then(|policy| Some((policy.victim(item, now_ms)?, policy)))
             else {
-                return Err(self.overloaded_error(after));
+                return Err(self.over_budget_error(after));
             };
             if own.is_none() && !policy.admit(item, victim) {
                 return Ok(false);
@@ -86,7 +86,7 @@ impl ByteCache {
         }
     }
 
-    fn overloaded_error(&self, after: u64) -> Error {
+    fn over_budget_error(&self, after: u64) -> Error {
         let budget = self.budget_bytes;
         let over = after - budget;
         let why = match self.scope {

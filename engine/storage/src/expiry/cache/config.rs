@@ -95,7 +95,11 @@ impl MaxmemoryPolicy {
         }
     }
 
-    pub(super) fn build(self, config: &CacheConfig, rng: Rng) -> Option<Box<dyn EvictionPolicy>> {
+    pub(super) fn build_eviction_policy(
+        self,
+        config: &CacheConfig,
+        rng: Rng,
+    ) -> Option<Box<dyn EvictionPolicy>> {
         let scope = self.scope()?;
         let (samples, budget_bytes) = (config.samples, config.budget_bytes);
         Some(match self {

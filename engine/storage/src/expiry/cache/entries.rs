@@ -63,7 +63,7 @@ impl Entries {
     }
 
     #[inline]
-    pub(super) fn find(&self, key_hash: u64, key: &[u8]) -> Option<Slot> {
+    pub(super) fn find_slot(&self, key_hash: u64, key: &[u8]) -> Option<Slot> {
         let is_it =
             |entry: &Option<CacheEntry>| entry.as_ref().is_some_and(|entry| entry.key() == key);
         self.slots.find(key_hash, is_it)

@@ -33,7 +33,7 @@ mod entries;
 #[cfg(test)]
 mod tests;
 
-use active::Tracker;
+use active::ExpiryTracker;
 pub use active::{
     ActiveExpiry, CYCLE_SAMPLE_KEYS, CYCLE_STALE_PERCENT_MAX, EXPIRE_ENTRIES_USUAL, Sweep,
 };
@@ -105,7 +105,7 @@ pub struct ByteCache {
     /// The eviction policy, which is notified about every entry. It is `Some` exactly when `scope` is.
     policy: Option<Box<dyn EvictionPolicy>>,
     entries: Entries,
-    tracker: Tracker,
+    tracker: ExpiryTracker,
     bytes: u64,
     /// The part of `bytes` that is used by entries with a TTL.
     volatile_bytes: u64,
@@ -120,13 +120,13 @@ impl ByteCache {
     pub fn new(config: CacheConfig) -> Result<Self> {
         config.validate()?;
         let mut rng = Rng::from_seed(config.seed);
-        let policy = config.policy.build(&config, rng.fork());
+        let policy = config.policy.build_eviction_policy(&config, rng.fork());
         Ok(Self {
             budget_bytes: config.budget_bytes,
             scope: config.policy.scope(),
             policy,
             entries: Entries::new(rng.next_u64()),
-            tracker: Tracker::new(config.active_expiry, rng),
+            tracker: ExpiryTracker::new(config.active_expiry, rng),
             bytes: 0,
             volatile_bytes: 0,
             counters: CacheStats::default(),
@@ -150,7 +150,7 @@ impl ByteCache {
     /// key is missing or has expired. This doesn't count as an access for eviction.
     #[must_use]
     pub fn deadline_ms(&self, key: &[u8], now_ms: u64) -> Option<u64> {
-        let slot = self.entries.find(self.entries.hash(key), key)?;
+        let slot = self.entries.find_slot(self.entries.hash(key), key)?;
         let deadline_ms = self.entries.get(slot).deadline_ms;
         (deadline_ms > now_ms).then_some(deadline_ms)
     }
@@ -169,7 +169,7 @@ impl ByteCache {
         deadline_ms: u64,
         now_ms: u64,
     ) -> Result<Stored> {
-        self.check_sizes(key, value)?;
+        self.check_entry_size_limits(key, value)?;
         let before = self.find_unexpired(key, now_ms);
         if deadline_ms <= now_ms {
             if let Some(slot) = before {
@@ -186,7 +186,7 @@ impl ByteCache {
             self.counters.refused += 1;
             return Ok(Stored::Refused);
         }
-        Ok(match self.entries.find(item.key_hash, key) {
+        Ok(match self.entries.find_slot(item.key_hash, key) {
             Some(slot) => {
                 self.untrack_entry(slot);
                 self.entries.replace(slot, key, value, deadline_ms);

@@ -61,7 +61,7 @@ fn recount(cache: &ByteCache) {
     let mut volatile_bytes = 0;
     let mut entries = 0;
     for key in 0..=u8::MAX {
-        let Some(slot) = cache.entries.find(cache.entries.hash(&[key]), &[key]) else {
+        let Some(slot) = cache.entries.find_slot(cache.entries.hash(&[key]), &[key]) else {
             continue;
         };
         let entry = cache.entries.get(slot);

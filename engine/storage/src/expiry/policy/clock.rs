@@ -19,7 +19,7 @@ impl EvictionPolicy for SecondChance {
 
     fn on_insert(&mut self, slot: Slot, _item: Item, _now_ms: u64) {
         self.chain.initialize_slot(slot, false);
-        self.chain.push(&mut self.queue, slot);
+        self.chain.push_newest(&mut self.queue, slot);
     }
 
     #[inline]

@@ -17,7 +17,7 @@ impl EvictionPolicy for Fifo {
 
     fn on_insert(&mut self, slot: Slot, _item: Item, _now_ms: u64) {
         self.chain.initialize_slot(slot, ());
-        self.chain.push(&mut self.queue, slot);
+        self.chain.push_newest(&mut self.queue, slot);
     }
 
     fn on_hit(&mut self, _slot: Slot, _now_ms: u64) {}

@@ -61,7 +61,7 @@ impl Ghost {
     }
 
     /// Records that the key with this hash was evicted.
-    pub(super) fn push(&mut self, hash: u64) {
+    pub(super) fn record_eviction(&mut self, hash: u64) {
         self.number = match self.number.wrapping_add(1) {
             0 => 1,
             number => number,

@@ -18,7 +18,7 @@ impl EvictionPolicy for Lru {
 
     fn on_insert(&mut self, slot: Slot, _item: Item, _now_ms: u64) {
         self.chain.initialize_slot(slot, ());
-        self.chain.push(&mut self.uses, slot);
+        self.chain.push_newest(&mut self.uses, slot);
     }
 
     #[inline]

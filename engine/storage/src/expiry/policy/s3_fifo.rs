@@ -71,9 +71,9 @@ impl S3Fifo {
         match queue {
             Queue::Small => {
                 self.small_bytes += u64::from(state.weight_bytes);
-                self.chain.push(&mut self.small, slot);
+                self.chain.push_newest(&mut self.small, slot);
             }
-            Queue::Main => self.chain.push(&mut self.main, slot),
+            Queue::Main => self.chain.push_newest(&mut self.main, slot),
         }
     }
 
@@ -161,7 +161,7 @@ impl EvictionPolicy for S3Fifo {
     fn on_evict(&mut self, slot: Slot) {
         let state = self.chain.state(slot);
         if state.queue == Queue::Small {
-            self.ghost.push(state.key_hash);
+            self.ghost.record_eviction(state.key_hash);
         }
         self.remove_from_queue(slot);
     }

@@ -91,7 +91,7 @@ impl<R: VictimRank> Sampled<R> {
 }
 
 /// Puts the highest score first. This is not a method, so that the sort is compiled once for all policies.
-fn sort_pool(pool: &mut [(u64, Slot)]) {
+fn sort_by_score_descending(pool: &mut [(u64, Slot)]) {
     pool.sort_unstable_by(|a, b| b.0.cmp(&a.0).then(a.1.cmp(&b.1)));
 }
 
@@ -144,7 +144,7 @@ impl<R: VictimRank> EvictionPolicy for Sampled<R> {
         for (score, slot) in &mut self.pool {
             *score = self.rank.score(self.marks[*slot as usize], now_ms);
         }
-        sort_pool(&mut self.pool);
+        sort_by_score_descending(&mut self.pool);
         self.pool.truncate(POOL_ENTRIES);
         self.pool.first().map(|(_, slot)| *slot)
     }

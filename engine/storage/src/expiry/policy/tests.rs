@@ -129,7 +129,7 @@ fn the_ghost_queue_tracks_recent_keys_up_to_about_its_capacity() {
     ghost.reserve(1_000);
     let hash = |key: u64| item(key + 1).key_hash;
     for key in 0..5_000 {
-        ghost.push(hash(key));
+        ghost.record_eviction(hash(key));
     }
     let known = (4_000..5_000)
         .filter(|key| ghost.remove_if_recent(hash(*key)))

@@ -45,7 +45,7 @@ struct SegmentEntry {
 
 /// One segment of the cache: an LRU list and the total size of its entries.
 #[derive(Clone, Debug, Default)]
-struct Ranks {
+struct SegmentLru {
     uses: List,
     bytes: u64,
     /// The segment's target maximum size, in bytes.
@@ -57,7 +57,7 @@ struct Ranks {
 #[derive(Clone, Debug)]
 pub struct WTinyLfu {
     chain: Chain<SegmentEntry>,
-    segments: [Ranks; 3],
+    segments: [SegmentLru; 3],
     main_bytes_target: u64,
     sketch: FrequencySketch,
 }
@@ -69,9 +69,9 @@ impl WTinyLfu {
         let window = (capacity_bytes / WINDOW_SHARE).max(1);
         let main = capacity_bytes.saturating_sub(window);
         let protected = (u128::from(main) * u128::from(PROTECTED_PERCENT) / 100) as u64;
-        let ranks = |bytes_target| Ranks {
+        let ranks = |bytes_target| SegmentLru {
             bytes_target,
-            ..Ranks::default()
+            ..SegmentLru::default()
         };
         Self {
             chain: Chain::default(),
@@ -81,7 +81,7 @@ impl WTinyLfu {
         }
     }
 
-    fn segment_mut(&mut self, segment: Segment) -> &mut Ranks {
+    fn segment_mut(&mut self, segment: Segment) -> &mut SegmentLru {
         &mut self.segments[segment as usize]
     }
 
@@ -105,7 +105,7 @@ impl WTinyLfu {
         state.segment = segment;
         let ranks = &mut self.segments[segment as usize];
         ranks.bytes += u64::from(state.weight_bytes);
-        self.chain.push(&mut ranks.uses, slot);
+        self.chain.push_newest(&mut ranks.uses, slot);
     }
 
     fn remove_from_segment(&mut self, slot: Slot) {

@@ -51,7 +51,7 @@ fn estimates_of_distinct_keys_are_nearly_exact_at_capacity() {
 #[test]
 fn counters_are_halved_when_accesses_reach_ten_times_the_capacity() {
     let mut sketch = FrequencySketch::new(8);
-    assert_eq!(sketch.sample(), 80);
+    assert_eq!(sketch.halving_threshold(), 80);
     for _ in 0..79 {
         sketch.record(hash(1));
     }

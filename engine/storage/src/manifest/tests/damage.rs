@@ -50,7 +50,7 @@ fn a_truncated_manifest_recovers_its_complete_edits() {
         held = edits;
         let next = add(2, 50, table(50, "a", "b"));
         manifest.commit(&next).unwrap();
-        let expected = state.after(&next).unwrap();
+        let expected = state.with_edit_applied(&next).unwrap();
         assert_eq!(Manifest::open(vfs(&disk)).unwrap().1, expected);
     }
     assert_eq!(held, 4);
@@ -110,7 +110,7 @@ fn a_record_at_the_wrong_offset_or_in_the_wrong_file_is_not_applied() {
 fn open_never_falls_back_from_a_corrupt_manifest_to_an_older_one() {
     let (disk, mut manifest, _) = grown(2);
     let old = file(&disk, 1);
-    manifest.rewrite();
+    manifest.rewrite_as_snapshot();
     let mut damaged = file(&disk, 2);
     damaged[40] ^= 1;
     let disk = disk_with(2, &damaged);

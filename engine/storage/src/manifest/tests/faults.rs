@@ -41,7 +41,7 @@ fn a_full_disk_rejects_edits_until_space_is_freed() {
 fn a_rewrite_on_a_full_disk_leaves_the_manifest_usable() {
     let (disk, mut manifest, states) = grown(3);
     disk.set_capacity_bytes(disk.bytes() + 100);
-    manifest.rewrite();
+    manifest.rewrite_as_snapshot();
     assert!(!manifest.is_poisoned());
     assert_eq!(disk.list().unwrap(), [manifest_file_name(1)]);
     assert_eq!(manifest.state(), &states[3]);
@@ -61,7 +61,7 @@ fn a_failed_fsync_poisons_the_manifest_and_the_edit_stays_atomic() {
         assert!(matches!(manifest.commit(&flush(3)), Err(Error::Io { .. })));
         disk.crash(&mut Rng::from_seed(seed));
         let (_, state) = Manifest::open(vfs(&disk)).unwrap();
-        assert!(state == states[2] || state == states[2].after(&flush(3)).unwrap());
+        assert!(state == states[2] || state == states[2].with_edit_applied(&flush(3)).unwrap());
     }
 }
 
@@ -94,7 +94,7 @@ fn a_manifest_with_an_unsynced_directory_entry_is_rewritten_on_open() {
     let (disk, manifest, states) = grown(2);
     let draft = ManifestDraft::write(&disk, 2, manifest.state()).unwrap();
     disk.fail_next_sync();
-    assert!(draft.publish(&disk).is_err());
+    assert!(draft.rename_into_place(&disk).is_err());
     drop((draft, manifest));
     let (mut manifest, state) = Manifest::open(vfs(&disk)).unwrap();
     assert_eq!((manifests(&disk).unwrap(), &state), (vec![3], &states[2]));
@@ -111,7 +111,7 @@ fn a_failed_directory_fsync_while_publishing_a_manifest_loses_no_edits() {
         let (disk, mut manifest, states) = grown(2);
         let draft = ManifestDraft::write(&disk, 2, manifest.state()).unwrap();
         disk.fail_next_sync();
-        assert!(draft.publish(&disk).is_err());
+        assert!(draft.rename_into_place(&disk).is_err());
         drop(draft);
         // Poison the manifest, as `rewrite` does when publishing the new file fails.
         manifest.poison = Some("a test".to_owned());
@@ -129,7 +129,7 @@ fn workload(disk: Arc<dyn Vfs>, known: &mut ManifestState) -> Result<()> {
         manifest.commit(&flush(id))?;
         *known = manifest.state().clone();
         if id % 2 == 0 {
-            manifest.rewrite();
+            manifest.rewrite_as_snapshot();
         }
     }
     Ok(())
@@ -154,7 +154,7 @@ fn committed_edits_survive_power_loss_at_any_io_call() {
             }
             let (_, state) = Manifest::open(vfs(&memory)).unwrap();
             let next = known
-                .after(&flush(known.levels.tables().count() as u64 + 1))
+                .with_edit_applied(&flush(known.levels.tables().count() as u64 + 1))
                 .unwrap();
             assert!(state == known || state == next, "point {point}");
             if disk.injected_fault_count() == 0 {
@@ -177,7 +177,7 @@ fn recovery_agrees_with_the_commit_result_after_a_failure_at_any_io_call() {
             let outcome = manifest.commit(&flush(3));
             let committed = outcome.is_ok();
             if committed {
-                manifest.rewrite();
+                manifest.rewrite_as_snapshot();
             }
             let poisoned = manifest.is_poisoned();
             assert_eq!(
@@ -186,7 +186,7 @@ fn recovery_agrees_with_the_commit_result_after_a_failure_at_any_io_call() {
             );
             memory.crash(&mut Rng::from_seed(point));
             let (_, state) = Manifest::open(vfs(&memory)).unwrap();
-            let with = states[2].after(&flush(3)).unwrap();
+            let with = states[2].with_edit_applied(&flush(3)).unwrap();
             if committed {
                 assert_eq!(state, with, "point {point}");
             } else {
@@ -217,11 +217,11 @@ proptest! {
         let mut next = 1;
         for step in steps {
             match step {
-                0 => manifest.rewrite(),
+                0 => manifest.rewrite_as_snapshot(),
                 1 | 2 => {
                     // Use a failed fsync to simulate a crash between writing an edit and fsyncing it.
                     let edit = flush(next);
-                    let maybe = known.after(&edit).unwrap();
+                    let maybe = known.with_edit_applied(&edit).unwrap();
                     if step == 2 {
                         disk.fail_next_sync();
                         prop_assert!(manifest.commit(&edit).is_err());

@@ -87,7 +87,7 @@ fn walk<C: EntryCursor>(visible: &mut Visible<C>, map: &BTreeMap<Bytes, Bytes>, 
             Step::Prev => visible.prev(),
         };
         let Ok(pair) = moved else {
-            assert_eq!(visible.entry(), None);
+            assert_eq!(visible.current_entry(), None);
             at = At::Unplaced;
             continue;
         };
@@ -178,8 +178,14 @@ fn a_large_value_is_not_copied_in_either_scan_direction() {
     entry.value = value.clone();
     let mut visible = Visible::new(VecCursor::new(vec![entry]), 1, 0, Bounds::all(), []);
     visible.prev().unwrap();
-    assert_eq!(visible.entry().unwrap().value.as_ptr(), value.as_ptr());
+    assert_eq!(
+        visible.current_entry().unwrap().value.as_ptr(),
+        value.as_ptr()
+    );
     visible.seek(b"");
     visible.next().unwrap();
-    assert_eq!(visible.entry().unwrap().value.as_ptr(), value.as_ptr());
+    assert_eq!(
+        visible.current_entry().unwrap().value.as_ptr(),
+        value.as_ptr()
+    );
 }

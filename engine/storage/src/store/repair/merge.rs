@@ -29,7 +29,7 @@ const CACHED_FILES_MAX: usize = 16;
 ///
 /// The inputs stay on disk, and the outputs keep their tombstones and sequence numbers. After an interruption, merging
 /// the inputs together with some of the outputs therefore gives the same data.
-pub(super) fn into_one_run(
+pub(super) fn merge_into_one_run(
     vfs: &Arc<dyn Vfs>,
     tables: Vec<Arc<TableMeta>>,
     first_id: FileId,
@@ -145,7 +145,7 @@ mod tests {
 
         let state = Manifest::inspect(&*vfs).unwrap();
         let tables = state.levels.tables().map(|(_, meta)| Arc::clone(meta));
-        let merged = into_one_run(&vfs, tables.collect(), 100, 1).unwrap();
+        let merged = merge_into_one_run(&vfs, tables.collect(), 100, 1).unwrap();
         assert_eq!(merged.len(), keys.len());
         let place = RunPlace { level: 0, run: 99 };
         let edit = VersionEdit {

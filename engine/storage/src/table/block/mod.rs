@@ -118,11 +118,11 @@ impl Block {
     /// unnecessary, because a buggy or malicious writer can checksum malformed data.
     #[inline]
     pub(super) fn parse(bytes: Bytes) -> Result<Self> {
-        Self::parse_checked(bytes).ok_or_else(malformed_error)
+        Self::try_parse(bytes).ok_or_else(malformed_error)
     }
 
     #[inline]
-    fn parse_checked(bytes: Bytes) -> Option<Self> {
+    fn try_parse(bytes: Bytes) -> Option<Self> {
         let len = u32::try_from(bytes.len()).ok()?;
         let word = u32_at(&bytes, 0)?;
         let prefix_bytes = u32::from(u16::from_le_bytes([*bytes.get(4)?, *bytes.get(5)?]));
@@ -197,14 +197,15 @@ impl Block {
 
     /// Decodes entry `index`, which must be less than [`entry_count`](Self::entry_count).
     #[inline(always)]
-    pub(super) fn decode_slot(&self, index: usize) -> Result<EntrySlot> {
-        self.try_decode_slot(index).ok_or_else(malformed_error)
+    pub(super) fn decode_entry_header(&self, index: usize) -> Result<EntrySlot> {
+        self.try_decode_entry_header(index)
+            .ok_or_else(malformed_error)
     }
 
     // Always inline this function. Otherwise, the `EntrySlot` is returned through memory and loaded with different
     // widths than it was stored with, which stalls the CPU on every entry of a scan.
     #[inline(always)]
-    fn try_decode_slot(&self, index: usize) -> Option<EntrySlot> {
+    fn try_decode_entry_header(&self, index: usize) -> Option<EntrySlot> {
         let bytes: &[u8] = &self.bytes;
         let start = self.entry_offset(index)?;
         let end = self.entry_offset(index.wrapping_add(1))?;

@@ -43,7 +43,7 @@ pub(in crate::table) fn compress_and_checksum(
     scratch: &mut Vec<u8>,
 ) -> usize {
     let form = match compression {
-        Compression::Lz4 if compress(out, at, scratch) => FORM_LZ4,
+        Compression::Lz4 if try_compress_in_place(out, at, scratch) => FORM_LZ4,
         _ => FORM_RAW,
     };
     let payload_bytes = out.len() - at;
@@ -55,7 +55,7 @@ pub(in crate::table) fn compress_and_checksum(
 
 /// Compresses `out[at..]` in place and returns true. Leaves the data unchanged and returns false if compression would
 /// save less than an eighth, which isn't worth the cost of decompressing.
-fn compress(out: &mut Vec<u8>, at: usize, scratch: &mut Vec<u8>) -> bool {
+fn try_compress_in_place(out: &mut Vec<u8>, at: usize, scratch: &mut Vec<u8>) -> bool {
     let raw = &out[at..];
     let Ok(raw_bytes) = u32::try_from(raw.len()) else {
         return false;
@@ -81,7 +81,7 @@ fn corruption_error(offset: u64, what: &str) -> Error {
 }
 
 /// The payload of an on-disk block whose checksum has been verified.
-pub(in crate::table) enum SealedForm<'a> {
+pub(in crate::table) enum VerifiedPayload<'a> {
     /// An uncompressed block. The field is the payload's length in bytes, counted from the start of the buffer.
     Raw(usize),
     Lz4(Lz4Block<'a>),
@@ -96,7 +96,7 @@ pub(in crate::table) struct Lz4Block<'a> {
 
 /// Verifies the checksum of the block that was read from file offset `offset`, and returns its payload's compression
 /// form.
-pub(in crate::table) fn verify_checksum(sealed: &[u8], offset: u64) -> Result<SealedForm<'_>> {
+pub(in crate::table) fn verify_checksum(sealed: &[u8], offset: u64) -> Result<VerifiedPayload<'_>> {
     let Some(payload_bytes) = sealed.len().checked_sub(SEAL_BYTES) else {
         return Err(corruption_error(
             offset,
@@ -108,8 +108,8 @@ pub(in crate::table) fn verify_checksum(sealed: &[u8], offset: u64) -> Result<Se
         return Err(corruption_error(offset, "fails its checksum"));
     }
     match covered[payload_bytes] {
-        FORM_RAW => Ok(SealedForm::Raw(payload_bytes)),
-        FORM_LZ4 => Lz4Block::new(&sealed[..payload_bytes], offset).map(SealedForm::Lz4),
+        FORM_RAW => Ok(VerifiedPayload::Raw(payload_bytes)),
+        FORM_LZ4 => Lz4Block::new(&sealed[..payload_bytes], offset).map(VerifiedPayload::Lz4),
         form => Err(corruption_error(
             offset,
             &format!("has the unknown compression type {form}"),
@@ -121,8 +121,8 @@ pub(in crate::table) fn verify_checksum(sealed: &[u8], offset: u64) -> Result<Se
 /// uncompressed isn't copied.
 pub(in crate::table) fn verify_and_decompress(sealed: Bytes, offset: u64) -> Result<Bytes> {
     match verify_checksum(&sealed, offset)? {
-        SealedForm::Raw(bytes) => Ok(sealed.slice(..bytes)),
-        SealedForm::Lz4(block) => {
+        VerifiedPayload::Raw(bytes) => Ok(sealed.slice(..bytes)),
+        VerifiedPayload::Lz4(block) => {
             let mut raw = vec![0; block.raw_bytes];
             block.decompress_into(&mut raw)?;
             Ok(Bytes::from(raw))

@@ -66,7 +66,7 @@ impl Block {
     /// Returns the index range of the entries whose head (the first four key bytes after the block's shared prefix)
     /// equals `head`.
     #[inline]
-    fn entries_with_key_head(&self, head: u32) -> (usize, usize) {
+    fn index_range_for_key_head(&self, head: u32) -> (usize, usize) {
         let heads = self.key_heads();
         let (mut low, mut high) = (0, self.entry_count());
         while high.wrapping_sub(low) > COUNTED_MAX {
@@ -127,10 +127,10 @@ impl Block {
             KeySide::Before => return Ok(0),
             KeySide::After => return Ok(self.entry_count()),
         };
-        let (mut low, mut high) = self.entries_with_key_head(first_four_bytes_as_u32(suffix));
+        let (mut low, mut high) = self.index_range_for_key_head(first_four_bytes_as_u32(suffix));
         while low < high {
             let middle = low.wrapping_add(high.wrapping_sub(low) / 2);
-            let slot = self.decode_slot(middle)?;
+            let slot = self.decode_entry_header(middle)?;
             let before = match self.compare_suffix(&slot, suffix) {
                 Ordering::Less => true,
                 Ordering::Equal => comes_before(slot.sequence),
@@ -147,18 +147,24 @@ impl Block {
 
     /// Looks up the newest version of `key` that is visible at `snapshot`.
     #[inline]
-    pub(in crate::table) fn find(&self, key: &[u8], snapshot: Sequence) -> Result<BlockLookup> {
+    pub(in crate::table) fn find_visible_version(
+        &self,
+        key: &[u8],
+        snapshot: Sequence,
+    ) -> Result<BlockLookup> {
         let KeySide::Inside(suffix) = self.compare_prefix(key) else {
             return Ok(BlockLookup::Absent);
         };
-        let (low, high) = self.entries_with_key_head(first_four_bytes_as_u32(suffix));
+        let (low, high) = self.index_range_for_key_head(first_four_bytes_as_u32(suffix));
         if low == high {
             return Ok(BlockLookup::Absent);
         }
         if high.wrapping_sub(low) > 1 {
             return self.find_among_equal_key_heads(key, suffix, snapshot);
         }
-        let slot = self.try_decode_slot(low).ok_or_else(malformed_error)?;
+        let slot = self
+            .try_decode_entry_header(low)
+            .ok_or_else(malformed_error)?;
         Ok(if self.compare_suffix(&slot, suffix) != Ordering::Equal {
             BlockLookup::Absent
         } else if slot.sequence > snapshot {
@@ -168,7 +174,7 @@ impl Block {
         })
     }
 
-    /// The slow path of [`find`](Self::find), used when several entries have the same four-byte key head. This happens
+    /// The slow path of [`find_visible_version`](Self::find_visible_version), used when several entries have the same four-byte key head. This happens
     /// with multiple versions of a key, or with keys that share a long prefix.
     fn find_among_equal_key_heads(
         &self,
@@ -181,7 +187,7 @@ impl Block {
             if index >= self.entry_count() {
                 return Ok(None);
             }
-            let slot = self.decode_slot(index)?;
+            let slot = self.decode_entry_header(index)?;
             let same = slot.head == first_four_bytes_as_u32(suffix)
                 && self.compare_suffix(&slot, suffix) == Ordering::Equal;
             Ok(same.then_some(slot))

@@ -69,7 +69,7 @@ impl BlockWriter {
         self.entries.len()
     }
 
-    fn non_key_bytes(entry: &Entry<'_>) -> usize {
+    fn entry_size_without_key(entry: &Entry<'_>) -> usize {
         let deadline = match entry.deadline_ms {
             NEVER_MS => 0,
             deadline_ms => encoded_varint_len(deadline_ms),
@@ -94,7 +94,12 @@ impl BlockWriter {
         common_prefix_len(&self.first_key()[..self.shared], key)
     }
 
-    fn estimate_bytes(count: usize, shared: usize, key_bytes: usize, other_bytes: usize) -> usize {
+    fn estimate_block_size(
+        count: usize,
+        shared: usize,
+        key_bytes: usize,
+        other_bytes: usize,
+    ) -> usize {
         let once = HEADER_BYTES + shared;
         let cut = (count * (shared + HEAD_BYTES)).min(key_bytes);
         once + count * (HEAD_BYTES + 2) + key_bytes - cut + other_bytes
@@ -102,7 +107,7 @@ impl BlockWriter {
 
     /// Returns the estimated size of the encoded block, in bytes.
     pub(in crate::table) fn estimated_bytes(&self) -> usize {
-        Self::estimate_bytes(
+        Self::estimate_block_size(
             self.entry_count(),
             self.shared,
             self.key_bytes,
@@ -116,9 +121,9 @@ impl BlockWriter {
     pub(in crate::table) fn push_if_fits(&mut self, entry: &Entry<'_>, bytes_max: usize) -> bool {
         let shared = self.shared_prefix_len(entry.key);
         let key_bytes = self.key_bytes + entry.key.len();
-        let other_bytes = self.other_bytes + Self::non_key_bytes(entry);
+        let other_bytes = self.other_bytes + Self::entry_size_without_key(entry);
         let count = self.entries.len() + 1;
-        let past = Self::estimate_bytes(count, shared, key_bytes, other_bytes) > bytes_max;
+        let past = Self::estimate_block_size(count, shared, key_bytes, other_bytes) > bytes_max;
         if (past || count > COUNT_MAX) && count > 1 {
             return false;
         }

@@ -3,7 +3,7 @@
 //! All of a key's bits are in one 64-byte line, so a lookup costs one CPU cache miss instead of up to one per probe
 //! (Putze, Sanders and Singler, "Cache-, Hash- and Space-Efficient Bloom Filters", 2007). In exchange, the false
 //! positive rate is slightly higher, because some lines receive more keys than others. With `b` bits per key, the
-//! number of keys per line is Poisson distributed with mean `512 / b`. [`expected_rate`] averages over that
+//! number of keys per line is Poisson distributed with mean `512 / b`. [`expected_false_positive_rate`] averages over that
 //! distribution:
 //!
 //! | Bits per key | Probes | False positive rate | Rate of a standard Bloom filter, 0.6185^b |
@@ -53,7 +53,7 @@ fn probe_count(bits_per_key: f64) -> u32 {
 
 /// Returns the expected false positive rate of a blocked Bloom filter with `bits_per_key` bits per key.
 #[must_use]
-pub fn expected_rate(bits_per_key: f64) -> f64 {
+pub fn expected_false_positive_rate(bits_per_key: f64) -> f64 {
     let probes = i32::try_from(probe_count(bits_per_key)).unwrap_or(i32::MAX);
     let mean = LINE_BITS / bits_per_key;
     let mut share = (-mean).exp();
@@ -156,3 +156,7 @@ impl BlockedBloom {
         })
     }
 }
+
+/// The old name of [`expected_false_positive_rate`].
+#[deprecated(since = "0.2.0", note = "renamed to `expected_false_positive_rate`")]
+pub use expected_false_positive_rate as expected_rate;

@@ -18,7 +18,7 @@ use bytes::Bytes;
 
 use super::options::FilterChoice;
 
-pub use blocked::{BlockedBloom, expected_rate};
+pub use blocked::{BlockedBloom, expected_false_positive_rate, expected_rate};
 pub use monkey::monkey_bits;
 
 /// The name that identifies the built-in filter in an SSTable's properties.

@@ -22,7 +22,10 @@ fn measured_rate(bits_per_key: f64) -> f64 {
 #[test]
 fn the_false_positive_rate_matches_the_formula() {
     for bits_per_key in [2.0, 4.0, 6.5, 8.0, 10.0, 14.0, 16.0] {
-        let (measured, expected) = (measured_rate(bits_per_key), expected_rate(bits_per_key));
+        let (measured, expected) = (
+            measured_rate(bits_per_key),
+            expected_false_positive_rate(bits_per_key),
+        );
         let ratio = measured / expected;
         assert!(
             (0.85..1.15).contains(&ratio),
@@ -35,7 +38,7 @@ fn the_false_positive_rate_matches_the_formula() {
 fn ten_bits_per_key_give_about_one_percent_false_positives() {
     let measured = measured_rate(10.0);
     assert!((0.008..0.0115).contains(&measured), "{measured}");
-    let expected = expected_rate(10.0);
+    let expected = expected_false_positive_rate(10.0);
     assert!((0.0095..0.0099).contains(&expected), "{expected}");
 }
 

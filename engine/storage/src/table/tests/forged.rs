@@ -182,10 +182,10 @@ proptest! {
             return Ok(());
         };
         for index in 0..block.entry_count() {
-            if let Ok(slot) = block.decode_slot(index) {
+            if let Ok(slot) = block.decode_entry_header(index) {
                 let mut key = block.shared_key_prefix().to_vec();
                 block.rebuild_key(&slot, &mut key);
-                let _ = block.find(&key, slot.sequence);
+                let _ = block.find_visible_version(&key, slot.sequence);
                 let _ = block.value(&slot).len() + block.shared_value(&slot).len();
             }
         }

@@ -40,7 +40,7 @@ fn a_file_is_named_by_its_number() {
 fn open_sstables_never_exceed_the_table_cache_limit() {
     let (_disk, cache, handles) = tables(20, 4);
     assert_eq!(
-        cache.open_tables(),
+        cache.open_table_count(),
         0,
         "nothing is opened before it is asked for"
     );
@@ -48,12 +48,12 @@ fn open_sstables_never_exceed_the_table_cache_limit() {
         for (id, handle) in handles.iter().enumerate() {
             assert_eq!(value_of(handle), format!("table {id}"), "round {round}");
             assert!(handle.is_open());
-            assert!(cache.open_tables() <= 4);
+            assert!(cache.open_table_count() <= 4);
         }
     }
-    assert_eq!(cache.open_tables(), 4);
+    assert_eq!(cache.open_table_count(), 4);
     drop(handles);
-    assert_eq!(cache.open_tables(), 0);
+    assert_eq!(cache.open_table_count(), 0);
 }
 
 #[test]
@@ -75,7 +75,7 @@ fn an_evicted_sstable_stays_readable_through_existing_readers() {
     let held = handles[0].reader().unwrap();
     let kept = handles[1].reader_arc().unwrap();
     value_of(&handles[2]);
-    assert_eq!(cache.open_tables(), 1);
+    assert_eq!(cache.open_table_count(), 1);
     assert!(get(&held, b"k", 1).unwrap().is_some());
     assert!(get(&kept, b"k", 1).unwrap().is_some());
 }
@@ -86,7 +86,7 @@ fn a_missing_file_is_reported_and_not_created() {
     disk.remove(&table_file_name(1)).unwrap();
     assert!(matches!(handles[1].reader(), Err(Error::Corruption { .. })));
     assert!(!disk.exists(&table_file_name(1)).unwrap());
-    assert_eq!(cache.open_tables(), 0);
+    assert_eq!(cache.open_table_count(), 0);
     assert_eq!(value_of(&handles[0]), "table 0");
 }
 
@@ -104,5 +104,5 @@ fn two_threads_can_open_and_close_the_same_sstables() {
             });
         }
     });
-    assert!(cache.open_tables() <= 3);
+    assert!(cache.open_table_count() <= 3);
 }

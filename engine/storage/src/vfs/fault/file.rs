@@ -24,7 +24,9 @@ impl FaultFile {
     }
 
     fn fail_if_fault_due(&self, call: Call) -> Result<()> {
-        fail_if_faulted(self.shared.next_fault(call), || self.describe_call(call))
+        fail_if_faulted(self.shared.record_call_and_pick_fault(call), || {
+            self.describe_call(call)
+        })
     }
 
     fn describe_call(&self, call: Call) -> String {
@@ -40,7 +42,7 @@ impl FaultFile {
         longer: usize,
         write: impl FnOnce(&mut dyn File, &[u8]) -> Result<()>,
     ) -> Result<()> {
-        let (part, fault) = match self.shared.next_fault(call) {
+        let (part, fault) = match self.shared.record_call_and_pick_fault(call) {
             Some(CallFault::PowerLoss) => {
                 return Err(CallFault::PowerLoss.to_error(&self.describe_call(call)));
             }
@@ -73,7 +75,7 @@ impl File for FaultFile {
     }
 
     fn read_at(&self, offset: u64, buffer: &mut [u8]) -> Result<usize> {
-        let fault = self.shared.next_fault(Call::ReadAt);
+        let fault = self.shared.record_call_and_pick_fault(Call::ReadAt);
         if matches!(fault, Some(CallFault::Io | CallFault::PowerLoss)) {
             fail_if_faulted(fault, || self.describe_call(Call::ReadAt))?;
         }
@@ -104,9 +106,10 @@ impl File for FaultFile {
         if let Some(hook) = self.shared.before_sync.0.get() {
             hook(&self.name);
         }
-        let fault = self.shared.next_fault(Call::Sync);
+        let fault = self.shared.record_call_and_pick_fault(Call::Sync);
         let what = || self.describe_call(Call::Sync);
-        self.shared.sync(fault, what, || self.file.sync())
+        self.shared
+            .sync_or_inject_fault(fault, what, || self.file.sync())
     }
 
     fn try_clone(&self) -> Result<Box<dyn File>> {

@@ -155,7 +155,7 @@ struct FaultPlan {
 }
 
 impl FaultPlan {
-    fn should_fire(&mut self, call: Call) -> bool {
+    fn record_call_and_check_due(&mut self, call: Call) -> bool {
         if !self.calls.contains(call) || !self.fault.applies_to(call) {
             return false;
         }
@@ -169,7 +169,7 @@ impl FaultPlan {
 
 /// The fault injection rules and call counters of a `FaultDisk`.
 #[derive(Debug, Default)]
-pub(super) struct Plans {
+pub(super) struct FaultRules {
     plans: Vec<FaultPlan>,
     is_down: bool,
     /// The remaining free space in bytes, or `None` if it is unlimited.
@@ -180,7 +180,7 @@ pub(super) struct Plans {
     pub(super) bytes_read: u64,
 }
 
-impl Plans {
+impl FaultRules {
     pub(super) fn add_fault(&mut self, fault: CallFault, calls: Calls, when: FaultAt) {
         let seen = 0;
         self.plans.push(FaultPlan {
@@ -201,12 +201,12 @@ impl Plans {
         self.room_bytes = Some(bytes);
     }
 
-    pub(super) fn remove_space_limit(&mut self) {
+    pub(super) fn clear_disk_full_faults(&mut self) {
         self.room_bytes = None;
         self.plans.retain(|plan| plan.fault != CallFault::Full);
     }
 
-    pub(super) fn is_down(&self) -> bool {
+    pub(super) fn is_powered_off(&self) -> bool {
         self.is_down
     }
 
@@ -217,17 +217,17 @@ impl Plans {
     }
 
     /// Counts a call, and returns the fault to inject into it, if any.
-    pub(super) fn next_fault(&mut self, call: Call) -> Option<CallFault> {
+    pub(super) fn record_call_and_pick_fault(&mut self, call: Call) -> Option<CallFault> {
         self.counts[call as usize] += 1;
         let mut fault = None;
         for plan in &mut self.plans {
-            if plan.should_fire(call) {
+            if plan.record_call_and_check_due(call) {
                 fault = fault.or(Some(plan.fault));
             }
         }
         if self.is_down {
             fault = Some(CallFault::PowerLoss);
-        } else if fault.is_none() && self.room_bytes == Some(0) && call_creates_name(call) {
+        } else if fault.is_none() && self.room_bytes == Some(0) && creates_directory_entry(call) {
             fault = Some(CallFault::Full);
         }
         self.is_down |= fault == Some(CallFault::PowerLoss);
@@ -247,7 +247,7 @@ impl Plans {
     }
 }
 
-fn call_creates_name(call: Call) -> bool {
+fn creates_directory_entry(call: Call) -> bool {
     matches!(call, Call::Create | Call::Link | Call::Folder)
 }
 

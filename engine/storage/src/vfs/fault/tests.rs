@@ -117,7 +117,7 @@ fn a_full_disk_allows_reads_and_fsyncs_but_rejects_writes_until_space_is_freed()
     file.sync().unwrap();
     assert_eq!(disk.open("a").unwrap().read_all().unwrap(), b"fits");
     disk.remove("a").unwrap();
-    disk.free_space();
+    disk.clear_disk_full_faults();
     disk.open("b").unwrap().append(b"again").unwrap();
 }
 
@@ -125,7 +125,7 @@ fn a_full_disk_allows_reads_and_fsyncs_but_rejects_writes_until_space_is_freed()
 fn a_space_limit_allows_writes_up_to_the_last_byte() {
     let (_, disk) = disk();
     let mut file = disk.open("a").unwrap();
-    disk.limit_room(10);
+    disk.limit_free_space(10);
     file.append(b"123456").unwrap();
     file.write_at(0, b"abcdef").unwrap();
     assert_eq!(code(file.write_at(4, b"......gone")), Some(Code::DiskFull));
@@ -134,7 +134,7 @@ fn a_space_limit_allows_writes_up_to_the_last_byte() {
     assert_eq!(code(disk.open("b")), Some(Code::DiskFull));
     file.write_at(0, b"A").unwrap();
     disk.open("a").unwrap();
-    disk.free_space();
+    disk.clear_disk_full_faults();
     file.append(b"x").unwrap();
     assert_eq!(disk.injected_fault_count(), 3);
 }

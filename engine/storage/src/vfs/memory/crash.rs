@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 
 use super::folder::{MemoryFolder, NameChange, NameTable, SharedFolder, SharedInode};
-use super::inode::{Inode, PageLeft};
+use super::inode::{Inode, PageSurvival};
 use super::lock;
 use crate::base::rng::Rng;
 
@@ -58,7 +58,7 @@ pub enum Names {
 }
 
 impl Names {
-    fn surviving_changes(self, pending: Vec<NameChange>, rng: &mut Rng) -> Vec<NameChange> {
+    fn choose_surviving_changes(self, pending: Vec<NameChange>, rng: &mut Rng) -> Vec<NameChange> {
         match self {
             Self::Lost => Vec::new(),
             Self::Kept => pending,
@@ -69,7 +69,7 @@ impl Names {
             Self::Reordered => {
                 let mut stale = BTreeSet::new();
                 let survives = |change: &NameChange| {
-                    let names = change.names();
+                    let names = change.affected_names();
                     let lost = rng.chance(0.5) || names.iter().any(|name| stale.contains(*name));
                     if lost {
                         stale.extend(names.into_iter().map(str::to_owned));
@@ -102,9 +102,9 @@ impl<'a> CrashRecovery<'a> {
     }
 
     /// Returns the state of `folder` after the crash, including its files and subdirectories.
-    pub(super) fn recover_root(&mut self, folder: &mut MemoryFolder) -> MemoryFolder {
+    pub(super) fn recover_folder_tree(&mut self, folder: &mut MemoryFolder) -> MemoryFolder {
         let pending = core::mem::take(&mut folder.pending);
-        for change in self.crash.names.surviving_changes(pending, self.rng) {
+        for change in self.crash.names.choose_surviving_changes(pending, self.rng) {
             change.apply(&mut folder.durable);
         }
         let before = core::mem::take(&mut folder.durable);
@@ -112,26 +112,26 @@ impl<'a> CrashRecovery<'a> {
         let files = files.map(|(name, file)| (name, self.recover_file(&file)));
         let files: BTreeMap<_, _> = files.collect();
         let folders = before.folders.into_iter();
-        let folders = folders.map(|(name, inner)| (name, self.recover_folder(&inner)));
+        let folders = folders.map(|(name, inner)| (name, self.recover_shared_folder(&inner)));
         MemoryFolder::with_durable_entries(NameTable {
             files,
             folders: folders.collect(),
         })
     }
 
-    fn recover_folder(&mut self, folder: &SharedFolder) -> SharedFolder {
-        Arc::new(Mutex::new(self.recover_root(&mut lock(folder))))
+    fn recover_shared_folder(&mut self, folder: &SharedFolder) -> SharedFolder {
+        Arc::new(Mutex::new(self.recover_folder_tree(&mut lock(folder))))
     }
 
     fn recover_file(&mut self, file: &SharedInode) -> SharedInode {
         let address = Arc::as_ptr(file).addr();
         if let Some(survivor) = self.files.get(&address) {
-            lock(survivor).add_name();
+            lock(survivor).add_hard_link();
             return Arc::clone(survivor);
         }
         let before = core::mem::take(&mut *lock(file));
         let mut after = before.after_crash(self.crash.unsynced, self.rng);
-        after.add_name();
+        after.add_hard_link();
         let survivor = Arc::new(Mutex::new(after));
         self.files.insert(address, Arc::clone(&survivor));
         survivor
@@ -145,7 +145,7 @@ impl<'a> CrashRecovery<'a> {
 
 impl Unsynced {
     /// Randomly decides whether the crash reverts an unsynced truncation.
-    pub(super) fn undoes_truncation(self, rng: &mut Rng) -> bool {
+    pub(super) fn should_undo_truncation(self, rng: &mut Rng) -> bool {
         match self {
             Self::Percent(kept) => !rng.chance(f64::from(kept.min(100)) / 100.0),
             Self::Random => rng.chance(0.5),
@@ -154,24 +154,28 @@ impl Unsynced {
 
     /// Randomly decides how much appended data survives in each page. `pages` gives the number of unsynced bytes in
     /// each one.
-    pub(super) fn surviving_appends(self, pages: &[usize], rng: &mut Rng) -> Vec<PageLeft> {
+    pub(super) fn choose_surviving_appends(
+        self,
+        pages: &[usize],
+        rng: &mut Rng,
+    ) -> Vec<PageSurvival> {
         match self {
             Self::Percent(percent) => choose_random_bytes_per_page(pages, percent, rng)
                 .into_iter()
-                .map(|kept| PageLeft { kept, garbled: 0 })
+                .map(|kept| PageSurvival { kept, garbled: 0 })
                 .collect(),
             Self::Random => pages
                 .iter()
                 .map(|&bytes| match rng.below(4) {
-                    0 => PageLeft::default(),
-                    1 => PageLeft {
+                    0 => PageSurvival::default(),
+                    1 => PageSurvival {
                         kept: bytes,
                         garbled: 0,
                     },
                     _ => {
                         let kept = rng.between(0, bytes as u64);
                         let garbled = rng.below(GARBLED_BYTES_MAX + 1).min(kept);
-                        PageLeft {
+                        PageSurvival {
                             kept: kept as usize,
                             garbled: garbled as usize,
                         }
@@ -183,7 +187,7 @@ impl Unsynced {
 
     /// Randomly decides which overwritten sectors survive, and returns one flag per sector. `pages` gives the number of
     /// overwritten sectors in each page.
-    pub(super) fn surviving_sectors(self, pages: &[usize], rng: &mut Rng) -> Vec<bool> {
+    pub(super) fn choose_surviving_sectors(self, pages: &[usize], rng: &mut Rng) -> Vec<bool> {
         let kept: Vec<usize> = match self {
             Self::Percent(percent) => choose_random_bytes_per_page(pages, percent, rng),
             Self::Random => pages
@@ -231,11 +235,11 @@ impl Inode {
     fn after_crash(self, unsynced: Unsynced, rng: &mut Rng) -> Self {
         let mut after = self;
         after.resolve_dropped_pages(|| unsynced == Unsynced::Random && rng.chance(0.5));
-        if after.has_unsynced_truncation() && unsynced.undoes_truncation(rng) {
+        if after.has_unsynced_truncation() && unsynced.should_undo_truncation(rng) {
             after.undo_truncation();
         } else {
-            let pages = after.unsynced_pages();
-            let left = unsynced.surviving_appends(&pages, rng);
+            let pages = after.unsynced_bytes_per_page();
+            let left = unsynced.choose_surviving_appends(&pages, rng);
             let lost = trailing_bytes_lost(&pages, &left);
             let longer = match unsynced {
                 Unsynced::Random if rng.chance(LENGTH_SURVIVES) => rng.index(lost + 1),
@@ -243,14 +247,14 @@ impl Inode {
             };
             after.resolve_appends_after_crash(&left, longer, || rng.next_u64() as u8);
         }
-        let survive = unsynced.surviving_sectors(&after.overwritten_pages(), rng);
+        let survive = unsynced.choose_surviving_sectors(&after.overwritten_sectors_per_page(), rng);
         after.resolve_overwrites_after_crash(&survive);
         Self::with_durable_contents(after.into_bytes())
     }
 }
 
 /// Returns the number of appended bytes that were lost after the last surviving byte.
-fn trailing_bytes_lost(pages: &[usize], left: &[PageLeft]) -> usize {
+fn trailing_bytes_lost(pages: &[usize], left: &[PageSurvival]) -> usize {
     let mut lost = 0;
     for (bytes, left) in pages.iter().zip(left).rev() {
         lost += bytes - left.kept;

@@ -28,7 +28,7 @@ struct SyncState {
 
 /// Whether an fsync that reported success really made the data durable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Synced {
+pub(super) enum SyncOutcome {
     Truly,
     InWordOnly,
 }
@@ -48,7 +48,7 @@ impl Device {
     }
 
     /// Starts a new disk generation, which invalidates all open file and subdirectory handles.
-    pub(super) fn next_generation(&self) {
+    pub(super) fn increment_generation(&self) {
         self.generation.fetch_add(1, Ordering::AcqRel);
     }
 
@@ -99,7 +99,7 @@ impl Device {
 
     /// Counts an fsync, or returns an error if a failure was scheduled. `what` names the fsync's target in the error
     /// message.
-    pub(super) fn sync(&self, what: &str) -> Result<Synced> {
+    pub(super) fn record_sync_or_fail(&self, what: &str) -> Result<SyncOutcome> {
         let mut syncs = lock(&self.syncs);
         if core::mem::take(&mut syncs.fail_next) {
             return Err(Error::io(format!(
@@ -108,8 +108,8 @@ impl Device {
         }
         syncs.count += 1;
         Ok(match syncs.behaviour {
-            Syncs::Honest => Synced::Truly,
-            Syncs::Lying => Synced::InWordOnly,
+            Syncs::Honest => SyncOutcome::Truly,
+            Syncs::Lying => SyncOutcome::InWordOnly,
         })
     }
 
@@ -117,7 +117,7 @@ impl Device {
         lock(&self.syncs).fail_next = true;
     }
 
-    pub(super) fn set_syncs(&self, behaviour: Syncs) {
+    pub(super) fn set_sync_behavior(&self, behaviour: Syncs) {
         lock(&self.syncs).behaviour = behaviour;
     }
 

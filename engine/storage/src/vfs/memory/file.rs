@@ -3,11 +3,11 @@
 use core::fmt;
 use std::sync::Arc;
 
-use super::device::{Device, Synced};
+use super::device::{Device, SyncOutcome};
 use super::folder::SharedInode;
 use super::inode::Inode;
 use super::lock;
-use crate::vfs::{File, past_end_error};
+use crate::vfs::{File, write_past_end_error};
 use crate::{Error, Result};
 
 #[derive(Clone)]
@@ -71,7 +71,7 @@ impl File for MemoryFile {
             let len = file.bytes().len();
             let start = usize::try_from(offset).unwrap_or(usize::MAX);
             if start > len {
-                return Err(past_end_error(&self.name, offset, len as u64));
+                return Err(write_past_end_error(&self.name, offset, len as u64));
             }
             let longer = bytes.len().saturating_sub(len - start);
             let room = self.reserve_space(file, longer);
@@ -106,11 +106,11 @@ impl File for MemoryFile {
 
     fn sync(&self) -> Result<()> {
         self.with_inode(|file| {
-            match self.device.sync("a file") {
-                Ok(Synced::Truly) => file.sync(),
-                Ok(Synced::InWordOnly) => {}
+            match self.device.record_sync_or_fail("a file") {
+                Ok(SyncOutcome::Truly) => file.sync(),
+                Ok(SyncOutcome::InWordOnly) => {}
                 Err(error) => {
-                    file.drop_unsynced();
+                    file.simulate_failed_fsync();
                     return Err(error);
                 }
             }

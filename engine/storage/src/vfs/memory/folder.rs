@@ -58,7 +58,7 @@ impl NameChange {
         }
     }
 
-    pub(super) fn names(&self) -> Vec<&str> {
+    pub(super) fn affected_names(&self) -> Vec<&str> {
         match self {
             Self::Create(name, _) | Self::CreateFolder(name, _) | Self::Remove(name) => vec![name],
             Self::Rename(from, to) => vec![from, to],
@@ -66,7 +66,7 @@ impl NameChange {
     }
 }
 
-pub(super) fn no_such_file(name: &str) -> Error {
+pub(super) fn no_such_file_error(name: &str) -> Error {
     Error::invalid(format!("no file '{name}' on this disk"))
 }
 
@@ -81,7 +81,10 @@ impl MemoryFolder {
     }
 
     pub(super) fn file(&self, name: &str) -> Result<&SharedInode> {
-        self.now.files.get(name).ok_or_else(|| no_such_file(name))
+        self.now
+            .files
+            .get(name)
+            .ok_or_else(|| no_such_file_error(name))
     }
 
     pub(super) fn apply_change(&mut self, change: NameChange) {
@@ -90,13 +93,18 @@ impl MemoryFolder {
     }
 
     /// Adds a directory entry `name` for `file`. Fails if the name is taken or the disk is full.
-    pub(super) fn create(&mut self, name: &str, file: &SharedInode, device: &Device) -> Result<()> {
-        self.check_no_folder(name)?;
+    pub(super) fn add_file_entry(
+        &mut self,
+        name: &str,
+        file: &SharedInode,
+        device: &Device,
+    ) -> Result<()> {
+        self.check_name_is_not_folder(name)?;
         if self.now.files.contains_key(name) {
             return Err(Error::invalid(format!("there is a file '{name}' already")));
         }
         device.check_space_for_entry(&format!("create '{name}'"))?;
-        lock(file).add_name();
+        lock(file).add_hard_link();
         self.apply_change(NameChange::Create(name.to_owned(), Arc::clone(file)));
         Ok(())
     }
@@ -110,7 +118,7 @@ impl MemoryFolder {
 
     pub(super) fn rename(&mut self, from: &str, to: &str, device: &Device) -> Result<()> {
         let file = Arc::clone(self.file(from)?);
-        self.check_no_folder(to)?;
+        self.check_name_is_not_folder(to)?;
         let replaced = self.now.files.get(to).cloned();
         if replaced.as_ref().is_some_and(|old| Arc::ptr_eq(old, &file)) {
             // Both names are hard links to the same file. POSIX defines this rename as a no-op that keeps both.
@@ -124,7 +132,11 @@ impl MemoryFolder {
     }
 
     /// Returns the subdirectory `name`, creating it if it doesn't exist.
-    pub(super) fn subfolder(&mut self, name: &str, device: &Device) -> Result<SharedFolder> {
+    pub(super) fn get_or_create_subfolder(
+        &mut self,
+        name: &str,
+        device: &Device,
+    ) -> Result<SharedFolder> {
         if let Some(folder) = self.now.folders.get(name) {
             return Ok(Arc::clone(folder));
         }
@@ -144,7 +156,7 @@ impl MemoryFolder {
         }
     }
 
-    fn check_no_folder(&self, name: &str) -> Result<()> {
+    fn check_name_is_not_folder(&self, name: &str) -> Result<()> {
         if self.now.folders.contains_key(name) {
             return Err(Error::invalid(format!("'{name}' is a folder, not a file")));
         }
@@ -153,19 +165,19 @@ impl MemoryFolder {
 
     /// Recursively adds every file with a durable directory entry to `files`. The map is keyed by inode address, so a
     /// hard-linked file appears once.
-    pub(super) fn add_durable_files(&self, files: &mut BTreeMap<usize, SharedInode>) {
+    pub(super) fn collect_durable_files(&self, files: &mut BTreeMap<usize, SharedInode>) {
         for file in self.durable.files.values() {
             files.insert(Arc::as_ptr(file).addr(), Arc::clone(file));
         }
         for folder in self.durable.folders.values() {
-            lock(folder).add_durable_files(files);
+            lock(folder).collect_durable_files(files);
         }
     }
 }
 
 fn unlink_file(file: &SharedInode, device: &Device) {
     let mut file = lock(file);
-    if file.unlink() {
+    if file.remove_hard_link() {
         device.release_space(file.len());
     }
 }

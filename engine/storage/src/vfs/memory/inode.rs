@@ -38,7 +38,7 @@ struct Overwritten {
 
 /// Describes how much of the unsynced data appended to one page survives a crash.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct PageLeft {
+pub(super) struct PageSurvival {
     /// The number of leading bytes that survive, as if the page was written to disk partway through the appends.
     pub(super) kept: usize,
     /// The number of bytes at the end of the surviving part that are replaced with random data.
@@ -87,12 +87,12 @@ impl Inode {
         self.names > 0
     }
 
-    pub(super) fn add_name(&mut self) {
+    pub(super) fn add_hard_link(&mut self) {
         self.names += 1;
     }
 
     /// Decrements the hard link count, and returns true if that was the last link.
-    pub(super) fn unlink(&mut self) -> bool {
+    pub(super) fn remove_hard_link(&mut self) -> bool {
         self.names -= 1;
         self.names == 0
     }
@@ -222,7 +222,7 @@ impl Inode {
     }
 
     /// Simulates a failed fsync: the dirty pages are marked clean without being written to disk.
-    pub(super) fn drop_unsynced(&mut self) {
+    pub(super) fn simulate_failed_fsync(&mut self) {
         self.failed = true;
         if self.synced < self.bytes.len() {
             self.dropped.push(self.synced..self.bytes.len());
@@ -269,17 +269,17 @@ impl Inode {
     }
 
     /// Returns the number of unsynced appended bytes in each page at the end of the file.
-    pub(super) fn unsynced_pages(&self) -> Vec<usize> {
+    pub(super) fn unsynced_bytes_per_page(&self) -> Vec<usize> {
         let unsynced = self.synced..self.bytes.len();
         split_into_pages(unsynced).map(|part| part.len()).collect()
     }
 
     /// Resolves unsynced appends during a crash. `left` gives the surviving part of each of the
-    /// [`unsynced_pages`](Self::unsynced_pages), and the gaps are filled with zeros. The file ends `longer` zero bytes
+    /// [`unsynced_bytes_per_page`](Self::unsynced_bytes_per_page), and the gaps are filled with zeros. The file ends `longer` zero bytes
     /// after the last surviving byte, which models its length being persisted before its data.
     pub(super) fn resolve_appends_after_crash(
         &mut self,
-        left: &[PageLeft],
+        left: &[PageSurvival],
         longer: usize,
         mut noise: impl FnMut() -> u8,
     ) {
@@ -299,7 +299,7 @@ impl Inode {
 
     /// Returns, for each page with unsynced overwrites, the number of overwritten sectors. A crash may keep or revert
     /// each of those sectors.
-    pub(super) fn overwritten_pages(&self) -> Vec<usize> {
+    pub(super) fn overwritten_sectors_per_page(&self) -> Vec<usize> {
         let mut counts: Vec<(usize, usize)> = Vec::new();
         let open = self.overwritten.iter().filter(|(_, kept)| !kept.dropped);
         for (sector, _) in open {

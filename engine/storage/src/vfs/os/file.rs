@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use super::{Access, io_error, positioned};
-use crate::vfs::{File, past_end_error};
+use crate::vfs::{File, write_past_end_error};
 use crate::{Error, Result};
 
 /// A handle to a real file. Clones share the file descriptor and the cached end offset.
@@ -81,7 +81,7 @@ impl File for OsFile {
         let end = self.opened.end.load(Ordering::Relaxed);
         if offset > end {
             let name = self.opened.path.to_string_lossy();
-            return Err(past_end_error(&name, offset, end));
+            return Err(write_past_end_error(&name, offset, end));
         }
         self.opened.write(offset, end, bytes, "write to")
     }

@@ -83,7 +83,7 @@ fn a_bit_flipped_or_truncated_frame_header_is_rejected() {
 #[test]
 fn a_frame_marker_is_even_and_nonzero() {
     for id in 0..1_000 {
-        assert!(mark(id) >= 2 && mark(id) & 1 == 0);
+        assert!(frame_marker_byte(id) >= 2 && frame_marker_byte(id) & 1 == 0);
     }
 }
 

@@ -5,7 +5,7 @@ use crate::describe::FileId;
 use crate::entry::Sequence;
 use crate::wal::batch::BatchView;
 use crate::wal::frame::{FrameHeader, SegmentHeader};
-use crate::wal::reader::{FrameAt, SegmentReader};
+use crate::wal::reader::{FrameReadResult, SegmentReader};
 use crate::wal::segments::log_file_name;
 use crate::{Error, Result};
 
@@ -30,7 +30,7 @@ pub(super) fn check_superseded_frames(
 ) -> Result<()> {
     let (mut offset, mut next) = (offset, next);
     let (void, heir) = end;
-    while let FrameAt::Whole { header, end, .. } = reader.read_frame(offset)?
+    while let FrameReadResult::Whole { header, end, .. } = reader.read_frame(offset)?
         && header.first_sequence == next
     {
         if header.durable_sequence >= void {

@@ -32,7 +32,7 @@ impl RecoveredLog {
     ///
     /// # Errors
     /// Returns [`Corruption`](crate::Error::Corruption) with the file name and byte offset, or an error from the disk.
-    pub fn check_tail(&self, vfs: &dyn Vfs) -> Result<()> {
+    pub fn check_tail_for_flipped_bit(&self, vfs: &dyn Vfs) -> Result<()> {
         let Some(end) = self.end else {
             return Ok(());
         };
@@ -40,7 +40,7 @@ impl RecoveredLog {
         let length = file.len()?.saturating_sub(end.offset).min(FRAME_BYTES_MAX);
         let mut bytes = vec![0; length as usize];
         file.read_exact_at(end.offset, &mut bytes)?;
-        match find_flipped_bit(end.segment, end.offset, &mut bytes) {
+        match find_flipped_bit_in_frame(end.segment, end.offset, &mut bytes) {
             Some((header, at))
                 if header.kind == FrameKind::Batch && header.first_sequence == end.sequence =>
             {
@@ -54,13 +54,21 @@ impl RecoveredLog {
 
 /// Examines the invalid frame at the start of `bytes`, which were read from `offset` in segment `id`. If a flipped bit
 /// explains it and a torn write doesn't, returns its header and the index of the damaged byte.
-fn find_flipped_bit(id: FileId, offset: u64, bytes: &mut [u8]) -> Option<(FrameHeader, usize)> {
+fn find_flipped_bit_in_frame(
+    id: FileId,
+    offset: u64,
+    bytes: &mut [u8],
+) -> Option<(FrameHeader, usize)> {
     let decode =
         |bytes: &[u8], at: usize| FrameHeader::decode(id, offset + at as u64, &bytes[at..]);
     let (header, start, at) = match decode(bytes, 0) {
         Some((header, start)) => {
             let payload = bytes.get(start..start + header.payload_bytes)?;
-            (header, start, start + locate_flipped_bit(&header, payload)?)
+            (
+                header,
+                start,
+                start + find_flipped_bit_in_payload(&header, payload)?,
+            )
         }
         None => (0..8 * bytes.len().min(FRAME_HEADER_BYTES_MAX)).find_map(|bit| {
             bytes[bit / 8] ^= 1 << (bit % 8);
@@ -83,7 +91,7 @@ fn find_flipped_bit(id: FileId, offset: u64, bytes: &mut [u8]) -> Option<(FrameH
 
 /// Returns the index of the byte in which one flipped bit would give `payload` the checksum in `header`. A CRC is
 /// linear, so the change in the checksum depends only on the bit's distance from the end.
-fn locate_flipped_bit(header: &FrameHeader, payload: &[u8]) -> Option<usize> {
+fn find_flipped_bit_in_payload(header: &FrameHeader, payload: &[u8]) -> Option<usize> {
     let syndrome = crc32fast::hash(payload) ^ header.payload_checksum;
     let mut change = 1;
     let bit = (0..8 * payload.len()).rev().find(|_| {

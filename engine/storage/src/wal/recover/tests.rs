@@ -6,7 +6,7 @@ mod crashes;
 
 use super::*;
 use crate::vfs::MemoryDisk;
-use crate::wal::frame::{FrameHeader, mark};
+use crate::wal::frame::{FrameHeader, frame_marker_byte};
 use crate::wal::{
     AppendMode, LOG_READ_BYTES, LOG_ZERO_AHEAD_BYTES, Preallocation, SegmentOptions, SegmentWriter,
     WriteBatch, resume, retire,
@@ -224,7 +224,10 @@ fn the_tail_check_finds_a_flipped_bit_unless_a_torn_write_could_have_caused_it()
     assert!(bytes.len() > 512);
     for at in SEGMENT_HEADER_BYTES..bytes.len() {
         log.put(3, &flipped(&bytes, at));
-        let checked = read(&log.disk).1.unwrap().check_tail(&log.disk);
+        let checked = read(&log.disk)
+            .1
+            .unwrap()
+            .check_tail_for_flipped_bit(&log.disk);
         let rest_of_sector = (at + 1).next_multiple_of(512).min(bytes.len()) - (at + 1);
         match checked {
             Ok(()) => assert!(rest_of_sector < 4, "byte {at}"),
@@ -281,7 +284,7 @@ fn a_torn_last_frame_is_dropped_regardless_of_trailing_bytes() {
     let bytes = log.bytes(3);
     let start = log.ends[2] as usize;
     for kept in start..bytes.len() {
-        for filler in [0, mark(3), mark(3) | 1, 0xff] {
+        for filler in [0, frame_marker_byte(3), frame_marker_byte(3) | 1, 0xff] {
             let mut torn = bytes[..kept].to_vec();
             torn.resize(bytes.len() + 600, filler);
             if torn[..bytes.len()] == bytes {

@@ -49,7 +49,7 @@ impl fmt::Display for ReportedEntry {
 }
 
 /// Formats entries as `[milk@1, eggs@2]`.
-pub(crate) fn entries_text(entries: &[ReportedEntry]) -> String {
+pub(crate) fn format_entries(entries: &[ReportedEntry]) -> String {
     let entries: Vec<String> = entries.iter().map(ToString::to_string).collect();
     format!("[{}]", entries.join(", "))
 }
@@ -95,7 +95,7 @@ impl ReportedAction {
             format!(
                 "A value in {} has the wrong type. Terms and indexes must be integers, and names and commands must be \
                  strings.",
-                action.told(crate::Language::Python)
+                action.format_for_report(crate::Language::Python)
             )
         })
     }

@@ -35,7 +35,7 @@ pub(crate) struct RaftRecording(pub(crate) Vec<(usize, Mono, RaftNodeState)>);
 
 impl RaftRecording {
     /// Adds the state of the node `id`, if it has changed.
-    pub(in crate::whole) fn record(
+    pub(in crate::whole) fn record_state_if_changed(
         &mut self,
         observer: &RaftObserver,
         id: NodeId,

@@ -39,7 +39,8 @@ impl RaftSafetyCheck {
             term.cast_signed(),
             log.map(|log| log.iter().map(entry).collect()),
         );
-        self.0.observe(id, ReportedAction::Save { term, vote, log })
+        self.0
+            .record_and_check_action(id, ReportedAction::Save { term, vote, log })
     }
 
     /// Records that a node became the leader.
@@ -48,7 +49,8 @@ impl RaftSafetyCheck {
     /// Fails if that violates Election Safety or Leader Completeness.
     pub fn on_elected(&mut self, id: NodeId, term: u64) -> Result<(), String> {
         let (role, term) = (ReportedRole::Leader, term.cast_signed());
-        self.0.observe(id, ReportedAction::Status { role, term })
+        self.0
+            .record_and_check_action(id, ReportedAction::Status { role, term })
     }
 
     /// Records that a node committed its next entry.
@@ -57,7 +59,8 @@ impl RaftSafetyCheck {
     /// Fails if no majority has the entry, or if another command was committed at its index.
     pub fn on_commit(&mut self, id: NodeId, index: usize, command: &str) -> Result<(), String> {
         let (index, command) = (index as i64, command.to_owned());
-        self.0.observe(id, ReportedAction::Apply { index, command })
+        self.0
+            .record_and_check_action(id, ReportedAction::Apply { index, command })
     }
 
     /// Records a crash, after which the node commits its log again from index 1.

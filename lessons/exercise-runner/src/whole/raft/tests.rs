@@ -37,9 +37,11 @@ fn verdict(history: History) -> Result<(), String> {
     let (node, last) = all.pop().unwrap();
     let mut observer = RaftObserver::default();
     for (node, action) in all {
-        observer.observe(NodeId(node), action).unwrap();
+        observer
+            .record_and_check_action(NodeId(node), action)
+            .unwrap();
     }
-    observer.observe(NodeId(node), last)
+    observer.record_and_check_action(NodeId(node), last)
 }
 
 /// n1 commits the command `a` in term 1, and then `more` happens.

@@ -4,10 +4,10 @@ use super::{FinalPhase, ScriptLines, format_outcome, heal_and_converge};
 use crate::check::{CheckRunner, lock_harness};
 use crate::error::ExerciseError;
 use crate::form::Layer;
-use crate::script_run::{ScriptEvents, ScriptOutcome, TracedRun, plain_step};
+use crate::script_run::{ScriptEvents, ScriptOutcome, TracedRun, step_without_expectation};
 use crate::whole::output::OutputRecording;
 use crate::whole::scenario::Act;
-use crate::whole::script::{ScriptVocabulary, script_line};
+use crate::whole::script::{ScriptVocabulary, format_script_line};
 use crate::whole::world::NodeWorld;
 
 /// The name under which a script's failure is reported.
@@ -39,7 +39,7 @@ impl CheckRunner<'_> {
             };
         let mut steps = Vec::new();
         if let Some(world) = &mut world {
-            world.start_recording();
+            world.start_raft_recording();
             ended = scenario.acts.iter().try_for_each(|act| {
                 starts.push((world.trace.events().len(), world.now));
                 lines.apply_and_record(world, act)
@@ -58,12 +58,18 @@ impl CheckRunner<'_> {
                     (Act::Ask { .. }, None) => "(the node is down)".to_owned(),
                     _ => "ok".to_owned(),
                 };
-                let mut step = plain_step(*number, &script_line(&scenario.acts[at]), &printed);
+                let mut step = step_without_expectation(
+                    *number,
+                    &format_script_line(&scenario.acts[at]),
+                    &printed,
+                );
                 step.ok = expected.as_ref().is_none_or(|it| *it == printed);
                 step.expected.clone_from(expected);
                 steps.push(step);
             }
-            steps.extend(settles.then(|| plain_step(script.last_line, "settle", "ok")));
+            steps.extend(
+                settles.then(|| step_without_expectation(script.last_line, "settle", "ok")),
+            );
             let is_request = !settles && matches!(lines.acts.last(), Some((_, Some(_))));
             if let Some(last) = steps.last_mut().filter(|_| ended.is_err() && !is_request) {
                 // The line didn't finish, so it has no result.
@@ -71,7 +77,7 @@ impl CheckRunner<'_> {
             }
         }
         let events = world.as_mut().map(|world| {
-            let (trace, messages) = world.labeled_trace();
+            let (trace, messages) = world.trace_with_message_summaries();
             ScriptEvents::Traced(Box::new(TracedRun {
                 trace,
                 starts,
@@ -90,7 +96,7 @@ impl CheckRunner<'_> {
         };
         Ok(ScriptOutcome {
             steps,
-            failure: miss.map(|miss| self.node_failure(Layer::Cluster, TEST, miss)),
+            failure: miss.map(|miss| self.build_node_failure(Layer::Cluster, TEST, miss)),
             events,
         })
     }

@@ -8,7 +8,7 @@ use kvorum::base::time::Mono;
 use kvorum::sim::Posted;
 use kvorum::sim::trace::EventKind;
 
-use super::{Halt, Machine, NodeInput, NodeWorld};
+use super::{Machine, NodeInput, NodeWorld, ScenarioStopReason};
 use crate::form::Step;
 use crate::value::Value;
 use crate::whole::history::{Asked, Ended};
@@ -33,7 +33,7 @@ impl NodeWorld<'_> {
         via: NodeId,
         step: &Step,
         waits: bool,
-    ) -> Result<(), Halt> {
+    ) -> Result<(), ScenarioStopReason> {
         if !self.is_up(via) {
             return Ok(());
         }
@@ -57,7 +57,7 @@ impl NodeWorld<'_> {
             text: format_request(step),
         };
         self.trace.push(self.now, call);
-        self.relax_guarantees();
+        self.relax_open_request_guarantees();
         let posted = Posted {
             from: via,
             to: via,
@@ -70,7 +70,7 @@ impl NodeWorld<'_> {
             if self.post.next_at().is_none_or(|at| at > end) {
                 return self.run_until(end);
             }
-            self.deliver_window(end)?;
+            self.deliver_next_event_batch(end)?;
         }
         Ok(())
     }
@@ -81,7 +81,7 @@ impl NodeWorld<'_> {
         via: NodeId,
         step: Step,
         answer: Value,
-    ) -> Result<(), Halt> {
+    ) -> Result<(), ScenarioStopReason> {
         self.order += 2;
         self.asked.push(Asked {
             via,
@@ -89,7 +89,7 @@ impl NodeWorld<'_> {
             called: self.order - 1,
             ended: Ended::Done(answer, self.order),
         });
-        (self.judge)(&self.asked, self.asked.len() - 1).map_err(Halt::Broken)
+        (self.judge)(&self.asked, self.asked.len() - 1).map_err(ScenarioStopReason::Broken)
     }
 
     /// Records and validates a node's response to a client, where `None` means failure. Responses to finished requests
@@ -100,7 +100,7 @@ impl NodeWorld<'_> {
         node: NodeId,
         request: i128,
         answer: Option<&Value>,
-    ) -> Result<(), Halt> {
+    ) -> Result<(), ScenarioStopReason> {
         let place = usize::try_from(request - 1).unwrap_or(usize::MAX);
         let open = |asked: &&mut Asked| asked.ended == Ended::Open && asked.via == node;
         let Some(asked) = self.asked.get_mut(place).filter(open) else {
@@ -124,12 +124,12 @@ impl NodeWorld<'_> {
         };
         self.trace.push(at, what);
         if answer.is_none() && self.guarantees[place].able {
-            return Err(Halt::Broken(format!(
+            return Err(ScenarioStopReason::Broken(format!(
                 "{node} failed the request, although it could reach a majority of the replicas the whole time. If a \
                  message is lost, your node must send it again."
             )));
         }
-        (self.judge)(&self.asked, place).map_err(Halt::Broken)
+        (self.judge)(&self.asked, place).map_err(ScenarioStopReason::Broken)
     }
 
     /// Returns whether `node` has an unanswered client request.
@@ -139,7 +139,7 @@ impl NodeWorld<'_> {
     }
 
     /// Relaxes the guarantees of open requests whose coordinator is down, is paused or can't reach a majority.
-    pub(super) fn relax_guarantees(&mut self) {
+    pub(super) fn relax_open_request_guarantees(&mut self) {
         let works = |node: &NodeId| self.machines.get(node).is_some_and(Machine::is_running);
         for (asked, care) in self.asked.iter().zip(&mut self.guarantees) {
             if asked.ended != Ended::Open {
@@ -158,11 +158,11 @@ impl NodeWorld<'_> {
     }
 
     /// Returns an error if a request that must get a response has timed out.
-    pub(super) fn check_timeouts(&self) -> Result<(), Halt> {
+    pub(super) fn check_timeouts(&self) -> Result<(), ScenarioStopReason> {
         for (asked, care) in self.asked.iter().zip(&self.guarantees) {
             let is_late = self.now.since(care.called) >= REQUEST_TIMEOUT;
             if is_late && care.owed && asked.ended == Ended::Open {
-                return Err(Halt::Broken(format!(
+                return Err(ScenarioStopReason::Broken(format!(
                     "{} was up the whole time, but did not respond within {} s. It must return either a result or a \
                      failure.",
                     asked.via,

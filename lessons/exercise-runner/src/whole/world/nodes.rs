@@ -7,7 +7,7 @@ use kvorum::base::time::Mono;
 use kvorum::sim::Posted;
 use kvorum::sim::trace::{EventKind, Lost, MessageId, MessagePurpose, Trace};
 
-use super::{Halt, NodeInput, NodeWorld, StoredValues, TIMER, WINDOW};
+use super::{NodeInput, NodeWorld, ScenarioStopReason, StoredValues, TIMER, WINDOW};
 use crate::form::Step;
 use crate::harness::Raised;
 use crate::value::Value;
@@ -19,7 +19,7 @@ use crate::whole::raft::{RaftCaption, ReportedAction};
 const MESSAGES_A_SECOND_MAX: u32 = 2_000;
 
 /// Returns the action in an effect of the form `["raft", action]`.
-fn raft_action(effect: &Value) -> Option<&Value> {
+fn extract_raft_action(effect: &Value) -> Option<&Value> {
     match effect.items()? {
         [Value::Text(kind), action] if kind == "raft" => Some(action),
         _ => None,
@@ -28,7 +28,9 @@ fn raft_action(effect: &Value) -> Option<&Value> {
 
 impl<'a> NodeWorld<'a> {
     /// Returns the value that each replica stores locally for each key.
-    pub(in crate::whole) fn stored_values(&mut self) -> Result<StoredValues<'a>, Halt> {
+    pub(in crate::whole) fn fetch_stored_values(
+        &mut self,
+    ) -> Result<StoredValues<'a>, ScenarioStopReason> {
         let mut all = match self.call_adapter("held", Vec::new())? {
             Value::List(all) => all.into_iter(),
             _ => Vec::new().into_iter(),
@@ -42,8 +44,8 @@ impl<'a> NodeWorld<'a> {
 
     /// Returns the trace with a summary of each message on its arrow, and the contents of the messages. Formatting
     /// every message is slow, so the adapter does it only now.
-    pub(in crate::whole) fn labeled_trace(&mut self) -> (Trace, Vec<String>) {
-        let describes = self.harness.adapter_defines("describe");
+    pub(in crate::whole) fn trace_with_message_summaries(&mut self) -> (Trace, Vec<String>) {
+        let describes = self.harness.adapter_has_function("describe");
         let reply = describes.then(|| self.harness.call(&Step::new("describe", Vec::new()), 0));
         // A timeout ends the learner's process, which held the messages, so their contents may be unavailable.
         let described = reply.and_then(|reply| reply.ok()?.answer.ok());
@@ -51,12 +53,15 @@ impl<'a> NodeWorld<'a> {
         with_message_summaries(
             &self.trace,
             &texts.unwrap_or_default(),
-            self.raft.is_active(),
+            self.raft.has_raft_nodes(),
         )
     }
 
     /// Cancels a delayed kill that is pending for `node`.
-    pub(in crate::whole) fn cancel_pending_kill(&mut self, node: NodeId) -> Result<(), Halt> {
+    pub(in crate::whole) fn cancel_pending_kill(
+        &mut self,
+        node: NodeId,
+    ) -> Result<(), ScenarioStopReason> {
         self.send_control_event(node, "kill", vec![u32::MAX.into()])
     }
 
@@ -66,18 +71,18 @@ impl<'a> NodeWorld<'a> {
         node: NodeId,
         kind: &str,
         about: Vec<Value>,
-    ) -> Result<(), Halt> {
+    ) -> Result<(), ScenarioStopReason> {
         let event = self.encode_event(self.now, node, kind, about);
         let (done, raised) = self.send_events(vec![event])?;
         self.apply_event_effects(self.now, node, done.first(), MessagePurpose::Request)?;
-        raised.map_or(Ok(()), |raised| Err(Halt::Raised(raised)))
+        raised.map_or(Ok(()), |raised| Err(ScenarioStopReason::Raised(raised)))
     }
 
     /// Delivers a batch of events to the nodes and applies the resulting effects.
     pub(super) fn deliver_events(
         &mut self,
         arrivals: Vec<(Mono, Posted<NodeInput>)>,
-    ) -> Result<(), Halt> {
+    ) -> Result<(), ScenarioStopReason> {
         let mut events = Vec::new();
         let mut taken = Vec::new();
         for (at, posted) in arrivals {
@@ -130,7 +135,7 @@ impl<'a> NodeWorld<'a> {
             };
             self.apply_event_effects(at, posted.to, effects.as_ref(), purpose)?;
         }
-        raised.map_or(Ok(()), |raised| Err(Halt::Raised(raised)))
+        raised.map_or(Ok(()), |raised| Err(ScenarioStopReason::Raised(raised)))
     }
 
     /// Records a message's delivery or loss in the trace, or reschedules a timer that has fired.
@@ -152,7 +157,8 @@ impl<'a> NodeWorld<'a> {
             }
             NodeInput::Timer { incarnation } => {
                 let next = at.after(TIMER);
-                self.post.remind(next, to, NodeInput::Timer { incarnation });
+                self.post
+                    .schedule_local_message(next, to, NodeInput::Timer { incarnation });
             }
             NodeInput::Request(_) | NodeInput::Resume => {}
         }
@@ -170,7 +176,7 @@ impl<'a> NodeWorld<'a> {
     pub(super) fn send_events(
         &mut self,
         events: Vec<Value>,
-    ) -> Result<(Vec<Value>, Option<Raised>), Halt> {
+    ) -> Result<(Vec<Value>, Option<Raised>), ScenarioStopReason> {
         if self.output.is_none() {
             return self.send_batch(events);
         }
@@ -179,7 +185,7 @@ impl<'a> NodeWorld<'a> {
         for event in events {
             let (start, omitted) = (self.printed.len(), self.more);
             let (effects, raised) = match self.send_batch(vec![event]) {
-                Err(Halt::Raised(raised)) => (Vec::new(), Some(raised)),
+                Err(ScenarioStopReason::Raised(raised)) => (Vec::new(), Some(raised)),
                 other => other?,
             };
             let printed = with_omission_note(&self.printed[start..], self.more - omitted);
@@ -192,7 +198,10 @@ impl<'a> NodeWorld<'a> {
         Ok((done, None))
     }
 
-    fn send_batch(&mut self, events: Vec<Value>) -> Result<(Vec<Value>, Option<Raised>), Halt> {
+    fn send_batch(
+        &mut self,
+        events: Vec<Value>,
+    ) -> Result<(Vec<Value>, Option<Raised>), ScenarioStopReason> {
         if events.is_empty() {
             return Ok((Vec::new(), None));
         }
@@ -202,7 +211,7 @@ impl<'a> NodeWorld<'a> {
         };
         match self.call_adapter("run", vec![Value::List(events)]) {
             Ok(done) => Ok((list(done), None)),
-            Err(Halt::Raised(raised @ Raised::Exception { .. })) => {
+            Err(ScenarioStopReason::Raised(raised @ Raised::Exception { .. })) => {
                 Ok((list(self.call_adapter("done", Vec::new())?), Some(raised)))
             }
             Err(halt) => Err(halt),
@@ -213,11 +222,11 @@ impl<'a> NodeWorld<'a> {
         &mut self,
         method: &'static str,
         with: Vec<Value>,
-    ) -> Result<Value, Halt> {
+    ) -> Result<Value, ScenarioStopReason> {
         let reply = self.harness.call(&Step::new(method, with), 0)?;
         self.printed.push_str(&reply.printed);
         self.more += reply.more;
-        reply.answer.map_err(Halt::Raised)
+        reply.answer.map_err(ScenarioStopReason::Raised)
     }
 
     /// Applies the effects of one event on a node. `purpose` labels any sent messages as client or background traffic.
@@ -227,14 +236,14 @@ impl<'a> NodeWorld<'a> {
         node: NodeId,
         effects: Option<&Value>,
         purpose: MessagePurpose,
-    ) -> Result<(), Halt> {
+    ) -> Result<(), ScenarioStopReason> {
         let Some(Value::List(effects)) = effects else {
             return Ok(());
         };
         let applied = self.apply_effects(at, node, effects, purpose);
         // The state that violates a property is recorded too.
         if let Some(recording) = &mut self.recording {
-            recording.record(&self.raft, node, self.trace.events().len(), at);
+            recording.record_state_if_changed(&self.raft, node, self.trace.events().len(), at);
         }
         applied
     }
@@ -245,16 +254,18 @@ impl<'a> NodeWorld<'a> {
         node: NodeId,
         effects: &[Value],
         purpose: MessagePurpose,
-    ) -> Result<(), Halt> {
+    ) -> Result<(), ScenarioStopReason> {
         // A Raft message isn't background traffic if its sender's state changed.
-        let has_changed = effects.iter().any(|effect| raft_action(effect).is_some());
+        let has_changed = effects
+            .iter()
+            .any(|effect| extract_raft_action(effect).is_some());
         let purpose = match has_changed || self.raft.draws_all_messages {
             true => MessagePurpose::Request,
             false => purpose,
         };
         for effect in effects {
-            if let Some(action) = raft_action(effect) {
-                self.observe_raft(at, node, action)?;
+            if let Some(action) = extract_raft_action(effect) {
+                self.trace_and_check_raft_action(at, node, action)?;
                 continue;
             }
             if let (Value::Text(printed), Some(output)) = (effect, &mut self.output) {
@@ -301,7 +312,7 @@ impl<'a> NodeWorld<'a> {
                         machine.paused_until = None;
                         machine.waiting.clear();
                     }
-                    self.relax_guarantees();
+                    self.relax_open_request_guarantees();
                 }
             }
         }
@@ -309,9 +320,14 @@ impl<'a> NodeWorld<'a> {
     }
 
     /// Adds a Raft node's action to the trace, and checks it against Raft's safety properties.
-    fn observe_raft(&mut self, at: Mono, node: NodeId, action: &Value) -> Result<(), Halt> {
-        let action = ReportedAction::parse(action).map_err(Halt::Broken)?;
-        match self.raft.caption(node, &action) {
+    fn trace_and_check_raft_action(
+        &mut self,
+        at: Mono,
+        node: NodeId,
+        action: &Value,
+    ) -> Result<(), ScenarioStopReason> {
+        let action = ReportedAction::parse(action).map_err(ScenarioStopReason::Broken)?;
+        match self.raft.diagram_caption(node, &action) {
             Some(RaftCaption::Stored(text)) => {
                 let text = text.into();
                 self.trace.push(at, EventKind::Stored { node, text });
@@ -319,7 +335,9 @@ impl<'a> NodeWorld<'a> {
             Some(RaftCaption::Note(text)) => self.trace.push(at, EventKind::Note { text }),
             None => {}
         }
-        self.raft.observe(node, action).map_err(Halt::Broken)
+        self.raft
+            .record_and_check_action(node, action)
+            .map_err(ScenarioStopReason::Broken)
     }
 
     fn send_message(
@@ -328,9 +346,10 @@ impl<'a> NodeWorld<'a> {
         from: NodeId,
         to: NodeId,
         input: NodeInput,
-    ) -> Result<(), Halt> {
+    ) -> Result<(), ScenarioStopReason> {
         if from == to {
-            self.post.remind(at.after(WINDOW), to, input);
+            self.post
+                .schedule_local_message(at.after(WINDOW), to, input);
         } else {
             self.post.send(at, from, to, input);
         }
@@ -339,7 +358,7 @@ impl<'a> NodeWorld<'a> {
         }
         self.lately.1 += 1;
         if self.lately.1 > MESSAGES_A_SECOND_MAX {
-            return Err(Halt::Broken(format!(
+            return Err(ScenarioStopReason::Broken(format!(
                 "More than {MESSAGES_A_SECOND_MAX} messages were sent in one second, and the last one went from \
                  {from} to {to}. Check whether your nodes reply to each other in an endless loop."
             )));
@@ -349,7 +368,7 @@ impl<'a> NodeWorld<'a> {
 }
 
 /// Rejects a call to `env` whose first argument has the wrong type. It would be mistaken for another kind of effect.
-fn validate_effect(node: NodeId, parts: &[Value]) -> Result<(), Halt> {
+fn validate_effect(node: NodeId, parts: &[Value]) -> Result<(), ScenarioStopReason> {
     let [Value::Text(method), argument, ..] = parts else {
         return Ok(());
     };
@@ -359,7 +378,7 @@ fn validate_effect(node: NodeId, parts: &[Value]) -> Result<(), Halt> {
         ("save", _) => "a string key",
         _ => return Ok(()),
     };
-    Err(Halt::Broken(format!(
+    Err(ScenarioStopReason::Broken(format!(
         "{node} called `env.{method}` with the wrong first argument. It must be {expected}."
     )))
 }

@@ -58,7 +58,7 @@ fn contains_box(boxes: &[&BoardBox], wanted: &BoardBox) -> bool {
 }
 
 /// Returns a message that asks the candidate to add an arrow, or to reverse one that points the wrong way.
-fn ask_for_arrow(board: &BoardGraph, from: &BoardBox, to: &BoardBox) -> String {
+fn missing_arrow_message(board: &BoardGraph, from: &BoardBox, to: &BoardBox) -> String {
     let (start, end) = (from.name(), to.name());
     match board.has_arrow(to, from) {
         true => format!(
@@ -86,7 +86,7 @@ fn find_replica_problems(board: &BoardGraph) -> Vec<BoardProblem> {
             .filter(|(_, group)| contains_box(group, replica));
         let smallest = groups.iter().min_by_key(|(_, group)| group.len());
         let message = match (owners.next(), owners.next(), smallest) {
-            (None, _, Some((partition, _))) => ask_for_arrow(board, partition, replica),
+            (None, _, Some((partition, _))) => missing_arrow_message(board, partition, replica),
             (Some((first, _)), Some((second, _)), _) => format!(
                 "{name} is a copy of both {} and {}. Remove one of the arrows, and give each partition its own replicas.",
                 first.name(),
@@ -161,7 +161,10 @@ fn find_arrow_problems(board: &BoardGraph) -> Vec<BoardProblem> {
                 .iter()
                 .any(|next| contains_box(&later, next))
             {
-                problems.push(problem_on_box(from, ask_for_arrow(board, from, later[0])));
+                problems.push(problem_on_box(
+                    from,
+                    missing_arrow_message(board, from, later[0]),
+                ));
             }
         }
     }
@@ -172,7 +175,7 @@ fn find_arrow_problems(board: &BoardGraph) -> Vec<BoardProblem> {
     let served: Vec<&BoardBox> = clients.iter().flat_map(|each| downstream(each)).collect();
     let unserved = |to: &BoardBox, earlier: &[Vec<&BoardBox>]| {
         let from = earlier.iter().rev().find_map(|stage| stage.first())?;
-        let arrow = ask_for_arrow(board, from, to);
+        let arrow = missing_arrow_message(board, from, to);
         let is_next = from.kind == BoxKind::Client || contains_box(&served, from);
         let message = format!("No request reaches {}. {arrow}", to.name());
         (is_next && !contains_box(&served, to)).then(|| problem_on_box(to, message))

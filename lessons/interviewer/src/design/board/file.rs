@@ -79,7 +79,9 @@ impl BoardFile {
             mode,
         };
         // A higher replication factor can take the drawing past its limits.
-        file.synced_drawing().validate().map_err(invalid)?;
+        file.drawing_synced_to_settings()
+            .validate()
+            .map_err(invalid)?;
         Ok(file)
     }
 
@@ -98,7 +100,7 @@ impl BoardFile {
     }
 
     /// Returns the value of a setting such as `nodes` or `levels.add`, in script syntax.
-    pub(super) fn get(&self, name: &str) -> Option<String> {
+    pub(super) fn setting_value(&self, name: &str) -> Option<String> {
         let item = match name.split_once('.') {
             Some((section, key)) => self.document.get(section)?.get(key)?,
             None => self.document.get(name)?,
@@ -123,7 +125,7 @@ impl BoardFile {
     }
 
     pub(super) fn scenario(&self) -> Option<&'static Scenario> {
-        scenario::find(&self.get("scenario")?)
+        scenario::find(&self.setting_value("scenario")?)
     }
 
     pub(super) fn workload_events(&self) -> Vec<String> {
@@ -139,7 +141,7 @@ impl BoardFile {
             .collect()
     }
 
-    pub(super) fn set_events(&mut self, events: &[String]) {
+    pub(super) fn set_workload_events(&mut self, events: &[String]) {
         if self.workload_events() != events {
             let values = events.iter().map(|it| Value::from(it.as_str())).collect();
             let identity = |value: &Value| value.as_str().unwrap_or_default().to_owned();
@@ -153,13 +155,13 @@ impl BoardFile {
     }
 
     pub(super) fn architecture(&self) -> DesignArchitecture {
-        let named = self.get("architecture");
+        let named = self.setting_value("architecture");
         let named = named.and_then(|name| DesignArchitecture::named(&name));
         named.unwrap_or(DesignArchitecture::Leaderless)
     }
 
     pub(super) fn uses_range_partitioning(&self) -> bool {
-        self.get("partitioning").as_deref() == Some("range")
+        self.setting_value("partitioning").as_deref() == Some("range")
     }
 
     pub(super) fn claims(&self) -> Vec<&str> {
@@ -169,11 +171,11 @@ impl BoardFile {
     }
 
     /// Returns the drawing, changed to agree with the settings and sections. A file without one gets a generated one.
-    pub(super) fn synced_drawing(&self) -> BoardGraph {
+    pub(super) fn drawing_synced_to_settings(&self) -> BoardGraph {
         let mut board = self
             .stored
             .clone()
-            .unwrap_or_else(BoardGraph::with_request_path);
+            .unwrap_or_else(BoardGraph::with_default_request_path);
         let mut wanted = board.zone_and_replica_counts();
         for (count, (name, most)) in wanted.iter_mut().zip(DRAWN) {
             // If the stored drawing has no zones or no replicas yet, the file omits that setting. Don't apply its
@@ -183,7 +185,7 @@ impl BoardFile {
                 true => setting::find(name).map(|it| it.usual.to_owned()),
                 false => SystemDesign::default().get(name).map(str::to_owned),
             };
-            let value = self.get(name).or(default.filter(|_| has_default));
+            let value = self.setting_value(name).or(default.filter(|_| has_default));
             let value = value.and_then(|value| value.parse::<u32>().ok());
             // Ignore an invalid value here, because `Design::read` reports it.
             if let Some(value) = value.filter(|value| (1..=most).contains(value)) {
@@ -202,18 +204,18 @@ impl BoardFile {
         let mut is_changed = false;
         for kind in COMPONENTS {
             is_changed |= match (self.has_key(kind.id_and_title().0), board.has_kind(kind)) {
-                (true, false) => board.set_count(kind, 1),
-                (false, true) if removes => board.set_count(kind, 0),
+                (true, false) => board.set_box_count(kind, 1),
+                (false, true) if removes => board.set_box_count(kind, 0),
                 _ => false,
             };
         }
         let count = self
-            .get("regions.count")
+            .setting_value("regions.count")
             .or(removes.then(|| "1".to_owned()));
         let count =
             count.filter(|count| SystemDesign::default().set("regions.count", count).is_ok());
         if let Some(count) = count.and_then(|count| count.parse::<usize>().ok()) {
-            is_changed |= board.set_count(BoxKind::Region, count - 1);
+            is_changed |= board.set_box_count(BoxKind::Region, count - 1);
         }
         if is_changed {
             wiring::redraw_arrows(board);
@@ -231,7 +233,7 @@ impl BoardFile {
                 events.retain(|event| !event.split_whitespace().any(|word| word == name));
             }
         }
-        self.set_events(&events);
+        self.set_workload_events(&events);
         match board.boxes_of_kind(BoxKind::Region).count() {
             0 => drop(self.document.remove("regions")),
             others => self.set_setting("regions.count", Some(&(others + 1).to_string())),
@@ -320,12 +322,12 @@ impl BoardFile {
             for name in names(old, was_ranged) {
                 // Each architecture has its own consistency levels.
                 if !applying.contains(&name) || old != new && name.starts_with("levels.") {
-                    self.rename_setting(&name, &saved_setting_name(old, &name));
+                    self.rename_setting(&name, &inactive_setting_name(old, &name));
                 }
             }
             for name in applying {
-                if self.get(&name).is_none() {
-                    self.rename_setting(&saved_setting_name(new, &name), &name);
+                if self.setting_value(&name).is_none() {
+                    self.rename_setting(&inactive_setting_name(new, &name), &name);
                 }
             }
         }
@@ -339,10 +341,10 @@ impl BoardFile {
             self.take_setting(name);
             return;
         };
-        if self.get(name).as_deref() == Some(value) {
+        if self.setting_value(name).as_deref() == Some(value) {
             return;
         }
-        let (table, key) = self.locate_setting(name);
+        let (table, key) = self.setting_table_and_key(name);
         let mut value = to_toml_value(value);
         match table.get_mut(key).and_then(Item::as_value_mut) {
             Some(old) => {
@@ -355,8 +357,8 @@ impl BoardFile {
 
     /// Removes a setting, and returns it with the comments above it.
     fn take_setting(&mut self, name: &str) -> Option<(Item, toml_edit::Decor)> {
-        self.get(name)?;
-        let (table, key) = self.locate_setting(name);
+        self.setting_value(name)?;
+        let (table, key) = self.setting_table_and_key(name);
         let decor = table.key(key)?.leaf_decor().clone();
         Some((table.remove(key)?, decor))
     }
@@ -365,8 +367,8 @@ impl BoardFile {
     fn rename_setting(&mut self, from: &str, to: &str) {
         // Inactive settings are saved in `[board]`. Store the generated drawing first, because a `[board]` section
         // without boxes would be read as an empty drawing.
-        if self.get(from).is_some() && !self.document.contains_key("board") {
-            self.set_drawing(&self.synced_drawing());
+        if self.setting_value(from).is_some() && !self.document.contains_key("board") {
+            self.set_drawing(&self.drawing_synced_to_settings());
         }
         let Some((mut item, decor)) = self.take_setting(from) else {
             return;
@@ -378,7 +380,7 @@ impl BoardFile {
         if let Some(value) = item.as_value_mut().filter(|_| is_inline) {
             value.decor_mut().clear();
         }
-        let (table, key) = self.locate_setting(to);
+        let (table, key) = self.setting_table_and_key(to);
         table.insert(key, item);
         if let Some(mut key) = table.key_mut(key).filter(|_| !is_inline) {
             *key.leaf_decor_mut() = decor;
@@ -386,7 +388,7 @@ impl BoardFile {
     }
 
     /// Returns the table that holds a setting, and the setting's key in it.
-    fn locate_setting<'a>(&mut self, name: &'a str) -> (&mut dyn TableLike, &'a str) {
+    fn setting_table_and_key<'a>(&mut self, name: &'a str) -> (&mut dyn TableLike, &'a str) {
         match name.split_once('.') {
             Some((section, key)) => (self.get_or_create_section(section), key),
             None => (self.document.as_table_mut(), name),
@@ -413,7 +415,7 @@ impl BoardFile {
 }
 
 /// Returns the name under which a setting is saved while another architecture is chosen.
-fn saved_setting_name(architecture: DesignArchitecture, name: &str) -> String {
+fn inactive_setting_name(architecture: DesignArchitecture, name: &str) -> String {
     let name = name.replace('.', "-");
     format!("board.saved-{}-{name}", architecture.name())
 }

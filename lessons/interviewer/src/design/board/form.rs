@@ -65,7 +65,7 @@ pub(super) fn form_fields(
             "durability" | "ttl" | "purge" | "grace" => BoxKind::Replica,
             _ => BoxKind::Partition,
         };
-        let written = file.get(&row.key);
+        let written = file.setting_value(&row.key);
         let advanced = !row.common;
         let value = written.unwrap_or(row.default);
         let mut values: Vec<String> = row.choices.iter().map(|it| it.value.clone()).collect();
@@ -163,14 +163,20 @@ pub(super) fn normalize_claim(scenario: &Scenario, sentence: &str) -> String {
     Claim::read(scenario, sentence).map_or_else(|_| sentence.to_owned(), |claim| claim.to_string())
 }
 
-fn is_parameter(word: &str) -> bool {
+fn is_numeric_parameter(word: &str) -> bool {
     word.starts_with(|first: char| first.is_ascii_digit())
 }
 
 /// Returns a claim without its duration or number, such as `p99 add under _`.
-fn claim_pattern(sentence: &str) -> String {
+fn mask_claim_parameters(sentence: &str) -> String {
     let words = sentence.split(' ');
-    let words = words.map(|word| if is_parameter(word) { "_" } else { word });
+    let words = words.map(|word| {
+        if is_numeric_parameter(word) {
+            "_"
+        } else {
+            word
+        }
+    });
     words.collect::<Vec<_>>().join(" ")
 }
 
@@ -191,8 +197,9 @@ pub(super) fn list_claims(scenario: &Scenario, text: &str, written: &[&str]) -> 
         .filter(is_drawn)
         .map(ServiceClaim::to_string);
     for example in services.chain(sentences(scenario)) {
-        let is_variant =
-            |it: &&String| claim_pattern(it) == claim_pattern(&example) && !required.contains(it);
+        let is_variant = |it: &&String| {
+            mask_claim_parameters(it) == mask_claim_parameters(&example) && !required.contains(it)
+        };
         let variants: Vec<String> = chosen.iter().filter(is_variant).cloned().collect();
         listed.extend(match variants.is_empty() {
             true => vec![example],
@@ -208,10 +215,10 @@ pub(super) fn list_claims(scenario: &Scenario, text: &str, written: &[&str]) -> 
         if claims.iter().any(|claim| claim.sentence == sentence) {
             continue;
         }
-        let own = claim_pattern(&sentence);
+        let own = mask_claim_parameters(&sentence);
         // A form lists the operations that fit it, as in `no add|page is refused`.
         let form = forms.iter().find(|(form, _)| {
-            let form = claim_pattern(form);
+            let form = mask_claim_parameters(form);
             let mut pairs = form.split(' ').zip(own.split(' '));
             form.split(' ').count() == own.split(' ').count()
                 && pairs.all(|(options, word)| options.split('|').any(|option| option == word))
@@ -219,8 +226,8 @@ pub(super) fn list_claims(scenario: &Scenario, text: &str, written: &[&str]) -> 
         let is_required = required.contains(&sentence);
         let earlier = claims
             .iter()
-            .filter(|it| claim_pattern(&it.sentence) == own);
-        let parameter = sentence.split(' ').find(|word| is_parameter(word));
+            .filter(|it| mask_claim_parameters(&it.sentence) == own);
+        let parameter = sentence.split(' ').find(|word| is_numeric_parameter(word));
         claims.push(BoardClaim {
             key: format!("{own} #{}", earlier.count()),
             parameter: parameter.filter(|_| !is_required).map(str::to_owned),

@@ -123,12 +123,12 @@ pub(super) struct BoardGraph {
 
 impl BoardGraph {
     /// Returns the request path that a generated drawing starts with.
-    pub(super) fn with_request_path() -> Self {
+    pub(super) fn with_default_request_path() -> Self {
         let mut board = Self::default();
         let path = [BoxKind::Client, BoxKind::Coordinator, BoxKind::Partition];
         let [client, coordinator, partition] = path.map(|kind| board.add_box(kind));
-        board.connect(&client, &coordinator);
-        board.connect(&coordinator, &partition);
+        board.add_arrow(&client, &coordinator);
+        board.add_arrow(&coordinator, &partition);
         board
     }
 
@@ -139,7 +139,7 @@ impl BoardGraph {
                 "A drawing can have at most {BOXES_MAX} boxes and {ARROWS_MAX} arrows. Delete some first."
             ));
         }
-        let kind_of = |id: &str| self.find(id).map(|found| found.kind);
+        let kind_of = |id: &str| self.find_box(id).map(|found| found.kind);
         let mut ids = BTreeSet::new();
         for BoardBox {
             id, kind, zone, at, ..
@@ -199,7 +199,7 @@ impl BoardGraph {
         }
     }
 
-    pub(super) fn find(&self, id: &str) -> Option<&BoardBox> {
+    pub(super) fn find_box(&self, id: &str) -> Option<&BoardBox> {
         self.boxes.iter().find(|each| each.id == id)
     }
 
@@ -229,7 +229,9 @@ impl BoardGraph {
         let mut pending = vec![start];
         while let Some(id) = pending.pop() {
             for arrow in self.arrows.iter().filter(|arrow| arrow.from == id) {
-                let enters = self.find(&arrow.to).is_some_and(|next| passes(next.kind));
+                let enters = self
+                    .find_box(&arrow.to)
+                    .is_some_and(|next| passes(next.kind));
                 if enters && reached.insert(arrow.to.as_str()) {
                     pending.push(&arrow.to);
                 }
@@ -278,14 +280,14 @@ impl BoardGraph {
             .map(|zone| zone.id.clone());
         let mut zone_ids: Vec<String> = ids.collect();
         for id in zone_ids.split_off(zones) {
-            self.remove(&id);
+            self.remove_box(&id);
         }
         for (partition, mut members) in self.replicas_by_partition() {
             if replicas != drawn[1] {
                 for id in members.split_off(replicas.min(members.len())) {
-                    self.remove(&id);
+                    self.remove_box(&id);
                 }
-                members.retain(|id| self.find(id).is_some());
+                members.retain(|id| self.find_box(id).is_some());
                 members.resize_with(replicas, || self.add_box(BoxKind::Replica));
             }
             for (index, id) in members.iter().enumerate() {
@@ -293,7 +295,7 @@ impl BoardGraph {
                 if let Some(partition) = &partition {
                     let attached = self.reachable_boxes(partition, |kind| kind == BoxKind::Replica);
                     if !attached.iter().any(|replica| replica.id == *id) {
-                        self.connect(partition, id);
+                        self.add_arrow(partition, id);
                     }
                 }
                 if let Some(replica) = self.boxes.iter_mut().find(|each| each.id == *id) {
@@ -305,13 +307,13 @@ impl BoardGraph {
     }
 
     /// Adds or removes boxes of one kind until there are `count`. Returns whether that changed anything.
-    pub(super) fn set_count(&mut self, kind: BoxKind, count: usize) -> bool {
+    pub(super) fn set_box_count(&mut self, kind: BoxKind, count: usize) -> bool {
         let ids: Vec<String> = self
             .boxes_of_kind(kind)
             .map(|each| each.id.clone())
             .collect();
         for id in ids.iter().skip(count) {
-            self.remove(id);
+            self.remove_box(id);
         }
         for _ in ids.len()..count {
             self.add_box(kind);
@@ -328,7 +330,7 @@ impl BoardGraph {
             _ => prefix.to_owned(),
         };
         let mut ids = (1..=self.boxes.len() + 1).map(id_of);
-        let id = ids.find(|id| self.find(id).is_none());
+        let id = ids.find(|id| self.find_box(id).is_none());
         let id = id.expect("there are more candidate IDs than boxes");
         self.boxes.push(BoardBox {
             id: id.clone(),
@@ -340,7 +342,7 @@ impl BoardGraph {
         id
     }
 
-    pub(super) fn connect(&mut self, from: &str, to: &str) {
+    pub(super) fn add_arrow(&mut self, from: &str, to: &str) {
         self.arrows.push(BoardArrow {
             from: from.to_owned(),
             to: to.to_owned(),
@@ -348,7 +350,7 @@ impl BoardGraph {
         });
     }
 
-    fn remove(&mut self, id: &str) {
+    fn remove_box(&mut self, id: &str) {
         self.boxes.retain(|each| each.id != id);
         self.arrows
             .retain(|arrow| arrow.from != id && arrow.to != id);

@@ -129,13 +129,14 @@ pub(super) fn lay_out_shapes(
         zone.width = slots * (REPLICA_WIDTH_PIXELS + ZONE_GAP_PIXELS) + ZONE_GAP_PIXELS;
         zone.height = ZONE_GAP_PIXELS + tallest.unwrap_or(59) + ZONE_TITLE_PIXELS;
     }
-    let is_pinned = |shape: &BoardShape| board.find(&shape.id).is_some_and(|it| it.at.is_some());
+    let is_pinned =
+        |shape: &BoardShape| board.find_box(&shape.id).is_some_and(|it| it.at.is_some());
     let (services, free): (Vec<_>, Vec<_>) = free.into_iter().partition(|it| it.kind.is_service());
     let is_beside = |shape: &BoardShape| {
         // In its row, a box that the coordinator calls would cover the arrow from the client to the coordinator.
         let mut coordinators = board.boxes_of_kind(BoxKind::Coordinator);
         let is_called = board
-            .find(&shape.id)
+            .find_box(&shape.id)
             .is_some_and(|to| coordinators.any(|from| board.has_arrow(from, to)));
         (mode == BoardMode::Sandbox || is_called || !services.is_empty())
             && matches!(
@@ -147,7 +148,7 @@ pub(super) fn lay_out_shapes(
     center_rows(&mut free, &is_pinned);
     for mut shape in beside {
         if !is_pinned(&shape) {
-            place_beside_caller(&mut shape, &free, wiring::caller_kind(board));
+            place_beside_caller(&mut shape, &free, wiring::cache_caller_kind(board));
         }
         free.push(shape);
     }

@@ -5,7 +5,7 @@ use kvorum_load_model::{DesignError, LoadResult, SETTINGS, SystemDesign};
 
 use super::file::BoardFile;
 use super::graph::{BoardGraph, BoxKind};
-use super::{BoardMode, BoardProblem, check, form, locate_problems, sections, wiring};
+use super::{BoardMode, BoardProblem, attach_problems_to_boxes, check, form, sections, wiring};
 use crate::design::{Design, read, system};
 
 /// A valid design file, with or without a scenario.
@@ -38,11 +38,11 @@ impl<'a> RunnableDesign<'a> {
         file: &BoardFile,
         catalog: &'a Catalog,
     ) -> Result<Self, Vec<BoardProblem>> {
-        let board = file.synced_drawing();
+        let board = file.drawing_synced_to_settings();
         let mut problems = Vec::from_iter(wiring::find_cycle(&board));
         problems.extend(check::find_problems(&board));
         let mut unmodeled = match problems.is_empty() {
-            true => wiring::find_unmodeled(&board),
+            true => wiring::find_unmodeled_boxes_and_arrows(&board),
             false => Vec::new(),
         };
         // Older drawings could have any boxes and arrows, so they get notes instead of errors.
@@ -54,7 +54,7 @@ impl<'a> RunnableDesign<'a> {
                 runnable
                     .notes
                     .extend(unmodeled.into_iter().map(|it| it.message));
-                runnable.note_unmodeled_boxes(file, &board);
+                runnable.add_unmodeled_box_notes(file, &board);
                 Ok(runnable)
             }
             result => {
@@ -77,7 +77,7 @@ impl<'a> RunnableDesign<'a> {
                     .boxes_of_kind(sections::owning_box_kind(name))
                     .next_back()
                     .map(|it| it.id.clone()),
-                line: system::find_line(text, name),
+                line: system::find_setting_line_number(text, name),
             }]
         };
         let invalid = |error: DesignError| at_setting(&error.setting, error.message);
@@ -86,7 +86,7 @@ impl<'a> RunnableDesign<'a> {
                 let fields = file
                     .scenario()
                     .map_or_else(Vec::new, |it| form::form_fields(it, file, board));
-                locate_problems(problems, text, board, &fields)
+                attach_problems_to_boxes(problems, text, board, &fields)
             })?;
             let translated = system::to_system_design(&design, catalog).map_err(invalid)?;
             // Here every design has a workload, so a latency that was measured without it confirms nothing.
@@ -124,8 +124,8 @@ impl<'a> RunnableDesign<'a> {
         })
     }
 
-    fn note_unmodeled_boxes(&mut self, file: &BoardFile, board: &BoardGraph) {
-        for each in wiring::free_form_on_path(board) {
+    fn add_unmodeled_box_notes(&mut self, file: &BoardFile, board: &BoardGraph) {
+        for each in wiring::free_form_boxes_on_request_path(board) {
             self.notes.push(format!(
                 "The box \"{}\" is not tested. The figures leave out its latency, capacity and cost.",
                 each.name()
@@ -165,7 +165,7 @@ impl<'a> RunnableDesign<'a> {
 
     /// Describes what the load run leaves out of this design.
     #[must_use]
-    pub fn notes(&self) -> &[String] {
+    pub fn omission_notes(&self) -> &[String] {
         &self.notes
     }
 }

@@ -40,7 +40,7 @@ pub(super) fn handle_call(call: SandboxCall, mut request: BoardRequest) -> Resul
     };
     Ok(match call {
         SandboxCall::Edit if request.has_edits() => {
-            if let Some(count) = size_new_coordinators(&text, &request) {
+            if let Some(count) = initial_coordinator_node_count(&text, &request) {
                 request
                     .set
                     .entry("coordinator.nodes".to_owned())
@@ -55,7 +55,7 @@ pub(super) fn handle_call(call: SandboxCall, mut request: BoardRequest) -> Resul
         SandboxCall::Load => {
             let runnable = parse()?;
             let load = runnable.run_load_model().map_err(|error| error.message)?;
-            json!({ "summary": load.summary(), "load": load, "notes": runnable.notes() })
+            json!({ "summary": load.summary(), "load": load, "notes": runnable.omission_notes() })
         }
         SandboxCall::Claim(index) => {
             let runnable = parse()?;
@@ -77,15 +77,18 @@ fn examples_json(scenario: &scenario::Scenario) -> Value {
 }
 
 /// If the request draws the first coordinator box, returns a number of nodes that can carry the workload.
-fn size_new_coordinators(text: &str, request: &BoardRequest) -> Option<String> {
+fn initial_coordinator_node_count(text: &str, request: &BoardRequest) -> Option<String> {
     request
         .board
         .as_ref()
         .filter(|it| it.has_kind(BoxKind::Coordinator))?;
     let file = BoardFile::parse(text, BoardMode::Sandbox)
         .ok()
-        .filter(|it| !it.synced_drawing().has_kind(BoxKind::Coordinator))?;
-    let rate = typed::count(system_form::field_value(
+        .filter(|it| {
+            !it.drawing_synced_to_settings()
+                .has_kind(BoxKind::Coordinator)
+        })?;
+    let rate = typed::parse_count(system_form::field_value(
         &form_fields(text, &file),
         "workload.rate",
     ))
@@ -106,8 +109,8 @@ fn form_fields(text: &str, file: &BoardFile) -> Vec<BoardField> {
         return system_form::form_fields(file, None);
     };
     let load = read::read_with_optional_claims(text)
-        .map_or_else(|_| load::scenario_load(scenario), |it| it.load);
-    let mut fields = form::form_fields(scenario, file, &file.synced_drawing());
+        .map_or_else(|_| load::scenario_workload(scenario), |it| it.load);
+    let mut fields = form::form_fields(scenario, file, &file.drawing_synced_to_settings());
     fields.extend(system_form::form_fields(file, Some(&load)));
     fields
 }
@@ -117,7 +120,7 @@ fn board_json(text: &str) -> Value {
         Ok(file) => file,
         Err(problem) => return unreadable_file_json(text, &problem),
     };
-    let (board, fields) = (file.synced_drawing(), form_fields(text, &file));
+    let (board, fields) = (file.drawing_synced_to_settings(), form_fields(text, &file));
     let problems = RunnableDesign::from_file(text, &file, Catalog::built_in())
         .err()
         .unwrap_or_default();
@@ -130,7 +133,7 @@ fn board_json(text: &str) -> Value {
         "board": board,
         "claims": file.scenario().map_or_else(Vec::new, |it| form::list_claims(it, text, &file.claims())),
         "workload": {
-            "rate": typed::count(system_form::field_value(&fields, "workload.rate")).ok(),
+            "rate": typed::parse_count(system_form::field_value(&fields, "workload.rate")).ok(),
             "seconds": duration.ok().map(|it| it.as_secs_f64()),
             "events": file.workload_events(),
         },

@@ -62,7 +62,7 @@ pub(in crate::design) fn replace_drawing_with_sections(file: &mut Table) -> Vec<
             section.entry("count").or_insert(Value::Integer(regions));
         }
     }
-    let boxes = wiring::free_form_on_path(&board).into_iter();
+    let boxes = wiring::free_form_boxes_on_request_path(&board).into_iter();
     boxes
         .map(|each| format!("the box \"{}\"", each.name()))
         .collect()

@@ -52,7 +52,9 @@ pub(super) fn form_fields(file: &BoardFile, load: Option<&Inputs>) -> Vec<BoardF
         let name = setting.name;
         let default = defaults.iter().find(|(known, _)| *known == name);
         let default = default.map_or(setting.default, |(_, value)| value.as_str());
-        let value = file.get(name).unwrap_or_else(|| default.to_owned());
+        let value = file
+            .setting_value(name)
+            .unwrap_or_else(|| default.to_owned());
         let mut words: Vec<&str> = match setting.range {
             ValueRange::Choice(words) => words.to_vec(),
             _ if name.ends_with(".hardware") => ["default"]
@@ -72,7 +74,7 @@ pub(super) fn form_fields(file: &BoardFile, load: Option<&Inputs>) -> Vec<BoardF
         BoardField {
             name: name.to_owned(),
             kind: sections::owning_box_kind(name),
-            label: label(name),
+            label: setting_label(name),
             about: setting.help.to_owned(),
             value,
             choices,
@@ -85,7 +87,7 @@ pub(super) fn form_fields(file: &BoardFile, load: Option<&Inputs>) -> Vec<BoardF
         .collect()
 }
 
-fn label(name: &str) -> String {
+fn setting_label(name: &str) -> String {
     capitalize(match name.rsplit('.').next().unwrap_or(name) {
         "election" => "election timeout",
         "leasereads" => "lease reads",

@@ -12,7 +12,7 @@ use super::check::{REQUEST_PATH, problem_on_box};
 use super::graph::{BoardBox, BoardGraph, BoxKind};
 
 /// Returns the kind of box that calls the cache and the metadata service.
-pub(super) fn caller_kind(board: &BoardGraph) -> BoxKind {
+pub(super) fn cache_caller_kind(board: &BoardGraph) -> BoxKind {
     match board.has_kind(BoxKind::Coordinator) {
         true => BoxKind::Coordinator,
         false => BoxKind::Client,
@@ -20,18 +20,18 @@ pub(super) fn caller_kind(board: &BoardGraph) -> BoxKind {
 }
 
 /// Returns the arrows that a drawing needs, other than those to replicas.
-fn required_links(board: &BoardGraph) -> Vec<(BoxKind, BoxKind)> {
+fn required_arrows(board: &BoardGraph) -> Vec<(BoxKind, BoxKind)> {
     let path: Vec<BoxKind> = REQUEST_PATH
         .into_iter()
         .filter(|kind| board.has_kind(*kind))
         .collect();
     let beside = [
-        (caller_kind(board), BoxKind::Cache),
-        (caller_kind(board), BoxKind::Metadata),
+        (cache_caller_kind(board), BoxKind::Cache),
+        (cache_caller_kind(board), BoxKind::Metadata),
         (BoxKind::Partition, BoxKind::Region),
-        (caller_kind(board), BoxKind::Transactions),
+        (cache_caller_kind(board), BoxKind::Transactions),
         (BoxKind::Transactions, BoxKind::Partition),
-        (caller_kind(board), BoxKind::Blobs),
+        (cache_caller_kind(board), BoxKind::Blobs),
         (BoxKind::Blobs, BoxKind::Partition),
         (BoxKind::Partition, BoxKind::Stream),
         (BoxKind::Partition, BoxKind::Index),
@@ -43,7 +43,7 @@ fn required_links(board: &BoardGraph) -> Vec<(BoxKind, BoxKind)> {
         .collect()
 }
 
-fn is_modeled(board: &BoardGraph, from: &BoardBox, to: &BoardBox) -> bool {
+fn is_arrow_modeled(board: &BoardGraph, from: &BoardBox, to: &BoardBox) -> bool {
     let is_first = |replica| {
         board
             .boxes_of_kind(BoxKind::Partition)
@@ -56,9 +56,9 @@ fn is_modeled(board: &BoardGraph, from: &BoardBox, to: &BoardBox) -> bool {
         // A miss continues along the path of the cache's caller.
         (BoxKind::Cache, next) => {
             REQUEST_PATH.contains(&next)
-                && required_links(board).contains(&(caller_kind(board), next))
+                && required_arrows(board).contains(&(cache_caller_kind(board), next))
         }
-        link => required_links(board).contains(&link),
+        link => required_arrows(board).contains(&link),
     }
 }
 
@@ -68,7 +68,7 @@ fn arrow_targets<'a>(board: &'a BoardGraph, from: &BoardBox) -> Vec<&'a BoardBox
     let is_source = |id: &str| id == from.id || between.iter().any(|it| it.id == id);
     let arrows = board.arrows.iter().filter(|arrow| is_source(&arrow.from));
     arrows
-        .filter_map(|arrow| board.find(&arrow.to))
+        .filter_map(|arrow| board.find_box(&arrow.to))
         .filter(|to| !to.kind.is_free_form())
         .collect()
 }
@@ -78,15 +78,15 @@ pub(super) fn redraw_arrows(board: &mut BoardGraph) {
     let before = board.clone();
     let is_in_front = |it: &&BoardBox| !it.kind.is_free_form() && it.kind != BoxKind::Replica;
     board.arrows.retain(|arrow| {
-        let [from, to] = [&arrow.from, &arrow.to].map(|id| before.find(id).filter(is_in_front));
+        let [from, to] = [&arrow.from, &arrow.to].map(|id| before.find_box(id).filter(is_in_front));
         from.zip(to)
-            .is_none_or(|(from, to)| is_modeled(&before, from, to))
+            .is_none_or(|(from, to)| is_arrow_modeled(&before, from, to))
     });
-    for (source, target) in required_links(&before) {
+    for (source, target) in required_arrows(&before) {
         for from in before.boxes_of_kind(source) {
             for to in before.boxes_of_kind(target) {
                 if !arrow_targets(board, from).iter().any(|it| it.id == to.id) {
-                    board.connect(&from.id, &to.id);
+                    board.add_arrow(&from.id, &to.id);
                 }
             }
         }
@@ -94,7 +94,7 @@ pub(super) fn redraw_arrows(board: &mut BoardGraph) {
 }
 
 /// Returns the free-form boxes that a request can reach, or that send requests of their own.
-pub(super) fn free_form_on_path(board: &BoardGraph) -> Vec<&BoardBox> {
+pub(super) fn free_form_boxes_on_request_path(board: &BoardGraph) -> Vec<&BoardBox> {
     let clients = board.boxes_of_kind(BoxKind::Client);
     // No request waits for what comes after the change stream.
     let visited: Vec<&BoardBox> = clients
@@ -116,7 +116,7 @@ pub(super) fn free_form_on_path(board: &BoardGraph) -> Vec<&BoardBox> {
 /// Reports the most recently drawn arrow that closes a cycle.
 pub(super) fn find_cycle(board: &BoardGraph) -> Option<BoardProblem> {
     board.arrows.iter().rev().find_map(|arrow| {
-        let to = board.find(&arrow.to).filter(|to| to.kind != BoxKind::Note)?;
+        let to = board.find_box(&arrow.to).filter(|to| to.kind != BoxKind::Note)?;
         let onward = board.reachable_boxes(&to.id, |kind| kind != BoxKind::Note);
         let from = onward.into_iter().find(|it| it.id == arrow.from)?;
         let message = format!(
@@ -129,9 +129,12 @@ pub(super) fn find_cycle(board: &BoardGraph) -> Option<BoardProblem> {
 }
 
 /// Reports the boxes and arrows that would have no effect on the load run.
-pub(super) fn find_unmodeled(board: &BoardGraph) -> Vec<BoardProblem> {
+pub(super) fn find_unmodeled_boxes_and_arrows(board: &BoardGraph) -> Vec<BoardProblem> {
     let mut problems = Vec::new();
-    let (on_path, links) = (free_form_on_path(board), required_links(board));
+    let (on_path, links) = (
+        free_form_boxes_on_request_path(board),
+        required_arrows(board),
+    );
     let source = |to: &BoardBox| {
         let link = links.iter().find(|(_, target)| *target == to.kind);
         let kind = link
@@ -172,7 +175,7 @@ pub(super) fn find_unmodeled(board: &BoardGraph) -> Vec<BoardProblem> {
         }
         for to in arrow_targets(board, each)
             .into_iter()
-            .filter(|to| !is_modeled(board, each, to))
+            .filter(|to| !is_arrow_modeled(board, each, to))
         {
             let usual = source(to)
                 .map(|from| format!(" {} gets its requests from {}.", to.name(), from.name()));

@@ -142,17 +142,17 @@ impl HintQueues {
     pub(crate) fn receive(&mut self, cx: &mut NodeContext, from: NodeId, message: HintMessage) {
         match message {
             HintMessage::Replay(epoch, batch, cells) => {
-                if cx.is_current_epoch(from, epoch, None) {
+                if cx.admit_epoch_or_reply_stale(from, epoch, None) {
                     replay::apply_replayed_hints(cx, from, batch, cells);
                 }
             }
-            HintMessage::Replayed(batch, refused) => self.on_replayed(cx, from, batch, &refused),
+            HintMessage::Replayed(batch, refused) => self.on_replay_ack(cx, from, batch, &refused),
         }
     }
 
     /// Handles the result of a storage operation on hints. If a locally coordinated write is waiting for the hint,
     /// returns that write's id, the hint's target and the outcome.
-    pub(crate) fn on_stored(
+    pub(crate) fn on_storage_result(
         &mut self,
         cx: &mut NodeContext,
         step: HintStep,
@@ -185,18 +185,18 @@ impl HintQueues {
                 }
             },
             HintStep::Next(target) => match result.hints() {
-                Ok(hints) => self.send(cx, target, hints),
-                Err(error) => self.on_unreadable(cx, target, &error),
+                Ok(hints) => self.send_hint_batch(cx, target, hints),
+                Err(error) => self.on_replay_storage_error(cx, target, &error),
             },
             HintStep::Drop(target) => {
                 if let Err(error) = result.done() {
-                    self.on_unreadable(cx, target, &error);
+                    self.on_replay_storage_error(cx, target, &error);
                 }
             }
             // Read the next batch only if the delete succeeded. Otherwise the read would return the same batch again.
             HintStep::Skip(target) => match result.done() {
                 Ok(()) => self.replay_to_target(cx, target),
-                Err(error) => self.on_unreadable(cx, target, &error),
+                Err(error) => self.on_replay_storage_error(cx, target, &error),
             },
             HintStep::Take(peer, batch, refused) => match result.merged() {
                 Ok(_) => cx.send(peer, HintMessage::Replayed(batch, refused)),
@@ -237,7 +237,7 @@ impl HintQueues {
         }
         let refused = if self.is_full(target) {
             Some("there are as many as may be")
-        } else if target != cx.id && !self.should_store(cx, target, &key, &cell) {
+        } else if target != cx.id && !self.should_store_hint(cx, target, &key, &cell) {
             Some("it has been away for longer than the window")
         } else {
             None
@@ -271,11 +271,11 @@ impl HintQueues {
         if is_full || !cx.current_and_pending_owners(&key).contains(&target) {
             return cx.send(from, WriteMessage::Busy(id));
         }
-        if !cx.is_current_epoch(from, epoch, None) {
+        if !cx.admit_epoch_or_reply_stale(from, epoch, None) {
             return;
         }
         if cx.observe_stamp(&key, cell.stamp()).is_err()
-            || !self.should_store(cx, target, &key, &cell)
+            || !self.should_store_hint(cx, target, &key, &cell)
         {
             return cx.send(from, WriteMessage::Busy(id));
         }
@@ -295,7 +295,13 @@ impl HintQueues {
     }
 
     /// Asks the hint policy whether to store a hint of this write for `target`.
-    fn should_store(&mut self, cx: &NodeContext, target: NodeId, key: &[u8], cell: &Cell) -> bool {
+    fn should_store_hint(
+        &mut self,
+        cx: &NodeContext,
+        target: NodeId,
+        key: &[u8],
+        cell: &Cell,
+    ) -> bool {
         let oldest = self.queues.get(&target).and_then(|queue| queue.first_at);
         self.store.add(target, (key, cell), oldest, cx.now.wall)
     }
@@ -324,7 +330,7 @@ impl HintQueues {
     }
 
     /// Handles a storage error during hint replay. The next replay pass retries the read.
-    fn on_unreadable(&mut self, cx: &mut NodeContext, target: NodeId, error: &Error) {
+    fn on_replay_storage_error(&mut self, cx: &mut NodeContext, target: NodeId, error: &Error) {
         if let Some(queue) = self.queues.get_mut(&target) {
             queue.reading = false;
         }

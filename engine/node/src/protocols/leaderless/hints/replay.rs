@@ -36,7 +36,7 @@ impl HintQueues {
             return;
         };
         let busy = queue.reading || queue.in_flight.is_some();
-        if cx.is_dead(target) || queue.count == 0 || busy {
+        if cx.is_peer_dead(target) || queue.count == 0 || busy {
             return;
         }
         queue.reading = true;
@@ -49,7 +49,12 @@ impl HintQueues {
     }
 
     /// Sends `target` the hints in this batch that the hint policy selects, and deletes the rest.
-    pub(super) fn send(&mut self, cx: &mut NodeContext, target: NodeId, hints: Vec<Hint>) {
+    pub(super) fn send_hint_batch(
+        &mut self,
+        cx: &mut NodeContext,
+        target: NodeId,
+        hints: Vec<Hint>,
+    ) {
         if let Some(queue) = self.queues.get_mut(&target)
             && hints.is_empty()
             && queue.refused_upto == 0
@@ -81,7 +86,7 @@ impl HintQueues {
                 "dropped {} hints for {target}: older than the window",
                 old.len()
             ));
-            self.delete_hints(cx, target, &hint_sizes(&old), good.is_empty());
+            self.delete_hints(cx, target, &hint_sequences_and_sizes(&old), good.is_empty());
         }
         let good = self.reassign_to_owners(cx, target, good);
         let bytes: u64 = good.iter().map(|hint| hint.bytes).sum();
@@ -91,7 +96,7 @@ impl HintQueues {
         }
         let number = self.batch_next;
         self.batch_next += 1;
-        let hints = hint_sizes(&good);
+        let hints = hint_sequences_and_sizes(&good);
         for hint in &good {
             cx.repair_epoch.record_cell_copy(&hint.key, &hint.cell);
         }
@@ -123,8 +128,8 @@ impl HintQueues {
         if strays.is_empty() {
             return good;
         }
-        let gone = hint_sizes(&strays);
-        self.on_delivered(target, &gone);
+        let gone = hint_sequences_and_sizes(&strays);
+        self.report_delivered_hints(target, &gone);
         for Hint { key, cell, .. } in strays {
             for owner in cx.current_and_pending_owners(&key) {
                 if owner == cx.id {
@@ -140,7 +145,7 @@ impl HintQueues {
 
     /// Handles the target's acknowledgment of a batch. Deletes the hints that are now durable on the target, keeps
     /// those at the `refused` indexes, and starts the next batch.
-    pub(super) fn on_replayed(
+    pub(super) fn on_replay_ack(
         &mut self,
         cx: &mut NodeContext,
         target: NodeId,
@@ -162,12 +167,12 @@ impl HintQueues {
         let taken: Vec<(u64, u64)> = taken.map(|(_, hint)| hint).collect();
         cx.cancel_timer(done.timer);
         cx.stats.hints_replayed += taken.len() as u64;
-        self.on_delivered(target, &taken);
+        self.report_delivered_hints(target, &taken);
         self.delete_hints(cx, target, &taken, false);
         self.replay_to_target(cx, target);
     }
 
-    fn on_delivered(&mut self, target: NodeId, hints: &[(u64, u64)]) {
+    fn report_delivered_hints(&mut self, target: NodeId, hints: &[(u64, u64)]) {
         let numbers: Vec<u64> = hints.iter().map(|(number, _)| *number).collect();
         self.store.delivered(target, &numbers);
     }
@@ -201,7 +206,7 @@ impl HintQueues {
 }
 
 /// Returns the sequence number and the size in bytes of each hint.
-fn hint_sizes(hints: &[Hint]) -> Vec<(u64, u64)> {
+fn hint_sequences_and_sizes(hints: &[Hint]) -> Vec<(u64, u64)> {
     hints.iter().map(|hint| (hint.number, hint.bytes)).collect()
 }
 
@@ -218,7 +223,7 @@ pub(super) fn apply_replayed_hints(
     }
     let (mut taken, mut refused) = (Vec::with_capacity(cells.len()), Vec::new());
     for (place, (key, cell)) in cells.into_iter().enumerate() {
-        match cx.accepts_cell(&key, &cell) {
+        match cx.try_admit_cell(&key, &cell) {
             true => taken.push((key, cell)),
             false => refused.push(place),
         }

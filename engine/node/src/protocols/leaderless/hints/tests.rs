@@ -46,7 +46,9 @@ fn batch_in(outputs: &crate::tests::fixture::NodeOutputs) -> Option<(u64, Vec<By
     outputs.messages().find_map(|(to, message)| match message {
         Message::Hint(HintMessage::Replay(_, batch, cells)) => {
             assert_eq!(to, NodeId(TARGET));
-            let values = cells.iter().flat_map(|(_, cell)| cell.shown_values());
+            let values = cells
+                .iter()
+                .flat_map(|(_, cell)| cell.values_ignoring_expiry());
             Some((*batch, values.collect()))
         }
         _ => None,
@@ -399,7 +401,7 @@ fn keeping_hint_locally() -> TestNode {
 fn replica_that_hints_for_itself_counts_its_local_copy() {
     let mut one = keeping_hint_locally();
     assert_eq!(one.run_one().answer(1).promise, Promise::Strict);
-    assert_eq!(one.held().shown_values(), ["milk"]);
+    assert_eq!(one.held().values_ignoring_expiry(), ["milk"]);
 }
 
 #[test]
@@ -434,7 +436,7 @@ fn replica_acknowledges_replayed_hints_once_they_are_durable() {
         matches!(outputs.to(4), Message::Hint(HintMessage::Replayed(7, _))),
         "{outputs:?}"
     );
-    assert_eq!(one.held().shown_values(), ["eggs", "milk"]);
+    assert_eq!(one.held().values_ignoring_expiry(), ["eggs", "milk"]);
     // The replica rejects a hint whose timestamp is too far ahead and a hint for a key that it doesn't replicate. The
     // sender keeps both.
     let mut ahead = Cell::default();

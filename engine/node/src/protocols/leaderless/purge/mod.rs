@@ -65,7 +65,7 @@ struct PurgeRound {
 
 /// A purge round in which this node participates, with the round's keys in survey order.
 #[derive(Debug)]
-struct PurgeWatch {
+struct PurgeParticipation {
     leader: NodeId,
     epoch: u64,
     order: Vec<Bytes>,
@@ -83,7 +83,7 @@ pub(crate) struct InFlightWork<'a> {
 #[derive(Debug, Default)]
 pub(crate) struct Purger {
     round: Option<PurgeRound>,
-    watch: Option<PurgeWatch>,
+    watch: Option<PurgeParticipation>,
     /// The key after which the next scan for tombstones resumes.
     after: Option<Bytes>,
     /// Whether the pass is waiting for a page or for the end of a pause.
@@ -116,7 +116,7 @@ impl Purger {
     }
 
     /// Starts a pass over the keys, unless one is running.
-    pub(crate) fn start(&mut self, cx: &mut NodeContext) {
+    pub(crate) fn start_pass(&mut self, cx: &mut NodeContext) {
         if self.round.is_none() && !self.scanning {
             self.is_long = false;
             self.read_page(cx);
@@ -145,13 +145,13 @@ impl Purger {
         let found_none = old.is_empty();
         self.batch.append(&mut old);
         if found_none && self.after.is_some() {
-            self.pause_pass(cx);
+            self.resume_pass_after_delay(cx);
         } else {
             self.resume_pass(cx);
         }
     }
 
-    fn pause_pass(&mut self, cx: &mut NodeContext) {
+    fn resume_pass_after_delay(&mut self, cx: &mut NodeContext) {
         self.scanning = true;
         let pause = Duration::from_millis(PURGE_PAGE_PAUSE_MS);
         cx.set_timer(cx.now.mono.after(pause), PurgeTimer::Resume);
@@ -172,26 +172,26 @@ impl Purger {
                 .other_round_until
                 .is_some_and(|until| cx.now.mono < until)
         {
-            return self.pause_pass(cx);
+            return self.resume_pass_after_delay(cx);
         }
         let batch = core::mem::take(&mut self.batch);
         if cx.settings.purge == Purge::Grace {
-            self.remove(cx, batch);
-            self.continue_pass(cx);
+            self.remove_unchanged_tombstones(cx, batch);
+            self.schedule_next_page_if_any(cx);
         } else {
             self.start_round(cx, batch);
         }
     }
 
-    fn continue_pass(&mut self, cx: &mut NodeContext) {
+    fn schedule_next_page_if_any(&mut self, cx: &mut NodeContext) {
         if self.after.is_some() {
-            self.pause_pass(cx);
+            self.resume_pass_after_delay(cx);
         }
     }
 
     /// Handles the result of a storage operation of the purge protocol. `work` is the node's in-flight work, which can
     /// block a purge.
-    pub(crate) fn on_stored(
+    pub(crate) fn on_storage_result(
         &mut self,
         cx: &mut NodeContext,
         step: PurgeStep,
@@ -236,7 +236,7 @@ impl Purger {
     /// Starts a round over a batch of tombstones.
     fn start_round(&mut self, cx: &mut NodeContext, old: Vec<Tombstone>) {
         cx.stats.purge_rounds += 1;
-        let epoch = self.next_epoch(cx);
+        let epoch = self.next_repair_epoch(cx);
         let timer = cx.set_timer(cx.now.mono.after(ROUND_TIMEOUT), PurgeTimer::Round(epoch));
         self.round = Some(PurgeRound {
             epoch,
@@ -255,7 +255,7 @@ impl Purger {
     /// The epoch is a counter in the high bits, followed by one byte each for the node id, the incarnation and the
     /// attempt. The last two count down, so they only distinguish rounds: a node that advanced for an earlier attempt
     /// advances again only for a higher counter or node id.
-    fn next_epoch(&mut self, cx: &NodeContext) -> u64 {
+    fn next_repair_epoch(&mut self, cx: &NodeContext) -> u64 {
         let leader = u64::from(cx.id.0 & 0xff) << 16 | u64::from(!cx.actor.incarnation & 0xff) << 8;
         let first_behind = |epoch: u64| ((epoch >> 24) + 1) << 24 | leader | 0xff;
         let first = first_behind(cx.repair_epoch.number());
@@ -315,18 +315,18 @@ impl Purger {
                 }
             }
             PurgeMessage::Surveyed(epoch, ok) => {
-                self.on_answer(cx, from, epoch, PurgeStage::Survey, &ok)
+                self.on_tombstone_votes(cx, from, epoch, PurgeStage::Survey, &ok)
             }
             PurgeMessage::Advanced(epoch) => {
-                self.on_answer(cx, from, epoch, PurgeStage::Advance, &[])
+                self.on_tombstone_votes(cx, from, epoch, PurgeStage::Advance, &[])
             }
             PurgeMessage::Confirmed(epoch, ok) => {
-                self.on_answer(cx, from, epoch, PurgeStage::Confirm, &ok);
+                self.on_tombstone_votes(cx, from, epoch, PurgeStage::Confirm, &ok);
             }
             PurgeMessage::Purge(epoch, tombstones) => {
                 self.other_round_until = None;
                 if epoch == cx.repair_epoch.number() && tombstones.len() <= PURGE_KEYS_MAX {
-                    self.remove(cx, tombstones);
+                    self.remove_unchanged_tombstones(cx, tombstones);
                 }
             }
         }
@@ -348,7 +348,7 @@ impl Purger {
         if from != cx.id {
             self.other_round_until = Some(cx.now.mono.after(ROUND_TIMEOUT));
         }
-        self.watch = Some(PurgeWatch {
+        self.watch = Some(PurgeParticipation {
             leader: from,
             epoch,
             order: tombstones.iter().map(|(key, _)| key.clone()).collect(),
@@ -394,7 +394,7 @@ impl Purger {
     }
 
     /// Records a node's reply, and moves the round to its next phase once all nodes have replied.
-    fn on_answer(
+    fn on_tombstone_votes(
         &mut self,
         cx: &mut NodeContext,
         from: NodeId,
@@ -432,11 +432,11 @@ impl Purger {
             PurgeStage::Advance => {
                 self.broadcast_phase(cx, PurgeStage::Confirm, PurgeMessage::Confirm(epoch))
             }
-            PurgeStage::Confirm => self.purge_all(cx, epoch),
+            PurgeStage::Confirm => self.purge_agreed_tombstones(cx, epoch),
         }
     }
 
-    fn purge_all(&mut self, cx: &mut NodeContext, epoch: u64) {
+    fn purge_agreed_tombstones(&mut self, cx: &mut NodeContext, epoch: u64) {
         let Some(round) = &self.round else {
             return;
         };
@@ -458,7 +458,7 @@ impl Purger {
     }
 
     /// Abandons the current purge round after a topology change, because a different set of nodes would have to agree.
-    pub(crate) fn stop(&mut self, cx: &mut NodeContext) {
+    pub(crate) fn abort_round(&mut self, cx: &mut NodeContext) {
         self.end_round(cx);
         self.watch = None;
         self.batch.clear();
@@ -469,15 +469,19 @@ impl Purger {
         if let Some(round) = self.round.take() {
             cx.cancel_timer(round.timer);
             // No round can succeed while a node is down. The next pass continues from here.
-            if !cx.other_members().any(|node| cx.is_dead(node)) {
-                self.continue_pass(cx);
+            if !cx.other_members().any(|node| cx.is_peer_dead(node)) {
+                self.schedule_next_page_if_any(cx);
             }
         }
     }
 
     /// Removes the tombstones that are still unchanged. Also switches to a new actor id, so that later writes to these
     /// keys can't reuse a dot of a purged cell.
-    fn remove(&mut self, cx: &mut NodeContext, mut tombstones: Vec<Tombstone>) {
+    fn remove_unchanged_tombstones(
+        &mut self,
+        cx: &mut NodeContext,
+        mut tombstones: Vec<Tombstone>,
+    ) {
         tombstones.retain(|(key, _)| cx.is_replica_for_key(key));
         if tombstones.is_empty() {
             return;

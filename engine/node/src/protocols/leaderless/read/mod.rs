@@ -62,13 +62,13 @@ impl ReadCoordinator {
         self.pending.values().map(PendingRead::key)
     }
 
-    pub(crate) fn start(
+    pub(crate) fn start_read(
         &mut self,
         cx: &mut NodeContext,
         id: RequestId,
         request: Request,
     ) -> Result<()> {
-        let quorums = cx.quorums_to_read(&request)?;
+        let quorums = cx.read_quorums(&request)?;
         let until = cx.now.mono.after(request.timeout);
         let sloppy_timer = cx.pre_read_sloppy_deadline(&request);
         let sloppy_timer = sloppy_timer.map(|at| cx.set_timer(at, ReadTimer::SloppyTimeout(id)));
@@ -95,36 +95,46 @@ impl ReadCoordinator {
 
     pub(crate) fn receive(&mut self, cx: &mut NodeContext, from: NodeId, message: ReadMessage) {
         match message {
-            ReadMessage::Read(id, key, part, left) => on_read(cx, (from, id), key, part, left),
-            ReadMessage::Value(id, reply) => self.on_value(cx, id, from, reply),
-            ReadMessage::Busy(id) => self.on_busy(cx, id),
+            ReadMessage::Read(id, key, part, left) => {
+                on_read_request(cx, (from, id), key, part, left)
+            }
+            ReadMessage::Value(id, reply) => self.on_replica_reply(cx, id, from, reply),
+            ReadMessage::Busy(id) => self.on_replica_busy(cx, id),
             ReadMessage::Mend(id, epoch, key, cell) => {
-                if !cx.is_current_epoch(from, epoch, None) {
+                if !cx.admit_epoch_or_reply_stale(from, epoch, None) {
                     return;
                 }
-                if cx.accepts_cell(&key, &cell) {
-                    cx.store_in_epoch(StoreOp::MergeOne(key, cell), ReadStep::RepairFor(from, id));
+                if cx.try_admit_cell(&key, &cell) {
+                    cx.submit_storage_op_in_epoch(
+                        StoreOp::MergeOne(key, cell),
+                        ReadStep::RepairFor(from, id),
+                    );
                 } else {
                     cx.send(from, ReadMessage::Busy(id));
                 }
             }
-            ReadMessage::Mended(id) => self.on_repaired(cx, id, from),
+            ReadMessage::Mended(id) => self.on_read_repair_ack(cx, id, from),
             ReadMessage::Repair(epoch, key, cell) => {
-                if cx.is_current_epoch(from, epoch, None) {
+                if cx.admit_epoch_or_reply_stale(from, epoch, None) {
                     cx.merge_in_background(vec![(key, cell)]);
                 }
             }
         }
     }
 
-    pub(crate) fn on_stored(&mut self, cx: &mut NodeContext, step: ReadStep, result: StoreResult) {
+    pub(crate) fn on_storage_result(
+        &mut self,
+        cx: &mut NodeContext,
+        step: ReadStep,
+        result: StoreResult,
+    ) {
         match step {
             ReadStep::Here(id) => match result.cell() {
-                Ok(cell) => self.on_value(cx, id, cx.id, ReadReply::Cell(cell)),
+                Ok(cell) => self.on_replica_reply(cx, id, cx.id, ReadReply::Cell(cell)),
                 Err(error) => self.on_disk_failed(cx, id, &error),
             },
             ReadStep::RepairHere(id) => match result.merged() {
-                Ok(_) => self.on_repaired(cx, id, cx.id),
+                Ok(_) => self.on_read_repair_ack(cx, id, cx.id),
                 Err(error) => self.on_disk_failed(cx, id, &error),
             },
             ReadStep::For(peer, id, part, until) => match result.cell() {
@@ -137,11 +147,11 @@ impl ReadCoordinator {
                     };
                     cx.send(peer, ReadMessage::Value(id, reply));
                 }
-                Err(error) => send_error(cx, peer, id, &error),
+                Err(error) => reply_busy_after_disk_error(cx, peer, id, &error),
             },
             ReadStep::RepairFor(peer, id) => match result.merged() {
                 Ok(_) => cx.send(peer, ReadMessage::Mended(id)),
-                Err(error) => send_error(cx, peer, id, &error),
+                Err(error) => reply_busy_after_disk_error(cx, peer, id, &error),
             },
         }
     }
@@ -149,14 +159,14 @@ impl ReadCoordinator {
     pub(crate) fn on_timer(&mut self, cx: &mut NodeContext, timer: ReadTimer) {
         match timer {
             ReadTimer::Deadline(id) => self.on_deadline(cx, id),
-            ReadTimer::Hedge(id) => self.on_hedge(cx, id),
+            ReadTimer::Hedge(id) => self.send_hedged_read(cx, id),
             ReadTimer::SloppyTimeout(id) => self.on_sloppy_timeout(cx, id),
         }
     }
 
     fn on_disk_failed(&mut self, cx: &mut NodeContext, id: RequestId, error: &Error) {
         cx.trace_disk_error(error);
-        self.on_busy(cx, id);
+        self.on_replica_busy(cx, id);
     }
 
     /// Relaxes the read that precedes a removal to a single reply, and contacts all remaining replicas. With sloppy
@@ -184,7 +194,7 @@ impl ReadCoordinator {
                 continue;
             };
             let stays = !read.request.pinned.is_empty() || read.promise == Promise::Sloppy;
-            if let (Ok(quorums), false) = (cx.quorums_to_read(&read.request), stays) {
+            if let (Ok(quorums), false) = (cx.read_quorums(&read.request), stays) {
                 read.quorums = quorums;
             }
             read.asked = 0;
@@ -199,7 +209,7 @@ impl ReadCoordinator {
     }
 
     /// Sends a hedged request to one more replica, because the replicas contacted so far are slow or down.
-    fn on_hedge(&mut self, cx: &mut NodeContext, id: RequestId) {
+    fn send_hedged_read(&mut self, cx: &mut NodeContext, id: RequestId) {
         let Some(read) = self.pending.get_mut(&id) else {
             return;
         };
@@ -217,7 +227,7 @@ impl ReadCoordinator {
     }
 
     /// Contacts another replica after one reported that it is overloaded or that its disk failed.
-    fn on_busy(&mut self, cx: &mut NodeContext, id: RequestId) {
+    fn on_replica_busy(&mut self, cx: &mut NodeContext, id: RequestId) {
         if let Some(read) = self.pending.get_mut(&id) {
             match read.blocking_repair.is_some() {
                 true => read.repair_next_replica(cx),
@@ -226,7 +236,13 @@ impl ReadCoordinator {
         }
     }
 
-    fn on_value(&mut self, cx: &mut NodeContext, id: RequestId, by: NodeId, reply: ReadReply) {
+    fn on_replica_reply(
+        &mut self,
+        cx: &mut NodeContext,
+        id: RequestId,
+        by: NodeId,
+        reply: ReadReply,
+    ) {
         let Some(read) = self.pending.get_mut(&id) else {
             return;
         };
@@ -322,12 +338,12 @@ impl ReadCoordinator {
             });
             return;
         }
-        self.finish(cx, id, merged, &stale);
+        self.complete_read(cx, id, merged, &stale);
     }
 
     /// Records that a replica has applied a blocking read repair, and responds to the client once a quorum holds the
     /// merged cell.
-    fn on_repaired(&mut self, cx: &mut NodeContext, id: RequestId, by: NodeId) {
+    fn on_read_repair_ack(&mut self, cx: &mut NodeContext, id: RequestId, by: NodeId) {
         let Some(read) = self.pending.get_mut(&id) else {
             return;
         };
@@ -340,11 +356,17 @@ impl ReadCoordinator {
         let fresh = blocking_repair.fresh.iter().copied();
         if read.quorums.is_met(fresh, &[], |node| cx.zone_of(node)) {
             let merged = blocking_repair.merged.clone();
-            self.finish(cx, id, merged, &[]);
+            self.complete_read(cx, id, merged, &[]);
         }
     }
 
-    fn finish(&mut self, cx: &mut NodeContext, id: RequestId, merged: Cell, stale: &[NodeId]) {
+    fn complete_read(
+        &mut self,
+        cx: &mut NodeContext,
+        id: RequestId,
+        merged: Cell,
+        stale: &[NodeId],
+    ) {
         if cx.settings.read_repair == ReadRepair::Async
             && let Some(read) = self.pending.get(&id)
         {
@@ -397,7 +419,7 @@ impl ReadCoordinator {
 
 /// Handles a coordinator's read request by reading the key from local storage. Replies `Busy` if this node is
 /// overloaded or rebuilding.
-fn on_read(
+fn on_read_request(
     cx: &mut NodeContext,
     (from, id): (NodeId, RequestId),
     key: Bytes,
@@ -408,10 +430,10 @@ fn on_read(
         return cx.send(from, ReadMessage::Busy(id));
     }
     let until = cx.now.mono.after(left);
-    cx.store_in_epoch(StoreOp::Read(key), ReadStep::For(from, id, part, until));
+    cx.submit_storage_op_in_epoch(StoreOp::Read(key), ReadStep::For(from, id, part, until));
 }
 
-fn send_error(cx: &mut NodeContext, peer: NodeId, id: RequestId, error: &Error) {
+fn reply_busy_after_disk_error(cx: &mut NodeContext, peer: NodeId, id: RequestId, error: &Error) {
     cx.trace_disk_error(error);
     cx.send(peer, ReadMessage::Busy(id));
 }

@@ -101,7 +101,7 @@ impl PendingRead {
         asked.copied().filter(|node| !replied(node)).collect()
     }
 
-    fn has_more_to_ask(&self) -> bool {
+    fn has_uncontacted_replicas(&self) -> bool {
         match &self.blocking_repair {
             None => self.asked < self.owners.len(),
             Some(blocking_repair) => self
@@ -153,7 +153,7 @@ impl PendingRead {
             self.send_read(cx, owner, part);
         } else if cx.serves_reads() {
             let op = StoreOp::Read(self.request.key.clone());
-            cx.store_in_epoch(op, ReadStep::Here(self.id));
+            cx.submit_storage_op_in_epoch(op, ReadStep::Here(self.id));
         }
     }
 
@@ -187,9 +187,9 @@ impl PendingRead {
         let wait = match cx.settings.hedge {
             Hedge::Off => return,
             Hedge::After(wait) => wait,
-            Hedge::Percentile99 => cx.peers.percentile99(),
+            Hedge::Percentile99 => cx.peers.p99_latency(),
         };
-        if self.has_more_to_ask() {
+        if self.has_uncontacted_replicas() {
             self.hedge = Some(cx.set_timer(cx.now.mono.after(wait), ReadTimer::Hedge(self.id)));
         }
     }
@@ -206,7 +206,7 @@ impl PendingRead {
             cx.stats.read_repairs += 1;
             if node == cx.id {
                 let op = StoreOp::MergeOne(key.clone(), merged.clone());
-                cx.store_in_epoch(op, ReadStep::RepairHere(self.id));
+                cx.submit_storage_op_in_epoch(op, ReadStep::RepairHere(self.id));
             } else {
                 let epoch = cx.repair_epoch.record_outgoing_cell(key, merged);
                 let start_blocking_repair =
@@ -283,8 +283,8 @@ impl PendingRead {
 fn sort_by_contact_order(cx: &NodeContext, mut owners: Nodes) -> Nodes {
     owners.sort_by_key(|node| {
         let here = *node == cx.id && !cx.rebuilding;
-        let away = cx.is_dead(*node) || *node == cx.id && cx.rebuilding;
-        (away, !here, cx.peers.is_silent(*node))
+        let away = cx.is_peer_dead(*node) || *node == cx.id && cx.rebuilding;
+        (away, !here, cx.peers.is_unresponsive(*node))
     });
     owners
 }

@@ -9,14 +9,14 @@ const NANOS: i128 = 1_000_000_000;
 /// not empty, a caller may send a whole cell of any size. The balance then goes negative until it is repaid, which
 /// preserves the average rate.
 #[derive(Clone, Debug)]
-pub(super) struct Bucket {
+pub(super) struct RepairRateLimiter {
     rate: u64,
     /// The current balance in bytes, scaled by 10^9 so that refills don't lose fractions of a byte.
     level: i128,
     filled: Mono,
 }
 
-impl Bucket {
+impl RepairRateLimiter {
     /// Creates a full bucket that refills at `rate` bytes per second. A rate of 0 means unlimited.
     pub(super) fn new(rate: u64) -> Self {
         Self {

@@ -10,10 +10,12 @@ use crate::base::limits::{
 };
 use crate::context::{AfterPage, NextExchangeStep, NodeContext, ProtocolEvent, RepairStep};
 use crate::messages::{Exchange, RepairMessage};
-use crate::replica::{KeyDigest, Leaves, OwnerGroup, TreeOp, TreeRow, is_cell, register_key};
+use crate::replica::{
+    KeyDigest, Leaves, OwnerGroup, TreeOp, TreeRow, is_cell_key, parse_register_key,
+};
 
 impl Repair {
-    pub(super) fn request_roots(&mut self, cx: &mut NodeContext, peer: NodeId) {
+    pub(super) fn read_local_root_hashes(&mut self, cx: &mut NodeContext, peer: NodeId) {
         let Some(running) = self.running.get(&peer) else {
             return;
         };
@@ -26,7 +28,7 @@ impl Repair {
         self.read_tree(cx, op, RepairStep::Roots(peer, exchange));
     }
 
-    pub(super) fn send_roots(
+    pub(super) fn send_root_hashes(
         &mut self,
         cx: &mut NodeContext,
         peer: NodeId,
@@ -56,11 +58,11 @@ impl Repair {
     ) {
         if let Some(running) = self.find_exchange(cx, peer, exchange, AwaitedReply::Roots) {
             running.upto = upto;
-            self.end_round(cx, peer);
+            self.start_next_round_or_end_exchange(cx, peer);
         }
     }
 
-    pub(super) fn on_branches(
+    pub(super) fn on_branch_hashes(
         &mut self,
         cx: &mut NodeContext,
         peer: NodeId,
@@ -81,7 +83,7 @@ impl Repair {
 
     /// Sends the peer the leaf hashes of the branches that differ. `upto` is the last replica group of this round,
     /// which is limited by how far the peer compared and by the message size.
-    pub(super) fn send_leaves(
+    pub(super) fn send_leaf_hashes(
         &mut self,
         cx: &mut NodeContext,
         peer: NodeId,
@@ -95,7 +97,7 @@ impl Repair {
         running.upto = upto;
         // The trees may have converged since the roots were compared.
         if leaves.is_empty() {
-            self.end_round(cx, peer);
+            self.start_next_round_or_end_exchange(cx, peer);
             return;
         }
         running.awaits = AwaitedReply::Page;
@@ -167,9 +169,9 @@ impl Repair {
         // Copying a register could break a promise, so the proposer repairs it with a Paxos round instead.
         let registers: Vec<Bytes> = [&mut diff.give, &mut diff.want]
             .into_iter()
-            .flat_map(|keys| keys.extract_if(.., |key| register_key(key).is_some()))
+            .flat_map(|keys| keys.extract_if(.., |key| parse_register_key(key).is_some()))
             .map(|stored| stored.slice(1..))
-            .filter(|key| is_cell(key))
+            .filter(|key| is_cell_key(key))
             .collect();
         if !registers.is_empty() {
             cx.raise_event(ProtocolEvent::RegistersDiffer(registers));
@@ -225,7 +227,7 @@ impl Repair {
                 };
                 self.send(cx, peer, more);
             }
-            AfterPage::Round => self.end_round(cx, peer),
+            AfterPage::Round => self.start_next_round_or_end_exchange(cx, peer),
             AfterPage::Pause(upto) => {
                 let mut place = running.place.clone();
                 place.key = upto.or(place.key);
@@ -237,7 +239,7 @@ impl Repair {
 
     /// Finishes the current round of replica groups. Continues with the groups after `upto`, or ends the exchange if
     /// there are none.
-    fn end_round(&mut self, cx: &mut NodeContext, peer: NodeId) {
+    fn start_next_round_or_end_exchange(&mut self, cx: &mut NodeContext, peer: NodeId) {
         let Some(running) = self.running.get_mut(&peer) else {
             return;
         };
@@ -251,7 +253,7 @@ impl Repair {
             running.place.key = None;
             let place = running.place.clone();
             self.resume.insert(peer, place);
-            self.request_roots(cx, peer);
+            self.read_local_root_hashes(cx, peer);
             return;
         }
         self.resume.remove(&peer);

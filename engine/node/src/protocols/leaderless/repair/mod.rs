@@ -42,8 +42,8 @@ use crate::base::time::Mono;
 use crate::context::{NodeContext, NodeTimer, RepairStep};
 use crate::messages::{Exchange, Message, RepairMessage};
 use crate::replica::{OwnerGroup, Page, StoreOp, StoreResult, TreeOp};
-use bucket::Bucket;
-use validate::is_valid;
+use bucket::RepairRateLimiter;
+use validate::is_valid_repair_message;
 
 pub use stats::RepairStats;
 pub use stream::Streams;
@@ -59,15 +59,15 @@ pub(crate) struct Repair {
     turn: usize,
     begun: u64,
     running: BTreeMap<NodeId, PendingExchange>,
-    resume: BTreeMap<NodeId, ExchangePlace>,
-    bucket: Bucket,
+    resume: BTreeMap<NodeId, ExchangeCursor>,
+    bucket: RepairRateLimiter,
     stats: RepairStats,
 }
 
 /// The position of an exchange: the replica group after which the current round starts, and the last key processed in
 /// that round.
 #[derive(Clone, Debug, Default)]
-struct ExchangePlace {
+struct ExchangeCursor {
     groups: Option<OwnerGroup>,
     key: Option<Bytes>,
 }
@@ -77,7 +77,7 @@ struct ExchangePlace {
 struct PendingExchange {
     exchange: Exchange,
     moved: Mono,
-    place: ExchangePlace,
+    place: ExchangeCursor,
     /// The last replica group of the current round, or `None` if this is the final round.
     upto: Option<OwnerGroup>,
     awaits: AwaitedReply,
@@ -109,7 +109,7 @@ impl Repair {
             begun: 0,
             running: BTreeMap::new(),
             resume: BTreeMap::new(),
-            bucket: Bucket::new(rate),
+            bucket: RepairRateLimiter::new(rate),
             stats: RepairStats::default(),
         }
     }
@@ -178,10 +178,10 @@ impl Repair {
     /// Starts a full repair with `peer` from the first replica group, replacing any running exchange with that peer.
     pub(crate) fn start_with_peer(&mut self, cx: &mut NodeContext, peer: NodeId) {
         self.resume.remove(&peer);
-        self.start_exchange(cx, peer, ExchangePlace::default());
+        self.start_exchange(cx, peer, ExchangeCursor::default());
     }
 
-    fn start_exchange(&mut self, cx: &mut NodeContext, peer: NodeId, place: ExchangePlace) {
+    fn start_exchange(&mut self, cx: &mut NodeContext, peer: NodeId, place: ExchangeCursor) {
         // Include the incarnation in the id, so that a late reply from before a restart can't match this exchange.
         let exchange = Exchange((u64::from(cx.actor.incarnation) << 32) + self.begun);
         self.begun += 1;
@@ -200,7 +200,7 @@ impl Repair {
             },
         };
         self.running.insert(peer, running);
-        self.request_roots(cx, peer);
+        self.read_local_root_hashes(cx, peer);
     }
 
     /// Discards all exchanges and resume positions. Called on a topology change, which assigns keys to different
@@ -239,7 +239,7 @@ impl Repair {
     /// Validates and handles a repair message from a peer.
     pub(crate) fn receive(&mut self, cx: &mut NodeContext, from: NodeId, message: RepairMessage) {
         let label = message.label();
-        if !is_valid(&message, cx.id, from) {
+        if !is_valid_repair_message(&message, cx.id, from) {
             cx.add_trace_note(format!("refused a '{label}' of {from}"));
             return;
         }
@@ -249,7 +249,7 @@ impl Repair {
                 after,
                 upto,
                 roots,
-            } => self.on_roots(cx, from, exchange, (after, upto), roots),
+            } => self.on_root_hashes(cx, from, exchange, (after, upto), roots),
             RepairMessage::Agreed { exchange, upto } => {
                 self.on_roots_match(cx, from, exchange, upto);
             }
@@ -257,12 +257,12 @@ impl Repair {
                 exchange,
                 upto,
                 branches,
-            } => self.on_branches(cx, from, exchange, upto, branches),
+            } => self.on_branch_hashes(cx, from, exchange, upto, branches),
             RepairMessage::Leaves {
                 exchange,
                 after,
                 leaves,
-            } => self.on_leaves(cx, from, exchange, after, leaves),
+            } => self.on_leaf_hashes(cx, from, exchange, after, leaves),
             RepairMessage::Keys {
                 exchange,
                 leaves,
@@ -274,7 +274,7 @@ impl Repair {
                 exchange,
                 leaves,
                 after,
-            } => self.list_keys(cx, from, exchange, leaves, Some(after)),
+            } => self.read_key_digest_page(cx, from, exchange, leaves, Some(after)),
             RepairMessage::Want(keys) => self.read_cells_to_send(cx, from, keys, None),
             RepairMessage::Cells(cells) => cx.merge_in_background(cells),
             RepairMessage::StreamAsk {
@@ -291,7 +291,7 @@ impl Repair {
     }
 
     /// Handles the result of a storage operation for repair.
-    pub(crate) fn on_stored(
+    pub(crate) fn on_storage_result(
         &mut self,
         cx: &mut NodeContext,
         step: RepairStep,

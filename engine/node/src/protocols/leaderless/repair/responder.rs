@@ -12,7 +12,7 @@ use crate::messages::{Exchange, RepairMessage, StreamNext};
 use crate::replica::{KeyDigest, Leaves, OwnerGroup, Page, StoreOp, StreamWhy, TreeOp, TreeRow};
 
 impl Repair {
-    pub(super) fn on_roots(
+    pub(super) fn on_root_hashes(
         &mut self,
         cx: &mut NodeContext,
         from: NodeId,
@@ -31,7 +31,7 @@ impl Repair {
         self.read_tree(cx, op, RepairStep::Branches(from, exchange));
     }
 
-    pub(super) fn on_leaves(
+    pub(super) fn on_leaf_hashes(
         &mut self,
         cx: &mut NodeContext,
         from: NodeId,
@@ -43,7 +43,7 @@ impl Repair {
         self.read_tree(cx, op, RepairStep::Differing(from, exchange, after));
     }
 
-    pub(super) fn list_keys(
+    pub(super) fn read_key_digest_page(
         &mut self,
         cx: &mut NodeContext,
         from: NodeId,
@@ -101,7 +101,7 @@ impl Repair {
         self.stats.cell_bytes_sent += bytes as u64;
     }
 
-    pub(super) fn send_page(
+    pub(super) fn send_key_digest_page(
         &mut self,
         cx: &mut NodeContext,
         peer: NodeId,
@@ -153,7 +153,7 @@ impl Repair {
         self.read_tree(cx, op, RepairStep::Stream(from, incarnation, after));
     }
 
-    pub(super) fn send_stream(
+    pub(super) fn send_stream_page(
         &mut self,
         cx: &mut NodeContext,
         peer: NodeId,

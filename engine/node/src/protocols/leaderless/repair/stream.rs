@@ -77,18 +77,22 @@ impl Streams {
     }
 
     /// Returns the peers that have not finished streaming to this node.
-    pub fn left(&self) -> impl Iterator<Item = NodeId> + '_ {
+    pub fn unfinished_peers(&self) -> impl Iterator<Item = NodeId> + '_ {
         self.left.keys().copied()
     }
 
     /// Returns the next unfinished peer after `asked`, in round-robin order.
-    fn next_peer(&self, asked: Option<NodeId>) -> Option<NodeId> {
+    fn next_unfinished_peer(&self, asked: Option<NodeId>) -> Option<NodeId> {
         let mut behind = self.left.keys().copied();
         let next = behind.find(|peer| Some(*peer) > asked);
         next.or_else(|| self.left.keys().next().copied())
     }
 
-    fn begin(&mut self, purpose: StreamPurpose, left: BTreeMap<NodeId, Option<Bytes>>) {
+    fn reset_for_new_stream(
+        &mut self,
+        purpose: StreamPurpose,
+        left: BTreeMap<NodeId, Option<Bytes>>,
+    ) {
         let (content, armed) = (self.content, self.armed);
         *self = Self {
             content,
@@ -110,7 +114,7 @@ impl Streams {
     pub(crate) fn start_rebuild(&mut self, cx: &mut NodeContext) {
         self.content = Content::Rebuilding;
         let left: BTreeMap<_, _> = cx.other_members().map(|peer| (peer, None)).collect();
-        self.begin(StreamPurpose::Lost, left);
+        self.reset_for_new_stream(StreamPurpose::Lost, left);
         let op = StoreOp::SetContent(Content::Rebuilding);
         cx.submit_storage_op(op, StreamStep::Remembered);
         self.set_retry_timer(cx);
@@ -130,7 +134,7 @@ impl Streams {
             Some(_) | None => (peer, Some(registers.clone())),
         });
         let left: BTreeMap<_, _> = left.collect();
-        self.begin(StreamPurpose::Lost, left);
+        self.reset_for_new_stream(StreamPurpose::Lost, left);
         self.set_retry_timer(cx);
         self.request_next_page(cx);
     }
@@ -143,7 +147,7 @@ impl Streams {
         since: u64,
         left: BTreeMap<NodeId, Option<Bytes>>,
     ) {
-        self.begin(StreamPurpose::Gained(since), left);
+        self.reset_for_new_stream(StreamPurpose::Gained(since), left);
         self.set_retry_timer(cx);
         self.request_next_page(cx);
     }
@@ -160,7 +164,7 @@ impl Streams {
     /// Cancels the streaming of gained ranges, because the topology change has ended.
     pub(crate) fn cancel_range_streaming(&mut self) {
         if matches!(self.purpose, StreamPurpose::Gained(_)) {
-            self.begin(StreamPurpose::None, BTreeMap::new());
+            self.reset_for_new_stream(StreamPurpose::None, BTreeMap::new());
         }
     }
 
@@ -175,7 +179,7 @@ impl Streams {
     /// records the completion on disk.
     fn request_next_page(&mut self, cx: &mut NodeContext) {
         let still = self.asked.filter(|peer| self.left.contains_key(peer));
-        self.asked = still.or_else(|| self.next_peer(self.asked));
+        self.asked = still.or_else(|| self.next_unfinished_peer(self.asked));
         let Some(peer) = self.asked else {
             let op = match self.purpose {
                 StreamPurpose::None => return,
@@ -203,7 +207,7 @@ impl Streams {
             return;
         }
         if self.stir == StreamActivity::Idle {
-            self.asked = self.next_peer(self.asked);
+            self.asked = self.next_unfinished_peer(self.asked);
             self.request_next_page(cx);
         }
         self.stir = StreamActivity::Idle;
@@ -246,8 +250,10 @@ impl Streams {
             StreamPurpose::Lost | StreamPurpose::None => None,
         };
         let mut page = page;
-        page.cells.retain(|(key, cell)| cx.accepts_cell(key, cell));
-        page.registers.retain(|(key, _)| cx.holds_key(key));
+        page.cells
+            .retain(|(key, cell)| cx.try_admit_cell(key, cell));
+        page.registers
+            .retain(|(key, _)| cx.is_current_or_pending_replica(key));
         cx.stats.rebuilt_cells += page.cells.len() as u64;
         cx.submit_storage_op(
             StoreOp::Import(page, progress),
@@ -255,7 +261,7 @@ impl Streams {
         );
     }
 
-    pub(crate) fn on_stored(
+    pub(crate) fn on_storage_result(
         &mut self,
         cx: &mut NodeContext,
         step: StreamStep,
@@ -328,4 +334,12 @@ pub(crate) fn page_checksum(page: &Page) -> u64 {
         hash64_with(hash64_with(1, &bytes), key)
     });
     cells.chain(registers).fold(0, |sum, each| sum ^ each)
+}
+
+impl Streams {
+    /// The old name of [`Self::unfinished_peers`].
+    #[deprecated(since = "0.2.0", note = "renamed to `unfinished_peers`")]
+    pub fn left(&self) -> impl Iterator<Item = NodeId> + '_ {
+        self.unfinished_peers()
+    }
 }

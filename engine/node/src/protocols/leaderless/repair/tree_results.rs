@@ -14,7 +14,7 @@ impl Repair {
     ) {
         match (step, found) {
             (RepairStep::Roots(peer, exchange), TreeResult::Roots { roots, upto }) => {
-                self.send_roots(cx, peer, exchange, roots, upto);
+                self.send_root_hashes(cx, peer, exchange, roots, upto);
             }
             (RepairStep::Branches(peer, exchange), TreeResult::Branches { branches, upto }) => {
                 let message = if branches.is_empty() {
@@ -29,17 +29,24 @@ impl Repair {
                 self.send(cx, peer, message);
             }
             (RepairStep::Leaves(peer, exchange, round), TreeResult::Leaves { leaves, upto }) => {
-                self.send_leaves(cx, peer, exchange, leaves, upto.or(round));
+                self.send_leaf_hashes(cx, peer, exchange, leaves, upto.or(round));
             }
             (RepairStep::Differing(peer, exchange, after), TreeResult::Differing(leaves)) => {
                 if leaves.is_empty() {
-                    self.send_page(cx, peer, exchange, leaves, after, (Vec::new(), None));
+                    self.send_key_digest_page(
+                        cx,
+                        peer,
+                        exchange,
+                        leaves,
+                        after,
+                        (Vec::new(), None),
+                    );
                 } else {
-                    self.list_keys(cx, peer, exchange, leaves, after);
+                    self.read_key_digest_page(cx, peer, exchange, leaves, after);
                 }
             }
             (RepairStep::Keys(peer, exchange, leaves, after), TreeResult::Keys { keys, upto }) => {
-                self.send_page(cx, peer, exchange, leaves, after, (keys, upto));
+                self.send_key_digest_page(cx, peer, exchange, leaves, after, (keys, upto));
             }
             (
                 RepairStep::Compare(peer, exchange, leaves, theirs),
@@ -51,7 +58,7 @@ impl Repair {
                 RepairStep::Stream(peer, incarnation, after),
                 TreeResult::Stream { page, bytes, next },
             ) => {
-                self.send_stream(cx, peer, (incarnation, after), (page, bytes), next);
+                self.send_stream_page(cx, peer, (incarnation, after), (page, bytes), next);
             }
             (step, found) => {
                 cx.add_trace_note(format!("repair: {step:?} found {found:?}"));

@@ -9,7 +9,7 @@ use crate::replica::{Leaves, OwnerGroup};
 
 /// Returns whether a repair message from `from` is within the size limits and refers only to replica groups that both
 /// nodes belong to.
-pub(super) fn is_valid(message: &RepairMessage, here: NodeId, from: NodeId) -> bool {
+pub(super) fn is_valid_repair_message(message: &RepairMessage, here: NodeId, from: NodeId) -> bool {
     let shared = |group: &OwnerGroup| group.contains(here) && group.contains(from);
     let sets = |leaves: &Leaves| {
         leaves.len() <= REPAIR_ROWS_MAX && leaves.iter().all(|(group, _)| shared(group))

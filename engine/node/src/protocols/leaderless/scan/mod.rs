@@ -59,7 +59,7 @@ impl ScanCoordinator {
         self.pending.len()
     }
 
-    pub(crate) fn start(
+    pub(crate) fn start_scan(
         &mut self,
         cx: &mut NodeContext,
         id: RequestId,
@@ -69,7 +69,7 @@ impl ScanCoordinator {
             return Err(Error::invalid("this request is not a scan"));
         };
         let (to, limit) = (to.clone(), (*limit).clamp(1, SCAN_KEYS_MAX));
-        let table = cx.tables.of(&request.key);
+        let table = cx.tables.table_for_key(&request.key);
         let replication = table.replication.min(cx.view.owners.members().len());
         let quorum = match request.level {
             Level::Serial if table.is_of_registers() => replication / 2 + 1,
@@ -136,7 +136,7 @@ impl ScanCoordinator {
 
     /// Handles the result of a local scan. Returns the page that it completes, if Paxos must still read some of its
     /// rows.
-    pub(crate) fn on_stored(
+    pub(crate) fn on_storage_result(
         &mut self,
         cx: &mut NodeContext,
         step: ScanStep,
@@ -169,7 +169,7 @@ impl ScanCoordinator {
         if missing > scan.replication - scan.quorum {
             return None;
         }
-        let page = scan.merge_page(cx);
+        let page = scan.merge_replies_into_page(cx);
         let scan = self.pending.remove(&id)?;
         match page {
             Ok((page, unread)) if !unread.is_empty() => {
@@ -218,14 +218,14 @@ impl PendingScan {
                 cx.send(node, ScanMessage::Ask(id, key, to, self.limit, left));
             } else if !cx.rebuilding {
                 let op = build_scan_op(cx, key, to, self.limit);
-                cx.store_in_epoch(op, ScanStep::Here(id));
+                cx.submit_storage_op_in_epoch(op, ScanStep::Here(id));
             }
         }
     }
 
     /// Merges the nodes' replies into a page, up to the last key that all replies cover. Also returns the indexes of
     /// the register rows whose replicas disagree. Those rows are left empty.
-    fn merge_page(&mut self, cx: &NodeContext) -> Result<(Page, Vec<usize>)> {
+    fn merge_replies_into_page(&mut self, cx: &NodeContext) -> Result<(Page, Vec<usize>)> {
         let parts = core::mem::take(&mut self.parts);
         let covered = parts.values().filter_map(|(_, after)| after.clone()).min();
         let resolve = cx.tables.resolve(&self.request.key);
@@ -335,7 +335,7 @@ fn on_scan_request(
     if !cx.is_overloaded() && !cx.rebuilding && !key.is_empty() {
         let op = build_scan_op(cx, key, to, limit.clamp(1, SCAN_KEYS_MAX));
         let until = cx.now.mono.after(left);
-        cx.store_in_epoch(op, ScanStep::For(from, id, until));
+        cx.submit_storage_op_in_epoch(op, ScanStep::For(from, id, until));
     }
 }
 
@@ -343,7 +343,7 @@ fn on_scan_request(
 fn build_scan_op(cx: &NodeContext, from: Bytes, to: Option<Bytes>, keys_max: usize) -> StoreOp {
     // Without an end key, scan up to the next table's prefix byte.
     let to = to.unwrap_or_else(|| Bytes::from(vec![from[0].saturating_add(1)]));
-    match cx.tables.of(&from).is_of_registers() {
+    match cx.tables.table_for_key(&from).is_of_registers() {
         true => StoreOp::Register(RegisterOp::Scan {
             from,
             to,

@@ -81,7 +81,7 @@ fn unresolved_registers_count_toward_the_page_size() {
     let table = Table {
         policy: Policy::Cas,
         replication: 5,
-        ..settings().tables.of(&KEY).clone()
+        ..settings().tables.table_for_key(&KEY).clone()
     };
     let settings = Settings {
         tables: Arc::new(Tables::new(table)),

@@ -9,7 +9,7 @@ use crate::base::id::{Nodes, RequestId};
 use crate::causal::{Cell, Version};
 use crate::context::{Client, NodeContext, Participants, WriteTimer};
 use crate::protocols::leaderless::hints::{HintOutcome, HintQueues};
-use crate::replica::{Writer, remove};
+use crate::replica::{Writer, apply_removal_to_cell};
 use crate::types::{StampedWrite, WriteChange};
 use crate::{Error, NodeId, Result};
 
@@ -37,7 +37,7 @@ impl WriteCoordinator {
 
     /// Handles the outcome of storing a hint for `target` on this node. Looks for a fallback node if the hint couldn't
     /// be stored.
-    pub(crate) fn on_local_hint(
+    pub(crate) fn on_local_hint_outcome(
         &mut self,
         cx: &mut NodeContext,
         hints: &mut HintQueues,
@@ -55,7 +55,7 @@ impl WriteCoordinator {
     }
 
     /// Handles a `Busy` reply from a fallback node by asking another node to store the hint.
-    pub(super) fn on_busy(
+    pub(super) fn on_fallback_busy(
         &mut self,
         cx: &mut NodeContext,
         hints: &mut HintQueues,
@@ -90,14 +90,14 @@ impl WriteCoordinator {
         let resolve = cx.tables.resolve(&write.key);
         let wrote = match &write.change {
             WriteChange::Remove(removal) => {
-                let kept = (&cx.tables.of(&write.key).policy, resolve);
+                let kept = (&cx.tables.table_for_key(&write.key).policy, resolve);
                 let writer = Writer {
                     actor,
                     stamp: write.stamp,
                     deadline: write.deadline,
                     token: write.token,
                 };
-                remove(&mut cell, kept, removal, &write.context, writer)?.0
+                apply_removal_to_cell(&mut cell, kept, removal, &write.context, writer)?.0
             }
             WriteChange::Value(value) => {
                 let version = Version {
@@ -120,7 +120,7 @@ impl WriteCoordinator {
         let mut pending = PendingWrite {
             id,
             client: Client::Here,
-            learnt: write.change.pre_read_promise(),
+            learnt: write.change.pre_read_quorum_guarantee(),
             write,
             quorums,
             owners: owners.clone(),

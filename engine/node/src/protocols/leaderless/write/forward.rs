@@ -45,7 +45,7 @@ impl PendingForward {
     }
 
     /// Returns a copy of the write with its timeout reduced to the time remaining.
-    fn with_remaining_timeout(&self, cx: &NodeContext) -> StampedWrite {
+    fn write_with_remaining_timeout(&self, cx: &NodeContext) -> StampedWrite {
         StampedWrite {
             timeout: self.until.since(cx.now.mono),
             ..self.write.clone()
@@ -84,18 +84,23 @@ impl WriteCoordinator {
             unanswered: None,
         };
         self.forwarded.insert(id, forward);
-        self.try_next_owner(cx, hints, id);
+        self.ask_next_replica_to_coordinate(cx, hints, id);
     }
 
     /// Asks the next replica to coordinate the write, trying down and unresponsive replicas last. Once all have been
     /// asked, falls back to hinted handoff from this node if the write allows it.
-    fn try_next_owner(&mut self, cx: &mut NodeContext, hints: &mut HintQueues, id: RequestId) {
+    fn ask_next_replica_to_coordinate(
+        &mut self,
+        cx: &mut NodeContext,
+        hints: &mut HintQueues,
+        id: RequestId,
+    ) {
         let Some(forward) = self.forwarded.get_mut(&id) else {
             return;
         };
         let owners = forward.owners.iter().copied();
         let left = owners.filter(|owner| !forward.asked.contains(owner));
-        let unlikely = |owner: &NodeId| (cx.is_dead(*owner), cx.peers.is_silent(*owner));
+        let unlikely = |owner: &NodeId| (cx.is_peer_dead(*owner), cx.peers.is_unresponsive(*owner));
         let Some(owner) = left.min_by_key(unlikely) else {
             return self.write_as_hints(cx, hints, id);
         };
@@ -115,7 +120,7 @@ impl WriteCoordinator {
         let result = if cx.settings.hints_satisfy_level(forward.write.level)
             && forward.write.pinned.is_empty()
         {
-            let mut write = forward.with_remaining_timeout(cx);
+            let mut write = forward.write_with_remaining_timeout(cx);
             self.remove_forward(cx, id);
             if write.stamp == Stamp::default() {
                 write.stamp = cx.new_timestamp(&write.key);
@@ -177,7 +182,7 @@ impl WriteCoordinator {
     }
 
     /// Sends the write to the first replica that agrees to coordinate it, and ignores later acceptances.
-    pub(super) fn on_accept(
+    pub(super) fn on_coordinate_accepted(
         &mut self,
         cx: &mut NodeContext,
         from: NodeId,
@@ -191,7 +196,7 @@ impl WriteCoordinator {
             return;
         }
         forward.entrusted = Some(from);
-        let write = Box::new(forward.with_remaining_timeout(cx));
+        let write = Box::new(forward.write_with_remaining_timeout(cx));
         cx.send(from, WriteMessage::Forward(id, number, write));
         if let Some(unanswered) = forward.unanswered.take() {
             cx.cancel_timer(unanswered);
@@ -199,7 +204,7 @@ impl WriteCoordinator {
     }
 
     /// Starts coordinating a forwarded write. Ignores the write unless it matches an unused reservation.
-    pub(super) fn on_forward(
+    pub(super) fn on_forwarded_write(
         &mut self,
         cx: &mut NodeContext,
         (from, id): (NodeId, RequestId),
@@ -216,7 +221,7 @@ impl WriteCoordinator {
         if write.stamp == Stamp::default() {
             write.stamp = cx.new_timestamp(&write.key);
         }
-        let begun = if !cx.accepts_pre_read(from, &write) {
+        let begun = if !cx.admit_pre_read_or_reply_stale(from, &write) {
             let detail = "tombstones were purged after the key was read: try again".to_owned();
             Err(Error::Unavailable { detail })
         } else if takes_part && all.contains(&cx.id) {
@@ -225,7 +230,7 @@ impl WriteCoordinator {
                 let why = Box::new(Error::Unavailable { detail });
                 return cx.send(from, WriteMessage::Declined(id, why));
             }
-            self.start(cx, Client::Through(from), id, write)
+            self.start_write(cx, Client::Through(from), id, write)
         } else {
             let detail = format!("{} is not a replica of this key", cx.id);
             Err(Error::Unavailable { detail })
@@ -237,7 +242,7 @@ impl WriteCoordinator {
 
     /// Relays the result of a forwarded write from its coordinating replica to the client. Tries the next replica if
     /// the result is `Unavailable`.
-    pub(super) fn on_outcome(
+    pub(super) fn on_forward_result(
         &mut self,
         cx: &mut NodeContext,
         hints: &mut HintQueues,
@@ -252,7 +257,7 @@ impl WriteCoordinator {
             // The replica wrote nothing, for example because it no longer replicates the key, so it is safe to ask
             // another.
             forward.entrusted = None;
-            return self.try_next_owner(cx, hints, id);
+            return self.ask_next_replica_to_coordinate(cx, hints, id);
         }
         self.remove_forward(cx, id);
         cx.reply_to_client(Client::Here, id, result);
@@ -260,7 +265,7 @@ impl WriteCoordinator {
 
     /// Handles a coordinating replica that declined the write without storing it. Offers the write to the remaining
     /// replicas again, including those that were slow to accept.
-    pub(super) fn on_declined(
+    pub(super) fn on_forward_declined(
         &mut self,
         cx: &mut NodeContext,
         hints: &mut HintQueues,
@@ -273,11 +278,11 @@ impl WriteCoordinator {
             forward.asked = forward.declined.clone();
             forward.why = Some(why);
             forward.entrusted = None;
-            self.try_next_owner(cx, hints, id);
+            self.ask_next_replica_to_coordinate(cx, hints, id);
         }
     }
 
-    pub(super) fn on_unanswered(
+    pub(super) fn on_coordinate_request_timeout(
         &mut self,
         cx: &mut NodeContext,
         hints: &mut HintQueues,
@@ -290,7 +295,7 @@ impl WriteCoordinator {
         if let Some(owner) = forward.asked.last() {
             cx.peers.record_timeout(*owner);
         }
-        self.try_next_owner(cx, hints, id);
+        self.ask_next_replica_to_coordinate(cx, hints, id);
     }
 
     /// After a topology change, offers each write that has no coordinator yet to its key's new replicas.
@@ -308,7 +313,7 @@ impl WriteCoordinator {
             if let Some(unanswered) = forward.unanswered.take() {
                 cx.cancel_timer(unanswered);
             }
-            self.try_next_owner(cx, hints, id);
+            self.ask_next_replica_to_coordinate(cx, hints, id);
         }
     }
 

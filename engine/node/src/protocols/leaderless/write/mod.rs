@@ -61,14 +61,14 @@ impl WriteCoordinator {
 
     /// Starts coordinating a write to a key that this node replicates. The first step is the local write, which assigns
     /// the dot.
-    pub(crate) fn start(
+    pub(crate) fn start_write(
         &mut self,
         cx: &mut NodeContext,
         client: Client,
         id: RequestId,
         write: StampedWrite,
     ) -> Result<()> {
-        let quorums = cx.quorums_to_write(&write)?;
+        let quorums = cx.write_quorums(&write)?;
         let owners = quorums.participants();
         let until = cx.now.mono.after(write.timeout);
         let deadline = cx.set_timer(until, WriteTimer::Deadline(id));
@@ -105,7 +105,7 @@ impl WriteCoordinator {
             quorums,
             owners,
             pinned: !write.pinned.is_empty(),
-            learnt: write.change.pre_read_promise(),
+            learnt: write.change.pre_read_quorum_guarantee(),
             write,
             until,
             deadline,
@@ -131,26 +131,32 @@ impl WriteCoordinator {
         has_room: bool,
     ) {
         match message {
-            WriteMessage::Put(id, epoch, key, cell) => on_put(cx, (from, id), epoch, (key, cell)),
+            WriteMessage::Put(id, epoch, key, cell) => {
+                on_replicate_request(cx, (from, id), epoch, (key, cell))
+            }
             WriteMessage::Ack(id) => self.on_ack(cx, id, from),
             WriteMessage::Hold(id, epoch, target, key, cell) => {
                 hints.store_as_fallback(cx, (from, id), epoch, target, (key, cell));
             }
             WriteMessage::Holding(id, target) => self.on_hint_stored(cx, id, from, target),
-            WriteMessage::Busy(id) => self.on_busy(cx, hints, id, from),
+            WriteMessage::Busy(id) => self.on_fallback_busy(cx, hints, id, from),
             WriteMessage::Ask(id, key) => {
                 self.on_coordinate_request(cx, (from, id), &key, has_room)
             }
-            WriteMessage::Accept(id, number) => self.on_accept(cx, from, id, number),
+            WriteMessage::Accept(id, number) => self.on_coordinate_accepted(cx, from, id, number),
             WriteMessage::Forward(id, number, write) => {
-                self.on_forward(cx, (from, id), number, *write);
+                self.on_forwarded_write(cx, (from, id), number, *write);
             }
-            WriteMessage::Outcome(id, result) => self.on_outcome(cx, hints, (from, id), *result),
-            WriteMessage::Declined(id, why) => self.on_declined(cx, hints, (from, id), *why),
+            WriteMessage::Outcome(id, result) => {
+                self.on_forward_result(cx, hints, (from, id), *result)
+            }
+            WriteMessage::Declined(id, why) => {
+                self.on_forward_declined(cx, hints, (from, id), *why)
+            }
         }
     }
 
-    pub(crate) fn on_stored(
+    pub(crate) fn on_storage_result(
         &mut self,
         cx: &mut NodeContext,
         hints: &mut HintQueues,
@@ -160,7 +166,7 @@ impl WriteCoordinator {
         match (step, result) {
             (WriteStep::Here(id), StoreResult::Undurable(error)) => self.fail_write(cx, id, error),
             (WriteStep::Here(id), result) => match result.written() {
-                Ok((wrote, cell)) => self.on_written(cx, hints, id, wrote, cell),
+                Ok((wrote, cell)) => self.on_local_write_durable(cx, hints, id, wrote, cell),
                 Err(error) => self.handle_local_rejection(cx, hints, id, error),
             },
             (WriteStep::LocalCopy(id), result) => match result.merged() {
@@ -185,13 +191,13 @@ impl WriteCoordinator {
             WriteTimer::Deadline(id) => self.on_deadline(cx, hints, id),
             WriteTimer::SloppyTimeout(id) => self.on_sloppy_timeout(cx, hints, id),
             WriteTimer::ForwardDeadline(id) => self.on_forward_deadline(cx, id),
-            WriteTimer::Unanswered(id) => self.on_unanswered(cx, hints, id),
+            WriteTimer::Unanswered(id) => self.on_coordinate_request_timeout(cx, hints, id),
             WriteTimer::Reserved(number) => drop(self.take_reservation(cx, number)),
         }
     }
 
     /// Replicates a write once it is durable on the coordinator. Its dot must not leave this node any earlier.
-    fn on_written(
+    fn on_local_write_durable(
         &mut self,
         cx: &mut NodeContext,
         hints: &mut HintQueues,
@@ -203,7 +209,7 @@ impl WriteCoordinator {
         let Some(write) = self.pending.get_mut(&id) else {
             return;
         };
-        let is_crdt = matches!(cx.tables.of(write.key()).policy, Policy::Crdt(_));
+        let is_crdt = matches!(cx.tables.table_for_key(write.key()).policy, Policy::Crdt(_));
         let seen = &mut write.write.context.seen;
         if wrote.repeated && write.learnt.is_some() {
             // This removal is a retry, so it removed nothing. The returned context must not cover the versions that
@@ -254,7 +260,7 @@ impl WriteCoordinator {
         let zone_of = |node| cx.zone_of(node);
         let strict = quorums.is_met(acks.clone(), &[], zone_of);
         let sloppy = quorums.is_met(acks, &others, zone_of)
-            || quorums.hint_suffices() && write.hints.iter().any(|other| other.durable);
+            || quorums.is_hint_sufficient() && write.hints.iter().any(|other| other.durable);
         if !write.answered && (strict || sloppy) {
             write.answered = true;
             let answer = success_response(cx, write, strict || as_strict);
@@ -272,7 +278,7 @@ impl WriteCoordinator {
             return;
         };
         write.sloppy_timer = None;
-        for owner in write.missing_replicas() {
+        for owner in write.replicas_without_ack_or_hint_request() {
             cx.peers.record_timeout(owner);
             write.request_hint(cx, hints, owner);
         }
@@ -298,7 +304,7 @@ impl WriteCoordinator {
         let Some(cell) = &write.cell else {
             return; // The local write is still pending, and its completion finishes this request.
         };
-        for owner in write.unhinted_replicas(cx) {
+        for owner in write.replicas_needing_hint_at_deadline(cx) {
             if owner != cx.id {
                 cx.peers.record_timeout(owner);
             }
@@ -369,16 +375,21 @@ impl WriteCoordinator {
     }
 
     /// Resends a write to a replica that rejected it for carrying an outdated repair epoch.
-    pub(crate) fn send_again(&self, cx: &mut NodeContext, id: RequestId, to: NodeId) {
+    pub(crate) fn resend_write(&self, cx: &mut NodeContext, id: RequestId, to: NodeId) {
         let owned = |write: &&PendingWrite| write.owners.contains(&to);
         if let Some(write) = self.pending.get(&id).filter(owned) {
-            write.send_copy(cx, to);
+            write.send_to_replica(cx, to);
         }
     }
 
     /// Handles an acknowledgment from the previous topology epoch. It counts only if the sender is still a replica of
     /// the key and has not lost its disk since.
-    pub(crate) fn on_earlier_ack(&mut self, cx: &mut NodeContext, id: RequestId, by: NodeId) {
+    pub(crate) fn on_previous_epoch_ack(
+        &mut self,
+        cx: &mut NodeContext,
+        id: RequestId,
+        by: NodeId,
+    ) {
         let write = self.pending.get(&id);
         let owned = write.is_some_and(|write| cx.replicas_for_key(write.key()).contains(&by));
         if owned && !cx.readmitted.contains(&by) {
@@ -409,8 +420,8 @@ impl WriteCoordinator {
             }
             write.owners = quorums.participants();
             write.quorums = quorums;
-            for owner in write.missing_replicas() {
-                write.send_copy(cx, owner);
+            for owner in write.replicas_without_ack_or_hint_request() {
+                write.send_to_replica(cx, owner);
             }
             self.reply_if_quorum_met(cx, id);
         }
@@ -419,7 +430,7 @@ impl WriteCoordinator {
 
 /// Handles a coordinator's replication request by merging the cell into local storage. The acknowledgment is sent once
 /// the cell is durable.
-fn on_put(
+fn on_replicate_request(
     cx: &mut NodeContext,
     (from, id): (NodeId, RequestId),
     epoch: u64,
@@ -428,10 +439,10 @@ fn on_put(
     if cx.is_overloaded() {
         return cx.send(from, WriteMessage::Busy(id));
     }
-    if !cx.is_current_epoch(from, epoch, Some(id)) || !cx.accepts_cell(&key, &cell) {
+    if !cx.admit_epoch_or_reply_stale(from, epoch, Some(id)) || !cx.try_admit_cell(&key, &cell) {
         return;
     }
-    cx.store_in_epoch(StoreOp::MergeOne(key, cell), WriteStep::For(from, id));
+    cx.submit_storage_op_in_epoch(StoreOp::MergeOne(key, cell), WriteStep::For(from, id));
 }
 
 /// Builds the response to a successful write.
@@ -440,8 +451,8 @@ fn success_response(cx: &NodeContext, write: &mut PendingWrite, strict: bool) ->
     // siblings, which the client has not seen and which its next write must not supersede.
     let stamp = write.cell.as_ref().map(Cell::stamp).unwrap_or_default();
     let dot = write.wrote.map(|wrote| wrote.dot);
-    let counts = match cx.tables.of(write.key()).policy {
-        Policy::Crdt(kind) => kind.counts(),
+    let counts = match cx.tables.table_for_key(write.key()).policy {
+        Policy::Crdt(kind) => kind.is_counter(),
         _ => false,
     };
     let live = write.cell.as_ref().map(Cell::live);

@@ -55,7 +55,7 @@ impl PendingWrite {
     }
 
     /// Returns the replicas that have not acknowledged the write and for which no hint has been requested.
-    pub(super) fn missing_replicas(&self) -> Nodes {
+    pub(super) fn replicas_without_ack_or_hint_request(&self) -> Nodes {
         let covered = |owner: &NodeId| {
             self.acks.contains(owner) || self.hints.iter().any(|other| other.target == *owner)
         };
@@ -96,10 +96,10 @@ impl PendingWrite {
             if owner == cx.id {
                 continue;
             }
-            if cx.is_dead(owner) && cx.settings.hints == Keeping::On {
+            if cx.is_peer_dead(owner) && cx.settings.hints == Keeping::On {
                 down.push(owner);
             } else {
-                self.send_copy(cx, owner);
+                self.send_to_replica(cx, owner);
             }
         }
         if cx.settings.uses_fallback_nodes() {
@@ -112,7 +112,7 @@ impl PendingWrite {
     }
 
     /// Sends the write's cell to the replica `owner`. Does nothing if the initial local write has not completed yet.
-    pub(super) fn send_copy(&self, cx: &mut NodeContext, owner: NodeId) {
+    pub(super) fn send_to_replica(&self, cx: &mut NodeContext, owner: NodeId) {
         let Some(cell) = self.cell.clone() else {
             return;
         };
@@ -142,11 +142,14 @@ impl PendingWrite {
         let tried_here = self.hints.iter().any(by_me);
         // At consistency level ANY, this node stores the hint itself and uses a fallback node only if that fails.
         let sloppy = !self.pinned
-            && (cx.settings.uses_fallback_nodes() || tried_here && self.quorums.hint_suffices());
+            && (cx.settings.uses_fallback_nodes()
+                || tried_here && self.quorums.is_hint_sufficient());
         let taken = |node: &NodeId| {
             self.owners.contains(node) || self.hints.iter().any(|other| other.keeper == *node)
         };
-        let well = |node: &NodeId| !taken(node) && !cx.is_dead(*node) && !cx.peers.is_silent(*node);
+        let well = |node: &NodeId| {
+            !taken(node) && !cx.is_peer_dead(*node) && !cx.peers.is_unresponsive(*node)
+        };
         let keeper = match sloppy {
             true => cx
                 .preference_list(&key, cx.view.owners.members().len())
@@ -176,7 +179,7 @@ impl PendingWrite {
 
     /// Returns the replicas that have not acknowledged the write and still need a hint at the deadline. Excludes
     /// replicas for which this node has already tried to store a hint, whether that attempt is pending or failed.
-    pub(super) fn unhinted_replicas(&self, cx: &NodeContext) -> Nodes {
+    pub(super) fn replicas_needing_hint_at_deadline(&self, cx: &NodeContext) -> Nodes {
         let kept = |owner: &NodeId| {
             let sure = |other: &RequestedHint| other.durable || other.keeper == cx.id;
             let mut hints = self.hints.iter();

@@ -184,7 +184,7 @@ fn removed_node_deletes_its_data_and_serves_no_requests() {
 fn proposer_rejected_by_its_own_ballot_uses_a_higher_one() {
     let registers = Table {
         policy: Policy::Cas,
-        ..tables().of(&KEY).clone()
+        ..tables().table_for_key(&KEY).clone()
     };
     let mut one = TestNode::with(
         1,

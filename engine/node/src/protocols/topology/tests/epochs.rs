@@ -58,7 +58,7 @@ fn cells_from_an_earlier_epoch_are_rejected_as_stale() {
             one.run_disk();
         }
     }
-    assert_eq!(one.held().shown_values(), ["milk"]);
+    assert_eq!(one.held().values_ignoring_expiry(), ["milk"]);
 }
 
 #[test]

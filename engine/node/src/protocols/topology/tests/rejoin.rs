@@ -76,7 +76,7 @@ fn rebuilding_node_accepts_no_cells_before_it_knows_the_repair_epoch() {
     one.peer(3, page(1, 3 * EPOCH, true));
     assert_eq!(one.peer(3, written(EPOCH)).sent(), ["n3 stale"]);
     assert_eq!(
-        one.held().shown_values(),
+        one.held().values_ignoring_expiry(),
         ["milk"],
         "what is streamed to it is never stale"
     );

@@ -193,7 +193,7 @@ proptest! {
             one.ended = one.ended.map(|ended| Mono(ended.0 * 1_000_000));
         }
         let places: Vec<_> = (0..operations.len()).collect();
-        prop_assert!(pruning_keeps_the_verdict::<Plain>(&reads_and_writes(&with_ttls(operations, &ttls), &places)));
+        prop_assert!(pruning_keeps_the_verdict::<ReadWriteRegister>(&reads_and_writes(&with_ttls(operations, &ttls), &places)));
     }
 
     #[test]

@@ -153,7 +153,7 @@ impl WalHarness {
             recovered = again;
         }
         self.writer = resume(&self.disk, &recovered, self.next_id).unwrap();
-        self.writer.write_ahead(self.ahead);
+        self.writer.set_preallocation(self.ahead);
         self.next_id += 1;
         let void = recovered.superseded_segments().map(log_file_name);
         for name in void.chain(spares(&self.disk).unwrap()) {
@@ -174,7 +174,7 @@ impl WalHarness {
         };
         let (found, recovered) = read_with(&self.disk, recovery);
         let recovered = recovered.unwrap();
-        assert_eq!(recovered.check_tail(&self.disk), Ok(()));
+        assert_eq!(recovered.check_tail_for_flipped_bit(&self.disk), Ok(()));
         let expected = self
             .batches
             .iter()

@@ -8,7 +8,7 @@ use proptest::prelude::*;
 
 use crate::base::limits::REPAIR_BYTES_MAX;
 use crate::base::time::Mono;
-use crate::protocols::leaderless::repair::bucket::Bucket;
+use crate::protocols::leaderless::repair::bucket::RepairRateLimiter;
 use crate::protocols::leaderless::repair::diff::{DiffBudget, DiffEnd, diff_digest_pages};
 use crate::replica::KeyDigest;
 use crate::seeded::cases;
@@ -91,7 +91,7 @@ fn with_no_send_budget_the_diff_stops_before_the_first_key_to_send() {
 #[test]
 fn bucket_holds_one_message_and_a_large_cell_incurs_debt() {
     let at = |ms: u64| Mono(0).after(Duration::from_millis(ms));
-    let mut bucket = Bucket::new(1000);
+    let mut bucket = RepairRateLimiter::new(1000);
     assert_eq!(bucket.available_bytes(at(0)), REPAIR_BYTES_MAX);
     assert_eq!(bucket.available_bytes(at(1_000_000)), REPAIR_BYTES_MAX);
     bucket.spend_bytes(REPAIR_BYTES_MAX + 500);
@@ -100,7 +100,7 @@ fn bucket_holds_one_message_and_a_large_cell_incurs_debt() {
     // The bucket doesn't refill if time stands still or goes backward.
     assert_eq!(bucket.available_bytes(at(1_000_000)), 100);
     assert_eq!(bucket.available_bytes(at(1_000_601)), 101);
-    let mut slow = Bucket::new(3);
+    let mut slow = RepairRateLimiter::new(3);
     slow.spend_bytes(REPAIR_BYTES_MAX);
     (1..=1000).for_each(|ms| assert!(slow.available_bytes(at(ms)) <= 3));
     assert_eq!(
@@ -108,10 +108,10 @@ fn bucket_holds_one_message_and_a_large_cell_incurs_debt() {
         3,
         "no fraction of a byte is lost"
     );
-    let mut free = Bucket::new(0);
+    let mut free = RepairRateLimiter::new(0);
     free.spend_bytes(usize::MAX);
     assert_eq!(free.available_bytes(at(0)), REPAIR_BYTES_MAX);
-    let mut wild = Bucket::new(u64::MAX);
+    let mut wild = RepairRateLimiter::new(u64::MAX);
     wild.spend_bytes(usize::MAX);
     assert!(wild.available_bytes(Mono(u64::MAX)) > 0);
 }

@@ -179,7 +179,7 @@ proptest! {
             let owned = keys.owners(&stored).contains(&NodeId(1));
             let ours = (0..50).any(|number| key(number) == stored);
             prop_assert!(owned || ours, "{stored:?} belongs elsewhere");
-            prop_assert!(owned || cell.shown_values() == ["milk"], "{stored:?} was forged");
+            prop_assert!(owned || cell.values_ignoring_expiry() == ["milk"], "{stored:?} was forged");
         }
     }
 }

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use bytes::Bytes;
 
 use super::stats::RepairStats;
-use super::validate::is_valid;
+use super::validate::is_valid_repair_message;
 use super::{EXCHANGE_TIMEOUT, Repair};
 use crate::NodeId;
 use crate::base::id::{OpId, TimerId};
@@ -151,7 +151,10 @@ impl TestCluster {
                     match &message {
                         Message::Repair(_, repair) => {
                             check_size(repair);
-                            assert!(is_valid(repair, to, id), "a peer would refuse {repair:?}");
+                            assert!(
+                                is_valid_repair_message(repair, to, id),
+                                "a peer would refuse {repair:?}"
+                            );
                         }
                         Message::Stale(..)
                         | Message::Topology(_)

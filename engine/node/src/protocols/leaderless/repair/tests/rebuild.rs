@@ -79,7 +79,13 @@ fn rebuild_waits_for_the_last_peer_and_persists_its_status() {
     for _ in 0..20 {
         cluster.pass(Duration::from_millis(200));
     }
-    let left: Vec<NodeId> = cluster.side(1).node.protocols.streams.left().collect();
+    let left: Vec<NodeId> = cluster
+        .side(1)
+        .node
+        .protocols
+        .streams
+        .unfinished_peers()
+        .collect();
     assert_eq!(left, [NodeId(3)]);
     assert_eq!(
         cluster.side(1).replica.cells().unwrap().len(),
