@@ -7,10 +7,10 @@
 /// `tries_max` times.
 ///
 /// ```
-/// use kvorum::base::shrink::leave_out;
+/// use kvorum::base::shrink::shrink_list;
 ///
 /// let fails = |rest: &[u32]| Ok::<bool, ()>(rest.contains(&7) && rest.contains(&40));
-/// assert_eq!(leave_out((0..100).collect(), 0, 1_000, fails), Ok(vec![7, 40]));
+/// assert_eq!(shrink_list((0..100).collect(), 0, 1_000, fails), Ok(vec![7, 40]));
 /// ```
 ///
 /// # Errors

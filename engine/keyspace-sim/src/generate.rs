@@ -22,8 +22,8 @@ const WORKLOADS: [&[&str]; 7] = [
     &["publish", "publish", "subscribe", "subscribe", "subscribe"],
 ];
 
-// A step is a template with semicolons between its lines. `expand` replaces the words in capitals, and chooses among
-// the words that bars separate.
+// A step is a template with semicolons between its lines. `expand_template_word` replaces the words in capitals, and
+// chooses among the words that bars separate.
 const FAILOVER: &str = "failover MOMENT|SPAN|ELECTION|2800ms";
 const POWER_FAILURE: &str = "crash all;restart all;run ELECTION";
 const UNSYNCED_FOLLOWERS: &str = "heal;disk-slow all;run SPAN;crash all;heal;run ELECTION";

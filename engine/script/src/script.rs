@@ -202,8 +202,8 @@ pub fn run(file: &str, text: &str, options: &RunOptions) -> Result<Report, Scrip
     Ok(Report { steps, cluster })
 }
 
-/// Validates every line of a script without running it. Returns the text as normalized by [`plain`], ready to be passed
-/// line by line to [`Session::execute`].
+/// Validates every line of a script without running it. Returns the text as normalized by [`normalize_text`],
+/// ready to be passed line by line to [`Session::execute`].
 ///
 /// # Errors
 /// Returns [`ScriptError`] for the first invalid line, or if the script is larger than [`SCRIPT_BYTES_MAX`].

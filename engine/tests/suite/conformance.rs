@@ -80,7 +80,8 @@ fn the_conformance_scripts_cover_every_command_and_subcommand() {
                 verb.name
             );
         }
-        // `needed` counts the first form of a usage line. A later form can be shorter, such as `blob get K`.
+        // `required_argument_count` counts the first form of a usage line. A later form can be shorter, such as
+        // `blob get K`.
         let fits_later_form = |line: &[&str]| {
             verb.usage.split(" | ").any(|form| {
                 let form: Vec<&str> = form.split(' ').collect();

@@ -47,7 +47,8 @@ impl ShardHost {
             .map(String::as_str)
     }
 
-    /// Reports damage that [`Store::damage`](kvorum::storage::Store::damage) doesn't cover, such as in the manifest.
+    /// Reports damage that [`Store::first_corruption`](kvorum::storage::Store::first_corruption) doesn't cover, such as
+    /// in the manifest.
     pub fn set_damaged(&mut self, detail: &str) {
         let here = self.options.id.node;
         self.members

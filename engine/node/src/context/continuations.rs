@@ -185,7 +185,7 @@ pub(crate) enum PaxosStep {
     Promise(u64, Ballot),
     /// An accept request, with its proposal id and ballot.
     Accept(u64, Ballot),
-    /// A read, with the `key_slot` of its key.
+    /// A read, with the `abandoned_proposal_slot` of its key.
     Query(RequestId, u16),
     /// An erase or chosen notification, which needs no reply.
     Learn,

@@ -342,9 +342,8 @@ impl Raft {
             });
         // An entry of an earlier term can be overwritten even when a majority has it (§3.6.2, figure 3.7). It commits
         // only together with an entry of the current term.
-        if index <= self.commit
-            || (index < leader.term_start && !self.bugs.commits_old_term_entries())
-        {
+        let is_old_term = index < leader.term_start;
+        if index <= self.commit || (is_old_term && !self.bugs.commits_old_term_entries()) {
             return;
         }
         let own = self.log.after(self.commit.max(leader.term_start));

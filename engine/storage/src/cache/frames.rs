@@ -56,7 +56,7 @@ struct FreeFrames {
     /// The number of bytes that can still be allocated as new frames before the pool reaches its capacity.
     uncut_bytes: usize,
     /// The number of pages that the pool has started to allocate from. `begun_before` is the value at the previous
-    /// `prefault` call.
+    /// `prefault_pages` call.
     begun: usize,
     begun_before: usize,
 }

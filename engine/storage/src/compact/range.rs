@@ -12,8 +12,9 @@ use crate::levels::LEVELS_MAX;
 /// that overlap them transitively. Returns `None` if there are no inputs, or if they are already a single run in
 /// `level` with no tombstones.
 ///
-/// This function ignores running compactions, so check the plan with [`is_free`](super::PickState::can_start_plan). Run the
-/// plan once rather than looping until `None`, because a snapshot can keep tombstones in the output.
+/// This function ignores running compactions, so check the plan with
+/// [`can_start_plan`](super::PickState::can_start_plan). Run the plan once rather than looping until `None`, because a
+/// snapshot can keep tombstones in the output.
 #[must_use]
 pub fn plan_range(
     levels: &TableLevels,

@@ -108,8 +108,8 @@ impl<R: BufRead> TextLines<R> {
         }
     }
 
-    /// Like [`lenient`](Self::lenient), but first offers each line that isn't UTF-8 to `decoder`. The line is read as
-    /// Windows-1252 only if that returns `None`.
+    /// Like [`with_lenient_decoding`](Self::with_lenient_decoding), but first offers each line that isn't UTF-8 to
+    /// `decoder`. The line is read as Windows-1252 only if that returns `None`.
     #[must_use]
     pub fn with_fallback_decoder(self, decoder: fn(&[u8]) -> Option<String>) -> Self {
         Self {

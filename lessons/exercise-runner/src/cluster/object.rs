@@ -1,9 +1,9 @@
 //! Handles that let a simulated cluster call objects in the learner's process.
 //!
-//! Use `call` for a method that changes the object, and `ask` for one that doesn't. Both take a closure that parses the
-//! result or explains why it is invalid. Use `handed` to pass one object to another's method. An exception, a hang or a
-//! wrong result ends the run. After that, the [`Object`] returns `None`, and a part can give the engine any valid
-//! value.
+//! Use `call` for a method that changes the object, and `call_read_only` for one that doesn't. Both take a closure that
+//! parses the result or explains why it is invalid. Use `to_argument` to pass one object to another's method. An
+//! exception, a hang or a wrong result ends the run. After that, the [`Object`] returns `None`, and a part can give the
+//! engine any valid value.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

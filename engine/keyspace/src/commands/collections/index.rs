@@ -541,7 +541,8 @@ impl RankIndex {
         }
     }
 
-    /// Opens an index of `len` entries. `body` holds what [`write`](Self::write) returned.
+    /// Opens an index of `len` entries. `body` holds what [`save_and_encode_header`](Self::save_and_encode_header)
+    /// returned.
     pub(super) fn open(len: u64, body: &mut Reader<'_>) -> Fallible<Self> {
         Ok(Self {
             root: IndexChild {

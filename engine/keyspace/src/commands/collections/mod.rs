@@ -62,7 +62,7 @@ impl ReplySize {
         self.add_bytes(part.bytes()).map(|()| part)
     }
 
-    /// Like [`track`](Self::track), but returns a bulk string.
+    /// Like [`track_string`](Self::track_string), but returns a bulk string.
     pub(super) fn track_bulk(&mut self, string: Bytes) -> Fallible<Resp> {
         self.track_string(string).map(Resp::Bulk)
     }

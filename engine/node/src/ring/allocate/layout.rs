@@ -255,8 +255,9 @@ impl RingLayout {
 
     /// Updates lists and holdings after a token was added or removed just before the token `start`.
     ///
-    /// Like [`for_each_segment`](super::super::sweep::for_each_preference_list), this moves backward through the ring. It stops at the first segment
-    /// whose walk ends before the change, because the walks from earlier segments end no later.
+    /// Like [`for_each_preference_list`](super::super::sweep::for_each_preference_list), this moves backward through
+    /// the ring. It stops at the first segment whose walk ends before the change, because the walks from earlier
+    /// segments end no later.
     fn refresh_segments_from(&mut self, start: usize) {
         let tokens = self.ring.len();
         // `order` lists the members in the order in which the current walk meets them. `next` holds the index at which

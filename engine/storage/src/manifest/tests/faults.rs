@@ -113,7 +113,7 @@ fn a_failed_directory_fsync_while_publishing_a_manifest_loses_no_edits() {
         disk.fail_next_sync();
         assert!(draft.rename_into_place(&disk).is_err());
         drop(draft);
-        // Poison the manifest, as `rewrite` does when publishing the new file fails.
+        // Poison the manifest, as `rewrite_as_snapshot` does when publishing the new file fails.
         manifest.poison = Some("a test".to_owned());
         assert!(manifest.commit(&flush(3)).is_err());
         disk.crash(&mut Rng::from_seed(seed));
