@@ -41,7 +41,7 @@ type WrittenFileHashes = BTreeMap<String, BTreeSet<u64>>;
 
 /// A single change to the output directory.
 #[derive(Debug)]
-pub(super) enum Step<'f> {
+pub(super) enum OutputFileChange<'f> {
     Write(&'f str, &'f [u8]),
     Remove(String),
     List(WrittenFileHashes),
@@ -184,7 +184,7 @@ pub(super) fn plan_file_changes<'f>(
     files: &'f Files,
     before: WrittenFileHashes,
     out_dir: &Path,
-) -> Result<Vec<Step<'f>>, BookError> {
+) -> Result<Vec<OutputFileChange<'f>>, BookError> {
     let failed = |wrong| BookError::from_io(out_dir, wrong);
     let is_ours = |path: &str, hash: u64| {
         before
@@ -207,7 +207,7 @@ pub(super) fn plan_file_changes<'f>(
             }
             ExistingEntry::Other => foreign.push(path.as_str()),
             ExistingEntry::File(_) | ExistingEntry::Nothing => {
-                writes.push(Step::Write(path, bytes))
+                writes.push(OutputFileChange::Write(path, bytes))
             }
         }
     }
@@ -225,21 +225,21 @@ pub(super) fn plan_file_changes<'f>(
     for path in before.keys().filter(|path| !files.contains_key(*path)) {
         if matches!(inspect_path(out_dir, path).map_err(failed)?, ExistingEntry::File(there) if is_ours(path, there))
         {
-            removes.push(Step::Remove(path.clone()));
+            removes.push(OutputFileChange::Remove(path.clone()));
         }
     }
     let mut either = before;
     for (path, hashes) in &after {
         either.entry(path.clone()).or_default().extend(hashes);
     }
-    let mut steps = vec![Step::List(either)];
+    let mut steps = vec![OutputFileChange::List(either)];
     steps.extend(writes);
     steps.extend(removes);
-    steps.push(Step::List(after));
+    steps.push(OutputFileChange::List(after));
     Ok(steps)
 }
 
-impl Step<'_> {
+impl OutputFileChange<'_> {
     /// Applies the step to `out_dir` atomically.
     pub(super) fn apply(&self, out_dir: &Path) -> Result<(), BookError> {
         match self {

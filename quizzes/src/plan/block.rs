@@ -134,7 +134,7 @@ impl StudyBlock {
     }
 
     /// Returns the ways to read a lesson, from the most thorough to the quickest.
-    pub(super) fn reading_options(lesson: u8, why: &str) -> [Self; 3] {
+    pub(super) fn reading_alternatives(lesson: u8, why: &str) -> [Self; 3] {
         let title = lesson_title(lesson).unwrap_or_default();
         let essentials = ReadingLength::essentials(lesson);
         let without_labs = ReadingLength {
@@ -173,7 +173,7 @@ impl StudyBlock {
 
     /// Creates the short form of a lesson that the learner seems to know.
     pub(super) fn refresher(lesson: u8) -> Self {
-        let [.., skim] = Self::reading_options(lesson, KNOWN_LESSON);
+        let [.., skim] = Self::reading_alternatives(lesson, KNOWN_LESSON);
         skim
     }
 

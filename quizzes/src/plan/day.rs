@@ -296,7 +296,7 @@ impl DayPlanner<'_> {
         let fits = |block: &StudyBlock, minutes| {
             block.minutes + minutes_for_questions(QUESTIONS_MIN) <= minutes
         };
-        let mut readings = StudyBlock::reading_options(lesson, why).into_iter();
+        let mut readings = StudyBlock::reading_alternatives(lesson, why).into_iter();
         let reading = readings.find(|block| fits(block, room));
         let Some(reading) = reading.filter(|block| fits(block, self.left)) else {
             return false;

@@ -192,7 +192,3 @@ pub fn format_reply(reply: &Resp) -> String {
         Resp::Map(pairs) | Resp::Pairs(pairs) => list(pairs.as_flattened()),
     }
 }
-
-/// The old name of [`format_reply`].
-#[deprecated(since = "0.2.0", note = "renamed to `format_reply`")]
-pub use format_reply as shown;

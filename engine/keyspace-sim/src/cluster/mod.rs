@@ -21,7 +21,7 @@ use kvorum_keyspace::host::{HostOptions, ShardHost};
 use kvorum_keyspace::session::ClientSessions;
 use kvorum_keyspace::shard::create_shards;
 
-pub use self::connections::{Connection, format_reply, shown};
+pub use self::connections::{Connection, format_reply};
 use self::links::OrderedLinks;
 
 const RUNNING: &str = "the node must be running";

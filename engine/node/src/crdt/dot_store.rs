@@ -66,7 +66,7 @@ impl SeenWrites {
     }
 
     pub(super) fn join(&mut self, other: &Self) {
-        other.dots().for_each(|dot| self.observe(dot));
+        other.latest_dots().for_each(|dot| self.observe(dot));
     }
 
     pub(super) fn contains_actor(&self, actor: Actor) -> bool {
@@ -82,7 +82,7 @@ impl SeenWrites {
     }
 
     /// Iterates over the latest dot of each actor.
-    pub(super) fn dots(&self) -> impl Iterator<Item = Dot> + '_ {
+    pub(super) fn latest_dots(&self) -> impl Iterator<Item = Dot> + '_ {
         let dot = |(&actor, &counter)| Dot { actor, counter };
         self.0.iter().map(dot)
     }
@@ -99,7 +99,7 @@ impl SeenWrites {
 
     pub(super) fn encode(&self, out: &mut Vec<u8>) {
         put_varint(out, self.0.len() as u64);
-        self.dots().for_each(|dot| dot.encode(out));
+        self.latest_dots().for_each(|dot| dot.encode(out));
     }
 
     pub(super) fn decode(input: &mut Reader<'_>) -> Result<Self> {

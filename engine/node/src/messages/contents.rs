@@ -73,7 +73,3 @@ pub fn display_bytes(bytes: &[u8]) -> String {
 pub(crate) fn display_key(key: &[u8]) -> String {
     display_bytes(client_key(key))
 }
-
-/// The old name of [`display_bytes`].
-#[deprecated(since = "0.2.0", note = "renamed to `display_bytes`")]
-pub use display_bytes as shown;

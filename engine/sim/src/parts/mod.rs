@@ -106,7 +106,7 @@ pub const PARTS: &[PartKind] = &[
 pub struct ObjectParts {
     objects: BTreeMap<&'static str, Arc<dyn PartObject>>,
     stop: Stop,
-    unplaced: placement::UnplacedKeys,
+    unplaced: placement::ReportedPlacementFailures,
 }
 
 impl ObjectParts {
@@ -116,7 +116,7 @@ impl ObjectParts {
         Self {
             objects: BTreeMap::new(),
             stop,
-            unplaced: placement::UnplacedKeys::default(),
+            unplaced: placement::ReportedPlacementFailures::default(),
         }
     }
 

@@ -21,9 +21,9 @@ type FailedCalls = BTreeMap<Box<[u8]>, Vec<(usize, Vec<Member>)>>;
 /// Background work asks about a stored key again and again. Reporting each failure would interrupt requests for other
 /// keys, so the built-in placement answers instead until a client next uses the key.
 #[derive(Clone, Debug, Default)]
-pub(super) struct UnplacedKeys(Arc<Mutex<FailedCalls>>);
+pub(super) struct ReportedPlacementFailures(Arc<Mutex<FailedCalls>>);
 
-impl UnplacedKeys {
+impl ReportedPlacementFailures {
     fn lock(&self) -> MutexGuard<'_, FailedCalls> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -54,7 +54,7 @@ impl UnplacedKeys {
 #[derive(Debug)]
 struct CustomPlacement {
     caller: PartCaller,
-    unplaced: UnplacedKeys,
+    unplaced: ReportedPlacementFailures,
     /// The cluster's members. This also serves as the fallback placement if the learner's object fails.
     members: Rendezvous,
     known: ReplicaListCache,
@@ -63,7 +63,7 @@ struct CustomPlacement {
 /// The placement of `members`; none where they make none.
 pub(super) fn build_placement(
     caller: &PartCaller,
-    unplaced: &UnplacedKeys,
+    unplaced: &ReportedPlacementFailures,
     members: &[Member],
 ) -> Option<Arc<dyn Placement>> {
     let members = Rendezvous::new(members.to_vec()).ok()?;
@@ -78,7 +78,7 @@ fn to_member_record(member: &Member) -> PartValue {
 }
 
 impl CustomPlacement {
-    fn new(caller: &PartCaller, unplaced: &UnplacedKeys, members: Rendezvous) -> Self {
+    fn new(caller: &PartCaller, unplaced: &ReportedPlacementFailures, members: Rendezvous) -> Self {
         Self {
             caller: caller.clone(),
             unplaced: unplaced.clone(),

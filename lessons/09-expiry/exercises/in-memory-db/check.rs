@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use kvorum::base::rng::Rng;
 
 use self::directed::{
-    large_backup_times, large_ttls, marker_values, similar_names, similar_prefixes,
+    backup_at_large_timestamps_case, large_ttls, marker_values, similar_names, similar_prefixes,
 };
 use crate::model::are_calls_valid;
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
@@ -44,7 +44,7 @@ pub(super) const LATER_LEVELS: &[Checks] = &[
         examples: backup_examples,
         properties: properties! {
             rule "Backups can be taken and restored in any order": 120 of generate_backup_calls => check_against_model;
-            rule "Backups work with large times": 1 of large_backup_times => check_against_model;
+            rule "Backups work with large times": 1 of backup_at_large_timestamps_case => check_against_model;
         },
         ..CHECKS
     },

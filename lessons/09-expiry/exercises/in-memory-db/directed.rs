@@ -76,7 +76,7 @@ pub(super) fn large_ttls(_: &mut Rng) -> Vec<Step> {
     steps
 }
 
-pub(super) fn large_backup_times(_: &mut Rng) -> Vec<Step> {
+pub(super) fn backup_at_large_timestamps_case(_: &mut Rng) -> Vec<Step> {
     let mut steps = distinct_values();
     for time in LARGE_TIMES {
         steps.extend(steps![
