@@ -40,7 +40,7 @@ struct Op<'a> {
 }
 
 impl Op<'_> {
-    fn to_value(&self) -> Value {
+    fn to_value(self) -> Value {
         let kind = if self.is_put { "put" } else { "get" };
         record!(
             "Op",
@@ -72,7 +72,7 @@ fn get_op(value: &str, called: u64, ended: u64) -> Op<'_> {
 }
 
 fn history_case(ops: &[Op<'_>]) -> Vec<Step> {
-    let ops: Vec<Value> = ops.iter().map(Op::to_value).collect();
+    let ops: Vec<Value> = ops.iter().copied().map(Op::to_value).collect();
     vec![call!("is_linearizable", ops, "milk")]
 }
 

@@ -6,7 +6,7 @@ use crate::{Step, Value, call};
 
 /// Checks a history whose initial value is tea, listed forward and backward.
 fn case_in_both_orders(ops: &[Op<'_>]) -> Vec<Step> {
-    let forward: Vec<Value> = ops.iter().map(Op::to_value).collect();
+    let forward: Vec<Value> = ops.iter().copied().map(Op::to_value).collect();
     let backward: Vec<Value> = forward.iter().rev().cloned().collect();
     vec![
         call!("is_linearizable", forward, "tea"),
