@@ -143,6 +143,7 @@ impl Exercise {
 impl Sheet {
     /// The old name of [`Self::save_results`].
     #[deprecated(since = "0.2.0", note = "renamed to `save_results`")]
+    #[cfg(feature = "live")]
     pub fn conclude(
         &self,
         checked: &Checked,
