@@ -23,7 +23,7 @@ RUN_TIME = {
     "bindings/java/README.md": ["target/kvorum-book.jar", "index.html"],
     "book/README.md": ["node_modules/pyodide", "target/*"],
     "book/text/architectures.md": ["compare.kv"],
-    "book/text/live.md": ["n2/", "n2.old-1/"],
+    "book/text/live-operations.md": ["n2/", "n2.old-1/"],
     "book/text/live-leaderless.md": ["n[12]/*", "n2.old-1/", "lives/", "recovery/*", "kvorum-data/*"],
     "book/text/project.md": ["kvorum-project.toml"],
     "lessons/project/README.md": ["kvorum-project.toml"],

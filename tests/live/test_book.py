@@ -55,7 +55,7 @@ def test_a_walkthrough_prints_what_its_comments_say(tmp_path: Path, script: str)
     assert ran.stdout.split() == expected.split() != []
 
 
-@pytest.mark.parametrize(("page", "options"), [("live", ""), ("live-leaderless", "--table cas")])
+@pytest.mark.parametrize(("page", "options"), [("live-reference", ""), ("live-leaderless", "--table cas")])
 def test_the_table_of_commands_is_the_printed_one(tmp_path: Path, page: str, options: str) -> None:
     printed = kvorum(tmp_path, f"serve --commands {options}").stdout
     assert f"```text\n{printed}```" in (ROOT / f"book/text/{page}.md").read_text()
