@@ -95,8 +95,12 @@ fn child_that_writes_until_it_is_killed() {
 }
 
 /// Starts the child process, lets it write for `span`, and kills it. Returns the number of each writer's last
-/// acknowledged write.
-fn run_until_killed(folder: &Path, span: Duration) -> [u64; WRITERS as usize] {
+/// acknowledged write. Unless `awaits_first_write` is set, the kill can also come while the child opens the store.
+fn run_until_killed(
+    folder: &Path,
+    span: Duration,
+    awaits_first_write: bool,
+) -> [u64; WRITERS as usize] {
     let mut child = Command::new(env::current_exe().unwrap())
         .args([
             "--exact",
@@ -110,8 +114,9 @@ fn run_until_killed(folder: &Path, span: Duration) -> [u64; WRITERS as usize] {
         .spawn()
         .unwrap();
     let output = child.stdout.take().unwrap();
+    let (on_write, first_write) = std::sync::mpsc::sync_channel(1);
     let reader = thread::scope(|scope| {
-        let reader = scope.spawn(|| {
+        let reader = scope.spawn(move || {
             let mut last = [0; WRITERS as usize];
             for line in BufReader::new(output).lines() {
                 let line = line.unwrap();
@@ -122,10 +127,14 @@ fn run_until_killed(folder: &Path, span: Duration) -> [u64; WRITERS as usize] {
                 let numbers: Vec<u64> = words.filter_map(|word| word.parse().ok()).collect();
                 if let [writer, n] = numbers[..] {
                     last[writer as usize] = n;
+                    let _ = on_write.try_send(());
                 }
             }
             last
         });
+        if awaits_first_write {
+            let _ = first_write.recv_timeout(Duration::from_mins(1));
+        }
         thread::sleep(span);
         // On Unix, this sends SIGKILL.
         child.kill().unwrap();
@@ -198,7 +207,7 @@ fn a_killed_process_loses_no_acknowledged_write() {
             folder = tempfile::tempdir().unwrap();
         }
         let span = Duration::from_millis(rng.between(20, 600));
-        let acknowledged = run_until_killed(folder.path(), span);
+        let acknowledged = run_until_killed(folder.path(), span, kill % 2 == 0);
         check(folder.path(), acknowledged);
         writes = acknowledged;
     }
