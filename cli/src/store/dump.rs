@@ -82,6 +82,9 @@ pub(super) fn decode_argument(what: &str, text: &str) -> Result<Vec<u8>, Stop> {
 
 /// Decodes the escapes that `dump` prints. Returns `None` if a backslash doesn't start a valid escape.
 pub(super) fn unescape(text: &str) -> Option<Vec<u8>> {
+    if !text.contains('\\') {
+        return Some(text.into());
+    }
     let mut bytes = Vec::with_capacity(text.len());
     let mut rest = text.bytes();
     while let Some(byte) = rest.next() {

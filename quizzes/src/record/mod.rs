@@ -24,6 +24,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use rusqlite::config::DbConfig;
 use rusqlite::{Connection, ErrorCode, Transaction, TransactionBehavior, params};
 use tempfile::TempDir;
 
@@ -285,6 +286,10 @@ fn prepare_connection(connection: &mut Connection) -> rusqlite::Result<()> {
     connection.pragma_update(None, "foreign_keys", true)?;
     // This makes the implicit delete in `INSERT OR REPLACE` fire the triggers that forbid deletes.
     connection.pragma_update(None, "recursive_triggers", true)?;
+    // Without these, SQLite allocates 64 KiB for the journal of each insert, and plans some cached queries again for
+    // every new parameter.
+    connection.pragma_update(None, "temp_store", "memory")?;
+    connection.set_db_config(DbConfig::SQLITE_DBCONFIG_ENABLE_QPSG, true)?;
     migrate::migrate_to_latest(connection)?;
     derive::rebuild_if_stale(connection)
 }

@@ -192,42 +192,41 @@ impl Record {
     }
 }
 
-fn read_misconceptions(row: &Row<'_>) -> rusqlite::Result<Vec<String>> {
-    let column = row.as_ref().column_index("misconceptions")?;
+fn read_misconceptions(row: &Row<'_>, column: usize) -> rusqlite::Result<Vec<String>> {
     let text: String = row.get(column)?;
     serde_json::from_str(&text).map_err(|source| {
         rusqlite::Error::FromSqlConversionFailure(column, Type::Text, Box::new(source))
     })
 }
 
-fn read_challenge(row: &Row<'_>) -> rusqlite::Result<Option<Challenge>> {
+fn read_challenge(row: &Row<'_>, first_column: usize) -> rusqlite::Result<Option<Challenge>> {
     let (difficulty, guess): (Option<u8>, Option<f64>) =
-        (row.get("difficulty")?, row.get("guess")?);
+        (row.get(first_column)?, row.get(first_column + 1)?);
     Ok(difficulty
         .zip(guess)
         .map(|(difficulty, guess)| Challenge { difficulty, guess }))
 }
 
-/// Decodes an attempt from a row with the [`ATTEMPT_COLUMNS`].
+/// Decodes an attempt from a row with the [`ATTEMPT_COLUMNS`], in that order. Looking columns up by name is slow.
 pub(super) fn decode_attempt(row: &Row<'_>) -> rusqlite::Result<StoredAttempt> {
     Ok(StoredAttempt {
-        id: row.get("id")?,
+        id: row.get(0)?,
         attempt: Attempt {
-            at_ms: row.get("at_ms")?,
-            kind: row.get("kind")?,
-            item: row.get("item")?,
-            revision: row.get("revision")?,
-            lesson: row.get("lesson")?,
-            seed: row.get("seed")?,
-            answer: row.get("answer")?,
-            right: row.get("is_right")?,
-            elapsed_ms: row.get("elapsed_ms")?,
-            hints: row.get("hints")?,
-            confidence: row.get("confidence")?,
-            misconceptions: read_misconceptions(row)?,
-            challenge: read_challenge(row)?,
-            forecast: row.get("forecast")?,
-            exam: row.get("exam")?,
+            at_ms: row.get(1)?,
+            kind: row.get(2)?,
+            item: row.get(3)?,
+            revision: row.get(4)?,
+            lesson: row.get(5)?,
+            seed: row.get(6)?,
+            answer: row.get(7)?,
+            right: row.get(8)?,
+            elapsed_ms: row.get(9)?,
+            hints: row.get(10)?,
+            confidence: row.get(11)?,
+            misconceptions: read_misconceptions(row, 12)?,
+            challenge: read_challenge(row, 13)?,
+            forecast: row.get(15)?,
+            exam: row.get(16)?,
         },
     })
 }

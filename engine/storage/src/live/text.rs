@@ -156,7 +156,16 @@ impl<R: BufRead> TextLines<R> {
         let mut units = Vec::new();
         loop {
             match self.next_text_unit(encoding)? {
-                TextUnit::Unit(unit) if units.len() < bytes_max => units.push(unit),
+                TextUnit::Unit(unit) if units.len() < bytes_max => {
+                    units.push(unit);
+                    if encoding == Encoding::Utf8
+                        && self.ahead.is_empty()
+                        && !self.copy_buffered_bytes(&mut units, bytes_max)?
+                    {
+                        self.ended = false;
+                        break;
+                    }
+                }
                 TextUnit::Unit(_) => {
                     self.overlong = true;
                     break;
@@ -181,6 +190,23 @@ impl<R: BufRead> TextLines<R> {
             Some(rest) => Ok(Some(rest.to_owned())),
             None => Ok(Some(text)),
         }
+    }
+
+    /// Moves the input's buffered bytes to `units`, up to the end of the line or until `units` has `bytes_max` bytes.
+    /// Returns `false` at the end of the input, which a terminal reports only once.
+    fn copy_buffered_bytes(&mut self, units: &mut Vec<u16>, bytes_max: usize) -> io::Result<bool> {
+        let buffered = match self.input.fill_buf() {
+            Err(error) if error.kind() == io::ErrorKind::Interrupted => return Ok(true),
+            Ok([]) => return Ok(false),
+            other => other?,
+        };
+        let allowed = buffered.iter().take(bytes_max - units.len());
+        let count = allowed
+            .take_while(|byte| !matches!(byte, b'\n' | b'\r'))
+            .count();
+        units.extend(buffered[..count].iter().copied().map(u16::from));
+        self.input.consume(count);
+        Ok(true)
     }
 
     fn next_text_unit(&mut self, encoding: Encoding) -> Result<TextUnit, TextError> {
