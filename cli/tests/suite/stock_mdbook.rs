@@ -225,7 +225,11 @@ fn every_command_mentioned_in_the_course_parses() {
 #[test]
 fn every_code_block_in_the_course_is_runnable_or_marked_as_text_or_shell() {
     let (mut sketches, mut shell, mut run) = (0, 0, 0);
-    for (name, text) in texts().into_iter().filter(|(name, _)| name != "README.md") {
+    for (name, text) in texts() {
+        // A README is for contributors, and isn't part of the course.
+        if name.ends_with("README.md") {
+            continue;
+        }
         let lines: Vec<&str> = text.lines().collect();
         let (mut at, mut section) = (0, "");
         while at < lines.len() {
@@ -253,6 +257,8 @@ fn every_code_block_in_the_course_is_runnable_or_marked_as_text_or_shell() {
                 Some("sh") if section == "Things to build" => run += 1,
                 // A test in `lessons/project/src/protocol.rs` parses this example.
                 Some("json") if name.ends_with("project-protocol.md") => run += 1,
+                // `tests/live/speed.py` prints these tables.
+                Some("text") if section == "Speed" => {}
                 Some("text") => sketches += 1,
                 // `tests/live/test_book.py` also runs this example.
                 Some("sh") if section == "Consumer groups" => run += 1,
@@ -264,7 +270,7 @@ fn every_code_block_in_the_course_is_runnable_or_marked_as_text_or_shell() {
     }
     println!("{run} fences run, {sketches} sketches, {shell} of shell");
     assert!(
-        run >= 40 && sketches <= 16 && shell <= 14,
+        run >= 40 && sketches <= 16 && shell <= 11,
         "{run} {sketches} {shell}"
     );
 }
