@@ -59,6 +59,13 @@
           <include>LICENSE-*</include>
         </includes>
       </resource>
+      <resource>
+        <directory>${project.basedir}/../../book/text</directory>
+        <targetPath>META-INF</targetPath>
+        <includes>
+          <include>THIRD-PARTY-NOTICES.txt</include>
+        </includes>
+      </resource>
     </resources>
     <plugins>
       <plugin>

@@ -1,10 +1,15 @@
 """The package carries the whole book: no checkout is needed to read it."""
 
+import os
 import subprocess
 import sys
 from pathlib import Path
 
+import pytest
 
+
+# By default, test_process.py reads these pages from `kvorum learn`, which can use the cached course.
+@pytest.mark.skipif(os.environ.get("EXHAUSTIVE") != "1", reason="it builds the book again; set EXHAUSTIVE=1 to run it")
 def test_the_command_of_the_package_builds_the_book(tmp_path: Path) -> None:
     out = tmp_path / "book"
     ran = subprocess.run(
@@ -19,3 +24,5 @@ def test_the_command_of_the_package_builds_the_book(tmp_path: Path) -> None:
     pages = {page.name for page in out.glob("*.html")}
     assert {"introduction.html", "01-single-node.html", "10-mock-interview.html"} <= pages
     assert len(pages) >= 28
+    assert "Marijn Haverbeke" in (out / "THIRD-PARTY-NOTICES.txt").read_text(encoding="utf-8")
+    assert 'href="THIRD-PARTY-NOTICES.txt"' in (out / "reference.html").read_text(encoding="utf-8")
