@@ -2,6 +2,7 @@
 
 import itertools
 import os
+import select
 import signal
 import socket
 import subprocess
@@ -15,11 +16,21 @@ from typing import Any
 ROOT = Path(__file__).resolve().parents[2]
 KVORUM = os.environ.get("KVORUM", str(ROOT / "target/release/kvorum"))
 FULL = os.environ.get("FULL") == "1"
+EXHAUSTIVE = FULL or os.environ.get("EXHAUSTIVE") == "1"
+# These JVMs run for seconds, so the optimizing compiler and the parallel collector cost more time than they save.
+JAVA = "java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp .:lib/*"
 PORT = 7379
 # Only what is broken takes so long.
 PATIENCE_SECONDS = 90
 
 _hosts = itertools.cycle(range(2, 255))
+
+
+def scaled(default: int, *, exhaustive: int, full: int) -> int:
+    """Chooses the size of a test, such as its number of random commands."""
+    if FULL:
+        return full
+    return exhaustive if EXHAUSTIVE else default
 
 
 def own_host() -> str:
@@ -28,12 +39,13 @@ def own_host() -> str:
 
 
 def eventually(holds: Callable[[], object]) -> None:
-    until = time.monotonic() + PATIENCE_SECONDS
-    while time.monotonic() < until:
+    """Polls less often as the wait gets longer, which leaves the processor to the servers."""
+    started = time.monotonic()
+    while (waited := time.monotonic() - started) < PATIENCE_SECONDS:
         with suppress(OSError):
             if holds():
                 return
-        time.sleep(0.02)
+        time.sleep(min(0.01 + waited / 20, 0.1))
     raise AssertionError("it never came true")
 
 
@@ -81,7 +93,7 @@ class Wire:
 
 
 @contextmanager
-def running(command: Sequence[str], folder: Path, log: str) -> Iterator[subprocess.Popen[bytes]]:
+def running(command: Sequence[str], folder: Path, log: str | Path) -> Iterator[subprocess.Popen[bytes]]:
     with (folder / log).open("w") as out:
         process = subprocess.Popen(command, cwd=folder, stdin=subprocess.DEVNULL, stdout=out, stderr=out)
     try:
@@ -90,6 +102,16 @@ def running(command: Sequence[str], folder: Path, log: str) -> Iterator[subproce
         process.terminate()
         process.send_signal(signal.SIGCONT)
         process.wait(PATIENCE_SECONDS)
+
+
+def kill_and_wait(*pid_files: Path) -> None:
+    """A killed process keeps the lock on its store until its last fsync has returned, so this waits for its exit."""
+    processes = [os.pidfd_open(int(file.read_text())) for file in pid_files]
+    for process in processes:
+        signal.pidfd_send_signal(process, signal.SIGKILL)
+    for process in processes:
+        assert select.select([process], [], [], PATIENCE_SECONDS)[0]
+        os.close(process)
 
 
 def kvorum(folder: Path, line: str) -> subprocess.CompletedProcess[str]:
@@ -121,7 +143,7 @@ class Served:
         """kill -9. The supervisor stands still meanwhile, so the node is down for just this block."""
         returns = self.said().count(f"n{number} is back")
         self.supervisor.send_signal(signal.SIGSTOP)
-        self.signal(number, signal.SIGKILL)
+        kill_and_wait(self.folder / f"kvorum-data/n{number}.pid")
         yield
         self.supervisor.send_signal(signal.SIGCONT)
         eventually(lambda: self.said().count(f"n{number} is back") > returns)

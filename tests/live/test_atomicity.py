@@ -7,8 +7,7 @@ import time
 from collections import Counter
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager, suppress
-from functools import partial
+from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
@@ -130,6 +129,30 @@ def test_a_move_keeps_ttls_and_accepts_large_values(cluster: Served) -> None:
     assert node("smembers from") == ["*", "$a", "$z"]
 
 
+@contextmanager
+def killed_during_moves(cluster: Served, pairs: range) -> Iterator[None]:
+    """Kills n1 while it renames each pair of keys back and forth, and restarts it after the block."""
+    moving: set[int] = set()
+    done = threading.Event()
+
+    def move_back_and_forth(pair: int) -> None:
+        with suppress(OSError), closing(cluster.node(1)) as node:
+            while not done.is_set():
+                if "+OK" in node.pipeline([["rename", f"a{pair}", f"b{pair}"], ["rename", f"b{pair}", f"a{pair}"]]):
+                    moving.add(pair)
+
+    with ThreadPoolExecutor(len(pairs)) as pool:
+        movers = [pool.submit(move_back_and_forth, pair) for pair in pairs]
+        try:
+            eventually(lambda: len(moving) == len(pairs))
+            with cluster.killed(1):
+                for mover in movers:
+                    mover.result()
+                yield
+        finally:
+            done.set()
+
+
 def test_a_crash_during_a_move_neither_loses_nor_duplicates_data(tmp_path: Path) -> None:
     with serve(tmp_path, "--table cas timeout=2s") as cluster:
         survivor, pairs = cluster.node(2), range(8)
@@ -137,19 +160,13 @@ def test_a_crash_during_a_move_neither_loses_nor_duplicates_data(tmp_path: Path)
         for pair in pairs:
             assert survivor("set", f"a{pair}", pair) == "+OK"
 
-        def move_back_and_forth(node: Wire, pair: int) -> None:
-            with suppress(OSError):
-                node.pipeline([["rename", f"a{pair}", f"b{pair}"], ["rename", f"b{pair}", f"a{pair}"]])
-
         for _ in range(4):
-            with repeating(*(partial(move_back_and_forth, cluster.node(1), pair) for pair in pairs)):
-                time.sleep(0.3)
-                with cluster.killed(1):
-                    assert survivor("dbsize") == f":{len(pairs)}"
-                    values = survivor("mget", *keys)[1:]
-                    assert [value for value in values if value != "_$"] == [f"${pair}" for pair in pairs]
-                    present = [f"${key}" for key, value in zip(keys, values) if value != "_$"]
-                    assert sorted(survivor("keys *")[1:]) == sorted(present)
+            with killed_during_moves(cluster, pairs):
+                assert survivor("dbsize") == f":{len(pairs)}"
+                values = survivor("mget", *keys)[1:]
+                assert [value for value in values if value != "_$"] == [f"${pair}" for pair in pairs]
+                present = [f"${key}" for key, value in zip(keys, values) if value != "_$"]
+                assert sorted(survivor("keys *")[1:]) == sorted(present)
 
 
 def test_a_crash_during_a_move_leaves_no_hidden_copy_of_the_value(tmp_path: Path) -> None:
@@ -163,20 +180,13 @@ def test_a_crash_during_a_move_leaves_no_hidden_copy_of_the_value(tmp_path: Path
         assert dump.returncode == 0, dump.stderr
         return dump.stdout.count(text)
 
-    def move_back_and_forth(node: Wire, pair: int) -> None:
-        with suppress(OSError):
-            node.pipeline([["rename", f"a{pair}", f"b{pair}"], ["rename", f"b{pair}", f"a{pair}"]])
-
     with serve(tmp_path, "--nodes 1 --table cas timeout=2s") as cluster:
         assert {cluster.node(1)("set", f"a{pair}", f"{secret}{pair}") for pair in pairs} == {"+OK"}
         abandoned: set[str] = set()
 
         def crash_and_sweep() -> bool:
-            with repeating(*(partial(move_back_and_forth, cluster.node(1), pair) for pair in pairs)):
-                time.sleep(0.2)
-                with cluster.killed(1):
-                    time.sleep(0.1)
-                    abandoned.update(text for text in (secret, "pending") if stored(text))
+            with killed_during_moves(cluster, pairs):
+                abandoned.update(text for text in (secret, "pending") if stored(text))
             # No client touches the keys until the records are gone, so the sweep has to finish the moves.
             eventually(lambda: stored(secret) == stored("pending") == 0)
             values = cluster.node(1)("mget", *(f"{side}{pair}" for pair in pairs for side in "ab"))[1:]

@@ -9,7 +9,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from servers import FULL, KVORUM, PORT, ROOT, eventually, serve
+from servers import FULL, JAVA, KVORUM, PORT, ROOT, eventually, serve
 
 ORDERS = 100
 PACKAGES = {
@@ -38,7 +38,7 @@ def run(line: str, folder: Path) -> str:
 @pytest.mark.parametrize(("package", "client", "mode"), CASES)
 def test_nothing_acknowledged_is_missing(tmp_path: Path, programs: Path, package: str, client: str, mode: str) -> None:
     others = {"redis-py": "python orders.py", "ioredis": "node orders.mjs", "go-redis": "./orders"}
-    program = others.get(client, f"java -XX:TieredStopAtLevel=1 -cp .:lib/* {client}Orders")
+    program = others.get(client, f"{JAVA} {client}Orders")
     with serve(tmp_path, "--nodes 3", PACKAGES[package]) as cluster:
 
         def found(node: int, up: int, turn: int) -> int:

@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
-from servers import FULL, Wire, eventually, kvorum, serve
+from servers import FULL, Wire, eventually, kvorum, own_host, serve
 
 
 def fill(node: Wire) -> None:
@@ -149,7 +149,7 @@ def test_clocks_and_links_are_struck_and_top_shows_who_is_down(tmp_path: Path) -
     ("line", "why"),
     [
         ("serve --bind 0.0.0.0 --port 0", "only on loopback"),
-        ("serve --join 127.0.0.1:1", "one machine"),
+        ("serve --join {host}:7379", "one machine"),
         ("serve --nodes 17", "from 1 to 16"),
         ("serve --port 65534", "from 1 to 65533"),
         ("serve write=1", "--table lww"),
@@ -161,7 +161,7 @@ def test_clocks_and_links_are_struck_and_top_shows_who_is_down(tmp_path: Path) -
 )
 def test_what_cannot_be_is_refused_and_leaves_nothing(tmp_path: Path, line: str, why: str) -> None:
     (tmp_path / "notes").touch()
-    ran = kvorum(tmp_path, line)
+    ran = kvorum(tmp_path, line.format(host=own_host()))
     assert ran.returncode in (2, 3) and why in ran.stderr
     assert [file.name for file in tmp_path.iterdir()] == ["notes"]
 

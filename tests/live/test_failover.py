@@ -10,25 +10,24 @@ from pathlib import Path
 
 import pytest
 import redis
-from servers import FULL, PORT, Served, eventually, raft_group, running, serve
+from servers import FULL, JAVA, PORT, Served, eventually, raft_group, running, serve
 from test_raft_operations import leader
 
 # With three shards, these keys are in shards 0, 1 and 2.
 KEYS = "bca"
-JAVA = "java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp .:lib/* Failover"
 PROGRAMS = {
     "redis-py": [sys.executable, "failover.py"],
-    "Jedis": [*JAVA.split(), "Jedis"],
-    "Lettuce": [*JAVA.split(), "Lettuce"],
+    "Jedis": [*JAVA.split(), "Failover", "Jedis"],
+    "Lettuce": [*JAVA.split(), "Failover", "Lettuce"],
     **({"go-redis": ["./go-redis"]} if FULL else {}),
 }
 
 
-def wait_for_writes(programs: Path, started: float) -> dict[str, float]:
+def wait_for_writes(logs: Path, started: float) -> dict[str, float]:
     """Returns the seconds from `started` until each client had finished a round of writes begun after this call."""
 
     def rounds(name: str) -> int:
-        return (programs / f"{name}.out").read_text().splitlines().count("ok")
+        return (logs / f"{name}.out").read_text().splitlines().count("ok")
 
     before = {name: rounds(name) for name in PROGRAMS}
     seconds: dict[str, float] = {}
@@ -50,6 +49,7 @@ def advertises_the_leaders(cluster: Served, node: int, shards: int) -> bool:
     return [master and master.port - PORT + 1 for master in masters] == leaders
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("shards", [1, 3])
 def test_cluster_clients_follow_the_leader(tmp_path: Path, programs: Path, shards: int) -> None:
     with (
@@ -57,11 +57,11 @@ def test_cluster_clients_follow_the_leader(tmp_path: Path, programs: Path, shard
         ExitStack() as run,
     ):
         for name, command in PROGRAMS.items():
-            run.enter_context(running([*command, cluster.host, str(PORT)], programs, f"{name}.out"))
+            run.enter_context(running([*command, cluster.host, str(PORT)], programs, tmp_path / f"{name}.out"))
         for fault in ["isolate", "kill"] * (4 if FULL else 1):
-            wait_for_writes(programs, time.monotonic())
+            wait_for_writes(tmp_path, time.monotonic())
             eventually(lambda: all(advertises_the_leaders(cluster, node, shards) for node in (1, 2, 3)))
             victim, started = leader(cluster), time.monotonic()
             cluster.fault(f"{fault} n{victim}")
-            print(f"--shards {shards}, {fault} n{victim}: recovery in seconds: {wait_for_writes(programs, started)}")
+            print(f"--shards {shards}, {fault} n{victim}: recovery in seconds: {wait_for_writes(tmp_path, started)}")
             cluster.fault("heal" if fault == "isolate" else f"restart n{victim}")

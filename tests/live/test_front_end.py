@@ -1,6 +1,7 @@
 """What every table gets from the front end: a password, latencies, client faults, and the watchdog."""
 
 import json
+import math
 import select
 import signal
 import stat
@@ -139,7 +140,8 @@ def test_a_busy_leader_is_replaced_only_if_it_is_also_isolated(tmp_path: Path) -
         # The longest election timeout is 1.5 seconds.
         commands, seconds, before = 1, 0.0, term()
         while seconds < 2:
-            commands *= 2
+            # Each attempt aims for 2.5 seconds, but a very short one is too noisy to extrapolate far from.
+            commands = math.ceil(commands * 2.5 / max(seconds, 0.25))
             start_long_turn(commands)
             began = time.monotonic()
             assert leader.reply() == ["*", *[":1999"] * commands]

@@ -13,12 +13,12 @@ from contextlib import closing
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from servers import FULL, Served, Wire, eventually, raft_group, serve
+from servers import Served, Wire, eventually, raft_group, scaled, serve
 
 NODES = (1, 2, 3)
 # Each node has one client for each of these pipeline lengths.
 PIPELINES = (1, 1, 1, 8)
-KILLS = 100 if FULL else 3
+KILLS = scaled(2, exhaustive=10, full=100)
 
 
 @dataclass

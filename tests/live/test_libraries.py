@@ -18,7 +18,7 @@ from flask_limiter import Limiter
 from rq import Queue, Repeat, Retry, Worker
 from rq.command import send_shutdown_command
 from rq.results import Result
-from servers import PATIENCE_SECONDS, PORT, Served, eventually, raft_group, running, serve
+from servers import EXHAUSTIVE, JAVA, PATIENCE_SECONDS, PORT, Served, eventually, raft_group, running, serve
 
 CLIENTS = Path(__file__).parent / "clients"
 
@@ -149,8 +149,9 @@ def test_bullmq_finishes_jobs_and_reports_their_events(url: str, node_programs: 
     }
 
 
+@pytest.mark.skipif(not EXHAUSTIVE, reason="asynq is slow to compile; set EXHAUSTIVE=1 to test it")
 def test_asynq_runs_tasks_and_its_inspector_counts_them(url: str) -> None:
-    # Without optimizations, the program's dependencies compile faster.
+    # Without optimizations, the program's dependencies compile faster. tests/project uses the same flags.
     assert output(CLIENTS, "go", "run", "-gcflags=all=-N -l -dwarf=false", "./asynq", url).splitlines() == [
         "pending=2 scheduled=1 completed=0 archived=0 measured=true",
         "pending=0 scheduled=0 completed=2 archived=1 measured=true",
@@ -158,11 +159,8 @@ def test_asynq_runs_tasks_and_its_inspector_counts_them(url: str) -> None:
     ]
 
 
-def test_redisson_lock_excludes_clients_of_all_nodes(cluster: Served, tmp_path: Path) -> None:
-    shutil.copy(CLIENTS / "redisson.xml", tmp_path / "pom.xml")
-    output(tmp_path, "mvn", "-q", "-B", "-ntp", "dependency:copy-dependencies", "-DoutputDirectory=lib")
+def test_redisson_lock_excludes_clients_of_all_nodes(cluster: Served, redisson_program: Path) -> None:
     with closing(cluster.node(1)) as wire:
         assert wire("flushall") == "+OK"
     nodes = [f"redis://{cluster.host}:{PORT + node}" for node in range(3)]
-    java = ["java", "-XX:TieredStopAtLevel=1", "-cp", "lib/*", str(CLIENTS / "RedissonLock.java")]
-    assert output(tmp_path, *java, *nodes) == "30\n"
+    assert output(redisson_program, *JAVA.split(), "RedissonLock", *nodes) == "30\n"

@@ -7,10 +7,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from servers import FULL, Wire, redis_server, serve
+from servers import Wire, redis_server, scaled, serve
 
 SEED = int(os.environ.get("SEED", "1"))
-COMMANDS = 250_000 if FULL else 15_000
+COMMANDS = scaled(5_000, exhaustive=15_000, full=250_000)
 # Far ahead, so that nothing expires between the two replies.
 LATER = 4_000_000_000
 

@@ -1,14 +1,12 @@
 """A node whose store was repaired, rolled back, removed or swapped never votes as if it had lost nothing."""
 
-import os
-import select
 import shutil
 import signal
 import time
 from pathlib import Path
 
 import pytest
-from servers import PATIENCE_SECONDS, Served, eventually, kvorum, serve
+from servers import Served, eventually, kill_and_wait, kvorum, serve
 
 TABLES = ["cas", "lww", "siblings"]
 WARNING = "acknowledged writes may be lost"
@@ -34,13 +32,7 @@ def wait_for_refill(cluster: Served, nodes: int = 3) -> None:
 
 def kill_everything(cluster: Served) -> None:
     cluster.supervisor.send_signal(signal.SIGSTOP)
-    nodes = [os.pidfd_open(int(file.read_text())) for file in cluster.folder.glob("kvorum-data/*.pid")]
-    for node in nodes:
-        signal.pidfd_send_signal(node, signal.SIGKILL)
-    # A killed process keeps the lock on its store until its last fsync has returned.
-    for node in nodes:
-        assert select.select([node], [], [], PATIENCE_SECONDS)[0]
-        os.close(node)
+    kill_and_wait(*cluster.folder.glob("kvorum-data/*.pid"))
     cluster.supervisor.kill()
     cluster.supervisor.wait()
 
@@ -121,8 +113,12 @@ def test_a_rolled_back_node_does_not_vote_while_the_only_current_replica_is_down
         # A restart in the middle of the refill doesn't make the node vote either.
         cluster.fault("kill n2")
         cluster.fault("restart n2")
-        for number in (2, 3):
-            assert cluster.node(number)("get balance").startswith("-CLUSTERDOWN")
+        # Both reads wait for the timeout at the same time.
+        readers = [cluster.node(number) for number in (2, 3)]
+        for reader in readers:
+            reader.socket.sendall(b"get balance\r\n")
+        for reader in readers:
+            assert reader.reply().startswith("-CLUSTERDOWN")
         cluster.fault("restart n1")
         wait_for_refill(cluster)
         cluster.fault("kill n1")
@@ -155,6 +151,7 @@ def test_an_old_copy_does_not_resurrect_a_purged_key(tmp_path: Path, table: str)
 
     def is_purged() -> bool:
         with serve(tmp_path, "purgeevery=100ms grace=0s"):
+            # Only the store of a stopped node shows whether a tombstone is gone.
             time.sleep(1)
         dumps = [kvorum(tmp_path, f"store dump kvorum-data/n{n}") for n in (1, 2, 3)]
         return all(dump.returncode == 0 and "doomed" not in dump.stdout for dump in dumps)

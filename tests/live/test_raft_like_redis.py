@@ -13,10 +13,10 @@ import pytest
 from differential import collections, scripts, streams, strings
 from differential.area import COMMON_WORDS, Area, Command
 from redis import RedisCluster
-from servers import FULL, PORT, Wire, redis_server, serve
+from servers import PORT, Wire, redis_server, scaled, serve
 
 SEED = int(os.environ.get("SEED", "1"))
-COMMANDS = 300_000 if FULL else 15_000
+COMMANDS = scaled(5_000, exhaustive=15_000, full=300_000)
 AREAS = [strings.AREA, collections.AREA, streams.AREA, scripts.AREA]
 FORMS = [(area, letters, form) for area in AREAS for letters, form in area.all_forms()]
 GENERATORS = [generator for area in AREAS for generator in area.generators]

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from differential.area import Command
 from differential.strings import dump_and_restore
-from servers import FULL, Wire, redis_server, serve
+from servers import Wire, redis_server, scaled, serve
 from test_raft_like_redis import FORMS, SEED, SEQUENCES, with_errno_cleared
 
 SETTING = "notify-keyspace-events"
@@ -33,7 +33,7 @@ def events_of(writer: Wire, listener: Wire, commands: list[Command]) -> list[lis
 def test_commands_announce_what_they_do_in_redis(servers: Servers) -> None:
     rng = random.Random(SEED)
     batches = [[line.split() for line in lines.split(";")] for lines in SEQUENCES if lines.startswith("flushdb")]
-    for turn in range(400 if FULL else 40):
+    for turn in range(scaled(16, exhaustive=40, full=400)):
         # Every other round has only some classes of events.
         flags = "".join(rng.sample("g$lshztn", 4)) + rng.choice("KE") if turn % 2 else "KEAn"
         batch = [["config", "set", SETTING, flags]]

@@ -7,8 +7,9 @@ from pathlib import Path
 import pytest
 from servers import eventually, serve
 from test_raft_operations import fails, succeeds
-from test_raft_upgrade import FIXTURES, READ_BY_TYPE, call
+from test_raft_upgrade import READ_BY_TYPE, call
 
+FIXTURES = Path(__file__).parent / "fixtures/f963d352"
 WRITE_BY_TYPE = {
     "hash": "hset {0} field {0}",
     "set": "sadd {0} {0}",

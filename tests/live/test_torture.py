@@ -14,6 +14,7 @@ from torture import Options, torture
 SEED = int(os.environ.get("SEED", "1"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("shards", [1, 3] if FULL else [1])
 def test_the_cluster_is_strictly_serializable_under_faults(tmp_path: Path, shards: int) -> None:
     options = Options(seconds=180 if FULL else 0, seed=SEED, shards=shards, fault_seconds=2, backup_seconds=5)
