@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from workspaces import LANGUAGES, Workspace
+from workspaces import JAVAC, LANGUAGES, Workspace
 
 Body = dict[str, Any]
 
@@ -119,5 +119,5 @@ def test_the_first_event_must_be_a_supported_init(probe: Workspace) -> None:
 def test_java_maps_records_to_json(tmp_path: Path) -> None:
     workspace = Workspace("java", tmp_path)
     library, test = LANGUAGES / "java/template/src", PROBES / "java/src/JsonTest.java"
-    workspace.run("javac", "-Xlint:all", "-Werror", "-d", ".", "-sourcepath", str(library), str(test))
+    workspace.run(*JAVAC.split(), "-d", ".", "-sourcepath", str(library), str(test))
     workspace.run("java", "-ea", "-cp", ".", "JsonTest")

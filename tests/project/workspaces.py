@@ -13,10 +13,22 @@ KVORUM = Path(os.environ.get("KVORUM", ROOT / "target/release/kvorum")).resolve(
 FULL = bool(os.environ.get("FULL"))
 COMMAND_TIMEOUT_SECONDS = 3600 if FULL else 600
 
+ENVIRONMENT = {
+    # The C locale exposes any reliance on the system's default encoding.
+    "LC_ALL": "C",
+    # These builds are used once, so they need no debug information, incremental state or optimization.
+    "CARGO_INCREMENTAL": "0",
+    "CARGO_PROFILE_DEV_DEBUG": "0",
+    # tests/live uses the same flags, so Go compiles its standard library once for both suites.
+    "GOFLAGS": f"{os.environ.get('GOFLAGS', '')} '-gcflags=all=-N -l -dwarf=false'",
+    "npm_config_prefer_offline": "true",
+}
+JAVAC = "javac -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -Xlint:all -Werror"
+
 # These need a complete folder, so `tests/run lint` can't run them. TypeScript's build is its type check.
 LINTERS = {
     "go": "go vet ./...",
-    "java": "javac --release 17 -Xlint:all -Werror -d build -sourcepath src src/StoreNode.java",
+    "java": f"{JAVAC} --release 17 -d build -sourcepath src src/StoreNode.java",
     "rust": "cargo clippy --quiet --locked --target-dir target -- -D warnings",
 }
 
@@ -27,11 +39,11 @@ class Workspace:
     folder: Path
 
     def run(self, *command: str, stdin: str = "", exit_code: int = 0) -> str:
-        """Returns the output of a command. The C locale exposes any reliance on the system's default encoding."""
+        """Returns the output of a command."""
         done = subprocess.run(
             [word.format(dir=self.folder, exe="", cmd="") for word in command],
             cwd=self.folder,
-            env=os.environ | {"KVORUM_DB": str(self.folder.parent / "progress.db"), "LC_ALL": "C"},
+            env=os.environ | ENVIRONMENT | {"KVORUM_DB": str(self.folder.parent / "progress.db")},
             input=stdin,
             capture_output=True,
             encoding="utf-8",
