@@ -11,6 +11,7 @@ import subprocess
 import sys
 import termios
 import time
+from contextlib import suppress
 from pathlib import Path
 
 import pytest
@@ -23,7 +24,7 @@ STARTS = [str(Path(sys.executable).parent / "kvorum")], [sys.executable, "-m", "
 @pytest.fixture
 def alone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     for name in list(os.environ):
-        if name not in ("LANG", "LC_ALL"):
+        if name not in ("LANG", "LC_ALL", "KVORUM_CACHE_DIR"):
             monkeypatch.delenv(name)
     monkeypatch.setenv("HOME", str(tmp_path))
     monkeypatch.setenv("PATH", str(tmp_path))
@@ -61,6 +62,10 @@ class Terminal:
         os.write(self.keys, keys.encode())
 
     def ends(self) -> int:
+        # On macOS, a process can't exit until its terminal output is read. Linux reports the end as an error.
+        with suppress(OSError):
+            while select.select([self.keys], [], [], SECONDS_MAX)[0] and os.read(self.keys, 4096):
+                pass
         code = self.process.wait(timeout=SECONDS_MAX)
         os.close(self.keys)
         return code

@@ -1,15 +1,10 @@
 """The package carries the whole book: no checkout is needed to read it."""
 
-import os
 import subprocess
 import sys
 from pathlib import Path
 
-import pytest
 
-
-# By default, test_process.py reads these pages from `kvorum learn`, which can use the cached course.
-@pytest.mark.skipif(os.environ.get("EXHAUSTIVE") != "1", reason="it builds the book again; set EXHAUSTIVE=1 to run it")
 def test_the_command_of_the_package_builds_the_book(tmp_path: Path) -> None:
     out = tmp_path / "book"
     ran = subprocess.run(

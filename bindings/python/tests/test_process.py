@@ -8,8 +8,8 @@ import subprocess
 import sys
 import textwrap
 import threading
-import time
 import urllib.request
+from collections.abc import Iterator
 from pathlib import Path
 
 import kvorum
@@ -17,6 +17,14 @@ import pytest
 from kvorum import Cluster
 
 START_SECONDS_MAX = 60
+
+
+@pytest.fixture(autouse=True)
+def handle_ctrl_c() -> Iterator[None]:
+    """A shell's background job ignores SIGINT, and so would the processes that it starts."""
+    previous = signal.signal(signal.SIGINT, signal.default_int_handler)
+    yield
+    signal.signal(signal.SIGINT, previous)
 
 
 def python(code: str) -> subprocess.CompletedProcess[str]:
@@ -152,16 +160,16 @@ def test_the_command_takes_bad_usage_as_an_exit_code() -> None:
     assert "no-such-command" in run.stderr
 
 
-def test_ctrl_c_ends_the_command(tmp_path: Path) -> None:
-    script = tmp_path / "long.kv"
-    script.write_text("cluster nodes=64 repair=10ms\n" + "put cart milk\nrun 3d\n" * 50)
-    with subprocess.Popen(
-        [sys.executable, "-m", "kvorum", "run", str(script)],
-        stdout=subprocess.DEVNULL,
-        stderr=subprocess.DEVNULL,
-    ) as process:
-        time.sleep(2)
-        assert process.poll() is None, "the script is long enough to be interrupted"
+def test_ctrl_c_ends_the_command() -> None:
+    script = b"cluster nodes=64 repair=10ms\n" + b"put cart milk\nrun 3d\n" * 50
+    command = [sys.executable, "-m", "kvorum", "run", "-"]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL) as process:
+        assert process.stdin
+        # The comments don't fit in the pipe, so the write returns only after the command has started to read.
+        process.stdin.write(script + (b"#" * 200 + b"\n") * 1000)
+        process.stdin.close()
+        with pytest.raises(subprocess.TimeoutExpired):
+            process.wait(timeout=0.3)
         process.send_signal(signal.SIGINT)
         assert process.wait(timeout=10) in (-signal.SIGINT, 130)
 
@@ -170,6 +178,7 @@ def test_ctrl_c_stops_the_course_and_its_server(tmp_path: Path) -> None:
     with subprocess.Popen(
         [sys.executable, "-m", "kvorum", "learn", "--no-open", "--port", "0"],
         env=os.environ | {"KVORUM_DB": str(tmp_path / "record.sqlite")},
+        cwd=tmp_path,
         stdout=subprocess.PIPE,
         text=True,
     ) as process:
@@ -180,7 +189,10 @@ def test_ctrl_c_stops_the_course_and_its_server(tmp_path: Path) -> None:
                 address = found[0]
                 break
         assert address, "the server says where it is"
-        with urllib.request.urlopen(address, timeout=10) as page:
-            assert page.status == 200
-        process.send_signal(signal.SIGINT)
+        without_proxy = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        try:
+            with without_proxy.open(address, timeout=10) as page:
+                assert page.status == 200
+        finally:
+            process.send_signal(signal.SIGINT)
         assert process.wait(timeout=10) == 0

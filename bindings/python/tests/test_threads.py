@@ -8,7 +8,7 @@ import kvorum
 import pytest
 from kvorum import Cluster
 
-# How long the engine is kept busy in one call, seconds of real time.
+# How long the engine is kept busy in one call, in processor seconds, so that other load doesn't shorten it.
 BUSY_SECONDS = 0.5
 
 
@@ -45,9 +45,9 @@ def test_another_thread_goes_on_while_the_cluster_runs() -> None:
     with Cluster(nodes=32, repair=0.05) as cluster:
         for index in range(50):
             cluster.put(f"key-{index}", "milk")
-        started = time.monotonic()
+        started = time.process_time()
         cluster.run_for(10)
-        span = 10 * BUSY_SECONDS / (time.monotonic() - started)
+        span = 10 * BUSY_SECONDS / (time.process_time() - started)
         counter.start()
         running.wait()
         before = turns

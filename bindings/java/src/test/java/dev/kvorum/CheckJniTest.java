@@ -59,6 +59,7 @@ class CheckJniTest {
         Process process = new ProcessBuilder(List.of(
                         java.toString(),
                         "-Xcheck:jni",
+                        "--enable-native-access=ALL-UNNAMED",
                         "-cp",
                         System.getProperty("java.class.path"),
                         Workload.class.getName()))

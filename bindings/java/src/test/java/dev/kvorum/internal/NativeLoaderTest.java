@@ -44,6 +44,8 @@ class NativeLoaderTest {
     private static String load(String... options) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        // Without this option, JDK 24 and newer print a warning before the program's output.
+        command.add("--enable-native-access=ALL-UNNAMED");
         command.addAll(List.of(options));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Load.class.getName()));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -64,7 +66,8 @@ class NativeLoaderTest {
     @Test
     void theFileNamedByThePropertyIsLoadedInstead(@TempDir Path folder) throws Exception {
         Path file = folder.resolve("own.so");
-        Files.copy(NativeLoader.class.getResourceAsStream("/native/linux-x86_64/libkvorum_jni.so"), file);
+        String library = "/native/" + NativeLoader.PLATFORM + "/" + System.mapLibraryName("kvorum_jni");
+        Files.copy(NativeLoader.class.getResourceAsStream(library), file);
         assertTrue(load("-D" + NativeLoader.PATH_PROPERTY + "=" + file).startsWith("version "));
     }
 
