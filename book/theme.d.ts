@@ -440,7 +440,7 @@ interface KvorumStorage {
   remove(key: string): Promise<boolean>;
   /** Changes a value atomically across tabs, and returns the new value. */
   update(key: string, change: (old: any) => unknown): Promise<any>;
-  problem(): { kind: "full" | "blocked"; message: string } | null;
+  problem(): { kind: "full" | "blocked" | "newer"; message: string } | null;
   /** Asks the browser not to evict this site's data. */
   persist(): void;
   isPersistent(): Promise<boolean>;
@@ -545,6 +545,10 @@ interface Kvorum extends PlayerParts {
   /** `regrade` handles the button "I had that". */
   feedback(question: { kind: string; options: string[] }, verdict: Verdict, regrade: () => Promise<void>): HTMLElement;
   makeReachable(part: ParentNode): void;
+  /** Hides the page's content while `work` rearranges it, so that nothing moves under the reader's pointer. */
+  showWhenReady(work: Promise<unknown>): Promise<void>;
+  /** An app sets this to a promise that settles when its first screen is complete. */
+  appStarted?: Promise<unknown>;
 }
 
 interface Window {

@@ -4,6 +4,8 @@
 
 (({ live, element, button }) => {
   const DATABASE = "kvorum";
+  // Raise this when an earlier release would misread what is stored. That release then refuses to open the database.
+  const FORMAT_VERSION = 1;
   const channel = new BroadcastChannel("kvorum-storage");
   /** @type {Set<(key: string) => void>} */
   const listeners = new Set();
@@ -17,7 +19,7 @@
   let opened;
   const open = () => {
     opened ??= new Promise((resolve, reject) => {
-      const request = indexedDB.open(DATABASE, 1);
+      const request = indexedDB.open(DATABASE, FORMAT_VERSION);
       request.onupgradeneeded = () => {
         request.result.createObjectStore("values");
         request.result.createObjectStore("log", { autoIncrement: true });
@@ -40,8 +42,9 @@
   const MESSAGES = {
     full: `This browser's storage is full. ${LOST} will be lost when you leave this page. Free some disk space to save them again.`,
     blocked: `This browser is blocking storage for this site. ${LOST} will be lost when you leave this page. Allow site data in the browser's settings to save them.`,
+    newer: `A newer version of Kvorum saved the data in this browser, so this version won't read or change it. ${LOST} will be lost when you leave this page. Reload the page, or update Kvorum.`,
   };
-  /** The keys whose latest write failed, with the reason. The empty key stands for reads. @type {Map<string, "full" | "blocked">} */
+  /** The keys whose latest write failed, with the reason. The empty key stands for reads. @type {Map<string, keyof typeof MESSAGES>} */
   const failures = new Map();
   const problem = () => {
     const kind = [...failures.values()].at(-1);
@@ -94,7 +97,7 @@
       // A bug in the caller, such as a value that can't be cloned, is not a storage problem.
       if (thrown && !isFull) throw error;
       if (!isFull) opened = undefined;
-      failures.set(key ?? "", isFull ? "full" : "blocked");
+      failures.set(key ?? "", isFull ? "full" : error?.name === "VersionError" ? "newer" : "blocked");
       showProblem();
       return false;
     }

@@ -2,9 +2,15 @@
 // `kvorum.storage`, because only a synchronous write is sure to save the last keystroke before a reload.
 "use strict";
 
-(({ interview: app }) => {
+(({ interview: app, storage }) => {
   /** The drafts that the browser refused to store. @type {Map<string, string>} */
   const unsaved = new Map();
+
+  // A newer version's interviews can't be listed, so a new interview may get the id of one of them.
+  const local = () => {
+    if (storage.problem()?.kind === "newer") throw new Error("The saved drafts belong to a newer version.");
+    return localStorage;
+  };
 
   app.drafts = (id, onSave = () => {}) => {
     const prefix = `kvorum-interview/${id}/`;
@@ -12,7 +18,7 @@
     const drafts = {
       get(name) {
         try {
-          return JSON.parse(unsaved.get(prefix + name) ?? localStorage.getItem(prefix + name) ?? "null") ?? undefined;
+          return JSON.parse(unsaved.get(prefix + name) ?? local().getItem(prefix + name) ?? "null") ?? undefined;
         } catch {
           return undefined;
         }
@@ -21,8 +27,8 @@
         const key = prefix + name;
         unsaved.delete(key);
         try {
-          if (value === undefined) localStorage.removeItem(key);
-          else localStorage.setItem(key, JSON.stringify(value));
+          if (value === undefined) local().removeItem(key);
+          else local().setItem(key, JSON.stringify(value));
         } catch {
           if (value !== undefined) unsaved.set(key, JSON.stringify(value));
         }
@@ -31,7 +37,7 @@
       clear(except) {
         const keys = [...unsaved.keys()];
         try {
-          keys.push(...Object.keys(localStorage));
+          keys.push(...Object.keys(local()));
         } catch {
           // Blocked storage holds nothing to remove.
         }
