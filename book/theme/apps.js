@@ -1,7 +1,7 @@
 // Loads code that only some pages need. A page asks for the folder apps/NAME with `<div data-app="NAME">`.
 "use strict";
 
-(({ element, hasEngine }) => {
+(({ element, hasEngine, showWhenReady }) => {
   /** @type {Map<string, Promise<unknown>>} */
   const requested = new Map();
 
@@ -30,8 +30,9 @@
   if (!hasEngine || /\/print(\.html)?$/.test(location.pathname)) return;
   for (const place of document.querySelectorAll("[data-app]")) {
     const folder = `apps/${place.getAttribute("data-app")}`;
-    window.kvorum.load(`${folder}/main.css`, `${folder}/main.js`).catch((error) => {
+    const loaded = window.kvorum.load(`${folder}/main.css`, `${folder}/main.js`).catch((error) => {
       place.prepend(element("p", { className: "refused", role: "alert" }, error.message));
     });
+    showWhenReady(loaded.then(() => window.kvorum.appStarted));
   }
 })(window.kvorum);

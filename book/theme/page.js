@@ -116,6 +116,27 @@ window.kvorum = (() => {
     for (const box of boxes.filter((box) => box.scrollWidth > box.clientWidth)) box.tabIndex = 0;
   };
 
+  // If a download stalls, the reader gets the page as it is.
+  const HOLD_MS_MAX = 5000;
+  let holds = 0;
+  /** @type {Kvorum["showWhenReady"]} */
+  const showWhenReady = async (work) => {
+    const { classList } = document.documentElement;
+    holds += 1;
+    classList.add("is-loading");
+    const ready = work.finally(() => {
+      // A layout makes the browser request the fonts of the new text.
+      document.body.getBoundingClientRect();
+      return document.fonts.ready;
+    });
+    try {
+      await Promise.race([ready, new Promise((resolve) => setTimeout(resolve, HOLD_MS_MAX))]);
+    } finally {
+      holds -= 1;
+      classList.toggle("is-loading", holds > 0);
+    }
+  };
+
   // The scripts that follow add the rest.
   return /** @type {Kvorum} */ ({
     live,
@@ -131,5 +152,6 @@ window.kvorum = (() => {
     inWords,
     hadThat,
     makeReachable,
+    showWhenReady,
   });
 })();

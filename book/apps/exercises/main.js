@@ -2,7 +2,7 @@
 // `#playground` or `?exercise=ID`.
 "use strict";
 
-(async ({ live, element, load }) => {
+window.kvorum.appStarted = (async ({ live, element, load }) => {
   const list = /** @type {HTMLElement} */ (document.querySelector('[data-app="exercises"]'));
   const entries = [...list.querySelectorAll(".exercises li")];
   const problem = element("p", { className: "refused", role: "alert" });

@@ -2,7 +2,7 @@
 // start screen.
 "use strict";
 
-(async (kvorum) => {
+window.kvorum.appStarted = (async (kvorum) => {
   const FILES = "api drafts voice clock talk review results board composer tasks room report start".split(" ");
   /** Files that add to `kvorum.interview.hooks`. @type {string[]} */
   const EXTENSIONS = ["model.css", "model-transport.js", "model-settings.js", "model.js"];
@@ -80,5 +80,5 @@
     // A link to a heading also fires this event.
     if (root.dataset.screen !== "start" || location.search !== shownSearch) route();
   });
-  route();
+  await route();
 })(window.kvorum);

@@ -1,7 +1,7 @@
 // The progress page shows the report that the Rust code calculates from the learner's answers.
 "use strict";
 
-(async (kvorum) => {
+window.kvorum.appStarted = (async (kvorum) => {
   const { element, prose, study } = kvorum;
   await kvorum.load("apps/study/parts.js", "apps/progress/chart.js", "apps/progress/data.js");
   const { aside, counted, fold, heading, link, percent, ...parts } = kvorum.parts;

@@ -1,7 +1,7 @@
 // The review page asks one round of questions. The Rust scheduler chooses each question, and the Rust grader marks it.
 "use strict";
 
-(async (kvorum) => {
+window.kvorum.appStarted = (async (kvorum) => {
   const { element, button, prose, study, answerForm } = kvorum;
   await kvorum.load("apps/study/parts.js", "apps/review/summary.js");
   const { aside, counted, heading, link, ...parts } = kvorum.parts;

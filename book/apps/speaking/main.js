@@ -1,7 +1,7 @@
 // The speaking page times an answer, plays it back beside the model answer, and saves the points that the learner made.
 "use strict";
 
-(async (kvorum) => {
+window.kvorum.appStarted = (async (kvorum) => {
   const { element, button, prose, study } = kvorum;
   await kvorum.load("apps/study/parts.js", "apps/speaking/recorder.js");
   const { aside, counted, fold, heading, link, ...parts } = kvorum.parts;

@@ -1,7 +1,7 @@
 // The whiteboard's own page. After each edit it runs the design under load, and keeps the design in the page's address.
 "use strict";
 
-(async ({ element, button, load, live, post, module, storage, coalesced }) => {
+window.kvorum.appStarted = (async ({ element, button, load, live, post, module, storage, coalesced }) => {
   const FILES = [
     "whiteboard.js",
     "panels.js",
@@ -91,6 +91,8 @@
     let view;
     /** @type {SandboxRun | undefined} */
     let run;
+    /** @type {Promise<void> | undefined} */
+    let firstRun;
 
     const rate = element("output");
     const slider = element("input", { type: "range", ariaLabel: "Load", ...RATE_EXPONENTS });
@@ -149,7 +151,8 @@
       if (menu.selectedIndex < 0) menu.value = "";
       root.ariaBusy = "true";
       verdicts.show(view);
-      rerun();
+      const running = rerun();
+      firstRun ??= running;
     };
     const mounted = window.kvorum.whiteboard({
       parent: stage,
@@ -168,6 +171,7 @@
       const text = readFragment();
       if (text !== undefined) board.setText(text);
     });
+    await firstRun;
   };
 
   place.replaceChildren(element("p", { role: "status" }, "Loading the whiteboard…"));

@@ -91,7 +91,7 @@ export function startLesson(sections) {
   const advance = () => {
     if (current === last) return location.assign(nextAddress);
     goTo(current + 1);
-    if (current === last) markRead();
+    if (current === last) kvorum.showWhenReady(markRead());
   };
   const next = button("Next", advance, { className: "kv-button" });
   const content = /** @type {HTMLElement} */ (document.getElementById("mdbook-content"));

@@ -55,7 +55,7 @@ async function start() {
   return summary?.is_new ? restoreWelcome() : showPlan(summary);
 }
 
-start();
+kvorum.appStarted = start();
 // The Back button can restore the page from memory, with a plan that is out of date.
 addEventListener("pageshow", (event) => event.persisted && location.reload());
 // A phone keeps the page open for days, and a task may have been finished in another tab or in the terminal.

@@ -61,7 +61,10 @@ export function showWelcome(root, askForDate) {
   const answer = async (index, choice) => {
     const { asked, choices, explanation } = STEPS[index];
     const { printed, finished } = await run([...scriptBefore(index), asked], true);
-    show(index, "Watch the messages…", `You predicted: ${choice}.`, []);
+    const waiting = show(index, "Watch the messages…", "", []);
+    // The explanation already takes its room, so the links below the tour stay in place when it appears.
+    const texts = [`You predicted: ${choice}.`, explanation].map((text) => element("p", {}, ...prose(text)));
+    waiting.nextElementSibling?.replaceWith(element("div", { className: "tour-waiting" }, ...texts));
     await finished;
     const isRight = printed.startsWith(choices[choice]);
     const onward = whileBusy(async () => (index + 1 < STEPS.length ? ask(index + 1) : conclude()));

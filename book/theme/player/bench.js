@@ -91,7 +91,7 @@
 })(window.kvorum);
 
 // A page with a sandbox plays its own script, or the one in its link.
-(({ element, button, hasEngine, bench }) => {
+(({ element, button, hasEngine, bench, showWhenReady }) => {
   const room = /** @type {HTMLElement | null} */ (document.querySelector(".sandbox"));
   if (!room || !hasEngine) return;
   const own = room.textContent.trimEnd();
@@ -106,9 +106,8 @@
   }
   const follow = () => {
     const link = new URLSearchParams(location.hash.slice(1));
-    if (link.has("script")) open(link.get("script") ?? "", link);
-    return link.has("script");
+    return link.has("script") ? open(link.get("script") ?? "", link) : undefined;
   };
   addEventListener("hashchange", follow);
-  if (!follow()) open(own);
+  showWhenReady(follow() ?? open(own));
 })(window.kvorum);
