@@ -186,3 +186,7 @@ pub use regrade_as_correct as had_that;
 /// The old name of [`latest_vote`].
 #[deprecated(since = "0.2.0", note = "renamed to `latest_vote`")]
 pub use latest_vote as voted;
+
+// The unit tests share a fixture with the integration tests, and it refers to this crate by name.
+#[cfg(test)]
+extern crate self as kvorum_quiz;

@@ -1,4 +1,4 @@
-//! Checks the whole course for a consistent lesson structure, broken links and spelling mistakes.
+//! Checks the whole course for a consistent lesson structure and for broken links.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -334,58 +334,4 @@ fn pages_label_their_pictures_and_load_no_external_resources() {
         let decorative = pictures - drawn;
         assert_eq!(pictures, named + decorative, "{name}");
     }
-}
-
-#[test]
-fn nothing_is_misspelled() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let mut texts: Vec<(String, String)> = Vec::new();
-    for folder in [root.join("text"), root.join("../lessons")] {
-        for path in markdown(&folder) {
-            texts.push((
-                path.display().to_string(),
-                fs::read_to_string(&path).unwrap(),
-            ));
-        }
-    }
-    assert!(texts.len() >= 20, "{}", texts.len());
-    let mut found = Vec::new();
-    for (name, text) in texts {
-        for mistake in kvorum_quiz::lint::find_misspellings(&prose(&text)) {
-            found.push(format!("{name}{mistake}"));
-        }
-    }
-    assert!(found.is_empty(), "{found:#?}");
-}
-
-fn markdown(folder: &Path) -> Vec<PathBuf> {
-    let mut found = Vec::new();
-    for entry in fs::read_dir(folder).unwrap() {
-        let path = entry.unwrap().path();
-        if path.is_dir() {
-            found.extend(markdown(&path));
-        } else if path.extension().is_some_and(|kind| kind == "md") {
-            found.push(path);
-        }
-    }
-    found.sort();
-    found
-}
-
-/// Returns the prose of a Markdown text, without code or Kvorum directives.
-fn prose(text: &str) -> String {
-    let mut out = String::new();
-    let mut in_fence = false;
-    // Skip the Sources section, because cited titles keep their original spelling.
-    let text = text.split("\n## Sources\n").next().unwrap_or(text);
-    for line in text.lines() {
-        if line.trim_start().starts_with("```") {
-            in_fence = !in_fence;
-        } else if !in_fence && !line.starts_with("{{#") && !line.starts_with("    ") {
-            let kept: Vec<&str> = line.split('`').step_by(2).collect();
-            out.push_str(&kept.join(" "));
-            out.push('\n');
-        }
-    }
-    out
 }

@@ -13,7 +13,7 @@ mod predict;
 mod prompts;
 mod reading;
 mod report;
-#[cfg(feature = "spelling")]
+#[cfg(any(test, feature = "spelling"))]
 mod spelling;
 mod written;
 
@@ -22,7 +22,7 @@ use crate::bank::Bank;
 pub use guessing::measure_guessing_advantage;
 pub use prompts::lint_prompts;
 pub use report::{BankFigure, Finding, LintReport};
-#[cfg(feature = "spelling")]
+#[cfg(any(test, feature = "spelling"))]
 pub use spelling::find_misspellings;
 
 /// Checks a bank against every rule. `places` returns whether an anchor of the form `NN-name` or `NN-name#heading`
@@ -50,7 +50,7 @@ pub fn lint_with_progress(
     choices::check_option_length_bias(bank, &mut report);
     guessing::check_guessability(bank, &mut report);
     reading::check_readability(bank, &mut report);
-    #[cfg(feature = "spelling")]
+    #[cfg(any(test, feature = "spelling"))]
     spelling::check_spelling(written::all_texts(bank), &mut report);
     duplicates::check_duplicates(bank, &mut report);
     coverage::check_misconceptions_used(bank, &mut report);

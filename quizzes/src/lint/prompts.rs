@@ -39,7 +39,7 @@ pub fn lint_prompts(
             report.add_finding("prompts", prompt.id, &prompt.ask, message);
         }
     }
-    #[cfg(feature = "spelling")]
+    #[cfg(any(test, feature = "spelling"))]
     super::spelling::check_spelling(prompts.iter().map(written::prompt_texts), report);
 }
 

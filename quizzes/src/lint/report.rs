@@ -102,7 +102,7 @@ impl LintReport {
     pub(super) fn for_bank(bank: &Bank) -> Self {
         Self {
             whole: bank.lessons().range(..=LESSON_COUNT).count() == usize::from(LESSON_COUNT),
-            spelling: cfg!(feature = "spelling"),
+            spelling: cfg!(any(test, feature = "spelling")),
             findings: Vec::new(),
             figures: Vec::new(),
         }

@@ -82,3 +82,6 @@ fn us_spellings(word: &str) -> Option<&'static [&'static str]> {
     let (_, variants) = entries.first()?;
     Some(corrections(Category::American, **variants))
 }
+
+#[cfg(test)]
+mod tests;

@@ -48,7 +48,6 @@ fn each_lint_rule_detects_its_violations() {
         "keywords",
         "lengths",
         "reading",
-        "spelling",
         "duplicates",
         "anchors",
         "numeric",
@@ -136,7 +135,7 @@ fn lint_enforces_limits_on_word_and_option_counts() {
 fn a_valid_draft_with_acceptable_hints_has_no_findings() {
     let report = changed("Look closer.", "Look closer.");
     assert!(report.is_clean(), "{}", report.render(80));
-    assert!(!report.whole && report.spelling);
+    assert!(!report.whole);
     let mut figures = report.figures.iter();
     let closest = figures
         .find(|figure| figure.name.contains("closest"))
@@ -147,9 +146,6 @@ fn a_valid_draft_with_acceptable_hints_has_no_findings() {
         let report = changed("Look closer.", fine.as_str().unwrap());
         assert!(report.is_clean(), "{}", report.render(80));
     }
-    // A cited title keeps its original spelling, even if that is British.
-    let report = changed("source = \"Calculation\"", "source = \"Colour theory\"");
-    assert!(report.is_clean(), "{}", report.render(80));
 }
 
 #[test]

@@ -21,7 +21,6 @@ fn the_shipped_bank_passes_lint() {
     let prompts = Prompt::embedded().unwrap_or_else(|error| panic!("{error}"));
     lint_prompts(&prompts, &bank(), &anchor_exists, &mut report);
     println!("{}", report.render(80));
-    assert!(report.spelling, "the tests have the dictionaries");
     assert!(report.whole, "every lesson has questions");
     assert!(report.is_clean(), "{}", report.render(80));
 }
