@@ -1,22 +1,43 @@
-//! Lists the files of the book, so that `src/source.rs` can embed them.
+//! Lists the files of the book, so that `src/source.rs` can embed them, and computes the key of the course's cache.
+#![expect(clippy::disallowed_methods, reason = "a build script uses real files")]
 
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::path::Path;
 use std::{env, fs, io};
 
 /// The files and folders that are needed to build the site.
 const SOURCES: [&str; 5] = ["book.toml", "predictions.toml", "apps", "text", "theme"];
 
-#[expect(
-    clippy::disallowed_methods,
-    reason = "a build script writes real files"
-)]
+/// Everything that can change the built course: its text, and the code that runs its labs and renders it.
+const INPUTS: [&str; 5] = [
+    "../Cargo.lock",
+    "../book",
+    "../engine",
+    "../lessons",
+    "../quizzes",
+];
+
+/// The names inside [`INPUTS`] that can't change the built course.
+const NOT_INPUTS: [&str; 9] = [
+    "README.md",
+    "__pycache__",
+    "benches",
+    "fuzz",
+    "output",
+    "pictures",
+    "target",
+    "tests",
+    "tests.rs",
+];
+
 fn main() -> io::Result<()> {
     let mut paths = Vec::new();
     for source in SOURCES {
         println!("cargo::rerun-if-changed={source}");
-        collect(source.to_owned(), &mut paths)?;
+        collect(source.to_owned(), &[], &mut paths)?;
     }
     paths.sort();
+    println!("cargo::rustc-env=KVORUM_SOURCES_HASH={}", hash_inputs()?);
     let out_dir = env::var_os("OUT_DIR").ok_or_else(|| io::Error::other("OUT_DIR is not set"))?;
     fs::write(
         Path::new(&out_dir).join("files.rs"),
@@ -24,7 +45,23 @@ fn main() -> io::Result<()> {
     )
 }
 
-fn collect(path: String, paths: &mut Vec<String>) -> io::Result<()> {
+fn hash_inputs() -> io::Result<u64> {
+    let mut paths = Vec::new();
+    for input in INPUTS {
+        collect(input.to_owned(), &NOT_INPUTS, &mut paths)?;
+    }
+    paths.retain(|path| Path::new(path).is_file());
+    paths.sort();
+    let mut hasher = DefaultHasher::new();
+    for path in paths {
+        // Watching whole folders would compile this crate again after each change to a test.
+        println!("cargo::rerun-if-changed={path}");
+        (fs::read(&path)?, path).hash(&mut hasher);
+    }
+    Ok(hasher.finish())
+}
+
+fn collect(path: String, skipped: &[&str], paths: &mut Vec<String>) -> io::Result<()> {
     if !Path::new(&path).is_dir() {
         paths.push(path);
         return Ok(());
@@ -32,8 +69,9 @@ fn collect(path: String, paths: &mut Vec<String>) -> io::Result<()> {
     for entry in fs::read_dir(&path)? {
         let name = entry?.file_name().to_string_lossy().into_owned();
         // Editors and file managers leave hidden files and backups behind.
-        if !name.starts_with(['.', '#']) && !name.ends_with('~') && name != "node_modules" {
-            collect(format!("{path}/{name}"), paths)?;
+        let is_leftover = name.starts_with(['.', '#']) || name.ends_with('~');
+        if !is_leftover && name != "node_modules" && !skipped.contains(&name.as_str()) {
+            collect(format!("{path}/{name}"), skipped, paths)?;
         }
     }
     Ok(())

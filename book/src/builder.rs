@@ -1,6 +1,7 @@
 //! Builds the book in-process, using mdBook as a library.
 
 mod bundle;
+mod cache;
 mod place;
 mod plain;
 mod pyodide;
@@ -10,11 +11,11 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use kvorum_stage::AskedLine;
 use mdbook_driver::MDBook;
 
 pub use self::pyodide::PyodidePackage;
-use crate::preprocess::{KvorumPreprocessor, ServingMode, Tally};
+use crate::preprocess::{KvorumPreprocessor, Tally};
+use crate::progress::Progress;
 use crate::{BookError, BookSource};
 
 /// The code editor's JavaScript bundle, which pages load on demand. It is built in `book/editor`.
@@ -36,8 +37,17 @@ pub struct BuildReport {
 /// The contents of a built site's files, keyed by path relative to the site root.
 type Files = BTreeMap<String, Vec<u8>>;
 
+/// The output of mdBook, from which both the static site and the server start.
+#[derive(Debug)]
+pub(crate) struct RenderedBook {
+    pub(crate) files: Files,
+    pub(crate) tally: Tally,
+}
+
 /// Builds the book into `out_dir`, which must be missing, be empty or contain an earlier build. Only unmodified files
 /// from an earlier build are replaced or removed. All other files are left alone.
+///
+/// The labs of the embedded book run only once. The result is kept in the user's cache folder, or in `KVORUM_CACHE_DIR`.
 ///
 /// # Errors
 /// Returns [`BookError::Page`], with the file and line, if a lab's `->` assertion fails. Returns [`BookError::Render`]
@@ -55,30 +65,52 @@ pub fn build_with(
     out_dir: &Path,
     pyodide: Option<&PyodidePackage>,
 ) -> Result<BuildReport, BookError> {
+    build_with_progress(source, out_dir, pyodide, &Progress::default())
+}
+
+/// Does the same as [`build_with`], and reports its progress.
+pub fn build_with_progress(
+    source: &BookSource,
+    out_dir: &Path,
+    pyodide: Option<&PyodidePackage>,
+    progress: &Progress,
+) -> Result<BuildReport, BookError> {
     let out_dir =
         std::path::absolute(out_dir).map_err(|wrong| BookError::from_io(out_dir, wrong))?;
     let before = place::previously_written_files(&out_dir)?;
-    let (mut files, asked, report) = render_with_mdbook(source, &out_dir, ServingMode::Plain)?;
+    let RenderedBook { mut files, tally } = render(source, Some(&out_dir), progress)?;
     pyodide::add_to_site(&mut files, pyodide);
-    plain::add_static_site_files(&mut files, &asked)?;
+    plain::add_static_site_files(&mut files, &tally.asked)?;
     for step in place::plan_file_changes(&files, before, &out_dir)? {
         step.apply(&out_dir)?;
     }
-    Ok(report)
+    Ok(BuildReport {
+        pages: tally.pages,
+        labs: tally.labs,
+        expectations: tally.expectations,
+        out_dir,
+    })
 }
 
-/// Builds the live book in memory. Returns its files and the lab lines that readers are asked to predict.
-pub(crate) fn build_site(source: &BookSource) -> Result<(Files, Vec<AskedLine>), BookError> {
-    render_with_mdbook(source, Path::new(""), ServingMode::Live)
-        .map(|(files, asked, _)| (files, asked))
+/// Renders the book in memory. A book in a folder is never cached, because its pages can include any file.
+pub(crate) fn render(
+    source: &BookSource,
+    out_dir: Option<&Path>,
+    progress: &Progress,
+) -> Result<RenderedBook, BookError> {
+    let render = || render_with_mdbook(source, out_dir, progress);
+    match (source, cache::CourseCache::for_embedded_course()) {
+        (BookSource::Embedded, Some(cache)) => cache.get_or_build(progress, render),
+        _ => render(),
+    }
 }
 
 /// Renders the book in a temporary directory, because mdBook deletes everything in its output directory.
 fn render_with_mdbook(
     source: &BookSource,
-    out_dir: &Path,
-    face: ServingMode,
-) -> Result<(Files, Vec<AskedLine>, BuildReport), BookError> {
+    out_dir: Option<&Path>,
+    progress: &Progress,
+) -> Result<RenderedBook, BookError> {
     let folder = tempfile::Builder::new()
         .prefix("kvorum-site-")
         .tempdir()
@@ -89,7 +121,10 @@ fn render_with_mdbook(
     book.config.build.build_dir = folder.path().join("site");
     // This preprocessor has the same name as the command in `book.toml`, so it replaces that command and mdBook doesn't
     // search the `PATH`.
-    book.with_preprocessor(KvorumPreprocessor::new(face, Rc::clone(&tally)));
+    book.with_preprocessor(KvorumPreprocessor {
+        tally: Rc::clone(&tally),
+        progress: progress.clone(),
+    });
     book.build().map_err(BookError::from_mdbook)?;
     let mut files = Files::new();
     collect_files(&book.config.build.build_dir, "", &mut files)?;
@@ -102,23 +137,14 @@ fn render_with_mdbook(
     }
     // If the output directory is inside the book's source directory, don't copy the old output into the new site.
     let texts = std::path::absolute(book.source_dir()).unwrap_or_default();
-    if let Ok(inside) = out_dir.strip_prefix(texts) {
+    if let Some(inside) = out_dir.and_then(|out_dir| out_dir.strip_prefix(texts).ok()) {
         let inside = format!("{}/", inside.display());
         files.retain(|path, _| !path.starts_with(&inside));
     }
-    let Tally {
-        pages,
-        labs,
-        expectations,
-        asked,
-    } = tally.take();
-    let report = BuildReport {
-        pages,
-        labs,
-        expectations,
-        out_dir: out_dir.to_owned(),
-    };
-    Ok((files, asked, report))
+    Ok(RenderedBook {
+        files,
+        tally: tally.take(),
+    })
 }
 
 #[expect(

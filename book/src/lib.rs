@@ -11,6 +11,7 @@ mod load_lab;
 mod outline;
 mod player;
 mod preprocess;
+mod progress;
 mod serve;
 mod source;
 
@@ -23,3 +24,11 @@ pub use player::{player_page, project_player_page, recorded_player_page};
 pub use preprocess::{Arguments, Directive, directive_on, run_as_preprocessor, source_lines};
 pub use serve::{PORT_DEFAULT, ServeOptions, serve};
 pub use source::{BookSource, SOURCE_GUIDE};
+
+/// Items for Kvorum's own crates. They can change in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::builder::build_with_progress;
+    pub use crate::progress::{BuildStep, Progress};
+    pub use crate::serve::serve_with_progress;
+}

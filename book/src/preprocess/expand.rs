@@ -63,7 +63,7 @@ struct LabText<'a> {
 }
 
 /// The totals of one build.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, serde::Deserialize, serde::Serialize)]
 pub(crate) struct Tally {
     pub(crate) asked: Vec<AskedLine>,
     pub(crate) pages: usize,

@@ -60,40 +60,24 @@ use mdbook_preprocessor::errors::Result as MdResult;
 use mdbook_preprocessor::{Preprocessor, PreprocessorContext};
 
 use crate::BookError;
+use crate::progress::{BuildStep, Progress};
 use expand::Expansion;
 
-/// Ends each page of a static site. The builder replaces it with the page's questions. A site from the standard `mdbook`
-/// keeps it, and its pages then know that they have no engine.
+/// Ends each page. The builder of a static site replaces it with the page's questions, and the server replaces it with
+/// its own marker. A site from the standard `mdbook` keeps it, and its pages then know that they have no engine.
 pub(crate) const STATIC_MARKER: &str = "<div id=\"kvorum-static\" hidden=\"\"></div>";
 
-/// How the built pages will be served.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum ServingMode {
-    /// Static files on disk or on any web server. The engine runs in the page, and answers are stored in the browser.
-    Plain,
-    /// Served by `kvorum learn`, which handles the API calls and stores answers in the progress database.
-    Live,
-}
-
 /// The `kvorum` preprocessor declared in `book.toml`.
-#[derive(Debug)]
+#[derive(Default)]
 pub(crate) struct KvorumPreprocessor {
-    face: ServingMode,
-    tally: Rc<RefCell<Tally>>,
-}
-
-impl KvorumPreprocessor {
-    pub(crate) const NAME: &'static str = "kvorum";
-
-    /// Creates a preprocessor that stores its lab totals in `tally`.
-    pub(crate) fn new(face: ServingMode, tally: Rc<RefCell<Tally>>) -> Self {
-        Self { face, tally }
-    }
+    /// Receives the lab totals.
+    pub(crate) tally: Rc<RefCell<Tally>>,
+    pub(crate) progress: Progress,
 }
 
 impl Preprocessor for KvorumPreprocessor {
     fn name(&self) -> &str {
-        Self::NAME
+        "kvorum"
     }
 
     fn supports_renderer(&self, renderer: &str) -> MdResult<bool> {
@@ -108,18 +92,20 @@ impl Preprocessor for KvorumPreprocessor {
         let mut expansion = Expansion::new(lessons);
         expansion.load_prediction_choices(&context.root.join("predictions.toml"))?;
         let mut outcome = Ok(());
+        let (mut done, total) = (0, book.chapters().count());
         book.for_each_chapter_mut(|chapter| {
             if outcome.is_ok() {
+                self.progress.report(BuildStep::RunningLabs { done, total });
+                done += 1;
                 outcome = expand_chapter(chapter, &mut expansion);
             }
         });
         outcome?;
         lesson_pages::split_lessons(&mut book);
-        let marker = match self.face {
-            ServingMode::Plain => STATIC_MARKER,
-            ServingMode::Live => "<div id=\"kvorum-live\" hidden></div>",
-        };
-        book.for_each_chapter_mut(|chapter| chapter.content.push_str(&format!("\n\n{marker}\n")));
+        self.progress.report(BuildStep::Rendering);
+        book.for_each_chapter_mut(|chapter| {
+            chapter.content.push_str(&format!("\n\n{STATIC_MARKER}\n"))
+        });
         *self.tally.borrow_mut() = Tally {
             pages: book.chapters().count(),
             ..expansion.into_totals()
@@ -147,7 +133,7 @@ pub fn run_as_preprocessor(
     mut stdout: impl Write,
     args: &[String],
 ) -> Result<u8, BookError> {
-    let preprocessor = KvorumPreprocessor::new(ServingMode::Plain, Rc::default());
+    let preprocessor = KvorumPreprocessor::default();
     match args {
         [] => {
             let (context, book) = mdbook_preprocessor::parse_input(stdin)

@@ -194,7 +194,8 @@ fn the_title_of_a_fenced_lab_keeps_its_commas() {
 fn every_prediction_lab_has_one_correct_option_and_distinct_wrong_options() {
     use kvorum_quiz::prediction_matches;
 
-    let (_, asked) = crate::builder::build_site(&crate::BookSource::Embedded).unwrap();
+    let course = crate::builder::render(&crate::BookSource::Embedded, None, &Default::default());
+    let asked = course.unwrap().tally.asked;
     let guesses =
         kvorum_stage::guesses::LabGuesses::read(include_str!("../../predictions.toml")).unwrap();
     let bank = kvorum_quiz::Bank::embedded().unwrap();

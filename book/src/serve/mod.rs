@@ -27,6 +27,8 @@ use axum::Router;
 use axum::extract::DefaultBodyLimit;
 use axum::middleware;
 
+use crate::builder::{RenderedBook, render};
+use crate::progress::Progress;
 use crate::{BookError, BookSource};
 use access::Access;
 use answer::Answers;
@@ -68,9 +70,18 @@ pub struct ServeOptions {
 /// Returns [`BookError::PortInUse`], any error from [`crate::build`], or [`BookError::Record`] if the progress database
 /// can't be opened. The server doesn't start in these cases.
 pub fn serve(options: &ServeOptions, ready: impl FnOnce(&str)) -> Result<(), BookError> {
+    serve_with_progress(options, &Progress::default(), ready)
+}
+
+/// Does the same as [`serve`], and reports the progress of the build.
+pub fn serve_with_progress(
+    options: &ServeOptions,
+    progress: &Progress,
+    ready: impl FnOnce(&str),
+) -> Result<(), BookError> {
     let require_token = std::env::var_os("KVORUM_REQUIRE_TOKEN")
         .is_some_and(|value| !value.is_empty() && value != "0");
-    let server = Server::bind(options, require_token)?;
+    let server = Server::bind(options, require_token, progress)?;
     ready(&server.url_with_token());
     server.run(wait_for_shutdown_signal())
 }
@@ -89,7 +100,11 @@ pub(crate) struct Server {
 
 impl Server {
     /// Binds the port, then builds the site.
-    pub(crate) fn bind(options: &ServeOptions, require_token: bool) -> Result<Self, BookError> {
+    pub(crate) fn bind(
+        options: &ServeOptions,
+        require_token: bool,
+        progress: &Progress,
+    ) -> Result<Self, BookError> {
         let port = options.port.unwrap_or(PORT_DEFAULT);
         let listener =
             TcpListener::bind(SocketAddr::from((Ipv4Addr::LOCALHOST, port))).map_err(|wrong| {
@@ -100,18 +115,12 @@ impl Server {
             })?;
         listener.set_nonblocking(true).map_err(BookError::Server)?;
         let port = listener.local_addr().map_err(BookError::Server)?.port();
-        let (mut files, asked) = crate::builder::build_site(&options.source)?;
+        let RenderedBook { files, tally } = render(&options.source, None, progress)?;
         let record = match &options.record {
             Some(path) => path.clone(),
             None => default_path().map_err(|wrong| BookError::Record(wrong.to_string()))?,
         };
-        let answers = Arc::new(Answers::open(&record, asked)?);
-        if let Some(typed) = options.typed {
-            let pages = files.iter_mut().filter(|(name, _)| name.ends_with(".html"));
-            for (_, page) in pages {
-                *page = typed(&String::from_utf8_lossy(page)).into_owned().into();
-            }
-        }
+        let answers = Arc::new(Answers::open(&record, tally.asked)?);
         let folder = match &options.exercises {
             Some(folder) => folder.clone(),
             None => std::env::current_dir().map_err(|wrong| BookError::from_io(".", wrong))?,
@@ -120,7 +129,7 @@ impl Server {
             listener,
             port,
             access: Access::new(port, require_token).map_err(BookError::Server)?,
-            site: Site::new(files),
+            site: Site::new(files, options.typed),
             exercises: Exercises::new(folder, Arc::clone(&answers)),
             interviews: Interviews::new(&record, Arc::clone(&answers)),
             answers,

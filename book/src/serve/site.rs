@@ -1,5 +1,6 @@
 //! Serves the built site from memory.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -8,6 +9,14 @@ use axum::extract::State;
 use axum::http::{HeaderValue, Method, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
 
+use crate::preprocess::STATIC_MARKER;
+
+/// Tells a page's scripts that the server handles API calls and stores answers in the progress database.
+const LIVE_MARKER: &str = "<div id=\"kvorum-live\" hidden=\"\"></div>";
+
+/// See [`crate::ServeOptions::typed`].
+type RewriteCommands = fn(&str) -> Cow<'_, str>;
+
 /// The path of the "not found" page, which mdBook generates.
 const NOT_FOUND: &str = "/404.html";
 
@@ -15,15 +24,32 @@ const NOT_FOUND: &str = "/404.html";
 #[derive(Debug)]
 pub(crate) struct Site {
     files: BTreeMap<String, Bytes>,
+    rewrite_commands: Option<RewriteCommands>,
 }
 
 impl Site {
-    pub(crate) fn new(files: BTreeMap<String, Vec<u8>>) -> Self {
+    pub(crate) fn new(
+        files: BTreeMap<String, Vec<u8>>,
+        rewrite_commands: Option<RewriteCommands>,
+    ) -> Self {
         let files = files
             .into_iter()
             .map(|(path, bytes)| (format!("/{path}"), bytes.into()));
         Self {
             files: files.collect(),
+            rewrite_commands,
+        }
+    }
+
+    /// Adapts a page to this server. Doing that for all pages in advance would delay the start.
+    fn body(&self, path: &str, bytes: &Bytes) -> Body {
+        if !path.ends_with(".html") {
+            return bytes.clone().into();
+        }
+        let page = String::from_utf8_lossy(bytes).replace(STATIC_MARKER, LIVE_MARKER);
+        match self.rewrite_commands {
+            Some(rewrite) => rewrite(&page).into_owned().into(),
+            None => page.into(),
         }
     }
 
@@ -62,7 +88,7 @@ pub(crate) async fn serve_file(
     (
         status,
         [(header::CONTENT_TYPE, kind)],
-        Body::from(bytes.clone()),
+        site.body(path, bytes),
     )
         .into_response()
 }

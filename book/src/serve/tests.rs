@@ -58,7 +58,7 @@ impl Running {
                     .into()
             }),
         };
-        let server = Server::bind(&options, require_token).unwrap();
+        let server = Server::bind(&options, require_token, &Progress::default()).unwrap();
         let port = server.port;
         let token = server.access.token().to_owned();
         let stop = Arc::new(Notify::new());
@@ -423,7 +423,7 @@ fn a_port_in_use_says_how_to_choose_another() {
         port: Some(taken.local_addr().unwrap().port()),
         ..ServeOptions::default()
     };
-    let refused = Server::bind(&options, false).unwrap_err();
+    let refused = Server::bind(&options, false, &Progress::default()).unwrap_err();
     assert!(matches!(refused, BookError::PortInUse { .. }));
     assert!(refused.to_string().contains("--port"));
 }

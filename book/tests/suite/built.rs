@@ -1,4 +1,4 @@
-//! One build of the checkout's book, shared by the tests that only read it.
+//! The static site, for the tests that only read it. Its pages come from the course's cache.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -10,8 +10,7 @@ use kvorum_book::{BookSource, BuildReport, build};
 /// The site is held in memory, because a temporary folder in a static would never be deleted.
 pub static BOOK: LazyLock<BuiltBook> = LazyLock::new(|| {
     let folder = tempfile::tempdir().unwrap();
-    let source = BookSource::Folder(env!("CARGO_MANIFEST_DIR").into());
-    let report = build(&source, folder.path()).unwrap();
+    let report = build(&BookSource::Embedded, folder.path()).unwrap();
     let paths = paths_in(folder.path(), "");
     let pages = paths
         .iter()

@@ -116,8 +116,9 @@ fn the_course_map_names_and_links_all_ten_lessons() {
     }
 }
 
+/// `cli/tests/suite/stock_mdbook.rs` compares every page of the embedded book with a fresh build of the checkout.
 #[test]
-fn the_embedded_book_matches_the_checkout_and_can_be_rebuilt_in_place() {
+fn the_book_can_be_rebuilt_in_place() {
     let folder = tempfile::tempdir().unwrap();
     build(&BookSource::Embedded, folder.path()).unwrap();
     for name in [

@@ -3,9 +3,11 @@
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
+use kvorum_book::internal::{build_with_progress, serve_with_progress};
 use kvorum_book::{BookError, BookSource, PyodidePackage, ServeOptions};
 use tempfile::NamedTempFile;
 
+use super::course_progress::CourseProgress;
 use crate::args::{BookAction, BookArgs, LearnArgs, PreprocessArgs};
 use crate::console::browser::{self, Opened};
 use crate::console::name::with_program_name;
@@ -22,8 +24,6 @@ pub fn learn(
     record: Option<PathBuf>,
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
-    writeln!(terminal, "Building the course ...")?;
-    terminal.finish()?;
     let source = match &args.book {
         Some(folder) => BookSource::Folder(folder.clone()),
         None => BookSource::Embedded,
@@ -40,7 +40,9 @@ pub fn learn(
     };
     // The redirect file is deleted when this value is dropped, after the server has stopped.
     let mut announced = Ok(None);
-    kvorum_book::serve(&options, |address| {
+    let progress = CourseProgress::new(terminal);
+    serve_with_progress(&options, &progress.listener(), |address| {
+        progress.finish(terminal);
         announced = print_and_open_link(address, args, terminal);
     })
     .map_err(book_error)?;
@@ -77,8 +79,10 @@ fn write_pages(
         Some(named) => Ok(PyodidePackage::read(named).map_err(book_error)?),
         None => read_nearest_pyodide(source),
     };
-    let report =
-        kvorum_book::build_with(source, folder, pyodide.as_ref().ok()).map_err(book_error)?;
+    let progress = CourseProgress::new(terminal);
+    let report = build_with_progress(source, folder, pyodide.as_ref().ok(), &progress.listener())
+        .map_err(book_error)?;
+    progress.finish(terminal);
     writeln!(
         terminal,
         "{} pages in {}: {} labs ran, {} expectations passed.",

@@ -4,6 +4,7 @@ pub mod cheatsheet;
 pub mod exercise;
 pub mod hunt;
 pub mod interview;
+mod course_progress;
 pub mod learn;
 pub mod maintenance;
 pub mod plan;

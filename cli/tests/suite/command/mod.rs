@@ -79,9 +79,13 @@ impl Place {
         let folders = [own.to_owned()]
             .into_iter()
             .chain(std::env::split_paths(&path));
+        // All tests share one build of the course.
+        let cache =
+            std::env::var_os("KVORUM_CACHE_DIR").unwrap_or(env!("CARGO_TARGET_TMPDIR").into());
         command
             .env("PATH", std::env::join_paths(folders).unwrap())
             .env("KVORUM_DB", self.record())
+            .env("KVORUM_CACHE_DIR", cache)
             .env("HOME", self.folder.path())
             .stdin(Stdio::null())
             .stdout(Stdio::piped())
