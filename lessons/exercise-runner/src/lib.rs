@@ -39,6 +39,8 @@ mod form;
 mod growth;
 mod harness;
 mod host;
+#[doc(hidden)]
+pub mod internal;
 mod java_file;
 mod judge;
 mod language;

@@ -33,6 +33,7 @@ use serde::{Deserialize, Serialize};
 use super::catalogue::Exercise;
 use super::error::ExerciseError;
 use super::host::{launcher_jar_path, relaunch_command};
+use super::internal::check_folder_format;
 use super::language::Language;
 
 /// The name of the learner's exercise folder.
@@ -178,7 +179,7 @@ impl Workshop {
     /// in `from`, whose test cases use `seed`.
     ///
     /// # Errors
-    /// Returns [`ExerciseError::File`] if the settings can't be read.
+    /// Returns [`ExerciseError::File`] if the settings can't be read, or if the folder has a newer format.
     pub fn discover(from: &Path, seed: u64) -> Result<Self, ExerciseError> {
         Self::discover_named(WORKSHOP, from, seed)
     }
@@ -200,7 +201,12 @@ impl Workshop {
         let root = found.unwrap_or_else(|| from.join(folder));
         let path = root.join(KEPT).join("settings.toml");
         let settings = match std::fs::read_to_string(&path) {
-            Ok(text) => toml::from_str(&text).unwrap_or_default(),
+            Ok(text) => {
+                check_folder_format(&text)
+                    .map_err(std::io::Error::other)
+                    .map_err(ExerciseError::map_io_error(path))?;
+                toml::from_str(&text).unwrap_or_default()
+            }
             Err(error) if error.kind() == ErrorKind::NotFound => Settings::seeded(seed),
             Err(error) => return Err(ExerciseError::map_io_error(path)(error)),
         };

@@ -41,6 +41,7 @@ use serde_json::{Value, json};
 
 use super::actions::{InterviewRefusal, ModelScore, TEXT_BYTES_MAX, check_length};
 use super::design::{Design, board};
+use super::internal::check_journal_version;
 use super::keep::InterviewProgress;
 use super::model::{self, page::ModelTurn};
 use super::phase::{Length, Level, Phase};
@@ -142,12 +143,16 @@ pub fn call(
         }
         _ => {}
     }
+    let id = optional_field::<String>(sent, "id", "an interview's id")?;
+    if let Some(journal) = journals.iter().find(|it| Some(&it.id) == id.as_ref()) {
+        check_journal_version(&journal.id, &journal.entries).map_err(InterviewRefusal::invalid)?;
+    }
     let sessions = journals
         .into_iter()
         .filter_map(|journal| Some((journal.id, Session::from_entries(journal.entries)?)));
     let mut sessions: Vec<(String, Session)> = sessions.collect();
     sessions.sort_by_key(|(_, session)| std::cmp::Reverse(session.begun_ms()));
-    let chosen = match optional_field::<String>(sent, "id", "an interview's id")? {
+    let chosen = match id {
         Some(id) => {
             let at = sessions.iter().position(|(known, _)| *known == id);
             Some(at.ok_or_else(|| {

@@ -43,6 +43,8 @@ pub mod facts;
 pub mod fault;
 pub mod follow_up;
 mod hint;
+#[doc(hidden)]
+pub mod internal;
 #[cfg(feature = "files")]
 pub mod journal;
 pub mod keep;

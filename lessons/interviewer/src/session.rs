@@ -16,8 +16,18 @@ const TWIST_RUNS_MAX: usize = 2;
 /// The name under which a journal records the version of its rules. [`Event`] is exhaustive and can't gain a variant,
 /// so the version is an [`Event::Marked`] that no rubric dimension matches.
 const RULES: &str = "rules";
-/// The version of the rules for new interviews. A journal without a version has the rules of version 1.
-const RULES_VERSION: u8 = 3;
+/// The version of the rules for new interviews. Raise it for a new kind of event too, because a release skips the
+/// lines that it can't parse.
+pub(crate) const RULES_VERSION: u8 = 3;
+
+/// Returns the version of a journal's rules, which is 1 if it records none.
+pub(crate) fn rules_version(entries: &[Entry]) -> u8 {
+    let versions = entries.iter().filter_map(|entry| match &entry.event {
+        Event::Marked { dimension, mark } if dimension == RULES => Some(*mark),
+        _ => None,
+    });
+    versions.max().unwrap_or(1)
+}
 
 /// Returns the event that records the rules of a new interview.
 pub(crate) fn current_rules_event() -> Event {
@@ -64,10 +74,13 @@ pub enum Step {
 }
 
 impl Session {
-    /// Restores a session from its journal entries. Returns `None` if there is no `Began` event or the scenario is
-    /// unknown.
+    /// Restores a session from its journal entries. Returns `None` if there is no `Began` event, the scenario is
+    /// unknown, or the journal has a newer version than this release supports.
     #[must_use]
     pub fn from_entries(entries: Vec<Entry>) -> Option<Self> {
+        if rules_version(&entries) > RULES_VERSION {
+            return None;
+        }
         let began = entries.iter().find_map(|entry| match &entry.event {
             Event::Began {
                 scenario,
@@ -223,9 +236,7 @@ impl Session {
 
     /// Returns whether the interview began under this version of the rules, or a later one.
     pub(crate) fn has_rules_since(&self, version: u8) -> bool {
-        self.transcript.events().any(|event| {
-            matches!(event, Event::Marked { dimension, mark } if dimension == RULES && *mark >= version)
-        })
+        rules_version(&self.transcript.entries) >= version
     }
 
     /// Returns the word for a claim's outcome in the report. An interview under earlier rules keeps its wording.

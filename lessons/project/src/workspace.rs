@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
 use kvorum_exercise_runner::Work;
+use kvorum_exercise_runner::internal::check_folder_format;
 use serde::Deserialize;
 
 use crate::check::Failure;
@@ -37,6 +38,9 @@ pub fn languages() -> impl Iterator<Item = &'static str> {
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 struct LanguageManifest {
+    /// [`check_folder_format`] reads this before the other fields.
+    #[serde(rename = "format")]
+    _format: Option<u32>,
     name: Option<String>,
     main: String,
     install: Option<String>,
@@ -134,7 +138,7 @@ impl Workspace {
     /// Opens a folder. `command` replaces its manifest. With neither, everything but [`Workspace::build`] works.
     ///
     /// # Errors
-    /// Fails if the folder doesn't exist, or if the manifest or the command is invalid.
+    /// Fails if the folder doesn't exist or has a newer format, or if the manifest or the command is invalid.
     pub fn open(folder: &Path, command: Option<&str>) -> Result<Self, ProjectError> {
         if !folder.is_dir() {
             return Err(ProjectError::Usage(format!(
@@ -144,6 +148,11 @@ impl Workspace {
         }
         let folder = std::path::absolute(folder).map_err(|error| file_error(folder, &error))?;
         let path = folder.join(MANIFEST);
+        let text = fs::read_to_string(&path);
+        if let Ok(text) = &text {
+            check_folder_format(text)
+                .map_err(|why| ProjectError::Environment(format!("{}: {why}", path.display())))?;
+        }
         let manifest = match command {
             Some(command) => LanguageManifest {
                 run: split_command(command)?,
@@ -151,7 +160,7 @@ impl Workspace {
             },
             None if !path.exists() => LanguageManifest::default(),
             None => {
-                let text = fs::read_to_string(&path).map_err(|error| file_error(&path, &error))?;
+                let text = text.map_err(|error| file_error(&path, &error))?;
                 toml::from_str(&text).map_err(|error| {
                     ProjectError::Usage(format!("{} is invalid: {error}", path.display()))
                 })?

@@ -178,13 +178,16 @@ pub(super) enum FileOrigin {
 
 /// Classifies a database by its application id and schema version, without modifying it.
 pub(super) fn classify_database(connection: &Connection) -> rusqlite::Result<FileOrigin> {
+    // The version comes first, because SQLite reports a schema in a newer syntax as corruption.
+    let version = read_pragma(connection, "user_version")?;
+    if version > VERSION && read_pragma(connection, "application_id")? == APPLICATION_ID {
+        return Ok(FileOrigin::Newer(version));
+    }
     let tables: i64 =
         connection.query_row("SELECT count(*) FROM sqlite_schema", [], |row| row.get(0))?;
     let application_id = read_pragma(connection, "application_id")?;
-    let version = read_pragma(connection, "user_version")?;
     Ok(match (tables, application_id) {
         (0, 0) => FileOrigin::Empty,
-        (_, APPLICATION_ID) if version > VERSION => FileOrigin::Newer(version),
         (_, APPLICATION_ID) => FileOrigin::Known,
         _ => FileOrigin::Foreign,
     })

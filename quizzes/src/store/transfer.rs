@@ -101,7 +101,11 @@ fn explain_parse_error(number: u64, line: &str, error: &serde_json::Error) -> St
         let what = text
             .rsplit_once(" at line ")
             .map_or(&*text, |(what, _)| what);
-        return format!("line {number}, column {}: {what}", error.column());
+        // An export has no version number. A newer format shows as a field or a kind of line that is unknown here.
+        return format!(
+            "line {number}, column {}: {what}. Use the newer Kvorum if one wrote this export, or correct the line",
+            error.column()
+        );
     };
     format!("line {number} {cause}; {FORMAT_ADVICE}")
 }

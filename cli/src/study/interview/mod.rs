@@ -22,6 +22,7 @@ mod review;
 use std::io::Write as _;
 use std::path::Path;
 
+use kvorum_lessons::interview::internal::check_journal_version;
 use kvorum_lessons::interview::journal::{DESIGN, FOLDER, Journal};
 use kvorum_lessons::interview::phase::{Length, Level};
 use kvorum_lessons::interview::scenario::{self, Scenario};
@@ -163,9 +164,14 @@ fn export_prompt(root: &Path, id: Option<&str>, terminal: &mut Terminal) -> Resu
 }
 
 fn reopen_interview(root: &Path, id: &str) -> Result<(Journal, Session), Stop> {
-    let found = Journal::all(root)
+    let found = Journal::stored(root)
         .into_iter()
         .find(|(journal, _)| journal.id() == id);
+    if let Some((_, entries)) = &found {
+        check_journal_version(id, entries).map_err(Stop::Environment)?;
+    }
+    let found =
+        found.and_then(|(journal, entries)| Some((journal, Session::from_entries(entries)?)));
     found.ok_or_else(|| {
         Stop::Usage(format!(
             "no interview '{id}'; to list them, run: kvorum interview --review"

@@ -3,6 +3,7 @@
 use std::io::Write as _;
 use std::path::Path;
 
+use kvorum_lessons::interview::internal::check_journal_version;
 use kvorum_lessons::interview::journal::Journal;
 use kvorum_lessons::interview::phase::Length;
 use kvorum_lessons::interview::rubric::rubric;
@@ -106,6 +107,11 @@ pub(super) fn print_past_interviews(
         let interviews = Vec::from_iter(all.iter().map(ListedInterview::to_json));
         terminal.print_json(&json!({ "interviews": interviews }))?;
         return Ok(Exit::Done);
+    }
+    for (journal, entries) in Journal::stored(root) {
+        if let Err(why) = check_journal_version(&journal.id(), &entries) {
+            print_side_note(&format!("The {why}."), terminal)?;
+        }
     }
     if all.is_empty() {
         let begin = with_program_name("kvorum interview --phase requirements");

@@ -24,7 +24,9 @@ use crate::cluster::sync_folder;
 use crate::limits::REPLY_BYTES_MAX;
 
 const MAGIC: [u8; 8] = *b"KVORUMBK";
-const VERSION: u32 = 1;
+/// The version of new backups. Version 1 has the same layout, but release 0.2.0 accepts it, and would misread lists and
+/// streams that were changed in the middle.
+const VERSION: u32 = 2;
 /// The shard number that marks the end of the file.
 const END: u32 = u32::MAX;
 
@@ -147,9 +149,13 @@ impl BackupReader {
             }
         }
         let version = u32::from_le_bytes(reader.read_array()?);
-        if version != VERSION {
+        if version == 0 {
+            return Err(reader.corruption_error("its format version is invalid"));
+        }
+        if version > VERSION {
             return Err(Error::invalid(format!(
-                "{} has format version {version}, so it is damaged or from a later release; use that release",
+                "{} has format version {version}, but this Kvorum supports versions up to {VERSION}. Nothing was \
+                 restored. Use the newer Kvorum that wrote it. If there is none, the file is damaged",
                 path.display()
             )));
         }

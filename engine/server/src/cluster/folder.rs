@@ -1,7 +1,7 @@
 //! The layout of a cluster's data directory.
 //!
 //! ```text
-//! cluster     the cluster's settings, and the current members of a Raft cluster
+//! cluster     the folder's format, the cluster's settings, and the current members of a Raft cluster
 //! cluster.restoring   the same, until `kvorum restore` has filled every store
 //! change.lock held by `kvorum node` while it changes the members
 //! faults      the faults injected by `kvorum fault`
@@ -53,6 +53,7 @@ impl ClusterFolder {
         if plan.requires_password() {
             self.restrict_permissions()?;
         }
+        // This one atomic write also upgrades an older folder, before any node can store data in the current format.
         self.write_plan(&plan)?;
         self.set_faults(&LiveFaults::default())?;
         Ok((plan, lock))
@@ -137,8 +138,14 @@ impl ClusterFolder {
         Ok(())
     }
 
-    /// Takes the lock that gives one process exclusive use of the directory.
+    /// Takes the lock that gives one process exclusive use of the directory. A directory in a newer format is rejected
+    /// first, because locking writes a file.
     pub(crate) fn lock(&self) -> Result<File> {
+        for path in ["cluster", RESTORING].map(|name| self.0.join(name)) {
+            if let Ok(text) = fs::read_to_string(&path) {
+                LivePlan::check_format(&text).map_err(io_error(&path))?;
+            }
+        }
         let lock = self.0.join("lock");
         let held = File::create(&lock).map_err(io_error(&lock))?;
         held.try_lock().map_err(|why| match why {

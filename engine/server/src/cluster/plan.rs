@@ -28,10 +28,13 @@ pub const LIVE_SETTINGS: [&str; 15] = [
 const FOUNDING: [&str; 5] = ["format", "id", "nodes", "replication", "table"];
 /// The same for a Raft cluster. `nodes` is its size at the first start, and `members` lists its current nodes.
 const RAFT_FOUNDING: [&str; 6] = ["format", "id", "members", "nodes", "shards", "table"];
-/// The format version of the cluster's data directory.
+/// The format version of a leaderless cluster's data directory.
 const FORMAT: &str = "1";
-/// The format version of a Raft cluster's data directory, which earlier releases must not open.
-const RAFT_FORMAT: &str = "2";
+/// The format version of a Raft cluster's data directory. Raise it, along with the version of backups, whenever the
+/// previous release would misread what the nodes store.
+const RAFT_FORMAT: &str = "3";
+/// The formats that this release opens. Data in Raft's format 2 is also valid in format 3.
+const READABLE_FORMATS: [&str; 3] = [FORMAT, "2", RAFT_FORMAT];
 const RAFT: &str = "raft";
 /// The default request timeout of a Raft cluster. It is long enough for a request to outlast an election.
 const RAFT_TIMEOUT: Duration = Duration::from_secs(3);
@@ -91,6 +94,7 @@ impl LivePlan {
     }
 
     /// Builds the configuration for restarting this cluster with `words`. Fails if they change an immutable setting.
+    /// The result has the current format, so it must be durable before any node starts.
     pub(super) fn for_restart(&self, mut words: BTreeMap<String, String>) -> Result<Self> {
         if self.is_raft() {
             // Both the original command line and one with the current size keep working after a membership change.
@@ -117,11 +121,27 @@ impl LivePlan {
                 )));
             }
         }
+        if self.is_raft() {
+            words.insert("format".into(), RAFT_FORMAT.into());
+        }
         Self::from_settings(words)
+    }
+
+    /// Rejects stored settings in an unknown format, in which any other line may have a different meaning.
+    pub(super) fn check_format(text: &str) -> Result<()> {
+        let mut formats = text.lines().filter_map(|line| line.strip_prefix("format="));
+        match formats.find(|format| !READABLE_FORMATS.contains(format)) {
+            Some(format) => Err(Error::invalid(format!(
+                "this folder has format {format}, but this Kvorum supports formats up to {RAFT_FORMAT}. Nothing in \
+                 it was changed. Use the newer Kvorum that wrote it, or choose another folder with --data"
+            ))),
+            None => Ok(()),
+        }
     }
 
     /// Parses the text that the [`Display`](fmt::Display) implementation writes.
     pub(super) fn parse(text: &str) -> Result<Self> {
+        Self::check_format(text)?;
         let words = text.lines().filter_map(|line| line.split_once('='));
         Self::from_settings(
             words
@@ -171,12 +191,7 @@ impl LivePlan {
     fn apply_setting(&mut self, name: &str, value: &str) -> Result<()> {
         let wrong = |right: &str| Error::invalid(format!("{name}={value}: {right}"));
         match (name, value) {
-            ("format", FORMAT | RAFT_FORMAT) | ("table", RAFT) => {}
-            ("format", _) => {
-                return Err(wrong(
-                    "this folder was written by a later release; use that release",
-                ));
-            }
+            ("format", _) | ("table", RAFT) => {}
             ("id", _) => self.id = value.parse().map_err(|_| wrong("it must be a number"))?,
             ("port", _) => self
                 .first

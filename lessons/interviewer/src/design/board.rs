@@ -34,7 +34,7 @@ use file::BoardFile;
 use form::BoardField;
 use graph::{BoardGraph, BoxKind};
 pub use runnable::RunnableDesign;
-pub(super) use sections::replace_drawing_with_sections;
+pub(super) use sections::{check_version, replace_drawing_with_sections};
 
 /// The maximum size of a design file on the whiteboard, in bytes.
 const TEXT_BYTES_MAX: usize = 64 << 10;

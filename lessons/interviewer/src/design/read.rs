@@ -35,6 +35,7 @@ pub(super) fn parse_design(
     scenario: Option<&'static Scenario>,
     needs_claims: bool,
 ) -> Result<Design, Vec<Problem>> {
+    board::check_version(text).map_err(|problem| vec![problem])?;
     let mut reader = DesignReader {
         text,
         needs_claims,

@@ -8,7 +8,7 @@ use toml_edit::{Array, DocumentMut, InlineTable, Item, Table, TableLike, Value};
 use toml_parser::lexer::TokenKind;
 
 use super::graph::{BoardGraph, BoxKind};
-use super::sections::{BOARD_VERSION, COMPONENTS};
+use super::sections::{BOARD_VERSION, COMPONENTS, check_version};
 use super::{BoardMode, BoardProblem, TEXT_BYTES_MAX, form, system_form, too_long_message, wiring};
 use crate::design::{COPIES_MAX, DesignArchitecture, ZONES_MAX, setting, setting_table};
 use crate::scenario::{self, Scenario};
@@ -64,6 +64,11 @@ impl BoardFile {
         if text.len() > TEXT_BYTES_MAX {
             return Err(problem(&too_long_message(), None));
         }
+        check_version(text).map_err(|newer| BoardProblem {
+            message: newer.message,
+            box_id: None,
+            line: Some(newer.line),
+        })?;
         let document = (text.parse::<DocumentMut>())
             .map_err(|error| problem(error.message(), error.span().map(|span| span.start)))?;
         let sections: BoardSections = toml::from_str(text)
@@ -238,7 +243,7 @@ impl BoardFile {
             0 => drop(self.document.remove("regions")),
             others => self.set_setting("regions.count", Some(&(others + 1).to_string())),
         }
-        self.set_setting("board.version", Some(BOARD_VERSION));
+        self.set_setting("board.version", Some(&BOARD_VERSION.to_string()));
     }
 
     /// Stores a drawing, and the settings that it decides.

@@ -7,9 +7,10 @@ use toml::{Table, Value};
 
 use super::graph::{BoardGraph, BoxKind};
 use super::wiring;
+use crate::design::{Problem, system};
 
-/// The version of `[board]` from which every box has a section.
-pub(super) const BOARD_VERSION: &str = "2";
+/// The current version of `[board]`. Since version 2, every box has a section.
+pub(super) const BOARD_VERSION: i64 = 2;
 /// The boxes that have a section of the same name.
 pub(super) const COMPONENTS: [BoxKind; 9] = [
     BoxKind::Balancer,
@@ -22,6 +23,24 @@ pub(super) const COMPONENTS: [BoxKind; 9] = [
     BoxKind::Blobs,
     BoxKind::Migration,
 ];
+
+/// Rejects a design file from a newer release, whose drawing would be misread, and then overwritten by the next edit.
+pub(in crate::design) fn check_version(text: &str) -> Result<(), Problem> {
+    let file: Table = toml::from_str(text).unwrap_or_default();
+    match file
+        .get("board")
+        .and_then(|board| board.get("version")?.as_integer())
+    {
+        Some(version) if version > BOARD_VERSION => Err(Problem {
+            line: system::find_setting_line_number(text, "board.version").unwrap_or(1),
+            message: format!(
+                "this design has version {version}, but this Kvorum supports versions up to {BOARD_VERSION}. Use the \
+                 newer Kvorum that wrote it"
+            ),
+        }),
+        _ => Ok(()),
+    }
+}
 
 /// Returns the kind of box that shows a section or a setting of the load model.
 pub(super) fn owning_box_kind(name: &str) -> BoxKind {

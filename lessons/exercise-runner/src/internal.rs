@@ -1,0 +1,19 @@
+//! Items that Kvorum's other crates share. They aren't part of the public API.
+
+/// The newest format of an exercise, hunt or project folder that this release opens.
+const FOLDER_FORMAT: i64 = 1;
+
+/// Checks the `format` key in the TOML settings of a learner's folder. Without that key, the folder has format 1.
+///
+/// # Errors
+/// Returns a message if the format is newer. Other mistakes in the settings are left to the caller.
+pub fn check_folder_format(settings: &str) -> Result<(), String> {
+    let settings: toml::Table = toml::from_str(settings).unwrap_or_default();
+    match settings.get("format").and_then(toml::Value::as_integer) {
+        Some(format) if format > FOLDER_FORMAT => Err(format!(
+            "this folder has format {format}, but this Kvorum supports formats up to {FOLDER_FORMAT}. Nothing in it \
+             was changed. Use the newer Kvorum that wrote it, or work in another folder"
+        )),
+        _ => Ok(()),
+    }
+}
