@@ -1,10 +1,10 @@
-"""Raft cluster folders and backups that release f963d352 wrote open with all of their data.
+"""Raft cluster folders and backups that earlier releases wrote open with all of their data, and are upgraded safely.
 
-The archives in `fixtures/f963d352` were made by running this file with that release's executable:
+The archives in `fixtures/RELEASE` were made by running this file, as of the commit that added them, with that release:
 
-    KVORUM=/path/to/kvorum .venv/bin/python tests/live/test_raft_upgrade.py tests/live/fixtures/f963d352
+    KVORUM=/path/to/kvorum .venv/bin/python tests/live/test_raft_upgrade.py tests/live/fixtures/RELEASE
 
-Each holds a cluster folder, a backup, and the replies that the release gave to `READS`. Never regenerate them with a
+Each holds a cluster folder, a backup, and the replies that the release gave to reads. Never regenerate them with a
 later release. Add archives for that release instead.
 """
 
@@ -20,10 +20,11 @@ from typing import Any
 import pytest
 from servers import PORT, Served, eventually, serve
 from test_lost_state import kill_everything, said
-from test_raft_operations import succeeds
+from test_raft_operations import fails, succeeds
 from test_upgrade import BINARY, YEAR_2100_MS
 
-FIXTURES = Path(__file__).parent / "fixtures/f963d352"
+FIXTURES = Path(__file__).parent / "fixtures"
+RELEASES = ["f963d352", "3c2402d7"]
 SHARDS = [1, 3]
 SCRIPT = "return(42)"
 # A large sorted set has an index of several levels.
@@ -44,6 +45,14 @@ READS = [
     "hlen large-hash",
     "scard large-set",
     "xlen large-stream",
+    "lrange edited-list 0 -1",
+    "lindex edited-list 150",
+    "xrange jobs - +",
+    # This includes each group and consumer, and the time and number of deliveries of each pending entry.
+    "xinfo stream jobs full count 0",
+    "xinfo stream empty-stream full",
+    "xpending jobs workers",
+    "config get notify-keyspace-events",
 ]
 
 
@@ -62,17 +71,49 @@ def call(cluster: Served, line: str, *more: object) -> Any:
     return replies[-1]
 
 
+def unpack(folder: Path, release: str, shards: int = 1) -> Any:
+    """Unpacks an archive, and returns the replies that its release gave."""
+    subprocess.run(["tar", "-xf", FIXTURES / release / f"raft-{shards}.tar.xz"], cwd=folder, check=True)
+    return json.loads((folder / "replies.json").read_text())
+
+
+def folder_format(data: Path) -> int:
+    return int(dict(line.split("=") for line in (data / "cluster").read_text().splitlines())["format"])
+
+
+def file_contents(folder: Path) -> dict[Path, bytes]:
+    return {path: path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+
+
+def continue_edited_keys(cluster: Served, released: Any) -> None:
+    """Keeps using the consumer groups, and the list and the stream that were changed in the middle."""
+    call(cluster, "restore jobs-copy 0", released["dumps"]["jobs"][1:])
+    for key in ["jobs", "jobs-copy"]:
+        for consumer, start, expected in [("ann", "0", [1, 4]), ("bob", "0", [3, 6, 7]), ("eve", ">", [8, 10, 11])]:
+            entries = call(cluster, f"xreadgroup group workers {consumer} count 3 streams {key} {start}")[1][2][1:]
+            assert [entry[1] for entry in entries] == [f"${number}-1" for number in expected]
+        assert call(cluster, f"xack {key} workers 1-1 2-1 3-1") == ":2"
+    elements = released["reads"]["lrange edited-list 0 -1"].copy()
+    elements.insert(elements.index("$flushed"), "$upgraded")
+    call(cluster, "linsert edited-list before flushed upgraded")
+    assert call(cluster, "lrange edited-list 0 -1") == elements
+
+
+@pytest.mark.parametrize("release", RELEASES)
 @pytest.mark.parametrize("shards", SHARDS)
 @pytest.mark.parametrize("source", ["folder", "backup", "new backup of the folder"])
-def test_a_released_raft_cluster_has_all_data(tmp_path: Path, shards: int, source: str) -> None:
-    subprocess.run(["tar", "-xf", FIXTURES / f"raft-{shards}.tar.xz"], cwd=tmp_path, check=True)
-    released = json.loads((tmp_path / "replies.json").read_text())
+def test_a_released_raft_cluster_has_all_data(tmp_path: Path, release: str, shards: int, source: str) -> None:
+    released = unpack(tmp_path, release, shards)
     if source == "new backup of the folder":
         (tmp_path / "cluster.backup").unlink()
         assert "Warning" not in succeeds(tmp_path, "backup cluster.backup")
+        # These releases reject a backup above version 1, and a folder above format 2.
+        assert (tmp_path / "cluster.backup").read_bytes().startswith(b"KVORUMBK\2\0\0\0")
+        assert folder_format(tmp_path / "kvorum-data") == 2
     if source != "folder":
         succeeds(tmp_path, "restore cluster.backup --data copy --nodes 1")
     with serve(tmp_path, "" if source == "folder" else "--data copy") as cluster:
+        assert folder_format(tmp_path / ("kvorum-data" if source == "folder" else "copy")) == 3
         assert "The store" not in said(cluster) and "is down" not in said(cluster)
         assert {line: call(cluster, line) for line in released["reads"]} == released["reads"]
         eventually(lambda: cluster.node(1).figure("keys") == released["keys"])
@@ -90,6 +131,28 @@ def test_a_released_raft_cluster_has_all_data(tmp_path: Path, shards: int, sourc
         delivered = call(cluster, "xreadgroup group workers ann streams large-stream >")[1][2][1:]
         stored = released["reads"]["xrevrange large-stream + -"][1:]
         assert delivered == [entry for entry in reversed(stored) if entry[1] != "$70-1"]
+        if release != "f963d352":
+            continue_edited_keys(cluster, released)
+
+
+def test_no_node_starts_until_the_upgrade_is_written(tmp_path: Path) -> None:
+    unpack(tmp_path, "f963d352")
+    # A folder in the place of the temporary file makes the write fail.
+    (tmp_path / "kvorum-data/cluster.new").mkdir()
+    before = file_contents(tmp_path)
+    assert "kvorum-data/cluster" in fails(tmp_path, "serve --port 0")
+    assert file_contents(tmp_path) == before
+
+
+@pytest.mark.parametrize("crash", ["during the write", "before the rename", "after the rename"])
+def test_an_interrupted_upgrade_loses_nothing(tmp_path: Path, crash: str) -> None:
+    released, data = unpack(tmp_path, "f963d352"), tmp_path / "kvorum-data"
+    upgraded = (data / "cluster").read_text().replace("format=2", "format=3")
+    written = upgraded[: len(upgraded) // 2] if crash == "during the write" else upgraded
+    (data / ("cluster" if crash == "after the rename" else "cluster.new")).write_text(written)
+    with serve(tmp_path) as cluster:
+        assert folder_format(data) == 3 and not (data / "cluster.new").exists()
+        assert {line: call(cluster, line) for line in released["reads"]} == released["reads"]
 
 
 def make_fixture(shards: int, folder: Path) -> None:
@@ -112,6 +175,21 @@ def make_fixture(shards: int, folder: Path) -> None:
             "deleted": 1,
         }.items():
             call(cluster, "set", key, value)
+        call(cluster, "rpush edited-list", *range(300))
+        for number in range(1, 13):
+            call(cluster, f"xadd jobs {number}-1 job {number}")
+        for line in [
+            "linsert edited-list before 100 flushed",
+            "lrem edited-list 1 200",
+            "xdel jobs 5-1",
+            "xgroup create jobs workers 0",
+            "xgroup create jobs auditors $",
+            "xgroup createconsumer jobs auditors idle",
+            "xgroup create empty-stream waiting $ mkstream",
+            "xreadgroup group workers ann count 4 streams jobs >",
+            "config set notify-keyspace-events Ex",
+        ]:
+            call(cluster, line)
         call(cluster, f"set expiring soon pxat {YEAR_2100_MS}")
         if shards == 1:
             cluster.node(1).pipeline([["select", 5], ["set", "other", "database"], ["script", "load", SCRIPT]])
@@ -132,10 +210,21 @@ def make_fixture(shards: int, folder: Path) -> None:
                 "xadd {}-stream 999-1 a b",
             ]:
                 call(cluster, line.format(size))
-        keys = 16 + (shards == 1)
+        for line in [
+            "linsert edited-list after 250 logged",
+            "lrem edited-list 1 50",
+            "lset edited-list 150 replaced",
+            "xreadgroup group workers bob count 2 streams jobs >",
+            "xack jobs workers 2-1",
+            "xclaim jobs workers bob 0 3-1",
+            "xdel jobs 6-1 9-1",
+        ]:
+            call(cluster, line)
+        keys = 19 + (shards == 1)
         eventually(lambda: cluster.node(1).figure("keys") == keys)
         reads = {line: call(cluster, line) for line in READS}
         dumps = {kind: call(cluster, f"dump small-{kind}") for kind in READ_BY_TYPE}
+        dumps["jobs"] = call(cluster, "dump jobs")
         (folder / "replies.json").write_text(json.dumps({"keys": keys, "reads": reads, "dumps": dumps}))
         succeeds(folder, "backup cluster.backup")
         kill_everything(cluster)

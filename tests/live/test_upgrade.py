@@ -1,8 +1,8 @@
-"""Cluster folders that release 53f1c7c wrote open with all of their data.
+"""Leaderless cluster folders that earlier releases wrote open with all of their data.
 
-The archives in `fixtures/53f1c7c` were made by running this file with that release's executable:
+The archives in `fixtures/RELEASE` were made by running this file with that release's executable:
 
-    KVORUM=/path/to/kvorum .venv/bin/python tests/live/test_upgrade.py tests/live/fixtures/53f1c7c
+    KVORUM=/path/to/kvorum .venv/bin/python tests/live/test_upgrade.py tests/live/fixtures/RELEASE
 
 Never regenerate them with a later release. Add archives for that release instead.
 """
@@ -17,7 +17,8 @@ from typing import Any
 import pytest
 from servers import Served, Wire, eventually, kvorum, serve
 
-FIXTURES = Path(__file__).parent / "fixtures/53f1c7c"
+FIXTURES = Path(__file__).parent / "fixtures"
+RELEASES = ["53f1c7c", "3c2402d7"]
 TABLES = ["cas", "lww", "siblings"]
 YEAR_2100_MS = 4_102_444_800_000
 BINARY = "\x00\xff\r\n"
@@ -89,10 +90,11 @@ def check_without(cluster: Served, down: int, table: str) -> None:
     cluster.fault(f"restart n{down}")
 
 
+@pytest.mark.parametrize("release", RELEASES)
 @pytest.mark.parametrize("table", TABLES)
 @pytest.mark.parametrize("down", [1, 2, 3])
-def test_any_two_nodes_of_a_released_cluster_have_all_data(tmp_path: Path, table: str, down: int) -> None:
-    subprocess.run(["tar", "-xzf", FIXTURES / f"{table}.tar.gz"], cwd=tmp_path, check=True)
+def test_any_two_nodes_of_a_released_cluster_have_all_data(tmp_path: Path, release: str, table: str, down: int) -> None:
+    subprocess.run(["tar", "-xzf", FIXTURES / release / f"{table}.tar.gz"], cwd=tmp_path, check=True)
     with serve(tmp_path, "--faults") as cluster:
         # A node that mistook its old store for a lost one would copy the data from its peers.
         for node in map(cluster.node, (1, 2, 3)):

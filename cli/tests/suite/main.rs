@@ -39,6 +39,7 @@ mod speak;
 mod stock_mdbook;
 mod store_admin;
 mod store_load;
+mod stored_formats;
 mod study_plan;
 mod thread_safety;
 mod torture_command;

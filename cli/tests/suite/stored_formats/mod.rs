@@ -1,0 +1,26 @@
+//! Tests what Kvorum does with the files of other releases. `fixtures/make-learner.sh` made the learner's archive.
+
+mod newer;
+mod released;
+
+use std::path::Path;
+use std::process::Command;
+
+use crate::command::{Place, Ran};
+
+const LEARNER: &str = "tests/fixtures/learner-3c2402d7.tar.xz";
+
+fn unpack(archive: &str) -> Place {
+    let place = Place::new();
+    let unpacked = Command::new("tar")
+        .arg("-xf")
+        .arg(Path::new(env!("CARGO_MANIFEST_DIR")).join(archive))
+        .current_dir(place.folder())
+        .status();
+    assert!(unpacked.unwrap().success());
+    place
+}
+
+fn run(place: &Place, line: &str) -> Ran {
+    place.run(&Vec::from_iter(line.split(' ')))
+}
