@@ -1,4 +1,4 @@
-"""Checks that programs written against the last release still compile, in Rust, Python and Java.
+"""Checks that the Rust, Python and Java APIs, the command line and the HTTP routes of every release still exist.
 
 An API is listed as lines that a program can rely on, such as a signature or the complete field list of an exhaustive
 struct. A compatible change only adds lines, so the check fails if a released line is missing.
@@ -8,25 +8,49 @@ from __future__ import annotations
 
 import argparse
 import difflib
-import gzip
+import functools
+import os
 import re
 import sys
+import tempfile
 from pathlib import Path
 
+import cargo_build
+import command_api
+import http_api
 import java_api
 import python_api
 import rust_api
 
 HERE = Path(__file__).resolve().parent
+ROOT = HERE.parent.parent
+APIS = ("python", "java", "command", "http", "rust")
 
 
-def list_api(language: str, root: Path, released: set[str]) -> set[str]:
-    """Lists one language's API in a checkout."""
-    if language == "rust":
-        return rust_api.list_api(root, released)
-    if language == "python":
-        return python_api.list_api(root / "bindings/python/python/kvorum")
-    return java_api.list_api(root / "bindings/java/src/main/java", root / "bindings/java/pom.xml")
+@functools.cache
+def workspace_build() -> cargo_build.Build:
+    """Returns this checkout's build."""
+    return cargo_build.build(ROOT)
+
+
+def list_api(api: str, released: set[str]) -> set[str]:
+    """Lists one API of this checkout."""
+    match api:
+        case "python":
+            return python_api.list_api(ROOT / "bindings/python/python/kvorum")
+        case "java":
+            return java_api.list_api(ROOT / "bindings/java/src/main/java", ROOT / "bindings/java/pom.xml")
+        case "command":
+            return command_api.list_api(workspace_build().libraries["kvorum_cli"], released)
+        case "http":
+            kvorum = os.environ.get("KVORUM") or workspace_build().executables["kvorum"]
+            return http_api.list_api(ROOT, Path(kvorum).resolve(), released)
+    return rust_api.list_api(workspace_build().libraries, released)
+
+
+def read_lines(file: Path) -> set[str]:
+    """Returns a listing's lines, without comments."""
+    return {line for line in file.read_text(encoding="utf-8").splitlines() if line and not line.startswith("#")}
 
 
 def describe_breaks(released: set[str], current: set[str]) -> list[str]:
@@ -40,26 +64,57 @@ def describe_breaks(released: set[str], current: set[str]) -> list[str]:
     return breaks
 
 
-def main() -> int:
-    """Checks or records the listings, and returns the exit code."""
+def check_api(api: str, folder: Path) -> set[str] | None:
+    """Compares one API with every release and prints the result. Returns the unreleased lines, or None on failure."""
+    releases = {it.name: read_lines(it / f"{api}.txt") for it in sorted((folder / "released").iterdir()) if it.is_dir()}
+    released = set[str]().union(*releases.values())
+    known_file = folder / "known-changes" / f"{api}.txt"
+    known = read_lines(known_file) if known_file.exists() else set()
+    current = list_api(api, released)
+    missing, added = released - current, current - released
+    for name, lines in releases.items():
+        if breaks := describe_breaks(lines & (missing - known), added):
+            print(f"error: the {api} API of release {name} changed; keep it, and add a new name", *breaks, sep="\n")
+    if stale := known - missing:
+        print(f"error: these lines aren't changes any more; delete them from {known_file}", *sorted(stale), sep="\n  ")
+    if missing != known:
+        return None
+    exceptions = f", and the {len(known)} in known-changes/{api}.txt are not" if known else ""
+    print(f"{api}: {len(released - known)} lines of {len(releases)} releases are unchanged{exceptions}")
+    return added
+
+
+def record(destination: Path, additions: dict[str, set[str]]) -> None:
+    """Creates a release's folder atomically. The rename fails if the folder already has listings."""
+    with tempfile.TemporaryDirectory(dir=destination.parent.parent) as temporary:
+        draft = Path(temporary, "release")
+        draft.mkdir()
+        for api, lines in additions.items():
+            (draft / f"{api}.txt").write_bytes("".join(f"{line}\n" for line in sorted(lines)).encode())
+        draft.rename(destination)
+
+
+def main(arguments: list[str], folder: Path = HERE) -> int:
+    """Checks the listings in `folder`, records a release if asked to, and returns the exit code."""
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--record", type=Path, metavar="CHECKOUT", help="save this checkout's API as the released one")
-    checkout = parser.parse_args().record
-    code = 0
-    for language in ("python", "java", "rust"):
-        file = HERE / "released" / f"{language}.txt.gz"
-        if checkout:
-            text = "".join(f"{line}\n" for line in sorted(list_api(language, checkout, set())))
-            file.write_bytes(gzip.compress(text.encode(), mtime=0))
-            continue
-        released = set(gzip.decompress(file.read_bytes()).decode().splitlines())
-        if breaks := describe_breaks(released, list_api(language, HERE.parent.parent, released)):
-            print(f"error: the released {language} API changed; add a new method or type instead", *breaks, sep="\n")
-            code = 1
-        else:
-            print(f"{language}: all {len(released)} lines of the released API are unchanged")
-    return code
+    group = parser.add_mutually_exclusive_group()
+    group.add_argument("--only", nargs="+", choices=APIS, help="check only these APIs")
+    group.add_argument("--record", metavar="RELEASE", help="if the check passes, save the new lines as this release")
+    options = parser.parse_args(arguments)
+    if options.record is not None:
+        if not re.fullmatch(r"\w[\w.-]*", options.record):
+            parser.error("--record takes the name of the new release, such as 1.0.0")
+        if (folder / "released" / options.record).exists():
+            parser.error(f"release {options.record} is already recorded; choose a new name")
+    apis = options.only or APIS
+    additions = {api: added for api in apis if (added := check_api(api, folder)) is not None}
+    if additions.keys() != set(apis):
+        return 1
+    if options.record:
+        record(folder / "released" / options.record, additions)
+        print(f"Recorded {sum(map(len, additions.values()))} new lines as release {options.record}.")
+    return 0
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(main(sys.argv[1:]))

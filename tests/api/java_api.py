@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 import subprocess
 import tempfile
@@ -9,6 +10,8 @@ from collections.abc import Iterator
 from pathlib import Path
 
 CLASSPATH_GOAL = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath"
+# These tools exit before the optimizing JIT compiler pays off.
+JVM_OPTION = "-XX:TieredStopAtLevel=1"
 CLASS = re.compile(r"^public (.*?(?:class|interface)) ([\w.$]+)(.*?) \{\n(.*?)^\}", re.MULTILINE | re.DOTALL)
 
 
@@ -31,8 +34,11 @@ def list_api(sources: Path, pom: Path | None = None) -> set[str]:
         classpath = Path(classes, "classpath")
         classpath.touch()
         if pom:
-            subprocess.run(["mvn", "-q", "-B", "-f", pom, CLASSPATH_GOAL, f"-Dmdep.outputFile={classpath}"], check=True)
+            environment = os.environ | {"MAVEN_OPTS": f"{os.environ.get('MAVEN_OPTS', '')} {JVM_OPTION}"}
+            maven = ["mvn", "-q", "-B", "-f", str(pom), CLASSPATH_GOAL, f"-Dmdep.outputFile={classpath}"]
+            subprocess.run(maven, env=environment, check=True)
         files = [it for it in sources.rglob("*.java") if it.name != "module-info.java"]
-        subprocess.run(["javac", "-encoding", "UTF-8", "-cp", classpath.read_text(), "-d", classes, *files], check=True)
+        javac = ["javac", f"-J{JVM_OPTION}", "-encoding", "UTF-8", "-cp", classpath.read_text(), "-d", classes]
+        subprocess.run([*javac, *files], check=True)
         listing = subprocess.check_output(["javap", "-protected", *Path(classes).rglob("*.class")], text=True)
     return {line for found in CLASS.findall(listing) if ".internal." not in found[1] for line in describe(*found)}

@@ -11,8 +11,10 @@ import os
 import subprocess
 from collections import defaultdict
 from collections.abc import Iterator
-from pathlib import Path
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
+
+from cargo_build import Library, unstable_environment
 
 Json = Any
 # The name of a crate, and the ID of an item in that crate's documentation.
@@ -20,25 +22,32 @@ ItemKey = tuple[str, int]
 
 # Programs can't name these traits on stable Rust.
 UNSTABLE_TRAITS = {"Freeze", "StructuralPartialEq", "TrivialClone", "UnsafeUnpin"}
+# The harness's documentation links to its private time limits.
+ALLOWED_LINTS = {"kvorum_exercise_runner": ["-Arustdoc::private_intra_doc_links"]}
 
 
-def document(root: Path, *, include_hidden: bool) -> dict[str, Json]:
-    """Runs rustdoc on every library that Rust programs can link, and returns its output by crate name."""
-    metadata = json.loads(subprocess.check_output(["cargo", "metadata", "--no-deps", "--format-version=1"], cwd=root))
-    libraries = {
-        package["name"]: target["name"]
-        for package in metadata["packages"]
-        for target in package["targets"]
-        if {"lib", "rlib"} & set(target["kind"])
-    }
-    environment = os.environ | {
-        "RUSTDOC": str(Path(__file__).resolve().with_name("rustdoc-json")),
-        "RUSTDOCFLAGS": "--document-hidden-items" if include_hidden else "",
-    }
-    command = ["cargo", "doc", "--quiet", "--release", "--no-deps", "--lib"]
-    subprocess.run(command + [f"--package={name}" for name in libraries], cwd=root, env=environment, check=True)
-    folder = Path(metadata["target_directory"], "doc")
-    return {name: json.loads((folder / f"{name}.json").read_bytes()) for name in libraries.values()}
+def document(libraries: dict[str, Library]) -> dict[str, Json]:
+    """Runs rustdoc on each library, and returns its output by crate name. A warning, such as a broken link, fails."""
+
+    def run_rustdoc(name: str, library: Library) -> Json:
+        command = ["rustdoc", str(library.source), f"--crate-name={name}", "--crate-type=lib", *library.arguments]
+        command += [
+            "-Zunstable-options",
+            "--output-format=json",
+            "--document-hidden-items",
+            "--out-dir=-",
+            "-Dwarnings",
+        ]
+        command += ALLOWED_LINTS.get(name, [])
+        result = subprocess.run(
+            command, env=unstable_environment() | library.environment, stdout=subprocess.PIPE, check=False
+        )
+        if result.returncode:
+            raise SystemExit(f"error: rustdoc failed on {name}; fix the errors above")
+        return json.loads(result.stdout)
+
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
+        return dict(zip(libraries, pool.map(run_rustdoc, libraries, libraries.values()), strict=True))
 
 
 class Workspace:
@@ -87,9 +96,11 @@ class Workspace:
 
     def visit(self, key: ItemKey, path: str, parents: tuple[ItemKey, ...]) -> None:
         """Records `path` for an item, or the paths below it for a module."""
-        kind, details, _ = self.item(key)
+        kind, details, item = self.item(key)
         if kind != "module":
             self.paths[key].add(path)
+        elif path.endswith("::internal") and {"other": "#[doc(hidden)]"} in item["attrs"]:
+            return
         elif key not in parents:
             for name, child in self.exports(key, details):
                 self.visit(child, path if name == "*" else f"{path}::{name}", (*parents, key))
@@ -172,11 +183,26 @@ class Workspace:
                 continue
             if impl["trait"] is None:
                 yield from self.describe_members(crate, impl["items"], name)
+            elif self.mentions_internal_item(crate, [impl["trait"], impl["for"]]):
+                continue
             elif (trait := self.render(crate, impl["trait"])) not in UNSTABLE_TRAITS:
                 header = f"{trait} for {self.render(crate, impl['for'])}"
                 yield f"impl {header}"
                 types = [it for it in impl["items"] if self.item((crate, it))[0] == "assoc_type"]
                 yield from self.describe_members(crate, types, f"<{header}>")
+
+    def mentions_internal_item(self, crate: str, node: Json) -> bool:
+        """Returns whether a type or trait refers to an item of the workspace that has no public path."""
+        match node:
+            case {"path": _, "id": item_id, "args": arguments}:
+                key = self.resolve(crate, item_id)
+                is_internal = key not in self.names and self.item(key)[0] != "external"
+                return is_internal or self.mentions_internal_item(crate, arguments)
+            case dict():
+                return self.mentions_internal_item(crate, list(node.values()))
+            case list():
+                return any(self.mentions_internal_item(crate, it) for it in node)
+        return False
 
     def lines(self) -> Iterator[str]:
         """Yields the whole listing."""
@@ -198,6 +224,6 @@ def members_and_shape(kind: str, details: Json) -> tuple[str, list[int], bool]:
     return "unit", [], True
 
 
-def list_api(root: Path, released: set[str]) -> set[str]:
-    """Lists a workspace's API. `#[doc(hidden)]` items are left out of a new listing, but they satisfy an old one."""
-    return set(Workspace(document(root, include_hidden=bool(released)), released).lines())
+def list_api(libraries: dict[str, Library], released: set[str]) -> set[str]:
+    """Lists a workspace's API. `#[doc(hidden)]` items are included, except for modules that are named `internal`."""
+    return set(Workspace(document(libraries), released).lines())

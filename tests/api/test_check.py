@@ -1,10 +1,15 @@
 """Shows that the API check reports each kind of break, and accepts compatible changes."""
 
+import subprocess
+from dataclasses import replace
+
+import cargo_build
+import command_api
 import java_api
 import pytest
 import python_api
 import rust_api
-from check import describe_breaks
+from check import describe_breaks, workspace_build
 
 RUST = """
 mod inner { #[derive(Clone)] pub struct Config { pub nodes: u32 } }
@@ -14,10 +19,25 @@ pub enum Mode { Raft, Primary { replicas: u8 } }
 pub struct Cluster { seed: u64 }
 impl Cluster { pub fn new(config: &Config) -> Option<Self> { None } }
 pub trait Part { fn run(&self); }
+#[doc(hidden)] pub use Mode as OldMode;
+impl Mode { #[doc(hidden)] pub fn old_name(&self) {} }
+#[doc(hidden)] pub mod legacy { pub mod internal { pub fn documented() {} } }
+#[doc(hidden)] pub mod internal { pub trait Hook {} impl Hook for crate::Mode {} }
 --- pub use engine::{Cluster, Mode};
 """
 PYTHON = "class Cluster:\n    def put(self, key: str, ttl: int = 0, *, via: str = 'n1') -> bool: ..."
 JAVA = "package kv; public interface Part { enum Mode { RAFT } int run(int key); }"
+COMMAND = """
+use clap::{Arg, ArgAction, Command};
+pub fn command() -> Command {
+    let serve = Command::new("serve").alias("start")
+        .arg(Arg::new("folder").required(true))
+        .arg(Arg::new("n").long("replication").alias("copies").short('n').env("REPLICAS"))
+        .arg(Arg::new("m").long("mode").value_parser(["raft", "leaderless"]).action(ArgAction::Append))
+        .arg(Arg::new("j").long("join").hide(true).action(ArgAction::SetTrue));
+    Command::new("kvorum").subcommand(serve).subcommand(Command::new("record").hide(true))
+}
+"""
 
 
 def list_api(original, source, folder, released):
@@ -27,18 +47,23 @@ def list_api(original, source, folder, released):
     if original == JAVA:
         (folder / "Part.java").write_text(source)
         return java_api.list_api(folder)
+    if original == COMMAND:
+        cli = replace(workspace_build().libraries["kvorum_cli"], source=folder / "cli.rs", rlib=folder / "libcli.rlib")
+        cli.source.write_text(f"pub mod args {{ {source} }}")
+        subprocess.run(["rustc", cli.source, "--crate-type=lib", *cli.arguments, "-o", cli.rlib], check=True)
+        return command_api.list_api(cli, released)
     (folder / "Cargo.toml").write_text('[workspace]\nresolver = "3"\nmembers = ["engine", "facade"]')
     for name, code in zip(("engine", "facade"), source.split("---"), strict=True):
         (folder / name / "src").mkdir(parents=True, exist_ok=True)
         (folder / name / "src/lib.rs").write_text(code)
         dependency = '[dependencies]\nengine.path = "../engine"' if name == "facade" else ""
         (folder / name / "Cargo.toml").write_text(f'[package]\nname = "{name}"\nedition = "2024"\n{dependency}')
-    return rust_api.list_api(folder, released)
+    return rust_api.list_api(cargo_build.build(folder, "--target-dir target").libraries, released)
 
 
 @pytest.fixture(scope="module")
 def released(tmp_path_factory):
-    return {it: list_api(it, it, tmp_path_factory.mktemp("released"), set()) for it in (RUST, PYTHON, JAVA)}
+    return {it: list_api(it, it, tmp_path_factory.mktemp("released"), set()) for it in (RUST, PYTHON, JAVA, COMMAND)}
 
 
 def report(source, old, new, folder, released):
@@ -61,6 +86,20 @@ def report(source, old, new, folder, released):
         (RUST, "seed: u64", "seed: std::rc::Rc<u64>", "impl Send for engine::Cluster"),
         (RUST, "fn run(&self);", "fn run(&self); fn stop(&self);", "run, stop"),
         (RUST, "{Cluster, Mode}", "Cluster", "use facade::Mode"),
+        (RUST, "OldMode", "OtherMode", "use engine::OldMode"),
+        (RUST, "old_name", "new_name", "fn engine::Mode::old_name"),
+        (RUST, "documented", "renamed", "fn engine::legacy::internal::documented"),
+        (COMMAND, '"record"', '"progress"', "command kvorum record"),
+        (COMMAND, '.alias("start")', "", "command kvorum start"),
+        (COMMAND, '"join"', '"connect"', "serve --join"),
+        (COMMAND, '.alias("copies")', "", "serve --copies"),
+        (COMMAND, ".short('n')", "", "serve -n"),
+        (COMMAND, '.env("REPLICAS")', "", "--replication: REPLICAS"),
+        (COMMAND, '"raft", ', "", "--mode: raft"),
+        (COMMAND, "SetTrue", "Set", "--join: takes no value"),
+        (COMMAND, "Append", "Set", "--mode: repeats"),
+        (COMMAND, '.long("mode")', '.long("mode").required(true)', "serve: (#1 --mode)"),
+        (COMMAND, ".required(true)", '.long("folder")', "serve #1"),
         (PYTHON, "via", "node", "put.via"),
         (PYTHON, "*,", "*, level: int,", "put(self, key, level)"),
         (PYTHON, "ttl", "level: int = 1, ttl", "position cluster.Cluster.put.ttl"),
@@ -82,6 +121,10 @@ def test_a_break_is_reported(source, old, new, expected, tmp_path, released):
         (RUST, "config:", "settings:"),
         (RUST, "pub struct Cluster", "#[doc(hidden)] pub type Cluster = Db; pub struct Db"),
         (RUST, "fn run(&self);", "fn run(&self); fn stop(&self) {}"),
+        (RUST, "Hook", "Callback"),
+        (COMMAND, '.long("mode")', '.long("protocol").alias("mode")'),
+        (COMMAND, '("serve")', '("run").alias("serve").arg(Arg::new("p").long("port"))'),
+        (COMMAND, ".required(true)", ""),
         (PYTHON, "*,", "*, level: int = 1,"),
         (PYTHON, "key: str", "key: str | bytes"),
         (JAVA, "int run", "default void stop() {} int run"),
@@ -89,3 +132,9 @@ def test_a_break_is_reported(source, old, new, expected, tmp_path, released):
 )
 def test_a_compatible_change_passes(source, old, new, tmp_path, released):
     assert report(source, old, new, tmp_path, released) == ""
+
+
+def test_a_broken_documentation_link_fails(tmp_path, released, capfd):
+    with pytest.raises(SystemExit, match="rustdoc failed on engine"):
+        report(RUST, "pub trait Part", "/** See [`Missing`]. */ pub trait Part", tmp_path, released)
+    assert "unresolved link to `Missing`" in capfd.readouterr().err

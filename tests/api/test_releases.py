@@ -1,0 +1,65 @@
+"""Shows that every recorded release stays protected, whatever is recorded later."""
+
+from pathlib import Path
+
+import check
+import pytest
+
+
+@pytest.fixture
+def run(tmp_path, monkeypatch):
+    """Records two releases, and returns a function that runs the check on a checkout with the given names."""
+
+    def run_check(names, *arguments):
+        monkeypatch.setattr(check, "list_api", lambda api, released: set(names.split()))
+        return check.main(list(arguments), tmp_path)
+
+    (tmp_path / "released").mkdir()
+    assert run_check("get", "--record", "1.0") == 0
+    assert run_check("get put", "--record", "2.0") == 0
+    return run_check
+
+
+def contents(folder: Path) -> dict[Path, str]:
+    return {it: it.read_text() for it in folder.rglob("*.txt")}
+
+
+@pytest.mark.parametrize(("names", "release"), [("put", "1.0"), ("get", "2.0")])
+def test_a_break_names_its_release(run, names, release, capsys):
+    assert run(names) == 1
+    assert f"the rust API of release {release} changed" in capsys.readouterr().out
+
+
+def test_recording_saves_the_new_lines_and_keeps_earlier_releases(run, tmp_path):
+    before = contents(tmp_path)
+    assert run("get put scan", "--record", "3.0") == 0
+    assert contents(tmp_path) == before | {tmp_path / f"released/3.0/{api}.txt": "scan\n" for api in check.APIS}
+
+
+@pytest.mark.parametrize("arguments", [["1.0"], ["."], [""], ["1.0/new"], ["3.0", "--only", "rust"]])
+def test_recording_rejects_a_used_name_a_path_and_a_partial_release(run, arguments, tmp_path):
+    before = contents(tmp_path)
+    with pytest.raises(SystemExit, match="2"):
+        run("get put scan", "--record", *arguments)
+    assert contents(tmp_path) == before
+
+
+def test_a_checkout_with_a_break_is_not_recorded(run, tmp_path):
+    before = contents(tmp_path)
+    assert run("put scan", "--record", "3.0") == 1
+    assert contents(tmp_path) == before
+
+
+def test_a_missing_listing_fails(run, tmp_path):
+    (tmp_path / "released/1.0/http.txt").unlink()
+    with pytest.raises(FileNotFoundError):
+        run("get put")
+
+
+def test_a_known_change_is_reported_and_excuses_only_itself_until_it_is_repaired(run, tmp_path, capsys):
+    (tmp_path / "known-changes").mkdir()
+    (tmp_path / "known-changes/rust.txt").write_text("# The reason.\nget\n")
+    assert run("put", "--only", "rust") == 0
+    assert "1 in known-changes/rust.txt" in capsys.readouterr().out
+    assert run("", "--only", "rust") == 1
+    assert run("get put", "--only", "rust") == 1
