@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 # Cargo has nothing to compile if these arguments select the same packages and features as the last build.
-DEFAULT_ARGUMENTS = "--release --locked --workspace --exclude kvorum-python --features kvorum-cli/spelling"
+DEFAULT_ARGUMENTS = "--release --locked --workspace --exclude kvorum-python"
 
 
 @dataclass(frozen=True)
