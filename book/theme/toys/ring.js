@@ -3,6 +3,8 @@
 
 (({ hasEngine, element, button, slider, wheel, ask, coalesced }) => {
   const NODES = [1, 2, 3, 4, 5, 6, 7, 8];
+  // This takes the room of a percentage, so that the controls beside it stay in place when the engine responds.
+  const pending = () => element("span", { className: "pending" }, "00.0%");
   const percent = (share) => `${(100 * share).toFixed(1)}%`;
   const row = (cell, contents) => element("tr", {}, ...contents.map((it) => element(cell, {}, it)));
   const table = (heads, body) => element("table", {}, element("thead", {}, row("th", heads)), body);
@@ -75,8 +77,8 @@
           element("b", { className: `tint-${member.node}` }, name),
           choice(member, "weight", 4),
           choice(member, "zone", 3),
-          "",
-          "",
+          pending(),
+          pending(),
           remove,
         ]);
       });
