@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { unreadableLabels } from "./labels.js";
 import { folder, KVORUM, open, record, violations, visit } from "./served.js";
+import { everyKind, roleOf } from "./sweeps.js";
 
 const LESSON = "02-consistent-hashing.html";
 
@@ -266,7 +267,7 @@ for (const colorScheme of ["light", "dark"]) {
     const broken = [];
     const names = ["", "04-consistency.html", "10-mock-interview.html", "02-cheatsheet.html", "quiz.html", "next.html"];
     names.push("quiz-model.html", "source.html");
-    await visit(names, { colorScheme, reducedMotion: "reduce" }, async (page, name) => {
+    await visit(names, { colorScheme }, async (page, name) => {
       await page.evaluate(() => {
         for (const fold of document.querySelectorAll("details")) fold.open = !fold.closest(".poll");
       });
@@ -278,7 +279,7 @@ for (const colorScheme of ["light", "dark"]) {
 }
 
 for (const colorScheme of ["light", "dark"]) {
-  test(`a phone shows every page without scrolling sideways, ${colorScheme}`, async () => {
+  test(`a phone shows every kind of page without scrolling sideways, ${colorScheme}`, async () => {
     const lessons = [
       "01-single-node",
       "03-replication",
@@ -305,10 +306,14 @@ for (const colorScheme of ["light", "dark"]) {
       "quiz",
     ];
     const names = ["", LESSON, "02-cheatsheet.html", ...lessons, ...chapters.map((chapter) => `${chapter}.html`)];
-    await visit(names, { viewport: { width: 390, height: 800 }, colorScheme }, async (page, name, wrong) => {
-      const [page_px, screen_px] = await page.evaluate(() => [document.documentElement.scrollWidth, innerWidth]);
-      assert.ok(page_px <= screen_px, `${name || "introduction"}: ${page_px} px on ${screen_px} px`);
-      assert.deepEqual(wrong, []);
-    });
+    await visit(
+      everyKind(names, (name) => [name ? roleOf(name) : "home"]),
+      { viewport: { width: 390, height: 800 }, colorScheme },
+      async (page, name, wrong) => {
+        const [page_px, screen_px] = await page.evaluate(() => [document.documentElement.scrollWidth, innerWidth]);
+        assert.ok(page_px <= screen_px, `${name || "introduction"}: ${page_px} px on ${screen_px} px`);
+        assert.deepEqual(wrong, []);
+      },
+    );
   });
 }

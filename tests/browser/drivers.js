@@ -7,7 +7,6 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Builder } from "selenium-webdriver";
 
 const WAIT_MS = 90_000;
 const VIEWPORT = { width: 1280, height: 900 };
@@ -23,9 +22,9 @@ const VIEWPORT = { width: 1280, height: 900 };
  * @property {() => Promise<unknown>} close
  */
 
-/** @param {any} browser A browser of either version of Playwright. @returns {Promise<Driver>} */
-export const playwrightDriver = async (browser) => {
-  const page = await browser.newPage({ viewport: VIEWPORT });
+/** @param {any} browser A browser of either version of Playwright. @param {object} [settings] @returns {Promise<Driver>} */
+export const playwrightDriver = async (browser, settings) => {
+  const page = await browser.newPage({ viewport: VIEWPORT, ...settings });
   page.setDefaultTimeout(WAIT_MS);
   const errors = [];
   page.on("console", (message) => message.type() === "error" && errors.push(message.text()));
@@ -42,11 +41,11 @@ export const playwrightDriver = async (browser) => {
   };
 };
 
-/** Calls `attempt` until it succeeds, and throws its last error after the time limit. @param {() => Promise<any>} attempt */
-const retry = async (attempt) => {
+/** Polls `condition` until it succeeds, and throws its last error after the time limit. @param {() => Promise<any>} condition */
+const waitFor = async (condition) => {
   for (const deadline = Date.now() + WAIT_MS; ; await sleep(100)) {
     try {
-      return await attempt();
+      return await condition();
     } catch (error) {
       if (Date.now() > deadline) throw error;
     }
@@ -71,7 +70,10 @@ const findInPage = (selector, source, flags) => {
   }
   const pattern = new RegExp(source, flags);
   const found = [...document.querySelectorAll(selector)].find(
-    (element) => element.checkVisibility() && pattern.test(element.textContent),
+    (element) =>
+      element.checkVisibility({ visibilityProperty: true }) &&
+      !element.closest("[inert], .is-starting, .is-loading") &&
+      pattern.test(element.textContent),
   );
   if (!found || document.readyState !== "complete")
     throw new Error(`${location.href} has no ${selector} with ${pattern}`);
@@ -79,26 +81,9 @@ const findInPage = (selector, source, flags) => {
   return found;
 };
 
-/**
- * Runs in the page. If the layout shifts just before a click, this cancels the click that would hit another element.
- * @param {Element} target
- */
-const guardNextClick = (target) => {
-  const guard = (event) => {
-    if (event.composedPath().includes(target)) return sessionStorage.removeItem("pendingClick");
-    event.preventDefault();
-    event.stopImmediatePropagation();
-  };
-  /** @type {any} */
-  const page = window;
-  removeEventListener("click", page.clickGuard, { capture: true });
-  page.clickGuard = guard;
-  addEventListener("click", guard, { capture: true, once: true });
-  sessionStorage.setItem("pendingClick", "yes");
-};
-
 /** @returns {Promise<Driver>} */
 export const webKitDriver = async () => {
+  const { Builder } = await import("selenium-webdriver");
   const [port, home] = [await freePort(), mkdtempSync(join(tmpdir(), "kvorum-webkit-"))];
   const server = spawn("xvfb-run", ["-a", "-s", "-screen 0 1400x1100x24", "WebKitWebDriver", `--port=${port}`], {
     detached: true,
@@ -112,28 +97,21 @@ export const webKitDriver = async () => {
   };
   const address = `http://127.0.0.1:${port}`;
   const builder = new Builder().disableEnvironmentOverrides().usingServer(address);
-  const browser = await retry(() => fetch(`${address}/status`))
+  const browser = await waitFor(() => fetch(`${address}/status`))
     .then(() => builder.withCapabilities({ browserName: "MiniBrowser" }).build())
     .catch((error) => {
       stop();
       throw error;
     });
   await browser.manage().window().setRect(VIEWPORT);
-  const find = (selector, { source, flags } = /^/) => browser.executeScript(findInPage, selector, source, flags);
+  const find = (selector, { source, flags } = /^/) =>
+    waitFor(() => browser.executeScript(findInPage, selector, source, flags));
   return {
     goto: (address) => browser.get(address),
     evaluate: (work, argument) => browser.executeScript(work, argument),
-    shows: (selector, text) => retry(() => find(selector, text)),
-    async click(selector, text) {
-      const isPending = () => retry(() => browser.executeScript(() => sessionStorage.getItem("pendingClick")));
-      await retry(async () => {
-        const target = await find(selector, text);
-        await browser.executeScript(guardNextClick, target);
-        await target.click();
-        if (await isPending()) throw new Error(`The click missed ${selector}.`);
-      });
-    },
-    type: async (selector, text) => (await retry(() => find(selector))).sendKeys(text),
+    shows: find,
+    click: async (selector, text) => (await find(selector, text)).click(),
+    type: async (selector, text) => (await find(selector)).sendKeys(text),
     errors: async () => (await browser.executeScript(() => sessionStorage.getItem("errors")))?.trim().split("\n") ?? [],
     close: () => browser.quit().finally(stop),
   };

@@ -42,15 +42,20 @@ for (const [device, settings] of Object.entries({ phone: PHONE, laptop: LAPTOP }
     await shows(page, "main a", "Glossary");
   });
 
-onPage("a new visitor on a phone makes a correct prediction in two taps", "index.html", PHONE, async (page) => {
-  for (const name of ["Crash a node", "It succeeds"]) {
-    const button = page.getByRole("button", { name, exact: true });
-    const { y, height } = await button.boundingBox();
-    assert.ok(y + height <= PHONE.viewport.height, `'${name}' needs scrolling`);
-    await button.tap();
-  }
-  await shows(page, ".tour-title", "Correct");
-});
+onPage(
+  "a new visitor on a phone makes a correct prediction in two taps",
+  "index.html",
+  { ...PHONE, reducedMotion: "no-preference" },
+  async (page) => {
+    for (const name of ["Crash a node", "It succeeds"]) {
+      const button = page.getByRole("button", { name, exact: true });
+      const { y, height } = await button.boundingBox();
+      assert.ok(y + height <= PHONE.viewport.height, `'${name}' needs scrolling`);
+      await button.tap();
+    }
+    await shows(page, ".tour-title", "Correct");
+  },
+);
 
 onPage(
   "the tour grades with the engine, and then offers a plan",
@@ -114,31 +119,26 @@ onPage("the single-page view shows every step, and is remembered", LESSON, LAPTO
   assert.equal(await visibleSteps(page).count(), count);
 });
 
-onPage(
-  "every step of the essentials fits on two phone screens",
-  LESSON,
-  { ...PHONE, reducedMotion: "reduce" },
-  async (page) => {
-    const tall = [];
-    for (const name of lessonsOf(site)) {
-      await page.goto(server.home + name);
-      const steps = await page.locator('.lesson-step[data-part="Essentials"]').count();
-      assert.ok(steps >= 10, name);
-      for (let step = 1; step <= steps; step += 1) {
-        const height = await page.evaluate(async () => {
-          await document.fonts.ready;
-          const { height } = /** @type {Element} */ (
-            document.querySelector(".lesson-step:not([hidden])")
-          ).getBoundingClientRect();
-          /** @type {HTMLElement} */ (document.querySelector(".step-buttons button:last-child")).click();
-          return height;
-        });
-        if (height > STEP_SCREENS_MAX * PHONE.viewport.height) tall.push(`${name}, step ${step}: ${height} px`);
-      }
+onPage("every step of the essentials fits on two phone screens", LESSON, PHONE, async (page) => {
+  const tall = [];
+  for (const name of lessonsOf(site)) {
+    await page.goto(server.home + name);
+    const steps = await page.locator('.lesson-step[data-part="Essentials"]').count();
+    assert.ok(steps >= 10, name);
+    for (let step = 1; step <= steps; step += 1) {
+      const height = await page.evaluate(async () => {
+        await document.fonts.ready;
+        const { height } = /** @type {Element} */ (
+          document.querySelector(".lesson-step:not([hidden])")
+        ).getBoundingClientRect();
+        /** @type {HTMLElement} */ (document.querySelector(".step-buttons button:last-child")).click();
+        return height;
+      });
+      if (height > STEP_SCREENS_MAX * PHONE.viewport.height) tall.push(`${name}, step ${step}: ${height} px`);
     }
-    assert.deepEqual(tall, []);
-  },
-);
+  }
+  assert.deepEqual(tall, []);
+});
 
 onPage("the address of a section that moved leads to its page", `${LESSON}#hedged-reads`, LAPTOP, async (page) => {
   await page.waitForURL("**/03-dive-hedged-reads.html");

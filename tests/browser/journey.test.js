@@ -1,5 +1,6 @@
 // One learner's first day, from the home page to an export that the command reads. It runs in the static site, which is
-// hosted under a sub-path, in Chromium, Firefox and WebKit, and under `kvorum learn`.
+// hosted under a sub-path, and under `kvorum learn`. EXHAUSTIVE=1 adds Firefox and WebKit, and `npm run smoke` runs only
+// the static site in Chromium.
 import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,6 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { playwrightDriver, webKitDriver } from "./drivers.js";
 import { host, kvorum, launch, launchFirefox, staticSite } from "./programs.js";
 import { folder, servedLink } from "./served.js";
+import { EXHAUSTIVE } from "./sweeps.js";
 
 const WAIT_MS = 90_000;
 const DAYS_TO_INTERVIEW = 14;
@@ -182,9 +184,12 @@ for (const { name, start, isStatic } of [
   { name: "the static site in WebKit", start: undefined, isStatic: true },
   { name: "kvorum learn in Chromium", start: launch, isStatic: false },
 ])
-  test(`a learner's first day: ${name}`, async (context) => {
+  test(`a learner's first day: ${name}`, {
+    skip: start !== launch && !EXHAUSTIVE && "set EXHAUSTIVE=1 to run it",
+  }, async (context) => {
     const downloadsPath = mkdtempSync(join(folder, "downloads-"));
-    const driver = start ? await playwrightDriver(await start({ downloadsPath })) : await webKitDriver();
+    const settings = start === launch ? { reducedMotion: "reduce" } : {};
+    const driver = start ? await playwrightDriver(await start({ downloadsPath }), settings) : await webKitDriver();
     context.after(driver.close);
     await journey(driver, isStatic ? `${hosted.home}index.html` : await servedLink(), async () => {
       if (start) await driver.click("button", /^Export progress$/);

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { open, servedLink, violations } from "./served.js";
+import { everyKind, roleOf } from "./sweeps.js";
 
 const [PHONE, DESKTOP] = [
   { width: 390, height: 844 },
@@ -14,6 +15,12 @@ const ELECTION = "03-replication.html";
 const htmlOf = async (name) => (await fetch(new URL(name, await servedLink()))).text();
 /** @param {string} html */
 const countLabs = (html) => html.match(/<div class="(load-)?lab"/g)?.length ?? 0;
+/** Returns what decides the layout of a page's labs: their subjects, modes and types of question. @param {string} html */
+const kindsOfLabs = (html) =>
+  (html.match(/<div class="(load-)?lab"[^>]*/g) ?? []).flatMap((tag) => [
+    tag.includes("data-ask=") ? "prediction" : "no prediction",
+    ...(tag.match(/load-lab|subject&quot;:&quot;\w+|mode=\w+/g) ?? []),
+  ]);
 
 /**
  * Runs in the page. It goes to each lab and gives the longest answer, and returns what the reader can't see at that point.
@@ -102,12 +109,15 @@ async function answerEveryLab() {
   return { count: labs.length, problems };
 }
 
-test("every lab has its picture, its question and its answer in view together, at 390 and 1440 px", async (context) => {
+test("a lab has its picture, its question and its answer in view together, at 390 and 1440 px", async (context) => {
   const links = [...(await htmlOf("toc.html")).matchAll(/<a href="([^"#]+\.html)"/g)].map(([, name]) => name);
-  const names = [];
-  for (const name of links) if (countLabs(await htmlOf(name)) > 0) names.push(name);
+  const pages = new Map();
+  for (const name of links) pages.set(name, await htmlOf(name));
+  const labsIn = (some) => some.reduce((sum, name) => sum + countLabs(pages.get(name)), 0);
+  const withLabs = links.filter((name) => labsIn([name]) > 0);
+  const names = everyKind(withLabs, (name) => [roleOf(name), ...kindsOfLabs(pages.get(name))]);
 
-  const { page, wrong, close } = await open(names[0], { stepped: true, reducedMotion: "reduce" });
+  const { page, wrong, close } = await open(names[0], { stepped: true });
   context.after(close);
   const problems = [];
   const counts = new Map([PHONE, DESKTOP].map(({ width }) => [width, 0]));
@@ -125,13 +135,14 @@ test("every lab has its picture, its question and its answer in view together, a
   assert.deepEqual([...problems, ...wrong], []);
   const total = countLabs(await htmlOf("print.html"));
   assert.ok(total > 100, `the book has ${total} labs`);
-  assert.deepEqual([...counts.values()], [total, total]);
+  assert.equal(labsIn(links), total);
+  assert.deepEqual([...counts.values()], [labsIn(names), labsIn(names)]);
 });
 
 /** A test of one lab, which the reader hasn't answered yet. */
 const inLab = (title, name, selector, body, settings = {}) =>
   test(title, async (context) => {
-    const { page, wrong, close } = await open("reference.html", { reducedMotion: "reduce", ...settings });
+    const { page, wrong, close } = await open("reference.html", settings);
     context.after(close);
     // The tests share a progress database.
     await page.route("**/api/recall", (route) => route.fulfill({ json: {} }));

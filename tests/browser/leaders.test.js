@@ -43,7 +43,7 @@ const printedBy = (script, start) => natively(script).steps.find((step) => step.
 const inPlayer = (title, script, body, settings = {}) =>
   test(title, async () => {
     const address = `${pathToFileURL(playerFile)}#${new URLSearchParams({ script })}`;
-    const { page, wrong, close } = await open(address, { offline: true, reducedMotion: "reduce", ...settings });
+    const { page, wrong, close } = await open(address, { offline: true, ...settings });
     try {
       await page.locator(".try .note", { hasText: "trace hash" }).waitFor();
       await body(page);

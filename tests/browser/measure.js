@@ -65,7 +65,7 @@ const watch = (goal) => {
   Object.assign(window, { measured: goal === "lab" ? lab() : diagram() });
 };
 
-const [browser, server] = await Promise.all([launch(), host(site)]);
+const [browser, server] = await Promise.all([launch({ isTimed: true }), host(site, { gzip: true })]);
 
 /** @param {string} name @param {"diagram" | "lab"} goal @returns {Promise<Record<string, number>>} */
 const visit = async (name, goal) => {

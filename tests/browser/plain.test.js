@@ -5,15 +5,15 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { gzipSync } from "node:zlib";
 import { unreadableLabels } from "./labels.js";
-import { host, KVORUM, kvorum, pagesOf } from "./programs.js";
+import { host, KVORUM, kvorum, pagesOf, staticSite } from "./programs.js";
 import { folder, open, served, violations } from "./served.js";
+import { everyKind, everyKindOfPage } from "./sweeps.js";
 
-const site = join(folder, "site");
-const built = kvorum("book", "build", "--out", site);
+const site = staticSite(folder);
 const STALE = "differs from the native engine; after a change of that, run book/wasm/build";
 const LESSON = "03-replication.html";
+const htmlOf = (name) => readFileSync(join(site, name), "utf8");
 const address = (name) => new URL(name, pathToFileURL(`${site}/`)).href;
 
 // A test on one page, on which nothing may go wrong.
@@ -58,40 +58,36 @@ const inAllPages = (page, selector) =>
           ...it.dataset,
         })),
       ),
-    [pagesOf(site).map((name) => readFileSync(join(site, name), "utf8")), selector],
+    [pagesOf(site).map(htmlOf), selector],
   );
 
-onPage(
-  "every lab has the native trace hash in the page, the native film, and can be played",
-  "play.html",
-  async (page) => {
-    const labs = await inAllPages(page, ".lab");
-    assert.match(built, new RegExp(` ${labs.length} labs ran`));
-    const shared = new URL("../conformance/", import.meta.url);
-    const vectors = readdirSync(shared).filter((name) => name.endsWith(".kv"));
-    for (const { name, script } of [
-      ...labs,
-      ...vectors.map((name) => ({ name, script: readFileSync(new URL(name, shared), "utf8") })),
-    ]) {
-      const json = await page.evaluate(async (script) => {
-        const { ask, film, screen, knobs } = window.kvorum;
-        const ran = await ask("run", { script, still: false });
-        knobs(() => {}).show(script, ran, true);
-        for (const scene of ran.scenes) {
-          const whole = film(scene, ran.steps, true);
-          const { seek, choose } = screen(whole, undefined, () => {});
-          choose({ node: 1 });
-          for (let tenth = 0; tenth <= 10; tenth += 1) seek((whole.length * tenth) / 10);
-        }
-        return JSON.stringify(ran);
-      }, script);
-      const ran = JSON.parse(json);
-      assert.equal(ran.trace_hash, natively(script).trace_hash, `${name} ${STALE}`);
-      assert.deepEqual(ran, await served("run", { script, still: false }), `${name} ${STALE}`);
-    }
-    console.log(`${labs.length} labs and ${vectors.length} shared scripts are the same in the page`);
-  },
-);
+onPage("a lab has the native trace hash in the page, the native film, and can be played", "play.html", async (page) => {
+  const labs = await inAllPages(page, ".lab");
+  assert.equal(labs.length, htmlOf("print.html").match(/<div class="lab"/g)?.length);
+  const shared = new URL("../conformance/", import.meta.url);
+  const vectors = readdirSync(shared).filter((name) => name.endsWith(".kv"));
+  const scripts = [...labs, ...vectors.map((name) => ({ name, script: readFileSync(new URL(name, shared), "utf8") }))];
+  // The sample has every verb, replication mode and conflict policy.
+  const checked = everyKind(scripts, ({ script }) => script.match(/^[a-z]+(?= |$)|\b(mode|conflict)=\w+/gm) ?? []);
+  for (const { name, script } of checked) {
+    const json = await page.evaluate(async (script) => {
+      const { ask, film, screen, knobs } = window.kvorum;
+      const ran = await ask("run", { script, still: false });
+      knobs(() => {}).show(script, ran, true);
+      for (const scene of ran.scenes) {
+        const whole = film(scene, ran.steps, true);
+        const { seek, choose } = screen(whole, undefined, () => {});
+        choose({ node: 1 });
+        for (let tenth = 0; tenth <= 10; tenth += 1) seek((whole.length * tenth) / 10);
+      }
+      return JSON.stringify(ran);
+    }, script);
+    const ran = JSON.parse(json);
+    assert.equal(ran.trace_hash, natively(script).trace_hash, `${name} ${STALE}`);
+    assert.deepEqual(ran, await served("run", { script, still: false }), `${name} ${STALE}`);
+  }
+  console.log(`${checked.length} of ${scripts.length} scripts are the same in the page`);
+});
 
 onPage("toys, curves and every question of the pages answer as the native engine does", "play.html", async (page) => {
   const ring = (nodes) => ({ each: 4, members: nodes.map((node) => ({ node, zone: node, weight: 1, tokens: [] })) });
@@ -106,7 +102,7 @@ onPage("toys, curves and every question of the pages answer as the native engine
   }
   let judged = 0;
   // A page carries only its own questions.
-  for (const name of pagesOf(site).filter((name) => readFileSync(join(site, name)).includes('class="question"'))) {
+  for (const name of pagesOf(site).filter((name) => htmlOf(name).includes('class="question"'))) {
     await page.goto(address(name));
     const questions = page.locator('.question:not([data-kind="ordering"])');
     for (const id of await questions.evaluateAll((all) => all.map((question) => question.dataset.id))) {
@@ -118,42 +114,51 @@ onPage("toys, curves and every question of the pages answer as the native engine
   assert.ok(judged > 30, `${judged}`);
 });
 
-onPage("a lab is played, forked, shared, and opened again from its link", LESSON, async (page) => {
-  const lab = await openInFullPlayer(page, "second-ack.kv");
-  await lab.getByLabel("Speed").selectOption("4");
-  await press(lab, "Play");
-  await shows(lab, ".play", "Play");
-  assert.deepEqual(await lab.locator(".node span").allInnerTexts(), ["milk", "milk", "milk"]);
-  await lab.locator(".mark.acknowledged").click();
-  await shows(lab, ".inspector", "Line 5: put cart:alice milk via n1");
-  await press(lab, "n2, nothing");
-  await shows(lab, ".inspector", "cart:alice: nothing");
+onPage(
+  "a lab is played, forked, shared, and opened again from its link",
+  LESSON,
+  async (page) => {
+    const lab = await openInFullPlayer(page, "second-ack.kv");
+    await lab.getByLabel("Speed").selectOption("4");
+    await page.clock.install();
+    await press(lab, "Play");
+    for (let frame = 0; (await lab.locator(".play").innerText()) !== "Play"; frame += 1) {
+      assert.ok(frame < 500, "the run never ends");
+      await page.clock.fastForward(200);
+    }
+    assert.deepEqual(await lab.locator(".node span").allInnerTexts(), ["milk", "milk", "milk"]);
+    await lab.locator(".mark.acknowledged").click();
+    await shows(lab, ".inspector", "Line 5: put cart:alice milk via n1");
+    await press(lab, "n2, nothing");
+    await shows(lab, ".inspector", "cart:alice: nothing");
 
-  // Without the fast owner's answer the put waits for the slow one's.
-  await press(lab, "Step back");
-  await press(lab, "Step back");
-  await press(lab, "ack, n3 to n1");
-  await shows(lab, ".inspector", "arrives after 4.5 ms");
-  await press(lab, "Drop message");
-  await shows(lab, ".differences", /ok, after 9\.\d ms\s*ok, after 40\.\d ms/);
-  assert.equal(await lab.locator(".stage").count(), 2);
-  await lab.locator(".mark.lost").click();
-  await lab.locator(".stage").last().getByRole("button", { name: /^n2/ }).click();
-  await press(lab, "Kill");
-  await shows(lab, ".differences", "error ambiguous");
-  await press(lab, "Show script");
-  const { steps } = natively(await lab.getByLabel("Script for this run").inputValue());
-  assert.equal(steps.find((step) => step.source.startsWith("put")).printed, "error ambiguous");
+    // Without the fast owner's answer the put waits for the slow one's.
+    await press(lab, "Step back");
+    await press(lab, "Step back");
+    await press(lab, "ack, n3 to n1");
+    await shows(lab, ".inspector", "arrives after 4.5 ms");
+    await press(lab, "Drop message");
+    await shows(lab, ".differences", /ok, after 9\.\d ms\s*ok, after 40\.\d ms/);
+    assert.equal(await lab.locator(".stage").count(), 2);
+    await lab.locator(".mark.lost").click();
+    await lab.locator(".stage").last().getByRole("button", { name: /^n2/ }).click();
+    await press(lab, "Kill");
+    await shows(lab, ".differences", "error ambiguous");
+    await press(lab, "Show script");
+    const { steps } = natively(await lab.getByLabel("Script for this run").inputValue());
+    assert.equal(steps.find((step) => step.source.startsWith("put")).printed, "error ambiguous");
 
-  await lab.locator(".mark.refused").click();
-  await press(lab, "Share");
-  assert.deepEqual(await violations(page), []);
-  const seen = (part) => part.locator(".clock, .caption, .differences, .node").allTextContents();
-  const other = await open(await lab.getByLabel("Link to this run", { exact: true }).inputValue(), { offline: true });
-  await shows(other.page, ".note", "trace");
-  assert.deepEqual([await seen(other.page), other.wrong], [await seen(lab), []]);
-  await other.close();
-});
+    await lab.locator(".mark.refused").click();
+    await press(lab, "Share");
+    assert.deepEqual(await violations(page), []);
+    const seen = (part) => part.locator(".clock, .caption, .differences, .node").allTextContents();
+    const other = await open(await lab.getByLabel("Link to this run", { exact: true }).inputValue(), { offline: true });
+    await shows(other.page, ".note", "trace");
+    assert.deepEqual([await seen(other.page), other.wrong], [await seen(lab), []]);
+    await other.close();
+  },
+  { reducedMotion: "no-preference" },
+);
 
 onPage(
   "nothing moves for who wants no motion, and a value put at the very end still arrives",
@@ -209,9 +214,17 @@ onPage("the ring is dragged, and a join is compared", "ring.html", async (page) 
 onPage("the tree compacts, and lives through a kill", "tree.html", async (page) => {
   const runs = () => page.locator(".figures b").nth(1).innerText();
   assert.ok(Number(await runs()) > 1);
+  // Each batch of writes replaces the caption, so the clock stands still until the test has read it.
+  await page.clock.install({ time: 0 });
+  await page.clock.pauseAt(3_600_000);
   await press(page, "Start writes");
-  await page.waitForFunction(() => document.querySelector(".caption")?.textContent.includes("Compaction is done"));
+  for (let batch = 0; !(await page.locator(".caption").innerText()).includes("Compaction is done"); batch += 1) {
+    assert.ok(batch < 100, "no compaction finished");
+    await page.clock.runFor(350);
+    await page.evaluate(() => window.kvorum.module("engine").preload().then(Boolean));
+  }
   await press(page, "Crash");
+  await page.clock.resume();
   await shows(page, ".caption", "1000 of 1000 keys");
   await press(page, "Compact all");
   await shows(page, ".caption", "All SSTables are now compacted");
@@ -276,8 +289,10 @@ onPage(
   "play.html",
   async (page) => {
     const wrong = [];
+    const countDiagrams = (names) => names.flatMap((name) => htmlOf(name).match(/class="diagram-svg/g) ?? []).length;
+    const names = everyKindOfPage(site, pagesOf(site));
     let diagrams = 0;
-    for (const name of pagesOf(site)) {
+    for (const name of names) {
       await page.goto(address(name));
       await page.evaluate(() => window.kvorum.revealAll());
       await page.evaluate(() => document.fonts.ready);
@@ -296,9 +311,10 @@ onPage(
       if (width > 360 || smallest < 10.99) wrong.push(`${name}: ${width} px wide, labels of ${smallest} px`);
     }
     assert.deepEqual(wrong, []);
-    assert.ok(diagrams > 100, `${diagrams} diagrams`);
+    assert.equal(diagrams, countDiagrams(names));
+    assert.ok(countDiagrams(pagesOf(site)) > 100);
   },
-  { viewport: { width: 360, height: 740 }, reducedMotion: "reduce" },
+  { viewport: { width: 360, height: 740 } },
 );
 
 onPage(
@@ -398,7 +414,7 @@ test("an open page doesn't load the files of a newer build", async (context) => 
   context.after(server.close);
   const { page, close } = await open(`${server.home}latency.html`);
   context.after(close);
-  server.files.set("/book/build.txt", gzipSync("0123456789abcdef"));
+  server.files.set("/book/build.txt", Buffer.from("0123456789abcdef"));
   await assert.rejects(inPage(page, "summary", {}, "study"), /has been updated. Reload/);
   await assert.rejects(
     page.evaluate(() => window.kvorum.load("apps/study/parts.js")),
@@ -425,8 +441,8 @@ for (const [what, worker] of [
     assert.equal(await page.evaluate(async () => (await caches.keys()).length), 1, "the same build stays cached");
 
     server.files.clear();
-    server.files.set("/book/index.html", gzipSync("<title>Another site</title>"));
-    if (worker) server.files.set("/book/offline.js", gzipSync(worker));
+    server.files.set("/book/index.html", Buffer.from("<title>Another site</title>"));
+    if (worker) server.files.set("/book/offline.js", Buffer.from(worker));
     await page.reload();
     assert.equal(await page.title(), "Another site");
     const left = await page.evaluate(async () => [
@@ -451,7 +467,7 @@ onPage("saving an answer asks for persistent storage, and the page warns about S
   await shows(page, ".ledger", /Safari deletes .* seven days/);
 });
 
-const PHONE = { viewport: { width: 390, height: 844 }, reducedMotion: "reduce" };
+const PHONE = { viewport: { width: 390, height: 844 } };
 
 onPage(
   "on a phone, tapping a node brings its actions into view",

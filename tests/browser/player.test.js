@@ -18,7 +18,7 @@ const labScript = (name) => readFileSync(labFile(name), "utf8");
 
 const onPage = (title, name, body, settings = {}) =>
   test(title, async () => {
-    const { page, wrong, close } = await open(name, { viewport: DESKTOP, reducedMotion: "reduce", ...settings });
+    const { page, wrong, close } = await open(name, { viewport: DESKTOP, ...settings });
     try {
       await body(page);
       assert.deepEqual(wrong, []);

@@ -4,7 +4,6 @@ import { readdirSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { extname, join, sep } from "node:path";
 import { gzipSync } from "node:zlib";
-import { chromium } from "playwright-core";
 
 export const { KVORUM = "kvorum", CHROMIUM = "chromium", FIREFOX = "/usr/bin/firefox-esr" } = process.env;
 
@@ -20,8 +19,12 @@ export const staticSite = (folder) => {
   return join(folder, "site");
 };
 
-export const launch = (options = {}) =>
-  chromium.launch({
+// A test's page lives for a second or two, so optimizing any but its hottest WebAssembly costs more than it saves.
+const SHORT_LIVED_PAGES = "--js-flags=--wasm-tiering-budget=1000000000 --wasm-lazy-validation";
+
+/** @param {{ isTimed?: boolean, downloadsPath?: string }} [options] With `isTimed`, code is compiled as it is for a reader. */
+export const launch = async ({ isTimed = false, ...options } = {}) =>
+  (await import("playwright-core")).chromium.launch({
     ...options,
     executablePath: CHROMIUM,
     args: [
@@ -30,6 +33,7 @@ export const launch = (options = {}) =>
       "--disable-background-networking",
       "--disable-component-update",
       "--disable-sync",
+      ...(isTimed ? [] : [SHORT_LIVED_PAGES]),
       // The speaking page records a generated tone, and never a real microphone.
       "--use-fake-device-for-media-stream",
       "--use-fake-ui-for-media-stream",
@@ -78,23 +82,38 @@ export const launchFirefox = async (options = {}) =>
 
 export const pagesOf = (site) => readdirSync(site).filter((name) => /^(?!(print|toc|404|index)\.).*\.html$/.test(name));
 
-// Any web server: it hands out the files of a folder, compressed, below a path of its own.
-export const host = async (site) => {
+// Serves the files of a folder below a sub-path, as any web server does. Only measurements of downloads need `gzip`.
+export const host = async (site, { gzip = false } = {}) => {
   const TYPES = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml" };
   const names = readdirSync(site, { recursive: true, encoding: "utf8" }).filter(extname);
   const pathOf = (name) => `/book/${name.replaceAll(sep, "/")}`;
-  const files = new Map(names.map((name) => [pathOf(name), gzipSync(readFileSync(join(site, name)))]));
+  const files = new Map(names.map((name) => [pathOf(name), readFileSync(join(site, name))]));
+  /** @type {Map<Buffer, Buffer>} */
+  const compressed = new Map();
+  /** Returns a file as it is sent. @param {string} path */
+  const bodyOf = (path) => {
+    const file = files.get(path);
+    if (!file || !gzip) return file;
+    if (!compressed.has(file)) compressed.set(file, gzipSync(file));
+    return compressed.get(file);
+  };
   /** The bytes sent for each path, over all requests. @type {Map<string, number>} */
   const sent = new Map();
   const server = createServer((request, response) => {
     const url = (request.url ?? "").replace(/\?.*/, "");
-    if (!files.has(url)) return response.writeHead(404).end();
-    sent.set(url, (sent.get(url) ?? 0) + (files.get(url)?.length ?? 0));
-    response
-      .writeHead(200, { "Content-Type": TYPES[extname(url)] ?? "text/plain", "Content-Encoding": "gzip" })
-      .end(files.get(url));
+    const body = bodyOf(url);
+    if (!body) return response.writeHead(404).end();
+    sent.set(url, (sent.get(url) ?? 0) + body.length);
+    if (gzip) response.setHeader("Content-Encoding", "gzip");
+    response.writeHead(200, { "Content-Type": TYPES[extname(url)] ?? "text/plain" }).end(body);
   });
   await new Promise((listening) => server.listen(0, "127.0.0.1", () => listening(undefined)));
   const { port } = /** @type {any} */ (server.address());
-  return { home: `http://127.0.0.1:${port}/book/`, files, sent, close: () => server.close().closeAllConnections() };
+  return {
+    home: `http://127.0.0.1:${port}/book/`,
+    files,
+    bodyOf,
+    sent,
+    close: () => server.close().closeAllConnections(),
+  };
 };

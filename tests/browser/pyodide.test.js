@@ -1,7 +1,7 @@
 // Lints the Python exercises with Pyodide under Node.js, using the static site's own module and runner. Each starter
 // must fail, each solution must pass, and each mutant must be caught by the same test layer as in the command.
-// By default, a sample of the mutants is checked. FULL=1 checks all of them, SEED=n picks another sample, and
-// EXERCISE=2.1 checks one exercise.
+// By default, one exercise of each kind is checked, with a sample of its mutants. EXHAUSTIVE=1 checks every exercise, and
+// FULL=1 also checks every mutant. SEED=n picks another sample of mutants, and EXERCISE=2.1 checks one exercise.
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,6 +10,7 @@ import { after, test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import "../../book/apps/exercises/runner.js";
 import { staticSite } from "./programs.js";
+import { EXHAUSTIVE } from "./sweeps.js";
 
 // A static import would make tsc check Pyodide's type declarations, which need Emscripten's globals.
 const { loadPyodide } = await import(import.meta.resolve("pyodide"));
@@ -31,7 +32,17 @@ const call = (name, sent) => runner.exchange({ call: `exercise/${name}`, sent, n
 const numbers = [...read("exercises.html").matchAll(/<li id="(?!hunt-)([^"]+)">/g)].map(([, number]) => number);
 assert.ok(numbers.length >= 42, `only ${numbers.length} exercises are listed`);
 
-for (const exercise of EXERCISE ? [EXERCISE] : numbers) {
+const ONE_OF_EACH_KIND = Object.values({
+  bytes: "1.1",
+  partOfCluster: "2.1",
+  pureFunction: "2.2",
+  wholeNode: "3.4",
+  timed: "4.4",
+  threads: "4.6",
+  levels: "9.6",
+});
+
+for (const exercise of EXERCISE ? [EXERCISE] : EXHAUSTIVE ? numbers : ONE_OF_EACH_KIND) {
   test(`exercise ${exercise} is judged as in the command`, (context) => {
     const report = call("lint", { exercise, mutant: FULL ? null : Number(SEED) });
     if (call("open", { exercise }).told.needs_threads) {

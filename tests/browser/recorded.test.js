@@ -20,7 +20,7 @@ const play = (file, code, script) => {
   writeFileSync(join(folder, "kvorum-exercises", file), code);
   const { stdout, stderr } = exercise("run", number, "-", "--html", `${number}.html`);
   assert.match(stdout, /^player/m, stderr);
-  return open(pathToFileURL(join(folder, `${number}.html`)).href, { offline: true, reducedMotion: "reduce" });
+  return open(pathToFileURL(join(folder, `${number}.html`)).href, { offline: true });
 };
 
 test("a failure of the learner's node opens at the failed line, and its messages can be read", async () => {

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, before } from "node:test";
+import { after } from "node:test";
 import { bookOption, KVORUM, launch } from "./programs.js";
 
 export { KVORUM };
@@ -12,7 +12,7 @@ export { KVORUM };
 const WAIT_MS = 90_000;
 export const folder = mkdtempSync(join(tmpdir(), "kvorum-browser-"));
 export const record = join(folder, "record.sqlite");
-let server, browser, starting;
+let server, launching, starting;
 
 // Starts `kvorum learn`, and returns the process and the link that it prints.
 export const learn = (env = {}, port = "0") =>
@@ -31,7 +31,7 @@ export const learn = (env = {}, port = "0") =>
     child.on("exit", (code) => reject(new Error(`kvorum learn ended with ${code}: ${told}`)));
   });
 
-// Starts this file's server on first use, because it takes seconds to build the book and many files never need it.
+// Starts this file's server on first use, because many files never need it.
 const ownServer = () => {
   starting ??= learn().then(({ child, link }) => {
     server = child;
@@ -40,12 +40,8 @@ const ownServer = () => {
   return starting;
 };
 
-before(async () => {
-  browser = await launch();
-});
-
 after(async () => {
-  await browser?.close();
+  await (await launching)?.close();
   server?.kill("SIGINT");
   rmSync(folder, { recursive: true, force: true });
 });
@@ -70,17 +66,21 @@ export const showWholeLessons = (context) =>
     }
   });
 
+// Waits until the page shows its content, which it hides while it loads.
+export const revealed = (page) => page.locator("html:not(.is-starting, .is-loading)").waitFor({ state: "attached" });
+
 // A page of the book on which nothing may go wrong behind the reader's back. With `stepped`, a lesson shows one step at a
-// time, as it does for a new reader.
+// time, as it does for a new reader. Animations are off unless a test sets `reducedMotion` to "no-preference".
 /** @param {string} name @param {{ stepped?: boolean, [setting: string]: any }} [options] */
 export const open = async (name, { stepped = false, ...settings } = {}) => {
+  launching ??= launch();
   const own = URL.canParse(name) ? undefined : await ownServer();
   const address = new URL(name, own?.home);
   if (own) address.searchParams.set("token", own.token);
-  const context = await browser.newContext(settings);
+  const context = await (await launching).newContext({ reducedMotion: "reduce", ...settings });
+  context.setDefaultTimeout(WAIT_MS);
   if (!stepped) await showWholeLessons(context);
   const page = await context.newPage();
-  page.setDefaultTimeout(WAIT_MS);
   const wrong = [];
   page.on("console", (message) => message.type() === "error" && wrong.push(message.text()));
   page.on("pageerror", (error) => wrong.push(String(error)));
@@ -89,6 +89,7 @@ export const open = async (name, { stepped = false, ...settings } = {}) => {
     if (protocol.startsWith("http") && origin !== address.origin) wrong.push(`asked ${request.url()}`);
   });
   await page.goto(address.href);
+  await revealed(page);
   return { page, wrong, close: () => context.close() };
 };
 
@@ -98,6 +99,7 @@ export const visit = async (names, settings, check) => {
   try {
     for (const [index, name] of names.entries()) {
       if (index > 0) await page.goto(new URL(name, (await ownServer()).home).href);
+      await revealed(page);
       await check(page, name, wrong);
     }
   } finally {
@@ -108,6 +110,7 @@ export const visit = async (names, settings, check) => {
 // The rules of the web content accessibility guidelines that a page breaks, and where.
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 export const violations = async (page) => {
+  await revealed(page);
   await page.evaluate(() => window.kvorum?.revealAll?.());
   if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axe);
   const { violations } = await page.evaluate(() =>

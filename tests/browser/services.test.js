@@ -11,7 +11,7 @@ const STEPS_MAX = 60;
 /** @param {string} title @param {string} name @param {(page: any) => Promise<void>} body */
 const onPage = (title, name, body, settings = {}) =>
   test(title, async (context) => {
-    const { page, wrong, close } = await open(name, { reducedMotion: "reduce", ...settings });
+    const { page, wrong, close } = await open(name, settings);
     context.after(close);
     await body(page);
     assert.deepEqual(wrong, []);

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { host, kvorum, staticSite } from "./programs.js";
 import { folder, open, violations } from "./served.js";
+import { fixture, readStorage, writeStorage } from "./stored.js";
 
 /** @typedef {import("playwright-core").Page} Page */
 
@@ -145,25 +146,8 @@ onPage("answers from the site of 53f1c7c are carried over once, and lessons show
 // The fixture holds that site's IndexedDB, local storage and export after the steps of journey.test.js, the start of an
 // interview, and the setup of a language model. Never regenerate it with a later release.
 onPage("everything that the site of f963d352 stored is still there", async (page) => {
-  const released = JSON.parse(readFileSync(new URL("fixtures/storage-f963d352.json", import.meta.url), "utf8"));
-  // The database must have the released schema before any of today's scripts run.
-  await page.route("**/blank.html", (route) =>
-    route.fulfill({ contentType: "text/html", body: '<link rel="icon" href="data:,">' }),
-  );
-  await page.goto(`${site.home}blank.html`);
-  await page.evaluate(async ({ stores, local }) => {
-    Object.assign(localStorage, local);
-    indexedDB.deleteDatabase("kvorum");
-    const request = indexedDB.open("kvorum", 1);
-    request.onupgradeneeded = () => {
-      for (const name of ["values", "log"]) {
-        const store = request.result.createObjectStore(name, { autoIncrement: name === "log" });
-        for (const [key, value] of stores[name]) store.put(value, key);
-      }
-    };
-    await new Promise((resolve) => request.addEventListener("success", resolve));
-    request.result.close();
-  }, released);
+  const released = fixture("storage-f963d352");
+  await writeStorage(page, released);
   const shows = (selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
 
   await page.goto(`${site.home}learn.html`);
@@ -183,6 +167,83 @@ onPage("everything that the site of f963d352 stored is still there", async (page
   await page.locator("[data-box]").nth(3).waitFor();
   assert.equal(await page.getByRole("textbox", { name: "Your answer" }).inputValue(), "An unfinished thought");
 });
+
+/** Returns the whiteboard's design file, and the boxes and arrows that it draws. @param {Page} page */
+const boardOf = async (page) => {
+  await page.locator('.whiteboard[aria-busy="false"] [data-box]').first().waitFor();
+  const cells = page.locator("[data-box], [data-arrow]");
+  return {
+    text: await page.getByLabel("Design file", { exact: true }).inputValue(),
+    cells: await cells.evaluateAll((all) => all.map(({ dataset }) => dataset.box ?? dataset.arrow).sort()),
+  };
+};
+
+// That site wrote the fixtures of the next two tests, with what it showed at the time. Its learner took the steps of
+// journey.test.js, drew a design, and started an interview and lesson 5. Never regenerate them with a later release.
+onPage(
+  "everything that the site of 3c2402d7 stored is still there",
+  async (page) => {
+    const released = fixture("storage-3c2402d7");
+    await page.clock.setSystemTime(released.saved_ms);
+    await writeStorage(page, released);
+    const shows = (selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
+
+    await page.goto(`${site.home}learn.html`);
+    await shows(".lesson-list a.is-finished", "Replication");
+    await shows(".course-status", "Continue lesson 5");
+    assert.equal((await study(page, "export")).text, released.exported);
+
+    await page.goto(`${site.home}exercises.html`);
+    await page.locator('[id="2.2"] .passed').click();
+    await shows(".editor", "while arrival < buckets:");
+
+    await page.goto(`${site.home}whiteboard.html`);
+    assert.deepEqual(await boardOf(page), released.whiteboard);
+
+    await page.goto(`${site.home}interview.html`);
+    await page.getByRole("link", { name: /^Continue: / }).click();
+    assert.deepEqual(await boardOf(page), released.interview.board);
+    assert.deepEqual(await page.locator(".talk :is(.you, .interviewer) p").allTextContents(), released.interview.talk);
+    await page.getByRole("button", { name: "Answer", exact: true }).click();
+    await shows(".talk .you", "An unfinished thought");
+  },
+  `${site.home}practice.html`,
+);
+
+const SHARED = fixture("whiteboard-link-3c2402d7");
+onPage(
+  "a whiteboard link from 3c2402d7 opens with its drawing, its claims and its fault",
+  async (page) => {
+    assert.deepEqual(await boardOf(page), SHARED.board);
+    await page.locator(".wb-bottleneck").waitFor();
+    assert.match(await page.locator(".wb-event").innerText(), /cache/);
+    assert.match(await page.locator(".wb-verdicts").innerText(), /no acknowledged put is lost/i);
+  },
+  site.home + SHARED.link,
+);
+
+onPage(
+  "storage of a newer format is refused and left unchanged",
+  async (page) => {
+    const { stores, local } = fixture("storage-3c2402d7");
+    await writeStorage(page, { version: 1000, stores, local: { ...local, "kvorum-answers": OLD_ANSWERS } });
+    const before = await readStorage(page);
+
+    await page.goto(LESSON);
+    assert.match(await vote(page), /^Not saved/);
+    assert.match(await page.locator(".storage-problem").innerText(), /newer version of Kvorum.*update Kvorum/);
+
+    // This interview gets the id of the stored one.
+    await page.goto(`${site.home}interview.html`);
+    await page.getByRole("button", { name: "Start", exact: true }).click();
+    const field = page.getByRole("textbox", { name: "Your answer" });
+    assert.equal(await field.inputValue(), "");
+    await field.fill("Another thought");
+    await page.getByText("This browser can't save your work").waitFor();
+    assert.deepEqual(await readStorage(page), before);
+  },
+  `${site.home}practice.html`,
+);
 
 onPage("when storage is full, the page says so, offers the export, and saves once there is room", async (page) => {
   await page.evaluate(() => {

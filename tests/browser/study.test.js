@@ -6,13 +6,14 @@ import { join } from "node:path";
 import { after, afterEach, before, describe, test } from "node:test";
 import { host, kvorum, staticSite } from "./programs.js";
 import { folder, open, violations } from "./served.js";
+import { EXHAUSTIVE } from "./sweeps.js";
 
 const LESSON = "03-replication.html";
 const PHONE = { width: 360, height: 640 };
 const TALL_PHONE = { width: 390, height: 844 };
 const DESKTOP = { width: 1440, height: 900 };
 const KINDS = ["single", "multiple", "ordering", "numeric", "predict", "short"];
-const { FULL, SEED = "1" } = process.env;
+const { SEED = "1" } = process.env;
 const DAY_MS = 86_400_000;
 const TARGET_PX_MIN = 44;
 
@@ -39,7 +40,6 @@ for (const isStatic of [false, true])
     before(async () => {
       const settings = { viewport: PHONE, serviceWorkers: "block" };
       ({ page, wrong, close } = await open(`${isStatic ? site.home : ""}index.html`, settings));
-      page.setDefaultTimeout(30_000);
       page.on("request", (request) => requests.push(`${request.method()} ${request.url()}`));
     });
     after(() => close?.());
@@ -49,8 +49,8 @@ for (const isStatic of [false, true])
     const control = (name, part = page) => part.getByRole("button", { name, exact: true });
     const press = (name, part = page) => control(name, part).click();
     const shows = (selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
-    // axe-core is slow and both modes have the same markup, so only FULL=1 checks both.
-    const isAccessible = async () => (isStatic || FULL) && assert.deepEqual(await violations(page), []);
+    // axe-core is slow and both modes have the same markup, so only EXHAUSTIVE=1 checks both.
+    const isAccessible = async () => (isStatic || EXHAUSTIVE) && assert.deepEqual(await violations(page), []);
     const study = (call, sent = {}) =>
       page.evaluate(({ call, sent }) => window.kvorum.study(call, sent), { call, sent });
     const attempts = async () =>

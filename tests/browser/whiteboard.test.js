@@ -310,10 +310,15 @@ onBoard(
 onBoard("a run plays to its end by itself, and a script that can't run says so", { text: LEADERLESS }, async (page) => {
   const play = (script) =>
     page.evaluate(`board.play(${JSON.stringify({ claim: "a claim", held: true, why: "", script })})`);
+  // The clock stands still, so that the run can't end before it is paused.
+  await page.clock.install({ time: 0 });
+  await page.clock.pauseAt(3_600_000);
   await play("cluster nodes=3 zones=3\nput cart pen via n1\n");
   await press(page, "Pause");
   await control(page, "combobox", "Speed").selectOption("4");
   await press(page, "Play");
+  await page.clock.runFor(10_000);
+  await page.clock.resume();
   await page.locator(".wb-verdict", { hasText: "The claim holds" }).waitFor();
   await control(page, "button", "Play").waitFor();
   await page.evaluate("board.set({ nodes: '9' })");
