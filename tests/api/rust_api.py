@@ -22,8 +22,6 @@ ItemKey = tuple[str, int]
 
 # Programs can't name these traits on stable Rust.
 UNSTABLE_TRAITS = {"Freeze", "StructuralPartialEq", "TrivialClone", "UnsafeUnpin"}
-# The harness's documentation links to its private time limits.
-ALLOWED_LINTS = {"kvorum_exercise_runner": ["-Arustdoc::private_intra_doc_links"]}
 
 
 def document(libraries: dict[str, Library]) -> dict[str, Json]:
@@ -38,7 +36,6 @@ def document(libraries: dict[str, Library]) -> dict[str, Json]:
             "--out-dir=-",
             "-Dwarnings",
         ]
-        command += ALLOWED_LINTS.get(name, [])
         result = subprocess.run(
             command, env=unstable_environment() | library.environment, stdout=subprocess.PIPE, check=False
         )

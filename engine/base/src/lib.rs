@@ -5,6 +5,7 @@
 pub mod base;
 pub mod bucket;
 pub mod codec;
+mod compat;
 pub mod error;
 pub mod hash;
 pub mod id;

@@ -72,3 +72,11 @@ pub fn format_on_one_line(bytes: &[u8], chars_max: usize) -> String {
 /// The old name of [`normalize_text`].
 #[deprecated(since = "0.2.0", note = "renamed to `normalize_text`")]
 pub use normalize_text as plain;
+
+#[doc(hidden)]
+#[deprecated(since = "0.2.0", note = "renamed to `format_on_one_line`")]
+pub use format_on_one_line as one_line;
+
+#[doc(hidden)]
+#[deprecated(since = "0.2.0", note = "renamed to `format_script_word`")]
+pub use format_script_word as script_word;

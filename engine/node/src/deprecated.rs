@@ -6,6 +6,7 @@ use crate::Result;
 use crate::base::id::Nodes;
 use crate::dispatcher::Node;
 use crate::messages::Message;
+use crate::messages::contents::MessageContents;
 use crate::replica::{Keyspace, MerkleTrees, Replica, read_low_water_mark};
 use crate::storage::Store;
 use crate::types::{FORWARD_TIMEOUT, LowWaterMark, TopologyView};
@@ -45,6 +46,18 @@ impl Keyspace {
 }
 
 impl Message {
+    #[doc(hidden)]
+    #[deprecated(since = "0.2.0", note = "renamed to `trace_contents`")]
+    pub fn contents(&self) -> MessageContents<'_> {
+        self.trace_contents()
+    }
+
+    #[doc(hidden)]
+    #[deprecated(since = "0.2.0", note = "renamed to `is_routine_traffic`")]
+    pub fn is_routine(&self) -> bool {
+        self.is_routine_traffic()
+    }
+
     /// The old name of [`Self::is_maintenance`].
     #[deprecated(since = "0.2.0", note = "renamed to `is_maintenance`")]
     #[must_use]

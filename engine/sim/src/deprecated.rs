@@ -23,6 +23,18 @@ impl Trace {
 }
 
 impl World {
+    #[doc(hidden)]
+    #[deprecated(since = "0.2.0", note = "renamed to `begin_recording_segment`")]
+    pub fn begin_take(&mut self, number: usize, keys_max: usize) {
+        self.begin_recording_segment(number, keys_max);
+    }
+
+    #[doc(hidden)]
+    #[deprecated(since = "0.2.0", note = "renamed to `end_recording_segment`")]
+    pub fn end_take(&mut self) {
+        self.end_recording_segment();
+    }
+
     /// The old name of [`Self::topology_view`].
     #[deprecated(since = "0.2.0", note = "renamed to `topology_view`")]
     #[must_use]

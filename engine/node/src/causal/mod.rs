@@ -34,6 +34,9 @@ pub use context::Context;
 pub use dot::{Actor, Dot};
 #[doc(hidden)]
 pub use hlc::reject_stamp_too_far_ahead;
+#[doc(hidden)]
+#[deprecated(since = "0.2.0", note = "renamed to `reject_stamp_too_far_ahead`")]
+pub use hlc::reject_stamp_too_far_ahead as refuse_far_ahead;
 pub use hlc::{HLC_AHEAD_MS_MAX, Hlc, RawWall, Stamp, StampClock};
 pub use live::{Live, Version};
 pub use resolve::{KeepLatest, KeepSiblings, Resolve};

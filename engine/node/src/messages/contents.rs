@@ -73,3 +73,7 @@ pub fn display_bytes(bytes: &[u8]) -> String {
 pub(crate) fn display_key(key: &[u8]) -> String {
     display_bytes(client_key(key))
 }
+
+#[doc(hidden)]
+#[deprecated(since = "0.2.0", note = "renamed to `display_bytes`")]
+pub use display_bytes as shown;

@@ -2,7 +2,8 @@
 
 use core::time::Duration;
 
-use super::{Cluster, Journal, JournalEntry, Ticket};
+use super::{Cluster, GetOptions, Journal, JournalEntry, LoadPlan, PutOptions, Ticket};
+use crate::base::time::Mono;
 use crate::ring::TopologyChange;
 use crate::{NodeId, Result};
 
@@ -20,7 +21,51 @@ impl Journal {
     }
 }
 
+impl LoadPlan {
+    #[doc(hidden)]
+    #[deprecated(since = "0.2.0", note = "renamed to `validate`")]
+    pub fn check(&self) -> Result<()> {
+        self.validate()
+    }
+}
+
+impl PutOptions {
+    #[doc(hidden)]
+    #[deprecated(since = "0.2.0", note = "renamed to `to_read_options`")]
+    pub fn for_read(&self) -> GetOptions {
+        self.to_read_options()
+    }
+}
+
 impl Cluster {
+    #[doc(hidden)]
+    #[deprecated(since = "0.2.0", note = "renamed to `check_run_duration`")]
+    pub fn check_run(span: Duration) -> Result<()> {
+        Self::check_run_duration(span)
+    }
+
+    #[doc(hidden)]
+    #[deprecated(since = "0.2.0", note = "renamed to `abandon_request`")]
+    pub fn give_up(&mut self, ticket: Ticket) {
+        self.abandon_request(ticket);
+    }
+
+    #[doc(hidden)]
+    #[deprecated(since = "0.2.0", note = "renamed to `schedule_action_at`")]
+    pub fn plan_at(
+        &mut self,
+        at: Mono,
+        action: impl FnOnce(&mut Self) -> Result<()> + Send + Sync + 'static,
+    ) -> Result<()> {
+        self.schedule_action_at(at, action)
+    }
+
+    #[doc(hidden)]
+    #[deprecated(since = "0.2.0", note = "renamed to `describe_skipped_down_nodes`")]
+    pub fn skipped_down(&self, what: &str) -> Vec<String> {
+        self.describe_skipped_down_nodes(what)
+    }
+
     /// The old name of [`Self::change_topology`].
     #[deprecated(since = "0.2.0", note = "renamed to `change_topology`")]
     pub fn reshape(&mut self, change: &TopologyChange, via: Option<NodeId>) -> Result<u64> {

@@ -45,6 +45,9 @@ pub use checks::CheckKind;
 pub use checks::DISKS_UNREADABLE;
 #[doc(hidden)]
 pub use checks::format_skipped_note;
+#[doc(hidden)]
+#[deprecated(since = "0.2.0", note = "renamed to `format_skipped_note`")]
+pub use checks::format_skipped_note as skipped_note;
 pub use cluster::{Cluster, EndedRun};
 pub use config::{PlacementKind, owners_needed};
 pub use data_services::ServicesHandle;

@@ -90,7 +90,7 @@ pub enum Raised {
         /// The stack frames in the learner's code, innermost last.
         frames: Vec<Frame>,
     },
-    /// The call exceeded the time limit, [`CALL_SECONDS_MAX`].
+    /// The call exceeded the time limit, `CALL_SECONDS_MAX`.
     Stuck {
         /// The stack frames at the time of the timeout, innermost last.
         frames: Vec<Frame>,

@@ -49,7 +49,7 @@ pub struct Ran {
 }
 
 impl Harness {
-    /// Runs a file as a program. The program is killed after [`PROGRAM_SECONDS_MAX`], or when the cancellation flag
+    /// Runs a file as a program. The program is killed after `PROGRAM_SECONDS_MAX`, or when the cancellation flag
     /// passed to [`set_stopper`](Self::set_stopper) is set. `library` is a JAR to put on the class path of a Java program.
     ///
     /// # Errors

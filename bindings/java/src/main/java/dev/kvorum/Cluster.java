@@ -255,10 +255,19 @@ public final class Cluster extends KeyOperations implements AutoCloseable {
      * @param more further nodes
      */
     public void kill(String node, String... more) {
-        handle.call(Op.KILL, named(node));
+        kill(node);
         for (String other : more) {
-            handle.call(Op.KILL, named(other));
+            kill(other);
         }
+    }
+
+    /**
+     * Crashes one node. See {@link #kill(String, String...)}.
+     *
+     * @param node such as {@code n1}
+     */
+    public void kill(String node) {
+        handle.call(Op.KILL, named(node));
     }
 
     /**
@@ -268,10 +277,19 @@ public final class Cluster extends KeyOperations implements AutoCloseable {
      * @param more further nodes
      */
     public void restart(String node, String... more) {
-        handle.call(Op.RESTART, named(node));
+        restart(node);
         for (String other : more) {
-            handle.call(Op.RESTART, named(other));
+            restart(other);
         }
+    }
+
+    /**
+     * Restarts one killed node. See {@link #restart(String, String...)}.
+     *
+     * @param node such as {@code n1}
+     */
+    public void restart(String node) {
+        handle.call(Op.RESTART, named(node));
     }
 
     /**
@@ -281,10 +299,19 @@ public final class Cluster extends KeyOperations implements AutoCloseable {
      * @param more further nodes
      */
     public void wipe(String node, String... more) {
-        handle.call(Op.WIPE, named(node));
+        wipe(node);
         for (String other : more) {
-            handle.call(Op.WIPE, named(other));
+            wipe(other);
         }
+    }
+
+    /**
+     * Erases one node's disk. See {@link #wipe(String, String...)}.
+     *
+     * @param node such as {@code n1}
+     */
+    public void wipe(String node) {
+        handle.call(Op.WIPE, named(node));
     }
 
     /**

@@ -1,0 +1,4 @@
+//! Items that exist only for programs that were written against an earlier release.
+
+#[doc(hidden)]
+pub mod cold;
