@@ -1,8 +1,6 @@
 //! Checks the whole course for a consistent lesson structure and for broken links.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs;
-use std::path::{Path, PathBuf};
 
 use kvorum_lessons::{chapters, cheatsheet, lessons};
 

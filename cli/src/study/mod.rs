@@ -1,10 +1,10 @@
 //! The commands under "Study" in the help, the welcome screen, and their access to the progress database.
 
 pub mod cheatsheet;
+mod course_progress;
 pub mod exercise;
 pub mod hunt;
 pub mod interview;
-mod course_progress;
 pub mod learn;
 pub mod maintenance;
 pub mod plan;

@@ -167,6 +167,8 @@ fn with_solution(language: Language) -> Place {
 fn check_with(place: &Place, variables: &[(&str, &str)]) -> Ran {
     let mut command = place.command(&["exercise", "check", "2.1"]);
     command
+        // These tests cover compiling the harness, so they can't share one.
+        .env_remove("KVORUM_CACHE_DIR")
         .env_remove("VIRTUAL_ENV")
         .env_remove("KVORUM_PYTHON");
     Ran::of(command.envs(variables.iter().copied()).output().unwrap())
@@ -338,6 +340,7 @@ fn java_options_in_the_environment_do_not_prevent_a_check() {
 #[test]
 fn a_jdk_that_fails_to_start_shows_the_cause_and_records_nothing() {
     let place = with_solution(Language::Java);
+    check_with(&place, &[("KVORUM_DB", "other.sqlite")]).ends_with(0);
     let fails = |options: &str, cause: &str| {
         let failed = check_with(&place, &[("JAVA_TOOL_OPTIONS", options)]).ends_with(3);
         failed.complains("could not start").complains(cause);
@@ -379,7 +382,11 @@ fn java_works_in_a_folder_with_a_colon_in_its_name() {
     let place = Place::new();
     let folder = place.path("week 1: hashing");
     std::fs::create_dir(&folder).unwrap();
-    let run = |args: &[&str]| Ran::of(place.command(args).current_dir(&folder).output().unwrap());
+    let run = |args: &[&str]| {
+        let mut command = place.command(args);
+        command.current_dir(&folder).env_remove("KVORUM_CACHE_DIR");
+        Ran::of(command.output().unwrap())
+    };
     run(&["exercise", "start", "2.1", "--lang", "java"]).ends_with(0);
     let file = folder.join(JAVA_FILE);
     std::fs::write(file.with_file_name("Helper.java"), "class Helper {}").unwrap();

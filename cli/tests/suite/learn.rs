@@ -4,7 +4,7 @@ use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::net::{TcpListener, TcpStream};
 use std::process::Command;
 
-use crate::command::Place;
+use crate::command::{Place, Ran};
 
 #[test]
 fn a_port_in_use_is_reported() {
@@ -59,4 +59,14 @@ fn the_server_responds_at_the_printed_address_until_interrupted() {
         rest.iter().any(|line| line.starts_with("Stopped.")),
         "{rest:?}"
     );
+}
+
+#[test]
+fn a_second_build_comes_from_the_cache() {
+    let place = Place::new();
+    let first = place.run(&["learn", "--out", "site"]).ends_with(0);
+    // Rendering needs a temporary folder, so only the cache can provide the pages.
+    let mut second = place.command(&["learn", "--out", "site"]);
+    let second = second.env("TMPDIR", "missing").output().unwrap();
+    assert_eq!(Ran::of(second).ends_with(0).out, first.out);
 }

@@ -49,6 +49,7 @@ fn mdbook_build_and_kvorum_book_build_give_the_same_pages() {
         .run(&["book", "build", "--out", "ours"])
         .ends_with(0)
         .says("pages in")
+        .says("labs ran")
         .says("This site can't run Python exercises");
     let book = Path::new(env!("CARGO_MANIFEST_DIR")).join("../book");
     let mut stock = MDBook::load(&book).unwrap();

@@ -80,6 +80,32 @@ pub fn lint(
     languages: &[Language],
     watch: &mut dyn FnMut(LintNews<'_>),
 ) -> Result<Report, ExerciseError> {
+    lint_chosen_jobs(exercises, languages, |_| true, watch)
+}
+
+/// Items for Kvorum's own tests. They can change in any release.
+#[doc(hidden)]
+pub mod internal {
+    use super::{Exercise, ExerciseError, Language, LintedCheck, Report};
+
+    /// Does the same as [`super::lint`], but doesn't run the mutants, which take most of its time.
+    pub fn lint_without_mutants(
+        exercises: &[&Exercise],
+        languages: &[Language],
+    ) -> Result<Report, ExerciseError> {
+        let is_chosen = |check: &LintedCheck<'_>| {
+            !matches!(check, LintedCheck::Mutant(..) | LintedCheck::Cluster(_))
+        };
+        super::lint_chosen_jobs(exercises, languages, is_chosen, &mut |_| ())
+    }
+}
+
+fn lint_chosen_jobs(
+    exercises: &[&Exercise],
+    languages: &[Language],
+    is_chosen: fn(&LintedCheck<'_>) -> bool,
+    watch: &mut dyn FnMut(LintNews<'_>),
+) -> Result<Report, ExerciseError> {
     let mut all = Report::default();
     let cache = tempfile::tempdir().map_err(ExerciseError::map_io_error(std::env::temp_dir()))?;
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
@@ -103,6 +129,7 @@ pub fn lint(
 
     let jobs: Vec<LintJob<'_>> = (0..exercises.len())
         .flat_map(|at| LintJob::all_for_exercise(at, exercises[at], all.languages.len()))
+        .filter(|job| is_chosen(&job.what))
         .collect();
     let mut left: Vec<usize> = vec![0; exercises.len()];
     jobs.iter().for_each(|job| left[job.at] += 1);

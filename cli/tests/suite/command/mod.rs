@@ -79,7 +79,7 @@ impl Place {
         let folders = [own.to_owned()]
             .into_iter()
             .chain(std::env::split_paths(&path));
-        // All tests share one build of the course.
+        // All tests share one build of the course and of the Java harness.
         let cache =
             std::env::var_os("KVORUM_CACHE_DIR").unwrap_or(env!("CARGO_TARGET_TMPDIR").into());
         command

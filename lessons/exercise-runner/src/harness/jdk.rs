@@ -70,6 +70,10 @@ impl Jdk {
     /// Returns the directory under `cache` that holds the compiled harness and the archive, building it on first use.
     /// The directory is renamed into place atomically, so concurrent commands are safe.
     pub(super) fn prepare_harness(&self, cache: &Path) -> Result<PathBuf, ExerciseError> {
+        // With this variable, all exercise folders share one compiled harness.
+        let shared =
+            std::env::var_os("KVORUM_CACHE_DIR").and_then(|it| std::path::absolute(it).ok());
+        let cache = shared.as_deref().unwrap_or(cache);
         let kept = cache.join(format!("java-{:016x}", self.cache_key()));
         if kept.is_dir() {
             return Ok(kept);

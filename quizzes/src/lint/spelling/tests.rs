@@ -44,6 +44,15 @@ fn a_cited_title_keeps_its_british_spelling() {
 }
 
 #[test]
+fn a_typo_in_a_speaking_prompt_is_reported() {
+    let (bank, mut prompts) = (Bank::embedded().unwrap(), Prompt::embedded().unwrap());
+    prompts[0].points[0] = "Thier copies agree.".to_owned();
+    let mut report = LintReport::for_bank(&bank);
+    lint_prompts(&prompts, &bank, &|_| true, &mut report);
+    found(&report, "spelling", "'Thier' should be");
+}
+
+#[test]
 fn the_shipped_bank_has_no_misspellings() {
     let bank = Bank::embedded().unwrap();
     let mut report = LintReport::for_bank(&bank);

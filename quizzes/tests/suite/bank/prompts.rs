@@ -66,7 +66,6 @@ fn each_prompt_lint_rule_detects_its_violations() {
         ("copies?", "copies", "expected '.' or '?'"),
         ("A disk dies.", long.trim(), "points: 26 words"),
         ("They still", "They  still", "two spaces"),
-        ("They still", "Thier", "'Thier' should be"),
         (
             "\"03-replication\"",
             "\"03-nowhere\"",
