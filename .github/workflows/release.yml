@@ -1,4 +1,4 @@
-# A tag such as v0.2.0 builds and checks the release files, and attaches them to a draft release.
+# A tag such as v0.3.0 builds and checks the release files, and attaches them to a draft release.
 name: Release
 
 on:
@@ -13,6 +13,9 @@ defaults:
     shell: bash
 
 jobs:
+  test:
+    uses: ./.github/workflows/exhaustive.yml
+
   build:
     strategy:
       fail-fast: false
@@ -35,13 +38,13 @@ jobs:
         run: rm dist/*-site.zip
       - uses: actions/upload-artifact@v7
         with:
-          name: ${{ matrix.os }}
+          name: files-${{ matrix.os }}
           # The next job writes one list of checksums for all systems.
           path: dist/kvorum-*
           if-no-files-found: error
 
   draft:
-    needs: build
+    needs: [test, build]
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     permissions:
@@ -50,6 +53,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/download-artifact@v7
         with:
+          pattern: files-*
           path: dist
           merge-multiple: true
       - uses: ./.github/actions/tools

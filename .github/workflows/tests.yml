@@ -24,16 +24,14 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/tools
-      # tests/run installs missing programs only when it runs as root.
-      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends redis-server webkit2gtk-driver xvfb xauth
-      - run: tests/run
+      - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
           name: logs
           path: target/tests-run
 
-  # tests/run needs Linux. The other systems test the crates listed below, then install and try every release file.
+  # .ci/run needs Linux. The other systems test the crates listed below, then install and try every release file.
   other-systems:
     strategy:
       fail-fast: false

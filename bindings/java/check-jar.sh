@@ -11,7 +11,8 @@ fail() {
 }
 
 here=$(cd "$(dirname "$0")" && pwd)
-jar=$(realpath "${1:-$here/target/kvorum.jar}")
+jar=${1:-$here/target/kvorum.jar}
+[[ $jar = /* ]] || jar=$PWD/$jar
 # javac finishes before the optimizing JIT compiler would pay off.
 javac=(javac -J-XX:TieredStopAtLevel=1)
 empty=$(mktemp -d)
@@ -44,11 +45,12 @@ done
 echo "check-jar.sh: $(basename "$jar") works from an empty folder, on the class path and as a module"
 
 # The command, with nothing but the JDK on the path.
-jdk=$(dirname "$(readlink -f "$(command -v javac)")")
+jdk=$(java -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java.home = //p')/bin
 mkdir home work
 cp "$jar" work/kvorum.jar
 cd work
-alone=(env -i PATH="$jdk" HOME="$empty/home" TERM=xterm NO_COLOR=1 JDK_JAVA_OPTIONS="-Djava.io.tmpdir=$empty/tmp")
+alone=(env -i PATH="$jdk" HOME="$empty/home" TERM=xterm NO_COLOR=1 JDK_JAVA_OPTIONS="-Djava.io.tmpdir=$empty/tmp"
+    KVORUM_CACHE_DIR="${KVORUM_CACHE_DIR:-}")
 says() { # CODE TEXT ARGUMENT ...
     local code=$1 text=$2 said ended=0
     shift 2
@@ -71,7 +73,9 @@ sees() {
     fail "no '$1' on the screen: $(cat ../screen)"
 }
 mkfifo ../keys
-script -qefc "stty rows 40 cols 80; exec ${alone[*]@Q} java -jar kvorum.jar exercise watch" ../screen <../keys >../script.log &
+: >../screen
+python3 -c 'import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))' \
+    sh -c 'stty rows 40 cols 80; exec "$@"' sh "${alone[@]}" java -jar kvorum.jar exercise watch <../keys >../screen &
 exec 3>../keys
 sees 'preferenceList returned the wrong result'
 printf h >&3
@@ -102,9 +106,11 @@ mkdir -p mac/native
 cp "$jar" mac/kvorum.jar
 (
     cd mac
-    jar xf kvorum.jar "native/$platform/kvorum"
-    mv "native/$platform" "native/${platform/linux/macos}"
-    jar uf0 kvorum.jar native
+    if [[ -n $platform ]]; then
+        jar xf kvorum.jar "native/$platform/kvorum"
+        mv "native/$platform" "native/${platform/linux/macos}"
+        jar uf0 kvorum.jar native
+    fi
     said=$("${alone[@]}" java '-Dos.name=Mac OS X' -jar kvorum.jar exercise start 2.1 2>&1)
     [[ $said = *'java -jar kvorum.jar exercise watch'* ]] || fail "the child process suggested another command: $said"
 )
@@ -119,10 +125,16 @@ server=$!
 trap 'kill "$server"; rm -rf "$empty"' EXIT
 cd mac
 sees 'Kvorum is at'
-address=$(grep -oE 'http://127\.0\.0\.1:[0-9]+' ../screen)
+address=$(grep -oE '127\.0\.0\.1:[0-9]+' ../screen)
+token=$(sed -n 's/.*token=\([^ ]*\).*/\1/p' ../screen)
 for request in open run; do
-    ran=$(curl -sS -H 'Content-Type: application/json' -d '{"exercise": "playground", "language": "java"}' \
-        "$address/api/exercise/$request")
+    ran=$(python3 -c '
+import http.client, sys
+address, path, token, body = sys.argv[1:]
+server = http.client.HTTPConnection(address)
+server.request("POST", path, body, {"Content-Type": "application/json", "Authorization": "Bearer " + token})
+print(server.getresponse().read().decode())
+' "$address" "/api/exercise/$request" "$token" '{"exercise": "playground", "language": "java"}')
 done
 cd ..
 kill "$server"

@@ -1,5 +1,5 @@
 name: Install Rust
-description: Installs the oldest supported Rust version, which is `rust-version` in Cargo.toml.
+description: Installs the oldest supported Rust version, which is `rust-version` in Cargo.toml, and caches dependencies.
 runs:
   using: composite
   steps:
@@ -8,3 +8,10 @@ runs:
         version=$(sed -n 's/^rust-version = "\(.*\)"$/\1/p' Cargo.toml)
         rustup toolchain install "$version" --profile minimal --component clippy,rustfmt --no-self-update
         rustup default "$version"
+    - uses: Swatinem/rust-cache@v2
+      with:
+        # tests/release has its own target folder.
+        workspaces: |
+          . -> target
+          . -> target/dist
+        cache-on-failure: true

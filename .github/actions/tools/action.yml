@@ -7,10 +7,14 @@ runs:
     - uses: actions/setup-python@v6
       with:
         python-version: "3.11"
+        cache: pip
+        cache-dependency-path: "**/requirements*.txt"
     - uses: actions/setup-java@v5
       with:
         distribution: temurin
         java-version: "17"
+        cache: maven
     - uses: actions/setup-node@v5
       with:
         node-version: "22"
+        cache: npm

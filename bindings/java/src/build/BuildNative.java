@@ -29,7 +29,7 @@ public final class BuildNative {
         Path folder = Files.createDirectories(
                 Path.of(arguments[1], "native", platform).toAbsolutePath());
 
-        // tests/run sets these variables, so that the JAR reuses the crates that it has already compiled.
+        // tests/run sets the profile, so that the JAR reuses the crates that it has already compiled.
         String profile = System.getenv().getOrDefault("KVORUM_CARGO_PROFILE", "dist");
         String features = System.getenv().getOrDefault("KVORUM_CARGO_FEATURES", "");
         String messages = run(crate, (CARGO_BUILD + " --profile=" + profile + " --features=" + features).split(" "));

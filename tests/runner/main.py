@@ -1,0 +1,141 @@
+"""tests/run            test every crate, the wheel, the JAR and the book
+tests/run ci         add fmt, lint, clippy, api, sweeps, project, live, browser
+tests/run all        also add model-bugs and set EXHAUSTIVE=1, which runs every
+                     exercise mutant, Firefox, WebKit and the long seed ranges
+tests/run STAGE ...  run only these stages, and build what they need
+
+{stages}
+
+After you change the engine, run `engine torture`. For a lesson, run
+`lessons book`. For the question bank, run `quizzes`. For the book's JavaScript,
+run `lint browser`.
+
+You need Rust, a C compiler, Python and a JDK. Other tools are installed into
+.venv, node_modules and target/test-tools. Browsers and emulators are the
+exception: they are installed only for root on Debian. Logs and screenshots go
+to target/tests-run. The exit code is 0 if every stage passes."""
+
+import os
+import signal
+import sys
+import textwrap
+import time
+from pathlib import Path
+
+from plan import Plan, Stage, load_plan
+from schedule import Result, run_stages
+from tools import ALWAYS_NEEDED, FOLDER, Tool, load_tools, provide
+
+ROOT = Path(__file__).resolve().parents[2]
+LOGS = ROOT / "target/tests-run"
+COLUMNS = 80
+
+
+def usage(plan: Plan) -> str:
+    rows = {stage.name: stage.about for stage in plan.stages.values() if stage.about}
+    rows |= {name: "run " + ", ".join(plan.groups[name]) for name in ("rust", "quick", "docs")}
+    return __doc__.format(stages="\n".join(f"  {name:<10} {about}" for name, about in rows.items()))
+
+
+def count_torture_seeds(names: list[str]) -> int:
+    if os.environ.get("FULL"):
+        return 10_000
+    return 2000 if "torture" in names or os.environ.get("EXHAUSTIVE") else 100
+
+
+def set_environment(names: list[str], tools: dict[str, Tool]) -> None:
+    """Sets the variables that the commands in stages.toml and tools.toml use."""
+    if "all" in names or os.environ.get("FULL"):
+        os.environ["EXHAUSTIVE"] = "1"
+    # Exercises must work with a Python that has no packages, so `python3` is not the one in .venv. Linking to the
+    # interpreter also avoids a pyenv or asdf shim, which takes longer to start than Python does.
+    python = FOLDER / "python/python3"
+    python.parent.mkdir(parents=True, exist_ok=True)
+    interpreter = Path(sys.executable).resolve()
+    if python.resolve() != interpreter:
+        python.unlink(missing_ok=True)
+        python.symlink_to(interpreter)
+    folders = [python.parent, *(FOLDER / tool.name / "bin" for tool in tools.values() if tool.conda)]
+    os.environ.update(
+        PATH=os.pathsep.join([*map(str, folders), os.environ["PATH"]]),
+        PYTHON=str(ROOT / ".venv/bin/python"),
+        KVORUM=str(ROOT / os.environ.get("CARGO_TARGET_DIR", "target") / "release/kvorum"),
+        KVORUM_CACHE_DIR=str(ROOT / "target/course-cache"),
+        LOGS=str(LOGS),
+        SITE=str(LOGS / "site"),
+        TESTS=str(LOGS / "test-binaries.json"),
+        TORTURE_SEEDS=str(count_torture_seeds(names)),
+        PIP_DISABLE_PIP_VERSION_CHECK="1",
+        # Go downloads the toolchain that go.mod names.
+        GOTOOLCHAIN="auto",
+        CGO_ENABLED="0",
+    )
+    # Maven runs for seconds, so the optimizing compiler and the parallel collector cost more time than they save.
+    os.environ.setdefault("MAVEN_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC")
+
+
+def needed_tools(stages: list[Stage], tools: dict[str, Tool]) -> list[Tool]:
+    names = ALWAYS_NEEDED.union(*(stage.tools for stage in stages))
+    if os.environ.get("EXHAUSTIVE"):
+        names.update(*(stage.exhaustive_tools for stage in stages))
+    return [tool for tool in tools.values() if tool.name in names]
+
+
+def print_list(heading: str, items: list[str]) -> None:
+    if items:
+        print(heading)
+    for item in items:
+        print(textwrap.fill(item, COLUMNS, initial_indent="  - ", subsequent_indent="    ", break_on_hyphens=False))
+
+
+def print_results(stages: list[Stage], results: dict[str, Result]) -> None:
+    print(f"\n{'stage':<10} {'result':<8} {'seconds':>8} {'CPU seconds':>12}")
+    for stage in stages:
+        if result := results.get(stage.name):
+            verdict = "passed" if result.passed else "FAILED"
+            print(f"{stage.name:<10} {verdict:<8} {result.seconds:>8.0f} {result.processor_seconds:>12.0f}")
+        else:
+            print(f"{stage.name:<10} not run")
+
+
+def main(names: list[str]) -> int:
+    started, plan, tools = time.monotonic(), load_plan(), load_tools()
+    if {"-h", "--help"} & set(names):
+        print(usage(plan))
+        return 0
+    if unknown := [name for name in names if name not in plan.stages and name not in plan.groups]:
+        print(f"tests/run: no stage '{unknown[0]}'; `tests/run --help` lists the stages", file=sys.stderr)
+        return 2
+    LOGS.mkdir(parents=True, exist_ok=True)
+    set_environment(names, tools)
+    os.environ.update(plan.variables)
+
+    stages = plan.select(names or ["default"])
+    skipped = [stage for stage in stages if not names and stage.skip_without and not tools[stage.skip_without].find()]
+    stages = [stage for stage in stages if stage not in skipped]
+    notes = [f"{stage.name}, which needs {tools[stage.skip_without].describe()}" for stage in skipped]
+    if missing := provide(needed_tools(stages, tools), LOGS):
+        print_list("Install these tools, and then run tests/run again:", missing)
+        print_list("These optional stages will be skipped:", notes)
+        return 1
+
+    results = run_stages(stages, LOGS)
+    print_results(stages, results)
+    processor_seconds = sum(result.processor_seconds for result in results.values())
+    print(f"{'total':<19} {time.monotonic() - started:>8.0f} {processor_seconds:>12.0f}\n")
+    if not names:
+        notes.append("the linters and the slower suites, which `tests/run ci` adds")
+    print_list("Skipped:", notes)
+    passed = sum(result.passed for result in results.values())
+    print(f"{passed} passed, {len(results) - passed} failed, {len(skipped) + len(stages) - len(results)} skipped")
+    return 0 if passed == len(stages) else 1
+
+
+if __name__ == "__main__":
+    # A background job starts with SIGINT ignored, and the tests of Ctrl-C must not inherit that.
+    for stop_signal in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(stop_signal, signal.default_int_handler)
+    try:
+        sys.exit(main(sys.argv[1:]))
+    except KeyboardInterrupt:
+        sys.exit(128 + signal.SIGINT)

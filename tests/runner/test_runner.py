@@ -1,0 +1,63 @@
+"""Tests that the runner can't report a pass by mistake, and that it names every missing tool at once."""
+
+import os
+import shutil
+import subprocess
+import sys
+
+from main import ROOT
+from plan import Stage, load_plan
+from schedule import run_stages
+from tools import Tool, load_tools, provide
+
+
+def verdicts(stages, logs):
+    return {name: result.passed for name, result in run_stages(stages, logs).items()}
+
+
+def test_a_failure_skips_only_the_stages_that_depend_on_it(tmp_path, capsys):
+    stages = [
+        Stage("broken", "main", ["echo disk is $((1 + 1))0% full; false && true", "true"]),
+        Stage("dependent", "side", ["true"], after=["broken"]),
+        Stage("killed", "side", ["kill -9 $$"]),
+        Stage("other", "main", ["true"]),
+    ]
+    assert verdicts(stages, tmp_path) == {"broken": False, "killed": False, "other": True}
+    assert "disk is 20% full" in capsys.readouterr().out
+
+
+def test_a_failed_gate_stops_running_and_waiting_stages(tmp_path):
+    started, stopped = tmp_path / "started", tmp_path / "stopped"
+    stages = [
+        Stage("slow", "side", [f"trap 'touch {stopped}; exit' INT; touch {started}; while :; do sleep 0.05; done"]),
+        Stage("lint", "main", [f"until test -f {started}; do sleep 0.01; done; false"], gate=True),
+        Stage("later", "main", ["true"]),
+    ]
+    assert verdicts(stages, tmp_path) == {"lint": False}
+    subprocess.run(f"until test -f {stopped}; do sleep 0.01; done", shell=True, check=True, timeout=60)
+
+
+def test_the_released_stage_names_work_and_name_known_tools():
+    released = """fmt lint clippy docs api rust compute book python java cross project live browser torture quick
+        engine quizzes lessons cli platforms model mutation"""
+    for name in [*released.split(), "all"]:
+        stages = load_plan().select([name])
+        assert stages
+        assert {tool for stage in stages for tool in [*stage.tools, *stage.exhaustive_tools]} <= set(load_tools())
+
+
+def test_every_failed_installation_is_reported(tmp_path):
+    works = Tool("b", "B", check=f"test -f {tmp_path}/b", install=f"touch {tmp_path}/b")
+    tools = [Tool("a", "A", check="false", install="true"), works, Tool("c", "C", check="false", install="false")]
+    assert [problem[0] for problem in provide(tools, tmp_path)] == ["A", "C"]
+
+
+def test_one_message_names_everything_that_is_missing(tmp_path):
+    shutil.copytree(ROOT / "tests/runner", tmp_path / "tests/runner")
+    command = [sys.executable, "tests/runner/main.py"]
+    environment = {"PATH": os.devnull, "CHROMIUM": os.devnull}
+    done = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False)
+    assert done.returncode == 1
+    for name in ["Rust", "C compiler", "JDK", "Chromium"]:
+        assert name in done.stdout
+    assert "Maven" not in done.stdout
