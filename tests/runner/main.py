@@ -1,6 +1,6 @@
 """tests/run            test every crate, the wheel, the JAR and the book
 tests/run ci         add fmt, lint, clippy, api, sweeps, project, live, browser
-tests/run all        also add model-bugs and set EXHAUSTIVE=1, which runs every
+tests/run all        also add studies and set EXHAUSTIVE=1, which runs every
                      exercise mutant, Firefox, WebKit and the long seed ranges
 tests/run STAGE ...  run only these stages, and build what they need
 
