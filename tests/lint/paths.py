@@ -19,6 +19,8 @@ ROOT = Path(__file__).resolve().parents[2]
 
 # Patterns for the paths that exist only at run time, by document.
 RUN_TIME = {
+    "ARCHITECTURE.md": [".kvorum/settings.toml", "kvorum-project.toml"],
+    "CONTRIBUTING.md": ["target/*"],
     "README.md": ["dist/"],
     "bindings/java/README.md": ["target/kvorum-book.jar", "index.html"],
     "book/README.md": ["node_modules/pyodide", "target/*"],
