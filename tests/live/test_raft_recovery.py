@@ -3,6 +3,7 @@
 import os
 import random
 import shutil
+import subprocess
 import tarfile
 import threading
 from concurrent.futures import ThreadPoolExecutor
@@ -194,8 +195,7 @@ def test_the_first_stored_formats_still_open(tmp_path: Path, source: str) -> Non
     if source == "backup":
         succeeds(tmp_path, f"restore {FIXTURES}/cluster.backup")
     else:
-        with tarfile.open(FIXTURES / "cluster.tar.gz") as archive:
-            archive.extractall(tmp_path, filter="data")
+        subprocess.run(["tar", "-xf", FIXTURES / "cluster.tar.gz"], cwd=tmp_path, check=True)
     with serve(tmp_path) as cluster:
         assert "The store" not in said(cluster)
         check_samples(cluster.node(3))

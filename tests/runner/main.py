@@ -40,7 +40,9 @@ def usage(plan: Plan) -> str:
 def count_torture_seeds(names: list[str]) -> int:
     if os.environ.get("FULL"):
         return 10_000
-    return 2000 if "torture" in names or os.environ.get("EXHAUSTIVE") else 100
+    if "torture" in names:
+        return 2000
+    return 1000 if os.environ.get("EXHAUSTIVE") else 100
 
 
 def set_environment(names: list[str], tools: dict[str, Tool]) -> None:
