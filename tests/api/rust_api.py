@@ -62,9 +62,9 @@ class Workspace:
         self.paths: dict[ItemKey, set[str]] = defaultdict(set)
         for name, crate in crates.items():
             self.visit((name, crate["root"]), name, ())
-        old_names = {line.rpartition(" = ")[2] for line in released if line.startswith("use ")}
+        self.old_names = {line.rpartition(" = ")[2] for line in released if line.startswith("use ")}
         self.names = {
-            key: min(paths, key=lambda path: (path not in old_names, len(path), path))
+            key: min(paths, key=lambda path: (path not in self.old_names, len(path), path))
             for key, paths in self.paths.items()
         }
 
@@ -203,10 +203,12 @@ class Workspace:
 
     def lines(self) -> Iterator[str]:
         """Yields the whole listing."""
-        for key, name in self.names.items():
+        for key, paths in self.paths.items():
             is_external = self.item(key)[0] == "external"
-            yield from (f"use {path}" if is_external else f"use {path} = {name}" for path in self.paths[key])
-            yield from self.describe(key, name)
+            # Two releases list an item under different names if its alias was added only after both.
+            for name in paths & self.old_names or {self.names[key]}:
+                yield from (f"use {path}" if is_external else f"use {path} = {name}" for path in paths)
+                yield from self.describe(key, name)
 
 
 def members_and_shape(kind: str, details: Json) -> tuple[str, list[int], bool]:

@@ -138,3 +138,12 @@ def test_a_broken_documentation_link_fails(tmp_path, released, capfd):
     with pytest.raises(SystemExit, match="rustdoc failed on engine"):
         report(RUST, "pub trait Part", "/** See [`Missing`]. */ pub trait Part", tmp_path, released)
     assert "unresolved link to `Missing`" in capfd.readouterr().err
+
+
+def test_an_alias_restores_a_function_that_an_earlier_release_renamed(tmp_path_factory):
+    def listing(source, released):
+        return list_api(RUST, f"{source} ---", tmp_path_factory.mktemp("release"), released)
+
+    both = listing("pub fn old() {}", set()) | listing("pub fn new() {}", set())
+    assert both <= listing("pub fn new() {} pub use new as old;", both)
+    assert not both <= listing("pub fn new() {}", both)
