@@ -14,7 +14,7 @@ use std::rc::Rc;
 use mdbook_driver::MDBook;
 
 pub use self::pyodide::PyodidePackage;
-use crate::preprocess::{KvorumPreprocessor, Tally};
+use crate::preprocess::{KvorumPreprocessor, Tally, redirect_pages};
 use crate::progress::Progress;
 use crate::{BookError, BookSource};
 
@@ -129,6 +129,9 @@ fn render_with_mdbook(
     let mut files = Files::new();
     collect_files(&book.config.build.build_dir, "", &mut files)?;
     bundle::bundle_assets(&mut files);
+    for (name, html) in redirect_pages(|name| files.contains_key(name)) {
+        files.insert(name, html.into());
+    }
     files.insert("editor.js".into(), EDITOR.into());
     let apps = sources.book_dir().join("apps");
     if apps.is_dir() {

@@ -8,9 +8,16 @@
 mod catalogue;
 mod compat;
 pub mod hunt;
+mod moved;
 mod paragraph;
 mod place;
 mod sources;
+
+/// Items that Kvorum's other crates need. They can change in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::moved::{MovedSection, current_anchor, moved_sections};
+}
 
 pub use kvorum_estimator as estimate;
 pub use kvorum_exercise_runner as exercise;

@@ -1,8 +1,7 @@
 //! Resolves the anchors that link quiz questions and misconceptions to lesson sections.
 
-use kvorum_quiz::STAFF_CHAPTER;
-
-use crate::catalogue::{chapters, lesson};
+use crate::catalogue::chapters;
+use crate::moved::current_anchor;
 
 /// Returns whether an anchor of the form `folder` or `folder#heading` refers to an existing lesson and heading.
 #[must_use]
@@ -11,19 +10,21 @@ pub fn anchor_exists(anchor: &str) -> bool {
 }
 
 /// Returns the text of the lesson that has the section which `anchor` names, and the slug of its heading. The old anchor
-/// of a section that moved to the staff-level chapter still finds it.
+/// of a section that has moved still finds it.
 pub(crate) fn find_section(anchor: &str) -> Option<(&'static str, Option<&str>)> {
+    find_current_section(current_anchor(anchor))
+}
+
+/// Does the same as [`find_section`], but only for the headings that the lessons have today.
+pub(crate) fn find_current_section(anchor: &str) -> Option<(&'static str, Option<&str>)> {
     let (folder, heading) = match anchor.split_once('#') {
         Some((folder, heading)) => (folder, Some(heading)),
         None => (anchor, None),
     };
-    let mut text = chapters()
+    let text = chapters()
         .find(|lesson| lesson.folder() == folder)?
         .text()?;
     if let Some(heading) = heading {
-        if text.contains(&format!("<span id=\"{heading}\" data-moved=")) {
-            text = lesson(STAFF_CHAPTER)?.text()?;
-        }
         heading_slugs(text).find(|slug| slug == heading)?;
     }
     Some((text, heading))

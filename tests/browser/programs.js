@@ -80,7 +80,10 @@ export const launchFirefox = async (options = {}) =>
     env: { ...process.env, MOZ_REMOTE_SETTINGS_DEVTOOLS: "1" },
   });
 
-export const pagesOf = (site) => readdirSync(site).filter((name) => /^(?!(print|toc|404|index)\.).*\.html$/.test(name));
+export const pagesOf = (site) =>
+  readdirSync(site)
+    .filter((name) => /^(?!(print|toc|404|index)\.).*\.html$/.test(name))
+    .filter((name) => !readFileSync(join(site, name), "utf8").includes('http-equiv="refresh"'));
 
 // Serves the files of a folder below a sub-path, as any web server does. Only measurements of downloads need `gzip`.
 export const host = async (site, { gzip = false } = {}) => {

@@ -39,6 +39,7 @@ mod lesson_files;
 mod lesson_pages;
 mod measured;
 mod moved_links;
+mod old_addresses;
 mod place;
 mod poll;
 mod quiz;
@@ -48,6 +49,7 @@ mod tabs;
 
 pub use directive::{Arguments, Directive, directive_on};
 pub(crate) use expand::Tally;
+pub(crate) use old_addresses::redirect_pages;
 pub use source::source_lines;
 
 use std::cell::RefCell;
@@ -101,6 +103,7 @@ impl Preprocessor for KvorumPreprocessor {
             }
         });
         outcome?;
+        old_addresses::add_old_anchors(&mut book);
         lesson_pages::split_lessons(&mut book);
         self.progress.report(BuildStep::Rendering);
         book.for_each_chapter_mut(|chapter| {

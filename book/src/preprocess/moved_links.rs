@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 /// What precedes a link's target in Markdown and in HTML, and the character that ends the target.
-const LINK_FORMS: [(&str, char); 2] = [("](", ')'), (" href=\"", '"')];
+const LINK_FORMS: [(&str, char); 3] = [("](", ')'), (" href=\"", '"'), (" data-moved=\"", '"')];
 
 /// The address of every heading of the lessons, by the lesson's file stem and the anchor that the heading has there.
 #[derive(Debug, Default)]

@@ -12,7 +12,7 @@ pub static BOOK: LazyLock<BuiltBook> = LazyLock::new(|| {
     let folder = tempfile::tempdir().unwrap();
     let report = build(&BookSource::Embedded, folder.path()).unwrap();
     let paths = paths_in(folder.path(), "");
-    let pages = paths
+    let (redirects, pages) = paths
         .iter()
         .filter(|path| path.ends_with(".html"))
         .map(|path| {
@@ -21,10 +21,11 @@ pub static BOOK: LazyLock<BuiltBook> = LazyLock::new(|| {
                 fs::read_to_string(folder.path().join(path)).unwrap(),
             )
         })
-        .collect();
+        .partition(|(_, html)| html.contains("http-equiv=\"refresh\""));
     BuiltBook {
         report,
         pages,
+        redirects,
         paths,
     }
 });
@@ -33,6 +34,8 @@ pub struct BuiltBook {
     pub report: BuildReport,
     /// The HTML of each page, by file name.
     pub pages: BTreeMap<String, String>,
+    /// The HTML of each page that only redirects, by file name.
+    pub redirects: BTreeMap<String, String>,
     /// The path of every file, relative to the site's root.
     pub paths: BTreeSet<String>,
 }

@@ -211,16 +211,60 @@ fn every_staff_follow_up_has_a_diagram_a_lab_an_answer_and_a_trade_off() {
     }
 }
 
+/// Follows redirects from `address` as a browser does, and returns where they end, or `None` if one leads nowhere.
+fn follow_redirects(address: &str) -> Option<String> {
+    const REDIRECTS_MAX: usize = 3;
+    let mut address = address.to_owned();
+    for _ in 0..=REDIRECTS_MAX {
+        let (file, anchor) = address.split_once('#').unwrap_or((&address, ""));
+        if let Some(redirect) = BOOK.redirects.get(file) {
+            address = values(redirect, "; url=").next()?.to_owned();
+            continue;
+        }
+        let page = BOOK.pages.get(file)?;
+        let id = format!(" id=\"{anchor}\"");
+        address = match values(page, &format!("{id} data-moved=\"")).next() {
+            Some(next) if next.starts_with('#') => format!("{file}{next}"),
+            Some(next) => next.to_owned(),
+            None => return (anchor.is_empty() || page.contains(&id)).then_some(address),
+        };
+    }
+    None
+}
+
 #[test]
-fn every_moved_anchor_leads_to_a_page() {
+fn every_released_address_still_leads_to_a_section() {
+    let released = include_str!("released-addresses.txt").lines();
+    let lost: Vec<&str> = released
+        .filter(|address| follow_redirects(address).is_none())
+        .collect();
+    assert!(lost.is_empty(), "add to lessons/moved.toml: {lost:#?}");
+    for old in [
+        "02-consistent-hashing.html#secondary-indexes",
+        "02-dive-secondary-indexes.html",
+    ] {
+        let new = follow_redirects(old).unwrap();
+        assert!(new.starts_with("11-dive-"), "{old}: {new}");
+    }
+    assert_eq!(follow_redirects("02-consistent-hashing.html#nowhere"), None);
+}
+
+#[test]
+fn every_moved_anchor_leads_to_a_section() {
     for (name, page) in &BOOK.pages {
+        if WHOLE.contains(&name.as_str()) {
+            continue;
+        }
         for address in values(page, " data-moved=\"") {
-            let file = address.split('#').next().unwrap();
-            assert!(BOOK.pages.contains_key(file), "{name}: {address}");
+            let file = if address.starts_with('#') {
+                name.as_str()
+            } else {
+                ""
+            };
+            let end = follow_redirects(&format!("{file}{address}"));
+            assert!(end.is_some(), "{name}: {address}");
         }
     }
-    let old = r#"id="secondary-indexes" data-moved="11-dive-secondary-indexes.html""#;
-    assert!(BOOK.page("02-consistent-hashing.html").contains(old));
 }
 
 #[test]

@@ -35,6 +35,8 @@ fn pages(folder: &Path) -> BTreeMap<String, String> {
             let name = path.file_name().unwrap().to_str().unwrap().to_owned();
             (name, content(&std::fs::read_to_string(&path).unwrap()))
         })
+        // Only `kvorum book build` adds the redirects for former deep dives.
+        .filter(|(_, page)| !page.contains("This deep dive is now part of"))
         .collect()
 }
 
