@@ -272,7 +272,7 @@ inLab(
 
 inLab(
   "on a phone, an error is shown in full",
-  "04-consistency.html",
+  "04-dive-why-the-cap-theorem-holds.html",
   named("majority.kv"),
   async (lab) => {
     await skip(lab);
@@ -326,7 +326,7 @@ inLab("each node names its region", "language.html", named("regions.kv"), async 
 
 inLab(
   "a load lab replaces its charts with those of the chosen design",
-  "01-dive-queueing-and-capacity.html",
+  "01-dive-tail-latency.html",
   ".load-lab",
   async (lab, page) => {
     const chart = () => lab.locator(".load-chart:visible").innerHTML();

@@ -127,7 +127,7 @@ onPage("answers from the site of 53f1c7c are carried over once, and lessons show
   const old = OLD_ANSWERS.trim().split("\n");
   await page.evaluate((text) => localStorage.setItem("kvorum-answers", text), OLD_ANSWERS);
   await Promise.all([page.reload(), secondTab(page).then(saved)]);
-  await page.goto(`${site.home}03-dive-durability-of-acknowledged-writes.html`);
+  await page.goto(`${site.home}03-dive-the-cost-of-each-quorum-size.html`);
   await page.locator('.lab[data-name="window.kv"] .prediction .outcome', { hasText: "Not quite" }).waitFor();
   assert.deepEqual(
     await saved(page),

@@ -239,13 +239,15 @@ fn every_released_address_still_leads_to_a_section() {
         .filter(|address| follow_redirects(address).is_none())
         .collect();
     assert!(lost.is_empty(), "add to lessons/moved.toml: {lost:#?}");
+    let merged = Some("03-dive-raft-log-replication.html#raft-snapshots".to_owned());
     for old in [
-        "02-consistent-hashing.html#secondary-indexes",
-        "02-dive-secondary-indexes.html",
+        "03-replication.html#raft-snapshots",
+        "03-dive-raft-snapshots.html",
     ] {
-        let new = follow_redirects(old).unwrap();
-        assert!(new.starts_with("11-dive-"), "{old}: {new}");
+        assert_eq!(follow_redirects(old), merged, "{old}");
     }
+    let other_lesson = follow_redirects("02-consistent-hashing.html#secondary-indexes");
+    assert!(other_lesson.unwrap().starts_with("11-dive-"));
     assert_eq!(follow_redirects("02-consistent-hashing.html#nowhere"), None);
 }
 
