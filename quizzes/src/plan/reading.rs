@@ -17,11 +17,11 @@ pub struct ReadingLength {
 
 /// For each lesson: the words and the labs in "Essentials", and the words in "In the interview".
 const LESSONS: [(u32, u32, u32); 11] = [
-    (1419, 3, 820),
-    (1261, 3, 654),
-    (1514, 4, 1136),
-    (1536, 3, 910),
-    (1377, 2, 852),
+    (1613, 3, 820),
+    (1413, 3, 653),
+    (1534, 4, 1161),
+    (1548, 3, 970),
+    (1352, 2, 852),
     (1428, 3, 910),
     (1377, 3, 845),
     (1498, 3, 984),
