@@ -67,7 +67,7 @@ const HEADING_TERMS: &str = "60-second ANY API B-tree Bloom CAP CRDT CRDTs Dynam
     OR-Set PACELC R Raft ReadIndex Redis_Cluster Redis S3-FIFO SLOs SSTables SWIM TTL TTLs TinyLFU W anti-entropy \
     check-quorum compare-and-set follow-up happens-before high-level leader-based multi-leader multi-region pre-vote \
     non-functional single-leader stale-fill trade-offs two-phase write-ahead write-behind \
-    cache-aside write-through MVCC";
+    cache-aside write-through MVCC AP CP";
 
 /// The heading that an anchor names: `05-lsm-tree#sstables` is "SSTables". Returns `None` if the anchor names a
 /// whole lesson.
