@@ -565,6 +565,8 @@ interface SavedAttempt {
 interface KvorumLedger {
   /** Returns whether the log has no answer, interview date or read mark. */
   hasPlan(): Promise<boolean>;
+  /** Returns false if the learner has no saved designs, without loading the study module. */
+  hasDesigns(): Promise<boolean>;
   isEmpty(): Promise<boolean>;
   read(): Promise<SavedAttempt[]>;
   add(attempts: object[]): Promise<void>;
@@ -574,7 +576,13 @@ interface KvorumLedger {
   transact(
     work: (lines: string[], attempts: () => SavedAttempt[]) => Promise<{ told: any; added: string[] }>,
   ): Promise<any>;
-  reminder(): Promise<{ is_due: boolean; answers: number; exported_ms: number | null; message: string }>;
+  reminder(): Promise<{
+    is_due: boolean;
+    answers: number;
+    has_designs: boolean;
+    exported_ms: number | null;
+    message: string;
+  }>;
   download(): Promise<void>;
   upload(file: Blob, options?: { skip_bad?: boolean }): Promise<any>;
 }

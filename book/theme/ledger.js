@@ -10,6 +10,8 @@
   const OLD_KEY = "kvorum-answers";
   // The log also holds each day's plan under this item id. Those entries aren't answers.
   const DAY_PLAN_ITEM = "plan/day";
+  // The entries of the saved designs start with this. They aren't answers either.
+  const DESIGN_ITEMS = "design/";
   const FILE = "kvorum-answers.jsonl";
   const IMPORT_BYTES_MAX = 32 * 1024 * 1024;
   // An export is due after this many answers, or when one has waited this long. Safari deletes data after seven days.
@@ -133,13 +135,16 @@
     const [all, exported] = await Promise.all([current(), live ? undefined : storage.get(EXPORTED_KEY)]);
     const since = attemptsIn(all.slice(exported?.lines ?? 0)).filter(({ item }) => item !== DAY_PLAN_ITEM);
     // A corrected grade is a second line for the same answer.
-    const answers = new Set(since.map(({ at_ms, item }) => `${at_ms} ${item}`)).size;
+    const answered = since.filter(({ item }) => !item.startsWith(DESIGN_ITEMS));
+    const answers = new Set(answered.map(({ at_ms, item }) => `${at_ms} ${item}`)).size;
+    const has_designs = answered.length < since.length;
     const is_due = answers >= REMIND_ANSWERS || since.some(({ at_ms }) => Date.now() - at_ms >= REMIND_MS);
     const date = exported && new Date(exported.at_ms).toLocaleDateString("en-US", { month: "long", day: "numeric" });
     const count = answers === 1 ? "1 answer is" : `${answers} answers are`;
     const last = date ? `Your last export was on ${date}.` : "You haven't exported your progress yet.";
-    const message = answers > 0 ? `${count} saved only in this browser. ${last}` : last;
-    return { is_due, answers, exported_ms: exported?.at_ms ?? null, message };
+    const unexported = answers > 0 ? count : has_designs && "Your latest designs are";
+    const message = unexported ? `${unexported} saved only in this browser. ${last}` : last;
+    return { is_due, answers, has_designs, exported_ms: exported?.at_ms ?? null, message };
   };
 
   const download = async () => {
@@ -177,7 +182,8 @@
     const before = await reminder();
     const imported = await window.kvorum.study("import", { ...options, text });
     // The imported answers are in a file already, so they don't call for an export.
-    if (!live && before.answers === 0 && imported.answers > 0) await noteExport(lines.length);
+    if (!live && before.answers === 0 && !before.has_designs && (imported.answers > 0 || imported.designs > 0))
+      await noteExport(lines.length);
     return imported;
   };
 
@@ -205,6 +211,7 @@
   window.kvorum.ledger = {
     hasPlan: async () =>
       (await current()).some((line) => line.startsWith('{"plan"') || line.includes(`"${DAY_PLAN_ITEM}"`)),
+    hasDesigns: async () => live || (await current()).some((line) => line.includes(`"item":"${DESIGN_ITEMS}`)),
     isEmpty: async () => (await current()).length === 0,
     read: async () => attemptsIn(await current()),
     async add(attempts) {

@@ -76,6 +76,9 @@ mod compat;
 #[cfg(feature = "study")]
 pub mod exercise;
 #[cfg(feature = "study")]
+#[doc(hidden)]
+pub mod internal;
+#[cfg(feature = "study")]
 pub mod interview;
 #[cfg(feature = "study")]
 pub mod learner;

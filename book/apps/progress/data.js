@@ -33,7 +33,7 @@
     const upload = (file, skip_bad) =>
       guarded(refusal, async () => {
         status.replaceChildren();
-        const { is_imported, answers, known, bad, bad_count } = await ledger.upload(file, { skip_bad });
+        const { is_imported, answers, designs, known, bad, bad_count } = await ledger.upload(file, { skip_bad });
         const unreadable = counted(bad_count, "unreadable line");
         if (is_imported) {
           const skipped = [
@@ -41,7 +41,8 @@
             bad_count > 0 && unreadable,
           ];
           const rest = skipped.some(Boolean) ? ` Skipped ${skipped.filter(Boolean).join(" and ")}.` : "";
-          status.replaceChildren(element("p", {}, `Imported ${counted(answers, "answer")}.${rest}`));
+          const drawn = designs > 0 ? ` and ${counted(designs, "design")}` : "";
+          status.replaceChildren(element("p", {}, `Imported ${counted(answers, "answer")}${drawn}.${rest}`));
           await imported();
         } else {
           status.replaceChildren(
@@ -63,7 +64,7 @@
     showNote();
     storage.onChange(showNote);
     const format =
-      "The file has the same format as `kvorum progress export`. Importing adds to your progress, and deletes nothing.";
+      "The file has the same format as `kvorum progress export`, and includes your saved designs. Importing adds to your progress, and deletes nothing.";
     return element(
       "div",
       {},

@@ -6,8 +6,10 @@ use axum::Router;
 use axum::extract::{DefaultBodyLimit, State};
 use axum::http::StatusCode;
 use axum::routing::post;
+use kvorum_quiz::internal::designs::DESIGN_BYTES_MAX;
 use kvorum_quiz::{Bank, BankError, Clock as _, Prompt, SystemClock};
 use kvorum_stage::Declined;
+use kvorum_study::internal::WHITEBOARD_CALLS;
 use kvorum_study::quiz::{IMPORT_BYTES_MAX, StudyCoach, with_request_time_zone};
 use serde_json::Value;
 
@@ -16,6 +18,8 @@ use super::live::{HttpError, json_response, run_blocking};
 
 /// The maximum size of an import request, in bytes. Quoting an export as a JSON string at most doubles its size.
 const IMPORT_BODY_BYTES_MAX: usize = 2 * IMPORT_BYTES_MAX + 1024;
+/// The maximum size of a request that saves a design, in bytes. JSON can quote one byte as six.
+const DESIGN_BODY_BYTES_MAX: usize = 6 * DESIGN_BYTES_MAX + 1024;
 
 static COACH: LazyLock<Result<StudyCoach, BankError>> = LazyLock::new(|| {
     Ok(StudyCoach::new(
@@ -37,9 +41,9 @@ fn handle_study_call(answers: &Answers, call: &str, sent: &Value) -> Result<Valu
 }
 
 pub(crate) fn study_routes<S: Clone + Send + Sync + 'static>(answers: &Arc<Answers>) -> Router<S> {
-    let routes = StudyCoach::CALLS
-        .into_iter()
-        .fold(Router::new(), |routes, call| {
+    let routes = StudyCoach::CALLS.into_iter().chain(WHITEBOARD_CALLS).fold(
+        Router::new(),
+        |routes, call| {
             let handler = post(move |State(answers), headers, bytes| async move {
                 let told = run_blocking(answers, headers, bytes, move |answers, sent| {
                     handle_study_call(answers, call, sent)
@@ -49,9 +53,11 @@ pub(crate) fn study_routes<S: Clone + Send + Sync + 'static>(answers: &Arc<Answe
             });
             let handler = match call {
                 "import" => handler.layer(DefaultBodyLimit::max(IMPORT_BODY_BYTES_MAX)),
+                "save-design" => handler.layer(DefaultBodyLimit::max(DESIGN_BODY_BYTES_MAX)),
                 _ => handler,
             };
             routes.route(&format!("/api/study/{call}"), handler)
-        });
+        },
+    );
     routes.with_state(Arc::clone(answers))
 }

@@ -12,3 +12,17 @@ mod interview;
 #[cfg(any(target_arch = "wasm32", test))]
 mod page;
 pub mod quiz;
+
+/// Items for Kvorum's other crates. They can change in any release.
+#[doc(hidden)]
+pub mod internal {
+    /// The calls that [`crate::quiz::StudyCoach`] handles for the whiteboard.
+    pub const WHITEBOARD_CALLS: [&str; 6] = [
+        "designs",
+        "save-design",
+        "rename-design",
+        "delete-design",
+        "challenges",
+        "record-challenge",
+    ];
+}

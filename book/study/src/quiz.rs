@@ -15,6 +15,11 @@
 //! | `spoken` | `id`, `had`, `elapsed_ms` | the score, and when the prompt is due again |
 //! | `export` | `calendar`, `home` | the text of `kvorum progress export`, or the plan as a calendar file |
 //! | `import` | `text`, `skip_bad` | what was added, and the lines that can't be imported |
+//! | `designs` | | the saved `designs`, most recent first |
+//! | `save-design` | `name`, `text`, and the `version` that was opened or `is_new` | the `design`, and all `designs` |
+//! | `rename-design`, `delete-design` | `name`, and the new name as `to` | the renamed `design`, and all `designs` |
+//! | `challenges` | | the state of each attempted challenge |
+//! | `record-challenge` | `id`, `lesson`, `passed`, `round`, `hints`, `elapsed_ms`, `summary` | the same states |
 
 #[cfg(any(target_arch = "wasm32", test))]
 mod browser;
@@ -25,6 +30,7 @@ mod speaking;
 #[cfg(test)]
 mod tests;
 mod transfer;
+mod whiteboard;
 
 use kvorum_quiz::exercise::ExerciseOutline;
 use kvorum_quiz::typed::at_utc_offset;
@@ -59,7 +65,7 @@ struct StudyContext<'a> {
 }
 
 impl StudyCoach {
-    /// The names of the calls.
+    /// The names of the calls, except for those of the whiteboard.
     pub const CALLS: [&str; 13] = [
         "summary", "progress", "plan", "read", "finished", "next", "hint", "answer", "mark",
         "prompts", "spoken", "export", "import",
@@ -108,6 +114,12 @@ impl StudyCoach {
             "export" if sent["calendar"] == true => overview::calendar_json(context, sent),
             "export" => transfer::export_progress(store),
             "import" => transfer::import_progress(store, sent),
+            "designs" => whiteboard::designs_json(context),
+            "save-design" => whiteboard::save_design(context, &read(sent)?),
+            "rename-design" => whiteboard::rename_design(context, &read(sent)?),
+            "delete-design" => whiteboard::delete_design(context, &read(sent)?),
+            "challenges" => whiteboard::challenges_json(context),
+            "record-challenge" => whiteboard::record_challenge(context, &read(sent)?),
             _ => Err(Declined::new(
                 Declined::UNKNOWN,
                 format!("unknown call {call}"),

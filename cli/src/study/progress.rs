@@ -4,6 +4,7 @@ use std::fs::OpenOptions;
 use std::io::{self, BufRead, BufReader, BufWriter, Write as _};
 use std::path::Path;
 
+use kvorum_quiz::internal::designs;
 use kvorum_quiz::record::{Imported, Reset};
 use kvorum_quiz::{Clock as _, Progress, RecordError, SystemClock, render_report};
 
@@ -98,6 +99,7 @@ fn import_progress(file: &Path, db: Option<&Path>, terminal: &mut Terminal) -> R
         }
     };
     let begin = input.fill_buf();
+    let has_entries = begin.as_ref().is_ok_and(|begin| begin.contains(&b'{'));
     if begin.is_ok_and(|begin| begin.starts_with(b"SQLite format 3")) {
         let file = file.display();
         return Err(Stop::Usage(format!(
@@ -106,11 +108,14 @@ fn import_progress(file: &Path, db: Option<&Path>, terminal: &mut Terminal) -> R
         )));
     }
     let record = record::open(db, terminal)?;
+    let list_designs =
+        || designs::list(&record).map_err(|error| Stop::Environment(error.to_string()));
+    let designs_before = list_designs()?;
     let imported = record.import(&mut input).map_err(|error| match error {
         RecordError::Transfer { .. } => Stop::Usage(format!("{}: {error}", file.display())),
         other => record::database_error(other),
     })?;
-    if imported == Imported::default() {
+    if imported == Imported::default() && !has_entries {
         let file = file.display();
         return Err(Stop::Usage(format!(
             "{file} is empty, so there is nothing to import"
@@ -120,6 +125,10 @@ fn import_progress(file: &Path, db: Option<&Path>, terminal: &mut Terminal) -> R
     let mut text = format!("{taken} imported");
     if imported.known > 0 {
         text.push_str(&format!(", {} already present", imported.known));
+    }
+    let drawn = designs::changed_count(&designs_before, &list_designs()?);
+    if drawn > 0 {
+        text.push_str(&format!(", plus {}", count_with_noun(drawn, "design")));
     }
     if imported.marks > 0 {
         text.push_str(&format!(", plus {} plan or reset entries", imported.marks));

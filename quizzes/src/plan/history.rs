@@ -6,12 +6,13 @@ use uuid::Uuid;
 
 use super::marks::ShortReading;
 use super::mocks::{self, CompletedMock};
-use super::saved::{SavedPlans, is_saved_plan};
+use super::saved::SavedPlans;
 use crate::bank::{Bank, Question};
 use crate::choose::{Depth, next_placement, placement_question};
 use crate::finished::finishes_lesson;
 use crate::learner::Learner;
 use crate::learner::memory::is_in_future;
+use crate::store::documents::is_document;
 use crate::store::{Attempt, AttemptKind};
 
 const MINUTE_MS: u64 = 60_000;
@@ -59,7 +60,7 @@ impl StudyHistory {
             mocks_today,
             ..Self::default()
         };
-        let work = attempts.iter().filter(|attempt| !is_saved_plan(attempt));
+        let work = attempts.iter().filter(|attempt| !is_document(attempt));
         let (today, mut before): (Vec<&Attempt>, Vec<&Attempt>) =
             work.partition(|one| is_today(one.at_ms));
         // An answer that is dated in the future was given at some unknown time in the past, so it goes first.

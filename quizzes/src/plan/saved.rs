@@ -9,21 +9,12 @@ use serde::{Deserialize, Serialize};
 
 use super::block::StudyBlock;
 use crate::learner::memory::is_in_future;
-use crate::store::{
-    ANSWER_CHARS_MAX, Attempt, AttemptFilter, AttemptKind, RecordError, StudyStore,
-};
+use crate::store::{AttemptFilter, AttemptKind, RecordError, StudyStore, documents};
 use crate::typed::{day_number_at_offset, local_day_number, utc_offset_seconds};
 
-pub(crate) const SAVED_PLAN_ITEM: &str = "plan/day";
-/// A saved plan belongs to no lesson, so it has a number that no reset applies to.
-const NO_LESSON: u8 = 99;
+const SAVED_PLAN_ITEM: &str = "plan/day";
 /// A trip that moves the clock forward by this many seconds can skip a whole date.
 const DATE_LINE_SECONDS: i64 = 12 * 60 * 60;
-
-/// Returns whether `attempt` holds a saved plan, and so isn't a study activity.
-pub(crate) fn is_saved_plan(attempt: &Attempt) -> bool {
-    attempt.kind == AttemptKind::Poll && attempt.item == SAVED_PLAN_ITEM
-}
 
 /// What a plan was made for. When any of this changes, the day is planned again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -57,15 +48,11 @@ impl SavedPlan {
         day_number_at_offset(self.at_ms, self.utc_offset_seconds)
     }
 
-    /// Saves the plan. A long one takes several entries, which are numbered by their seeds.
+    /// Saves the plan.
     pub(super) fn save(&self, store: &dyn StudyStore) -> Result<(), RecordError> {
         let text = serde_json::to_string(self).expect("a plan must serialize to JSON");
-        for (seed, part) in (0..).zip(Vec::from_iter(text.chars()).chunks(ANSWER_CHARS_MAX)) {
-            store.append(&Attempt {
-                seed,
-                answer: String::from_iter(part),
-                ..Attempt::new(AttemptKind::Poll, SAVED_PLAN_ITEM, NO_LESSON, self.at_ms)
-            })?;
+        for entry in documents::split(SAVED_PLAN_ITEM, &text, self.at_ms) {
+            store.append(&entry)?;
         }
         Ok(())
     }

@@ -6,8 +6,9 @@ use serde::Serialize;
 
 use crate::finished::marks_lesson_as_read;
 use crate::plan::ShortReading;
-use crate::plan::saved::{SavedPlans, is_saved_plan};
+use crate::plan::saved::SavedPlans;
 use crate::plan_options::is_plan_option;
+use crate::store::documents::is_document;
 use crate::store::{AttemptKind, DayCount, RecordError, StudyStore};
 use crate::typed::local_day_number;
 
@@ -30,7 +31,7 @@ impl Trend {
         let plans = SavedPlans::load(store, now_ms)?;
         let mut days = BTreeMap::new();
         for attempt in store.counted_attempts()? {
-            if is_plan_option(&attempt) || is_saved_plan(&attempt) {
+            if is_plan_option(&attempt) || is_document(&attempt) {
                 continue;
             }
             let day = plans.local_day(attempt.at_ms);

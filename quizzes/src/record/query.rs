@@ -12,7 +12,7 @@ use super::{
 };
 use crate::learner::ability::{Challenge, Rating};
 use crate::learner::{ItemState, Learner};
-use crate::plan::saved::SAVED_PLAN_ITEM;
+use crate::store::documents::NO_LESSON;
 
 /// The columns of the `attempt` table that [`decode_attempt`] decodes.
 pub(super) const ATTEMPT_COLUMNS: &str =
@@ -139,8 +139,10 @@ impl Record {
     /// list, but aren't counted as answers.
     pub fn days(&self) -> Result<Vec<DayCount>, RecordError> {
         self.query_rows(
-            "SELECT day, sum(iif(kind = 'exercise', 0, answers)), sum(iif(kind = 'exercise', 0, right))
-             FROM derived_day GROUP BY day ORDER BY day",
+            &format!(
+                "SELECT day, sum(iif(kind = 'exercise', 0, answers)), sum(iif(kind = 'exercise', 0, right))
+                 FROM derived_day WHERE NOT (kind = 'poll' AND lesson = {NO_LESSON}) GROUP BY day ORDER BY day"
+            ),
             &[],
             |row| {
                 Ok(DayCount {
@@ -171,7 +173,7 @@ impl Record {
     /// Returns the number of saved answers. A regraded answer counts once.
     pub fn count(&self) -> Result<u64, RecordError> {
         let sql = format!(
-            "SELECT count(*) FROM attempt WHERE NOT {IS_REPLACED} AND item != '{SAVED_PLAN_ITEM}'"
+            "SELECT count(*) FROM attempt WHERE NOT {IS_REPLACED} AND NOT (kind = 'poll' AND lesson = {NO_LESSON})"
         );
         let counts = self.query_rows(&sql, &[], |row| row.get(0))?;
         Ok(counts.first().copied().unwrap_or(0))

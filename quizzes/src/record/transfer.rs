@@ -9,6 +9,7 @@ use super::{IMPORT_LINES_MAX, Imported, Record, RecordError, derive, marks};
 use crate::store::export_lines;
 use crate::store::transfer::{
     FORMAT_ADVICE, LINE_BYTES_MAX, RecordLine, SavedLines, earliest_answer_by_lesson,
+    restored_designs,
 };
 
 impl Record {
@@ -58,6 +59,7 @@ impl Record {
         // between.
         self.in_write_transaction(|transaction| {
             let mut saved = SavedLines::from_store(self)?;
+            let designs = restored_designs(self, lines)?;
             let mut imported = Imported::default();
             for (number, line) in lines {
                 let is_new = saved.insert(line);
@@ -76,6 +78,13 @@ impl Record {
                 }
             }
             let failed = |source| self.wrap_error(source);
+            for entry in &designs {
+                match super::insert_attempt(transaction, entry).map_err(failed) {
+                    // The line that it would restore was rejected for the same reason, and has been reported.
+                    Ok(_) | Err(RecordError::Refused { .. }) => {}
+                    Err(other) => return Err(other),
+                }
+            }
             for (lesson, at_ms) in earliest_answer_by_lesson(lines) {
                 if marks::undo_resets(transaction, lesson, at_ms).map_err(failed)? {
                     imported.restored.push(lesson);

@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use super::derived::DerivedStats;
 use super::transfer::{
     RecordLine, SavedLines, check_attempt_ranges, check_plan_ranges, earliest_answer_by_lesson,
+    restored_designs,
 };
 use super::{
     ANSWER_CHARS_MAX, Attempt, AttemptFilter, AttemptKind, Calibration, Imported, InterviewPlan,
@@ -238,6 +239,7 @@ impl StudyStore for MemoryStudyStore {
 
     fn merge(&self, export: &ParsedExport) -> Result<Imported, RecordError> {
         let mut saved = SavedLines::from_store(self)?;
+        let designs = restored_designs(self, &export.lines)?;
         let log = &mut *self.0.borrow_mut();
         let mut imported = Imported::default();
         for (_, line) in &export.lines {
@@ -250,6 +252,9 @@ impl StudyStore for MemoryStudyStore {
                     RecordLine::Reset(reset) => StudyLogEntry::Reset(reset),
                 });
             }
+        }
+        for entry in designs {
+            log.append_and_apply(StudyLogEntry::Attempt(entry));
         }
         let mut undone = Vec::new();
         for (lesson, at_ms) in earliest_answer_by_lesson(&export.lines) {

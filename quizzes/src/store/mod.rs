@@ -4,6 +4,7 @@
 //! a log that the browser keeps. Both apply the same rules to each answer, and both use the same export format.
 
 mod derived;
+pub(crate) mod documents;
 mod error;
 mod memory;
 mod rows;

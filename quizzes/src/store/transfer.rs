@@ -9,11 +9,12 @@ use std::fmt::Display;
 use kvorum::base::text::normalize_text;
 use serde::{Deserialize, Serialize};
 
+use super::documents::is_document;
 use super::{
     ANSWER_CHARS_MAX, AT_MS_MAX, Attempt, AttemptFilter, InterviewPlan, PLAN_MINUTES_MAX,
     RecordError, Reset, StudyStore,
 };
-use crate::plan::saved::is_saved_plan;
+use crate::internal::designs::versions::{entries_to_restore, is_design_entry};
 
 /// The highest lesson number and the longest item id, in characters, that the database's schema accepts.
 const LESSON_MAX: u8 = 99;
@@ -127,7 +128,9 @@ impl Imported {
     /// Counts a line that was added, or skipped because it wasn't new.
     pub(crate) fn count_line(&mut self, line: &RecordLine, is_new: bool) {
         match (line, is_new) {
-            (RecordLine::Attempt(attempt), _) if is_saved_plan(attempt) => {
+            // A design takes many lines, so callers count designs by listing them.
+            (RecordLine::Attempt(attempt), _) if is_design_entry(attempt) => {}
+            (RecordLine::Attempt(attempt), _) if is_document(attempt) => {
                 self.marks += u64::from(is_new)
             }
             (RecordLine::Attempt(_), true) => self.answers += 1,
@@ -180,6 +183,20 @@ impl SavedLines {
             RecordLine::Reset(reset) => self.resets.insert(*reset),
         }
     }
+}
+
+/// Returns the entries to add after `lines`, so that importing them into `store` loses no design of either side.
+pub(crate) fn restored_designs(
+    store: &dyn StudyStore,
+    lines: &[(u64, RecordLine)],
+) -> Result<Vec<Attempt>, RecordError> {
+    let saved = store.attempts(&AttemptFilter::default())?;
+    let saved = Vec::from_iter(saved.iter().map(|kept| &kept.attempt));
+    let imported = Vec::from_iter(lines.iter().filter_map(|(_, line)| match line {
+        RecordLine::Attempt(attempt) => Some(attempt),
+        RecordLine::Plan(_) | RecordLine::Reset(_) => None,
+    }));
+    Ok(entries_to_restore(&saved, &imported))
 }
 
 /// Returns the lines of an export, without line endings: all attempts, plans and resets, each group oldest first.

@@ -439,6 +439,25 @@ fn bad_requests_are_declined_and_save_nothing() {
 }
 
 #[test]
+fn designs_and_challenges_travel_from_one_browser_to_another() {
+    let (mut tab, mut other) = (TestTab::new(), TestTab::new());
+    let saved = tab.call("save-design", json!({ "name": "cart", "text": "one" }));
+    let edit = json!({ "name": "cart", "text": "two", "version": saved["design"]["version"] });
+    tab.call("save-design", edit);
+    tab.call("rename-design", json!({ "name": "cart", "to": "shop" }));
+    let attempt = json!({ "id": "zone", "lesson": 3, "passed": true });
+    tab.call("record-challenge", attempt);
+    other.call("save-design", json!({ "name": "shop", "text": "mine" }));
+    let imported = other.call("import", tab.call("export", json!({})));
+    assert_eq!(imported["designs"], 1);
+    let left = other.call("delete-design", json!({ "name": "shop (2)" }));
+    assert_eq!(left["designs"].as_array().unwrap().len(), 1);
+    assert_eq!(left["designs"][0]["text"], "mine");
+    let states = other.call("challenges", json!({}));
+    assert_eq!(states["challenges"]["zone"]["is_passed"], true);
+}
+
+#[test]
 fn a_lesson_page_recalls_every_answer_with_its_verdict() {
     let bank = Bank::embedded().unwrap();
     let examiner = Examiner::new(Bank::embedded().unwrap(), Vec::new());

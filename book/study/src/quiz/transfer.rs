@@ -1,11 +1,13 @@
 //! Exports and imports progress in the format of `kvorum progress export`.
 
 use kvorum_quiz::StudyStore;
+use kvorum_quiz::internal::designs;
 use kvorum_quiz::store::{Imported, ParsedExport, export_lines};
 use kvorum_stage::{Declined, read};
 use serde_json::{Value, json};
 
 use super::store_error;
+use super::whiteboard::design_error;
 
 /// The maximum size of a file that a page imports, in bytes. It fits about 80,000 answers.
 pub const IMPORT_BYTES_MAX: usize = 32 << 20;
@@ -38,10 +40,13 @@ pub(super) fn import_progress(store: &dyn StudyStore, sent: &Value) -> Result<Va
     let export = ParsedExport::parse(text);
     let bad = export.bad_lines();
     let is_imported = read::<Option<bool>>(&sent["skip_bad"])? == Some(true) || bad.is_empty();
+    let before = designs::list(store).map_err(design_error)?;
     let mut report = json!(match is_imported {
         true => store.merge(&export).map_err(store_error)?,
         false => Imported::default(),
     });
+    let after = designs::list(store).map_err(design_error)?;
+    report["designs"] = json!(designs::changed_count(&before, &after));
     report["is_imported"] = json!(is_imported);
     report["bad_count"] = json!(bad.len());
     report["bad"] = json!(bad[..bad.len().min(BAD_LINES_SHOWN_MAX)]);

@@ -4,6 +4,7 @@
     reason = "the tests place and damage real files"
 )]
 
+mod designs;
 mod follows;
 mod keeps;
 mod migrates;

@@ -1,0 +1,109 @@
+//! The calls that save the learner's designs and their attempts at challenges.
+
+use kvorum_quiz::internal::challenges::{self, ChallengeAttempt};
+use kvorum_quiz::internal::designs::{self, DesignError, SaveMode, SavedDesign};
+use kvorum_stage::Declined;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::{StudyContext, store_error, validate_lesson};
+
+/// The maximum length of a challenge's id, in characters.
+const CHALLENGE_ID_CHARS_MAX: usize = 100;
+
+#[derive(Deserialize)]
+pub(super) struct SaveRequest {
+    name: String,
+    text: String,
+    version: Option<String>,
+    #[serde(default)]
+    is_new: bool,
+}
+
+#[derive(Deserialize)]
+pub(super) struct RenameRequest {
+    name: String,
+    to: String,
+}
+
+#[derive(Deserialize)]
+pub(super) struct DeleteRequest {
+    name: String,
+}
+
+pub(super) fn design_error(error: DesignError) -> Declined {
+    let status = match error {
+        DesignError::Store(_) => Declined::BROKEN,
+        DesignError::Unknown(_) => Declined::UNKNOWN,
+        DesignError::TooLarge(_) | DesignError::TooMany => Declined::TOO_LARGE,
+        DesignError::BadName | DesignError::Taken(_) => Declined::IMPOSSIBLE,
+    };
+    Declined::new(status, error)
+}
+
+pub(super) fn designs_json(context: &StudyContext<'_>) -> Result<Value, Declined> {
+    Ok(json!({ "designs": designs::list(context.store).map_err(design_error)? }))
+}
+
+fn changed_design_json(
+    context: &StudyContext<'_>,
+    changed: Result<SavedDesign, DesignError>,
+) -> Result<Value, Declined> {
+    let design = changed.map_err(design_error)?;
+    let mut response = designs_json(context)?;
+    response["design"] = json!(design);
+    Ok(response)
+}
+
+pub(super) fn save_design(
+    context: &StudyContext<'_>,
+    request: &SaveRequest,
+) -> Result<Value, Declined> {
+    let mode = match (request.is_new, &request.version) {
+        (true, None) => SaveMode::New,
+        (false, Some(version)) => SaveMode::Edit(version),
+        (false, None) => SaveMode::Replace,
+        (true, Some(_)) => {
+            let message = "send either `version` or `is_new`, because a new design has no version";
+            return Err(Declined::new(Declined::MALFORMED, message));
+        }
+    };
+    let (name, text) = (&request.name, &request.text);
+    let saved = designs::save(context.store, name, text, mode, context.now_ms);
+    changed_design_json(context, saved)
+}
+
+pub(super) fn rename_design(
+    context: &StudyContext<'_>,
+    request: &RenameRequest,
+) -> Result<Value, Declined> {
+    let renamed = designs::rename(context.store, &request.name, &request.to, context.now_ms);
+    changed_design_json(context, renamed)
+}
+
+pub(super) fn delete_design(
+    context: &StudyContext<'_>,
+    request: &DeleteRequest,
+) -> Result<Value, Declined> {
+    designs::delete(context.store, &request.name, context.now_ms).map_err(design_error)?;
+    designs_json(context)
+}
+
+pub(super) fn challenges_json(context: &StudyContext<'_>) -> Result<Value, Declined> {
+    let states = challenges::states(context.store, context.now_ms).map_err(store_error)?;
+    Ok(json!({ "challenges": states }))
+}
+
+pub(super) fn record_challenge(
+    context: &StudyContext<'_>,
+    attempt: &ChallengeAttempt,
+) -> Result<Value, Declined> {
+    validate_lesson(Some(attempt.lesson.into()))?;
+    if !(1..=CHALLENGE_ID_CHARS_MAX).contains(&attempt.id.chars().count()) {
+        return Err(Declined::impossible(format!(
+            "send a challenge's id of 1 to {CHALLENGE_ID_CHARS_MAX} characters"
+        )));
+    }
+    challenges::record(context.store, attempt, context.now_ms).map_err(store_error)?;
+    challenges_json(context)
+}

@@ -1,0 +1,123 @@
+//! Records attempts at the whiteboard challenges, and tells which of them are passed or due for review.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use crate::learner::ItemState;
+use crate::learner::memory::DAY_MS;
+use crate::store::{AT_MS_MAX, Attempt, AttemptKind, RecordError, StudyStore};
+
+const ITEM_PREFIX: &str = "challenge/";
+
+/// One check of a design against a challenge's goal.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
+pub struct ChallengeAttempt {
+    /// The challenge's id.
+    pub id: String,
+    /// The challenge's lesson. Resetting the lesson also resets the challenge.
+    pub lesson: u8,
+    /// Whether the design met the goal.
+    pub passed: bool,
+    /// Which numbers the challenge had: 0 the first time, and 1 or more in a review.
+    #[serde(default)]
+    pub round: u32,
+    /// The number of hints that the learner has seen.
+    #[serde(default)]
+    pub hints: u32,
+    /// The time since the challenge was opened, in milliseconds.
+    #[serde(default)]
+    pub elapsed_ms: u64,
+    /// What to remember about the design. It is truncated like any other answer.
+    #[serde(default)]
+    pub summary: String,
+}
+
+/// The learner's progress in one challenge.
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+pub struct ChallengeState {
+    /// Whether any attempt has passed.
+    pub is_passed: bool,
+    /// Whether the challenge was passed long enough ago to review it.
+    pub is_due: bool,
+    /// The round to offer next, which follows the highest one that was passed.
+    pub round: u32,
+    /// The number of attempts.
+    pub attempts: u32,
+    /// The time of the latest pass, in milliseconds since the Unix epoch.
+    pub passed_ms: Option<i64>,
+    /// The summary of the latest pass of round 0. A review has other numbers, so its design isn't carried forward.
+    pub summary: String,
+    #[serde(skip)]
+    pub(crate) memory: Option<ItemState>,
+}
+
+/// Saves an attempt.
+///
+/// # Errors
+/// Returns [`RecordError`] if a field is out of range or the write fails.
+pub fn record(
+    store: &dyn StudyStore,
+    attempt: &ChallengeAttempt,
+    now_ms: i64,
+) -> Result<(), RecordError> {
+    let item = format!("{ITEM_PREFIX}{}", attempt.id);
+    let saved = store.append(&Attempt {
+        seed: attempt.round.into(),
+        answer: attempt.summary.clone(),
+        right: attempt.passed,
+        hints: attempt.hints,
+        elapsed_ms: attempt.elapsed_ms.min(AT_MS_MAX.unsigned_abs()),
+        ..Attempt::new(AttemptKind::Mock, item, attempt.lesson, now_ms)
+    });
+    saved.map(drop)
+}
+
+/// Returns the state of every attempted challenge, by its id.
+///
+/// # Errors
+/// Returns [`RecordError`] if the store can't be read.
+pub fn states(
+    store: &dyn StudyStore,
+    now_ms: i64,
+) -> Result<BTreeMap<String, ChallengeState>, RecordError> {
+    Ok(states_in(&store.counted_attempts()?, now_ms))
+}
+
+/// Returns the id of the challenge that `attempt` is for, if it is for one.
+pub(crate) fn challenge_id(attempt: &Attempt) -> Option<&str> {
+    let id = attempt.item.strip_prefix(ITEM_PREFIX);
+    id.filter(|_| attempt.kind == AttemptKind::Mock)
+}
+
+pub(crate) fn states_in<'a>(
+    attempts: impl IntoIterator<Item = &'a Attempt>,
+    now_ms: i64,
+) -> BTreeMap<String, ChallengeState> {
+    let mut states: BTreeMap<String, ChallengeState> = BTreeMap::new();
+    for attempt in attempts {
+        let Some(id) = challenge_id(attempt) else {
+            continue;
+        };
+        let state = states.entry(id.to_owned()).or_default();
+        state.attempts += 1;
+        // Failed checks are how a learner explores, so only a pass changes the review schedule.
+        if !attempt.right {
+            continue;
+        }
+        // Making a passing design cheaper in the same sitting isn't a review.
+        let is_spaced =
+            |before: ItemState| (attempt.at_ms - before.memory.last_ms).abs() > DAY_MS / 2;
+        if state.memory.is_none_or(is_spaced) {
+            let after = ItemState::after_answer(state.memory, true, attempt.hints, attempt.at_ms);
+            (state.memory, state.is_due) = (Some(after), after.is_due(now_ms));
+        }
+        let round = u32::try_from(attempt.seed).unwrap_or(u32::MAX);
+        state.round = state.round.max(round.saturating_add(1));
+        (state.is_passed, state.passed_ms) = (true, Some(attempt.at_ms));
+        if round == 0 {
+            state.summary.clone_from(&attempt.answer);
+        }
+    }
+    states
+}
