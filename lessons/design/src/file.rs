@@ -4,6 +4,7 @@ use kvorum_base::internal::toml_advice::syntax_advice;
 use toml::de::DeTable;
 use toml::{Table, Value};
 
+use crate::document::{DesignDocument, PRESENTATION};
 use crate::drawing::{DesignDrawing, DrawingError, DrawnArrow, DrawnBox, WrittenSettings};
 use crate::setting::suggest;
 
@@ -33,14 +34,13 @@ impl DesignDrawing {
 
     /// Parses a file. It checks only the file's structure, so an unfinished drawing can be shown and edited.
     pub fn parse(text: &str) -> Result<Self, DrawingError> {
-        let table: Table = toml::from_str(text).map_err(|error| {
-            let offset = error.span().map_or(0, |it| it.start);
-            let line = text.bytes().take(offset).filter(|it| *it == b'\n').count() + 1;
-            let advice = syntax_advice(text, offset).unwrap_or_else(|| error.message().to_owned());
-            DrawingError::new(format!("line {line}: {advice}"))
-        })?;
+        DesignDocument::parse(text).map(|it| it.drawing)
+    }
+
+    /// Reads the table that was parsed from `text`.
+    pub(crate) fn from_table(table: &Table, text: &str) -> Result<Self, DrawingError> {
         let mut drawing = Self::default();
-        for (name, value) in &table {
+        for (name, value) in table {
             drawing
                 .parse_entry(name, value)
                 .map_err(|advice| DrawingError::new(format!("{name}: {advice}")))?;
@@ -105,11 +105,10 @@ impl DesignDrawing {
                     .map_or(Ok(Vec::new()), |it| text_list(&it))?;
                 self.workload = flatten(&table)?;
             }
-            // Only the whiteboard reads the positions of the boxes.
-            "layout" if value.is_table() => {}
+            _ if PRESENTATION.contains(&name) => {}
             "regions" => self.regions = flatten(section()?)?,
             _ => {
-                let advice = suggest(name, &[&LISTS[..], &SECTIONS].concat());
+                let advice = suggest(name, &[&LISTS[..], &SECTIONS, &PRESENTATION].concat());
                 return Err(format!(
                     "a file with [boxes] has no such entry, and each box has its own settings; {advice}"
                 ));
@@ -204,6 +203,15 @@ impl DesignDrawing {
     }
 }
 
+pub(crate) fn parse_table(text: &str) -> Result<Table, DrawingError> {
+    toml::from_str(text).map_err(|error| {
+        let offset = error.span().map_or(0, |it| it.start);
+        let line = text.bytes().take(offset).filter(|it| *it == b'\n').count() + 1;
+        let advice = syntax_advice(text, offset).unwrap_or_else(|| error.message().to_owned());
+        DrawingError::new(format!("line {line}: {advice}"))
+    })
+}
+
 /// Returns the text before the first arrow, whether that arrow is dashed, and the text after it.
 fn split_at_arrow(text: &str) -> Option<(&str, bool, &str)> {
     text.char_indices().find_map(|(at, _)| {
@@ -268,14 +276,21 @@ fn is_bare(name: &str) -> bool {
             .all(|it| it.is_ascii_alphanumeric() || matches!(it, '-' | '_'))
 }
 
-fn key(name: &str) -> String {
-    let escape = |it: char| match it.is_control() || matches!(it, '"' | '\\') {
-        true => format!("\\u{:04x}", u32::from(it)),
-        false => it.to_string(),
+/// Returns `text` as a string on one line, which TOML, JSON and YAML all accept.
+pub(crate) fn quoted(text: &str) -> String {
+    let escape = |it: char| match it {
+        '\n' => "\\n".to_owned(),
+        '"' | '\\' => format!("\\{it}"),
+        _ if it.is_control() => format!("\\u{:04x}", u32::from(it)),
+        _ => it.to_string(),
     };
+    format!("\"{}\"", text.chars().map(escape).collect::<String>())
+}
+
+pub(crate) fn key(name: &str) -> String {
     match is_bare(name) {
         true => name.to_owned(),
-        false => format!("\"{}\"", name.chars().map(escape).collect::<String>()),
+        false => quoted(name),
     }
 }
 

@@ -24,6 +24,7 @@
 mod close_up;
 mod describe;
 mod direction;
+mod document;
 mod drawing;
 mod file;
 mod flow;
@@ -38,6 +39,7 @@ mod setting;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::describe::{DesignReading, OperationReading};
+    pub use crate::document::{DesignDocument, DrawnNote};
     pub use crate::drawing::*;
     pub use crate::flow::{FlowStep, arrows_of_steps};
     pub use crate::graph::*;

@@ -1,5 +1,6 @@
 //! Tests of how a drawing is read.
 
+mod documents;
 mod errors;
 mod random;
 mod readings;
