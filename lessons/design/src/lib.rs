@@ -15,6 +15,7 @@
 //! | `flow` | Which steps does each box take for each operation? |
 //!
 //! `describe` shows the result as numbered steps. The kinds of box are data, in `presets.toml`.
+//! `import` reads Mermaid and Excalidraw, and `guess` picks a box's kind from its label.
 
 #![allow(
     missing_docs,
@@ -28,7 +29,10 @@ mod document;
 mod drawing;
 mod file;
 mod flow;
+mod gallery;
 mod graph;
+mod guess;
+mod import;
 mod level;
 mod options;
 mod preset;
@@ -42,7 +46,12 @@ pub mod internal {
     pub use crate::document::{DesignDocument, DrawnNote};
     pub use crate::drawing::*;
     pub use crate::flow::{FlowStep, arrows_of_steps};
+    pub use crate::gallery::{GALLERY, GalleryDesign};
     pub use crate::graph::*;
+    pub use crate::guess::guess_kind;
+    pub use crate::import::{
+        BoxGuess, DrawingFormat, IMPORT_BYTES_MAX, ImportedDesign, import_drawing,
+    };
     pub use crate::level::ReplicaLevel;
     pub use crate::options::*;
     pub use crate::preset::{BoxPreset, StorePart, find_preset, presets};

@@ -19,6 +19,9 @@ choices! {
 pub struct BoxPreset {
     pub name: String,
     pub other_names: Vec<String>,
+    /// Further words in a label that suggest this kind, and those that do so only if the label has no others.
+    pub(crate) keywords: Vec<String>,
+    pub(crate) weak_keywords: Vec<String>,
     pub behavior: BehaviorKind,
     /// What the preset does and doesn't model.
     pub models: String,
@@ -38,9 +41,12 @@ fn parse_preset((name, entry): (&String, &Value)) -> Option<BoxPreset> {
             "",
         ))
     };
+    let list = |key: &str| entry.get(key).map_or(Ok(Vec::new()), text_list).ok();
     Some(BoxPreset {
         name: name.clone(),
-        other_names: entry.get("names").map_or(Ok(Vec::new()), text_list).ok()?,
+        other_names: list("names")?,
+        keywords: list("keywords")?,
+        weak_keywords: list("weak")?,
         behavior: FromOption::from_option(choice("behavior", BehaviorKind::WORDS)?),
         models: entry.get("models")?.as_str()?.to_owned(),
         settings: entry
@@ -73,7 +79,7 @@ impl BoxPreset {
         self.part.map_or(self.behavior.default_nodes(), |_| 1)
     }
 
-    fn names(&self) -> impl Iterator<Item = &str> {
+    pub(crate) fn names(&self) -> impl Iterator<Item = &str> {
         self.other_names
             .iter()
             .chain([&self.name])

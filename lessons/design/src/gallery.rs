@@ -1,0 +1,28 @@
+//! The example designs, from the `gallery` folder.
+
+/// A graph file with a title, a description and a layout.
+#[derive(Clone, Copy, Debug)]
+pub struct GalleryDesign {
+    pub id: &'static str,
+    pub text: &'static str,
+}
+
+macro_rules! gallery {
+    ($($id:literal),*) => {
+        &[$(GalleryDesign { id: $id, text: include_str!(concat!("../gallery/", $id, ".toml")) }),*]
+    };
+}
+
+/// The examples, from the simplest to the most advanced.
+pub const GALLERY: &[GalleryDesign] = gallery![
+    "one-server",
+    "read-replicas",
+    "cache-aside",
+    "dynamo-ring",
+    "leader-per-partition",
+    "url-shortener",
+    "rate-limiter",
+    "view-counter",
+    "search-index",
+    "multi-region"
+];
