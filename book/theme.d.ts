@@ -604,6 +604,8 @@ interface Kvorum extends PlayerParts {
   study(call: string, sent?: object): Promise<any>;
   finishedLessons(): Promise<number[]>;
   module(name: "engine" | "study"): KvorumModule;
+  /** Returns another instance with its own worker, for long work that must not delay the shared one. */
+  newModule(name: "engine" | "study"): KvorumModule;
   /** Returns a function that runs its jobs one at a time. */
   queue(): <Result>(work: () => Promise<Result>) => Promise<Result>;
   storage: KvorumStorage;

@@ -9,6 +9,8 @@ const BUNDLES = {
   frame: "theme/generated/frame.js",
   labs: "theme/generated/labs.js",
   home: "apps/home/main.js",
+  whiteboard: "apps/whiteboard/whiteboard.js",
+  "whiteboard-page": "apps/whiteboard/main.js",
 };
 
 const options = process.argv.slice(2);
@@ -25,6 +27,8 @@ for (const [name, path] of Object.entries(BUNDLES)) {
     banner: { js: `// Generated from book/modules/${name} by 'npm run build'. Don't edit this file.\n"use strict";` },
     bundle: true,
     minify: true,
+    // THIRD-PARTY-NOTICES.txt has the libraries' licenses.
+    legalComments: "none",
     format: "iife",
     target: "es2022",
     write: false,

@@ -189,6 +189,7 @@
   const labsInTurn = queue();
   window.kvorum.queue = queue;
   window.kvorum.module = (name) => modules[name];
+  window.kvorum.newModule = makeModule;
   window.kvorum.ask = async (call, sent) =>
     live ? labsInTurn(() => post(`/api/${call}`, sent)) : (await modules.engine.exchange({ call, sent })).told;
   window.kvorum.examine = (call, sent) => (live ? post(`/api/${call}`, sent) : examine(call, sent));

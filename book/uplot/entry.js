@@ -3,4 +3,4 @@
 import uPlot from "uplot";
 import "uplot/dist/uPlot.min.css";
 
-window.kvorum.whiteboardParts.Plot = uPlot;
+window.kvorum.Plot = uPlot;

@@ -5,6 +5,7 @@ import { copyFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from "no
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { pathToFileURL } from "node:url";
+import { addClaims, configure, fromMenu, typeFile } from "./boards.js";
 import { host, KVORUM, kvorum, staticSite } from "./programs.js";
 import { folder, open, record, violations } from "./served.js";
 
@@ -107,18 +108,10 @@ onPage(
     assert.equal(await answer(page, "I'd use a Raft group per partition."), "design");
     assert.equal(await press(page, "Submit design"), "design");
     assert.match(await page.locator(".iv-feedback [role=alert]").innerText(), /isn't complete/);
-    await press(page, "Add partition");
-    await control(page, "combobox", "Architecture").selectOption("raft");
-    await page.locator('[data-setting="levels.get"]').selectOption("replica");
-    for (const kind of ["zone", "zone", "zone", "replica", "replica", "replica", "client"])
-      await press(page, `Add ${kind}`);
-    await boardSettles(page);
-    await control(page, "combobox", "Draw an arrow to").selectOption({ label: "Partition" });
-    await page.getByText("Claims that the prompt doesn't require").click();
-    for (const claim of ["no acknowledged put is lost", "no put is refused by the majority", FRESH]) {
-      await control(page, "checkbox", claim).check();
-      await boardSettles(page);
-    }
+    for (const kind of ["client", "store"]) await press(page, `Add ${kind}`);
+    for (const [name, value] of Object.entries({ architecture: "raft", read: "replica" }))
+      await configure(page, "store", name, value);
+    await addClaims(page, "no acknowledged put is lost", "no put is refused by the majority", FRESH);
     await isAccessible(page);
     assert.notEqual(await press(page, "Submit design"), "design");
     await finishPhase("High-level design");
@@ -140,7 +133,7 @@ onPage(
     assert.equal(await page.locator(".iv-cure").count(), 0, "the fix must wait for the candidate's explanation");
     await control(page, "button", "Skip to the result").click();
     assert.match(await page.locator(".wb-verdict").innerText(), /The claim fails/);
-    assert.equal(await page.locator('.is-playing [data-box^="replica-"]').count(), 3);
+    assert.equal(await page.locator(".is-playing [data-seat]", { hasText: /leader|follower|down/ }).count(), 3);
     await isAccessible(page);
 
     assert.equal(await answer(page, "A follower can lag, so reads must go to the leader."), "mend");
@@ -160,6 +153,7 @@ onPage(
     await isAccessible(page);
     const chart = await page.context().newPage();
     await chart.goto(await row.getByRole("link").evaluate((link) => link.href));
+    await chart.locator(".wb-figure").first().click();
     await chart
       .getByText(/The bottleneck is the CPU/)
       .first()
@@ -211,7 +205,7 @@ onPage(
     await page.locator(".iv-past").waitFor();
     await isAccessible(page);
     await page.getByRole("link", { name: /^Open report/ }).click();
-    await page.locator('.iv-report [data-box="partition"]').waitFor();
+    await page.locator('.iv-report [data-box="store"]').waitFor();
     assert.deepEqual(await report(), before);
     await isAccessible(page);
     const [download] = await Promise.all([page.waitForEvent("download"), press(page, "Download")]);
@@ -307,10 +301,7 @@ onPage(
     await control(page, "button", "Start").waitFor();
     await isAccessible(page);
     await start(page);
-    await control(page, "tab", "TOML").tap();
-    await control(page, "textbox", "Design file").fill(design);
-    await control(page, "tab", "Drawing").tap();
-    await boardSettles(page);
+    await typeFile(page, design);
     assert.match(await page.locator(".wb-canvas").textContent(), /9 nodes/);
     await isAccessible(page);
     assert.equal(await press(page, "Submit design"), "ask");
@@ -318,7 +309,8 @@ onPage(
     assert.equal(await answer(page, "Two of three replicas are left."), "run");
 
     // The run must not silently test something other than the board.
-    await press(page, "Add note");
+    await fromMenu(page, "Add a note");
+    await press(page, "Close settings");
     await press(page, "Run my design");
     assert.match(await page.locator(".iv-feedback [role=alert]").innerText(), /Submit or discard/);
     await press(page, "Discard changes");
@@ -523,15 +515,14 @@ onPage(
   async (page) => {
     await start(page);
     await boardSettles(page);
-    await control(page, "tab", "TOML").click();
-    await control(page, "textbox", "Design file").fill(QUEUED);
+    await typeFile(page, QUEUED);
     await skipTo(page, "design");
     await press(page, "Submit design");
     await skipTo(page, "run");
     for (const question of await page.locator(".iv-question").all()) await question.getByRole("radio").first().check();
     await press(page, "Run my design");
     await press(page, "Play the counterexample: read-your-writes");
-    await page.locator(".wb-playback", { hasText: "Claim: read-your-writes" }).waitFor();
+    await page.locator(".wb-playback", { hasText: "Counterexample: Read-your-writes" }).waitFor();
     await press(page, "Next step");
     await press(page, "Next step");
     await page.locator('.is-playing [data-box="queue"][data-state="active"]').waitFor();

@@ -142,10 +142,31 @@ const journey = async ({ goto, evaluate, shows, click, type }, home, exportProgr
   await shows(".editor", /return/);
   assert.ok((await texts(".editor"))[0].includes(SOLUTION.trimEnd().split("\n").at(-1) ?? ""));
 
-  // The whiteboard runs a design under load.
+  // A view counter is drawn on the whiteboard. It survives an outage, counts a view twice, and is fixed.
   await destination("Practice");
   await follow(/^Whiteboard/);
-  await shows(".wb-bottleneck");
+  await shows('.whiteboard[aria-busy="false"] .wb-headline[data-tone="good"]');
+  await click(".wb-designs-button");
+  await click("dialog button", /New design/);
+  await shows(".wb-empty");
+  for (const kind of ["client", "service", "queue", "worker", "store"]) {
+    await click(`.wb-tool[data-kind="${kind}"]`);
+    await shows(`.whiteboard[aria-busy="false"] [data-box="${kind}"]`);
+  }
+  await click(".wb-break");
+  await click('[data-box="store"] .wb-name');
+  await shows(".wb-headline", /while Store is down/);
+  await shows('[data-box="queue"] .wb-badge', /waiting/);
+  await click(".wb-headline button", /Repair/);
+  await click(".wb-no-checks button", /Exactly once/);
+  await click(".wb-headline button", /See why/);
+  await click('[aria-label="Skip to the result"]');
+  await shows(".wb-caption", /twice/);
+  await click('[aria-label="Close playback"]');
+  await shows('.whiteboard[aria-busy="false"] .wb-toolbar');
+  await click('[data-box="worker"] .wb-name');
+  await click('[data-setting="idempotent"]');
+  await shows('.wb-check[data-status="passed"]', /Now holds/);
 
   // The command reads the export, and computes the same readiness.
   await goto(new URL("progress.html", home).href);

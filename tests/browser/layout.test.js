@@ -28,7 +28,7 @@ const FIRST_VISIT = {
   "review.html?mode=placement&seed=1": ".study-round",
   "speaking.html": ".study-round",
   "exercises.html#hunt-1": ".cm-content",
-  "whiteboard.html": '.wb-sandbox[aria-busy="false"]',
+  "whiteboard.html": '.whiteboard[aria-busy="false"]',
 };
 const LATER_VISIT = {
   "index.html": ".home-plan",

@@ -14,7 +14,7 @@ try {
   const page = await browser.newPage();
   await page.goto(`${site.home}whiteboard.html`);
   // The page's first run starts the module, so the times below don't include that.
-  await page.locator(".wb-bottleneck").waitFor();
+  await page.locator('.whiteboard[aria-busy="false"]').waitFor();
   const call = (request) =>
     page.evaluate(async (request) => {
       const start = performance.now();

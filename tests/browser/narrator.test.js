@@ -21,14 +21,13 @@ const PLAYER = [
   "stores",
 ];
 const RECORDED_TEXT = ["text", "phrase", "source", "command", "printed", "expected", "detail"];
-const BOXES = ["client", "partition", "zone", "replica", "transactions", "index", "blobs"];
 
 const read = (/** @type {string} */ path) => readFileSync(new URL(path, ROOT), "utf8");
 /** @type {any} */
-const kvorum = { whiteboardParts: {}, inWords: (/** @type {string[]} */ items) => items.join(", ") };
+const kvorum = { inWords: (/** @type {string[]} */ items) => items.join(", ") };
 Object.assign(globalThis, { window: { kvorum }, matchMedia: () => ({}) });
 for (const name of PLAYER) runInThisContext(read(`book/theme/player/${name}.js`));
-runInThisContext(read("book/apps/whiteboard/story.js"));
+const { filmOfRun, storyOf } = await import("../../book/modules/whiteboard/story.js");
 const { stepsOf } = await import("../../book/modules/labs/steps.js");
 
 /** @param {string} script @returns {Promise<Ran>} */
@@ -47,18 +46,8 @@ function picturesOf(ran) {
   return ran.scenes.map((scene) => {
     /** @type {Film} */
     const film = kvorum.film(scene, ran.steps, false);
-    const shapes = BOXES.map((kind) => ({
-      id: kind,
-      kind,
-      zone: "zone",
-      partition: "partition",
-      x: 0,
-      y: 0,
-      width: 90,
-      height: 90,
-    }));
-    /** @type {BoardStory} */
-    const story = kvorum.whiteboardParts.story({ shapes }, { ...ran, scenes: [scene] });
+    const seatOf = (/** @type {number} */ node) => ({ x: node, y: 0, width: 90, height: 90 });
+    const story = storyOf(filmOfRun({ ...ran, scenes: [scene] }), [seatOf(-1), seatOf(0)], seatOf);
     return {
       frames: film.frames.map(({ kind, index, place, mark, story }) => [kind, index, place, mark, story && "told"]),
       replicas: [...new Set(film.frames.map((it) => it.view))].map(withoutText),
@@ -68,7 +57,7 @@ function picturesOf(ran) {
       faults: film.faults.map(({ index, until }) => [index, until]),
       featured: film.featured,
       lab: stepsOf(film, ran.focus && { ...ran.focus, place: film.length }).map((it) => it.place),
-      counterexample: story.steps.map(({ place, trips }) => [place, trips.map(({ path, tone }) => [path, tone])]),
+      counterexample: story.map(({ place, trips }) => [place, trips.map(({ path, tone }) => [path, tone])]),
     };
   });
 }

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
+import { checks, linkTo, press, settle } from "./boards.js";
 import { host, kvorum, staticSite } from "./programs.js";
 import { folder, open } from "./served.js";
 
@@ -16,7 +17,8 @@ for (const name of ["load-model/benches/design.toml", "10-mock-interview/intervi
     const { load, summary, notes, design } = JSON.parse(kvorum("design", path, "--json"));
     const { page, wrong, close } = await open(`${site.home}whiteboard.html#design=${file.toString("base64url")}`);
     context.after(close);
-    assert.equal(await page.locator(".wb-bottleneck").innerText(), summary[0]);
+    await page.locator(".wb-figure").first().click();
+    assert.ok((await page.locator(".wb-summary").innerText()).startsWith(summary[0]));
     const inBrowser = await page.evaluate(
       (text) => window.kvorum.module("study").exchange({ call: "interview/board", sandbox: "load", text }),
       file.toString(),
@@ -25,18 +27,19 @@ for (const name of ["load-model/benches/design.toml", "10-mock-interview/intervi
     assert.deepEqual(wrong, []);
   });
 
-test("canceling a check stops its worker, and the next check starts another", async (context) => {
-  const { page, wrong, close } = await open(`${site.home}whiteboard.html`);
+test("canceling a check stops its worker, edits don't wait for one, and the next check starts another", async (context) => {
+  const slow = readFileSync(new URL("../../lessons/design-search/benches/design.toml", import.meta.url), "utf8");
+  const { page, wrong, close } = await open(site.home + linkTo(slow));
   context.after(close);
-  await page.locator(".wb-bottleneck").waitFor();
+  await page.locator(".wb-figure").first().waitFor();
+  await press(page, "Add note");
+  await page.waitForFunction(() => [...document.querySelectorAll("textarea")].some((it) => it.value.includes("notes")));
   const stopped = Promise.race(page.workers().map((it) => new Promise((resolve) => it.once("close", resolve))));
-  await page.locator(".wb-check").evaluate((/** @type {HTMLElement} */ check) => {
-    check.click();
-    setTimeout(() => /** @type {HTMLElement} */ (check.nextElementSibling).click());
-  });
-  await page.getByText("You canceled the check").waitFor();
+  await press(page, "Cancel");
   await stopped;
-  await page.getByRole("button", { name: "Check claims" }).click();
-  await page.locator(".wb-verdicts .is-held").waitFor();
+  assert.ok(Object.values(await checks(page)).includes("idle"));
+  assert.doesNotMatch(await settle(page), /^good/);
+  await press(page, "Run again");
+  await page.locator('.wb-check[data-status="passed"]').first().waitFor();
   assert.deepEqual(wrong, []);
 });

@@ -1,83 +1,224 @@
-// The whiteboard's own page under `kvorum learn`: drawing, load runs, faults, claims and links.
+// The whiteboard's own page under `kvorum learn`: drawing, load runs, failures, requirements, saved designs and imports.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import * as on from "./boards.js";
 import { open, violations } from "./served.js";
 
-const DESKTOP = { viewport: { width: 1440, height: 900 }, permissions: ["clipboard-read", "clipboard-write"] };
-const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true, colorScheme: "dark" };
+const { arrows, box, checks, configure, connect, control, fromMenu, linkTo, middleOfBox, press, settle, source, tap } =
+  on;
+const DESKTOP = { viewport: { width: 1366, height: 650 }, permissions: ["clipboard-read", "clipboard-write"] };
+const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true, colorScheme: "dark" };
 
-const linkTo = (text) => `whiteboard.html#design=${Buffer.from(text).toString("base64url")}`;
-const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
-const box = (page, id) => page.locator(`[data-box="${id}"]`);
-const source = (page) => page.getByLabel("Design file", { exact: true }).inputValue();
-/** Waits for the edits and the load run, and returns the run's summary. */
-const summary = async (page) => {
-  await page.locator('.wb-sandbox[aria-busy="false"] .whiteboard[aria-busy="false"]').waitFor();
-  return page.getByRole("region", { name: "Under load" }).innerText();
-};
-const connect = async (page, from, to) => {
-  await summary(page);
-  await box(page, from).click();
-  await page.getByLabel("Draw an arrow to").selectOption(to);
-  await summary(page);
-};
 const onPage = (title, address, device, body) =>
   test(title, async (context) => {
     const { page, wrong, close } = await open(address, device);
     context.after(close);
-    await summary(page);
+    await settle(page);
     await body(page);
     assert.deepEqual(wrong, []);
   });
+const newDesign = async (page) => {
+  await press(page, "Designs");
+  await press(page, "New design");
+  await page.locator(".wb-empty").waitFor();
+};
+const breakBox = async (page, id) => {
+  await press(page, "Break it");
+  await tap(page, await middleOfBox(page, id));
+  return settle(page);
+};
+const playToTheEnd = async (page) => {
+  await settle(page);
+  await on.openPanel(page);
+  await press(page, "Play the counterexample");
+  await press(page, "Skip to the result");
+  return control(page, "region", "Playback").innerText();
+};
+const paste = async (page, text) => {
+  await page.evaluate((text) => navigator.clipboard.writeText(text), text);
+  await control(page, "group", "Canvas").press("Control+v");
+};
+
+const SIX_IN_A_ROW = `arrows = ["users -> lb -> api -> events -> worker -> db"]
+boxes = { users = {}, lb = {}, api = {}, events = "kafka", worker = {}, db = {} }
+`;
+
+for (const [name, device] of Object.entries({ laptop: DESKTOP, phone: PHONE }))
+  for (const address of ["whiteboard.html", linkTo(SIX_IN_A_ROW)])
+    onPage(
+      `on a ${name}, the canvas has two thirds of the window, and six boxes are legible: ${address.slice(0, 23)}`,
+      address,
+      device,
+      async (page) => {
+        const { share, sizes, hidden } = await page.evaluate(() => {
+          const isCanvas = (x, y) => !!document.elementFromPoint(x, y)?.closest(".wb-canvas");
+          const points = Array.from({ length: 10_000 }, (_, at) => [(at % 100) + 0.5, Math.floor(at / 100) + 0.5]);
+          const texts = [...document.querySelectorAll("[data-box] text")].map(
+            (it) => /** @type {SVGTextElement} */ (it),
+          );
+          return {
+            share:
+              points.filter(([x, y]) => isCanvas((x * innerWidth) / 100, (y * innerHeight) / 100)).length /
+              points.length,
+            sizes: texts.map((it) => Number.parseFloat(getComputedStyle(it).fontSize) * Number(it.getScreenCTM()?.a)),
+            hidden: texts
+              .map((it) => it.getBoundingClientRect())
+              .filter((it) => !isCanvas(it.left, it.top) || !isCanvas(it.right, it.bottom)).length,
+          };
+        });
+        assert.equal(await page.locator("[data-box]").count(), 6);
+        assert.ok(share >= 2 / 3, `${share} of the window is uncovered canvas`);
+        assert.ok(Math.min(...sizes) >= 12, `the smallest label has ${Math.min(...sizes)} px`);
+        assert.equal(hidden, 0);
+        assert.deepEqual(await violations(page), []);
+      },
+    );
 
 onPage(
-  "a cached design is drawn, reads stale data, stampedes, is fixed and reopens from its link",
+  "on a phone, the headline says that requests fail when the store is down",
   "whiteboard.html",
+  PHONE,
+  async (page) => {
+    assert.match(await settle(page), /^good/);
+    assert.match(await breakBox(page, "db"), /^bad: [\d.]+% of requests fail while Link store is down/);
+    const { y, height } = await page.locator(".wb-headline").boundingBox();
+    assert.ok(y >= 0 && y + height < PHONE.viewport.height && (await page.evaluate("scrollY")) === 0);
+    assert.equal(await box(page, "db").getAttribute("data-state"), "down");
+    await press(page, "Repair");
+    assert.match(await settle(page), /^good/);
+  },
+);
+
+onPage(
+  "the view counter is typed, broken, understood and fixed",
+  "whiteboard.html",
+  { ...DESKTOP, reducedMotion: "no-preference" },
+  async (page) => {
+    await newDesign(page);
+    for (const name of ["Viewer", "Ingestion API", "Kafka", "Workers", "Cassandra"]) {
+      await page.keyboard.type(`${name}\n`);
+      await page.locator("[data-box]:focus", { hasText: name }).waitFor();
+    }
+    await configure(page, "viewer", "workload.reads", "0%");
+    assert.deepEqual(await arrows(page), [
+      "ingestion-api>kafka",
+      "kafka>workers",
+      "viewer>ingestion-api",
+      "workers>cassandra",
+    ]);
+    assert.equal(
+      await page.locator(".wb-traffic").evaluateAll((all) => all.filter((it) => it.getAnimations().length > 0).length),
+      4,
+    );
+    await page.emulateMedia({ reducedMotion: "reduce" });
+    assert.equal(
+      await page.evaluate(() => document.querySelector(".wb-canvas")?.getAnimations({ subtree: true }).length),
+      0,
+    );
+    await page.getByRole("button", { name: /^put/ }).click();
+    assert.deepEqual(await page.locator(".wb-step").allTextContents(), ["1", "2", "3", "4"]);
+    assert.match(
+      await control(page, "region", "Request paths").innerText(),
+      /Ingestion API.*Kafka.*Workers.*Cassandra/s,
+    );
+
+    assert.match(
+      await breakBox(page, "cassandra"),
+      /^warning: No requests fail while Cassandra is down.*messages wait in Kafka/,
+    );
+    assert.match(await box(page, "kafka").textContent(), /waiting/);
+    await press(page, "Exactly once");
+    assert.match(await settle(page), /^bad: “Exactly once” fails/);
+    assert.deepEqual(await violations(page), []);
+    await press(page, "See why");
+    const [caption, last] = [page.locator(".wb-caption"), await page.getByLabel("Position").getAttribute("max")];
+    let [story, trips] = ["", 0];
+    for (let step = 0; step < Number(last); step += 1) {
+      story += await caption.innerText();
+      trips += await page.locator(".wb-trail path").count();
+      await press(page, "Next step");
+    }
+    assert.match(story, /Workers #\d crashes/);
+    assert.ok(trips >= 4, "a message follows each arrow");
+    assert.equal(await box(page, "cassandra").getAttribute("data-state"), "wrong");
+    assert.match(await page.locator(".wb-verdict").innerText(), /The claim fails/);
+    assert.deepEqual(await violations(page), []);
+    await press(page, "Close playback");
+
+    await configure(page, "workers", "idempotent", true);
+    assert.deepEqual(await checks(page), { "Exactly once": "passed" });
+    assert.match(await page.locator(".wb-check").innerText(), /Now holds/);
+    await configure(page, "workers", "nodes", "24");
+    assert.match(await page.locator(".wb-figure", { hasText: "Per month" }).innerText(), /was \$/);
+  },
+);
+
+const CACHED = `claims = ["durable", "strongly consistent"]
+arrows = ["client -> balancer -> store"]
+[workload]
+rate = "200k"
+reads = "99%"
+keys = "10M"
+skew = 0.99
+[boxes]
+client = {}
+balancer = {}
+store = { kind = "raft", hardware = "nvme" }
+`;
+
+onPage(
+  "a cache is added, reads stale data, stampedes, is fixed and reopens from its link",
+  linkTo(CACHED),
   DESKTOP,
   async (page) => {
-    await page.getByLabel("Start from").selectOption({ label: "An empty board" });
-    for (const kind of ["client", "load balancer", "partition"]) await press(page, `Add ${kind}`);
-    assert.match(await summary(page), /No requests fail/);
-    const canvas = page.getByRole("group", { name: "Canvas" });
-    await page.getByRole("button", { name: "Add cache" }).dragTo(canvas, { targetPosition: { x: 640, y: 120 } });
-    await summary(page);
-    const [dropped, frame] = [await box(page, "cache").boundingBox(), await canvas.boundingBox()];
-    assert.ok(Math.abs(dropped.x + dropped.width / 2 - frame.x - 640) < 8, "the box is where it was dropped");
-    await page.getByLabel("Nodes", { exact: true }).fill("24");
-    await page.keyboard.press("Enter");
-    await summary(page);
-
-    await press(page, "Check claims");
-    await page.getByText("The claim passes with cache.leases = true").waitFor();
-    const [durability, freshness] = await page.locator(".wb-verdicts li").allInnerTexts();
-    assert.match(durability, /is lost\s+Holds/);
-    assert.match(freshness, /every acknowledged put\s+Fails.*The fill of cache with v1 is delayed/s);
-    await page.getByLabel("Leases", { exact: true }).selectOption("on");
-    await summary(page);
-    await press(page, "Check claims");
-    await page.locator(".wb-verdicts .is-held").nth(1).waitFor();
-    assert.equal(await page.getByText("Holds", { exact: true }).count(), 2);
+    await on.openSettings(page, "client");
+    await press(page, "Add cache");
+    await configure(page, "cache", "nodes", "24");
+    assert.deepEqual(await checks(page), { Durable: "passed", "Strongly consistent": "failed" });
+    assert.match(await page.locator(".wb-check").last().innerText(), /The fill of Cache with v1 is delayed/);
+    await page.getByText("Show a fix").click();
+    await press(page, "Apply this fix");
+    assert.deepEqual(await checks(page), { Durable: "passed", "Strongly consistent": "passed" });
+    assert.match(await source(page), /leases = "on"/);
     // Leases also prevent the stampede, which the next steps need.
-    await page.getByLabel("Leases", { exact: true }).selectOption("off");
-    await summary(page);
+    await press(page, "Undo");
+    await settle(page);
 
-    await page.getByRole("slider", { name: "Load" }).fill("5.9");
-    assert.match(await summary(page), /No requests fail/);
-    assert.equal(await page.getByText("Holds", { exact: true }).count(), 0, "an edit clears the old results");
-    await press(page, "Restart cache");
-    assert.match(await summary(page), /still failing when the run ends/);
-    assert.equal(await box(page, "partition").locator(".wb-meter").getAttribute("data-load"), "over");
+    await page.route(
+      "**/api/interview/board",
+      (route) => route.request().postDataJSON().action === "check" || route.continue(),
+    );
+    await control(page, "slider", "Load").fill("5.9");
+    await page.locator(".wb-figure small", { hasText: "was" }).first().waitFor();
+    assert.equal(
+      await page.locator('.wb-check:not([data-status="pending"])').count(),
+      0,
+      "an edit clears the old results",
+    );
+    assert.equal(await page.locator(".wb-headline").getAttribute("data-tone"), "neutral");
+    const aborted = page.waitForEvent("requestfailed");
+    await press(page, "Cancel");
+    await aborted;
+    await page.unrouteAll();
+    await press(page, "Run again");
+    await on.openSettings(page, "cache");
+    await control(page, "region", "Settings").getByText("Failures").click();
+    await press(page, "Restart");
+    assert.match(await settle(page), /^bad: .*requests fail.*still failing when the run ends/);
+    assert.equal(await box(page, "store").getAttribute("data-state"), "overloaded");
+    await page.locator(".wb-figure").first().click();
+    await page.locator(".wb-charts canvas").nth(3).waitFor();
     assert.deepEqual(await violations(page), []);
-    await page.getByLabel("Request coalescing").selectOption("on");
-    const fixed = await summary(page);
+    const fixed = await configure(page, "cache", "coalesce", true);
     assert.match(fixed, /The errors stop/);
 
-    await press(page, "Copy link");
+    await fromMenu(page, "Copy link");
     await page.getByText("Link copied").waitFor();
     const link = await page.evaluate(() => navigator.clipboard.readText());
     assert.equal(link, new URL(linkTo(await source(page)), page.url()).href);
     const other = await open(`whiteboard.html${new URL(link).hash}`, DESKTOP);
-    assert.equal(await summary(other.page), fixed);
+    assert.equal(await settle(other.page), fixed);
     assert.equal(await source(other.page), await source(page));
     await other.close();
   },
@@ -86,196 +227,241 @@ onPage(
 const PARTS =
   "# 購物車\n[workload]\nduration = '12s'\n[balancer]\n[cache]\n[metadata]\n[coordinator]\nnodes = 9\n[regions]\ncount = 2\n";
 
-onPage("a tap on any box or arrow fails it, and a second tap repairs it", linkTo(PARTS), PHONE, async (page) => {
+onPage("a tap on any box or arrow breaks it, and a second one repairs it", linkTo(PARTS), PHONE, async (page) => {
   assert.equal(await source(page), PARTS);
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), PHONE.viewport.width);
-  assert.deepEqual(await violations(page), []);
-  const healthy = await summary(page);
-  await press(page, "Click to fail");
-  const cells = await page.locator("[data-box] .wb-name, [data-arrow] .wb-line").all();
-  assert.equal(cells.length, 22);
+  const healthy = await settle(page);
+  const cells = await page.$$eval("[data-box], [data-arrow]", (all) =>
+    all.map(({ dataset }) => dataset.box ?? dataset.arrow),
+  );
+  assert.equal(cells.length, 11);
   for (const cell of cells) {
-    const tap = async () => {
-      await cell.evaluate((it) => it.scrollIntoView({ block: "center", inline: "center" }));
-      const { x, y, width, height } = await cell.boundingBox();
-      await page.touchscreen.tap(x + width / 2, y + height / 2);
-      return summary(page);
+    const toggle = async () => {
+      await press(page, "Break it");
+      await tap(page, await (cell.includes(" ") ? on.middleOfArrow : middleOfBox)(page, cell));
+      return settle(page);
     };
-    assert.match(await tap(), /median latency.*2s\.\.6s: (fail|isolate|spike)/s);
-    assert.ok(await cell.evaluate((it) => !!it.closest(".has-event")));
-    assert.equal(await tap(), healthy);
+    await toggle();
+    assert.match(await source(page), /2s\.\.6s: (fail|isolate|spike)/, cell);
+    assert.ok(await page.locator(`:is([data-box="${cell}"], [data-arrow="${cell}"])[data-state]`).count(), cell);
+    assert.equal(await toggle(), healthy);
   }
+  for (const part of ["zone", "region"]) {
+    await press(page, "Break it");
+    await press(page, `Fail a ${part}`);
+    assert.match(await settle(page), new RegExp(`${part} 1 is down`));
+  }
+  assert.match(await source(page), /# 購物車/);
 });
 
-onPage("a cycle is reported on its box, and a damaged link keeps the drawing", linkTo(PARTS), DESKTOP, async (page) => {
-  await connect(page, "partition", "client");
-  assert.match(await summary(page), /median latency/, "an arrow back to the client is a reply");
-  await press(page, "Add box");
-  await connect(page, "coordinator", "box");
-  await connect(page, "box", "balancer");
-  assert.match(await summary(page), /can't run yet/);
-  assert.match(await box(page, "box").getAttribute("aria-description"), /closes a loop/);
-  assert.equal(await page.locator(".wb-meter, .wb-charts canvas").count(), 0);
-  await press(page, "Undo");
-  // An edit clears the page's error, so the link must be opened after the undo has finished.
-  await page.locator(".wb-charts canvas").first().waitFor();
-  await page.evaluate(() => location.assign("#design=%%%"));
-  await page.getByText("This link is damaged").waitFor();
-  assert.match(await summary(page), /median latency/);
-});
+onPage(
+  "a loop and a bad value are reported on their box, and a damaged link keeps the drawing",
+  linkTo(PARTS),
+  DESKTOP,
+  async (page) => {
+    assert.match(await connect(page, "coordinator", "client"), /^good/, "an arrow back to the client is a reply");
+    await on.openSettings(page, "coordinator");
+    await press(page, "Add service");
+    assert.match(await connect(page, "service", "balancer"), /can't run yet.*loop/);
+    assert.match(
+      await page.locator('[data-box][data-state="troubled"]').getAttribute("aria-description"),
+      /closes a loop/,
+    );
+    assert.equal(await page.locator(".wb-meter, .wb-figure").count(), 0);
+    await press(page, "Undo");
+    assert.match(await configure(page, "service", "nodes", "many"), /can't run yet\. Service: nodes = "many"/);
+    assert.deepEqual(await violations(page), []);
+    await press(page, "Undo");
+    const before = await settle(page);
+    await page.evaluate(() => location.assign("#design=%%%"));
+    await page.getByText("This link is damaged").waitFor();
+    assert.equal(await settle(page), before);
+  },
+);
 
-const STALE =
-  "scenario = 'kv'\nclaims = ['get shows every acknowledged put']\nzones = 3\n[levels]\nget = 1\nput = 1\n[cache]\n";
+const FRESH = "scenario = 'kv'\nclaims = ['get shows every acknowledged put']\n";
+const STALE = `${FRESH}zones = 3\n[levels]\nget = 1\nput = 1\n[cache]\n`;
+const RACY = `${FRESH}zones = 3\n[cache]\n[workload]\nrate = '20k'\nkeys = '10M'\n`;
 
-onPage("a counterexample counts despite a cache, and plays on the drawing", linkTo(STALE), DESKTOP, async (page) => {
-  await press(page, "Check claims");
-  await press(page, "Play the counterexample");
-  await page.locator(".wb-playback").waitFor();
-  assert.equal(await page.locator(".wb-status").innerText(), "Fails");
-});
-
-const RACY =
-  "scenario = 'kv'\nclaims = ['get shows every acknowledged put']\nzones = 3\n[cache]\n[workload]\nrate = '20k'\nkeys = '10M'\n";
+onPage(
+  "a store's own run plays on its nodes, in an older file and in an opened graph file",
+  linkTo(STALE),
+  DESKTOP,
+  async (page) => {
+    assert.deepEqual(Object.values(await checks(page)), ["failed"], "a counterexample counts despite a cache");
+    const text = `${FRESH}arrows = ['user -> db']\n[boxes]\nuser = {}\ndb = { read = 1, write = 1 }\n`;
+    for (const file of [undefined, { name: "a.toml", mimeType: "text/plain", buffer: Buffer.from(text) }]) {
+      if (file) {
+        await fromMenu(page, "Import…");
+        await page.locator("dialog input[type=file]").setInputFiles(file);
+        await box(page, "db").waitFor();
+      }
+      assert.match(await playToTheEnd(page), /Open in the player/);
+      assert.match(await page.locator(".wb-close-up").textContent(), /n1/);
+      await press(page, "Close playback");
+    }
+  },
+);
 
 onPage("the cache's stale-fill race plays on the drawing", linkTo(RACY), DESKTOP, async (page) => {
-  await press(page, "Check claims");
-  await press(page, "Play the counterexample");
-  await page.locator(".wb-playback").waitFor();
-  await press(page, "Skip to the result");
-  assert.match(await page.locator(".wb-caption").innerText(), /reads v1, although v2 was acknowledged/);
+  assert.match(await playToTheEnd(page), /reads v1, although v2 was acknowledged/);
   await press(page, "Previous step");
   assert.equal(await box(page, "cache").getAttribute("data-state"), "active");
 });
 
-onPage(
-  "a store's own run plays on an opened graph file, and on replicas without a partition",
-  linkTo(STALE),
-  DESKTOP,
-  async (page) => {
-    const playToTheEnd = async () => {
-      await summary(page);
-      await press(page, "Check claims");
-      await press(page, "Play the counterexample");
-      await press(page, "Skip to the result");
-      assert.match(await page.locator(".wb-canvas").textContent(), /n1/);
-      await press(page, "Close playback");
-    };
-    await box(page, "partition").click();
-    await press(page, "Delete");
-    await page.locator('[data-arrow="client replica-3"]').waitFor({ state: "attached" });
-    await playToTheEnd();
-    const text = `${STALE.split("zones")[0]}arrows = ['user -> db']\n[boxes]\nuser = {}\ndb = { read = 1, write = 1 }\n`;
-    await page
-      .locator(".wb-source input")
-      .setInputFiles({ name: "a.toml", mimeType: "text/plain", buffer: Buffer.from(text) });
-    await box(page, "db").waitFor();
-    await playToTheEnd();
-  },
-);
-
 const STANDBY =
   "scenario = 'kv'\nclaims = ['no acknowledged put is lost']\narchitecture = 'raft'\nzones = 3\n[regions]\ncount = 2\ndesign = 'standby'\n";
 
-onPage("a lost region plays on the drawn regions", linkTo(STANDBY), DESKTOP, async (page) => {
-  await press(page, "Check claims");
-  await press(page, "Play the counterexample");
-  await page.locator(".wb-playback").waitFor();
-  await press(page, "Skip to the result");
-  assert.match(await page.locator(".wb-verdict").innerText(), /A region is destroyed/);
-  assert.match(await page.locator('[data-box^="region"]').textContent(), /n2/);
+onPage("a lost region plays on the store's regions", linkTo(STANDBY), DESKTOP, async (page) => {
+  assert.match(await playToTheEnd(page), /A region is destroyed/);
+  assert.match(await page.locator(".wb-close-up").textContent(), /Region 2.*n2/);
 });
 
-onPage(
-  "a drawn service gets its claim, fails without recovery, plays the crash and needs Raft",
-  linkTo('scenario = "kv"\narchitecture = "raft"\nnodes = 60\nzones = 3\n'),
-  PHONE,
-  async (page) => {
-    await press(page, "Add transactions");
-    assert.match(await summary(page), /2 keys takes 7 replicated writes/);
-    await page.getByLabel("Recovery", { exact: true }).selectOption("off");
-    await summary(page);
-    assert.match(await source(page), /\[transactions\]\nrecovery = false/);
-    await press(page, "Check claims");
-    await page.getByText("The claim passes with transactions.recovery = true").waitFor();
-    assert.deepEqual(await violations(page), []);
-    await press(page, "Play the counterexample");
-    await press(page, "Skip to the result");
-    assert.match(await page.locator(".wb-caption").innerText(), /but it gave “new; old”/);
-    assert.match(await box(page, "transactions").textContent(), /down/);
-    await press(page, "Close playback");
+const ATOMIC = 'scenario = "kv"\narchitecture = "raft"\nnodes = 60\nzones = 3\n';
 
-    await box(page, "transactions").click();
-    await page.getByLabel("Recovery", { exact: true }).selectOption("on");
-    await summary(page);
-    await press(page, "Check claims");
-    await page.locator(".wb-verdicts .is-held").waitFor();
-    await box(page, "partition").click();
-    await page.getByLabel("Architecture", { exact: true }).selectOption("leaderless");
-    await page.getByRole("button", { name: /^transactions: .* only on Raft/ }).waitFor();
-  },
-);
+onPage("transactions fail without recovery, play their crash and need Raft", linkTo(ATOMIC), PHONE, async (page) => {
+  await configure(page, "store", "transactions", true);
+  await configure(page, "store", "transactions.recovery", false);
+  await on.addClaims(page, "a transaction changes all of its keys or none");
+  assert.match(await page.locator(".wb-fix").textContent(), /transactions.recovery = true/);
+  assert.deepEqual(await violations(page), []);
+  assert.match(await playToTheEnd(page), /but it gave “new; old”/);
+  assert.match(await box(page, "store").textContent(), /down/);
+  await page.locator(".wb-playback").getByText("Show a fix").click();
+  await press(page, "Apply this fix");
+  assert.deepEqual(Object.values(await checks(page)), ["passed"]);
+  assert.match(await configure(page, "store", "architecture", "leaderless"), /can't run yet.*Raft/i);
+});
+
+onPage("an edit turns an older file into a graph that can be wired freely", linkTo(RACY), PHONE, async (page) => {
+  await press(page, "Add queue");
+  await settle(page);
+  await press(page, "Undo");
+  await settle(page);
+  assert.equal(await source(page), RACY);
+  for (const kind of ["queue", "worker", "store"]) await press(page, `Add ${kind}`);
+  await on.openSettings(page, "store-2");
+  await control(page, "combobox", "Type").selectOption("search");
+  await connect(page, "client", "queue");
+  await page.locator('[data-arrow="worker store-2"]').press("Enter");
+  await control(page, "textbox", "Label").fill("writes");
+  await page.keyboard.press("Enter");
+  await settle(page);
+  assert.match(await source(page), /to = "store-2", label = "writes".*store-2 = \{ kind = "search"/s);
+  assert.match(await box(page, "store-2").textContent(), /primary · 6 nodes/);
+  assert.deepEqual(await violations(page), []);
+});
+
+onPage("designs are saved by name, and a link never replaces one", "whiteboard.html", DESKTOP, async (page) => {
+  const home = page.url();
+  await newDesign(page);
+  await on.typeFile(page, `${SIX_IN_A_ROW}# an hour of work\n`);
+  await control(page, "textbox", "Design name").fill("Feed");
+  await page.keyboard.press("Enter");
+  await press(page, "Add note");
+  await control(page, "textbox", "Note").fill("The last edit");
+  await press(page, "Close settings");
+  await settle(page);
+  await page.waitForFunction(async () =>
+    (await window.kvorum.storage.get("whiteboard/draft"))?.includes("The last edit"),
+  );
+  await page.reload();
+  await settle(page);
+  const own = await source(page);
+  assert.match(own, /an hour of work/);
+
+  await page.goto(new URL("practice.html", home).href);
+  await page.goto(new URL(linkTo(CACHED), home).href);
+  await settle(page);
+  await control(page, "slider", "Load").press("ArrowRight");
+  await settle(page);
+  await press(page, "Designs");
+  await page
+    .getByRole("button", { name: /^Shared design/ })
+    .first()
+    .waitFor();
+  assert.equal(await page.locator("dialog section", { hasText: "Examples" }).locator(".wb-thumbnail").count(), 10);
+  assert.deepEqual(await violations(page), []);
+  await page.getByRole("button", { name: /^Feed/ }).click();
+  await box(page, "events").waitFor();
+  await settle(page);
+  assert.equal(await source(page), own);
+  assert.match((await page.evaluate(() => window.kvorum.study("export"))).text, /an hour of work/);
+});
+
+const MERMAID = `flowchart LR
+  U[Readers] --> G["<img src=x> Thing"] --> P[(Postgres)]
+  G --> R[Redis]`;
 
 onPage(
-  "the view counter counts a view twice on its own boxes, and is cured",
+  "a pasted flowchart becomes a design whose guesses can be corrected, and is exported again",
   "whiteboard.html",
   DESKTOP,
   async (page) => {
-    await page.getByLabel("Start from").selectOption({ label: "A view counter with a queue" });
-    assert.match(await summary(page), /No requests fail/);
-    assert.match(await page.getByRole("region", { name: "Request paths" }).innerText(), /api.*events.*counter.*db/s);
-    assert.match(await box(page, "events").textContent(), /queued/);
+    await paste(page, MERMAID);
+    const review = control(page, "dialog", "Check the import");
+    assert.match(await review.innerText(), /4 boxes and 3 arrows from Mermaid/);
+    assert.equal(await control(page, "combobox", "Type of Postgres").inputValue(), "sql");
+    await review.getByRole("combobox", { name: /Thing$/ }).selectOption("service");
+    await control(page, "combobox", "Type of Readers").selectOption("client");
     assert.deepEqual(await violations(page), []);
+    await press(page, "Done");
+    assert.match(await settle(page), /requests fail/);
+    assert.equal(await page.locator(".whiteboard img").count(), 0);
+    const [download] = await Promise.all([page.waitForEvent("download"), fromMenu(page, "Export Mermaid")]);
+    assert.match(readFileSync(await download.path(), "utf8"), /flowchart[\s\S]*Postgres/);
 
-    await page.route("**/api/interview/board", () => {}, { times: 1 });
-    await press(page, "Check claims");
-    await page.getByText("Checking claim 1 of 2").waitFor();
-    await press(page, "Cancel");
-    await press(page, "Check claims");
-    await press(page, "Play the counterexample");
-    const [caption, last] = [page.locator(".wb-caption"), await page.getByLabel("Position").getAttribute("max")];
-    let [story, trips] = ["", 0];
-    for (let step = 0; step < Number(last); step += 1) {
-      story += await caption.innerText();
-      trips += await page.locator(".wb-trail path").count();
-      await press(page, "Next step");
-    }
-    assert.match(story, /counter #\d crashes/);
-    assert.ok(trips >= 4, "a message follows each arrow");
-    assert.equal(await box(page, "db").getAttribute("data-state"), "down");
-    assert.match(await page.locator(".wb-verdict").innerText(), /The claim fails/);
-    await press(page, "Close playback");
-
-    await box(page, "counter").click();
-    await page.getByLabel("Idempotent", { exact: true }).selectOption("on");
-    await summary(page);
-    await press(page, "Check claims");
-    await page.locator(".wb-verdicts .is-held").nth(1).waitFor();
+    await paste(page, "Ask about the peak rate.");
+    await page.locator('.x6-node[data-kind="note"]', { hasText: "peak rate" }).waitFor();
   },
 );
 
-onPage("a queue turns an older file into a graph that can be wired freely", linkTo(RACY), PHONE, async (page) => {
-  await press(page, "Add queue");
-  await summary(page);
-  await press(page, "Undo");
-  await summary(page);
-  assert.equal(await source(page), RACY);
-  for (const kind of ["queue", "worker", "store"]) await press(page, `Add ${kind}`);
-  await summary(page);
-  await page.getByLabel("Kind", { exact: true }).selectOption("search");
-  await connect(page, "client", "queue");
-  await connect(page, "queue", "worker");
-  await connect(page, "worker", "store-2");
-  await press(page, "Edit the arrow to store-2");
-  await page.getByLabel("Label", { exact: true }).fill("writes");
-  await page.keyboard.press("Enter");
-  await summary(page);
-  assert.match(await source(page), /to = "store-2", label = "writes".*store-2 = \{ kind = "search" \}/s);
-  assert.match(await box(page, "store-2").textContent(), /search, 6 nodes [1-9]\d*%/);
-
-  await box(page, "worker").click();
-  await page.getByLabel("Nodes", { exact: true }).fill("many");
-  await page.keyboard.press("Enter");
-  assert.match(await summary(page), /can't run yet/);
-  assert.match(await box(page, "worker").getAttribute("aria-description"), /box 'worker': nodes = "many"/);
-  assert.deepEqual(await violations(page), []);
-});
+onPage(
+  "a dropped Excalidraw file becomes a design, and an oversized one is refused",
+  "whiteboard.html",
+  DESKTOP,
+  async (page) => {
+    const shape = (id, x) => [
+      { id, type: "rectangle", x, y: 0, width: 120, height: 60 },
+      { id: `${id}-text`, type: "text", x: x + 10, y: 20, width: 90, height: 20, text: id, containerId: id },
+    ];
+    const arrow = {
+      id: "a",
+      type: "arrow",
+      x: 125,
+      y: 30,
+      width: 170,
+      height: 0,
+      points: [
+        [0, 0],
+        [170, 0],
+      ],
+      endArrowhead: "arrow",
+    };
+    // The padding takes the file past the size limit of the server's other requests.
+    const drawing = {
+      type: "excalidraw",
+      elements: [...shape("Users", 0), ...shape("MySQL", 300), arrow],
+      source: "x".repeat(300_000),
+    };
+    const drop = async (text, copies) => {
+      const dataTransfer = await page.evaluateHandle(
+        ([text, copies]) => {
+          const transfer = new DataTransfer();
+          transfer.items.add(new File(Array(copies).fill(text), "Shop.excalidraw"));
+          return transfer;
+        },
+        [text, copies],
+      );
+      for (const type of ["dragover", "drop"]) await page.dispatchEvent(".wb-canvas", type, { dataTransfer });
+    };
+    const before = await source(page);
+    await drop(JSON.stringify(drawing), 30);
+    await page.getByText("This drawing is larger than 8 MiB").waitFor();
+    assert.equal(await source(page), before);
+    await drop(JSON.stringify(drawing), 1);
+    await press(page, "Done");
+    assert.deepEqual(await arrows(page), ["users>mysql"]);
+    assert.equal(await control(page, "textbox", "Design name").inputValue(), "Shop");
+  },
+);

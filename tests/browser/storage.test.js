@@ -164,18 +164,25 @@ onPage("everything that the site of f963d352 stored is still there", async (page
   await page.evaluate(() => window.kvorum.storage.remove("interview/model"));
   await page.goto(`${site.home}interview.html?id=kv-1`);
   await shows(".talk", /How many users are there[\s\S]*No acknowledged write may be lost/);
-  await page.locator("[data-box]").nth(3).waitFor();
+  await page.locator('[data-box="store"]').waitFor();
   assert.equal(await page.getByRole("textbox", { name: "Your answer" }).inputValue(), "An unfinished thought");
 });
 
-/** Returns the whiteboard's design file, and the boxes and arrows that it draws. @param {Page} page */
-const boardOf = async (page) => {
+/** The boxes of an older drawing that are now the one store, and its settings. */
+const STORE_PART = /\b(partition|replica|transactions)(-\d)?\b/g;
+
+/** Checks that the whiteboard has a released design's exact file, and draws its boxes and arrows. @param {Page} page */
+const assertBoard = async (page, { text, cells }) => {
   await page.locator('.whiteboard[aria-busy="false"] [data-box]').first().waitFor();
-  const cells = page.locator("[data-box], [data-arrow]");
-  return {
-    text: await page.getByLabel("Design file", { exact: true }).inputValue(),
-    cells: await cells.evaluateAll((all) => all.map(({ dataset }) => dataset.box ?? dataset.arrow).sort()),
-  };
+  assert.equal(await page.getByLabel("Design file", { exact: true }).inputValue(), text);
+  const drawn = page.locator("[data-box], [data-arrow]");
+  const merged = cells.map((it) => it.replace(STORE_PART, "store")).filter((it) => !/^zone-|^store store$/.test(it));
+  // A transaction is now a request to the store, which takes the same path as the others.
+  const expected = merged.filter((it) => it !== "client store" || cells.includes("client partition"));
+  assert.deepEqual(
+    await drawn.evaluateAll((all) => all.map(({ dataset }) => dataset.box ?? dataset.arrow).sort()),
+    [...new Set(expected)].sort(),
+  );
 };
 
 // That site wrote the fixtures of the next two tests, with what it showed at the time. Its learner took the steps of
@@ -198,11 +205,11 @@ onPage(
     await shows(".editor", "while arrival < buckets:");
 
     await page.goto(`${site.home}whiteboard.html`);
-    assert.deepEqual(await boardOf(page), released.whiteboard);
+    await assertBoard(page, released.whiteboard);
 
     await page.goto(`${site.home}interview.html`);
     await page.getByRole("link", { name: /^Continue: / }).click();
-    assert.deepEqual(await boardOf(page), released.interview.board);
+    await assertBoard(page, released.interview.board);
     assert.deepEqual(await page.locator(".talk :is(.you, .interviewer) p").allTextContents(), released.interview.talk);
     await page.getByRole("button", { name: "Answer", exact: true }).click();
     await shows(".talk .you", "An unfinished thought");
@@ -214,10 +221,9 @@ const SHARED = fixture("whiteboard-link-3c2402d7");
 onPage(
   "a whiteboard link from 3c2402d7 opens with its drawing, its claims and its fault",
   async (page) => {
-    assert.deepEqual(await boardOf(page), SHARED.board);
-    await page.locator(".wb-bottleneck").waitFor();
-    assert.match(await page.locator(".wb-event").innerText(), /cache/);
-    assert.match(await page.locator(".wb-verdicts").innerText(), /no acknowledged put is lost/i);
+    await assertBoard(page, SHARED.board);
+    assert.match(await page.locator(".wb-event").innerText(), /cache restarts/i);
+    assert.match(await page.locator(".wb-checks").innerText(), /no acknowledged put is lost/i);
   },
   site.home + SHARED.link,
 );

@@ -2,8 +2,13 @@
 // that was submitted.
 "use strict";
 
-(({ interview: app, element, parts, whiteboard }) => {
+(({ interview: app, element, parts, load }) => {
   const DRAFT = "board";
+
+  app.whiteboard = async (options) => {
+    await load("apps/whiteboard/whiteboard.js");
+    return window.kvorum.whiteboard(options);
+  };
 
   app.board = (parent, room) => {
     const { drafts, signal } = room;
@@ -25,13 +30,7 @@
     let mounted;
     /** Returns the whiteboard. If it failed to load, the next call tries again. */
     const board = () => {
-      mounted ??= whiteboard({
-        parent,
-        scenario: room.interview.scenario,
-        text,
-        onChange,
-        call: (sent) => app.call("board", sent),
-      }).then(
+      mounted ??= app.whiteboard({ parent, scenario: room.interview.scenario, text, onChange }).then(
         (made) => {
           if (signal.aborted) made.destroy();
           else signal.addEventListener("abort", made.destroy);
@@ -63,7 +62,7 @@
       if (!state.ready) {
         room.showView("board");
         made.showProblems();
-        throw new Error("The design isn't complete yet. The whiteboard lists what is missing.");
+        throw new Error("The design isn't complete yet. The top of the whiteboard says what is missing.");
       }
       await room.call("design", { text: state.text });
     };
@@ -99,7 +98,7 @@
         await (await board()).state();
         return isChanged();
       },
-      applyCure: async (edits) => (await board()).set(Object.fromEntries(edits.map(({ key, value }) => [key, value]))),
+      applyCure: async (edits) => (await board()).applyFix(edits),
       show() {
         if (drafts.get(DRAFT) === room.interview.design) drafts.set(DRAFT, undefined);
         sync().catch(room.fail);

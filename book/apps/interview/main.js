@@ -19,7 +19,7 @@ window.kvorum.appStarted = (async (kvorum) => {
 
   try {
     const own = [...FILES.map((name) => `${name}.js`), ...EXTENSIONS].map((name) => `apps/interview/${name}`);
-    await kvorum.load("apps/study/parts.js", "apps/whiteboard/whiteboard.js", ...own);
+    await kvorum.load("apps/study/parts.js", ...own);
   } catch (error) {
     root.prepend(element("p", { className: "refused", role: "alert" }, error.message));
     return;

@@ -1,7 +1,7 @@
 // The results of one run: each claim, played on the drawing that was tested, and then the predictions and the costs.
 "use strict";
 
-(({ interview: app, element, button, parts, whiteboard }) => {
+(({ interview: app, element, button, parts }) => {
   /** The journal stores a failure as "fell". @param {string} value */
   const changeValue = (value) => (value === "fell" ? "failed" : value);
   const { aside, counted, fold, sentence } = parts;
@@ -34,13 +34,7 @@
 
   app.drawing = async (parent, scenario, text, signal) => {
     try {
-      const board = await whiteboard({
-        parent,
-        scenario,
-        text,
-        readOnly: true,
-        call: (sent) => app.call("board", sent),
-      });
+      const board = await app.whiteboard({ parent, scenario, text, readOnly: true });
       if (signal.aborted) board.destroy();
       else signal.addEventListener("abort", board.destroy);
       return signal.aborted ? undefined : board;

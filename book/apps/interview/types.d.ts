@@ -1,5 +1,7 @@
 // The interview page's types. The replies are built in lessons/interviewer/src/calls/view.rs.
 
+/// <reference path="../../modules/whiteboard/types.d.ts" />
+
 type InterviewTopic = { id: string; topic: string };
 type InterviewNamed = { id: string; title: string };
 type InterviewQuestion = { id: string; question: string; options: string[] };
@@ -234,6 +236,8 @@ interface InterviewApp {
     drafts: InterviewDrafts,
     signal: AbortSignal,
   ): { box: HTMLElement; covered(): string[]; forget(): void };
+  /** Loads the whiteboard, and mounts it. */
+  whiteboard: Kvorum["whiteboard"];
   /** Shows a design on a read-only whiteboard. */
   drawing(parent: HTMLElement, scenario: string, text: string, signal: AbortSignal): Promise<Whiteboard | undefined>;
   results(

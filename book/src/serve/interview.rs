@@ -3,15 +3,17 @@
 //! only loads and stores their data.
 
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use axum::Router;
 use axum::body::Bytes;
-use axum::extract::State;
+use axum::extract::{DefaultBodyLimit, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use axum::routing::post;
 use kvorum_lessons::interview::calls::{self, CALLS, JournalChange, StoredJournal};
+use kvorum_lessons::interview::internal::{DRAWING_BYTES_MAX, run_cancelable};
 use kvorum_lessons::interview::journal::{DESIGN, FOLDER, Journal, REPORT};
 use kvorum_lessons::interview::transcript::Event;
 use kvorum_quiz::{Clock as _, SystemClock};
@@ -20,6 +22,20 @@ use serde_json::Value;
 
 use super::answer::Answers;
 use super::live::{HttpError, http_error, json_response, run_blocking};
+
+const BOARD_CALL: &str = "board";
+/// The maximum size of the whiteboard's requests, in bytes. It fits an imported drawing with JSON's escapes.
+const BOARD_BODY_BYTES_MAX: usize = 2 * DRAWING_BYTES_MAX;
+
+/// Sets its flag when the request is dropped, which happens when the page aborts it.
+#[derive(Debug, Default)]
+struct CancelOnDrop(Arc<AtomicBool>);
+
+impl Drop for CancelOnDrop {
+    fn drop(&mut self) {
+        self.0.store(true, Ordering::Relaxed);
+    }
+}
 
 /// The state of the interview API: the directory of saved interviews and the progress database.
 #[derive(Debug)]
@@ -110,12 +126,22 @@ pub(crate) fn interview_routes<S: Clone + Send + Sync + 'static>(
         let answer = move |State(interviews): State<Arc<Interviews>>,
                            headers: HeaderMap,
                            bytes: Bytes| async move {
-            let call =
-                move |interviews: &Interviews, sent: &Value| interviews.handle_call(name, sent);
+            let cancel = CancelOnDrop::default();
+            let flag = Arc::clone(&cancel.0);
+            let call = move |interviews: &Interviews, sent: &Value| match name {
+                // The whiteboard's calls store nothing, so they can stop at any point.
+                BOARD_CALL => run_cancelable(&flag, || interviews.handle_call(name, sent))
+                    .unwrap_or_else(|| Err(http_error(StatusCode::GONE, "the run was canceled"))),
+                _ => interviews.handle_call(name, sent),
+            };
             let told = run_blocking(interviews, headers, bytes, call).await?;
             Ok::<Response, HttpError>(json_response(StatusCode::OK, &told))
         };
-        routes.route(&format!("/api/interview/{name}"), post(answer))
+        let route = match name {
+            BOARD_CALL => post(answer).layer(DefaultBodyLimit::max(BOARD_BODY_BYTES_MAX)),
+            _ => post(answer),
+        };
+        routes.route(&format!("/api/interview/{name}"), route)
     });
     routes.with_state(Arc::clone(interviews))
 }

@@ -1,5 +1,8 @@
 //! Items that Kvorum's other crates share. They aren't part of the public API.
 
+pub use kvorum_design::internal::IMPORT_BYTES_MAX as DRAWING_BYTES_MAX;
+
+pub use crate::cancel::run_cancelable;
 use crate::transcript::Entry;
 use crate::transcript::version::RulesVersion;
 pub use crate::trial::story::{CounterexampleStep, counterexample_steps, finding_json};

@@ -33,6 +33,7 @@
 
 pub mod actions;
 pub mod calls;
+mod cancel;
 mod compat;
 mod conversation;
 pub mod cost;

@@ -1,6 +1,11 @@
 //! Tests that the whiteboard runs a drawing as it is drawn, and that it edits graph files without losing anything.
 
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use kvorum_lessons::estimate::Catalog;
 use kvorum_lessons::interview::design::board;
+use kvorum_lessons::interview::internal::run_cancelable;
 use kvorum_lessons::interview::scenario;
 use serde_json::{Value, json};
 
@@ -20,9 +25,25 @@ counter = "worker"
 kind = "raft"
 "#;
 
-fn edit(text: &str, mut request: Value) -> Value {
-    (request["sandbox"], request["text"]) = ("edit".into(), text.into());
+fn call(text: &str, mut request: Value) -> Value {
+    request["text"] = text.into();
     board::call(&request).unwrap_or_else(|error| panic!("{error}\n{text}"))
+}
+
+fn edit(text: &str, mut request: Value) -> Value {
+    request["action"] = "edit".into();
+    call(text, request)
+}
+
+/// Makes the page's first edit, which changes nothing but converts an older file.
+fn convert(text: &str, scenario: Option<&str>) -> Value {
+    let opened = edit(text, json!({ "scenario": scenario }));
+    assert_eq!(opened["text"], text, "opening a file leaves it as it is");
+    let request = json!({ "scenario": scenario, "sketch": opened["sketch"] });
+    let converted = edit(text, request);
+    assert_eq!(converted["sketch"], opened["sketch"]);
+    assert!(text_of(&converted).contains("[boxes]"));
+    converted
 }
 
 fn list(value: &Value) -> &[Value] {
@@ -46,9 +67,9 @@ fn draw(settings: &str, arrows: &str) -> Value {
     }
     let arrows = arrows.split(' ').filter_map(|it| it.split_once('>'));
     let arrows = Vec::from_iter(arrows.map(|(from, to)| json!({ "from": from, "to": to })));
-    edit(
+    call(
         settings,
-        json!({ "board": { "boxes": boxes, "arrows": arrows } }),
+        json!({ "sandbox": "edit", "board": { "boxes": boxes, "arrows": arrows } }),
     )
 }
 
@@ -82,8 +103,7 @@ fn requests_follow_the_drawn_arrows_before_and_after_conversion() {
         for scenario in ["", "scenario = 'kv'\n"] {
             let reply = draw(&format!("{scenario}{settings}"), drawn);
             assert_eq!(followed_arrows(&reply), followed, "{drawn}");
-            let converted = edit(text_of(&reply), json!({ "convert": true }));
-            assert!(converted["graph"].is_object());
+            let converted = convert(text_of(&reply), None);
             assert_eq!(followed_arrows(&converted), followed, "{drawn}");
         }
     }
@@ -93,12 +113,8 @@ fn requests_follow_the_drawn_arrows_before_and_after_conversion() {
 fn a_converted_reference_design_keeps_its_reading_and_is_ready_for_its_interview() {
     for scenario in scenario::all() {
         for sample in &scenario.designs {
-            let [before, after] = [false, true].map(|convert| {
-                board::call(
-                    &json!({ "scenario": scenario.id, "text": sample.text, "convert": convert }),
-                )
-                .unwrap()
-            });
+            let before = call(&sample.text, json!({ "scenario": scenario.id }));
+            let after = convert(&sample.text, Some(&scenario.id));
             assert_eq!(after["problems"], json!([]), "{}", text_of(&after));
             assert_eq!(after["reading"], before["reading"], "{}", text_of(&after));
         }
@@ -107,12 +123,12 @@ fn a_converted_reference_design_keeps_its_reading_and_is_ready_for_its_interview
 
 #[test]
 fn an_edit_to_a_graph_file_changes_only_its_own_entries() {
-    let mut graph = edit(GRAPH, json!({}))["board"].take();
-    assert_eq!(edit(GRAPH, json!({ "graph": graph }))["text"], GRAPH);
+    let mut graph = edit(GRAPH, json!({}))["sketch"].take();
+    assert_eq!(edit(GRAPH, json!({ "sketch": graph }))["text"], GRAPH);
     graph["boxes"][1]["settings"]["nodes"] = "24".into();
     graph["boxes"][4]["kind"] = "sql".into();
     assert_eq!(
-        edit(GRAPH, json!({ "graph": graph }))["text"],
+        edit(GRAPH, json!({ "sketch": graph }))["text"],
         GRAPH.replace("12", "24").replace("raft", "sql")
     );
 
@@ -122,24 +138,106 @@ fn an_edit_to_a_graph_file_changes_only_its_own_entries() {
         .as_array_mut()
         .unwrap()
         .retain(|it| it["from"] != "counter");
-    let reply = edit(GRAPH, json!({ "graph": graph }));
-    assert_eq!((&reply["board"], &reply["problems"]), (&graph, &json!([])));
-    assert_eq!(reply["workload"]["events"], json!(["1s: fail db"]));
-    assert_eq!(reply["shapes"][0]["x"], -300);
+    let reply = edit(GRAPH, json!({ "sketch": graph }));
+    graph["events"] = json!(["1s: fail db"]);
+    assert_eq!((&reply["sketch"], &reply["problems"]), (&graph, &json!([])));
 }
 
 #[test]
-fn boxes_are_laid_out_along_the_flow_and_beside_an_arrow_that_passes_them() {
-    let reply = edit(GRAPH, json!({}));
-    let [x, y] = ["x", "y"].map(|axis| {
-        Vec::from_iter(
-            list(&reply["shapes"])
-                .iter()
-                .map(|it| it[axis].as_i64().unwrap()),
-        )
-    });
-    assert!(y.is_sorted_by(|a, b| a < b), "{y:?}");
-    assert!(x[1] == x[4] && x[2].min(x[3]) > x[1] + 74, "{x:?}");
+fn positions_and_notes_are_saved_but_start_no_new_run() {
+    let before = edit(GRAPH, json!({}));
+    let mut sketch = before["sketch"].clone();
+    sketch["boxes"][0]["at"] = json!([40, -7]);
+    sketch["notes"] = json!([{ "text": "Two \"lines\"\n[boxes] # here", "at": [1, 2] }]);
+    let moved = edit(GRAPH, json!({ "sketch": sketch }));
+    assert_eq!(moved["sketch"], sketch);
+    assert_eq!(moved["run_text"], before["run_text"]);
+
+    sketch["workload"]["rate"] = "2k".into();
+    sketch["claims"] = json!(["durable"]);
+    let changed = edit(text_of(&moved), json!({ "sketch": sketch }));
+    assert_eq!(
+        (&changed["sketch"], &changed["rate"]),
+        (&sketch, &json!(2000.0))
+    );
+    assert_ne!(changed["run_text"], before["run_text"]);
+}
+
+#[test]
+fn an_older_drawing_keeps_its_notes_labels_and_positions() {
+    let text = r#"# Mine.
+zones = 1
+replication = 1
+[board]
+version = 2
+boxes = [
+  { id = "client", kind = "client", label = "Shoppers", at = [5, 6] },
+  { id = "partition", kind = "partition", label = "Carts", at = [7, 300] },
+  { id = "zone", kind = "zone" },
+  { id = "replica", kind = "replica", zone = "zone" },
+  { id = "note", kind = "note", label = "100M users", at = [400, 0] },
+  { id = "box", kind = "box", label = "Billing" },
+]
+arrows = [{ from = "client", to = "partition", label = "HTTPS" }, { from = "partition", to = "replica" }]
+"#;
+    let converted = convert(text, None);
+    for part in [
+        "# Mine.",
+        "Shoppers",
+        "Carts",
+        "100M users",
+        "Billing",
+        "HTTPS",
+        "[5, 6]",
+        "[7, 300]",
+    ] {
+        assert!(
+            text_of(&converted).contains(part),
+            "{part} in {}",
+            text_of(&converted)
+        );
+    }
+}
+
+fn check(text: &str, claim: &str) -> Value {
+    call(text, json!({ "action": "check", "claim": claim }))["finding"].take()
+}
+
+#[test]
+fn a_claim_is_checked_by_its_own_words_and_its_cure_can_be_applied() {
+    let text = format!("claims = ['durable', 'exactly once']\n{GRAPH}");
+    let failed = check(&text, "exactly once");
+    assert_eq!(failed["status"], "fell");
+    let fixed = edit(&text, json!({ "fix": failed["cure"]["changes"] }));
+    assert_eq!(check(text_of(&fixed), "exactly once")["status"], "held");
+
+    let stale = "scenario = 'kv'\nclaims = ['durable', 'get shows every acknowledged put']\n\
+        arrows = ['user -> db']\n[boxes]\nuser = {}\ndb = { read = 1, write = 1 }\n";
+    for claim in ["durable", "get shows every acknowledged put"] {
+        assert_eq!(check(stale, claim)["claim"], claim);
+    }
+    let missing = json!({ "action": "check", "text": text, "claim": "ordered" });
+    assert!(board::call(&missing).unwrap_err().contains("no such claim"));
+}
+
+#[test]
+fn a_canceled_search_stops_early_and_gives_no_verdict() {
+    let text = "scenario = 'kv'\nclaims = ['no acknowledged put is lost']\n\
+        arrows = ['user -> api -> db']\n[boxes]\nuser = {}\napi = {}\ndb = 'raft'\n";
+    let design = board::RunnableDesign::parse(text, Catalog::built_in()).unwrap();
+    let count_runs = |cancels: bool| {
+        let (flag, mut runs) = (Arc::new(AtomicBool::new(false)), 0);
+        let finding = run_cancelable(&flag, || {
+            design.test_claim(0, &mut |_| {
+                runs += 1;
+                flag.store(cancels, Ordering::Relaxed);
+            })
+        });
+        assert_eq!(finding.is_none(), cancels);
+        runs
+    };
+    let (canceled, whole) = (count_runs(true), count_runs(false));
+    assert!(canceled <= 3 && whole > 30, "{canceled} and {whole} runs");
 }
 
 #[test]
@@ -152,6 +250,6 @@ fn an_invalid_graph_is_still_drawn_and_its_error_names_the_box() {
     ] {
         let reply = edit(&GRAPH.replace(old, new), json!({}));
         assert_eq!(reply["problems"][0]["box"], id, "{}", reply["problems"]);
-        assert_eq!(list(&reply["shapes"]).len(), 5);
+        assert_eq!(list(&reply["sketch"]["boxes"]).len(), 5);
     }
 }

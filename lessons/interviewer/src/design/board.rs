@@ -1,27 +1,26 @@
 //! The whiteboard: a drawing and a design file as two views of one design.
 //!
-//! The file holds everything. Its `[board]` section lists the boxes and arrows, and each box shows some of the file's
-//! settings. Two settings are drawn instead of typed: `zones` is the number of zones, and `replication` is the number
-//! of replicas of a partition. A cache, a load balancer and the other boxes around the store each have a section.
+//! The page edits graph files, which have `[boxes]` and `arrows`. `editor` has its calls, `graph_file` writes its edits,
+//! and `graph_view` and `graph_forms` describe a file for it.
+//!
+//! Older files describe one store, and draw it in a `[board]` section. They still run, through `drawn`, and `convert`
+//! turns them into graph files. Released programs can also edit them with [`call`]:
 //!
 //! ```text
 //!   an edit to the drawing --> rewrites [board], `zones` and `replication`
 //!   an edit to the text    --> the drawing gains or loses zones and replicas until it agrees with the text
 //! ```
-//!
-//! Requests follow the drawn arrows, which `drawn` converts into those of a graph.
-//!
-//! A graph file has `[boxes]` and `arrows` instead, and each box has its own settings. `graph_file` edits such a file,
-//! and `graph_view` shows it.
 
 mod check;
+mod convert;
 mod drawn;
+mod editor;
 mod file;
 mod form;
 mod graph;
 mod graph_file;
+mod graph_forms;
 mod graph_view;
-mod layers;
 mod layout;
 mod runnable;
 mod sandbox;
@@ -42,6 +41,7 @@ pub(crate) use drawn::DrawnBoard;
 use file::BoardFile;
 use form::BoardField;
 use graph::{BoardGraph, BoxKind};
+pub(crate) use graph_file::BOX_KEY_PREFIX;
 pub use runnable::RunnableDesign;
 pub(super) use sections::{check_version, replace_drawing_with_sections};
 
@@ -64,11 +64,6 @@ struct BoardRequest {
     #[serde(default)]
     text: String,
     board: Option<BoardGraph>,
-    /// The boxes and arrows of a graph file.
-    graph: Option<graph_file::GraphSketch>,
-    /// Whether to rewrite the file as a graph file first.
-    #[serde(default)]
-    convert: bool,
     /// The new value of each setting, in script syntax. `None` restores the default.
     #[serde(default)]
     set: BTreeMap<String, Option<String>>,
@@ -84,8 +79,6 @@ struct BoardRequest {
 impl BoardRequest {
     fn has_edits(&self) -> bool {
         self.board.is_some()
-            || self.graph.is_some()
-            || self.convert
             || !self.set.is_empty()
             || self.claims.is_some()
             || self.events.is_some()
@@ -119,7 +112,8 @@ impl BoardProblem {
 /// The request has a `scenario` and the file's `text`, which is empty for a new board. Its optional edits are `board`
 /// (all boxes and arrows), `set` (settings by name) and `claims`. The reply has the new `text`, whether the design is
 /// `ready` to run, the `problems` if it isn't, and the `board`, `shapes`, `fields` and `claims` to display.
-/// A graph file takes `graph` in place of `board`, and `convert` turns any other file into one.
+/// Those edits apply to files that describe one store. The page edits graph files, with requests that have an `action`
+/// and can change in any release.
 ///
 /// Outside an interview, the request has `sandbox` in place of `scenario`. It is `"edit"` for the call above, `"load"` to
 /// run the load model, `{"claim": INDEX}` to check one claim, or `"examples"` to list the reference designs.
@@ -128,16 +122,15 @@ impl BoardProblem {
 /// Returns a message if the request is malformed, or if its edits can't be applied. Mistakes in the design are not
 /// errors: they are listed in `problems`.
 pub fn call(request: &Value) -> Result<Value, String> {
-    let request = BoardRequest::deserialize(request)
-        .map_err(|error| format!("the whiteboard request is not valid: {error}"))?;
+    let invalid = |error| format!("the whiteboard request is not valid: {error}");
+    if request.get("action").is_some() {
+        return editor::handle_call(&editor::EditorRequest::deserialize(request).map_err(invalid)?);
+    }
+    let request = BoardRequest::deserialize(request).map_err(invalid)?;
     if let Some(call) = request.sandbox {
         return sandbox::handle_call(call, request);
     }
-    let scenario = scenario::find(&request.scenario).ok_or_else(|| {
-        let ids: Vec<&str> = scenario::all().iter().map(|it| it.id.as_str()).collect();
-        let (id, ids) = (&request.scenario, ids.join(", "));
-        format!("there is no scenario '{id}'; use one of: {ids}")
-    })?;
+    let scenario = find_scenario(&request.scenario)?;
     let mut text = match request.text.trim().is_empty() {
         true => file::blank_file_text(scenario),
         false => request.text.clone(),
@@ -148,6 +141,16 @@ pub fn call(request: &Value) -> Result<Value, String> {
     Ok(board_json(scenario, &text))
 }
 
+fn find_scenario(id: &str) -> Result<&'static Scenario, String> {
+    scenario::find(id).ok_or_else(|| {
+        let ids: Vec<&str> = scenario::all().iter().map(|it| it.id.as_str()).collect();
+        format!(
+            "there is no scenario '{id}'; use one of: {}",
+            ids.join(", ")
+        )
+    })
+}
+
 /// Applies a request's edits. `interview` is the interview's scenario, or `None` in the sandbox.
 fn apply_edits(
     interview: Option<&'static Scenario>,
@@ -155,18 +158,14 @@ fn apply_edits(
     mut request: BoardRequest,
 ) -> Result<String, String> {
     let mode = interview.map_or(BoardMode::Sandbox, |_| BoardMode::Interview);
-    let text = match request.convert && !DesignDrawing::is_graph_file(text) {
-        true => &graph_file::convert(text, mode)?,
-        false => text,
-    };
+    if DesignDrawing::is_graph_file(text) {
+        return Err("this file has [boxes], so change its text instead".to_owned());
+    }
     let mut file = BoardFile::parse(text, mode)
         .map_err(|problem| format!("fix the design file first: {}", problem.message))?;
     let scenario = interview.or_else(|| file.scenario());
     let events = request.events.take();
-    match DesignDrawing::is_graph_file(text) {
-        true => graph_file::apply_edits(&mut file, text, &request)?,
-        false => edit_sections(&mut file, scenario, mode, request)?,
-    }
+    edit_sections(&mut file, scenario, mode, request)?;
     if let Some(events) = &events {
         file.set_workload_events(events);
     }
@@ -184,9 +183,6 @@ fn edit_sections(
     mode: BoardMode,
     request: BoardRequest,
 ) -> Result<(), String> {
-    if request.graph.is_some() {
-        return Err("this file has no [boxes], so send its drawing as `board`".to_owned());
-    }
     if let Some(mut board) = request.board {
         board.validate()?;
         let before = file.drawing_synced_to_settings();
@@ -248,7 +244,7 @@ fn board_json(scenario: &'static Scenario, text: &str) -> Value {
         Err(problem) => return unreadable_file_json(text, &problem),
     };
     if DesignDrawing::is_graph_file(text) {
-        return graph_view::board_json(Some(scenario), text, &file);
+        return graph_view::view_json(Some(scenario), text);
     }
     let board = file.drawing_synced_to_settings();
     let mut fields = form::form_fields(scenario, &file, &board);
@@ -296,11 +292,11 @@ fn find_file_problems(
 fn find_interview_problem(scenario: &Scenario, file: &BoardFile) -> Option<BoardProblem> {
     if file.setting_value("scenario").as_ref() != Some(&scenario.id) {
         return Some(BoardProblem::general(format!(
-            "This file is not for this interview. In the TOML tab, set scenario = \"{}\".",
+            "This file is not for this interview. In the design file, set scenario = \"{}\".",
             scenario.id
         )));
     }
-    let message = "Pick at least one claim for the simulator to test, under Claims.";
+    let message = "Add at least one claim for the simulator to test.";
     file.claims()
         .is_empty()
         .then(|| BoardProblem::general(message.to_owned()))

@@ -31,6 +31,9 @@ pub(super) fn search_store(
     let mut broken = 0;
     for fault in scope.faults(design, claim) {
         for run_spec in plan_runs(design, claim, fault) {
+            if crate::cancel::is_canceled() {
+                return finding;
+            }
             let result = test_claim(design, claim, fault, run_spec);
             finding.runs += 1;
             progress(SearchProgress {

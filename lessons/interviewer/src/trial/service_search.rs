@@ -26,6 +26,9 @@ pub(crate) fn search_service_claim(
     let mut untested = DesignClaim::Service(claim).untested_reason(design);
     let mut example = None;
     for (store_fault, fault, timing) in plan_runs(design, claim) {
+        if crate::cancel::is_canceled() {
+            return finding;
+        }
         let run_spec = RunSpec {
             seed: RunSpec::PLAIN.seed + u64::from(finding.runs),
             timing,

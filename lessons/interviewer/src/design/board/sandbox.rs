@@ -111,7 +111,7 @@ fn board_json(text: &str) -> Value {
         Err(problem) => return unreadable_file_json(text, &problem),
     };
     if DesignDrawing::is_graph_file(text) {
-        return graph_view::board_json(None, text, &file);
+        return graph_view::view_json(None, text);
     }
     let (board, fields) = (file.drawing_synced_to_settings(), form_fields(text, &file));
     let runnable = RunnableDesign::from_file(text, &file, Catalog::built_in());
@@ -124,8 +124,16 @@ fn board_json(text: &str) -> Value {
         "shapes": layout::lay_out_shapes(&board, BoardMode::Sandbox, &|kind| system_form::box_summary_lines(kind, &file, &fields)),
         "board": board,
         "claims": file.scenario().map_or_else(|| graph_view::claims_json(None, &file.claims()), |it| json!(form::list_claims(it, text, &file.claims()))),
-        "workload": graph_view::workload_json(&file, &fields),
+        "workload": workload_json(&file, &fields),
         "reading": reading,
         "fields": fields,
+    })
+}
+
+fn workload_json(file: &BoardFile, fields: &[BoardField]) -> Value {
+    json!({
+        "rate": units::parse_rate(system_form::field_value(fields, "workload.rate")).ok(),
+        "seconds": units::parse_seconds(system_form::field_value(fields, "workload.duration")).ok(),
+        "events": file.workload_events(),
     })
 }

@@ -1,0 +1,131 @@
+// The whiteboard's own page: the board fills the window, and its designs have names.
+import { element, kvorum } from "../kvorum.js";
+import { callEditor } from "../whiteboard/calls.js";
+import { div, icon, textButton } from "../whiteboard/controls.js";
+import { showGallery } from "./gallery.js";
+import { createLibrary, readDraft } from "./library.js";
+import { forgetLink, linkedDesign, linkTo } from "./links.js";
+
+const NAME_CHARACTERS_MAX = 80;
+const LINKED_NAME = "Shared design";
+/** The example that a first visit shows. */
+const FIRST_EXAMPLE = "url-shortener";
+const place = /** @type {HTMLElement} */ (document.querySelector('[data-app="whiteboard"]'));
+
+async function start() {
+  const [{ designs: examples }, draft] = await Promise.all([
+    callEditor("gallery"),
+    readDraft(),
+    kvorum.load("apps/whiteboard/whiteboard.js"),
+  ]);
+  /** @type {Whiteboard | undefined} */
+  let board;
+  const alert = element("p", { className: "refused", role: "alert" });
+  /** @param {Error} error */
+  const fail = (error) => {
+    alert.replaceChildren(
+      error.message,
+      " ",
+      textButton("Dismiss", () => alert.replaceChildren()),
+    );
+  };
+  /** @returns {import("./library.js").OpenDesign | undefined} */
+  const linked = () => {
+    try {
+      const text = linkedDesign();
+      return text === undefined ? undefined : { name: LINKED_NAME, text };
+    } catch (error) {
+      fail(error);
+      return undefined;
+    }
+  };
+
+  const name = element("input", {
+    type: "text",
+    className: "wb-design-name",
+    ariaLabel: "Design name",
+    maxLength: NAME_CHARACTERS_MAX,
+  });
+  const showName = () => {
+    if (document.activeElement !== name) name.value = library.current().name;
+  };
+  const first = examples.find((/** @type {{ id: string }} */ it) => it.id === FIRST_EXAMPLE);
+  const example = { name: first.title, text: first.text };
+  const library = createLibrary(linked() ?? draft ?? example, draft, { onUpdate: showName, onError: fail });
+  name.onkeydown = ({ key }) => key === "Enter" && name.blur();
+  name.onblur = async () => {
+    const wanted = name.value.trim();
+    if (wanted && wanted !== library.current().name) await library.rename(wanted).then(forgetLink, fail);
+    showName();
+  };
+  showName();
+
+  /** @param {import("./library.js").OpenDesign} design */
+  const open = async (design, isExample = false) => {
+    try {
+      await board?.state();
+      await library.open(design);
+      if (design.name !== LINKED_NAME || design.version) forgetLink();
+      await board?.open(design.text, { isExample });
+      board?.focus();
+    } catch (error) {
+      fail(error);
+    }
+  };
+  const copyLink = async () => {
+    const link = linkTo((await board?.state())?.text ?? "");
+    try {
+      await navigator.clipboard.writeText(link);
+      board?.notify(
+        kvorum.live ? "Link copied. It works only on this computer, so send others the file." : "Link copied",
+      );
+    } catch {
+      prompt("Copy this link:", link);
+    }
+  };
+
+  const designs = textButton(
+    "Designs",
+    () => board && showGallery(board, library, examples, open),
+    "wb-designs-button",
+    "designs",
+  );
+  designs.title = "New design, examples and your saved designs";
+  const back = element(
+    "a",
+    { href: "practice.html", className: "wb-button is-icon wb-back", ariaLabel: "Back to Practice" },
+    icon("previous"),
+  );
+  const frame = div("wb-page");
+  place.replaceChildren(alert, frame);
+  board = await kvorum.whiteboard({
+    parent: frame,
+    text: library.current().text,
+    isExample: library.current() === example,
+    fillsPage: true,
+    title: div("wb-page-title", back, designs, name),
+    commands: [
+      { label: "Copy link", run: copyLink },
+      { label: "Help", run: () => document.getElementById("how-to-use-it")?.scrollIntoView() },
+    ],
+    onChange({ text }) {
+      forgetLink();
+      library.change(text);
+    },
+    async beforeImport(title) {
+      await board?.state();
+      await library.open({ name: title.slice(0, NAME_CHARACTERS_MAX).trim() || "Imported design", text: "" });
+    },
+  });
+  board.focus();
+  addEventListener("hashchange", () => {
+    const design = linked();
+    if (design) open(design);
+  });
+}
+
+document.body.classList.add("has-workspace");
+place.replaceChildren(element("p", { role: "status" }, "Loading the whiteboard…"));
+kvorum.appStarted = start().catch((error) =>
+  place.replaceChildren(element("p", { className: "refused", role: "alert" }, error.message)),
+);

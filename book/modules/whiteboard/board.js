@@ -1,0 +1,444 @@
+// Assembles the whiteboard. Each part reads the shared state, and `render` makes all of them show it.
+//
+//   pointer, keys, forms --> actions --> design (the file's text) --> runs
+//                                           |                           |
+//                                           '--> picture, header, panels <--'
+import { element, kvorum } from "../kvorum.js";
+import { createActions } from "./actions.js";
+import { callEditor } from "./calls.js";
+import { createCanvas } from "./canvas.js";
+import { createChecklist } from "./checklist.js";
+import { commandsOf } from "./commands.js";
+import { div, iconButton, prefersStill } from "./controls.js";
+import { createDesign } from "./design.js";
+import { createDrawer } from "./drawer.js";
+import { createFailureList } from "./failures.js";
+import { sentence } from "./format.js";
+import { around } from "./geometry.js";
+import { attachGestures } from "./gestures.js";
+import { createHeader } from "./header.js";
+import { createHints } from "./hints.js";
+import { createInspector } from "./inspector.js";
+import { attachKeys } from "./keys.js";
+import { createPicture } from "./picture.js";
+import { createPlayback } from "./playback.js";
+import { createQuickAdd } from "./quick-add.js";
+import { createRuns } from "./runs.js";
+import { flowOf, sceneOf } from "./scene.js";
+import { drawThumbnail } from "./shapes.js";
+import { storeRun } from "./store-run.js";
+import { systemRun } from "./system-run.js";
+import { createToolbar } from "./toolbar.js";
+import { createPaths, createRateControl } from "./traffic.js";
+import { attachTransfer } from "./transfer.js";
+import { createViewport } from "./viewport.js";
+
+const STYLES = ["apps/whiteboard/whiteboard.css", "apps/whiteboard/canvas.css"];
+/** Below the first width, panels are sheets. From the second, the side panel starts open. */
+const [NARROW_PIXELS, WIDE_PIXELS] = [640, 1100];
+const MARGIN_PIXELS = 18;
+/** A growing drawing is zoomed out to this scale, and panned after that. */
+const FOLLOW_SCALE_MIN = 0.75;
+const REPLAY_MS = 5000;
+let instances = 0;
+
+/**
+ * What the user is doing, apart from the design itself.
+ * @typedef {object} BoardUiState
+ * @property {string[]} selected The keys of the selected shapes and arrows.
+ * @property {boolean} showsSettings
+ * @property {boolean} isBreaking
+ * @property {boolean} isPanelOpen
+ * @property {boolean} [isPointerDown]
+ * @property {boolean} ignoresPositions Whether the boxes are rearranged for this screen.
+ * @property {boolean} replaysNextRun
+ * @property {Set<string>} opened The IDs of the stores that show their ring or their partitions.
+ * @property {string} [arrowFrom] The key of the box whose new arrow waits for its other end.
+ * @property {BoardPoint} [pointer] The mouse's place in the drawing.
+ * @property {string} [operation] The operation whose steps are numbered.
+ * @property {number} [moment] The window of the load run that is shown, in place of its peak.
+ * @property {string} [drawerTab]
+ * @property {ReturnType<typeof createPlayback>} [playback]
+ */
+
+/**
+ * What the parts of one board share.
+ * @typedef {object} BoardParts
+ * @property {number} number Makes the IDs of this board's elements unique.
+ * @property {WhiteboardOptions} options
+ * @property {BoardOffer} offer
+ * @property {AbortSignal} signal Aborts when the board is destroyed.
+ * @property {BoardUiState} state
+ * @property {HTMLElement} root
+ * @property {HTMLElement} stage The canvas and everything that floats over it.
+ * @property {boolean} hasRuns
+ * @property {boolean} hasPanel
+ * @property {boolean} hasFailures
+ * @property {boolean} hasWorkload
+ * @property {import("./design.js").BoardDesign} design
+ * @property {ReturnType<typeof createRuns>} runs
+ * @property {import("./canvas.js").BoardCanvas} canvas
+ * @property {import("./viewport.js").BoardViewport} viewport
+ * @property {ReturnType<typeof createActions>} actions
+ * @property {() => BoardScene} scene
+ * @property {() => BoardRect[]} extent
+ * @property {(key: string) => BoardShape | undefined} shapeOf
+ * @property {(key: string) => BoardLink | undefined} linkOf
+ * @property {(id: string) => string} nameOf
+ * @property {(link: BoardLink) => BoardMark["flow"]} flowOf
+ * @property {(operation: BoardOperation) => string} operationName
+ * @property {(problem: BoardProblem) => string} describeProblem
+ * @property {(id: string | undefined) => string | undefined} problemOf
+ * @property {() => LoadResult | undefined} shownLoad The latest load run, or the one before while the next is running.
+ * @property {() => boolean} canEdit
+ * @property {() => boolean} canDrag
+ * @property {() => boolean} isNarrow
+ * @property {() => { width: number, height: number }} room
+ * @property {() => BoardRect[]} coveredAreas
+ * @property {() => void} render
+ * @property {() => void} fit
+ * @property {(part?: BoardRect) => void} fitLegibly Fits the drawing, or shows only `part` if the text would be too small.
+ * @property {() => void} keepInView
+ * @property {() => void} stop
+ * @property {() => void} replayRun
+ * @property {() => void} closeSheets
+ * @property {() => void} focusSettings
+ * @property {() => void} showImport
+ * @property {(isOpen?: boolean) => void} togglePanel
+ * @property {(moment?: number) => void} showMoment
+ * @property {(tab: string | undefined) => void} openDrawer
+ * @property {(placement?: import("./actions.js").BoxPlacement, typed?: string) => void} askForBox
+ * @property {(problem: BoardProblem) => void} showProblem
+ * @property {(check: BoardCheck) => void} playCheck
+ * @property {(text: string, isNew: boolean, isExample?: boolean) => Promise<void>} replaceDesign
+ * @property {(message: string) => void} notify
+ * @property {(error: Error) => void} fail
+ */
+
+/** @param {WhiteboardOptions} options @returns {Promise<Whiteboard>} */
+export async function mountBoard(options) {
+  const { parent, scenario, readOnly, offer = {} } = options;
+  const fonts = ["13px", "600 15px"].map((it) => document.fonts.load(`${it} "Open Sans"`).catch(() => {}));
+  const [first] = await Promise.all([
+    callEditor("edit", { scenario, text: options.text ?? "" }),
+    kvorum.load(...STYLES),
+    ...fonts,
+  ]);
+  const lifetime = new AbortController();
+  const [root, stage] = [element("section", { className: "whiteboard", ariaLabel: "Whiteboard" }), div("wb-stage")];
+  root.classList.toggle("is-read-only", !!readOnly);
+  const hasRuns = !scenario && !readOnly && options.results !== false;
+  /** @type {BoardUiState} */
+  const state = {
+    selected: [],
+    showsSettings: false,
+    isBreaking: false,
+    isPanelOpen: false,
+    ignoresPositions: false,
+    replaysNextRun: false,
+    opened: new Set(),
+  };
+  let [replayFrame, plays, isRendering] = [0, 0, false];
+  /** Whether the design that is opening should be arranged and fitted, and whether it is an example. @type {{ isExample: boolean } | undefined} */
+  let opening;
+
+  const render = () => {
+    // Hiding a focused field commits its text, which asks for another render.
+    if (isRendering) return queueMicrotask(render);
+    if (lifetime.signal.aborted) return;
+    isRendering = true;
+    try {
+      if (design.isBusy() && state.playback) endPlayback();
+      if (hasRuns && !design.isBusy()) runs.follow(design.view());
+      const opened = design.isBusy() ? undefined : opening;
+      if (opened) picture.arrange(opened.isExample);
+      side.hidden = !board.hasPanel || !state.isPanelOpen || !!state.playback;
+      for (const part of parts) part.show();
+      root.classList.toggle("is-playing", !!state.playback);
+      root.dataset.tool = state.isBreaking ? "break" : state.arrowFrom ? "arrow" : "select";
+      root.dataset.ready = `${design.view().ready}`;
+      root.ariaBusy = `${design.isBusy() || drawer.source.isTyping() || runs.result().status === "running"}`;
+      canvas.box.classList.toggle("is-stale", !design.sketch());
+      if (opened) {
+        opening = undefined;
+        board.fit();
+      }
+    } finally {
+      isRendering = false;
+    }
+    if (state.replaysNextRun && !design.isBusy() && runs.result().load) {
+      state.replaysNextRun = false;
+      if (!prefersStill()) board.replayRun();
+    }
+  };
+
+  const endPlayback = () => {
+    plays += 1;
+    if (state.playback?.box.contains(document.activeElement)) canvas.focus();
+    state.playback?.destroy();
+    state.playback = undefined;
+    requestAnimationFrame(() => viewport.isChosen() || board.fit());
+  };
+  /** @type {Whiteboard["play"]} */
+  const play = async (outcome) => {
+    await settled();
+    endPlayback();
+    const [turn, { script, steps }] = [plays, outcome];
+    try {
+      if (!script && !steps) throw new Error("no simulation was needed for this claim.");
+      const ran = steps ? undefined : await kvorum.ask("run", { script, edited: false, still: false });
+      if (turn !== plays) return;
+      const run = ran ? storeRun(board.scene(), script ?? "", ran) : systemRun(board.scene(), steps ?? []);
+      board.showMoment();
+      board.closeSheets();
+      Object.assign(state, { selected: [], isBreaking: false, arrowFrom: undefined });
+      state.playback = createPlayback(board, outcome, run);
+      stage.append(state.playback.box);
+      render();
+      board.fit();
+      state.playback.start();
+      root.scrollIntoView({ block: "nearest" });
+    } catch (error) {
+      if (turn !== plays) return;
+      board.stop();
+      hints.notify(`This run can't be shown: ${error.message}`, true);
+    }
+  };
+  const settled = () => {
+    drawer.source.send();
+    return design.state();
+  };
+
+  /** Returns the places of some panels in the stage. @param {(HTMLElement | undefined)[]} panels */
+  const areasOf = (panels) =>
+    panels.flatMap((it) =>
+      it?.offsetParent ? [{ x: it.offsetLeft, y: it.offsetTop, width: it.offsetWidth, height: it.offsetHeight }] : [],
+    );
+  const freeArea = (includesSheets = true) => {
+    const [isNarrow, [panel]] = [board.isNarrow(), areasOf([side])];
+    const sheets = isNarrow && includesSheets ? [inspector.box, side] : [];
+    const below = areasOf([toolbar.boxes[0], state.playback?.box, ...sheets]);
+    const [right, bottom] = [
+      panel && !isNarrow ? panel.x : stage.clientWidth,
+      Math.min(stage.clientHeight, ...below.map((it) => it.y)),
+    ];
+    return around([{ x: 0, y: 0, width: right, height: bottom }], -MARGIN_PIXELS);
+  };
+
+  /** @type {Omit<BoardParts, "design" | "runs" | "canvas" | "viewport" | "actions">} */
+  const shared = {
+    number: ++instances,
+    options,
+    offer,
+    signal: lifetime.signal,
+    state,
+    root,
+    stage,
+    hasRuns,
+    hasPanel: !readOnly && options.results !== false,
+    hasFailures: hasRuns && offer.failures !== false,
+    hasWorkload: hasRuns && offer.workload !== false,
+    render,
+    scene: () => picture.scene(),
+    extent: () => picture.extent(),
+    shapeOf: (key) => board.scene().shapes.find((it) => it.key === key),
+    linkOf: (key) => board.scene().links.find((it) => it.key === key),
+    nameOf: (id) => board.shapeOf(`box:${id}`)?.name ?? id,
+    flowOf: (link) => flowOf(design.view(), link),
+    operationName: ({ title }) => title.replace(/ \([^(]*$/, ""),
+    describeProblem: ({ message, box }) =>
+      sentence(box ? message.replace(`box '${box}': `, `${board.nameOf(box)}: `) : message),
+    problemOf(id) {
+      const problem = design.view().problems.find((it) => id && it.box === id);
+      return problem && sentence(problem.message.replace(`box '${id}': `, ""));
+    },
+    shownLoad: () => runs.latestLoad(),
+    canEdit: () => !readOnly && !state.playback && !!design.sketch(),
+    canDrag: () => board.canEdit() && !state.isBreaking && !state.arrowFrom,
+    isNarrow: () => root.clientWidth < NARROW_PIXELS,
+    room() {
+      const { width, height } = freeArea(false);
+      return { width: Math.max(1, width), height: Math.max(1, height) };
+    },
+    coveredAreas: () => areasOf([side]),
+    // A caption's boxes must be legible, so a large drawing follows the steps instead of shrinking.
+    fit: () => viewport.fit(board.extent(), state.playback && FOLLOW_SCALE_MIN),
+    fitLegibly(part) {
+      viewport.fit(board.extent(), part && FOLLOW_SCALE_MIN);
+      if (part) viewport.reveal(part);
+    },
+    keepInView() {
+      const selected = around(board.scene().shapes.filter((it) => state.selected.includes(it.key)));
+      if (viewport.shows(viewport.isChosen() ? selected : around(board.extent()))) return;
+      if (viewport.isChosen()) viewport.reveal(selected);
+      else board.fitLegibly(selected);
+    },
+    stop() {
+      endPlayback();
+      render();
+    },
+    showMoment(moment) {
+      cancelAnimationFrame(replayFrame);
+      if (moment === state.moment) return;
+      state.moment = moment;
+      render();
+    },
+    replayRun() {
+      const [start, windows] = [performance.now(), board.shownLoad()?.timeline.length ?? 0];
+      const step = () => {
+        const moment = Math.floor(((performance.now() - start) / REPLAY_MS) * windows);
+        board.showMoment(moment < windows && !design.isBusy() ? moment : undefined);
+        if (state.moment !== undefined) replayFrame = requestAnimationFrame(step);
+      };
+      board.closeSheets();
+      step();
+    },
+    closeSheets() {
+      if (board.isNarrow() && state.isPanelOpen) board.togglePanel(false);
+    },
+    togglePanel(isOpen = !state.isPanelOpen) {
+      if (isOpen && state.playback) endPlayback();
+      state.isPanelOpen = isOpen;
+      if (isOpen && board.isNarrow()) Object.assign(state, { showsSettings: false, drawerTab: undefined });
+      render();
+      if (!viewport.isChosen()) board.fit();
+    },
+    openDrawer(tab) {
+      if (!tab && drawer.box.contains(document.activeElement)) canvas.focus();
+      if (state.playback) endPlayback();
+      board.closeSheets();
+      Object.assign(state, { drawerTab: tab, moment: undefined });
+      render();
+    },
+    focusSettings: () => inspector.focus(),
+    askForBox: (placement, typed) => quickAdd.open(placement, typed),
+    showImport: () => showImport(),
+    showProblem({ box, line }) {
+      if (box && board.shapeOf(`box:${box}`) && design.sketch()) return select(box);
+      board.openDrawer("File");
+      drawer.source.selectLine(line ?? 1);
+    },
+    playCheck: ({ label, status, detail = "", example, fix, edits }) =>
+      void play({ claim: label, held: status === "passed", why: detail, ...example, fix, edits }),
+    async replaceDesign(text, isNew, isExample = false) {
+      drawer.source.send();
+      Object.assign(state, { selected: [], opened: new Set(), operation: undefined, moment: undefined });
+      const done = isNew ? design.open(text) : design.setText(text);
+      if (isNew) runs.reset();
+      opening = { isExample };
+      await done;
+    },
+    notify: (message) => hints.notify(message),
+    fail: (error) => hints.notify(sentence(error.message), true),
+  };
+  const board = /** @type {BoardParts} */ (shared);
+
+  const design = createDesign(first, scenario, {
+    onUpdate: render,
+    onChange: (changed) => options.onChange?.(changed),
+    onError: (error) => hints.notify(`The last change was not applied: ${error.message}`, true),
+  });
+  const runs = createRuns(options, render);
+  const canvas = createCanvas({
+    ignores: ({ type }) => /^(mousedown|touchstart)$/.test(type) && isOwnGesture(),
+    onSelect(keys) {
+      if (`${keys}` !== `${state.selected}`) board.actions.select(keys);
+    },
+    onMove: (moves, onto) => board.actions.move(moves, onto),
+  });
+  const viewport = createViewport(canvas, freeArea, () => inspector.place());
+  Object.assign(board, { design, runs, canvas, viewport });
+  board.actions = createActions(board);
+  const picture = createPicture(board);
+  const [header, drawer, hints] = [
+    createHeader(board, () => commandsOf(board)),
+    createDrawer(board),
+    createHints(board),
+  ];
+  const [toolbar, inspector, quickAdd] = [createToolbar(board), createInspector(board), createQuickAdd(board)];
+  const sections = [
+    createChecklist(board),
+    ...(hasRuns ? [createFailureList(board)] : []),
+    ...(board.hasWorkload ? [createRateControl(board)] : []),
+    createPaths(board),
+  ];
+  const closeSide = iconButton("close", "Close the panel", () => board.togglePanel(false));
+  closeSide.classList.add("wb-close-side");
+  const side = element(
+    "aside",
+    { className: "wb-side wb-island", ariaLabel: "Results", tabIndex: 0 },
+    closeSide,
+    options.panel ?? "",
+    ...sections.map((it) => it.box),
+  );
+  const parts = [picture, header, toolbar, hints, drawer, ...sections, inspector];
+  const isOwnGesture = attachGestures(board);
+  const showImport = attachTransfer(board);
+  attachKeys(board, toolbar.add);
+
+  /** @param {string} id */
+  const select = (id) => {
+    const shape = board.shapeOf(`box:${id}`);
+    if (!shape) return;
+    board.stop();
+    board.closeSheets();
+    board.actions.select([shape.key], true);
+    viewport.reveal(shape);
+  };
+
+  stage.append(...toolbar.boxes, canvas.box, inspector.box, quickAdd.box, side, ...hints.boxes);
+  root.append(header.box, stage, drawer.box);
+  parent.append(root);
+  /** The width of the board when it was last arranged. A hidden board has none. */
+  let arrangedWidth = 0;
+  const resize = () => {
+    if (stage.clientWidth === 0) return;
+    canvas.graph.resize(stage.clientWidth, stage.clientHeight);
+    if (arrangedWidth === 0) state.isPanelOpen = options.isPanelOpen ?? root.clientWidth >= WIDE_PIXELS;
+    const isTurned = arrangedWidth === 0 || arrangedWidth < NARROW_PIXELS !== board.isNarrow();
+    if (isTurned) {
+      arrangedWidth = root.clientWidth;
+      // The first render shows the panels, whose sizes the arrangement needs.
+      render();
+      opening ??= { isExample: !!options.isExample };
+    }
+    render();
+    if (!viewport.isChosen() && !root.contains(document.activeElement?.closest(".wb-island") ?? null)) board.fit();
+  };
+  const observer = new ResizeObserver(() => requestAnimationFrame(resize));
+  observer.observe(stage);
+  render();
+  resize();
+
+  return {
+    element: root,
+    state: settled,
+    setText: (text) => board.replaceDesign(text, false),
+    open: (text, { isExample } = {}) => board.replaceDesign(text, true, isExample),
+    applyFix: design.applyFix,
+    select,
+    focus: () => canvas.focus(),
+    showPanel: () => board.togglePanel(true),
+    showProblems() {
+      board.stop();
+      if (design.sketch()?.claims.length === 0 && design.view().problems.length === 1) board.togglePanel(true);
+      header.focus();
+    },
+    showLoad: runs.showLoad,
+    showImport,
+    notify: board.notify,
+    play,
+    stop: board.stop,
+    thumbnail: (sketch) =>
+      drawThumbnail(sceneOf({ ...design.view(), reading: null }, sketch, { width: Infinity, height: Infinity })),
+    destroy() {
+      runs.reset();
+      endPlayback();
+      lifetime.abort();
+      cancelAnimationFrame(replayFrame);
+      observer.disconnect();
+      canvas.graph.dispose();
+      root.remove();
+    },
+  };
+}

@@ -1,0 +1,149 @@
+// The requirements as a checklist, and the dialog in which the user chooses them.
+import { element } from "../kvorum.js";
+import { aside, div, icon, iconButton, openDialog, textButton, whenChanged } from "./controls.js";
+import { capitalized } from "./format.js";
+
+const STATUS_WORDS = { passed: "Holds", failed: "Fails", unknown: "Not tested", pending: "Checking…" };
+const STATUS_ICONS = { passed: "good", failed: "bad", unknown: "box", pending: "" };
+/** The requirements that an empty list suggests. */
+const COMMON_CLAIMS = ["durable", "exactly once", "highly available", "strongly consistent"];
+/** A duration or a number in a claim. */
+const PARAMETER = /(?<= )\d[\w.%]*/;
+
+/** @param {string} claim */
+const withoutParameter = (claim) => claim.replace(PARAMETER, "_").toLowerCase();
+
+/** @param {import("./board.js").BoardParts} board @param {string} title */
+function showPicker(board, title) {
+  const { design } = board;
+  const chosen = design.sketch()?.claims ?? [];
+  const listed = design.view().claims;
+  const unlisted = chosen.filter((claim) =>
+    listed.every((it) => withoutParameter(it.sentence) !== withoutParameter(claim)),
+  );
+  const taken = new Set();
+  /** @param {BoardView["claims"][number]} choice */
+  const row = ({ sentence, about, required }) => {
+    const isVariant = (/** @type {string} */ it) =>
+      !required && !taken.has(it) && withoutParameter(it) === withoutParameter(sentence);
+    let claim = chosen.find((it) => it === sentence) ?? chosen.find(isVariant) ?? sentence;
+    const tick = element("input", { type: "checkbox", checked: chosen.includes(claim), ariaLabel: claim });
+    taken.add(claim);
+    const name = element("b", {}, capitalized(claim));
+    /** @param {string} next */
+    const update = (next) => {
+      const old = claim;
+      [claim, name.textContent, tick.ariaLabel] = [next, capitalized(next), next];
+      design.edit((sketch) => {
+        const others = sketch.claims.filter((it) => it !== old && it !== next);
+        sketch.claims = tick.checked ? [...others, next] : others;
+      });
+    };
+    tick.onchange = () => update(claim);
+    const [value] = (!required && PARAMETER.exec(claim)) || [];
+    const limit = element("input", {
+      type: "text",
+      value: value ?? "",
+      ariaLabel: `Limit in: ${sentence}`,
+      hidden: !value,
+    });
+    limit.onchange = () => {
+      tick.checked = true;
+      update(sentence.replace(PARAMETER, () => limit.value.replaceAll(" ", "")));
+    };
+    const words = element(
+      "span",
+      {},
+      name,
+      element("small", {}, required ? `The problem requires this. ${about}` : about),
+    );
+    return div("wb-choice", element("label", {}, tick, words), limit);
+  };
+  const own = unlisted.map((sentence) => ({ sentence, about: "", required: false }));
+  const intro = aside(
+    "Kvorum runs your design with crashes, delays and lost messages, and looks for a run that breaks each one.",
+  );
+  const done = textButton("Done", () => dialog.close(), "is-primary wb-done");
+  const dialog = openDialog(board.root, title, intro, ...[...own, ...listed].map(row), done);
+}
+
+/** @param {import("./board.js").BoardParts} board */
+export function createChecklist(board) {
+  const { design, runs, options } = board;
+  const title = options.scenario ? "Claims" : "Requirements";
+  const isEditable = board.offer.requirements !== false && !options.judge;
+  const add = textButton("Add", () => showPicker(board, title), "is-link", "plus");
+  Object.assign(add, { hidden: !isEditable, ariaLabel: `Add ${title.toLowerCase()}` });
+  const list = element("ul", { className: "wb-checks" });
+  const empty = div("wb-no-checks");
+  const box = element(
+    "section",
+    { className: "wb-claims", ariaLabel: title },
+    div("wb-section-top", element("h2", {}, title), add),
+    list,
+    empty,
+  );
+  const rebuild = whenChanged();
+  /** The rows that the user has opened or closed. @type {Map<string, boolean>} */
+  const folds = new Map();
+
+  /** @param {BoardCheck} check @param {BoardCheck | undefined} before @param {boolean} isRunning */
+  const row = (check, before, isRunning) => {
+    const { label, status, detail, fix, edits, example } = check;
+    const word = !board.hasRuns ? "" : status === "pending" && !isRunning ? "Not run" : STATUS_WORDS[status];
+    const hasChanged = before && status !== "pending" && before.status !== "pending" && before.status !== status;
+    const verdict = element("small", {}, hasChanged ? `Now ${word.toLowerCase()}` : word);
+    const symbol = div("wb-status-icon", STATUS_ICONS[status] && icon(STATUS_ICONS[status]));
+    const name = element("span", {}, capitalized(label));
+    const drop = () => design.edit((sketch) => sketch.claims.splice(sketch.claims.indexOf(label) >>> 0, 1));
+    const remove = isEditable ? iconButton("delete", `Remove: ${label}`, drop) : "";
+    const verb = status === "failed" ? "Play the counterexample" : "Play a passing run";
+    const apply = edits?.length ? textButton("Apply this fix", () => design.applyFix(edits), "is-link") : "";
+    const about = design.view().claims.find((it) => withoutParameter(it.sentence) === withoutParameter(label))?.about;
+    const fold = element(
+      "details",
+      { open: folds.get(`${status} ${label}`) ?? status === "failed" },
+      element("summary", {}, symbol, name, verdict),
+      aside(detail ?? about ?? ""),
+      fix ? element("details", { className: "wb-fix" }, element("summary", {}, "Show a fix"), aside(fix), apply) : "",
+      div(
+        "wb-check-tools",
+        example ? textButton(verb, () => board.playCheck(check), "is-outlined", "play") : "",
+        remove,
+      ),
+    );
+    fold.ontoggle = () => folds.set(`${status} ${label}`, fold.open);
+    const item = element("li", { className: "wb-check" }, fold);
+    Object.assign(item.dataset, {
+      status: word === STATUS_WORDS.pending || status !== "pending" ? status : "idle",
+      changed: `${!!hasChanged}`,
+    });
+    return item;
+  };
+
+  /** @param {string} claim */
+  const suggestion = (claim) =>
+    textButton(capitalized(claim), () => design.edit((sketch) => sketch.claims.push(claim)), "is-chip", "plus");
+  const offered = options.scenario ? [] : COMMON_CLAIMS;
+  const prompt = options.scenario
+    ? "Add the guarantees that your design gives. The simulator will test them."
+    : "What must this design guarantee?";
+  if (isEditable) empty.append(aside(prompt), div("wb-chips", ...offered.map(suggestion)));
+
+  return {
+    box,
+    show() {
+      const { checks: results, status } = runs.result();
+      const claims = design.sketch()?.claims ?? [];
+      /** @type {BoardCheck[]} */
+      const checks = board.hasRuns ? results : claims.map((label) => ({ label, status: "pending" }));
+      const before = checks.map(({ label }) => runs.previous()?.checks.find((it) => it.label === label));
+      [empty.hidden, box.hidden] = [checks.length > 0, checks.length === 0 && !isEditable];
+      rebuild([checks, before.map((it) => it?.status), status === "running"], () => {
+        const focused = [...list.children].findIndex((it) => it.contains(document.activeElement));
+        list.replaceChildren(...checks.map((it, at) => row(it, before[at], status === "running")));
+        if (focused >= 0) (list.children[focused]?.querySelector("summary") ?? add).focus();
+      });
+    },
+  };
+}

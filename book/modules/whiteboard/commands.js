@@ -1,0 +1,34 @@
+// The entries of the board's menu.
+import { callEditor } from "./calls.js";
+import { download } from "./controls.js";
+import { exportSvg } from "./export.js";
+import { showShortcuts } from "./keys.js";
+
+/** @param {import("./board.js").BoardParts} board @returns {BoardCommand[]} */
+export function commandsOf(board) {
+  const { design, actions, options, root } = board;
+  const [canEdit, hasFiles] = [board.canEdit(), board.offer.files !== false];
+  const text = async () => (await design.state()).text;
+  const exportMermaid = async () =>
+    download("design.mmd", "text/plain", (await callEditor("mermaid", { text: await text() })).text);
+  const exportPicture = async () => {
+    await design.state();
+    download("design.svg", "image/svg+xml", exportSvg(board));
+  };
+  const toggleFullScreen = () => (document.fullscreenElement ? document.exitFullscreen() : root.requestFullscreen());
+  /** @type {[label: string, isOffered: unknown, run: () => unknown][]} */
+  const entries = [
+    ["Add a box by name", canEdit && board.isNarrow(), () => board.askForBox()],
+    ["Add a note", canEdit && board.isNarrow(), () => actions.addNote("")],
+    ["Tidy up", canEdit, actions.tidy],
+    ["Charts and cost", board.shownLoad(), () => board.openDrawer("Charts")],
+    ["Edit as text", hasFiles && !options.readOnly, () => board.openDrawer("File")],
+    ["Import…", hasFiles && !options.readOnly, () => board.showImport()],
+    ["Download the file", hasFiles, async () => download("design.toml", "application/toml", await text())],
+    ["Export Mermaid", hasFiles, exportMermaid],
+    ["Export SVG", true, exportPicture],
+    ["Full screen", document.fullscreenEnabled && !options.fillsPage, toggleFullScreen],
+    ["Shortcuts", canEdit && !board.isNarrow(), () => showShortcuts(root)],
+  ];
+  return [...entries.filter((it) => it[1]).map(([label, , run]) => ({ label, run })), ...(options.commands ?? [])];
+}

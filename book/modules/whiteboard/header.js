@@ -1,0 +1,210 @@
+// The strip above the canvas: the host's title, the headline, the key figures with their last change, and the menu.
+import { element } from "../kvorum.js";
+import { div, icon, iconButton, textButton, whenChanged } from "./controls.js";
+import { actionOf, describeAction } from "./failures.js";
+import { dollars, latency, percent, sentence } from "./format.js";
+import { headlineOf, worstErrors } from "./headline.js";
+import { isTextField } from "./keys.js";
+
+/** A figure that changes by a smaller fraction is neither better nor worse. */
+const SMALL_CHANGE = 0.05;
+
+/** @type {[label: string, tab: string, read: (load: LoadResult) => number | null, format: (value: number) => string][]} */
+const FIGURES = [
+  ["p99", "Charts", (it) => it.overall.p99_ms, latency],
+  ["Peak errors", "Charts", (it) => worstErrors(it.timeline, true)[0], percent],
+  ["Per month", "Cost", (it) => it.cost.total_usd, dollars],
+];
+
+/** @param {import("./board.js").BoardParts} board @param {() => BoardCommand[]} commands */
+function createMenu(board, commands) {
+  const list = div("wb-menu wb-island");
+  const setOpen = (/** @type {boolean} */ isOpen) => {
+    [list.hidden, opener.ariaExpanded] = [!isOpen, `${isOpen}`];
+  };
+  /** @param {BoardCommand} command */
+  const item = ({ label, run }) =>
+    textButton(label, () => {
+      setOpen(false);
+      opener.focus();
+      Promise.resolve().then(run).catch(board.fail);
+    });
+  const opener = iconButton("menu", "Menu", () => {
+    list.replaceChildren(...commands().map(item));
+    setOpen(!!list.hidden);
+  });
+  const box = div("wb-menu-place", opener, list);
+  setOpen(false);
+  box.onkeydown = (event) => {
+    const items = [...list.querySelectorAll("button")];
+    const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
+    if (list.hidden || (!step && event.key !== "Escape")) return;
+    event.preventDefault();
+    if (step) return items.at((items.findIndex((it) => it.matches(":focus")) + step) % items.length)?.focus();
+    setOpen(false);
+    opener.focus();
+  };
+  for (const type of ["pointerdown", "focusin"])
+    addEventListener(type, ({ target }) => target instanceof Node && !box.contains(target) && setOpen(false), {
+      signal: board.signal,
+    });
+  return box;
+}
+
+/** @param {import("./board.js").BoardParts} board @param {() => BoardCommand[]} commands */
+export function createHeader(board, commands) {
+  const { design, runs, state, options } = board;
+  const [symbol, text, detail] = [div("wb-status-icon"), element("b"), element("span")];
+  const [words, buttons] = [
+    element("div", { className: "wb-headline-text", role: "status" }, text, detail),
+    div("wb-headline-buttons"),
+  ];
+  const headline = div("wb-headline", symbol, words, buttons);
+  const figures = div("wb-figures");
+  const tally = element("small");
+  const panelLabel = options.panelLabel ?? (options.scenario ? "Claims" : "Requirements");
+  const panelButton = textButton(panelLabel, () => board.togglePanel(), "wb-panel-button", "list");
+  panelButton.append(tally);
+  const progress = element("progress", { className: "wb-progress", ariaLabel: "Progress of the checks" });
+  const tools = div("wb-header-tools", board.hasPanel ? panelButton : "", createMenu(board, commands));
+  const box = div("wb-header", div("wb-host-title", options.title ?? ""), headline, figures, tools, progress);
+  const [rebuildButtons, rebuildFigures] = [whenChanged(), whenChanged()];
+  let isOpen = false;
+  words.onclick = () => {
+    isOpen = !isOpen;
+    board.render();
+  };
+
+  /** Whether an interview's design is complete except for its claims. */
+  const lacksClaims = () => {
+    const { reading, problems, sketch } = design.view();
+    return !!options.scenario && !!reading && problems.length === 1 && sketch?.claims.length === 0;
+  };
+
+  /** @returns {BoardHeadline & { check?: BoardCheck, problem?: BoardProblem }} */
+  const choose = () => {
+    const [view, { shapes, links }] = [design.view(), board.scene()];
+    const [problem] = view.problems;
+    const boxes = shapes.filter((it) => it.id);
+    if (!view.sketch)
+      return { tone: "bad", text: "The design file has an error", detail: sentence(problem.message), problem };
+    if (boxes.length === 0)
+      return { tone: "neutral", text: "Start with a client", detail: "Every request starts there." };
+    if (problem && boxes.every((it) => it.behavior !== "client"))
+      return { tone: "neutral", text: "Add a client, and connect it", detail: "Every request starts there." };
+    if (problem && links.length === 0) {
+      const next = boxes.length === 1 ? "Add the box that it calls" : "Connect the boxes";
+      return { tone: "neutral", text: next, detail: "To draw an arrow, select a box and drag one of its handles." };
+    }
+    if (lacksClaims())
+      return {
+        tone: "neutral",
+        text: "Add at least one claim",
+        detail: "The simulator tests each guarantee that you claim.",
+      };
+    if (problem)
+      return { tone: "warning", text: "The design can't run yet", detail: board.describeProblem(problem), problem };
+    if (!board.hasRuns) return { tone: "good", text: "The design is ready to submit" };
+    const found = headlineOf(runs.result(), {
+      nameOf: board.nameOf,
+      describe: (it) => describeAction(shapes, actionOf(it)),
+    });
+    if (found.tone !== "good" || options.judge) return found;
+    // An unfinished drawing has no errors either, but that isn't good news.
+    const used = view.reading?.operations.flatMap((it) => it.steps.flatMap((step) => step.arrows.flat())) ?? [];
+    const idle = boxes.find(
+      (it) => !used.includes(it.runsAs) && links.every(({ from, to }) => from !== it && to !== it),
+    );
+    if (idle)
+      return {
+        tone: "neutral",
+        text: `${idle.name} isn't connected yet`,
+        detail: "Drag a handle from one box to the box that it calls.",
+      };
+    if (boxes.some((it) => it.behavior === "store" || it.behavior === "cache")) return found;
+    return { tone: "neutral", text: "Nothing is stored yet", detail: "Keep going until the requests reach a store." };
+  };
+
+  /** @param {ReturnType<typeof choose>} chosen @returns {[string, () => unknown, string][]} */
+  const buttonsFor = ({ check, problem, tone }) => {
+    const { status, error, checks } = runs.result();
+    if (problem)
+      return problem.box || problem.line || !design.view().sketch
+        ? [["Show me", () => board.showProblem(problem), ""]]
+        : [];
+    /** @type {[string, () => unknown, string][]} */
+    const list = [];
+    const repair = () => design.edit((sketch) => sketch.events.splice(0));
+    if (check?.example && !state.playback) list.push(["See why", () => board.playCheck(check), "is-primary"]);
+    if (board.hasFailures && board.canEdit() && design.sketch()?.events.length) list.push(["Repair", repair, ""]);
+    const lacksChecks = board.hasRuns && tone === "good" && checks.length === 0 && status === "done";
+    if (lacksChecks && list.length === 0 && !state.isPanelOpen)
+      list.push(["Test it", () => board.togglePanel(true), ""]);
+    if (lacksClaims() && !state.isPanelOpen) list.push(["Choose", () => board.togglePanel(true), ""]);
+    if (status === "running") list.push(["Cancel", runs.cancel, "is-quiet"]);
+    if (status === "canceled" || error) list.push(["Run again", runs.restart, ""]);
+    return list;
+  };
+
+  /** @param {LoadResult} load @param {LoadResult | undefined} before */
+  const figureButtons = (load, before) =>
+    FIGURES.map(([label, tab, read, format]) => {
+      const [now, was] = [read(load), before && read(before)];
+      const figure = element("button", {
+        type: "button",
+        className: "wb-figure",
+        onclick: () => board.openDrawer(tab),
+      });
+      figure.title = tab === "Cost" ? "Open the bill" : "Open the charts";
+      const change = element("small");
+      if (now !== null && typeof was === "number" && format(now) !== format(was)) {
+        change.textContent = `was ${format(was)}`;
+        change.dataset.tone = Math.abs(now - was) < SMALL_CHANGE * was ? "neutral" : now > was ? "bad" : "good";
+      }
+      figure.append(
+        element("span", {}, `${label} `),
+        element("b", {}, `${now === null ? "none" : format(now)} `),
+        change,
+      );
+      return figure;
+    });
+
+  return {
+    box,
+    focus() {
+      words.tabIndex = -1;
+      if (!isTextField(document.activeElement)) words.focus();
+    },
+    show() {
+      const { load, checks, status } = runs.result();
+      headline.hidden = options.results === false || !!options.readOnly;
+      const chosen = choose();
+      if (headline.dataset.tone !== chosen.tone) symbol.replaceChildren(icon(chosen.tone));
+      headline.dataset.tone = chosen.tone;
+      if (text.textContent !== chosen.text) [text.textContent, isOpen] = [chosen.text, false];
+      if (detail.textContent !== (chosen.detail ?? "")) detail.textContent = chosen.detail ?? "";
+      words.title = `${chosen.text}\n${chosen.detail ?? ""}`;
+      headline.classList.toggle("is-open", isOpen || (!!chosen.problem && !board.isNarrow()));
+      const home = board.isNarrow() ? board.stage.querySelector(".wb-side") : box;
+      if (home && figures.parentElement !== home) (home === box ? headline : home.firstElementChild)?.after(figures);
+      const list = buttonsFor(chosen);
+      rebuildButtons([list.map((it) => it[0]), chosen.problem, chosen.check], () =>
+        buttons.replaceChildren(...list.map((it) => textButton(...it))),
+      );
+      // On a narrow board, a headline of two lines leaves no room for its detail.
+      words.classList.toggle("is-long", text.offsetHeight > 1.5 * Number.parseFloat(getComputedStyle(text).lineHeight));
+      const [shown, before] = [board.shownLoad(), load && runs.previous()?.load];
+      rebuildFigures([shown?.overall, shown?.cost.total_usd, before?.overall, before?.cost.total_usd], () =>
+        figures.replaceChildren(...(shown ? figureButtons(shown, before) : [])),
+      );
+      figures.classList.toggle("is-stale", !load);
+      const claims = design.sketch()?.claims.length ?? 0;
+      const passed = checks.filter((it) => it.status === "passed").length;
+      tally.textContent = board.hasRuns ? (checks.length > 0 ? `${passed}/${checks.length}` : "") : `${claims}`;
+      panelButton.ariaExpanded = `${state.isPanelOpen}`;
+      progress.hidden = status !== "running";
+      progress.value =
+        (0.3 + Number(!!load) + checks.filter((it) => it.status !== "pending").length) / (checks.length + 1.3);
+    },
+  };
+}

@@ -1,0 +1,125 @@
+// Chooses the headline, which states the worst thing that the design's users experience.
+import { capitalized, count, latency, percent, sentence } from "./format.js";
+
+/** A window in which more of the requests fail counts as an outage, as it does in the load model. */
+const ERROR_RATIO_MAX = 0.001;
+const [SLOW_MS, HIGH_UTILIZATION, LASTING_WINDOWS] = [500, 0.8, 4];
+
+/** @typedef {{ nameOf(id: string): string, describe(action: string): string }} HeadlineWords */
+
+/** Returns the index of the window in which `measure` is highest. @param {LoadResult} load @param {(window: LoadMetrics) => number} measure */
+function worstWindow({ timeline }, measure) {
+  const values = timeline.map(measure);
+  return values.indexOf(Math.max(...values));
+}
+
+/**
+ * Returns the highest error ratio that lasts, with its window. Timeouts end in bursts, so one window can overstate it.
+ * @param {LoadMetrics[]} timeline @returns {[number, LoadMetrics]}
+ */
+export function worstErrors(timeline, countsLimited = false) {
+  const ratios = timeline.map((it) => it.error_ratio - (countsLimited ? 0 : it.limited_ratio));
+  const lasting = ratios.map((_, at) => Math.min(...ratios.slice(Math.max(0, at - LASTING_WINDOWS + 1), at + 1)));
+  const values = Math.max(...lasting) > Math.max(ERROR_RATIO_MAX, Math.max(...ratios) / 2) ? lasting : ratios;
+  const worst = Math.max(...values);
+  return [worst, timeline[values.indexOf(worst)]];
+}
+
+/** Returns a clause such as " while Redis is down" for a moment of the run. @param {LoadResult} load @param {number} seconds @param {HeadlineWords} words */
+function circumstanceAt({ events }, seconds, { describe }) {
+  const begun = events.filter((it) => it.start_seconds < seconds);
+  // A request that started during an event can time out just after it.
+  const active = begun.filter((it) => seconds <= it.end_seconds + 2);
+  if (active.length > 0) return ` while ${active.map((it) => describe(it.text)).join(" and ")}`;
+  const last = begun.at(-1);
+  return last ? ` after ${describe(last.text).replace(/ is /, " was ")}` : "";
+}
+
+/** Lists what the load run found, worst first. @param {LoadResult} load @param {HeadlineWords} words @returns {BoardHeadline[]} */
+function loadFindings(load, words) {
+  const { timeline, backlogs, bottleneck, events, recovery_seconds: recovery } = load;
+  const { nameOf } = words;
+  /** @type {BoardHeadline[]} */
+  const found = [];
+  /** @param {BoardTone} tone @param {string} text */
+  const add = (tone, text, detail = "") => found.push({ tone, text, detail });
+  const overload = bottleneck.utilization >= 1 ? `${nameOf(bottleneck.id)} is overloaded` : "";
+
+  const [failed, failing] = worstErrors(timeline);
+  if (failed > ERROR_RATIO_MAX) {
+    const when = circumstanceAt(load, failing.end_seconds, words);
+    const end =
+      recovery === null
+        ? "Requests are still failing when the run ends."
+        : `The errors stop ${Math.ceil((events[0]?.start_seconds ?? 0) + recovery)} s into the run.`;
+    const cause = when && overload ? `${sentence(overload)} ` : "";
+    add("bad", `${percent(failed)} of requests fail${when || (overload && `, because ${overload}`)}`, cause + end);
+  }
+  const lost = backlogs.reduce((sum, it) => sum + it.lost, 0);
+  if (lost >= 1) add("bad", `About ${count(lost)} acknowledged messages are lost`);
+  if ((load.unreplicated_writes ?? 0) >= 1)
+    add("bad", `About ${count(load.unreplicated_writes ?? 0)} acknowledged writes are only in the failed region`);
+  for (const { id, consumer } of backlogs.filter((it) => it.is_growing))
+    add(
+      "bad",
+      `Writes take effect later and later, because ${nameOf(consumer)} can't keep up`,
+      `The backlog in ${nameOf(id)} is still growing when the run ends.`,
+    );
+
+  const limited = timeline[worstWindow(load, (it) => it.limited_ratio)];
+  if (limited.limited_ratio > ERROR_RATIO_MAX)
+    add(
+      "warning",
+      `The rate limiter rejects ${percent(limited.limited_ratio)} of requests${circumstanceAt(load, limited.end_seconds, words)}`,
+    );
+  const slowest = timeline[worstWindow(load, (it) => it.p99_ms ?? 0)];
+  if ((slowest.p99_ms ?? 0) >= SLOW_MS) {
+    const when = circumstanceAt(load, slowest.end_seconds, words);
+    add(
+      "warning",
+      `Requests are slow${when}: p99 reaches ${latency(slowest.p99_ms ?? 0)}`,
+      overload && sentence(overload),
+    );
+  }
+  const during = events.length > 0 ? ` while ${events.map((it) => words.describe(it.text)).join(" and ")}` : "";
+  const success = `${failed > ERROR_RATIO_MAX / 100 ? "Almost no" : "No"} requests fail${during}`;
+  const [backlog] = backlogs.filter((it) => it.peak >= 1).sort((a, b) => b.peak - a.peak);
+  if (backlog)
+    add(
+      "warning",
+      `${success}, but writes are delayed`,
+      `Up to ${count(backlog.peak)} messages wait in ${nameOf(backlog.id)}.`,
+    );
+  const busiest = bottleneck.id
+    ? `${nameOf(bottleneck.id)} is the busiest box, at ${percent(bottleneck.utilization)} of its capacity.`
+    : "";
+  if (bottleneck.utilization >= HIGH_UTILIZATION)
+    add("warning", `${success}, but there is little headroom`, capitalized(busiest));
+  add("good", success, capitalized(busiest));
+  return found;
+}
+
+/** @param {BoardResult} result @param {HeadlineWords} words @returns {BoardHeadline & { check?: BoardCheck }} */
+export function headlineOf({ load, checks, status, error, headline }, words) {
+  const failed = checks.find((it) => it.status === "failed");
+  if (error) return { tone: "bad", text: "The run didn't finish", detail: sentence(error) };
+  if (headline) return { ...headline, check: failed };
+  if (!load) return { tone: "neutral", text: status === "canceled" ? "You canceled the run" : "Running your design…" };
+  const [worst] = loadFindings(load, words);
+  if (worst.tone === "bad")
+    return failed ? { ...worst, detail: `${worst.detail} “${capitalized(failed.label)}” also fails.` } : worst;
+  if (failed) {
+    const detail = load.events.length > 0 ? `${sentence(worst.text)} ${worst.detail}` : failed.detail;
+    return { tone: "bad", text: `“${capitalized(failed.label)}” fails`, detail, check: failed };
+  }
+  const open = checks.filter((it) => it.status !== "passed");
+  if (worst.tone === "warning" || checks.length === 0) return worst;
+  if (open.length === 0)
+    return {
+      ...worst,
+      text: `${worst.text}, and ${checks.length === 1 ? "the requirement holds" : "all requirements hold"}`,
+    };
+  // The headline is never green while a requirement has no result.
+  if (status === "running") return { ...worst, tone: "neutral" };
+  return { tone: "warning", text: `${worst.text}, but “${open[0].label}” isn't tested`, detail: open[0].detail };
+}

@@ -1,0 +1,72 @@
+// Turns a load run into marks on the drawing: meters, backlogs, failed boxes and the direction of the traffic.
+import { parseAction, shapesNamed } from "./failures.js";
+import { count, percent } from "./format.js";
+import { HIGH_UTILIZATION, toneOfLoad } from "./shapes.js";
+
+/** @type {Record<string, string>} */
+const EVENT_BADGES = { fail: "down", restart: "restarts", isolate: "cut off", rebuild: "rebuilds" };
+
+/** Returns the events at one window of the run, or all of them. @param {LoadResult | undefined} load @param {number} [moment] */
+export function eventsAt(load, moment) {
+  const now = moment === undefined ? undefined : load?.timeline[moment]?.end_seconds;
+  const active = load?.events.filter((it) => now === undefined || (it.start_seconds < now && now <= it.end_seconds));
+  return (active ?? []).map((it) => parseAction(it.text));
+}
+
+/** @param {BoardShape} shape @param {LoadResult} load @param {number} [moment] @returns {BoardMark} */
+function loadMark(shape, { boxes, backlogs }, moment) {
+  const own = boxes.filter((it) => it.id === shape.runsAs && it.zone === null && it.tier !== "balancer");
+  if (own.length === 0) return {};
+  /** @param {"utilization" | "queue"} name @param {number} [at] */
+  const highest = (name, at) => Math.max(...own.flatMap((it) => (at === undefined ? it[name] : it[name][at])));
+  const [utilization, waiting] = [highest("utilization", moment), highest("queue", moment)];
+  const description = `Its busiest node is at ${percent(utilization)} of its capacity.`;
+  const hasBacklog = backlogs.some((it) => it.id === shape.runsAs) && waiting >= 1;
+  const fill = shape.behavior === "queue" ? waiting / Math.max(1, highest("queue")) : undefined;
+  /** @type {BoardMark} */
+  const mark = { utilization, fill: fill !== undefined && waiting < 1 ? 0 : fill, description };
+  if (utilization >= 1) return { ...mark, state: "overloaded", tone: "bad", badge: `${percent(utilization)} load` };
+  if (hasBacklog) return { ...mark, tone: "warning", badge: `${count(waiting)} waiting` };
+  return utilization < HIGH_UTILIZATION
+    ? mark
+    : { ...mark, tone: toneOfLoad(utilization), badge: `${percent(utilization)} load` };
+}
+
+/**
+ * Returns the marks for one window of the run, or for its peak.
+ * @param {BoardScene} scene @param {LoadResult | undefined} load @param {number | undefined} moment
+ * @param {(link: BoardLink) => BoardMark["flow"]} flowOf
+ */
+export function marksOf({ shapes, links }, load, moment, flowOf) {
+  /** @type {Map<string, BoardMark>} */
+  const marks = new Map();
+  if (!load) return marks;
+  for (const shape of shapes) marks.set(shape.key, loadMark(shape, load, moment));
+  for (const { verb, target, node, factor } of eventsAt(load, moment)) {
+    const named = verb === "spike" ? shapes.filter((it) => it.behavior === "client") : shapesNamed(shapes, target);
+    for (const { key } of named) {
+      const isWhole = !node && !factor;
+      const what = verb === "spike" ? `${factor} traffic` : verb === "slow" ? `${factor} slower` : EVENT_BADGES[verb];
+      const badge = node ? `node ${node} ${what}` : what;
+      const state = !isWhole ? "troubled" : verb === "isolate" ? "isolated" : "down";
+      marks.set(key, { ...(isWhole ? {} : marks.get(key)), state, badge, tone: isWhole ? "bad" : "warning" });
+    }
+  }
+  /** @param {BoardShape} shape */
+  const isOut = (shape) => ["down", "isolated"].includes(marks.get(shape.key)?.state ?? "");
+  /** @param {BoardShape} shape */
+  const isIdle = ({ runsAs }) => {
+    const own = load.boxes.filter((it) => it.id === runsAs && it.zone === null);
+    return (
+      own.length > 0 &&
+      own.every(({ throughput }) => (moment === undefined ? Math.max(...throughput) : throughput[moment]) === 0)
+    );
+  };
+  for (const link of links) {
+    const flow = flowOf(link);
+    const [source, target] = flow === "backward" ? [link.to, link.from] : [link.from, link.to];
+    if (isOut(target)) marks.set(link.key, { state: "broken" });
+    else marks.set(link.key, { flow: isOut(source) || isIdle(target) ? undefined : flow });
+  }
+  return marks;
+}

@@ -1,0 +1,105 @@
+// Decides what the canvas shows: the scene of the sketch, with the marks of a run, step numbers and opened stores.
+import { drawCloseUp } from "./close-up.js";
+import { whenChanged } from "./controls.js";
+import { around } from "./geometry.js";
+import { behaviorOf } from "./kinds.js";
+import { eventsAt, marksOf } from "./marks.js";
+import { directionOf, LEGIBLE_SCALE, scaleToFit, sceneOf } from "./scene.js";
+import { drawStepNumbers, stepsByArrow } from "./traffic.js";
+
+/** @param {import("./board.js").BoardParts} board */
+export function createPicture(board) {
+  const { design, state, canvas } = board;
+  /** @type {BoardScene} */
+  let scene = { shapes: [], links: [] };
+  /** The areas of the opened stores. @type {BoardRect[]} */
+  let cards = [];
+  const [rebuildScene, rebuildCards, rebuildSteps] = [whenChanged(), whenChanged(), whenChanged()];
+  /** The size for which unplaced boxes are arranged. It doesn't follow every panel, or the boxes would jump. */
+  let room = { width: 1, height: 1 };
+
+  const update = () => {
+    const [view, sketch] = [design.view(), design.sketch()];
+    // While the file has an error, the last drawing stays.
+    if (!sketch) return;
+    const { boxes, arrows, notes } = sketch;
+    rebuildScene(
+      [boxes, arrows, notes, view.runs_as, view.rate, view.reading?.operations, room, state.ignoresPositions],
+      () => {
+        scene = sceneOf(view, sketch, room, state.ignoresPositions);
+      },
+    );
+  };
+
+  const drawCards = () => {
+    const [view, sketch] = [design.view(), design.sketch()];
+    const opened = state.playback
+      ? []
+      : (sketch?.boxes.filter((it) => state.opened.has(it.id) && behaviorOf(view, it) === "store") ?? []);
+    const events = eventsAt(board.shownLoad(), state.moment).filter(
+      (it) => it.verb === "fail" || it.verb === "restart",
+    );
+    rebuildCards([opened, opened.length > 0 && [scene.shapes, events]], () => {
+      cards = [];
+      const pictures = opened.flatMap((box) => {
+        const shape = board.shapeOf(`box:${box.id}`);
+        if (!shape) return [];
+        /** @param {number} node @param {number} zone */
+        const isDown = (node, zone) =>
+          events.some(
+            (it) =>
+              it.target === `zone ${zone}` ||
+              (it.target === shape.runsAs.toLowerCase() && Number(it.node ?? node) === node),
+          );
+        const { area, picture } = drawCloseUp(view, box, shape, [...scene.shapes, ...cards], isDown);
+        cards.push(area);
+        return [picture];
+      });
+      canvas.layers.cards.replaceChildren(...pictures);
+    });
+  };
+
+  const currentMarks = () => {
+    const marks = state.playback?.marks() ?? marksOf(scene, board.shownLoad(), state.moment, board.flowOf);
+    const operation = state.playback
+      ? undefined
+      : design.view().reading?.operations.find((it) => board.operationName(it) === state.operation);
+    const numbers = operation ? stepsByArrow(scene.links, operation) : new Map();
+    rebuildSteps([[...numbers], operation && scene.shapes], () =>
+      canvas.layers.steps.replaceChildren(...drawStepNumbers(board, numbers)),
+    );
+    if (state.playback) return marks;
+    for (const { key } of operation ? scene.links : [])
+      marks.set(key, numbers.has(key) ? { ...marks.get(key), state: "chosen" } : { state: "faded" });
+    for (const { key, id } of scene.links.length > 0 ? scene.shapes : []) {
+      const description = board.problemOf(id);
+      if (description) marks.set(key, { state: "troubled", tone: "warning", badge: "!", description });
+    }
+    return marks;
+  };
+
+  return {
+    scene: () => scene,
+    /** Returns everything that "Zoom to fit" must show. */
+    extent: () => [...scene.shapes, ...cards, ...(state.playback?.area ? [state.playback.area] : [])],
+    /** Adapts the arrangement to the screen. An example, or a wide drawing on a tall screen, may ignore its positions. */
+    arrange(isExample = false) {
+      const [view, sketch] = [design.view(), design.sketch()];
+      room = board.room();
+      if (!sketch) return;
+      const [own, auto] = [false, true].map((ignores) => sceneOf(view, sketch, room, ignores).shapes);
+      const { width, height } = around(own);
+      const isSideways = directionOf(room) === "down" && width > 1.5 * height;
+      const scale = scaleToFit(own, room);
+      state.ignoresPositions = (isExample || isSideways) && scale < LEGIBLE_SCALE && scaleToFit(auto, room) > scale;
+    },
+    show() {
+      update();
+      const keys = new Set([...scene.shapes, ...scene.links].map((it) => it.key));
+      state.selected = state.selected.filter((it) => keys.has(it));
+      canvas.draw(scene, state.selected);
+      drawCards();
+      canvas.paint(currentMarks(), board.canEdit());
+    },
+  };
+}

@@ -1,0 +1,115 @@
+// Runs the design after each edit: first under load, and then each claim. A newer edit or Cancel stops the work.
+import { BOARD_PATH, callRunner } from "./calls.js";
+
+/** How long the board waits for a further edit before it starts a run. */
+const PAUSE_MS = 200;
+/** @type {Record<string, BoardCheck["status"]>} */
+const STATUSES = { held: "passed", fell: "failed", untested: "unknown" };
+
+/** @param {string} label @param {{ finding: any, why: string }} reply @returns {BoardCheck} */
+function toCheck(label, { finding, why }) {
+  const { status, summary, example, cure } = finding;
+  // The example of a load run is a design file, which the charts already show.
+  const isPlayable = example && !example.fault.startsWith("load-");
+  return {
+    label,
+    status: STATUSES[status],
+    detail: status === "fell" ? (example ? `${example.title} ${example.why}` : why) : summary,
+    fix: cure?.text,
+    edits: cure?.changes,
+    example: isPlayable ? example : undefined,
+  };
+}
+
+/** @param {WhiteboardOptions} options @param {() => void} onUpdate */
+export function createRuns({ judge, onVerdict }, onUpdate) {
+  /** @type {BoardResult} */
+  let result = { status: "idle", checks: [] };
+  /** The last finished result of another version of the design. @type {BoardResult | undefined} */
+  let previous;
+  /** The load run that stays on the board until the next one has finished. @type {LoadResult | undefined} */
+  let outdated;
+  /** @type {AbortController | undefined} */
+  let running;
+  /** @type {{ view: BoardView, key: string } | undefined} */
+  let current;
+
+  /** @param {BoardView} view @param {AbortSignal} signal */
+  const work = async (view, signal) => {
+    /** @param {Partial<BoardResult>} part */
+    const report = (part) => {
+      if (signal.aborted) return;
+      result = { ...result, ...part };
+      onUpdate();
+    };
+    /** @param {string} path @param {object} request */
+    const run = (path, request) => callRunner(path, request, signal);
+    const runLoad = async () => {
+      const { load, summary, notes } = await run(BOARD_PATH, { sandbox: "load", text: view.run_text });
+      report({ load, summary, notes });
+    };
+    try {
+      await new Promise((resolve) => setTimeout(resolve, result.checks.length > 0 || previous ? PAUSE_MS : 0));
+      signal.throwIfAborted();
+      if (judge) {
+        report(await judge({ text: view.text, signal, report, run }));
+        if (!result.load) await runLoad();
+      } else {
+        await runLoad();
+        for (const { label } of result.checks) {
+          const reply = await run(BOARD_PATH, { action: "check", text: view.run_text, claim: label });
+          report({ checks: result.checks.map((it) => (it.label === label ? toCheck(label, reply) : it)) });
+        }
+      }
+      report({ status: "done" });
+      if (!signal.aborted) onVerdict?.({ ...result, text: view.text });
+    } catch (error) {
+      report({ status: "done", error: error.message });
+    }
+  };
+
+  /** @param {BoardView} view */
+  const start = (view) => {
+    running?.abort();
+    if (result.load && (result.status === "done" || !previous)) previous = result;
+    outdated = view.ready ? (result.load ?? outdated) : undefined;
+    const labels = judge ? result.checks.map((it) => it.label) : [...new Set(view.sketch?.claims)];
+    const checks = labels.map((label) => ({ label, status: /** @type {const} */ ("pending") }));
+    result = { status: view.ready ? "running" : "idle", checks };
+    running = new AbortController();
+    if (view.ready) work(view, running.signal);
+  };
+
+  return {
+    result: () => result,
+    previous: () => previous,
+    latestLoad: () => result.load ?? (result.status === "running" ? outdated : undefined),
+    /** Starts a run, unless only positions or notes have changed. @param {BoardView} view */
+    follow(view) {
+      const key = `${view.ready} ${view.run_text}`;
+      const isNew = key !== current?.key;
+      current = { view, key };
+      if (isNew) start(view);
+    },
+    restart() {
+      if (current) start(current.view);
+      onUpdate();
+    },
+    cancel() {
+      running?.abort();
+      if (result.status === "running") result = { ...result, status: "canceled" };
+      onUpdate();
+    },
+    /** Forgets everything, because another design is about to open. */
+    reset() {
+      running?.abort();
+      result = { status: "idle", checks: [] };
+      previous = current = outdated = undefined;
+    },
+    /** Shows the result of a run that the host has made. @param {LoadResult | undefined} load */
+    showLoad(load) {
+      result = { status: "done", checks: [], load };
+      onUpdate();
+    },
+  };
+}

@@ -1,0 +1,156 @@
+// Turns a sketch into shapes and links, with their text and their places.
+import { count } from "./format.js";
+import { around } from "./geometry.js";
+import { behaviorOf, hasMachines, kindOf, nameOf, settingOf, titleOf } from "./kinds.js";
+import { arrange, BOX_SIZE, freeSpot, overhangOf, spotAfter } from "./layout.js";
+
+const LARGE_BOX_SIZE = { width: 160, height: 72 };
+export const [NOTE_WIDTH_PIXELS, NOTE_LINE_PIXELS, PADDING_PIXELS] = [200, 18, 10];
+const [NOTE_LINES_MAX, LANE_PIXELS, SPREAD_MAX] = [40, 16, 1.8];
+const [NAME_FONT, SMALL_FONT] = ['600 15px "Open Sans", sans-serif', '13px "Open Sans", sans-serif'];
+/** The scale at which the smallest text of a box is 12 pixels high. */
+export const LEGIBLE_SCALE = 12 / 13;
+
+const ruler = document.createElement("canvas").getContext("2d");
+/** @param {string} text */
+export function widthOf(text, font = SMALL_FONT) {
+  if (!ruler) return 0;
+  ruler.font = font;
+  return ruler.measureText(text).width;
+}
+
+/** Breaks text into lines, and ends the last with an ellipsis if there are too many. @param {string} text @param {number} width @param {number} linesMax */
+export function wrap(text, width, linesMax, font = SMALL_FONT) {
+  const lines = [];
+  for (const paragraph of text.split("\n")) {
+    let line = "";
+    for (const character of paragraph) {
+      line += character;
+      if (lines.length > linesMax) break;
+      if (widthOf(line.trimEnd(), font) <= width) continue;
+      const end = Math.max(line.lastIndexOf(" "), line.lastIndexOf("-")) + 1 || line.length - character.length;
+      lines.push(line.slice(0, end).trimEnd());
+      line = line.slice(end);
+    }
+    lines.push(line);
+  }
+  return lines.length > linesMax ? [...lines.slice(0, linesMax - 1), `${lines[linesMax - 1].trimEnd()}…`] : lines;
+}
+
+/** Returns the line under a box's name. @param {BoardView} view @param {Sketch} sketch @param {SketchBox} box */
+function detailOf(view, sketch, box) {
+  const [kind, behavior] = [kindOf(view, box.kind), behaviorOf(view, box)];
+  if (!kind || kind.is_opaque) return "unknown type";
+  const isOnlyClient =
+    behavior === "client" && sketch.boxes.filter((it) => behaviorOf(view, it) === "client").length === 1;
+  if (isOnlyClient && view.rate) return `${count(view.rate)} requests/s`;
+  const title = titleOf(kind.preset).replace(/^[A-Z](?=[a-z ]*$)/, (it) => it.toLowerCase());
+  if (kind.is_part || !hasMachines(view, box)) return title.toLowerCase() === nameOf(box).toLowerCase() ? "" : title;
+  const nodes = settingOf(view, box, "nodes");
+  const size = nodes === "1" ? "1 node" : `${nodes} nodes`;
+  if (behavior === "store") return `${settingOf(view, box, "architecture").replace("raft", "Raft")} · ${size}`;
+  return nameOf(box).toLowerCase().includes(behavior) ? size : `${behavior} · ${size}`;
+}
+
+/** @param {BoardView} view @param {Sketch} sketch @returns {BoardShape[]} */
+function measureShapes(view, sketch) {
+  const boxes = sketch.boxes.map((box) => {
+    const [name, detail, kind] = [nameOf(box), detailOf(view, sketch, box), kindOf(view, box.kind)];
+    const lines = wrap(name, LARGE_BOX_SIZE.width - 2 * PADDING_PIXELS, 2, NAME_FONT);
+    const isWide = widthOf(name, NAME_FONT) > BOX_SIZE.width - 2 * PADDING_PIXELS;
+    const { width } = isWide ? LARGE_BOX_SIZE : BOX_SIZE;
+    return {
+      key: `box:${box.id}`,
+      id: box.id,
+      behavior: !kind || kind.is_opaque ? /** @type {const} */ ("box") : kind.behavior,
+      name,
+      lines,
+      detail: wrap(detail, width - 4, 1)[0],
+      runsAs: Object.hasOwn(view.runs_as, box.id) ? view.runs_as[box.id] : box.id,
+      x: 0,
+      y: 0,
+      width,
+      height: (lines.length > 1 ? LARGE_BOX_SIZE : BOX_SIZE).height,
+    };
+  });
+  const notes = sketch.notes.map(({ text }, index) => {
+    const lines = wrap(text || " ", NOTE_WIDTH_PIXELS - 2 * PADDING_PIXELS, NOTE_LINES_MAX);
+    const width = Math.ceil(Math.max(BOX_SIZE.height, ...lines.map((it) => widthOf(it)))) + 2 * PADDING_PIXELS;
+    const size = { width, height: lines.length * NOTE_LINE_PIXELS + 2 * PADDING_PIXELS };
+    const behavior = /** @type {const} */ ("note");
+    return { key: `note:${index}`, id: "", behavior, name: text, lines, detail: "", runsAs: "", x: 0, y: 0, ...size };
+  });
+  return [...boxes, ...notes];
+}
+
+/** @param {Sketch} sketch @param {BoardShape[]} shapes @returns {BoardLink[]} */
+function linkShapes({ arrows }, shapes) {
+  const byId = new Map(shapes.map((it) => [it.id, it]));
+  return arrows.flatMap((arrow, index) => {
+    const [from, to, { settings }] = [byId.get(arrow.from), byId.get(arrow.to), arrow];
+    if (!from?.id || !to?.id || from === to) return [];
+    const pair = arrows.filter((it) => [it.from, it.to].includes(from.id) && [it.from, it.to].includes(to.id));
+    const lane = (pair.indexOf(arrow) - (pair.length - 1) / 2) * LANE_PIXELS;
+    const label = settings.label ?? (settings.operations === "auto" ? "" : (settings.operations ?? ""));
+    return [{ key: `arrow:${index}`, from, to, label, isDashed: settings.async === "on", lane }];
+  });
+}
+
+/** Returns which way an arrow's requests or messages go, if it has any. @param {BoardView} view @param {BoardLink} link */
+export function flowOf({ reading }, { from, to }) {
+  const used = reading?.operations.flatMap((it) => it.steps.flatMap((step) => step.arrows)) ?? [];
+  if (used.some(([a, b]) => a === from.runsAs && b === to.runsAs)) return "forward";
+  return used.some(([a, b]) => b === from.runsAs && a === to.runsAs) ? "backward" : undefined;
+}
+
+/** Returns the scale at which some shapes fit. @param {BoardRect[]} shapes @param {{ width: number, height: number }} room */
+export function scaleToFit(shapes, room) {
+  const { width, height } = around(shapes);
+  return Math.min(1, room.width / (width || 1), room.height / (height || 1));
+}
+
+/** @param {{ width: number, height: number }} room @returns {import("./layout.js").FlowDirection} */
+export const directionOf = ({ width, height }) => (width >= height && width > 480 ? "across" : "down");
+
+/**
+ * Builds the picture. Boxes without a position are arranged to fit `room`, and with `ignoresPositions` all are.
+ * @param {BoardView} view @param {Sketch} sketch @param {{ width: number, height: number }} room @returns {BoardScene}
+ */
+export function sceneOf(view, sketch, room, ignoresPositions = false) {
+  const shapes = measureShapes(view, sketch);
+  const links = linkShapes(sketch, shapes);
+  const positions = [...sketch.boxes, ...sketch.notes].map((it) => (ignoresPositions ? null : it.at));
+  const direction = directionOf(room);
+  if (positions.slice(0, sketch.boxes.length).some(Boolean) || positions.every(Boolean)) {
+    const placed = shapes.filter((_, at) => positions[at]);
+    for (const [at, position] of positions.entries()) {
+      const { x, y } = overhangOf(shapes[at]);
+      if (position) [shapes[at].x, shapes[at].y] = [position[0] - x, position[1] - y];
+    }
+    for (const shape of shapes.filter((_, at) => !positions[at])) {
+      const source = links.find((it) => it.to === shape && placed.includes(it.from))?.from;
+      const all = around(placed);
+      const below = { ...shape, x: all.x, y: all.y + all.height + BOX_SIZE.height / 2 };
+      const { x, y } = source ? spotAfter(source, placed, direction) : freeSpot(below, placed, "down");
+      placed.push(Object.assign(shape, { x, y }));
+    }
+    return { shapes, links };
+  }
+  // A pull or a reply is drawn against the flow of requests.
+  const ends = links.map((it) => {
+    const pair = /** @type {[string, string]} */ ([it.from.key, it.to.key]);
+    return flowOf(view, it) === "backward" ? /** @type {[string, string]} */ (pair.reverse()) : pair;
+  });
+  let places = arrange(shapes, ends, direction);
+  const { width, height } = around([...places.values()]);
+  const spare = direction === "across" ? room.width / width : room.height / height;
+  // The gaps are less than half of the drawing, so they can grow by twice the spare fraction.
+  if (spare > 1) places = arrange(shapes, ends, direction, Math.min(SPREAD_MAX, 2 * spare - 1));
+  const scale = scaleToFit([...places.values()], room);
+  if (scale < LEGIBLE_SCALE) {
+    const turned = arrange(shapes, ends, direction === "across" ? "down" : "across");
+    if (scaleToFit([...turned.values()], room) > scale) places = turned;
+  }
+  for (const shape of shapes) Object.assign(shape, places.get(shape.key));
+  return { shapes, links };
+}

@@ -1,0 +1,109 @@
+//! Rewrites a file that describes one store as a graph file. Whatever a graph can't express becomes a note.
+
+use kvorum_design::internal::{DesignDocument, DesignDrawing, DrawnNote};
+use kvorum_estimator::Catalog;
+use toml_edit::DocumentMut;
+
+use super::file::BoardFile;
+use super::graph::{BoardGraph, BoxKind};
+use super::{BoardMode, RunnableDesign};
+use crate::design::graph_file::SCENARIO_SETTINGS;
+use crate::design::{Design, SETTINGS, read};
+
+/// Returns a graph file unchanged, and converts any other. Its drawing may be unfinished.
+pub(super) fn to_graph_file(text: &str, mode: BoardMode) -> Result<String, String> {
+    if DesignDrawing::is_graph_file(text) {
+        return Ok(text.to_owned());
+    }
+    let mut file = BoardFile::parse(text, mode).map_err(|it| it.message)?;
+    let (board, events) = (file.drawing_synced_to_settings(), file.workload_events());
+    file.set_drawing(&board);
+    file.document.remove("board");
+    // An event may name a box that only the drawing has.
+    file.set_workload_events(&[]);
+    let runnable = RunnableDesign::parse(&file.document.to_string(), Catalog::built_in())
+        .map_err(|problems| problems.join(" "))?;
+    let mut drawing = runnable.graph().drawing.clone();
+    drawing.scenario = file.setting_value("scenario");
+    drawing.claims = file.claims().into_iter().map(str::to_owned).collect();
+    let losses = runnable
+        .design()
+        .map(|it| copy_scenario_settings(it, &mut drawing));
+    board.rewire(&mut drawing);
+    drawing.events = events;
+    let mut notes = leftover_notes(&board, &drawing);
+    let lost = losses.into_iter().flatten();
+    notes.extend(lost.map(|text| DrawnNote { text, at: None }));
+    // Of the parts of the store, the partition comes last, so its position wins.
+    let mut placed = Vec::from_iter(&board.boxes);
+    placed.sort_by_key(|it| it.kind == BoxKind::Partition);
+    let layout = placed
+        .into_iter()
+        .filter_map(|it| board.graph_id(it).zip(it.at))
+        .filter(|(id, _)| drawing.box_index(id).is_some())
+        .collect();
+    let document = DesignDocument {
+        drawing,
+        title: None,
+        description: None,
+        layout,
+        notes,
+    };
+    file.document = document
+        .to_toml()
+        .parse::<DocumentMut>()
+        .map_err(|error| error.message().to_owned())?;
+    Ok(file.text())
+}
+
+/// Returns the drawing's notes, and a note for each label that the graph has no place for.
+fn leftover_notes(board: &BoardGraph, drawing: &DesignDrawing) -> Vec<DrawnNote> {
+    let mut notes = Vec::new();
+    for each in &board.boxes {
+        let kept = board.graph_id(each).and_then(|it| drawing.box_index(&it));
+        let label = kept.and_then(|it| drawing.boxes[it].settings.get("label"));
+        let text = match (each.kind, &each.label) {
+            (BoxKind::Note, _) => each.name(),
+            (BoxKind::Box, _) if kept.is_none() => each.name(),
+            (kind, Some(own)) if label != Some(own) => format!("{}: {own}", kind.id_and_title().1),
+            _ => continue,
+        };
+        notes.push(DrawnNote { text, at: each.at });
+    }
+    // In a graph, an arrow's label can restrict its operations. Here it was only a caption.
+    for arrow in &board.arrows {
+        let ends = board.find_box(&arrow.from).zip(board.find_box(&arrow.to));
+        if let (Some((from, to)), Some(label)) = (ends, &arrow.label) {
+            let text = format!("{} to {}: {label}", from.name(), to.name());
+            notes.push(DrawnNote { text, at: None });
+        }
+    }
+    notes
+}
+
+/// Gives the store the settings that only a scenario has. Returns a sentence for each setting that a graph file can't keep.
+fn copy_scenario_settings(design: &Design, drawing: &mut DesignDrawing) -> Vec<String> {
+    drawing.operations.clear();
+    let used = || {
+        SETTINGS
+            .iter()
+            .filter(|it| design.uses_setting(it))
+            .map(|it| (it.name, design.setting(it.name)))
+    };
+    for store in drawing.boxes.iter_mut().filter(|it| it.id == "store") {
+        let own = used()
+            .filter(|it| SCENARIO_SETTINGS.contains(&it.0) && design.differs_from_default(it.0));
+        store
+            .settings
+            .extend(own.map(|(name, value)| (name.to_owned(), value.to_owned())));
+    }
+    let converted = read::read_with_optional_claims(&drawing.to_toml());
+    let lost = used().filter(|(name, value)| {
+        converted
+            .as_ref()
+            .is_ok_and(|it| it.setting(name) != *value)
+    });
+    Vec::from_iter(lost.map(|(name, value)| {
+        format!("The older file also had {name} = {value:?}, which a drawing can't express.")
+    }))
+}

@@ -1,0 +1,202 @@
+//! Generates the page's forms from the tables of options, and lists the kinds of box.
+
+use kvorum_design::internal::StoreArchitecture::{self, Leaderless, Primary, Raft};
+use kvorum_design::internal::{
+    ArrowOptions, BehaviorKind, BoxPreset, CallOptions, DesignDrawing, DrawnBox, OptionRange,
+    OptionSpec, RegionOptions, WorkloadOptions, WrittenSettings, find_preset, presets,
+};
+use kvorum_estimator::Catalog;
+use serde::Serialize;
+use serde_json::{Map, Value, json};
+
+use super::file::BoardFile;
+use super::graph::BoardGraph;
+use super::{form, system_form};
+use crate::design::graph_file::SCENARIO_SETTINGS;
+use crate::scenario::Scenario;
+
+/// The settings that each form shows first, in this order. The others are folded away.
+const MAIN_SETTINGS: [(&str, &[&str]); 10] = [
+    ("client", &["retries"]),
+    ("balancer", &["healthcheck", "sticky"]),
+    ("service", &["nodes", "timeout", "retries"]),
+    ("limiter", &["limit", "counters", "failure"]),
+    ("cache", &["nodes", "policy", "ttl", "leases"]),
+    ("queue", &["nodes", "ordering", "durability"]),
+    ("worker", &["nodes", "batch", "ack", "idempotent"]),
+    (
+        "store",
+        &["architecture", "nodes", "replication", "read", "write"],
+    ),
+    ("arrow", &["operations", "async", "timeout", "retries"]),
+    ("workload", &["rate", "reads"]),
+];
+
+/// The store's settings that only some architectures have, with any values to suggest.
+const BY_ARCHITECTURE: [(&str, &[StoreArchitecture], &[&str]); 11] = [
+    (
+        "read",
+        &[Leaderless],
+        &["default", "1", "2", "quorum", "all"],
+    ),
+    ("read", &[Raft], &["default", "leader", "lease", "replica"]),
+    ("read", &[Primary], &["default", "leader", "replica"]),
+    (
+        "write",
+        &[Leaderless, Primary],
+        &["default", "1", "2", "quorum", "all"],
+    ),
+    ("partitions", &[Raft, Primary], &[]),
+    ("election", &[Raft, Primary], &[]),
+    ("leasereads", &[Raft], &[]),
+    ("minreplicas", &[Primary], &[]),
+    ("sloppy", &[Leaderless], &[]),
+    ("conflict", &[Leaderless], &[]),
+    ("vnodes", &[Leaderless], &[]),
+];
+
+/// One control of a form.
+#[derive(Clone, Debug, Serialize)]
+struct FormField {
+    name: String,
+    label: String,
+    about: String,
+    default: String,
+    /// Empty if the value is typed.
+    choices: Vec<String>,
+    is_main: bool,
+    /// The architectures of the stores that have this control. Empty means all.
+    architectures: Vec<&'static str>,
+}
+
+fn to_strings(words: &[&str]) -> Vec<String> {
+    words.iter().map(|&it| it.to_owned()).collect()
+}
+
+fn field_label(form: &str, name: &str) -> String {
+    match (form, name) {
+        ("workload", "rate") => "Requests per second".to_owned(),
+        ("workload", "size") => "Item size".to_owned(),
+        (_, "replication") => "Replication factor".to_owned(),
+        (_, "retries") => "Retries".to_owned(),
+        (_, "batch") => "Batch size".to_owned(),
+        (_, "sticky") => "Sticky sessions".to_owned(),
+        (_, "failure") => "On failure".to_owned(),
+        (_, "conflict") => "Conflict resolution".to_owned(),
+        _ => system_form::setting_label(&name.replace('.', " ")),
+    }
+}
+
+fn to_fields(form: &str, spec: &OptionSpec) -> Vec<FormField> {
+    let profiles = Catalog::built_in().hardware.iter();
+    let mut choices = match spec.range {
+        OptionRange::Choice(words) => to_strings(words),
+        _ if spec.name == "hardware" => profiles.map(|it| it.name.clone()).collect(),
+        _ => Vec::new(),
+    };
+    if !choices.is_empty() && choices.iter().all(|it| it != spec.default) {
+        choices.insert(0, spec.default.to_owned());
+    }
+    let field = FormField {
+        name: spec.name.to_owned(),
+        label: field_label(form, spec.name),
+        about: spec.help.to_owned(),
+        default: spec.default.to_owned(),
+        choices,
+        is_main: false,
+        architectures: Vec::new(),
+    };
+    let variants = BY_ARCHITECTURE
+        .iter()
+        .filter(|it| form == "store" && it.0 == spec.name)
+        .map(|(_, architectures, values)| FormField {
+            architectures: architectures.iter().map(|it| it.word()).collect(),
+            choices: [field.choices.clone(), to_strings(values)].concat(),
+            ..field.clone()
+        });
+    let variants = Vec::from_iter(variants);
+    if variants.is_empty() {
+        vec![field]
+    } else {
+        variants
+    }
+}
+
+fn form_fields(form: &str, tables: &[&[OptionSpec]], defaults: &WrittenSettings) -> Vec<FormField> {
+    let main = MAIN_SETTINGS.iter().find(|it| it.0 == form);
+    let rank = |field: &FormField| main?.1.iter().position(|it| *it == field.name);
+    let specs = tables.iter().copied().flatten();
+    let named = specs.filter(|it| it.name != "label");
+    let mut fields = Vec::from_iter(named.flat_map(|it| to_fields(form, it)));
+    for field in &mut fields {
+        field.is_main = rank(field).is_some();
+        if let Some(value) = defaults.get(&field.name) {
+            field.default.clone_from(value);
+        }
+    }
+    fields.sort_by_key(|it| rank(it).unwrap_or(usize::MAX));
+    fields
+}
+
+/// Returns the settings that a store has only in a file with a scenario.
+fn scenario_fields(scenario: &Scenario, file: &BoardFile) -> Vec<FormField> {
+    let fields = form::form_fields(scenario, file, &BoardGraph::default()).into_iter();
+    let own = fields.filter(|it| SCENARIO_SETTINGS.contains(&it.name.as_str()));
+    Vec::from_iter(own.map(|it| FormField {
+        name: it.name,
+        label: it.label,
+        about: it.about,
+        default: it.value,
+        choices: it.choices.into_iter().map(|it| it.value).collect(),
+        is_main: false,
+        architectures: Vec::new(),
+    }))
+}
+
+/// Returns a form for each behavior, for arrows, for the workload and for the regions. `effective` is the drawing with
+/// any workload that its scenario supplies.
+pub(super) fn forms_json(
+    effective: &DesignDrawing,
+    scenario: Option<(&Scenario, &BoardFile)>,
+) -> Value {
+    let (mut forms, none) = (Map::new(), &WrittenSettings::new());
+    for behavior in BehaviorKind::ALL {
+        let mut fields = form_fields(behavior.word(), &behavior.tables(), none);
+        if let (BehaviorKind::Store, Some((scenario, file))) = (behavior, scenario) {
+            fields.extend(scenario_fields(scenario, file));
+        }
+        forms.insert(behavior.word().to_owned(), json!(fields));
+    }
+    let workload = scenario.map_or(none, |_| &effective.workload);
+    for (form, tables, defaults) in [
+        (
+            "arrow",
+            &[ArrowOptions::SPECS, CallOptions::SPECS][..],
+            none,
+        ),
+        ("workload", &[WorkloadOptions::SPECS][..], workload),
+        ("regions", &[RegionOptions::SPECS][..], none),
+    ] {
+        forms.insert(form.to_owned(), json!(form_fields(form, tables, defaults)));
+    }
+    forms.into()
+}
+
+/// Describes each preset by its name, and by any other name that one of `boxes` uses.
+pub(super) fn kinds_json(boxes: &[DrawnBox]) -> Value {
+    let describe = |preset: &BoxPreset| {
+        let mut settings = preset.settings.clone();
+        settings
+            .entry("nodes".to_owned())
+            .or_insert(preset.default_nodes().to_string());
+        json!({
+            "preset": preset.name, "names": preset.other_names, "behavior": preset.behavior.word(), "about": preset.models,
+            "settings": settings, "is_opaque": preset.is_opaque, "is_part": preset.part.is_some(),
+        })
+    };
+    let names = presets().iter().map(|it| &it.name);
+    let kinds = names
+        .chain(boxes.iter().map(|it| &it.kind))
+        .filter_map(|name| Some((name.clone(), describe(find_preset(name)?))));
+    Map::from_iter(kinds).into()
+}
