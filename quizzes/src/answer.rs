@@ -28,6 +28,7 @@ impl DrawnQuestion<'_> {
         let count = self.options().len();
         match &self.question().body {
             Body::Single(_) => format!("a number from 1 to {count}"),
+            _ if self.question().has_steps() => format!("a number from 1 to {count}"),
             Body::Multiple(_) => format!("all numbers that apply, from 1 to {count}, such as 1 3"),
             Body::Ordering { .. } => {
                 let all: Vec<String> = (1..=count).rev().map(|at| at.to_string()).collect();
@@ -53,6 +54,9 @@ impl DrawnQuestion<'_> {
             return Err(accepted());
         }
         let input = match &self.question().body {
+            Body::Predict { reads, .. } if self.question().has_steps() => {
+                self.parse_outcome(line, reads).ok_or_else(accepted)
+            }
             Body::Single(_) | Body::Multiple(_) => self
                 .parse_positions(line)
                 .map(AnswerInput::Choice)
@@ -78,9 +82,35 @@ impl DrawnQuestion<'_> {
         }
     }
 
+    /// Parses the answer to a prediction with choices: a position, a description of one outcome, or a quantity.
+    fn parse_outcome(&self, line: &str, reads: &PrintReading) -> Option<AnswerInput> {
+        let chosen = self.parse_positions(line).map(AnswerInput::Choice);
+        chosen
+            .filter(|it| self.can_grade(it))
+            .or_else(|| match reads {
+                PrintReading::Text => Some(AnswerInput::Choice(vec![
+                    self.find_described_outcome(line)?,
+                ])),
+                PrintReading::Number { scale, .. } => {
+                    let value = typed::parse_in_unit(line, &scale.unit).ok()?;
+                    self.reject_bare_fraction(line, value, scale)
+                        .ok()
+                        .map(AnswerInput::Number)
+                }
+            })
+    }
+
     /// Parses the option positions in `line`. The line may also be the full text of one option.
     fn parse_positions(&self, line: &str) -> Option<Vec<usize>> {
         let options = self.options();
+        // Pages and key presses send a position, even if another option's text is the same number.
+        if let Some(position) = line
+            .parse()
+            .ok()
+            .filter(|at| (1..=options.len()).contains(at))
+        {
+            return Some(vec![position]);
+        }
         let repeated = options.iter().position(|option| {
             option
                 .trim_end_matches('.')
@@ -126,7 +156,9 @@ impl DrawnQuestion<'_> {
             sorted.len() == positions.len() && positions.iter().all(|at| (1..=count).contains(at))
         };
         match (&self.question().body, input) {
-            (Body::Single(_), AnswerInput::Choice(chosen)) => chosen.len() == 1 && distinct(chosen),
+            (Body::Single(_) | Body::Predict { .. }, AnswerInput::Choice(chosen)) => {
+                chosen.len() == 1 && distinct(chosen)
+            }
             (Body::Multiple(_), AnswerInput::Choice(chosen)) => {
                 !chosen.is_empty() && distinct(chosen)
             }
@@ -144,6 +176,26 @@ impl DrawnQuestion<'_> {
             _ => false,
         }
     }
+}
+
+/// Returns whether `line` says that the learner doesn't know the answer.
+pub(crate) fn is_dont_know(line: &str) -> bool {
+    const PHRASES: [&str; 8] = [
+        "dontknow",
+        "donotknow",
+        "dk",
+        "dunno",
+        "noidea",
+        "havenoidea",
+        "notsure",
+        "mnotsure",
+    ];
+    let letters = String::from_iter(
+        line.to_lowercase()
+            .chars()
+            .filter(|it| it.is_alphanumeric()),
+    );
+    PHRASES.contains(&letters.strip_prefix('i').unwrap_or(&letters))
 }
 
 fn describe_with_unit(what: &str, scale: &Scale) -> String {

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::bank::{Body, PrintReading, Question};
+use crate::drawn::DrawnQuestion;
 
 /// The probability of guessing a numeric or short answer correctly.
 const GUESS_FREE: f64 = 0.03;
@@ -30,6 +31,9 @@ impl Challenge {
                 1.0 / (1..=items.len()).map(|at| at as f64).product::<f64>()
             }
             Body::Numeric { .. } | Body::Short { .. } => GUESS_FREE,
+            Body::Predict { .. } if question.has_steps() => {
+                1.0 / DrawnQuestion::new(question, 0).outcomes().len().max(1) as f64
+            }
             Body::Predict { reads, .. } => match reads {
                 PrintReading::Number { .. } => GUESS_FREE,
                 PrintReading::Text => GUESS_PRINT,

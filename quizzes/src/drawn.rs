@@ -10,7 +10,7 @@ use crate::answer::AnswerInput;
 use crate::bank::{Body, Misconception, ParamValue, PrintReading, Question, WrongAnswer};
 use crate::formula::{self, FormulaError};
 use crate::lesson::hint_reference;
-use crate::template::{fill_placeholders, format_number};
+use crate::template::{INDEX_SUFFIX, fill_placeholders, format_number};
 
 /// The variant of a question that one seed generates.
 #[derive(Clone, Debug)]
@@ -65,7 +65,9 @@ impl<'a> DrawnQuestion<'a> {
     /// Returns the question's text with its placeholders filled in.
     #[must_use]
     pub fn stem(&self) -> String {
-        self.fill_placeholders(&self.question.stem)
+        let filled = self.fill_placeholders(&self.question.stem);
+        // A step is blank in the variants that it doesn't apply to.
+        Vec::from_iter(filled.split('\n').filter(|line| *line != "- ")).join("\n")
     }
 
     /// Returns the scenario script of a prediction question, or `None` for other types.
@@ -77,7 +79,12 @@ impl<'a> DrawnQuestion<'a> {
         }
     }
 
-    /// Returns the options or ordering items in display order. Answers refer to the first one as position 1.
+    /// Returns the script if the learner has to read it, because the stem doesn't tell its steps in words.
+    pub(crate) fn displayed_script(&self) -> Option<String> {
+        self.script().filter(|_| !self.question.has_steps())
+    }
+
+    /// Returns the options, ordering items or outcomes in display order. Answers refer to the first one as position 1.
     #[must_use]
     pub fn options(&self) -> Vec<String> {
         let texts: Vec<&String> = match &self.question.body {
@@ -85,7 +92,7 @@ impl<'a> DrawnQuestion<'a> {
                 choices.iter().map(|choice| &choice.text).collect()
             }
             Body::Ordering { items, .. } => items.iter().collect(),
-            _ => Vec::new(),
+            _ => return self.outcomes().into_iter().map(|it| it.label).collect(),
         };
         self.order
             .iter()
@@ -145,7 +152,9 @@ impl<'a> DrawnQuestion<'a> {
             };
             (answer, wrong.misconception.as_ref())
         });
-        known.collect()
+        let applies =
+            |answer: &AnswerInput| !matches!(answer, AnswerInput::Text(text) if text.is_empty());
+        known.filter(|(answer, _)| applies(answer)).collect()
     }
 
     /// Evaluates a formula using this variant's parameters and derived values.
@@ -194,12 +203,13 @@ type Bindings = (BTreeMap<String, String>, BTreeMap<String, f64>);
 /// Computes the derived values from the chosen parameters. Returns the text of every name for templates, and the
 /// numeric values for formulas.
 pub(crate) fn bind_parameters<'v>(
-    drawn: impl Iterator<Item = (&'v str, &'v ParamValue)>,
+    drawn: impl Iterator<Item = (&'v str, usize, &'v ParamValue)>,
     derived: &BTreeMap<String, String>,
 ) -> Result<Bindings, FormulaError> {
     let mut words = BTreeMap::new();
     let mut numbers = BTreeMap::new();
-    for (name, value) in drawn {
+    for (name, index, value) in drawn {
+        words.insert(format!("{name}{INDEX_SUFFIX}"), index.to_string());
         match value {
             ParamValue::Number(number) => {
                 words.insert(name.to_owned(), format_number(*number));

@@ -9,7 +9,7 @@ use crate::attempt::{Attempt, AttemptKind};
 use crate::challenge::Challenge;
 use crate::drawn::DrawnQuestion;
 use crate::error::QuizError;
-use crate::grade::AnswerVerdict;
+use crate::grade::{AnswerVerdict, DONT_KNOW};
 
 /// The context of an answer, such as its timing and the hints used.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -89,7 +89,7 @@ pub fn save_dont_know_answer(
     record.keep(&Attempt {
         revision: question.revision.clone(),
         seed: asked.seed(),
-        answer: "(I don't know)".to_owned(),
+        answer: DONT_KNOW.to_owned(),
         challenge: Some(Challenge::estimate_for_question(question)),
         ..circumstances.new_attempt(AttemptKind::Quiz, question.id.to_string(), question.lesson)
     })

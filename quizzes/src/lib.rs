@@ -112,6 +112,7 @@ mod keep;
 mod legacy_text;
 mod lesson;
 mod mock;
+mod outcomes;
 #[cfg(feature = "study")]
 mod plan_options;
 #[cfg(feature = "study")]
@@ -121,6 +122,7 @@ mod recall;
 mod runner;
 #[cfg(feature = "study")]
 mod screen_text;
+mod spoken;
 mod template;
 mod view;
 mod vote;

@@ -2,7 +2,11 @@
 
 use std::collections::BTreeMap;
 
-/// Replaces every `{{name}}` placeholder in `text` with its value from `words`. Returns an error message for the first
+/// The suffix of the entry in a variant's words that holds the index of a parameter's value in its list.
+pub(crate) const INDEX_SUFFIX: &str = "#";
+
+/// Replaces every `{{name}}` placeholder in `text` with its value from `words`. `{{name: one | two}}` has a phrase for
+/// each value of a parameter, and becomes the phrase of the current value. Returns an error message for the first
 /// unknown name or unclosed placeholder.
 pub(crate) fn fill_placeholders(
     text: &str,
@@ -10,22 +14,51 @@ pub(crate) fn fill_placeholders(
 ) -> Result<String, String> {
     let mut filled = String::with_capacity(text.len());
     let mut rest = text;
-    while let Some(start) = rest.find("{{") {
-        let (before, gap) = rest.split_at(start);
-        let gap = &gap[2..];
-        let Some(end) = gap.find("}}") else {
-            return Err("'{{' without '}}'".to_owned());
+    while let Some((before, gap)) = rest.split_once("{{") {
+        let (parts, after) = split_placeholder(gap).ok_or("'{{' without '}}'")?;
+        let (name, first) = match parts[0].split_once(':') {
+            Some((name, first)) => (name.trim(), Some(first)),
+            None => (parts[0].trim(), None),
         };
-        let name = gap[..end].trim();
-        let word = words
-            .get(name)
-            .ok_or_else(|| format!("no parameter '{name}' for {{{{{name}}}}}"))?;
+        let unknown = || format!("no parameter '{name}' for {{{{{name}}}}}");
         filled.push_str(before);
-        filled.push_str(word);
-        rest = &gap[end + 2..];
+        if first.is_none() && parts.len() == 1 {
+            filled.push_str(words.get(name).ok_or_else(unknown)?);
+        } else {
+            let index = words.get(&format!("{name}{INDEX_SUFFIX}"));
+            let index: usize = index.and_then(|it| it.parse().ok()).ok_or_else(unknown)?;
+            let phrase = first
+                .into_iter()
+                .chain(parts[1..].iter().copied())
+                .nth(index);
+            let phrase = phrase.filter(|_| first.is_some());
+            let phrase = phrase.ok_or_else(|| format!("'{name}' needs a phrase for each value"))?;
+            filled.push_str(&fill_placeholders(phrase.trim(), words)?);
+        }
+        rest = after;
     }
     filled.push_str(rest);
     Ok(filled)
+}
+
+/// Splits the text after `{{` into the placeholder's parts, which `|` separates, and the text after its `}}`.
+fn split_placeholder(gap: &str) -> Option<(Vec<&str>, &str)> {
+    let (mut parts, mut start, mut depth, mut at) = (Vec::new(), 0, 0, 0);
+    loop {
+        match gap.as_bytes().get(at..)? {
+            [b'{', b'{', ..] => (depth, at) = (depth + 1, at + 2),
+            [b'}', b'}', ..] if depth > 0 => (depth, at) = (depth - 1, at + 2),
+            [b'}', b'}', ..] => {
+                parts.push(&gap[start..at]);
+                return Some((parts, &gap[at + 2..]));
+            }
+            [b'|', ..] if depth == 0 => {
+                parts.push(&gap[start..at]);
+                (start, at) = (at + 1, at + 1);
+            }
+            _ => at += 1,
+        }
+    }
 }
 
 /// Formats a number for display. Integers are shown exactly, and other numbers with four significant digits.
@@ -79,6 +112,20 @@ mod tests {
                 .unwrap_err()
                 .contains("without")
         );
+    }
+
+    #[test]
+    fn a_placeholder_can_have_a_phrase_for_each_value() {
+        let words = [("n", "4"), ("n#", "1"), ("who", "Ann"), ("who#", "0")];
+        let words = BTreeMap::from(words.map(|(name, word)| (name.to_owned(), word.to_owned())));
+        let filled = |text| fill_placeholders(text, &words);
+        assert_eq!(filled("{{n: three | four}}!").unwrap(), "four!");
+        assert_eq!(filled("{{who: | x}}{{n: a | }}").unwrap(), "");
+        let nested = "{{n: no | {{who}}: {{who: \u{e9} | b}} | no}}";
+        assert_eq!(filled(nested).unwrap(), "Ann: \u{e9}");
+        for wrong in ["{{n: one}}", "{{n | a | b}}", "{{m: a}}", "{{n: a | {{n}}"] {
+            assert!(filled(wrong).is_err(), "{wrong}");
+        }
     }
 
     #[test]

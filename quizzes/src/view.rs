@@ -26,7 +26,7 @@ pub struct QuestionView {
     pub tags: Vec<String>,
     /// The text of the question.
     pub stem: String,
-    /// The scenario script of a prediction question.
+    /// The scenario script of a prediction question, unless the stem tells its steps in words.
     pub script: Option<String>,
     /// The options or ordering items in display order. Answers refer to the first one as position 1.
     pub options: Vec<String>,
@@ -47,6 +47,7 @@ impl DrawnQuestion<'_> {
         let question = self.question();
         let (input, unit) = match &question.body {
             Body::Single(_) | Body::Multiple(_) => ("choice", None),
+            _ if question.has_steps() => ("choice", None),
             Body::Ordering { .. } => ("order", None),
             Body::Numeric { scale, .. }
             | Body::Predict {
@@ -64,7 +65,7 @@ impl DrawnQuestion<'_> {
             difficulty: question.difficulty,
             tags: question.tags.clone(),
             stem: self.stem(),
-            script: self.script(),
+            script: self.displayed_script(),
             options: self.options(),
             unit,
             input,

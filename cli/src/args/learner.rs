@@ -56,6 +56,7 @@ In a terminal, answer a single-choice question by pressing one key (1 to 9, or
 a to i). For other questions, type your answer and press Enter.
 
 Keys:
+  n       say that you don't know, which counts as wrong and shows the answer
   ?       show a hint, or the next hint (Kvorum records that you used it)
   i       \"I had that\": count your last answer as correct (both scores are kept)
   s       after a prediction question, show the run as a space-time diagram

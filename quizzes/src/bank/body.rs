@@ -86,6 +86,18 @@ impl QuestionBodyParser<'_> {
         })
     }
 
+    /// Returns the misconception behind a wrong answer, which doesn't have to name one.
+    fn find_mistake(
+        &self,
+        part: &str,
+        id: Option<String>,
+    ) -> Result<Arc<Misconception>, BankError> {
+        match id {
+            Some(id) => self.find_misconception(part, &id),
+            None => Ok(Arc::new(Misconception::unnamed())),
+        }
+    }
+
     fn check_option_count<T>(&self, field: &str, shown: &[T]) -> Result<(), BankError> {
         let rule = format!("expected 2 to {SHOWN_MAX}");
         self.ensure((2..=SHOWN_MAX).contains(&shown.len()), field, &rule)
@@ -104,23 +116,17 @@ impl QuestionBodyParser<'_> {
         let mut options = Vec::new();
         for (index, option) in written.into_iter().enumerate() {
             let part = format!("options[{index}]");
-            let rule = match option.correct {
-                true => "a correct option cannot have a misconception",
-                false => "a wrong option must name a misconception",
-            };
-            let is_named = option.misconception.is_some();
             self.ensure(
-                is_named != option.correct,
+                !option.correct || option.misconception.is_none(),
                 &format!("{part}.misconception"),
-                rule,
+                "a correct option cannot have a misconception",
             )?;
             self.place.require_nonblank([
                 (format!("{part}.text").as_str(), &option.text),
                 (format!("{part}.feedback").as_str(), &option.feedback),
             ])?;
-            let misconception = option
-                .misconception
-                .map(|id| self.find_misconception(&part, &id));
+            let misconception =
+                (!option.correct).then(|| self.find_mistake(&part, option.misconception));
             options.push(AnswerOption {
                 text: option.text,
                 feedback: option.feedback,
@@ -154,7 +160,7 @@ impl QuestionBodyParser<'_> {
         self.place
             .require_nonblank([(format!("{part}.feedback").as_str(), &wrong.feedback)])?;
         Ok(WrongAnswer {
-            misconception: self.find_misconception(part, &wrong.misconception)?,
+            misconception: self.find_mistake(part, wrong.misconception)?,
             answer: wrong
                 .answer
                 .map(|answer| answer.into_text())

@@ -25,6 +25,23 @@ pub struct Misconception {
     pub anchor: String,
 }
 
+impl Misconception {
+    /// Returns the placeholder for a wrong answer that reveals no common misconception.
+    pub(super) fn unnamed() -> Self {
+        Self {
+            id: String::new(),
+            name: String::new(),
+            tempting: String::new(),
+            truth: String::new(),
+            anchor: String::new(),
+        }
+    }
+
+    pub(crate) fn is_named(&self) -> bool {
+        !self.id.is_empty()
+    }
+}
+
 /// All misconceptions, keyed by id.
 pub(super) type Misconceptions = BTreeMap<String, Arc<Misconception>>;
 

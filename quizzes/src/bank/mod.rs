@@ -1,6 +1,6 @@
 //! The question bank, which is parsed from TOML files and validated.
 //!
-//! Loading succeeds only if every file parses, every id is unique, every wrong option names a known misconception, and
+//! Loading succeeds only if every file parses, every id is unique, every misconception that is named exists, and
 //! every template can be filled in. As a result, any question that is asked can also be graded.
 
 mod body;
@@ -32,10 +32,10 @@ pub use misconception::Misconception;
 pub use poll::{Poll, PollSide, Vote};
 #[cfg(feature = "study")]
 pub use prompt::Prompt;
-pub(crate) use question::TextUse;
 pub use question::{
     AnswerOption, Body, KeyPoint, ParamValue, PrintReading, Question, Scale, WrongAnswer,
 };
+pub(crate) use question::{TextUse, is_picture_row, is_step};
 
 use entry::{BankEntry, EntryLocation, parse_entries};
 use misconception::Misconceptions;

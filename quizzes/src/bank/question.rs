@@ -102,6 +102,12 @@ impl Question {
         self.params.values().map(Vec::len).product()
     }
 
+    /// Returns whether this is a prediction whose stem tells its script as a list of steps. The learner then chooses
+    /// among its outcomes, and doesn't see the script.
+    pub(crate) fn has_steps(&self) -> bool {
+        matches!(self.body, Body::Predict { .. }) && self.stem.lines().any(is_step)
+    }
+
     /// Returns every text and formula of the question, for validation and linting.
     pub(crate) fn all_texts(&self) -> Vec<QuestionText<'_>> {
         use TextUse::{Asked, Formula, Run, Told};
@@ -172,19 +178,33 @@ impl Question {
                 .map(|one| one.misconception.as_ref())
                 .collect(),
         };
-        named.into_iter().flatten().map(Arc::as_ref).collect()
+        let all = named.into_iter().flatten().map(Arc::as_ref);
+        all.filter(|it| it.is_named()).collect()
     }
 
-    /// Returns the value of each parameter in the combination with the zero-based index `number`, which must be less
+    /// Returns the index and the value of each parameter in the combination with the zero-based index `number`, which must be less
     /// than [`Question::combinations`].
-    pub(crate) fn parameter_combination(&self, mut number: usize) -> Vec<(&str, &ParamValue)> {
+    pub(crate) fn parameter_combination(
+        &self,
+        mut number: usize,
+    ) -> Vec<(&str, usize, &ParamValue)> {
         let drawn = self.params.iter().map(|(name, values)| {
-            let value = &values[number % values.len()];
+            let index = number % values.len();
             number /= values.len();
-            (name.as_str(), value)
+            (name.as_str(), index, &values[index])
         });
         drawn.collect()
     }
+}
+
+/// Returns whether a line of a stem is one of a list of steps.
+pub(crate) fn is_step(line: &str) -> bool {
+    line.starts_with("- ")
+}
+
+/// Returns whether a line of a stem is a row of a picture, such as `[n1: milk] -x- [n2: down]`.
+pub(crate) fn is_picture_row(line: &str) -> bool {
+    line.ends_with(']') && !is_step(line)
 }
 
 /// The purpose of a text in a question.
@@ -222,7 +242,8 @@ pub struct AnswerOption {
     pub text: String,
     /// The feedback that explains why this option is right or wrong.
     pub feedback: String,
-    /// The misconception behind a wrong option, or `None` if the option is correct.
+    /// The misconception behind a wrong option, or `None` if the option is correct. Its id is empty if the mistake
+    /// isn't a common misconception.
     pub misconception: Option<Arc<Misconception>>,
 }
 
@@ -267,7 +288,7 @@ pub struct WrongAnswer {
     pub answer: String,
     /// The feedback for a learner who gives this answer.
     pub feedback: String,
-    /// The misconception that leads to this answer.
+    /// The misconception that leads to this answer. Its id is empty if the mistake isn't a common misconception.
     pub misconception: Arc<Misconception>,
 }
 

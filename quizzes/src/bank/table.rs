@@ -76,7 +76,7 @@ pub(super) struct KeywordTable {
 pub(super) struct WrongAnswerTable {
     pub answer: Option<NumberOrText>,
     pub swapped: Option<[usize; 2]>,
-    pub misconception: String,
+    pub misconception: Option<String>,
     pub feedback: String,
 }
 

@@ -29,7 +29,7 @@ const REASONS: [&str; 2] = ["because", "since"];
 const SYNONYMS: [(&str, &str); 7] = [
     (
         NOTHING,
-        "no value|no values|no keys|no hints|no output|no result|not found|none|null|nil|empty",
+        "no value|no values|no keys|no hints|no output|no results|no result|no rows|no matches|not found|none|null|nil|empty",
     ),
     (
         "ok",

@@ -18,6 +18,7 @@ use kvorum::script::{ScriptError, StepResult};
 
 pub(crate) use choice::SEPARATOR as SEVERAL;
 pub use free_text::{TOLERANCE, prediction_matches};
+pub(crate) use number::format_with_unit;
 pub(crate) use ordering::SEPARATOR as THEN;
 pub use predict::number_in;
 pub use verdict::{AnswerVerdict, Note, Partial};
@@ -25,6 +26,9 @@ pub use verdict::{AnswerVerdict, Note, Partial};
 use crate::answer::AnswerInput;
 use crate::bank::{Body, Misconception, PrintReading};
 use crate::drawn::DrawnQuestion;
+
+/// The saved text of the answer "I don't know".
+pub(crate) const DONT_KNOW: &str = "(I don't know)";
 
 /// An error that prevents grading an answer. The answer isn't saved.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -74,6 +78,27 @@ impl DrawnQuestion<'_> {
         self.grade_with_lazy_output(input, || Ok(printed.clone()))
     }
 
+    /// Returns the verdict for "I don't know", which has the correct answer and its explanation.
+    pub(crate) fn grade_dont_know(&self) -> Result<AnswerVerdict, GradeError> {
+        let inputs = [
+            AnswerInput::Choice(vec![1]),
+            AnswerInput::Order(Vec::from_iter(1..=self.options().len())),
+            AnswerInput::Number(0.0),
+        ];
+        let any = inputs.into_iter().find(|input| self.can_grade(input));
+        let graded = self.grade(&any.unwrap_or_else(|| AnswerInput::Text(DONT_KNOW.to_owned())))?;
+        Ok(AnswerVerdict {
+            right: false,
+            by_magnitude: false,
+            is_proposed: false,
+            partial: None,
+            answer: DONT_KNOW.to_owned(),
+            notes: Vec::new(),
+            misconceptions: Vec::new(),
+            ..graded
+        })
+    }
+
     fn grade_with_lazy_output(
         &self,
         input: &AnswerInput,
@@ -114,31 +139,9 @@ impl DrawnQuestion<'_> {
                 way: number::worked_solution(self, answer, scale),
                 ..number::grade_number(self, self.evaluate_validated(answer), scale, wrong, *given)
             },
-            (
-                Body::Predict {
-                    reads: PrintReading::Number { scale, fair },
-                    wrong,
-                    ..
-                },
-                AnswerInput::Number(given),
-            ) => {
-                let printed = printed()?;
-                let key = predict::extract_number(self, scale, &printed)?;
-                let judged = number::grade_number(self, key, scale, wrong, *given);
-                Grading {
-                    key: format!("{} (the run prints: {printed})", judged.key),
-                    way: number::worked_solution(self, fair, scale),
-                    ..judged
-                }
+            (Body::Predict { reads, wrong, .. }, _) => {
+                predict::grade_prediction(self, reads, wrong, &printed()?, input)?
             }
-            (
-                Body::Predict {
-                    reads: PrintReading::Text,
-                    wrong,
-                    ..
-                },
-                AnswerInput::Text(text),
-            ) => predict::grade_prediction(self, &printed()?.to_string(), wrong, text),
             _ => return Err(misfit()),
         };
         Ok(self.build_verdict(judged))
@@ -252,7 +255,7 @@ struct Grading {
 fn deduplicate(shown: Vec<Arc<Misconception>>) -> Vec<Misconception> {
     let mut kept: Vec<Misconception> = Vec::new();
     for misconception in shown {
-        if kept.iter().all(|earlier| earlier.id != misconception.id) {
+        if misconception.is_named() && kept.iter().all(|earlier| earlier.id != misconception.id) {
             kept.push(misconception.as_ref().clone());
         }
     }

@@ -12,31 +12,21 @@ const ROUNDING: f64 = 1e-9;
 /// An estimate is accepted if it is within this factor of the correct answer.
 const MAGNITUDE_FACTOR: f64 = 2.0;
 
-/// The fewest significant digits that a rounded answer must keep.
-const DIGITS_MIN: i32 = 2;
-/// The most significant digits that are tried when matching a rounded answer.
-const DIGITS_MAX: i32 = 6;
-/// The largest relative error that rounding may introduce.
-const ROUNDED_OFF_MAX: f64 = 0.05;
+/// The relative error of mental arithmetic, which covers rounding in any unit.
+const CLOSE_ENOUGH: f64 = 0.1;
+/// A percentage is compared by its remainder to 100% once it is this many times as large. So 80% is close to 83.3%.
+const REMAINDER_WEIGHT: f64 = 2.5;
 
 impl Scale {
-    /// Returns whether `given` is `target` rounded or without its decimals, such as 14 for 14.21. A question without a
-    /// tolerance asks for an exact count, which can't be rounded.
-    fn matches_after_rounding(&self, target: f64, given: f64) -> bool {
+    /// Returns whether `given` is within `CLOSE_ENOUGH` of `target`. A question without a tolerance asks for an exact
+    /// count.
+    fn is_close(&self, target: f64, given: f64) -> bool {
         // Near 100%, the remainder is what matters: an availability of 99.5% is not "about 100%".
         let size = match self.unit.as_str() {
-            "%" => target.abs().min((100.0 - target).abs()),
+            "%" => target.abs().min(REMAINDER_WEIGHT * (100.0 - target).abs()),
             _ => target.abs(),
         };
-        if self.tolerance == 0.0 || (given - target).abs() > ROUNDED_OFF_MAX * size || size == 0.0 {
-            return false;
-        }
-        let is_given = |rounded: f64| (given - rounded).abs() <= ROUNDING * target.abs();
-        let leading = target.abs().log10().floor() as i32;
-        let mut steps = (DIGITS_MIN..=DIGITS_MAX).map(|digits| 10_f64.powi(leading + 1 - digits));
-        is_given(target.round())
-            || is_given(target.trunc())
-            || steps.any(|step| is_given((target / step).round() * step))
+        self.tolerance > 0.0 && (given - target).abs() <= (CLOSE_ENOUGH + ROUNDING) * size
     }
 
     /// Returns whether `given` is within the tolerance of `target`.
@@ -62,12 +52,14 @@ pub(super) fn grade_number(
     let near = |target: f64| scale.is_within_tolerance(target, given);
     let is_known = |wrong: &WrongAnswer| {
         let value = asked.evaluate_validated(&wrong.answer);
-        near(value) || scale.matches_after_rounding(value, given)
+        near(value) || scale.is_close(value, given)
     };
-    // A rounded answer is right unless it could just as well come from a known mistake.
-    let exact =
-        near(key) || scale.matches_after_rounding(key, given) && !wrong.iter().any(is_known);
     let off = |wrong: &WrongAnswer| (given - asked.evaluate_validated(&wrong.answer)).abs();
+    // A close answer is right unless it could just as well come from a known mistake.
+    let is_likelier = |wrong: &WrongAnswer| {
+        near(asked.evaluate_validated(&wrong.answer)) || off(wrong) <= (given - key).abs()
+    };
+    let exact = near(key) || scale.is_close(key, given) && !wrong.iter().any(is_likelier);
     let known = wrong
         .iter()
         .filter(|wrong| !exact && is_known(wrong))
@@ -80,20 +72,15 @@ pub(super) fn grade_number(
         None if by_magnitude => Some(format!(
             "You are within a factor of {MAGNITUDE_FACTOR}, which is close enough for an estimate."
         )),
+        None if exact && !near(key) => Some(format!("That is close enough to {told}.")),
         None => None,
     };
     let notes = text.map(|text| Note {
         about: answer.clone(),
-        right: by_magnitude,
+        right: exact || by_magnitude,
         text,
     });
     let mut accepted = told.clone();
-    if scale.tolerance > 0.0 {
-        accepted.push_str(&format!(
-            ", give or take {}",
-            format_number(scale.tolerance)
-        ));
-    }
     if scale.is_estimate {
         accepted.push_str(&format!(
             "; an estimate within a factor of {MAGNITUDE_FACTOR} also counts"
@@ -126,7 +113,7 @@ pub(super) fn worked_solution(
     is_worked.then(|| format!("{} = {}", asked.substitute_values(formula), result()))
 }
 
-fn format_with_unit(number: f64, scale: &Scale) -> String {
+pub(crate) fn format_with_unit(number: f64, scale: &Scale) -> String {
     let number = format_number(number);
     match scale.unit.as_str() {
         "" => number,

@@ -2,9 +2,11 @@
 
 use kvorum::script::{RunOptions, StepResult, run_typed};
 
-use super::{GradeError, Grading, Note, prediction_matches};
-use crate::bank::{Body, Scale, WrongAnswer};
+use super::{GradeError, Grading, Note, number, prediction_matches};
+use crate::answer::AnswerInput;
+use crate::bank::{Body, PrintReading, Scale, WrongAnswer};
 use crate::drawn::DrawnQuestion;
+use crate::outcomes::Outcome;
 
 /// Runs the question's script and returns the output of the labeled step.
 pub(super) fn run_prediction_script(asked: &DrawnQuestion<'_>) -> Result<StepResult, GradeError> {
@@ -53,8 +55,54 @@ pub(super) fn no_answer_error(asked: &DrawnQuestion<'_>, what: &str) -> GradeErr
     }
 }
 
-/// Grades a text prediction against the step's actual output.
+/// Grades a prediction against the step's actual `result`. With choices, the answer and the key are their labels.
 pub(super) fn grade_prediction(
+    asked: &DrawnQuestion<'_>,
+    reads: &PrintReading,
+    wrong: &[WrongAnswer],
+    result: &StepResult,
+    input: &AnswerInput,
+) -> Result<Grading, GradeError> {
+    let grade = |prediction: &AnswerInput| match (reads, prediction) {
+        (PrintReading::Number { scale, fair }, AnswerInput::Number(given)) => {
+            let key = extract_number(asked, scale, result)?;
+            let graded = number::grade_number(asked, key, scale, wrong, *given);
+            Ok(Grading {
+                key: format!("{} (the run prints: {result})", graded.key),
+                way: number::worked_solution(asked, fair, scale),
+                ..graded
+            })
+        }
+        (PrintReading::Text, AnswerInput::Text(text)) => {
+            Ok(grade_text(asked, &result.to_string(), wrong, text))
+        }
+        _ => Err(GradeError::DoesNotFit {
+            accepts: asked.expected_format(),
+        }),
+    };
+    let outcomes = asked.outcomes();
+    let chosen = match input {
+        AnswerInput::Choice(positions) => outcomes.get(positions[0] - 1),
+        _ => None,
+    };
+    let mut graded = grade(chosen.map_or(input, |outcome| &outcome.prediction))?;
+    if let Some(Outcome { label, .. }) = chosen {
+        graded.answer.clone_from(label);
+        for note in &mut graded.notes {
+            note.about.clone_from(label);
+        }
+    }
+    let mut outcomes = outcomes.iter();
+    if let Some(actual) = outcomes.find(|it| grade(&it.prediction).is_ok_and(|it| it.right)) {
+        graded.key.clone_from(&actual.label);
+        if *reads == PrintReading::Text {
+            graded.told.clone_from(&actual.label);
+        }
+    }
+    Ok(graded)
+}
+
+fn grade_text(
     asked: &DrawnQuestion<'_>,
     printed: &str,
     wrong: &[WrongAnswer],

@@ -2,3 +2,5 @@
 
 pub mod challenges;
 pub mod designs;
+
+pub use crate::spoken::spoken_result;

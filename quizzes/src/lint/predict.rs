@@ -1,7 +1,8 @@
 //! Lint rules for prediction questions, which run every variant. The scripts must be distinct and pass, and their
 //! answers must vary. The `fair` answer must be accepted, and the anticipated wrong answers must not be.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 
 use kvorum::script::{RunOptions, run_typed};
 
@@ -21,6 +22,8 @@ const LINES_MAX: usize = 14;
 const LINE_CHARS_MAX: usize = 72;
 /// The minimum number of anticipated wrong answers.
 const WRONG_MIN: usize = 2;
+/// The number of choices in a prediction that is told in steps.
+const CHOICES: RangeInclusive<usize> = 2..=6;
 /// The minimum number of distinct correct answers across a question's variants.
 const KEYS_MIN: usize = 2;
 
@@ -59,6 +62,8 @@ struct VariantCheckResults {
     mistakes: Vec<(String, String)>,
     scripts: BTreeSet<String>,
     keys: BTreeSet<String>,
+    /// The result of each variant that is told in steps, by its stem. The words alone must decide the result.
+    stems: BTreeMap<String, String>,
     runs: usize,
     /// For each anticipated wrong answer, the number of variants in which it was graded as correct.
     wrong_right: Vec<usize>,
@@ -107,7 +112,28 @@ impl VariantCheckResults {
             true => asked.grade(&key).map_err(failed)?,
             false => judge(&key)?,
         };
-        if !(verdict.right && verdict.key.contains(printed.as_str())) {
+        let has_steps = asked.question().has_steps();
+        if has_steps {
+            let options = asked.options();
+            let is_right =
+                |at: &usize| judge(&AnswerInput::Choice(vec![*at])).is_ok_and(|it| it.right);
+            let right = (1..=options.len()).filter(is_right).count();
+            if right != 1 || !CHOICES.contains(&options.len()) {
+                let (least, most) = CHOICES.into_inner();
+                let rule = format!("expected {least} to {most} choices, of which one is {printed}");
+                self.report_once("choices", format!("{}: {rule}: {options:?}", at()));
+            }
+            if let Some(earlier) = self.stems.insert(asked.stem(), verdict.key.clone())
+                && earlier != verdict.key
+            {
+                let message = format!(
+                    "{}: the same stem has the results {earlier} and {printed}",
+                    at()
+                );
+                self.report_once("stem", message);
+            }
+        }
+        if !(verdict.right && (has_steps || verdict.key.contains(printed.as_str()))) {
             let key = &verdict.key;
             let message = format!("{}: a fresh run prints {printed}, the key is {key}", at());
             self.report_once("key", message);
@@ -122,11 +148,15 @@ impl VariantCheckResults {
             }
         }
         self.wrong_right.resize(wrong.len(), 0);
-        for (index, (answer, _)) in asked.anticipated_wrong_answers().into_iter().enumerate() {
-            if judge(&answer)?.right {
+        for (index, listed) in wrong.iter().enumerate() {
+            let answer = match is_number {
+                true => AnswerInput::Number(asked.evaluate_validated(&listed.answer)),
+                false => AnswerInput::Text(asked.fill_placeholders(&listed.answer)),
+            };
+            if asked.can_grade(&answer) && judge(&answer)?.right {
                 self.wrong_right[index] += 1;
                 if is_number {
-                    let answer = &wrong[index].answer;
+                    let answer = &listed.answer;
                     let message =
                         format!("{}: the wrong answer {answer} is right: {printed}", at());
                     self.report_once(&format!("wrong {index}"), message);

@@ -5,8 +5,9 @@ use super::written::{self, FieldText};
 use crate::bank::Bank;
 
 /// The maximum number of words in each of these fields.
-const WORDS_MAX: [(&str, usize); 6] = [
+const WORDS_MAX: [(&str, usize); 7] = [
     ("stem", 70),
+    ("step", 25),
     ("options.text", 20),
     ("explanation", 100),
     ("ask", 30),

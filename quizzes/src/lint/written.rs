@@ -1,6 +1,6 @@
 //! Collects the prose from the bank's entries, labeled by field, for the readability and spelling rules.
 
-use crate::bank::{Bank, Misconception, Poll, Prompt, Question, TextUse};
+use crate::bank::{Bank, Misconception, Poll, Prompt, Question, TextUse, is_picture_row, is_step};
 use crate::drawn::DrawnQuestion;
 
 /// The dummy value that replaces the `{{answer}}` placeholder while linting.
@@ -40,12 +40,25 @@ fn question_texts(question: &Question) -> AuthoredTexts {
         id: question.id.to_string(),
         head: question.stem.clone(),
         texts: prose
-            .map(|(field, text, _)| FieldText {
-                field,
-                text: asked.fill_feedback(text, KEY),
+            .flat_map(|(field, text, _)| match field {
+                "stem" => stem_texts(&asked.stem()),
+                _ => vec![FieldText {
+                    field,
+                    text: asked.fill_feedback(text, KEY),
+                }],
             })
             .collect(),
     }
+}
+
+/// Separates a stem's sentences from its steps and the rows of its picture, which have their own limits.
+fn stem_texts(stem: &str) -> Vec<FieldText> {
+    let (listed, sentences): (Vec<&str>, Vec<&str>) = stem
+        .split('\n')
+        .partition(|line| is_step(line) || is_picture_row(line));
+    let listed = listed.into_iter().map(|line| ("step", line.to_owned()));
+    let all = listed.chain([("stem", sentences.join("\n"))]);
+    all.map(|(field, text)| FieldText { field, text }).collect()
 }
 
 fn poll_texts(poll: &Poll) -> AuthoredTexts {

@@ -181,7 +181,7 @@ fn render_missed_question(
         Tone::Bad,
         &format!("Missed {number} (lesson {})", verdict.lesson),
     );
-    text.push_paragraphs(&missed.asked.stem());
+    page::render_stem(text, &missed.asked.stem());
     text.push_labeled(
         "You answered",
         &page::format_saved_answer(&missed.asked, &verdict.answer),

@@ -1,10 +1,10 @@
 //! Renders questions, input prompts and feedback, both for a terminal and for a screen reader.
 
 use super::session::{AnswerRequest, AnsweredQuestion};
-use crate::bank::{Body, Misconception};
+use crate::bank::{Body, Misconception, is_picture_row, is_step};
 use crate::drawn::DrawnQuestion;
 use crate::error::QuizError;
-use crate::grade::{AnswerVerdict, SEVERAL, THEN};
+use crate::grade::{AnswerVerdict, DONT_KNOW, SEVERAL, THEN};
 use crate::lesson::{lesson_title, reading_reference};
 use crate::progress::NextStep;
 use crate::screen_text::{ScreenText, Tone, count_with_noun};
@@ -95,9 +95,9 @@ pub(super) fn render_question(
     if let Some(reason) = reason {
         text.push_paragraphs(&format!("Why now: {reason}."));
     }
-    text.push_optional_blank_line()
-        .push_paragraphs(&asked.stem());
-    if let Some(code) = asked.script() {
+    text.push_optional_blank_line();
+    render_stem(text, &asked.stem());
+    if let Some(code) = asked.displayed_script() {
         render_script(text, code.trim_matches('\n'));
     }
     let options = asked.options();
@@ -109,6 +109,22 @@ pub(super) fn render_question(
         _ => "Option",
     };
     text.push_list(noun, "  #  ", &options);
+}
+
+/// Renders a stem, with its picture and its steps set apart.
+pub(super) fn render_stem(text: &mut ScreenText, stem: &str) {
+    for line in stem.lines() {
+        if is_step(line) {
+            text.push_indented("  ", "    ", line);
+        } else if !is_picture_row(line) {
+            text.push_paragraphs(line);
+        } else if text.is_for_screen_reader() {
+            let row = line.replace("-x-", "is cut off from").replace("->", "to");
+            text.push_paragraphs(&format!("Picture: {row}"));
+        } else {
+            text.push_code(line);
+        }
+    }
 }
 
 /// Renders a prediction question's script.
@@ -197,10 +213,11 @@ pub(super) fn render_verdict(
     let verdict = &answered.verdict;
     let is_short = matches!(answered.asked.question().body, Body::Short { .. });
     // After self-assessment, the learner has already seen the key points and the model answer, so don't repeat them.
-    let is_marked = is_short && !verdict.is_proposed;
+    let is_marked = is_short && !verdict.is_proposed && verdict.answer != DONT_KNOW;
     text.push_raw("\n");
     match verdict.partial.filter(|partial| partial.hit > 0) {
         _ if verdict.is_proposed => text.push_heading("Not graded."),
+        _ if verdict.answer == DONT_KNOW => text.push_heading("Here is the answer."),
         _ if verdict.by_magnitude => text.push_colored(Tone::Good, "Right order of magnitude."),
         _ if verdict.right => text.push_colored(Tone::Good, "Right."),
         None => text.push_colored(Tone::Bad, "Not quite."),
@@ -256,7 +273,7 @@ fn render_notes(text: &mut ScreenText, verdict: &AnswerVerdict, only_missing: bo
     }
 }
 
-/// Renders the correct answer. For a prediction, this includes the engine's actual output.
+/// Renders the correct answer. For a prediction that shows its script, this includes the engine's actual output.
 pub(super) fn render_correct_answer(
     text: &mut ScreenText,
     answered: &AnsweredQuestion<'_>,
@@ -271,7 +288,10 @@ pub(super) fn render_correct_answer(
         text.push_list("Position", "  #. ", &items);
         return Ok(());
     }
-    let printed = asked.run_prediction_script()?;
+    let printed = match asked.question().has_steps() {
+        true => None,
+        false => asked.run_prediction_script()?,
+    };
     if printed.as_ref() != Some(&verdict.key) {
         text.push_labeled("Answer", &format_saved_answer(asked, &verdict.key));
     }

@@ -7,12 +7,16 @@ use uuid::Uuid;
 
 use super::page::{self, Heading};
 use super::{Ending, LessonResult, Line, Mode, SessionOptions, Summary, Terminal, diagram};
-use crate::bank::{Body, Question};
+use crate::answer::is_dont_know;
+use crate::bank::{Body, Question, is_picture_row, is_step};
 use crate::clock::Clock;
 use crate::drawn::DrawnQuestion;
 use crate::error::QuizError;
 use crate::grade::AnswerVerdict;
-use crate::keep::{Circumstances, grade_and_save_answer, regrade_as_correct, save_self_assessment};
+use crate::keep::{
+    Circumstances, RecordedVerdict, grade_and_save_answer, regrade_as_correct,
+    save_dont_know_answer, save_self_assessment,
+};
 use crate::progress::NextStep;
 use crate::record::{Record, RecordError};
 use crate::screen_text::ScreenText;
@@ -20,6 +24,8 @@ use crate::screen_text::ScreenText;
 /// With piped input, a question is skipped after this many lines without a valid answer, so that a session with the
 /// wrong input still terminates.
 const TRIES_MAX: u32 = 5;
+/// The key for "I don't know", for questions that take a single key press.
+const DONT_KNOW_KEY: &str = "n";
 
 /// The reason that a quiz session ends before its last question.
 #[derive(Debug)]
@@ -162,9 +168,14 @@ impl<'s> QuizSession<'s> {
         let paragraph = self.options.paragraph;
         let hint = |text: &mut ScreenText, taken| page::render_hint(text, &asked, paragraph, taken);
         let request = AnswerRequest {
-            by_key: matches!(question.body, Body::Single(_)),
+            by_key: matches!(question.body, Body::Single(_)) || question.has_steps(),
             accepts: asked.expected_format(),
-            parse: &|line: &str| asked.parse(line),
+            parse: &|line: &str| match is_dont_know(line)
+                || line.eq_ignore_ascii_case(DONT_KNOW_KEY)
+            {
+                true => Ok(None),
+                false => asked.parse(line).map(Some),
+            },
             hint: has_hints.then_some(&hint as &HintRenderer<'_>),
         };
         let Some((input, hints)) = self.read_valid_answer(&request)? else {
@@ -175,7 +186,13 @@ impl<'s> QuizSession<'s> {
             exam: self.options.mode == Mode::Exam,
             ..self.answer_timing_since(shown_ms)
         };
-        let recorded = grade_and_save_answer(self.record, &asked, &input, &circumstances)?;
+        let recorded = match input {
+            Some(input) => grade_and_save_answer(self.record, &asked, &input, &circumstances)?,
+            None => RecordedVerdict {
+                verdict: asked.grade_dont_know().map_err(QuizError::from)?,
+                attempt: save_dont_know_answer(self.record, &asked, &circumstances)?,
+            },
+        };
         Ok(Some(AnsweredQuestion {
             asked,
             attempt: recorded.attempt,
@@ -425,7 +442,12 @@ impl ScoreSheet {
         result.answered += 1;
         result.right += usize::from(right);
         if answered.is_missed() {
-            self.missed.push(asked.stem());
+            // The summary names a question by its sentences, without its picture and steps.
+            let stem = asked.stem();
+            let sentences = stem
+                .lines()
+                .filter(|it| !is_step(it) && !is_picture_row(it));
+            self.missed.push(Vec::from_iter(sentences).join(" "));
         }
     }
 

@@ -14,6 +14,9 @@ use super::qualifier::is_qualifier;
 /// Words that start a remark after a quantity, as in `90% of the keys` or `400 MB/s per node`.
 const REMARKS: &str = "of per in on at for each total left";
 
+/// What separates the two numbers of a fraction, as in `1 in 6`.
+const RATIOS: [&str; 4] = ["/", " in ", " out of ", " of "];
+
 /// A bare number above this is the count itself, even if the question asks for thousands or millions.
 const MULTIPLE_MAX: f64 = 10_000.0;
 
@@ -99,11 +102,14 @@ pub fn parse_seconds(text: &str) -> Result<f64, String> {
 /// # Errors
 /// Returns a message if the text isn't a number or has an incompatible unit.
 pub fn parse_in_unit(text: &str, unit: &str) -> Result<f64, String> {
-    let plain = strip_hedge_words(strip_trailing_remark(strip_hedge_words(text)));
+    let mut plain = strip_hedge_words(strip_trailing_remark(strip_hedge_words(text)));
+    if unit == "dollars" {
+        plain = strip_currency(plain);
+    }
+    let whole = |text: &str| parse_with_unit_factor(text, |rest| rest.is_empty().then_some(1.0));
     if unit == "%"
-        && let Some((above, below)) = plain.split_once('/')
-        && let (Some((above, "")), Some((below, ""))) =
-            (parse_numeral(above.trim()), parse_numeral(below.trim()))
+        && let Some((above, below)) = RATIOS.iter().find_map(|sign| plain.split_once(sign))
+        && let (Some(above), Some(below)) = (whole(above), whole(below))
         && above.abs() <= below.abs()
         && below != 0.0
     {
@@ -137,6 +143,15 @@ pub fn parse_in_unit(text: &str, unit: &str) -> Result<f64, String> {
         }
         _ => "that is not a number".to_owned(),
     })
+}
+
+/// Reduces an amount of money such as `$14k a month` to its number.
+fn strip_currency(text: &str) -> &str {
+    let ends = ["/month", "/mo", " per month", " a month", "USD", "usd", "$"];
+    let amount = text.trim_start_matches('$');
+    ends.iter()
+        .fold(amount, |text, end| text.strip_suffix(end).unwrap_or(text))
+        .trim()
 }
 
 /// Strips a remark such as "of the keys" from the end of a quantity. A remark that could change the value is kept, so

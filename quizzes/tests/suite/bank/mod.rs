@@ -1,5 +1,6 @@
 //! Tests the question bank: file validation, the linter, and the grading of every built-in question.
 
+mod free_form;
 mod grading;
 mod lint_rules;
 mod lint_whole_bank;

@@ -225,6 +225,7 @@ pub fn right_line(asked: &DrawnQuestion<'_>) -> String {
         }
         // A short answer counts as correct only after the learner ticks its key points.
         Body::Short { .. } => return asked.question().interview.clone(),
+        Body::Predict { .. } if count > 0 => (1..=count).map(|at| at.to_string()).collect(),
         Body::Predict {
             reads: PrintReading::Text,
             ..
