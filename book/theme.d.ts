@@ -78,6 +78,10 @@ interface Scene {
   };
   /** The region of each of `nodes`, if there are several regions. */
   regions?: string[];
+  /** What a lab calls a zone, such as "Region". */
+  sites?: string;
+  /** The one-way delays that a lab is about. One without `ends` applies to every link. */
+  delays?: { delay: string; ends?: [number, number] }[];
   stores: StoreSnapshot[];
   are_stores_cut: boolean;
   /** Set for a run of a learner's code, which the page can't repeat with changes. */
@@ -423,6 +427,7 @@ interface PlayerParts {
     term(of: { term: number }, mode: string | undefined): string;
     role(of: { role: string; term: number }, mode: string | undefined, view?: PartitionView): string;
     vote(replica: ReplicaState, scene: Scene): string;
+    isGenerated(key?: Key): boolean;
     isRefusal(message: Frame): boolean;
     isStale(replica: { role: string; term: number } | undefined, view?: PartitionView): boolean;
     /** Returns the error code of a response or of a line's result. */
@@ -636,6 +641,8 @@ interface Kvorum extends PlayerParts {
   prose(text: string): Children;
   inWords(items: string[]): string;
   hadThat(attempt: number, save?: () => Promise<unknown>): HTMLButtonElement;
+  /** Lays out a question's stem, with its picture and its steps. */
+  stemParts(stem: string): HTMLElement[];
   answerForm(
     question: QuestionParts,
     handlers: AnswerHandlers,

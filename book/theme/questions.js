@@ -9,6 +9,40 @@
   /** Returns a text of the question bank as the page displays it. @param {string} text */
   const displayed = (text) => text.replaceAll("`", "");
 
+  /** Draws a row such as `[n1: milk] -x- [n2: down]`, with boxes, cut links, arrows and labels. @param {string} row */
+  const pictureRow = (row) => {
+    const parts = row.split(/\[(.*?)\]/).map((part, at) => {
+      const text = displayed(part).trim();
+      if (at % 2 === 1) {
+        const [, name, state = ""] = text.match(/^(.*?)(?:: (.*)|:)?$/) ?? [];
+        const className = /^down\b/.test(state) ? "box is-down" : "box";
+        return element("span", { className }, element("b", {}, name), " ", state);
+      }
+      if (text === "-x-") return element("span", { className: "cut", role: "img", ariaLabel: "is cut off from" }, "✕");
+      if (text === "->") return element("span", { role: "img", ariaLabel: "to" }, "→");
+      const [, label] = text.match(/^-(.*)-$/) ?? [];
+      return text && element("span", { className: label === undefined ? "" : "wire" }, label ?? text);
+    });
+    return element("div", { className: "stem-picture" }, ...parts);
+  };
+
+  /** @type {Kvorum["stemParts"]} */
+  const stemParts = (stem) => {
+    // A no-break space keeps a formula such as "R = 2" on one line.
+    const lines = stem.replace(/\b([NRW]) = /g, "$1\u00a0=\u00a0").split("\n");
+    const last = lines.pop() ?? "";
+    const [, setting, asked] = last.match(/^(.*\. )([A-Z][^.]*\?)$/) ?? [];
+    // An odd number of backticks means that the last sentence starts inside code.
+    const isSplit = asked && asked.split("`").length % 2 === 1;
+    const steps = element("ol", { className: "setting" });
+    const parts = [...lines, ...(isSplit ? [setting] : [])].map((line) => {
+      if (!line.startsWith("- ")) return line.endsWith("]") ? pictureRow(line) : paragraph("setting", line);
+      steps.append(element("li", {}, ...prose(line.slice(2))));
+      return steps;
+    });
+    return [...new Set(parts), paragraph("", isSplit ? asked : last)];
+  };
+
   let formCount = 0;
 
   /** @param {QuestionParts} question @returns {AnswerInputs} */
@@ -33,7 +67,7 @@
    */
   const optionInputs = ({ kind, options }) => {
     formCount += 1;
-    const type = kind === "single" ? "radio" : "checkbox";
+    const type = kind === "multiple" || kind === "ordering" ? "checkbox" : "radio";
     const inputs = options.map((_, at) =>
       element("input", { type, name: `question-${formCount}`, value: `${at + 1}` }),
     );
@@ -51,10 +85,9 @@
     const list = element("ol", { className: `options ${kind}`, onchange: update });
     list.append(...labels.map((label) => element("li", {}, label)));
     const [guide, missing] = {
-      single: ["", "Choose an answer first."],
       multiple: ["Select all that apply.", "Choose at least one answer first."],
       ordering: ["Select the items in order. Select one again to undo.", "Select all the items in order first."],
-    }[kind];
+    }[kind] ?? ["", "Choose an answer first."];
     return {
       box: element("div", {}, guide && element("p", { className: "guide" }, guide), list),
       missing,
@@ -245,9 +278,19 @@
   /** @param {Node | string} child */
   const copyOf = (child) => (typeof child === "string" ? child : child.cloneNode(true));
 
+  const VERDICT_TOP_FRACTION = 0.35;
+
   /** Turns a question that the book's builder rendered into a form. @param {HTMLElement} section */
   const lessonQuestion = (section) => {
-    const { id = "", kind = "", accepts = "", hint = "" } = section.dataset;
+    const { id = "", kind = "", accepts = "", hint = "", script = "" } = section.dataset;
+    const stem = /** @type {HTMLElement} */ (section.querySelector(".stem"));
+    for (const code of stem.querySelectorAll("code")) code.replaceWith(`\`${code.textContent}\``);
+    stem.replaceChildren(...stemParts(stem.textContent));
+    const player = element(
+      "a",
+      { href: `play.html#${new URLSearchParams({ script })}` },
+      "Watch this run in the player",
+    );
     const where = section.querySelector(".answer .where") ?? "";
     const options = [...section.querySelectorAll(".options > li")].map((item) => [...item.childNodes]);
     for (const part of section.querySelectorAll(".answer, .options")) part.remove();
@@ -262,16 +305,27 @@
           hint: async () => prose(hint),
           answer: (sent) => examine("answer", { id, ...sent }),
           mark: (sent) => examine("mark", { id, ...sent }),
-          answered(verdict) {
-            if (verdict.is_proposed) return;
-            outcome.append(where);
+          answered(verdict, isNew) {
+            form.classList.remove("is-unanswered");
+            form.oninput = null;
+            if (verdict.is_proposed) return bar.firstElementChild?.setAttribute("data-main", "");
+            outcome.append(where, script ? element("p", {}, player) : "");
             bar.replaceChildren(
               button("Answer again", again),
               element("span", { className: "kv-aside" }, ledger.kept()),
             );
+            // The verdict goes to the upper half of the screen, which leaves the choices above it and the reason below.
+            if (isNew)
+              scrollBy(0, Math.max(0, outcome.getBoundingClientRect().top - innerHeight * VERDICT_TOP_FRACTION));
           },
         },
       );
+      // A lesson's main button skips the question until there is an answer to check.
+      form.classList.add("is-unanswered");
+      form.oninput = () => {
+        form.classList.remove("is-unanswered");
+        bar.querySelector("[type=submit]")?.setAttribute("data-main", "");
+      };
       section.querySelector("form")?.remove();
       section.append(form);
       return restore;
@@ -294,7 +348,7 @@
     for (const { id, restore } of questions) if (saved[id]) restore(saved[id]);
   };
 
-  Object.assign(window.kvorum, { answerForm, feedback });
+  Object.assign(window.kvorum, { answerForm, feedback, stemParts });
   const sections = /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(".quiz .question"));
   // If restoring fails, the questions stay unanswered, and checking an answer reports the problem.
   if (hasEngine) restoreAll([...sections].map(lessonQuestion)).catch(() => {});

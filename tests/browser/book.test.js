@@ -14,7 +14,7 @@ test("lesson 2 shows the ring, labs that were run, and its questions", async () 
   const { page, wrong, close } = await open(LESSON);
   assert.ok((await page.locator(".diagram-svg").filter({ visible: true }).count()) >= 2);
   const lab = page.locator('.lab[data-name="modulo.kv"]');
-  await lab.getByText("Show the result").click();
+  await lab.locator(".lab-main").click();
   await lab.locator(".lab-caption", { hasText: /8[23]\.\d% move/ }).waitFor();
   await lab.locator(".lab-transcript > summary").click();
   const printed = await lab.locator(".steps").innerText();
@@ -27,7 +27,7 @@ test("lesson 2 shows the ring, labs that were run, and its questions", async () 
 test("a reader changes a lab and sees it run", async () => {
   const { page, wrong, close } = await open(LESSON);
   const lab = page.locator(".lab").first();
-  await lab.getByText("Show the result").click();
+  await lab.locator(".lab-main").click();
   await lab.getByText("Script and settings").click();
   await lab.locator(".note", { hasText: "trace hash" }).waitFor();
   await lab.locator("textarea").fill("cluster nodes=3 seed=1\nput cart milk\nget cart -> milk");
@@ -162,12 +162,9 @@ test("a prediction is committed before the run is unfolded, and kept", async () 
   const lab = page.locator(".lab[data-ask]").first();
   const run = lab.locator(".lab-run");
   assert.equal(await run.getAttribute("open"), null);
-  await lab.getByRole("button", { name: "Check" }).click();
-  assert.match(await lab.locator(".prediction .outcome").innerText(), /first/);
-  await lab.locator(".prediction input").fill(await lab.getAttribute("data-printed"));
-  await lab.getByRole("button", { name: "Check" }).click();
+  await lab.getByRole("button", { name: await lab.locator(".lab-result samp").textContent(), exact: true }).click();
   await lab.locator(".prediction .outcome strong").waitFor();
-  const told = await lab.locator(".prediction .outcome").innerText();
+  const told = await lab.innerText();
   assert.match(told, /Correct/);
   assert.match(told, /Saved to your progress/);
   assert.notEqual(await run.getAttribute("open"), null);
@@ -201,7 +198,7 @@ test("a lab's explanation stays hidden until the reader answers or skips", async
   await answered.getByRole("button", { name: "eggs", exact: true }).click();
   await answered.locator(".lab-explanation").waitFor();
   assert.equal(await skipped.locator(".lab-explanation").isVisible(), false);
-  await skipped.getByText("Show the result").click();
+  await skipped.locator(".lab-main").click();
   await skipped.locator(".lab-explanation").waitFor();
   await close();
 });

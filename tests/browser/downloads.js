@@ -22,11 +22,9 @@ export const readLesson = async (browser, server, name) => {
     await page.goto(server.home + name);
     await page.evaluate(() => window.kvorum.revealAll());
 
-    for (const prediction of (await page.locator(".prediction").all()).slice(0, 1)) {
-      await prediction.locator("input").fill("7");
-      await prediction.locator("input").press("Enter");
-      await prediction.getByText("Saved in this browser").waitFor();
-    }
+    const first = page.locator(".lab[data-ask]").first();
+    await first.locator(".lab-choice").first().click();
+    await first.getByText("Saved in this browser").waitFor();
     await page.locator(".lab-run").evaluateAll((folds) => folds.map((fold) => fold.setAttribute("open", "")));
     for (const lab of await page.locator(".lab").all())
       await lab.locator(".note", { hasText: "trace" }).waitFor({ state: "attached" });

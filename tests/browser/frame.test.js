@@ -82,10 +82,13 @@ onPage(
 
 onPage("a lesson shows one step at a time, and resumes where the reader left it", LESSON, PHONE, async (page) => {
   assert.deepEqual([await visibleSteps(page).count(), await position(page)], [1, 1]);
-  for (const name of ["Next", "Next", "Next", "Back"]) await press(page, name);
+  for (let step = 1; step < 4; step += 1) await page.locator(".step-buttons button").last().click();
+  const fourth = await visibleSteps(page).innerText();
+  await press(page, "Back");
   assert.deepEqual([await visibleSteps(page).count(), await position(page)], [1, 3]);
   await page.goBack();
-  await shows(page, ".lesson-step h3", "Single-leader replication");
+  await page.locator('.lesson-progress[aria-valuenow="4"]').waitFor();
+  assert.equal(await visibleSteps(page).innerText(), fourth);
   await page.keyboard.press("ArrowRight");
   assert.equal(await position(page), 5);
 
@@ -110,6 +113,37 @@ onPage("finishing a lesson fills in its part of the course map", `${LESSON}#quiz
   assert.deepEqual(await violations(page), []);
 });
 
+onPage("the right arrow key also finishes a lesson", `${LESSON}#quiz`, LAPTOP, async (page) => {
+  await page.keyboard.press("ArrowRight");
+  await shows(page, ".lesson-end.is-finished", "You finished lesson 3");
+  const counts = [];
+  await page.exposeFunction("report", (text) => counts.push(text));
+  await page.addInitScript(() => {
+    const report = () =>
+      /** @type {any} */ (window).report(document.querySelector(".course-status")?.textContent ?? "");
+    new MutationObserver(report).observe(document, { subtree: true, childList: true });
+  });
+  await page.locator(".lesson-exit").click();
+  await shows(page, ".course-status", "1 of 10 lessons finished");
+  assert.ok(!counts.some((text) => text.includes("0 of 10")), "the map counted before it knew");
+});
+
+onPage("the main button skips a question, or checks it and then moves on", LESSON, PHONE, async (page) => {
+  const step = page.locator('.lesson-step:has(.question[data-kind="single"])').first();
+  const main = page.locator(".step-buttons button").last();
+  await page.goto(`${server.home}${LESSON}#${await step.locator(".question-title").getAttribute("id")}`);
+  await shows(page, ".step-buttons button", "Skip");
+  const start = await position(page);
+  await step.locator("input").first().check();
+  await press(page, "Check");
+  await step.locator(".verdict").waitFor();
+  const [verdict, bar] = [await step.locator(".verdict").boundingBox(), await main.boundingBox()];
+  assert.ok(verdict.y > 0 && verdict.y + verdict.height < bar.y, `the verdict is at ${verdict.y} px`);
+  assert.equal(await position(page), start);
+  await press(page, "Next");
+  assert.equal(await position(page), start + 1);
+});
+
 onPage("the single-page view shows every step, and is remembered", LESSON, LAPTOP, async (page) => {
   const count = await page.locator(".lesson-step").count();
   await page.locator(".lesson-outline summary").click();
@@ -131,7 +165,7 @@ onPage("every step of the essentials fits on two phone screens", LESSON, PHONE, 
         const { height } = /** @type {Element} */ (
           document.querySelector(".lesson-step:not([hidden])")
         ).getBoundingClientRect();
-        /** @type {HTMLElement} */ (document.querySelector(".step-buttons button:last-child")).click();
+        document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowRight", bubbles: true }));
         return height;
       });
       if (height > STEP_SCREENS_MAX * PHONE.viewport.height) tall.push(`${name}, step ${step}: ${height} px`);

@@ -53,7 +53,7 @@ const journey = async ({ goto, evaluate, shows, click, type }, home, exportProgr
   };
 
   /** Picks the first option, or types a number. It claims every point of a short answer. @param {string} question */
-  const answer = async (question) => {
+  const answer = async (question, buttons = question) => {
     const kind = await evaluate((it) => document.querySelector(it).dataset.kind, question);
     const check = (boxes, count = OPTIONS_MAX) =>
       evaluate(
@@ -62,11 +62,11 @@ const journey = async ({ goto, evaluate, shows, click, type }, home, exportProgr
       );
     const chosen = await check(".options input", kind === "ordering" ? undefined : 1);
     if (chosen === 0) await type(`${question} .typed :is(input, textarea)`, "7");
-    await press("Check", question);
+    await press("Check", buttons);
     if (kind === "short") {
       await shows(`${question} .points`);
       await check(".points input");
-      await press("Confirm these points", question);
+      await press("Confirm these points", buttons);
     }
     await shows(`${question} .verdict`);
   };
@@ -99,11 +99,15 @@ const journey = async ({ goto, evaluate, shows, click, type }, home, exportProgr
   await shows(".lesson-step", /Essentials/);
   await goToStep(/asynchronous failover/);
   await press("milk", '.lab[data-name="failover.kv"]');
+  await evaluate(() =>
+    /** @type {HTMLElement} */ (document.querySelector('[data-name="failover.kv"] .lab-run')).setAttribute("open", ""),
+  );
   await shows(".prediction .outcome", /Correct/);
   await shows('.lab[data-name="failover.kv"][aria-busy="false"] .stage .node');
-  await goToStep(/^Quiz/);
+  await goToStep(/^Question/);
   const firstQuestion = await evaluate(() => document.querySelector(".quiz .question")?.getAttribute("data-id"));
-  await answer(`.question[data-id="${firstQuestion}"]`);
+  await answer(`.question[data-id="${firstQuestion}"]`, ".step-buttons");
+  await goToStep(/^Quiz/);
   await press("Finish the lesson");
   await shows(".lesson-end", /You finished lesson 3.*Next:/);
 

@@ -1,12 +1,12 @@
-// Labs: the picture, the question and the answer share one screen, and the reader can change the run.
+// Labs: the choices and then the explanation are in view, and the reader can change the run.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { open, servedLink, violations } from "./served.js";
 import { everyKind, roleOf } from "./sweeps.js";
 
 const [PHONE, DESKTOP] = [
-  { width: 390, height: 844 },
-  { width: 1440, height: 900 },
+  { width: 390, height: 664 },
+  { width: 1366, height: 650 },
 ];
 const STEPS_MAX = 100;
 const ELECTION = "03-replication.html";
@@ -24,7 +24,7 @@ const kindsOfLabs = (html) =>
 
 /**
  * Runs in the page. It goes to each lab and gives the longest answer, and returns what the reader can't see at that point.
- * It scrolls only to the question. After the answer, the lab has to scroll by itself.
+ * In a lesson, it never scrolls. On other pages, it scrolls only to the lab.
  */
 async function answerEveryLab() {
   const WAIT_FRAMES_MAX = 3600;
@@ -83,33 +83,36 @@ async function answerEveryLab() {
     if (step?.hidden) location.hash = step.firstElementChild?.id ?? "";
     await waitFor(".lab-picture, .load-picture");
     const [player] = all(".lab-player, .load-player");
-    // Which bars cover the screen depends on the scroll position.
-    scrollBy(0, boxOf(player).top);
-    scrollBy(0, boxOf(player).top - freeArea().top);
+    if (!step) {
+      // Which bars cover the screen depends on the scroll position.
+      scrollBy(0, boxOf(player).top);
+      scrollBy(0, boxOf(player).top - freeArea().top);
+    }
     await waitFor(".lab-picture .node, .lab-picture svg, .load-picture svg");
-    const together = [".lab-picture, .load-picture", ".lab-caption", ".lab-question"];
+    const isLoadLab = lab.matches(".load-lab");
     const choices = all(".lab-choice").sort((a, b) => b.textContent.length - a.textContent.length);
 
     if (choices.length === 0) {
       // This lab asks for no prediction, so its answer is the run itself.
-      all(".lab-run > summary")[0]?.click();
+      /** @type {HTMLElement} */ (lab.querySelector(".lab-main")).click();
       await waitFor(".lab-caption > small:not(:empty)");
-      check("after the run", together);
+      check("after the run", [lab.querySelector(".lab-explanation") ? ".lab-question" : ".lab-picture"]);
       continue;
     }
-    check("before the answer", [...together, ".lab-choice"]);
-    // A reader who scrolls down to the choices can have the picture partly above the screen.
-    scrollBy(0, boxOf(choices[0]).top - innerHeight / 3);
+    check("before the answer", isLoadLab ? [] : [".lab-picture", ".lab-question", ".lab-choice"]);
+    const covered = all(".node").filter((node) => boxOf(node).bottom > boxOf(all(".prediction")[0]).top);
+    if (covered.length > 0) problems.push(`${name} at ${innerWidth} px: the question covers a node`);
     choices[0].click();
     await waitFor(".lab-verdict");
-    if (lab.matches(".lab")) await waitFor(".lab-caption > small:not(:empty)");
-    check("after the answer", [...together, ".lab-verdict"]);
+    if (!isLoadLab) await waitFor(".lab-caption > small:not(:empty)");
+    const why = [".prediction .feedback", ".lab-explanation > :first-child"].filter((it) => all(it).length > 0);
+    check("after the answer", [".lab-verdict", ...why]);
     all(".lab-actions button")[0].click();
   }
   return { count: labs.length, problems };
 }
 
-test("a lab has its picture, its question and its answer in view together, at 390 and 1440 px", async (context) => {
+test("a lab opens with its picture and choices in view, and ends with its explanation in view", async (context) => {
   const links = [...(await htmlOf("toc.html")).matchAll(/<a href="([^"#]+\.html)"/g)].map(([, name]) => name);
   const pages = new Map();
   for (const name of links) pages.set(name, await htmlOf(name));
@@ -160,7 +163,7 @@ const card = (lab, node) => lab.getByRole("button", { name: new RegExp(`^${node}
 const timeSlider = (lab) => lab.getByRole("slider", { name: "Time", exact: true });
 const waitForRun = (lab) => lab.locator(".lab-caption > small:not(:empty)").waitFor();
 const skip = async (lab) => {
-  await lab.locator(".lab-run > summary").click();
+  await lab.locator(".lab-main").click();
   await waitForRun(lab);
 };
 const stepTo = async (lab, pattern) => {
@@ -210,6 +213,51 @@ inLab(
   },
   { viewport: PHONE, colorScheme: "dark" },
 );
+
+test("the main button leads through choose, watch, why and next", async (context) => {
+  const { page, close } = await open("reference.html", {
+    stepped: true,
+    viewport: PHONE,
+    reducedMotion: "no-preference",
+  });
+  context.after(close);
+  await page.route("**/api/recall", (route) => route.fulfill({ json: {} }));
+  await page.goto(new URL(`${ELECTION}#lab-a-raft-election`, page.url()).href);
+  const [lab, bar] = [page.locator(named("election.kv")), page.locator(".step-buttons")];
+  await bar.getByRole("button", { name: "Skip and watch" }).waitFor();
+  await press(lab, "milk");
+  await lab.getByRole("button", { name: "Pause" }).waitFor();
+  assert.equal(await lab.locator(".lab-verdict, .lab-explanation").filter({ visible: true }).count(), 0);
+  await press(bar, "Show why");
+  await lab.locator(".lab-explanation").waitFor();
+  assert.equal(await captionOf(lab), "n2 returns eggs.");
+  await press(bar, "Next");
+  assert.equal(await lab.isVisible(), false);
+});
+
+inLab("a picture shows the delays that the question is about", ELECTION, named("second-ack.kv"), async (lab) => {
+  await lab.locator(".delay").first().waitFor();
+  assert.deepEqual(
+    await lab
+      .locator(".delay")
+      .allInnerTexts()
+      .then((all) => all.sort()),
+    ["20 ms", "4.5 ms"],
+  );
+  await skip(lab);
+  assert.equal(await lab.locator(".delay").count(), 2);
+  assert.match(await lab.locator(".lab-verdict").innerText(), /The result is 9 ms\./);
+});
+
+inLab("a picture shows the zones", "02-consistent-hashing.html", named("owners.kv"), async (lab) => {
+  await lab.locator(".site").first().waitFor();
+  assert.deepEqual(await lab.locator(".site").allInnerTexts(), ["Zone 1", "Zone 2", "Zone 3"]);
+});
+
+inLab("a picture shows a read that finds no node", "01-single-node.html", named("one-machine.kv"), async (lab) => {
+  await skip(lab);
+  assert.match(await lab.locator(".stage-client").innerText(), /get cart:alice\s+→ error unavailable/);
+});
 
 inLab("each heartbeat restarts the follower's election timer", ELECTION, named("election.kv"), async (lab) => {
   await skip(lab);
@@ -320,8 +368,14 @@ inLab(
 
 inLab("each node names its region", "language.html", named("regions.kv"), async (lab) => {
   await skip(lab);
-  const labels = await lab.locator(".node").evaluateAll((cards) => cards.map((it) => it.textContent.split(/\s+/, 2)));
-  assert.deepEqual(labels.map((it) => it.join(" ")).sort(), ["n1 region1", "n2 region2", "n3 region1", "n4 region2"]);
+  const labels = await lab.locator(".node").evaluateAll((cards) => cards.map((it) => it.ariaLabel.split(", ", 2)));
+  assert.deepEqual(await lab.locator(".site").allInnerTexts(), ["Region 1", "Region 2"]);
+  assert.deepEqual(labels.map((it) => it.join(", ")).sort(), [
+    "n1, Region 1",
+    "n2, Region 2",
+    "n3, Region 1",
+    "n4, Region 2",
+  ]);
 });
 
 inLab(

@@ -32,7 +32,7 @@ const press = (part, name) => part.getByRole("button", { name, exact: true }).cl
 const shows = (part, selector, hasText) => part.locator(selector, { hasText }).first().waitFor();
 const unfold = async (page, name) => {
   const lab = page.locator(`.lab[data-name="${name}"]`);
-  await lab.locator("summary").first().click();
+  await lab.locator(".lab-main").click();
   await lab.locator(".lab-caption > small:not(:empty)").waitFor();
   return lab;
 };
@@ -233,16 +233,15 @@ onPage("the tree compacts, and lives through a kill", "tree.html", async (page) 
 });
 
 onPage("a prediction gets its feedback, is there after a reload, and goes into the record", LESSON, async (page) => {
-  const prediction = page.locator('.lab[data-name="failover.kv"] .prediction');
+  const prediction = page.locator('.lab[data-name="failover.kv"]');
   await press(prediction, "eggs");
   await shows(prediction, ".feedback", "This is a common misconception");
-  const told = await prediction.innerText();
+  const told = await prediction.locator(".outcome").allInnerTexts();
   await page.reload();
   await shows(prediction, ".outcome", "Not quite");
-  assert.equal(await prediction.innerText(), told);
+  assert.deepEqual(await prediction.locator(".outcome").allInnerTexts(), told);
   await press(prediction, "Predict again");
-  await prediction.locator("input").fill("Milk");
-  await press(prediction, "Check");
+  await press(prediction, "milk");
   await shows(prediction, ".outcome", "Correct");
   await page.locator(".poll[data-vote] summary").first().click();
   await shows(page, ".kept", "Saved in this browser");

@@ -255,7 +255,7 @@ onPage(
     await page.evaluate(() => document.fonts.ready);
     assert.deepEqual(await page.evaluate(unreadableLabels), []);
     const lab = page.locator('.lab[data-name="restart.kv"]');
-    await lab.getByText("Show the result").click();
+    await lab.locator(".lab-main").click();
     await lab.locator(".store-memtable", { hasText: "cart:bob jam" }).waitFor();
     for (const width of [1920, 1100, 800, 360]) {
       await page.setViewportSize({ width, height: 900 });

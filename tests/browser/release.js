@@ -18,7 +18,7 @@ try {
 
   const lab = page.locator('.lab[data-name="second-ack.kv"]');
   await page.evaluate(() => window.kvorum.revealAll());
-  await lab.getByText("Show the result").click();
+  await lab.locator(".lab-main").click();
   await lab.locator(".lab-caption > small:not(:empty)").waitFor();
 
   // The site's WebAssembly engine is a committed file, so it can be older than the command.

@@ -22,7 +22,7 @@ const cardText = (scope, name) => scope.getByRole("group", { name, exact: true }
 /** Runs a lab and rewinds it. Returns the lab, and a function that steps forward to a caption. */
 const rewind = async (page, name) => {
   const lab = page.locator(`.lab[data-name="${name}"]`);
-  await lab.locator(".lab-run > summary").click();
+  await lab.locator(".lab-main").click();
   await lab.locator(".lab-caption > small:not(:empty)").waitFor();
   const slider = lab.getByRole("slider", { name: "Time", exact: true });
   await slider.press("Home");
@@ -125,7 +125,7 @@ onPage("records, raw notes and idle polls stay out of the story", "play.html", a
 });
 
 onPage("a verdict puts raw output into words", "09-expiry.html", async (page) => {
-  const lab = page.locator(".lab", { has: page.locator('.lab-result samp:text-is("(nothing)")') }).first();
-  await lab.getByRole("button", { name: "(nothing)", exact: true }).click();
-  assert.equal(await lab.locator(".lab-verdict").textContent(), "✓ Correct. The result is empty.");
+  const lab = page.locator(".lab", { has: page.locator('.lab-result samp:text-is("nothing")') }).first();
+  await lab.getByRole("button", { name: "nothing", exact: true }).click();
+  assert.equal(await lab.locator(".lab-verdict").innerText(), "✓ Correct. The result is nothing.");
 });

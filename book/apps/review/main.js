@@ -90,16 +90,6 @@ window.kvorum.appStarted = (async (kvorum) => {
     return line;
   };
 
-  /** Sets the situation apart from the last sentence, which asks the question. @param {string} stem */
-  const stemParts = (stem) => {
-    // A no-break space keeps a formula such as "R = 2" on one line.
-    const text = stem.replace(/\b([NRW]) = /g, "$1\u00a0=\u00a0");
-    const [, setting, asked] = text.match(/^(.*\. )([A-Z][^.]*\?)$/s) ?? [];
-    // An odd number of backticks means that the last sentence starts inside code.
-    if (!asked || asked.split("`").length % 2 === 0) return prose(text);
-    return [element("span", { className: "setting" }, ...prose(setting)), ...prose(asked)];
-  };
-
   /** Handles the shortcuts, which work only while the focus is in the question. @param {KeyboardEvent} event */
   const onKey = (event) => {
     const [target, card] = /** @type {HTMLElement[]} */ ([event.target, event.currentTarget]);
@@ -174,7 +164,11 @@ window.kvorum.appStarted = (async (kvorum) => {
       advance();
     };
     bar.append(button(isPlacement ? "I don't know" : "Skip", () => attempt(skip)));
-    const stem = element("p", { className: "stem", id: "review-stem", tabIndex: -1 }, ...stemParts(question.stem));
+    const stem = element(
+      "div",
+      { className: "stem", id: "review-stem", tabIndex: -1 },
+      ...kvorum.stemParts(question.stem),
+    );
     form.querySelector("fieldset")?.setAttribute("aria-describedby", stem.id);
     // On a phone, focusing the field would open a keyboard that covers the question.
     if (round.verdict) restore(round.verdict);

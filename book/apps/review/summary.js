@@ -1,7 +1,7 @@
 // The end of a round: the score, the next step, and every question with its feedback.
 "use strict";
 
-(({ element, prose, study, feedback, parts }) => {
+(({ element, prose, study, feedback, stemParts, parts }) => {
   const { aside, counted, heading, link, percent } = parts;
   const EMPTY = {
     review: ["Nothing is due for review", "Each question comes back when you are about to forget it."],
@@ -58,6 +58,7 @@
           updated.querySelector("summary")?.focus();
         };
         body.append(
+          ...(question.stem.includes("\n") ? stemParts(question.stem).slice(1, -1) : []),
           question.script ? element("pre", {}, question.script.trim()) : "",
           aside("Your answer: ", ...(question.options.length > 0 ? prose(verdict.answer) : [verdict.line])),
           feedback(question, verdict, regrade),
@@ -65,7 +66,7 @@
         );
       }
       const mark = element("b", { className, role: "img", ariaLabel }, symbol);
-      const label = element("summary", {}, mark, element("span", {}, ...prose(question.stem)));
+      const label = element("summary", {}, mark, element("span", {}, ...prose(question.stem.replace(/\n.*\n/s, " "))));
       const item = element("li", { className: "question" }, element("details", {}, label, body));
       return item;
     };

@@ -32,7 +32,6 @@ function render(status, finished) {
 export function showCourseProgress() {
   const status = document.querySelector(".course-status");
   if (!status) return;
-  render(status, []);
   // The map works without the marks, so a page that can't read them shows none.
   const refresh = async () => render(status, kvorum.hasEngine ? await kvorum.finishedLessons().catch(() => []) : []);
   refresh();

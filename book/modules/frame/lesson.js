@@ -3,6 +3,7 @@
 import { button, element, kvorum } from "../kvorum.js";
 import { createLessonBar } from "./lesson-bar.js";
 import { createLessonEnd } from "./lesson-end.js";
+import { createMainButton } from "./main-button.js";
 import { anchorTarget } from "./moved-anchors.js";
 import { readPosition, writePosition, writePreference } from "./preferences.js";
 
@@ -43,7 +44,7 @@ export function startLesson(sections) {
     for (const [at, section] of sections.entries()) section.hidden = isStepped() && at !== index;
     update(index, isStepped());
     back.hidden = index === 0;
-    next.textContent = index === last ? "Continue" : index === last - 1 ? "Finish the lesson" : "Next";
+    follow(sections[index], index === last ? "Continue" : index === last - 1 ? "Finish the lesson" : "Next");
     kvorum.fit(isStepped() ? sections[index] : document);
   };
 
@@ -91,12 +92,14 @@ export function startLesson(sections) {
   const advance = () => {
     if (current === last) return location.assign(nextAddress);
     goTo(current + 1);
+    const detail = { lesson, from: sections[current - 1], to: sections[current] };
+    document.dispatchEvent(new CustomEvent("lesson-advance", { detail }));
     if (current === last) kvorum.showWhenReady(markRead());
   };
-  const next = button("Next", advance, { className: "kv-button" });
+  const { main, follow } = createMainButton(advance);
   const content = /** @type {HTMLElement} */ (document.getElementById("mdbook-content"));
   content.before(bar);
-  content.after(element("nav", { className: "step-buttons", ariaLabel: "Steps" }, element("div", {}, back, next)));
+  content.after(element("nav", { className: "step-buttons", ariaLabel: "Steps" }, element("div", {}, back, main)));
   document.body.classList.add("has-steps");
 
   // A link from a quiz question opens one step, and doesn't change the place where the reader stopped.
@@ -115,7 +118,7 @@ export function startLesson(sections) {
     const isFree =
       event.target instanceof Element && event.target.matches("body, .content, :is(h1, h2, h3, h4), .step-buttons *");
     if (!isStepped() || !isFree || event.altKey || event.ctrlKey || event.metaKey || event.shiftKey) return;
-    if (event.key === "ArrowRight" && current < last) goTo(current + 1);
+    if (event.key === "ArrowRight" && current < last) advance();
     if (event.key === "ArrowLeft" && current > 0) goTo(current - 1);
   });
   kvorum.revealAll = () => {

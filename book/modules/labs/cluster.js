@@ -25,12 +25,17 @@ function clusterPicture(film, hasStorage, choose) {
   return pictureOf(film, kvorum.stage(film, choose), ...(node ? [kvorum.stores.view(film, node)] : []));
 }
 
+/** Returns what a picture adds to the engine's scene. @param {LabOpening} opening @returns {Partial<Scene>} */
+export const settingOf = (opening) =>
+  opening.subject === "placement" ? {} : { sites: opening.sites, delays: opening.delays };
+
 /**
  * Returns the picture of a lab's opening, which needs no engine.
  * @param {ClusterOpening} opening
  */
-export function clusterStill({ scene, subject, services }) {
-  const film = kvorum.film(scene, [], false);
+export function clusterStill(opening) {
+  const { scene, subject, services } = opening;
+  const film = kvorum.film({ ...scene, ...settingOf(opening) }, [], false);
   film.services = kvorum.services.initialState(services);
   const { box, draw } = film.services
     ? pictureOf(
@@ -45,12 +50,12 @@ export function clusterStill({ scene, subject, services }) {
 /**
  * @param {Ran} ran
  * @param {number} scene The index of the cluster to show.
- * @param {{startLine?: number, hasStorage: boolean, hasAnswer: boolean}} options
+ * @param {{startLine?: number, hasStorage: boolean, hasAnswer: boolean, result?: string, setting?: Partial<Scene>}} options
  * @param {LabFaultHandler} injectFault
  * @returns {LabAnimation}
  */
-export function clusterAnimation(ran, scene, { startLine, hasStorage, hasAnswer }, injectFault) {
-  const film = kvorum.film(ran.scenes[scene], ran.steps, false);
+export function clusterAnimation(ran, scene, { startLine, hasStorage, hasAnswer, result, setting }, injectFault) {
+  const film = kvorum.film({ ...ran.scenes[scene], ...setting }, ran.steps, false);
   /** @param {number} line */
   const placeBefore = (line) => {
     const frame = film.frames.find((it) => it.step?.line >= line);
@@ -105,7 +110,10 @@ export function clusterAnimation(ran, scene, { startLine, hasStorage, hasAnswer 
     start,
     answer,
     views,
-    captions: stepsOf(film, hasAnswer && ran.focus ? { place: answer, ...ran.focus } : undefined),
+    captions: stepsOf(
+      film,
+      hasAnswer && ran.focus ? { place: answer, line: ran.focus.line, result: result || ran.focus.result } : undefined,
+    ),
     hint: `${verb} ${film.services ? "a node to crash it" : targets}.`,
     timeAt: (place) => film.momentAt(place).at,
     placeOf: film.placeOf,

@@ -1,6 +1,6 @@
-// One lab. It shows a still picture and a question, and then runs its script and plays the run in the same place.
+// One lab. The reader chooses an answer under a still picture, watches the run in the same place, and then reads why.
 import { button, element, kvorum } from "../kvorum.js";
-import { clusterAnimation, clusterStill } from "./cluster.js";
+import { clusterAnimation, clusterStill, settingOf } from "./cluster.js";
 import { createEditor } from "./editor.js";
 import { placementAnimation, placementStill } from "./placement.js";
 import { createPlayer } from "./player.js";
@@ -61,7 +61,12 @@ export function createLab(lab, number) {
     const asked = ran.steps.find((step) => step.line === ran.focus?.line);
     if (isFocused && ran.focus?.placement) return placementAnimation(ran.focus.placement, asked?.result);
     const hasStorage = opening?.subject === "storage";
-    return clusterAnimation(ran, scene, { startLine, hasStorage, hasAnswer: isFocused && focus !== "" }, injectFault);
+    // The opening and the right choice describe only the run that the question is about.
+    const isAsked = isFocused && current?.script === original;
+    const result = isAsked && ran === current?.ran ? prediction.result : undefined;
+    const setting = isAsked && opening ? settingOf(opening) : undefined;
+    const options = { startLine, hasStorage, hasAnswer: isFocused && focus !== "", result, setting };
+    return clusterAnimation(ran, scene, options, injectFault);
   };
 
   /** @param {string} script @param {Ran} ran @param {number} scene @param {boolean} shouldPlay */
@@ -122,13 +127,16 @@ export function createLab(lab, number) {
     try {
       const ran = await runOriginal();
       if (own !== action) return;
-      showRun(original, ran, focusedScene(ran), shouldPlay);
+      // The reader may have asked for the explanation while the engine was starting.
+      showRun(original, ran, focusedScene(ran), shouldPlay && prediction.isWatching());
       editor.showOriginal(ran);
+      if (focusedScene(ran) < 0) explain();
     } catch (error) {
       if (own !== action) return;
       showStill();
       const retry = button("Try again", () => start(true));
       player.setStatus(errorMessage(error), retry);
+      explain();
     } finally {
       lab.ariaBusy = "false";
     }
@@ -139,7 +147,7 @@ export function createLab(lab, number) {
 
   /** @param {boolean} isNew False for a prediction from an earlier visit, which is shown without playing. */
   const reveal = (isNew) => {
-    [isRevealed, resultFold.open] = [true, true];
+    [isRevealed, resultFold.open] = [true, !isNew];
     lab.classList.add("is-revealed");
     // Without a prediction or an explanation, the answer to the question is in the transcript.
     if (!focus && !lab.querySelector(".lab-explanation")) transcript.open = true;
@@ -150,7 +158,17 @@ export function createLab(lab, number) {
       if (isNew || player.isVisible()) start(isNew);
       else whenVisible = () => start(false);
     }
-    if (isNew) scrollIntoViewTogether(player.box, prediction.verdict());
+    if (isNew && kvorum.hasEngine) scrollIntoViewTogether(player.box, prediction.box);
+    else explain();
+  };
+
+  /** Ends the watching, and brings the verdict and its explanation into view. */
+  const explain = () => {
+    if (!prediction.isWatching()) return;
+    const verdict = prediction.showVerdict();
+    resultFold.open = true;
+    if (lab.checkVisibility())
+      scrollIntoViewTogether(player.box, lab.querySelector(".lab-explanation > *") ?? prediction.box, verdict);
   };
 
   const conceal = () => {
@@ -169,22 +187,26 @@ export function createLab(lab, number) {
     if (kvorum.hasEngine) kvorum.pageLoaded.then(runOriginal).catch(() => {});
     whenVisible?.();
     whenVisible = undefined;
-  });
+  }, explain);
   const scene = opening?.subject === "cluster" ? opening.scene : undefined;
   const isLarge = scene && (scene.leaders || scene.nodes.length > SMALL_CLUSTER_NODES_MAX);
   player.box.dataset.subject = isLarge ? "large-cluster" : (opening?.subject ?? "cluster");
-  if (scene) player.box.dataset.nodes = `${scene.nodes.length}`;
+  if (opening?.subject === "cluster" && opening.services.length > 0) player.box.dataset.subject = "services";
+  else if (scene) player.box.dataset.nodes = `${scene.nodes.length}`;
   lab.querySelector(".lab-title")?.after(player.box, player.status);
   lab.classList.add("is-enhanced");
 
-  const prediction = createPrediction(lab, number, reveal, conceal);
-  if (!focus && kvorum.hasEngine) resultFold.querySelector("summary")?.replaceChildren("Run the lab");
+  const skipToAnswer = () => {
+    explain();
+    player.showAnswer();
+  };
+  const prediction = createPrediction(lab, number, { watch: reveal, explain: skipToAnswer, retry: conceal });
 
   resultFold.addEventListener("toggle", () => {
-    if (!resultFold.open || isRevealed || isPrinting) return;
-    prediction.skip();
-    reveal(true);
-    prediction.focus();
+    // A search in the page can open the fold.
+    if (!resultFold.open || isPrinting) return;
+    if (!isRevealed) prediction.skip();
+    if (prediction.isWatching()) skipToAnswer();
   });
   transcript.addEventListener("toggle", () => transcript.open && kvorum.fit(transcript));
 

@@ -34,8 +34,11 @@ function paceAt({ captions, length, paceLimitAt }, place) {
   return Math.min(units / seconds || UNITS_PER_SECOND, paceLimitAt?.(place) ?? Infinity);
 }
 
-/** @param {() => void} onVisible Called whenever the picture comes onto the screen. */
-export function createPlayer(onVisible) {
+/**
+ * @param {() => void} onVisible Called whenever the picture comes onto the screen.
+ * @param {() => void} onAnswer Called whenever the picture stops at the answer or after it.
+ */
+export function createPlayer(onVisible, onAnswer) {
   /** @type {{animation: LabAnimation, playback: Playback, picture: LabPicture} | undefined} */
   let showing;
   let [viewName, speed] = ["", SPEEDS[0]];
@@ -111,6 +114,7 @@ export function createPlayer(onVisible) {
     [slider.valueAsNumber, slider.ariaValueText] = [place, `Step ${index + 1} of ${captions.length}`];
     slider.style.setProperty("--played", `${(100 * place) / length}%`);
     setIcon(toggle, isPlaying ? "Pause" : place < length ? "Play" : "Replay");
+    if (!isPlaying && place >= showing.animation.answer) onAnswer();
   };
 
   /** @param {LabAnimation} animation @param {string} name */
@@ -159,6 +163,7 @@ export function createPlayer(onVisible) {
     focus: () => toggle.focus({ preventScroll: true }),
     /** @param {Children} parts */
     setStatus: (...parts) => status.replaceChildren(...parts),
+    showAnswer: control((playback, { answer }) => playback.seek(answer)),
     showWaiting() {
       sentence.textContent = "Starting the simulation…";
     },

@@ -1,135 +1,175 @@
-// A lab's question: the choices, a field for a typed answer, and the verdict.
+// A lab's question. It leads from the choices, through the run, to the verdict.
 import { button, element, kvorum, prose } from "../kvorum.js";
 
 /** @param {string} text */
 const firstNumber = (text) => Number(text.match(/\d[\d.]*/)?.[0] ?? 0) || 0;
 
-/** @param {GradedPrediction} graded */
-function feedbackOf({ feedback, misconception }) {
-  if (!feedback) return [];
-  const paragraphs = [element("p", { className: "feedback" }, ...prose(feedback))];
-  if (misconception) {
-    const link = element(
-      "a",
-      { href: misconception.where.replace(/#|$/, ".html$&") },
-      "“",
-      ...prose(misconception.name),
-      "”",
-    );
-    const parts = ["This is a common misconception: ", link, " ", ...prose(misconception.truth)];
-    paragraphs.push(element("p", { className: "feedback" }, ...parts));
-  }
-  return paragraphs;
+/** @param {NonNullable<GradedPrediction["misconception"]>} misconception */
+function misconceptionNote({ name, truth, where }) {
+  const link = element("a", { href: where.replace(/#|$/, ".html$&") }, "“", ...prose(name), "”");
+  return element("p", { className: "feedback" }, "This is a common misconception: ", link, " ", ...prose(truth));
 }
 
 /**
- * Replaces a lab's question with a form. A lab that asks for no prediction keeps its question as it is.
+ * Replaces a lab's question with a form.
  * @param {HTMLElement} lab
  * @param {number} number The lab's position on the page.
- * @param {(isNew: boolean) => void} onAnswer
- * @param {() => void} onRetry
+ * @param {{watch(isNew: boolean): void, explain(): void, retry(): void}} on Shows the run, its explanation, or neither.
  */
-export function createPrediction(lab, number, onAnswer, onRetry) {
+export function createPrediction(lab, number, on) {
   const question = /** @type {HTMLElement} */ (lab.querySelector(".lab-question"));
   const { path, ask, offered = "[]" } = lab.dataset;
-  if (!ask) {
-    question.tabIndex = -1;
-    const focus = () => question.focus({ preventScroll: true });
-    return { box: question, verdict: () => question, skip() {}, restore() {}, focus };
-  }
-
-  const result = kvorum.words.result(lab.querySelector(".lab-result samp")?.textContent ?? "");
+  const result = lab.querySelector(".lab-result samp")?.textContent ?? "";
   const shownAt = performance.now();
-  const choices = /** @type {string[]} */ (JSON.parse(offered))
-    .sort((a, b) => firstNumber(a) - firstNumber(b))
-    .map((answer) => {
-      const choice = button(answer, () => submit(answer, choice), { className: "lab-choice" });
+  /** The words of each choice, by the output that it predicts. @type {Map<string, string>} */
+  const labels = new Map(JSON.parse(offered));
+  const choices = [...labels]
+    .sort(([a], [b]) => firstNumber(a) - firstNumber(b))
+    .map(([answer, label]) => {
+      const choice = button(label, () => submit(answer, choice), { className: "lab-choice" });
       return choice;
     });
-  const placeholder = choices.length > 0 ? "Or type an answer" : "Your prediction";
-  const field = element("input", { type: "text", id: `predict-${number}`, autocomplete: "off", placeholder });
+  const field = element("input", {
+    type: "text",
+    id: `predict-${number}`,
+    autocomplete: "off",
+    ariaLabel: "Your prediction",
+  });
   field.setAttribute("autocapitalize", "off");
   const check = element("button", { type: "submit", className: "plain" }, "Check");
-  const inputs = element(
-    "fieldset",
-    {},
-    element("div", { className: "lab-choices" }, ...choices),
-    element("div", { className: "lab-typed" }, field, check),
-  );
+  // Only a lab that has no entry in predictions.toml takes a typed answer.
+  const typed = ask && choices.length === 0 ? element("div", { className: "lab-typed" }, field, check) : "";
+  const inputs = element("fieldset", {}, element("div", { className: "lab-choices" }, ...choices), typed);
+  inputs.setAttribute("aria-label", question.textContent);
   const outcome = element("div", { className: "outcome", ariaLive: "polite", tabIndex: -1 });
-  const label = element("label", { className: "lab-question", htmlFor: field.id }, ...question.childNodes);
-  const form = element("form", { className: "prediction" }, label, inputs, outcome);
+  const main = button("", () => (phase === "choose" ? skip() : on.explain()), { className: "plain lab-main" });
+  const form = element("form", { className: "prediction" });
   question.replaceWith(form);
+  form.append(question, inputs, outcome, main);
+  /** What follows the explanation: the misconception and the buttons. */
+  const afterword = element("div", { className: "outcome lab-afterword" });
+  lab.querySelector(".lab-transcript")?.before(afterword);
   const focus = () => outcome.focus({ preventScroll: true });
 
+  /** @type {"choose" | "watch" | "why"} */
+  let phase = "choose";
+  /** The verdict and the afterword, which wait for the end of the run. @type {[Children, Children]} */
+  let pending = [[], []];
+  /** @param {typeof phase} next */
+  const enter = (next) => {
+    lab.dataset.phase = phase = next;
+    [inputs.hidden, main.hidden] = [phase !== "choose", phase === "why"];
+    main.textContent = phase === "watch" ? "Show why" : ask ? "Skip and watch" : "Run the lab";
+    main.toggleAttribute("data-main", phase !== "why");
+    inputs.classList.toggle("is-unanswered", phase === "choose" && Boolean(ask));
+    outcome.replaceChildren(...(phase === "why" ? pending[0] : []));
+    afterword.replaceChildren(...(phase === "why" ? pending[1] : []));
+  };
+  enter("choose");
+
   const retry = () => {
-    [inputs.hidden, inputs.disabled, field.value] = [false, false, ""];
-    outcome.replaceChildren();
-    onRetry();
+    [inputs.disabled, field.value] = [false, ""];
+    enter("choose");
+    on.retry();
     (choices[0] ?? field).focus({ preventScroll: true });
   };
 
+  /** @param {string} prediction */
+  const quoted = (prediction) => ["You predicted ", element("q", {}, labels.get(prediction) ?? prediction), "."];
+
   /**
    * @param {string} className @param {string} verdict @param {string | undefined} wrongAnswer
-   * @param {Children} feedback @param {Children} actions
+   * @param {string | null} [feedback] @param {Children} notes @param {Children} actions
    */
-  const showOutcome = (className, verdict, wrongAnswer, feedback = [], actions = []) => {
-    inputs.hidden = true;
-    const predicted = wrongAnswer ? [" You predicted ", element("q", {}, kvorum.words.result(wrongAnswer)), "."] : [];
-    const summary = [element("strong", {}, verdict), " The result is ", element("samp", {}, result), ".", ...predicted];
+  const prepare = (className, verdict, wrongAnswer, feedback, notes = [], actions = []) => {
+    const summary = [element("strong", {}, verdict), " The result is ", element("samp", {}, result), ". "];
     const again = button(className ? "Predict again" : "Make a prediction", retry);
-    outcome.replaceChildren(
-      element("p", { className: `lab-verdict ${className}` }, ...summary),
-      ...feedback,
-      element("div", { className: "lab-actions" }, again, ...actions),
-    );
+    pending = [
+      [
+        element(
+          "p",
+          { className: `lab-verdict ${className}` },
+          ...summary,
+          ...(wrongAnswer ? quoted(wrongAnswer) : []),
+        ),
+        feedback ? element("p", { className: "feedback" }, ...prose(feedback)) : "",
+      ],
+      [...notes, element("div", { className: "lab-actions" }, again, ...actions)],
+    ];
   };
 
   /** @param {GradedPrediction} graded */
-  const showGrade = (graded) => {
+  const prepareGrade = ({ right, prediction, feedback, misconception, tolerance, attempt }) => {
     const saved = element("small", {}, `${kvorum.ledger.kept()}.`);
-    if (graded.right) return showOutcome("is-right", "✓ Correct.", undefined, [], [saved]);
+    if (right) return prepare("is-right", "✓ Correct.", undefined, null, [], [saved]);
     // A typed answer may be right in other words, or close to the result.
-    const isTyped = !choices.some((choice) => choice.textContent === graded.prediction);
-    if (isTyped && graded.tolerance) saved.append(` ${graded.tolerance}`);
-    const actions = isTyped ? [kvorum.hadThat(graded.attempt), saved] : [saved];
-    showOutcome("is-wrong", "✗ Not quite.", graded.prediction, feedbackOf(graded), actions);
+    const isTyped = !labels.has(prediction);
+    if (isTyped && tolerance) saved.append(` ${tolerance}`);
+    const notes = misconception ? [misconceptionNote(misconception)] : [];
+    prepare(
+      "is-wrong",
+      "✗ Not quite.",
+      prediction,
+      feedback,
+      notes,
+      isTyped ? [kvorum.hadThat(attempt), saved] : [saved],
+    );
+  };
+
+  /** @param {Children} reminder */
+  const watch = (...reminder) => {
+    enter("watch");
+    outcome.append(element("p", { className: "lab-waiting" }, ...reminder, " Watch what happens…"));
+    focus();
+    on.watch(true);
+  };
+
+  const skip = () => {
+    if (inputs.disabled) return;
+    if (ask) prepare("", "", undefined);
+    watch();
   };
 
   /** @param {string} prediction @param {HTMLElement} pressed */
   const submit = async (prediction, pressed) => {
     [inputs.disabled, pressed.ariaBusy] = [true, "true"];
-    outcome.replaceChildren(element("p", { className: "lab-waiting" }, "Checking your answer…"));
     const request = { lab: path, step: ask, prediction, elapsed_ms: Math.round(performance.now() - shownAt) };
     // Only the engine grades. Without it, the reader compares the prediction with the result.
     try {
-      if (kvorum.hasEngine) showGrade(await kvorum.examine("predict", request));
-      else showOutcome("is-ungraded", "Compare.", prediction);
+      if (kvorum.hasEngine) prepareGrade(await kvorum.examine("predict", request));
+      else prepare("is-ungraded", "Compare.", prediction);
     } catch (error) {
       const problem = `Your answer was not saved: ${/** @type {Error} */ (error).message}`;
-      showOutcome("is-ungraded", "Compare.", prediction, [element("p", { className: "feedback" }, problem)]);
+      prepare("is-ungraded", "Compare.", prediction, problem);
     }
     pressed.ariaBusy = null;
-    onAnswer(true);
-    focus();
+    watch(...quoted(prediction));
   };
 
   form.onsubmit = (event) => {
     event.preventDefault();
-    if (field.value.trim() === "") outcome.textContent = "Choose or type a prediction first.";
+    if (field.value.trim() === "") outcome.textContent = "Type a prediction first.";
     else submit(field.value.trim(), check);
   };
 
   return {
     box: form,
-    focus,
-    verdict: () => outcome.firstElementChild ?? label,
-    skip: () => showOutcome("", "", undefined),
+    result,
+    skip,
+    isWatching: () => phase === "watch",
+    /** Shows the verdict, and returns it. */
+    showVerdict() {
+      const hadFocus = document.activeElement === main;
+      enter("why");
+      if (hadFocus) focus();
+      return outcome.firstElementChild ?? question;
+    },
     /** @param {GradedPrediction} graded */
     restore(graded) {
-      if (inputs.disabled || inputs.hidden) return;
-      showGrade(graded);
-      onAnswer(false);
+      if (inputs.disabled || phase !== "choose") return;
+      prepareGrade(graded);
+      enter("why");
+      on.watch(false);
     },
   };
 }

@@ -1,13 +1,13 @@
 /**
- * Scrolls as little as possible to show everything from `first` to `last`. If both don't fit, `first` wins. Their scroll
- * margins keep them clear of the page's bars.
- * @param {Element} first @param {Element} last
+ * Scrolls as little as possible to show everything from `first` to `last`. If that doesn't fit, the start of `first` is
+ * given up, but never the start of `essential`. The scroll margins of `first` keep them clear of the page's bars.
+ * @param {Element} first @param {Element} last @param {Element} [essential]
  */
-export function scrollIntoViewTogether(first, last) {
+export function scrollIntoViewTogether(first, last, essential = first) {
   const { scrollMarginTop, scrollMarginBottom } = getComputedStyle(first);
-  const above = first.getBoundingClientRect().top - Number.parseFloat(scrollMarginTop);
+  const above = (/** @type {Element} */ it) => it.getBoundingClientRect().top - Number.parseFloat(scrollMarginTop);
   const below = last.getBoundingClientRect().bottom + Number.parseFloat(scrollMarginBottom) - innerHeight;
-  const top = Math.min(above, Math.max(below, 0));
+  const top = Math.min(above(essential), Math.max(below, Math.min(above(first), 0)));
   const isCalm = matchMedia("(prefers-reduced-motion: reduce)").matches;
   if (top !== 0) scrollBy({ top, behavior: isCalm ? "instant" : "smooth" });
 }

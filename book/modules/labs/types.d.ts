@@ -2,7 +2,10 @@
 
 /** The picture before the reader answers, from `book/src/preprocess/lab/opening.rs`. The run continues at `line`. */
 type LabOpening = ClusterOpening | { subject: "placement"; placement: KeyPlacement };
-type ClusterOpening = { subject: "cluster" | "storage"; line: number; scene: Scene; services: ServiceLine[] };
+type ClusterOpening = { subject: "cluster" | "storage"; line: number; scene: Scene; services: ServiceLine[] } & Pick<
+  Scene,
+  "sites" | "delays"
+>;
 
 /** A step of a lab's animation, and the sentence that describes it. */
 interface LabCaption {

@@ -193,7 +193,7 @@ impl Expansion {
             }
             "lab" => {
                 arguments
-                    .reject_unknown_settings(&["ask", "picture", "question", "title"])
+                    .reject_unknown_settings(&["ask", "picture", "question", "sites", "title"])
                     .map_err(|wrong| place.error(wrong))?;
                 let (path, script) = self.read_lesson_file(place, &arguments)?;
                 let name = path.rsplit('/').next().unwrap_or(&path).to_owned();
@@ -233,7 +233,7 @@ impl Expansion {
             "misconceptions" => quiz::render_misconceptions(place, &arguments.words),
             "source" => source::render_excerpt(place, &arguments),
             "quiz" => match arguments.words.as_slice() {
-                [lesson] => quiz::render_questions(place, lesson),
+                [lesson] => quiz::render_practice_link(place, lesson),
                 _ => Err(place.error("expected a lesson number, as in {{#quiz 2}}")),
             },
             "bank" => figures::render_bank_statistics(place),
@@ -371,6 +371,7 @@ impl Expansion {
             path: text.path,
             ask: arguments.setting("ask"),
             question: arguments.setting("question"),
+            sites: arguments.setting("sites"),
             guesses: self.guesses.get(text.path),
         };
         let ran = lab.run(&mut self.runs)?;

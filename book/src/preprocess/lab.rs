@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use kvorum::script::{self, RunOptions, ScriptError, Step, StepResult};
+use kvorum_quiz::internal::spoken_result;
 use kvorum_stage::AskedLine;
 use kvorum_stage::guesses::LabGuesses;
 use kvorum_stage::html::{escape, text_to_html};
@@ -47,6 +48,8 @@ pub(crate) struct Lab<'a> {
     pub(crate) ask: Option<&'a str>,
     /// The question in words. Without one, the page asks what the labeled line prints.
     pub(crate) question: Option<&'a str>,
+    /// What the picture calls a zone, such as "Region". Without zones, each node is in its own.
+    pub(crate) sites: Option<&'a str>,
     /// The multiple-choice predictions offered to the reader.
     pub(crate) guesses: Option<&'a LabGuesses>,
 }
@@ -202,16 +205,24 @@ impl CompletedLab<'_> {
         })
     }
 
+    /// Rewords a possible output of the line that the reader predicts.
+    fn spoken(&self, output: &str) -> String {
+        let step = self
+            .lab
+            .ask
+            .and_then(|ask| find_labeled_step(&self.run.steps, ask));
+        spoken_result(step.map_or("", |step| &step.source), output)
+    }
+
     /// Returns the HTML data attributes that the page's JavaScript needs to ask for a prediction.
     fn prediction_attributes(&self) -> String {
         let Some(line) = self.line_to_predict() else {
             return String::new();
         };
-        let offered = self
-            .lab
-            .guesses
-            .map(LabGuesses::sorted_choices)
-            .unwrap_or_default();
+        let choices = self.lab.guesses.map(LabGuesses::sorted_choices);
+        let choices = choices.unwrap_or_default().into_iter();
+        let offered =
+            Vec::from_iter(choices.map(|answer| (answer.to_owned(), self.spoken(answer))));
         format!(
             " data-path=\"{}\" data-ask=\"{}\" data-printed=\"{}\" data-offered=\"{}\"",
             escape(&line.lab),
@@ -243,11 +254,18 @@ impl CompletedLab<'_> {
             .ask
             .and_then(|ask| find_labeled_step(&self.run.steps, ask));
         let result = asked_step.map_or(String::new(), |step| {
-            let result = escape(&one_line_result(step));
+            // The right choice leaves out the parts of the output that the question isn't about.
+            let output = lab
+                .guesses
+                .map_or_else(|| one_line_result(step), |it| it.right.clone());
+            let result = escape(&self.spoken(&output));
             format!("<p class=\"lab-result\">The result is <samp>{result}</samp>.</p>")
         });
         let opening = opening::opening_animation(lab.script, &self.run, lab.ask);
-        let opening = opening.map_or(String::new(), |opening| {
+        let opening = opening.map_or(String::new(), |mut opening| {
+            if let Some(sites) = lab.sites {
+                opening["sites"] = sites.into();
+            }
             // JSON is full of double quotes, so single quotes keep the attribute short.
             let json = escape(&opening.to_string()).replace("&quot;", "\"");
             format!(" data-opening='{json}'")
@@ -367,6 +385,7 @@ mod tests {
             path: "a.kv",
             ask: None,
             question: None,
+            sites: None,
             guesses: None,
         }
     }

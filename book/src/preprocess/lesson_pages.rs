@@ -1,13 +1,17 @@
 //! Turns each expanded lesson into pages. The lesson's own page keeps the essentials, the interview section and the quiz,
-//! as a sequence of steps. Each deep dive, the code and the sources move to pages of their own.
+//! as a sequence of steps with questions between them. Each deep dive, the code and the sources move to pages of their own.
 
 use std::path::Path;
 
+use kvorum_quiz::{Bank, Question};
 use kvorum_stage::html::escape;
 use mdbook_preprocessor::book::{Book, BookItem, Chapter};
 
 use super::headings::{PageHeading, parse_headings};
 use super::moved_links::HeadingAddresses;
+use super::question_places::{ReadingStep, place_questions};
+use super::quiz::render_page_question;
+use crate::BookError;
 
 const ESSENTIALS: &str = "Essentials";
 const DEEP_DIVES: &str = "Deep dives";
@@ -27,14 +31,21 @@ const MOVED_SECTIONS: [(&str, &str); 2] = [
 const LEVEL_LABEL: &str = "<p class=\"level\">For ";
 
 /// Splits every lesson of `book`, and updates all links to the sections that move.
-pub(super) fn split_lessons(book: &mut Book) {
+pub(super) fn split_lessons(book: &mut Book, bank: &Bank) -> Result<(), BookError> {
     let mut addresses = HeadingAddresses::default();
+    let mut outcome = Ok(());
     book.for_each_chapter_mut(|chapter| {
         let stem = file_stem(chapter.path.as_deref());
         let Some(lesson) = LessonText::new(&stem, &chapter.content) else {
             return;
         };
-        let (content, pages) = lesson.split_into_pages(&mut addresses);
+        let (content, pages) = match lesson.split_into_pages(&mut addresses, bank) {
+            Ok(split) => split,
+            Err(error) => {
+                outcome = Err(error);
+                return;
+            }
+        };
         chapter.content = content;
         for page in pages {
             let path = format!("{}.md", page.stem);
@@ -48,11 +59,29 @@ pub(super) fn split_lessons(book: &mut Book) {
         let page = file_stem(chapter.path.as_deref());
         chapter.content = addresses.rewrite_links(&chapter.content, &written_for, &page);
     });
+    outcome
 }
 
 fn file_stem(path: Option<&Path>) -> String {
     let stem = path.and_then(Path::file_stem).unwrap_or_default();
     stem.to_string_lossy().into_owned()
+}
+
+/// Returns the part and the text of each step, with a step for each question after the step that it follows.
+fn insert_questions(
+    steps: Vec<(&'static str, ReadingStep<'_>)>,
+    questions: &[&Question],
+) -> Result<Vec<(&'static str, String)>, BookError> {
+    let (parts, steps): (Vec<_>, Vec<_>) = steps.into_iter().unzip();
+    let places = place_questions(&steps, questions);
+    let mut all = Vec::new();
+    for ((part, step), asked) in parts.into_iter().zip(steps).zip(places) {
+        all.push((part, step.text.to_owned()));
+        for question in asked {
+            all.push((part, render_page_question(question, 3)?));
+        }
+    }
+    Ok(all)
 }
 
 /// A section that has become a page.
@@ -133,8 +162,13 @@ impl<'a> LessonText<'a> {
     }
 
     /// Returns the lesson's own page and the new pages, and adds the address of each heading to `addresses`.
-    fn split_into_pages(&self, addresses: &mut HeadingAddresses) -> (String, Vec<SectionPage>) {
-        let mut steps = vec![(ESSENTIALS, self.text_between(0, 1).to_owned())];
+    fn split_into_pages(
+        &self,
+        addresses: &mut HeadingAddresses,
+        bank: &Bank,
+    ) -> Result<(String, Vec<SectionPage>), BookError> {
+        let questions = Vec::from_iter(bank.questions());
+        let mut steps = vec![(ESSENTIALS, self.reading_step(0..1))];
         let (mut last_step, mut links, mut pages) = (String::new(), String::new(), Vec::new());
         for (section, heading) in self.headings.iter().enumerate() {
             let address = format!("{}.html#{}", self.stem, heading.anchor);
@@ -144,15 +178,15 @@ impl<'a> LessonText<'a> {
             }
             let title = heading.title.as_str();
             if let Some((_, part, level)) = STEPPED_SECTIONS.iter().find(|it| it.0 == title) {
-                let texts = self.split_into_steps(section, *level);
-                steps.extend(texts.into_iter().map(|text| (*part, text.to_owned())));
+                let own = self.split_into_steps(section, *level);
+                steps.extend(own.into_iter().map(|step| (*part, step)));
             } else if let Some((_, note)) = MOVED_SECTIONS.iter().find(|it| it.0 == title) {
                 let mut page = self.build_section_page(section, &heading.anchor);
                 page.text = format!("{}{}", self.render_breadcrumbs("more", ""), page.text);
                 links.push_str(&page.render_list_item(note));
                 pages.push(page);
             } else if title == DEEP_DIVES {
-                let dives = self.deep_dive_pages(section);
+                let dives = self.deep_dive_pages(section, &questions)?;
                 let items: String = dives
                     .iter()
                     .map(|it| it.render_list_item(it.audience_level()))
@@ -170,6 +204,7 @@ impl<'a> LessonText<'a> {
         for (anchor, address) in pages.iter().flat_map(|page| &page.anchors) {
             addresses.insert(self.stem, anchor, address.clone());
         }
+        let mut steps = insert_questions(steps, &questions)?;
         steps.push((
             "Finish",
             format!(
@@ -183,33 +218,52 @@ impl<'a> LessonText<'a> {
                 "<section class=\"lesson-step\" data-part=\"{part}\">\n\n{text}\n\n</section>\n\n"
             )
         });
-        (sections.collect(), pages)
+        Ok((sections.collect(), pages))
+    }
+
+    /// Returns the text and the anchors of a range of headings.
+    fn reading_step(&self, headings: std::ops::Range<usize>) -> ReadingStep<'a> {
+        let anchor = |heading: &PageHeading| format!("{}#{}", self.stem, heading.anchor);
+        ReadingStep {
+            text: self.text_between(headings.start, headings.end),
+            anchors: self.headings[headings].iter().map(anchor).collect(),
+        }
     }
 
     /// Cuts a section at each heading down to `level`. A heading without text of its own stays with the next one.
-    fn split_into_steps(&self, section: usize, level: usize) -> Vec<&'a str> {
+    fn split_into_steps(&self, section: usize, level: usize) -> Vec<ReadingStep<'a>> {
         let inside = self.subsection_indexes(section);
         let (mut steps, mut start) = (Vec::new(), section);
         for next in inside.clone() {
             let before = self.headings[next - 1].span.end..self.headings[next].span.start;
             if self.headings[next].level <= level && !self.text[before].trim().is_empty() {
-                steps.push(self.text_between(start, next));
+                steps.push(self.reading_step(start..next));
                 start = next;
             }
         }
-        steps.push(self.text_between(start, inside.end));
+        steps.push(self.reading_step(start..inside.end));
         steps
     }
 
-    /// Returns a page for each deep dive, linked to its neighbors.
-    fn deep_dive_pages(&self, section: usize) -> Vec<SectionPage> {
+    /// Returns a page for each deep dive, with its questions and links to its neighbors.
+    fn deep_dive_pages(
+        &self,
+        section: usize,
+        questions: &[&Question],
+    ) -> Result<Vec<SectionPage>, BookError> {
         let dives = self.subsection_indexes(section);
         let dives = dives.filter(|dive| self.headings[*dive].level == 3);
-        let mut pages: Vec<SectionPage> = dives
-            .map(|dive| {
-                self.build_section_page(dive, &format!("dive-{}", self.headings[dive].anchor))
-            })
-            .collect();
+        let mut pages = Vec::new();
+        for dive in dives {
+            let mut page =
+                self.build_section_page(dive, &format!("dive-{}", self.headings[dive].anchor));
+            let whole = self.reading_step(dive..self.subsection_indexes(dive).end);
+            for question in place_questions(&[whole], questions).concat() {
+                page.text
+                    .push_str(&format!("\n\n{}", render_page_question(question, 2)?));
+            }
+            pages.push(page);
+        }
         let count = pages.len();
         for at in 0..count {
             let neighbors = [
@@ -232,7 +286,7 @@ impl<'a> LessonText<'a> {
                 links.collect::<String>()
             );
         }
-        pages
+        Ok(pages)
     }
 
     fn render_breadcrumbs(&self, anchor: &str, position: &str) -> String {
@@ -290,7 +344,9 @@ mod tests {
             Chapter::new("Replication", LESSON.into(), "03-replication.md", vec![]).into(),
             Chapter::new("Other", other.into(), "other.md", vec![]).into(),
         ]);
-        split_lessons(&mut book);
+        let (_, misconceptions, polls) = Bank::embedded_files();
+        let no_questions = Bank::load(&[], &misconceptions, &polls).unwrap();
+        split_lessons(&mut book, &no_questions).unwrap();
         let mut chapters = book.chapters();
         let found = chapters.find(|it| file_stem(it.path.as_deref()) == name);
         found.unwrap().content.clone()

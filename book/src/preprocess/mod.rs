@@ -18,13 +18,13 @@
 //! | `{{#source engine/src/x.rs from="fn walk" lines=10}}` | an excerpt from the engine's source |
 //! | `{{#source engine/src/x.rs fn=walk}}` | that whole function |
 //! | `{{#measured 16.4% lab=02-x/move.kv step=moved tolerance=0.5}}`, anywhere in a line | the number, checked against a lab run |
-//! | `{{#quiz 2}}` | the questions of lesson 2, graded in the page |
+//! | `{{#quiz 2}}` | the link to more practice on lesson 2 |
 //! | `{{#bank}}` | statistics about the question bank, with their limits |
 //! | `{{#simulation}}` | the recall of simulated learners under several review schedules |
 //! | consecutive fences `python tab`, `java tab` | one block with a tab for each language |
 //! | a fence `poll` | a question with two answers, each with its reply |
 //!
-//! After the expansion, each lesson is split into steps and pages.
+//! After the expansion, each lesson is split into steps and pages, and its questions are placed among them.
 //!
 //! A failed `->` assertion or an invalid directive fails the build, and the error gives the file and line.
 
@@ -42,6 +42,7 @@ mod moved_links;
 mod old_addresses;
 mod place;
 mod poll;
+mod question_places;
 mod quiz;
 mod reading_time;
 mod source;
@@ -104,7 +105,7 @@ impl Preprocessor for KvorumPreprocessor {
         });
         outcome?;
         old_addresses::add_old_anchors(&mut book);
-        lesson_pages::split_lessons(&mut book);
+        lesson_pages::split_lessons(&mut book, quiz::embedded_bank(quiz::BANK_LOCATION)?)?;
         self.progress.report(BuildStep::Rendering);
         book.for_each_chapter_mut(|chapter| {
             chapter.content.push_str(&format!("\n\n{STATIC_MARKER}\n"))

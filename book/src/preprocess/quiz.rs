@@ -3,7 +3,7 @@
 
 use std::sync::LazyLock;
 
-use kvorum_quiz::{AnswerVerdict, Bank, DrawnQuestion, QuestionView, anchor_heading};
+use kvorum_quiz::{AnswerVerdict, Bank, DrawnQuestion, Question, anchor_heading};
 use kvorum_stage::PAGE_SEED;
 use kvorum_stage::html::{escape, text_to_html};
 use kvorum_stage::steps::highlighted;
@@ -18,8 +18,14 @@ pub(super) fn embedded_bank(place: SourceLocation<'_>) -> Result<&'static Bank, 
     BANK.as_ref().map_err(|wrong| place.error(wrong))
 }
 
-/// Renders the quiz questions for a lesson's page as HTML.
-pub(crate) fn render_questions(
+/// The location in errors about a question that no directive asked for.
+pub(super) const BANK_LOCATION: SourceLocation<'static> = SourceLocation {
+    file: "quizzes/bank",
+    line: 1,
+};
+
+/// Renders the ways to practice all of a lesson's questions.
+pub(crate) fn render_practice_link(
     place: SourceLocation<'_>,
     lesson: &str,
 ) -> Result<String, BookError> {
@@ -28,22 +34,30 @@ pub(crate) fn render_questions(
             "'{lesson}' is not a lesson number; for example, write {{{{#quiz 2}}}}"
         ))
     })?;
-    let bank = embedded_bank(place)?;
-    let questions = bank.page_questions(number);
-    if questions.is_empty() {
-        return Err(place.error(format!("lesson {number} has no questions for its page")));
+    let questions = embedded_bank(place)?.lesson_questions(number);
+    match questions.iter().filter(|it| !it.is_exam).count() {
+        0 => Err(place.error(format!("lesson {number} has no questions"))),
+        count => Ok(format!(
+            "<p class=\"more\">This lesson has {count} questions, and many use new numbers each time. \
+             <a href=\"review.html?mode=practice&amp;lesson={number}\">Practice in your browser</a>, or run \
+             <code>kvorum quiz --lesson {number}</code>.</p>"
+        )),
     }
-    let mut html = String::from("<div class=\"quiz\">\n");
-    for (index, question) in questions.iter().enumerate() {
-        let asked = DrawnQuestion::new(question, PAGE_SEED);
-        let told = verdict_with_correct_answer(&asked)
-            .map_err(|wrong| place.error(format!("question {}: {wrong}", question.id)))?;
-        let count = format!("Question {} of {}", index + 1, questions.len());
-        html.push_str(&render_question(&asked.view(), &told, &count));
-    }
-    html.push_str(&render_more_questions_note(bank, number));
-    html.push_str("</div>");
-    Ok(html)
+}
+
+/// Renders a question under its own heading of the given level. Its anchor stays the same when the lesson changes.
+pub(super) fn render_page_question(question: &Question, level: usize) -> Result<String, BookError> {
+    let asked = DrawnQuestion::new(question, PAGE_SEED);
+    let told = verdict_with_correct_answer(&asked)
+        .map_err(|wrong| BANK_LOCATION.error(format!("question {}: {wrong}", question.id)))?;
+    let topic = anchor_heading(&question.anchor).unwrap_or_default();
+    Ok(format!(
+        "<h{level} class=\"question-title\" id=\"question-{:08x}\">Question: {}</h{level}>\n\
+         <div class=\"quiz\">\n{}</div>\n",
+        question.id.as_fields().0,
+        escape(&topic),
+        render_question(&asked, &told)
+    ))
 }
 
 /// Renders misconceptions from the question bank, for a directive such as `{{#misconceptions perfect-balance
@@ -75,24 +89,6 @@ pub(crate) fn render_misconceptions(
     Ok(html)
 }
 
-/// Renders a note with the number of the lesson's questions that aren't on its page, and the command to practice them.
-fn render_more_questions_note(bank: &Bank, lesson: u8) -> String {
-    let mut rest = bank.lesson_questions(lesson);
-    rest.retain(|question| !question.on_page && !question.is_exam);
-    if rest.is_empty() {
-        return String::new();
-    }
-    let fresh = match rest.iter().any(|question| !question.params.is_empty()) {
-        true => " (some use new numbers each time)",
-        false => "",
-    };
-    format!(
-        "<p class=\"more\">For {} more questions{fresh}, run <code>kvorum quiz --lesson {lesson}</code> or \
-         <a href=\"review.html?mode=practice&amp;lesson={lesson}\">practice in your browser</a>.</p>\n",
-        rest.len()
-    )
-}
-
 /// Grades a placeholder answer in order to get the verdict, which includes the correct answer and its explanation.
 fn verdict_with_correct_answer(asked: &DrawnQuestion<'_>) -> Result<AnswerVerdict, String> {
     let line = match asked.view().input {
@@ -106,16 +102,16 @@ fn verdict_with_correct_answer(asked: &DrawnQuestion<'_>) -> Result<AnswerVerdic
     asked.grade(&input).map_err(|wrong| wrong.to_string())
 }
 
-fn render_question(view: &QuestionView, told: &AnswerVerdict, count: &str) -> String {
+fn render_question(asked: &DrawnQuestion<'_>, told: &AnswerVerdict) -> String {
+    let view = asked.view();
     let mut html = format!(
-        "<section class=\"question\" data-id=\"{}\" data-kind=\"{}\" data-accepts=\"{}\" data-hint=\"{}\">\n\
-         <p class=\"about\">{count} · {} · difficulty {} of 5</p>\n<p class=\"stem\">{}</p>\n",
+        "<section class=\"question\" data-id=\"{}\" data-kind=\"{}\" data-accepts=\"{}\" data-hint=\"{}\" \
+         data-script=\"{}\">\n<div class=\"stem\">{}</div>\n",
         escape(&view.id),
         escape(view.kind),
         escape(&view.accepts),
         escape(&view.hint),
-        escape(question_type_label(view.kind)),
-        view.difficulty,
+        escape(&asked.script().unwrap_or_default()),
         text_to_html(&view.stem),
     );
     if let Some(script) = &view.script {
@@ -149,16 +145,4 @@ fn render_question(view: &QuestionView, told: &AnswerVerdict, count: &str) -> St
         escape(&name),
     ));
     html
-}
-
-fn question_type_label(name: &str) -> &str {
-    match name {
-        "single" => "choose one",
-        "multiple" => "choose all that apply",
-        "numeric" => "enter a number",
-        "ordering" => "put in order",
-        "short" => "answer in a sentence or two",
-        "predict" => "predict the result",
-        other => other,
-    }
 }

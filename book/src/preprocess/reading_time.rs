@@ -5,6 +5,8 @@ const WORDS_PER_MINUTE: f64 = 230.0;
 /// The time to predict and run one lab, and to study one diagram.
 const MINUTES_PER_LAB: f64 = 1.2;
 const MINUTES_PER_DIAGRAM: f64 = 0.3;
+/// The time for questions, per step. About every third step is followed by one that takes a minute.
+const QUESTION_MINUTES_PER_STEP: f64 = 0.3;
 
 /// Adds the estimate to `expanded`, the page that was made from the lesson's Markdown `text`.
 pub(super) fn add_reading_time(text: &str, expanded: &str) -> String {
@@ -28,4 +30,5 @@ fn reading_minutes(text: &str) -> f64 {
         + MINUTES_PER_LAB * text.matches("{{#lab ").count() as f64
         + MINUTES_PER_LAB * text.matches("{{#load ").count() as f64
         + MINUTES_PER_DIAGRAM * text.matches("{{#diagram ").count() as f64
+        + QUESTION_MINUTES_PER_STEP * text.matches("\n###").count() as f64
 }

@@ -5,5 +5,6 @@ mod built;
 mod course_structure;
 mod interactive_figures;
 mod lab_feedback;
+mod questions_in_steps;
 mod the_book_builds;
 mod the_comparison_matches_its_page;

@@ -67,45 +67,6 @@ fn the_language_reference_covers_every_verb_keyword_and_setting() {
 }
 
 #[test]
-fn the_quiz_of_a_page_counts_the_questions_that_it_leaves_out() {
-    let lesson = BOOK.page("02-consistent-hashing.html");
-    let bank = kvorum_quiz::Bank::embedded().unwrap();
-    let asked = lesson.matches("<section class=\"question\"").count();
-    assert_eq!(asked, bank.page_questions(2).len());
-    let practised = bank
-        .lesson_questions(2)
-        .into_iter()
-        .filter(|question| !question.is_exam);
-    let left = practised.count() - asked;
-    let more = format!(
-        "For {left} more questions (some use new numbers each time), run <code>kvorum quiz --lesson 2</code>"
-    );
-    assert!(left > 0 && lesson.contains(&more), "{more}");
-}
-
-#[test]
-fn every_page_question_links_to_an_existing_lesson_section() {
-    let lesson = BOOK.page("02-consistent-hashing.html");
-    let bank = kvorum_quiz::Bank::embedded().unwrap();
-    let links = lesson.split("Review this topic: <a href=\"").skip(1);
-    let links: Vec<_> = links.filter_map(|rest| rest.split('"').next()).collect();
-    assert_eq!(links.len(), bank.page_questions(2).len());
-    for (link, question) in links.iter().zip(bank.page_questions(2)) {
-        let (file, part) = question.anchor.split_once('#').unwrap();
-        let target = BOOK.page(&format!("{file}.html"));
-        let page = if file == "02-consistent-hashing" {
-            String::new()
-        } else {
-            format!("{file}.html")
-        };
-        let is_in_lesson =
-            *link == format!("{page}#{part}") && target.contains(&format!("id=\"{part}\""));
-        let is_moved = target.contains(&format!("id=\"{part}\" data-moved=\"{link}\""));
-        assert!(is_in_lesson || is_moved, "{link}");
-    }
-}
-
-#[test]
 fn the_course_map_names_and_links_all_ten_lessons() {
     let contents = BOOK.page("learn.html");
     for lesson in kvorum_lessons::lessons() {

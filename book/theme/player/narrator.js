@@ -5,8 +5,6 @@
 
 (({ words, narratorEvents: { gateway, service, cluster }, narratorChanges }) => {
   const SENTENCES = { ...gateway, ...service, ...cluster };
-  // The keys that `load` generates mean nothing to the reader.
-  const GENERATED_KEY = /^key-\d+$/;
   const RECORD_KEY = /(?<=\b(?:write|get|scan|delete) )(txn|checkpoint|manifest|chunk)\/[^\s)]*( limit=\d+)?/;
 
   /**
@@ -233,12 +231,11 @@
     if (film.services) return "The services (blue) keep their data in a Raft cluster (green)";
     const moment = film.momentAt(film.length);
     const leader = window.kvorum.replicas.leaderOf(moment.view);
-    const key = keys.find(({ name }) => !GENERATED_KEY.test(name));
+    const key = keys.find((it) => !words.isGenerated(it));
     let layout = nodes.length === 1 ? "One node stores all the data" : `The cluster has ${nodes.length} nodes`;
     if (leader) layout = `n${leader} is the ${leaders?.mode === "raft" ? "leader" : "primary"}`;
     else if (nodes.length > 1 && key) layout = `${key.name} is stored on ${words.nodes(key.owners)}`;
-    const legend = leaders?.timers?.length && "The outer outlines are election timers";
-    return [layout, describeLatestFault(moment.faults), legend].filter(Boolean).join(". ");
+    return [layout, describeLatestFault(moment.faults)].filter(Boolean).join(". ");
   };
 
   /** @type {Narrator["round"]} */

@@ -5,6 +5,10 @@
   // More nodes than these are dots, and more messages too.
   const [CARDS_MAX, LABELS_MAX] = [9, 6];
   const CUTS_MAX = 60;
+  // Zones and regions are drawn side by side, up to this many and with this many nodes in each.
+  const [SITES_MAX, SITE_NODES_MAX] = [3, 3];
+  // Their top edge, and the top edge of their nodes, in percent of the height.
+  const [SITE_TOP, SITE_NODES_TOP] = [1, 13];
   // Replicas have larger cards. With more nodes than this they would overlap on a circle, so each gets its own row.
   const CIRCLED_REPLICAS_MAX = 6;
   const ROW_PIXELS = 90;
@@ -76,8 +80,10 @@
   /** @param {Moment} moment */
   const badges = (node, moment) => {
     const { faults, sights } = moment;
-    const NAMES = { kill: "down", pause: "paused" };
-    const own = faults.filter((it) => it.node === node).map((it) => NAMES[it.kind] ?? it.label);
+    const NAMES = { kill: "down", pause: "paused", FsyncIgnored: "ignores fsync" };
+    const own = faults
+      .filter((it) => it.node === node)
+      .map((it) => NAMES[it.kind] ?? NAMES[it.event?.kind] ?? it.label);
     const hints = sights.get(node)?.hints.reduce((sum, [, count]) => sum + count, 0);
     const up = [...sights.values()].filter(
       (it) => !faults.some(({ kind, node }) => kind === "kill" && node === it.node),
@@ -130,9 +136,37 @@
     replica.votes.length > 0 ||
     [...view.replicas.values()].some(({ role, term }) => role === "candidate" && term === replica.term);
 
+  /**
+   * Returns the nodes of each zone or region, by its name. The map is empty if there are none, or too many to draw.
+   * @param {Scene} scene @returns {Map<string, number[]>}
+   */
+  const sitesOf = ({ nodes, regions, sites, settings }) => {
+    const zones = Number(settings?.zones) > 1 ? Number(settings.zones) : sites ? nodes.length : 0;
+    const nameOf = (node) =>
+      regions?.[nodes.indexOf(node)].replace(/^region/, "Region ") ?? `${sites ?? "Zone"} ${((node - 1) % zones) + 1}`;
+    const grouped = new Map();
+    for (const node of regions || zones ? nodes.toSorted((a, b) => a - b) : [])
+      grouped.set(nameOf(node), [...(grouped.get(nameOf(node)) ?? []), node]);
+    const fits = grouped.size <= SITES_MAX && [...grouped.values()].every((it) => it.length <= SITE_NODES_MAX);
+    return fits ? grouped : new Map();
+  };
+
+  /** Returns the links whose delay a lab is about, each with its label. @param {Scene} scene */
+  const delaysOf = ({ nodes, delays = [] }) => {
+    const pairs = nodes.flatMap((from) => nodes.filter((to) => to > from).map((to) => [from, to]));
+    return pairs.flatMap((pair) => {
+      const found = delays.findLast(({ ends }) => (ends ? pair.every((it) => ends.includes(it)) : nodes.length <= 3));
+      return found ? [{ pair, label: found.delay.replace(/(?<=\d)(?=[a-z])/, " ") }] : [];
+    });
+  };
+
   window.kvorum.stage = (film, choose) => {
     const { keys, leaders, regions } = film.scene;
-    const regionOf = (node) => regions?.[film.scene.nodes.indexOf(node)] ?? "";
+    const [sites, delays] = [sitesOf(film.scene), delaysOf(film.scene)];
+    // With one node per site, the nodes keep their places, and each card names its site.
+    const columns = sites.size < film.scene.nodes.length ? [...sites] : [];
+    const regionOf = (node) =>
+      [...sites].find(([, own]) => own.includes(node))?.[0] ?? regions?.[film.scene.nodes.indexOf(node)] ?? "";
     const hosts = [film.momentAt(0), ...film.frames].find(({ view }) => view?.replicas.size)?.view?.replicas;
     const seats = hosts ? seated(film.scene.nodes, hosts) : film.scene.nodes;
     // The nodes of a region are neighbors.
@@ -141,6 +175,12 @@
     const rows = leaders && !isCrowded && nodes.length > CIRCLED_REPLICAS_MAX ? (nodes.length >> 1) + 1 : 0;
     /** @returns {[number, number]} */
     const spot = (node) => {
+      const column = columns.findIndex(([, own]) => own.includes(node));
+      if (column >= 0) {
+        const own = columns[column][1];
+        const down = (own.indexOf(node) + 0.5) / own.length;
+        return [(100 * (column + 0.5)) / columns.length, SITE_NODES_TOP + (100 - SITE_NODES_TOP) * down];
+      }
       const angle = 2 * Math.PI * (nodes.indexOf(node) / nodes.length - (nodes.length === 2 ? 0.25 : 0));
       const [wide, high] = leaders ? [nodes.length === 4 ? 32 : 34.5, 35] : [36, 37];
       const row = Math.min(nodes.indexOf(node), nodes.length - nodes.indexOf(node));
@@ -157,9 +197,23 @@
     const floor = drawn(
       "svg",
       { viewBox: "0 0 100 100", preserveAspectRatio: "none", "aria-hidden": true },
-      ...(leaders ? [] : [drawn("ellipse", { cx: 50, cy: 50, rx: 36, ry: 37 })]),
+      ...(leaders || sites.size || delays.length ? [] : [drawn("ellipse", { cx: 50, cy: 50, rx: 36, ry: 37 })]),
+      ...delays.map(({ pair: [from, to] }) => line("delayed", spot(from), spot(to))),
       links,
     );
+    const backdrop = [
+      ...columns.map(([name], at) => {
+        const site = element("div", { className: "site" }, name);
+        site.style.cssText = `top: ${SITE_TOP}%; left: ${(100 * at) / columns.length}%; width: ${100 / columns.length}%`;
+        return site;
+      }),
+      floor,
+      ...delays.map(({ pair: [from, to], label }) => {
+        const tag = element("span", { className: "delay", title: `One way, between n${from} and n${to}` }, label);
+        put(tag, [(spot(from)[0] + spot(to)[0]) / 2, (spot(from)[1] + spot(to)[1]) / 2]);
+        return tag;
+      }),
+    ];
     const cards = nodes.map((node) => {
       // The spaces make the visible text match the accessible name word for word, which voice control relies on.
       const parts = [element("b", {}, `n${node}`), " ", element("span"), " ", element("small")];
@@ -167,7 +221,8 @@
         parts.splice(1, 0, " ", element("div", { className: "standing" }));
         parts.push(element("div", { className: "log-strip" }), element("i", { className: "timer", hidden: true }));
       }
-      if (regions) parts.splice(1, 0, " ", element("em", { className: "region" }, regionOf(node)));
+      if (regionOf(node) && columns.length === 0)
+        parts.splice(1, 0, " ", element("em", { className: "region" }, regionOf(node)));
       const card = element("button", { type: "button", onclick: () => choose({ node }) }, ...parts);
       put(card, spot(node));
       return card;
@@ -178,7 +233,7 @@
     const ring = element(
       "div",
       { className: `stage-ring${size}${leaders ? " led" : ""}` },
-      floor,
+      ...backdrop,
       subject,
       client,
       ...cards,
@@ -190,6 +245,15 @@
     /** The arguments of the latest call of `show`. @type {Parameters<View["show"]> | undefined} */
     let shown;
     const chips = new Map();
+    // A request that finds no running node has no frame of its own, so its line stands for the failed response.
+    const exchanges = film.frames.filter(({ kind }) => kind === "call" || kind === "answer");
+    const unsent = film.frames.filter(
+      ({ kind, step }) =>
+        kind === "line" &&
+        words.errorOf(step.result) &&
+        step.verb !== "wait" &&
+        !exchanges.some((it) => it.step === step),
+    );
 
     /** The lines that give a replica's role, term and vote. The "down" badge replaces the role of a stopped one. */
     const standingOf = (replica, view) => [
@@ -209,10 +273,17 @@
       const isOwner = leaders ? replica : keys[key]?.owners.includes(node);
       const standing = replica ? standingOf(replica, moment.view) : [];
       // A node by itself has room for all that it holds.
+      const isWorthShowing = (versions, at) =>
+        versions?.length || (versions && !words.isGenerated(keys[at]) && moment.past.some((it) => it.key === at));
       const all =
         nodes.length === 1 &&
-        moment.sights.get(node)?.holds.map((it, at) => `${words.key(keys[at])}: ${words.values(it, moment.at)}`);
-      const holds = all ? all.join("\n") : held?.length || (held && isOwner) ? words.values(held, moment.at) : "";
+        moment.sights
+          .get(node)
+          ?.holds.flatMap((it, at) =>
+            isWorthShowing(it, at) ? `${words.key(keys[at])}: ${words.values(it, moment.at)}` : [],
+          );
+      const isEmptyReplica = held && isOwner && !words.isGenerated(keys[key]);
+      const holds = all ? all.join("\n") : held?.length || isEmptyReplica ? words.values(held, moment.at) : "";
       const looks = {
         node: true,
         owner: isOwner || (keys.length === 0 && !leaders),
@@ -381,8 +452,13 @@
       // With only one key, there is no doubt about whose values the nodes show.
       subject.hidden = keys.length === 1 || names.length === 0;
       subject.textContent = `${keys[key] ? "Key" : "Partition"} ${names.join(" in ")}`;
+      const latest =
+        moment.trips.at(-1)?.frame ??
+        moment.past.findLast((it) => it.kind === "call" || it.kind === "answer" || unsent.includes(it));
       const last =
-        moment.trips.at(-1)?.frame ?? moment.past.findLast(({ kind }) => kind === "call" || kind === "answer");
+        latest?.kind === "line"
+          ? { start: { text: latest.step.source.replace(/ via .*/, "") }, text: latest.step.printed, mark: "refused" }
+          : latest;
       const asked = last?.start ?? last;
       client.textContent = asked?.record === undefined ? "Client" : "Service";
       request.textContent = asked?.text ?? "no request yet";

@@ -90,7 +90,7 @@
   /** Rewords a script line's output so that it completes "The result is". @param {string} printed */
   const result = (printed) =>
     printed
-      .replace(/^\(nothing\)$/, "empty")
+      .replace(/^\(nothing\)$/, "nothing")
       .replaceAll("(nothing)", "no value")
       .replace(/^([a-z]+(?:_[a-z]+)+) (\d+)$/, (_, name, count) => `${count} ${name.replaceAll("_", " ")}`)
       .replace(
@@ -101,7 +101,11 @@
   /** @param {Key} key */
   const key = ({ name, table }) => (table ? `${name} (${table})` : name);
 
+  /** The keys that `load` generates mean nothing to the reader. @param {Key} [key] */
+  const isGenerated = (key) => /^key-\d+$/.test(key?.name ?? "");
+
   window.kvorum.words = {
+    isGenerated,
     time,
     values,
     versions,

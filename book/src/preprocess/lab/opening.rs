@@ -89,16 +89,38 @@ pub(super) fn opening_animation(script: &str, run: &LabRun, ask: Option<&str>) -
     let mut scene = ran["scenes"].as_array_mut()?.pop()?;
     let is_storage = scene["nodes"].as_array()?.len() == 1
         && scene["leaders"].is_null()
-        && steps[first..]
-            .iter()
-            .any(|it| matches!(step_verb(it), "kill" | "disk"));
+        && is_about_storage(own);
     keep_state_before(&mut scene, action.line, is_storage)?;
     let subject = if is_storage { "storage" } else { "cluster" };
     let services = steps
         .iter()
         .filter_map(|it| outline_line(&it.source).service);
     let services = typed_json(&Vec::from_iter(services));
-    Some(json!({ "subject": subject, "line": action.line, "scene": scene, "services": services }))
+    Some(json!({
+        "subject": subject,
+        "line": action.line,
+        "scene": scene,
+        "services": services,
+        "delays": Vec::from_iter(own.iter().filter_map(delay_of)),
+    }))
+}
+
+/// Returns whether the steps up to the question depend on what a node has on its disk.
+fn is_about_storage(steps: &[Step]) -> bool {
+    let has = |verb| steps.iter().any(|it| step_verb(it) == verb);
+    has("restart") || has("disk") && (has("kill") || has("load"))
+}
+
+/// Returns the delay that a `link` or `network` line sets, with the two ends of the link.
+fn delay_of(step: &Step) -> Option<Value> {
+    let words = Vec::from_iter(step.source.split_whitespace());
+    let delay = words.iter().find_map(|word| word.strip_prefix("delay="))?;
+    let node = |word: &str| word.strip_prefix('n')?.parse::<u32>().ok();
+    match words.as_slice() {
+        ["network", ..] => Some(json!({ "delay": delay })),
+        ["link", from, to, ..] => Some(json!({ "delay": delay, "ends": [node(from)?, node(to)?] })),
+        _ => None,
+    }
 }
 
 /// Reduces a scene to the frames that describe its state just before a script line.
@@ -119,7 +141,7 @@ fn keep_state_before(scene: &mut Value, line: usize, keeps_stores: bool) -> Opti
     let kept = past.iter().enumerate().filter(is_state);
     scene["frames"] = kept.map(|(_, frame)| frame.clone()).collect();
     scene["end"] = end.into();
-    scene["settings"] = json!({});
+    scene["settings"] = json!({ "zones": scene["settings"]["zones"] });
 
     let stores = scene["stores"].as_array_mut()?;
     stores.retain(|it| keeps_stores && it["frames_before"].as_u64() <= Some(count as u64));
@@ -181,6 +203,26 @@ mod tests {
     fn the_opening_shows_the_cluster_that_the_lab_asks_about() {
         let opening = opening("cluster nodes=3\nput a b\ncluster nodes=4\nasked: put a b");
         assert_eq!(opening["scene"]["nodes"].as_array().unwrap().len(), 4);
+    }
+
+    #[test]
+    fn the_opening_has_the_zones_and_delays_and_shows_a_disk_only_if_it_matters() {
+        let slow = opening("cluster nodes=3 zones=3\nlink n1 n2 delay=20ms\nasked: put a b");
+        assert_eq!(slow["scene"]["settings"]["zones"], "3");
+        assert_eq!(
+            slow["delays"],
+            serde_json::json!([{ "delay": "20ms", "ends": [1, 2] }])
+        );
+        let one = "cluster nodes=1 replication=1 read=1 write=1\nput a b\n";
+        let crash = "kill n1\nrestart n1\n";
+        assert_eq!(
+            opening(&format!("{one}asked: get a\n{crash}"))["subject"],
+            "cluster"
+        );
+        assert_eq!(
+            opening(&format!("{one}{crash}asked: get a"))["subject"],
+            "storage"
+        );
     }
 
     #[test]

@@ -1,0 +1,31 @@
+// A lesson's main button. It leads through the activity of the current step before it turns to the next step.
+// An activity marks its next action with `data-main`, and has the class `is-unanswered` until the reader responds.
+import { button } from "../kvorum.js";
+
+/** @param {() => void} advance Turns to the next step. */
+export function createMainButton(advance) {
+  /** @type {HTMLElement | undefined} */
+  let step;
+  let onwardLabel = "";
+  const action = () => /** @type {HTMLElement | null | undefined} */ (step?.querySelector("[data-main]"));
+  const main = button("", () => (action() ? action()?.click() : advance()), { className: "kv-button" });
+
+  const update = () => {
+    const isUnanswered = Boolean(step?.querySelector(".is-unanswered"));
+    main.textContent = action()?.textContent ?? (isUnanswered ? "Skip" : onwardLabel);
+    main.classList.toggle("is-quiet", isUnanswered);
+  };
+  const observer = new MutationObserver(update);
+
+  return {
+    main,
+    /** @param {HTMLElement} section @param {string} label What the button says when the step has nothing left to do. */
+    follow(section, label) {
+      [step, onwardLabel] = [section, label];
+      observer.disconnect();
+      for (const activity of section.querySelectorAll(".prediction, .quiz"))
+        observer.observe(activity, { subtree: true, childList: true, attributeFilter: ["class", "data-main"] });
+      update();
+    },
+  };
+}
