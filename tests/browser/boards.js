@@ -68,7 +68,7 @@ export const openSettings = async (page, id) => {
 export const configure = async (page, id, name, value) => {
   await openSettings(page, id);
   const field = page.locator(`[data-setting="${name}"]`);
-  if (!(await field.isVisible())) await page.getByText("More settings").click();
+  if (!(await field.isVisible())) await page.locator(".wb-inspector summary", { hasText: "More settings" }).click();
   if (typeof value === "boolean") await field.setChecked(value);
   else if (await field.evaluate((it) => it.matches("select"))) await field.selectOption(value);
   else await field.fill(value).then(() => field.press("Enter"));

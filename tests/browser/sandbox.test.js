@@ -356,8 +356,8 @@ onPage("designs are saved by name, and a link never replaces one", "whiteboard.h
   const home = page.url();
   await newDesign(page);
   await on.typeFile(page, `${SIX_IN_A_ROW}# an hour of work\n`);
-  await control(page, "textbox", "Design name").fill("Feed");
-  await page.keyboard.press("Enter");
+  await control(page, "textbox", "Design name").focus();
+  await page.keyboard.type("Feed\n");
   await press(page, "Add note");
   await control(page, "textbox", "Note").fill("The last edit");
   await press(page, "Close settings");

@@ -52,7 +52,10 @@ async function start() {
   const first = examples.find((/** @type {{ id: string }} */ it) => it.id === FIRST_EXAMPLE);
   const example = { name: first.title, text: first.text };
   const library = createLibrary(linked() ?? draft ?? example, draft, { onUpdate: showName, onError: fail });
-  name.onkeydown = ({ key }) => key === "Enter" && name.blur();
+  name.onkeydown = ({ key }) => {
+    if (key === "Enter") board?.focus();
+  };
+  name.onfocus = () => name.select();
   name.onblur = async () => {
     const wanted = name.value.trim();
     if (wanted && wanted !== library.current().name) await library.rename(wanted).then(forgetLink, fail);

@@ -95,6 +95,7 @@ let instances = 0;
  * @property {() => boolean} isNarrow
  * @property {() => { width: number, height: number }} room
  * @property {() => BoardRect[]} coveredAreas
+ * @property {() => number} toolbarTop
  * @property {() => void} render
  * @property {() => void} fit
  * @property {(part?: BoardRect) => void} fitLegibly Fits the drawing, or shows only `part` if the text would be too small.
@@ -261,6 +262,7 @@ export async function mountBoard(options) {
       return { width: Math.max(1, width), height: Math.max(1, height) };
     },
     coveredAreas: () => areasOf([side]),
+    toolbarTop: () => toolbar.boxes[0].offsetTop,
     // A caption's boxes must be legible, so a large drawing follows the steps instead of shrinking.
     fit: () => viewport.fit(board.extent(), state.playback && FOLLOW_SCALE_MIN),
     fitLegibly(part) {
@@ -319,7 +321,15 @@ export async function mountBoard(options) {
       drawer.source.selectLine(line ?? 1);
     },
     playCheck: ({ label, status, detail = "", example, fix, edits }) =>
-      void play({ claim: label, held: status === "passed", why: detail, ...example, fix, edits }),
+      void play({
+        claim: label,
+        held: status === "passed",
+        why: detail,
+        steps: example?.steps,
+        script: example?.script,
+        fix,
+        edits,
+      }),
     async replaceDesign(text, isNew, isExample = false) {
       drawer.source.send();
       Object.assign(state, { selected: [], opened: new Set(), operation: undefined, moment: undefined });

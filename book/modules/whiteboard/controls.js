@@ -86,8 +86,16 @@ export function openDialog(root, title, ...content) {
   const body = div("wb-dialog-body", ...content);
   /** @type {HTMLDialogElement} */
   const dialog = element("dialog", { className: "wb-dialog", ariaLabel: title }, heading, body);
+  let isOnBackdrop = false;
   dialog.onclose = () => dialog.remove();
-  dialog.onclick = ({ target }) => target === dialog && dialog.close();
+  // Only the backdrop is the dialog itself. A text selection that ends there must not close it.
+  dialog.onpointerdown = ({ target }) => {
+    isOnBackdrop = target === dialog;
+  };
+  dialog.onclick = () => {
+    if (isOnBackdrop) dialog.close();
+    isOnBackdrop = false;
+  };
   root.append(dialog);
   dialog.showModal();
   return dialog;

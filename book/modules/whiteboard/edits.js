@@ -81,8 +81,10 @@ function dropInapplicable(box, view) {
     return name === "label" || (field && (field.architectures.length === 0 || isChoice));
   };
   const preset = kindOf(view, box.kind)?.settings ?? {};
-  if (behaviorOf(view, box) === "store" && Object.entries(preset).some(([name, value]) => !applies(name, value)))
+  if (behaviorOf(view, box) === "store" && Object.entries(preset).some(([name, value]) => !applies(name, value))) {
     [box.kind, box.settings] = ["store", { ...preset, ...box.settings }];
+    setValue(box.settings, "nodes", box.settings.nodes, defaultOf(view, box, "nodes"));
+  }
   for (const [name, value] of Object.entries(box.settings)) if (!applies(name, value)) delete box.settings[name];
 }
 

@@ -7,7 +7,7 @@ import { createRow, offeredFields, withWritten } from "./fields.js";
 import { around, beside, clamp, overlap, pointOn, pointRect, SIDES } from "./geometry.js";
 import { behaviorOf, fieldsOf, kindOf, kindOptions, nameOf, offeredKinds, settingOf } from "./kinds.js";
 
-const [GAP_PIXELS, MARGIN_PIXELS, NAME_CHARACTERS_MAX] = [30, 8, 200];
+const [GAP_PIXELS, MARGIN_PIXELS, HEIGHT_PIXELS_MIN, NAME_CHARACTERS_MAX] = [30, 8, 340, 200];
 
 /**
  * What the card shows for one selection.
@@ -226,7 +226,14 @@ export function createInspector(board) {
     const [shape, link] = [board.shapeOf(shownKey), board.linkOf(shownKey)];
     const anchor = shape ?? (link && around([pointRect(pointOn(board.canvas.curveOf(link), 0.5))], MARGIN_PIXELS));
     if (board.isNarrow() || !anchor) return box.removeAttribute("style");
-    const [stage, size] = [board.stage.getBoundingClientRect(), { width: box.offsetWidth, height: box.offsetHeight }];
+    // The card leaves the toolbar free, unless the board is too low for both.
+    const { clientWidth, clientHeight } = board.stage;
+    const stage = {
+      width: clientWidth,
+      height: Math.min(clientHeight, Math.max(HEIGHT_PIXELS_MIN, board.toolbarTop())),
+    };
+    box.style.maxHeight = `${stage.height - 2 * MARGIN_PIXELS}px`;
+    const size = { width: box.offsetWidth, height: box.offsetHeight };
     const seen = viewport.toScreen(anchor);
     /** @param {BoardPoint} toward */
     const spot = (toward) => {

@@ -4,7 +4,7 @@ import { around, beside, center, overlap } from "./geometry.js";
 
 export const BOX_SIZE = { width: 140, height: 60 };
 /** The gap between a box and the next one on a request's path, and between boxes that are side by side. */
-const GAPS = { across: { next: 48, side: 36 }, down: { next: 36, side: 24 } };
+const GAPS = { across: { next: 48, side: 36 }, down: { next: 28, side: 24 } };
 /** A new box leaves room for a label on its arrow. */
 const NEW_BOX_GAPS = { across: 68, down: 42 };
 const SPOTS_MAX = 40;

@@ -6,7 +6,7 @@ import { arrange, BOX_SIZE, freeSpot, overhangOf, spotAfter } from "./layout.js"
 
 const LARGE_BOX_SIZE = { width: 160, height: 72 };
 export const [NOTE_WIDTH_PIXELS, NOTE_LINE_PIXELS, PADDING_PIXELS] = [200, 18, 10];
-const [NOTE_LINES_MAX, LANE_PIXELS, SPREAD_MAX] = [40, 16, 1.8];
+const [NOTE_LINES_MAX, LANE_PIXELS, SPREAD_MAX] = [40, 16, 2];
 const [NAME_FONT, SMALL_FONT] = ['600 15px "Open Sans", sans-serif', '13px "Open Sans", sans-serif'];
 /** The scale at which the smallest text of a box is 12 pixels high. */
 export const LEGIBLE_SCALE = 12 / 13;
