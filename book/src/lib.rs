@@ -28,6 +28,9 @@ pub use source::{BookSource, SOURCE_GUIDE};
 /// Items for Kvorum's own crates. They can change in any release.
 #[doc(hidden)]
 pub mod internal {
+    /// The Markdown of "The whole design in five minutes", with its directives unexpanded.
+    pub const OVERVIEW: &str = include_str!("../text/five-minutes.md");
+
     pub use crate::builder::build_with_progress;
     pub use crate::progress::{BuildStep, Progress};
     pub use crate::serve::serve_with_progress;

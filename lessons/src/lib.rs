@@ -12,11 +12,13 @@ mod moved;
 mod paragraph;
 mod place;
 mod sources;
+mod syllabus;
 
 /// Items that Kvorum's other crates need. They can change in any release.
 #[doc(hidden)]
 pub mod internal {
     pub use crate::moved::{MovedSection, current_anchor, moved_sections};
+    pub use crate::syllabus::{course_bank, section_text, syllabus};
 }
 
 pub use kvorum_estimator as estimate;

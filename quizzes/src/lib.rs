@@ -73,6 +73,9 @@ pub mod bank;
 #[cfg(feature = "study")]
 pub mod choose;
 mod compat;
+/// The interface for Kvorum's other crates. It can change in any release.
+#[doc(hidden)]
+pub mod design_challenges;
 #[cfg(feature = "study")]
 pub mod exercise;
 #[cfg(feature = "study")]

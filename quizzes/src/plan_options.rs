@@ -1,19 +1,97 @@
-//! Saves which optional parts the study plan includes: the coding round, the project and the staff-level chapter. Each
+//! Saves which optional parts the study plan includes: the coding round, the project and the level. Each
 //! choice is an entry in the answer log, like a lesson's read mark, so every store keeps it and an export carries it.
 
 use std::borrow::Cow;
 
+use crate::internal::syllabus::DeepDive;
 use crate::store::{AttemptFilter, RecordError, StudyStore};
 use crate::{Attempt, AttemptKind, Bank, LESSON_COUNT, STAFF_CHAPTER};
 
 const CODING_ROUND_ITEM: &str = "plan/coding-round";
 const PROJECT_ITEM: &str = "plan/project";
 const STAFF_LEVEL_ITEM: &str = "plan/staff-level";
+const MID_LEVEL_ITEM: &str = "plan/mid-level";
+
+/// The seniority that the learner is interviewing for.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum PlanLevel {
+    /// The plan has the essentials, and no deep dives.
+    Mid,
+    /// The plan adds the deep dives for senior interviews.
+    #[default]
+    Senior,
+    /// The plan adds the other deep dives, and the staff-level chapter.
+    Staff,
+}
+
+impl PlanLevel {
+    /// All levels, from the lowest to the highest.
+    pub const ALL: [Self; 3] = [Self::Mid, Self::Senior, Self::Staff];
+
+    /// Returns the name that commands and pages use.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Mid => "mid",
+            Self::Senior => "senior",
+            Self::Staff => "staff",
+        }
+    }
+
+    /// Returns the level with this name, if there is one.
+    #[must_use]
+    pub fn from_name(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|level| level.name() == name)
+    }
+
+    pub(crate) fn includes_lesson(self, lesson: u8) -> bool {
+        lesson != STAFF_CHAPTER || self == Self::Staff
+    }
+
+    pub(crate) fn includes(self, dive: &DeepDive) -> bool {
+        match self {
+            Self::Mid => false,
+            Self::Senior => !dive.is_staff && self.includes_lesson(dive.lesson),
+            Self::Staff => true,
+        }
+    }
+}
+
+/// Returns the level that the learner is preparing for.
+///
+/// # Errors
+/// Returns [`RecordError`] if the store can't be read.
+pub fn plan_level(store: &dyn StudyStore) -> Result<PlanLevel, RecordError> {
+    Ok(match is_staff_level_planned(store)? {
+        true => PlanLevel::Staff,
+        false if is_option_enabled(store, MID_LEVEL_ITEM)? => PlanLevel::Mid,
+        false => PlanLevel::Senior,
+    })
+}
+
+/// Sets the level that the learner is preparing for. Their answers are kept.
+///
+/// # Errors
+/// Returns [`RecordError`] if the choice can't be saved.
+pub fn set_plan_level(
+    store: &dyn StudyStore,
+    level: PlanLevel,
+    at_ms: i64,
+) -> Result<(), RecordError> {
+    save_option(store, MID_LEVEL_ITEM, level == PlanLevel::Mid, at_ms)?;
+    save_option(store, STAFF_LEVEL_ITEM, level == PlanLevel::Staff, at_ms)
+}
 
 /// Returns whether `attempt` only saves one of these choices, and so isn't a study activity.
 pub(crate) fn is_plan_option(attempt: &Attempt) -> bool {
     attempt.kind == AttemptKind::Poll
-        && [CODING_ROUND_ITEM, PROJECT_ITEM, STAFF_LEVEL_ITEM].contains(&attempt.item.as_str())
+        && [
+            CODING_ROUND_ITEM,
+            PROJECT_ITEM,
+            STAFF_LEVEL_ITEM,
+            MID_LEVEL_ITEM,
+        ]
+        .contains(&attempt.item.as_str())
 }
 
 /// Returns whether the learner has added the coding round to the plan. It is off by default.

@@ -10,10 +10,10 @@ test("choosing the staff level adds the chapter to the course, and its questions
   const lastLesson = () => page.evaluate(async () => (await window.kvorum.study("summary")).lessons.at(-1).href);
   await press("Make a study plan");
   assert.equal(await lastLesson(), "10-mock-interview.html");
-  await page.getByLabel("Prepare for the staff level").check();
+  await page.getByLabel("Level").selectOption("staff");
   await press("Make my plan");
   await page.getByRole("button", { name: /Change the plan|Set your interview date/ }).click();
-  assert.ok(await page.getByLabel("Prepare for the staff level").isChecked());
+  assert.equal(await page.getByLabel("Level").inputValue(), "staff");
   assert.equal(await lastLesson(), "11-staff-follow-ups.html");
   await page.goto(new URL("review.html?mode=practice&lesson=11", page.url()).href);
   await page.locator(".study-round[data-kind]").waitFor();

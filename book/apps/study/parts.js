@@ -5,6 +5,11 @@
   const DAY_MS = 86_400_000;
   const MINUTES_CHOICES = [15, 20, 30, 45, 60, 90, 120];
   const MINUTES_DEFAULT = 30;
+  const LEVELS = {
+    mid: "Mid-level: the essentials",
+    senior: "Senior: adds deep dives",
+    staff: "Staff: adds one more chapter",
+  };
 
   /** Returns the date in the browser's time zone as YYYY-MM-DD. @param {number} days The days from today. */
   const dateIn = (days) => {
@@ -99,14 +104,14 @@
       scrollTo({ top: 0, behavior: "instant" });
     },
 
-    completion({ completion: { percent, percent_today } }) {
+    completion({ completion: { percent, percent_today, is_of_plan } }) {
       const bar = element("div", { className: "bar", ariaHidden: "true" }, element("i"), element("i"));
       bar.style.setProperty("--before", `${percent - percent_today}%`);
       bar.style.setProperty("--today", `${percent_today}%`);
       return element(
         "div",
         { className: "study-completion" },
-        element("p", {}, element("b", {}, `${percent}%`), " of the course complete"),
+        element("p", {}, element("b", {}, `${percent}%`), ` of ${is_of_plan ? "your plan" : "the course"} complete`),
         percent_today > 0 ? element("p", { className: "gain" }, `+${percent_today} today`) : "",
         bar,
       );
@@ -187,6 +192,7 @@
       const value = summary && !summary.past_interview ? (summary.interview?.date ?? "") : dateIn(21);
       const date = element("input", { type: "date", min: dateIn(0), value });
       const presets = Object.entries({
+        Tomorrow: dateIn(1),
         "1 week": dateIn(7),
         "2 weeks": dateIn(14),
         "3 weeks": dateIn(21),
@@ -212,7 +218,12 @@
       );
       const codingRound = element("input", { type: "checkbox", checked: summary?.coding_round ?? false });
       const project = element("input", { type: "checkbox", checked: summary?.project ?? false });
-      const staffLevel = element("input", { type: "checkbox", checked: summary?.staff_level ?? false });
+      const levels = Object.entries(LEVELS);
+      const level = element(
+        "select",
+        {},
+        ...levels.map(([name, text]) => new Option(text, name, false, name === (summary?.level ?? "senior"))),
+      );
       const refusal = element("div");
       const save = parts.guarded(refusal, async () => {
         form.ariaBusy = "true";
@@ -222,7 +233,7 @@
             minutes: Number(minutes.value),
             coding_round: codingRound.checked,
             project: project.checked,
-            staff_level: staffLevel.checked,
+            level: level.value,
           };
           await saved(await window.kvorum.study("plan", plan));
         } finally {
@@ -238,11 +249,11 @@
           { className: "fields" },
           element("label", {}, "Interview date", date),
           element("label", {}, "Study time per day", minutes),
+          element("label", { className: "wide" }, "Level", level),
         ),
         parts.aside("Without a date, the plan assumes that you have three weeks."),
-        element("label", { className: "choice" }, codingRound, "Include exercises for the coding round"),
+        element("label", { className: "choice" }, codingRound, "Add more exercises, for a coding round"),
         element("label", { className: "choice" }, project, "Include the project: build your own store"),
-        element("label", { className: "choice" }, staffLevel, "Prepare for the staff level, with one more chapter"),
         refusal,
         parts.row(element("button", { type: "submit", className: "kv-button" }, verb)),
       );

@@ -9,6 +9,9 @@ interface Readiness {
 
 interface PlanBlock {
   work: string;
+  /** Tells apart the tasks that share a kind of `work`, such as a challenge and a drill. */
+  activity: string;
+  lesson: number | null;
   minutes: number;
   what: string;
   why: string;
@@ -19,7 +22,12 @@ interface PlanBlock {
 interface StudySummary {
   is_new: boolean;
   needs_placement: boolean;
-  completion: { percent: number; percent_today: number; parts: { name: string; done: number; total: number }[] };
+  completion: {
+    percent: number;
+    percent_today: number;
+    is_of_plan: boolean;
+    parts: { name: string; done: number; total: number }[];
+  };
   /** The date of the interview, if it is over. */
   past_interview: string | null;
   answers: number;
@@ -31,7 +39,7 @@ interface StudySummary {
   minutes: number;
   coding_round: boolean;
   project: boolean;
-  staff_level: boolean;
+  level: string;
   interview: { date: string; text: string; days: number } | null;
   blocks: PlanBlock[];
   ahead: { day: string; work: string[] }[];

@@ -6,7 +6,7 @@ import { markDestination } from "./destinations.js";
 import { startLesson } from "./lesson.js";
 import { followMovedAnchors } from "./moved-anchors.js";
 import { enableSearch } from "./search.js";
-import { showSheetEnd } from "./sheet-end.js";
+import { checkOffReading } from "./task-end.js";
 import { enableThemeSwitch } from "./theme.js";
 
 followMovedAnchors();
@@ -14,7 +14,7 @@ markDestination();
 enableThemeSwitch();
 enableSearch();
 enhanceCodeBlocks();
-showSheetEnd();
+checkOffReading();
 
 kvorum.revealAll = () => kvorum.fit(document);
 // The page for printing contains every other page, and shows only their text.

@@ -8,9 +8,12 @@ const TALK = "M4 5h16v11h-9l-4 4v-4H4zM8 9h8M8 12h5";
 
 /** The color and the icon of each kind of task. They match the Practice page. @type {Record<string, [string, string]>} */
 const STYLES = {
-  reading: ["blue", BOOK],
+  overview: ["blue", BOOK],
+  essentials: ["blue", BOOK],
+  deep_dive: ["blue", BOOK],
   sheet: ["blue", BOOK],
   model_answer: ["blue", BOOK],
+  challenge: ["amber", "M3 4h7v6H3zM14 14h7v6h-7zM6.5 10v7H14"],
   review: ["green", "M20 12a8 8 0 1 1-2.5-5.8M20 4v4h-4"],
   exercise: ["indigo", "M8 7l-5 5 5 5M16 7l5 5-5 5M13.5 5l-3 14"],
   speaking: ["purple", "M9 6a3 3 0 0 1 6 0v5a3 3 0 0 1-6 0zM5.5 11a6.5 6.5 0 0 0 13 0M12 17.5V21"],
@@ -22,7 +25,7 @@ const STYLES = {
 function taskItem(block, isNext) {
   const { describeTask, link } = kvorum.parts;
   const { href, is_done } = block;
-  const [tone, icon] = STYLES[block.work] ?? ["teal", QUESTION];
+  const [tone, icon] = STYLES[block.activity] ?? ["teal", QUESTION];
   const { title, details } = describeTask(block);
   const state = element(
     "span",

@@ -27,12 +27,15 @@ pub(super) fn add_static_site_files(
     asked: &[AskedLine],
 ) -> Result<(), BookError> {
     let (questions, misconceptions, polls) = Bank::embedded_files();
+    let syllabus =
+        kvorum_lessons::internal::syllabus().map_err(|error| BookError::Bank(error.to_string()))?;
     let bank = json!({
         "questions": questions.iter().map(|file| file.text).collect::<Vec<_>>(),
         "misconceptions": misconceptions.text,
         "polls": polls.text,
         "prompts": kvorum_quiz::Prompt::embedded_file().text,
         "exercises": crate::exercise_outlines(),
+        "syllabus": syllabus,
     });
     files.insert(
         "bank.js".into(),

@@ -7,7 +7,7 @@ use axum::extract::{DefaultBodyLimit, State};
 use axum::http::StatusCode;
 use axum::routing::post;
 use kvorum_quiz::internal::designs::DESIGN_BYTES_MAX;
-use kvorum_quiz::{Bank, BankError, Clock as _, Prompt, SystemClock};
+use kvorum_quiz::{BankError, Clock as _, Prompt, SystemClock};
 use kvorum_stage::Declined;
 use kvorum_study::internal::WHITEBOARD_CALLS;
 use kvorum_study::quiz::{IMPORT_BYTES_MAX, StudyCoach, with_request_time_zone};
@@ -23,7 +23,7 @@ const DESIGN_BODY_BYTES_MAX: usize = 6 * DESIGN_BYTES_MAX + 1024;
 
 static COACH: LazyLock<Result<StudyCoach, BankError>> = LazyLock::new(|| {
     Ok(StudyCoach::new(
-        Bank::embedded()?,
+        kvorum_lessons::internal::course_bank()?,
         Prompt::embedded()?,
         crate::exercise_outlines(),
     ))

@@ -3,10 +3,10 @@
 //!
 //! | Call | Request | Response |
 //! |---|---|---|
-//! | `summary` | | the course completion, the interview date, today's plan and the finished lessons |
+//! | `summary` | | the plan's completion, the interview date, today's plan and the finished lessons |
 //! | `progress` | | the summary, plus readiness by lesson, the forecast, the history and weak topics |
-//! | `plan` | `date`, `minutes`, `coding_round`, `project`, `staff_level` | the new summary; a `null` date clears it |
-//! | `read`, `finished` | `lesson` and `task` to mark as read | the finished lessons |
+//! | `plan` | `date`, `minutes`, `coding_round`, `project`, `level` | the new summary; a `null` date clears it |
+//! | `read`, `finished` | `lesson`, `task` and a deep dive's `section` to mark as read | the finished lessons |
 //! | `next` | `mode`, `lesson`, `seed`, `asked` | the next question of a session |
 //! | `hint` | `id`, `seed` | the hint, and the section to read |
 //! | `answer` | `id`, `seed`, `answer`, `hints`, `elapsed_ms` | the verdict |

@@ -174,7 +174,8 @@ pub struct LearnArgs {
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = EXIT_CODES_HELP, after_long_help = READ_HELP)]
 pub struct ReadArgs {
-    /// The lesson's number or part of its name, such as `replication` or `staff`. Use `source` for a guide to the
+    /// The lesson's number or part of its name, such as `replication` or `staff`. Add a heading to read one section,
+    /// as in `3/in-the-interview`. Use `overview` for the whole design in five minutes, and `source` for a guide to the
     /// engine's code
     pub lesson: String,
 }
@@ -215,8 +216,9 @@ pub struct PlanArgs {
 pub(crate) struct PlanOptions {
     #[command(flatten)]
     pub(crate) schedule: PlanArgs,
-    /// Set and save your interview's level. `staff` adds the chapter "Staff-level follow-ups" [default: senior]
-    #[arg(long, value_name = "LEVEL", value_parser = choice(["senior", "staff"]))]
+    /// Set and save your interview's level. `senior` adds deep dives, and `staff` adds more of them and the chapter
+    /// "Staff-level follow-ups" [default: senior]
+    #[arg(long, value_name = "LEVEL", value_parser = choice(["mid", "senior", "staff"]))]
     pub level: Option<String>,
     /// Set and save whether the plan includes the stages of `kvorum project` [default: off]
     #[arg(long, value_name = "on|off", value_parser = choice(["on", "off"]), hide_possible_values = true)]

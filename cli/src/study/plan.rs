@@ -3,14 +3,13 @@
 use std::io::Write as _;
 use std::path::Path;
 
+use kvorum_quiz::internal::{Activity, PlanLevel, set_plan_level};
 pub(crate) use kvorum_quiz::plan::MINUTES_USUAL;
 use kvorum_quiz::plan::{
     DailyPlan, StudyBlock, day_text, mark_reading_task_done, parse_interview_date, render_plan,
 };
 use kvorum_quiz::record::InterviewPlan;
-use kvorum_quiz::{
-    Clock as _, Record, SystemClock, set_coding_round, set_project_planned, set_staff_level_planned,
-};
+use kvorum_quiz::{Clock as _, Record, SystemClock, set_coding_round, set_project_planned};
 
 use crate::args::PlanOptions;
 use crate::console::name::with_program_name;
@@ -60,9 +59,8 @@ pub(crate) fn run_plan(
     if let Some(choice) = &options.project {
         set_project_planned(&record, choice == "on", now_ms).map_err(record::database_error)?;
     }
-    if let Some(level) = &options.level {
-        set_staff_level_planned(&record, level == "staff", now_ms)
-            .map_err(record::database_error)?;
+    if let Some(level) = options.level.as_deref().and_then(PlanLevel::from_name) {
+        set_plan_level(&record, level, now_ms).map_err(record::database_error)?;
     }
     let held = record.plan().map_err(record::database_error)?;
     let interview_ms = named.or(held.map(|plan| plan.interview_ms));
@@ -97,6 +95,9 @@ pub(crate) fn run_plan(
         write_calendar(&daily, path, terminal)?;
     } else if args.json {
         let mut report = serde_json::json!(daily.plan);
+        for (at, task) in daily.plan.today.iter().enumerate() {
+            report["today"][at]["activity"] = Activity::for_block(task).name().into();
+        }
         report["completion"] = serde_json::json!(daily.completion);
         report["past_interview_ms"] = serde_json::json!(daily.past_interview_ms);
         writeln!(terminal, "{report}")?;
@@ -143,9 +144,13 @@ fn write_calendar(daily: &DailyPlan, path: &Path, terminal: &mut Terminal) -> Re
 
 pub(crate) fn describe_completion(daily: &DailyPlan) -> String {
     let percent = daily.completion.percent();
+    let whole = match daily.has_interview_date || daily.past_interview_ms.is_some() {
+        true => "your plan",
+        false => "the course",
+    };
     match daily.completion.percent_gained_today() {
-        0 => format!("You have completed {percent}% of the course."),
-        today => format!("You have completed {percent}% of the course (+{today} today)."),
+        0 => format!("You have completed {percent}% of {whole}."),
+        today => format!("You have completed {percent}% of {whole} (+{today} today)."),
     }
 }
 

@@ -3,6 +3,8 @@
 mod part;
 
 pub use self::part::diagram;
+use kvorum_lessons::internal::section_text;
+
 use self::part::{Reader, split_into_parts};
 use crate::args::{ReadArgs, find_lesson};
 use crate::console::name::with_program_name;
@@ -14,17 +16,9 @@ use crate::study::record;
 /// Shows a lesson in a pager. Parts are rendered one at a time, as the pager accepts more text.
 ///
 /// # Errors
-/// Returns [`Stop::Usage`] if the lesson doesn't exist.
+/// Returns [`Stop::Usage`] if the lesson or the section doesn't exist.
 pub fn read(args: &ReadArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
-    let (lesson, text) = if args.lesson.trim().eq_ignore_ascii_case("source") {
-        // The guide has no polls, questions or exercises, so it needs no lesson number.
-        (0, kvorum_book::SOURCE_GUIDE)
-    } else {
-        let lesson = find_lesson(&args.lesson).map_err(|advice| {
-            Stop::Usage(format!("no lesson '{}'; {advice}, source", args.lesson))
-        })?;
-        (lesson.number, lesson.text().unwrap_or_default())
-    };
+    let (lesson, text) = find_text(args.lesson.trim())?;
     let bank = record::bank()?;
     let reader = Reader {
         lesson,
@@ -45,4 +39,30 @@ pub fn read(args: &ReadArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     }
     pager.close()?;
     Ok(Exit::Done)
+}
+
+/// Returns the Markdown that `name` stands for, and the number of its lesson. The two guides have no polls, questions or
+/// exercises, so their number is 0.
+fn find_text(name: &str) -> Result<(u8, &'static str), Stop> {
+    match name.to_ascii_lowercase().as_str() {
+        "source" => return Ok((0, kvorum_book::SOURCE_GUIDE)),
+        "overview" => return Ok((0, kvorum_book::internal::OVERVIEW)),
+        _ => {}
+    }
+    let (lesson, heading) = match name.split_once('/') {
+        Some((lesson, heading)) => (lesson, Some(heading)),
+        None => (name, None),
+    };
+    let lesson = find_lesson(lesson).map_err(|advice| {
+        Stop::Usage(format!("no lesson '{lesson}'; {advice}, overview, source"))
+    })?;
+    let Some(heading) = heading else {
+        return Ok((lesson.number, lesson.text().unwrap_or_default()));
+    };
+    section_text(lesson, heading).ok_or_else(|| {
+        Stop::Usage(format!(
+            "lesson {0} has no section '{heading}'; write a heading in lowercase with hyphens, such as {0}/in-the-interview",
+            lesson.number
+        ))
+    })
 }

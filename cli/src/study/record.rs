@@ -123,7 +123,7 @@ pub fn sibling_path(db: Option<&Path>, name: &str) -> Option<PathBuf> {
 /// # Errors
 /// Returns [`Stop::Environment`] if the bank can't be parsed.
 pub fn bank() -> Result<Bank, Stop> {
-    Bank::embedded().map_err(|error| quiz_error(error.into()))
+    kvorum_lessons::internal::course_bank().map_err(|error| quiz_error(error.into()))
 }
 
 /// Converts a progress database error to an environment error. The message already tells the user what to do.

@@ -58,7 +58,7 @@ fn does(place: &Place, block: &Value) -> String {
     let words: Vec<&str> = command.split_whitespace().collect();
     assert_eq!(words[0], "kvorum");
     Args::try_parse_from(&words).unwrap_or_else(|refusal| panic!("{command}: {refusal}"));
-    if ["quiz", "cheatsheet", "speak"].contains(&words[1]) {
+    if ["quiz", "cheatsheet", "speak", "read"].contains(&words[1]) {
         // Any five consecutive lines include a valid answer to any question. An ordering question has four to six
         // items.
         let answers = "1\n2 1 3 4\n2 1 3 4 5\n2 1 3 4 5 6\n7\n".repeat(80);
@@ -71,7 +71,7 @@ fn does(place: &Place, block: &Value) -> String {
     if ["read", "cheatsheet"].contains(&words[1]) {
         place.run(&["plan", "--done"]).ends_with(0).says("done  ");
     }
-    block["work"].as_str().unwrap().to_owned()
+    block["activity"].as_str().unwrap().to_owned()
 }
 
 #[test]
@@ -103,7 +103,9 @@ fn commands_from_the_first_and_last_days_of_a_study_plan_work() {
         let_days_pass(&place, passing);
     }
     for kind in [
-        "reading",
+        "overview",
+        "essentials",
+        "challenge",
         "questions",
         "review",
         "speaking",
@@ -221,6 +223,18 @@ fn only_the_staff_level_plans_the_staff_chapter_with_its_exercise_and_hunts() {
     place.run(&["plan", "--level", "senior"]).ends_with(0);
     check(false);
     place.run(&["plan", "--level", "boss"]).ends_with(2);
+}
+
+#[test]
+fn one_section_of_a_lesson_can_be_read_alone() {
+    let place = Place::new();
+    let text = place.run(&["read", "3/in-the-interview"]).ends_with(0).out;
+    assert!(
+        text.contains("What to draw") && !text.contains("Essentials"),
+        "{text}"
+    );
+    let missing = place.run(&["read", "3/nowhere"]).ends_with(2);
+    missing.complains("no section 'nowhere'");
 }
 
 #[test]

@@ -60,6 +60,8 @@ pub struct Bank {
     places: Vec<EntryLocation>,
     misconceptions: Misconceptions,
     polls: BTreeMap<u8, Poll>,
+    #[cfg(feature = "study")]
+    pub(crate) syllabus: Arc<crate::internal::syllabus::Syllabus>,
 }
 
 impl Bank {
@@ -150,6 +152,8 @@ impl Bank {
             places,
             misconceptions,
             polls: poll::validate_polls(polls?, &mut ids)?,
+            #[cfg(feature = "study")]
+            syllabus: Arc::default(),
         })
     }
 
@@ -180,6 +184,8 @@ impl Bank {
             places,
             misconceptions: self.misconceptions.clone(),
             polls: self.polls.clone(),
+            #[cfg(feature = "study")]
+            syllabus: Arc::clone(&self.syllabus),
         })
     }
 

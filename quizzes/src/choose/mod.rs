@@ -7,6 +7,7 @@
 //! - A missed question returns only after three other questions.
 //! - Each session mixes the question types.
 //! - Lessons are introduced in course order.
+//! - A new question about a part that the learner hasn't read waits until no other new question is left.
 //! - Questions reserved for the final exam are never asked elsewhere.
 //!
 //! `kvorum quiz simulate` compares these rules with other schedules.
@@ -26,6 +27,7 @@ pub use value::{question_value, recall_gain};
 
 use crate::bank::{Bank, Question};
 use crate::error::QuizError;
+use crate::internal::syllabus::{LessonPart, Syllabus, taught_parts};
 use crate::learner::memory::DAY_MS;
 use crate::learner::{ANSWERS_TO_OPEN, Learner};
 use crate::plan::is_upcoming;
@@ -92,6 +94,8 @@ pub struct Chooser<'a> {
     brought_back: BTreeSet<Uuid>,
     /// The questions related to exercises that the learner found hard, each with the reason to show.
     called_for: BTreeMap<Uuid, String>,
+    /// The unseen questions about parts of lessons that the learner hasn't read.
+    untaught: BTreeSet<Uuid>,
 }
 
 /// A question's priority. The fields are compared in order, and the highest score wins.
@@ -124,7 +128,7 @@ impl<'a> Chooser<'a> {
         now_ms: i64,
     ) -> Result<Self, QuizError> {
         let is_covered = lesson_filter(record, lesson)?;
-        let candidates = bank
+        let candidates: Vec<&Question> = bank
             .questions()
             .iter()
             .filter(|question| is_covered(question.lesson))
@@ -132,13 +136,20 @@ impl<'a> Chooser<'a> {
             .collect();
         let interview_ms = record.plan()?.map(|plan| plan.interview_ms);
         let interview_ms = recall_target_ms(interview_ms, now_ms);
-        Ok(Self::for_learner(
-            candidates,
-            record.learner()?,
-            purpose,
-            interview_ms,
-            seed,
-        ))
+        let learner = record.learner()?;
+        let taught = taught_parts(record, &learner, bank)?;
+        let is_untaught = |question: &&&Question| {
+            let part = Syllabus::for_bank(bank).part_for(&question.anchor);
+            // Practice is also a way to start a lesson, so it may ask about the essentials at any time.
+            let is_open =
+                purpose != QuestionPool::Exam && part == LessonPart::Essentials(question.lesson);
+            learner.state(question).is_none() && !is_open && !taught.contains(&part)
+        };
+        let untaught = candidates.iter().filter(is_untaught);
+        Ok(Self {
+            untaught: untaught.map(|question| question.id).collect(),
+            ..Self::for_learner(candidates, learner, purpose, interview_ms, seed)
+        })
     }
 
     /// Creates a chooser that picks from `candidates`, for a learner whose interview is at the timestamp
@@ -162,6 +173,7 @@ impl<'a> Chooser<'a> {
             brings_back: false,
             brought_back: BTreeSet::new(),
             called_for: BTreeMap::new(),
+            untaught: BTreeSet::new(),
         }
     }
 
@@ -295,11 +307,21 @@ impl<'a> Chooser<'a> {
         for (question, _) in &self.asked {
             *had.entry(question.body.kind()).or_default() += 1;
         }
+        let has_taught_left = !self.untaught.is_empty()
+            && self.candidates.iter().any(|question| {
+                let id = &question.id;
+                self.learner.state(question).is_none()
+                    && !self.untaught.contains(id)
+                    && !self.chosen.contains(id)
+            });
         let mut best: Option<(Score, &Question)> = None;
         for at in 0..self.candidates.len() {
             let question = self.candidates[at];
             let is_over = self.chosen.contains(&question.id) && !again.contains(&question.id);
             if is_over
+                || (has_taught_left
+                    && self.untaught.contains(&question.id)
+                    && !again.contains(&question.id))
                 || (self.purpose == QuestionPool::Review && !self.learner.is_due(question, now_ms))
             {
                 continue;

@@ -2,14 +2,20 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::activity::{Activity, CHALLENGE_COMMAND, OVERVIEW_COMMAND, READ_COMMAND, REVIEW_FLAG};
 use super::mocks::{DRILL_MINUTES, INTERVIEW_MINUTES};
 use super::reading::ReadingLength;
+use crate::design_challenges::{CHALLENGE_MINUTES, ChallengeOutline};
 use crate::exercise::{HUNT_COMMAND, PROJECT_COMMAND};
-use crate::lesson::lesson_title;
+use crate::internal::syllabus::DeepDive;
+use crate::lesson::{LESSON_COUNT, lesson_title};
+use crate::plan_options::PlanLevel;
 use crate::screen_text::count_with_noun;
 
 /// The time to answer one speaking prompt and read its key points, in minutes.
 pub(super) const SPEAKING_MINUTES: u32 = 2;
+/// The time to read the overview, without its optional labs, in minutes.
+const OVERVIEW_MINUTES: u32 = 5;
 
 /// The reason for reading only the cheat sheet of a lesson that the learner seems to know.
 const KNOWN_LESSON: &str = "your answers show that you know the basics";
@@ -20,7 +26,7 @@ const KNOWN_LESSON: &str = "your answers show that you know the basics";
 pub enum StudyKind {
     /// The placement test, which asks an easy question from each lesson to find where to start.
     Placement,
-    /// Reading a lesson.
+    /// Reading a lesson or one of its deep dives.
     Reading,
     /// New questions on a lesson.
     Questions,
@@ -32,11 +38,11 @@ pub enum StudyKind {
     Speaking,
     /// The final exam, with questions that never appear in practice.
     Exam,
-    /// Reading the cheat sheet for the whole course.
+    /// Reading a summary of the whole course: the overview or the cheat sheet.
     Sheet,
     /// Reading a lesson's "In the interview" section, which has its model answer.
     ModelAnswer,
-    /// A ten-minute drill of one interview phase.
+    /// A short practice of designing: a whiteboard challenge, or a ten-minute drill of one interview phase.
     Drill,
     /// A full mock interview. This is the only activity that may exceed the daily study time.
     Interview,
@@ -88,12 +94,21 @@ impl Offer {
 
 /// Returns the minutes needed to answer this many questions and read their feedback.
 pub(super) fn minutes_for_questions(questions: u32) -> u32 {
-    (questions * 11).div_ceil(10)
+    (questions * 11 + 5) / 10
 }
 
 /// Returns the number of questions that fit in `minutes`.
 pub(super) fn questions_fitting_in_minutes(minutes: u32) -> u32 {
     minutes * 10 / 11
+}
+
+/// Returns the option of `kvorum interview` for the learner's level.
+fn level_option(level: PlanLevel) -> &'static str {
+    match level {
+        PlanLevel::Mid => " --level junior",
+        PlanLevel::Senior => "",
+        PlanLevel::Staff => " --level staff",
+    }
 }
 
 impl StudyBlock {
@@ -182,11 +197,6 @@ impl StudyBlock {
         self.why == KNOWN_LESSON
     }
 
-    /// Returns whether this activity reads a lesson's cheat sheet in place of the lesson.
-    pub(super) fn is_cheat_sheet_substitute(&self) -> bool {
-        self.work == StudyKind::Reading && self.command.starts_with("kvorum cheatsheet")
-    }
-
     /// Returns whether this activity is a text to read, which only the learner can check off.
     #[must_use]
     pub fn is_reading(&self) -> bool {
@@ -197,31 +207,74 @@ impl StudyBlock {
     }
 
     pub(super) fn model_answer_reading(lesson: u8) -> Self {
-        let what = format!("read \"In the interview\" in lesson {lesson}");
+        let what = match lesson {
+            LESSON_COUNT => {
+                format!("read the model answer to the whole question, in lesson {lesson}")
+            }
+            _ => format!("read \"In the interview\" in lesson {lesson}"),
+        };
         let why = "see what to draw and what to say";
         let minutes = ReadingLength::model_answer(lesson).minutes();
-        let command = format!("kvorum read {lesson}");
+        let command = format!("{READ_COMMAND}{lesson}/in-the-interview");
         Self {
             lesson: Some(lesson),
             ..Self::new(StudyKind::ModelAnswer, minutes, what, why, command)
         }
     }
 
-    pub(super) fn interview_drill(phase: &str, about: &str) -> Self {
+    pub(super) fn overview() -> Self {
+        let what = "read the whole design in five minutes".to_owned();
+        let why = "see a complete answer before the details";
+        let command = OVERVIEW_COMMAND.to_owned();
+        Self::new(StudyKind::Sheet, OVERVIEW_MINUTES, what, why, command)
+    }
+
+    pub(super) fn deep_dive(dive: &DeepDive) -> Self {
+        let what = format!("read the deep dive \"{}\"", dive.title);
+        let level = if dive.is_staff { "staff" } else { "senior" };
+        let why = format!("{level} interviews go further than lesson {}", dive.lesson);
+        let command = format!("{READ_COMMAND}{}", dive.id);
+        Self {
+            lesson: Some(dive.lesson),
+            ..Self::new(StudyKind::Reading, dive.minutes, what, &why, command)
+        }
+    }
+
+    pub(super) fn challenge(challenge: &ChallengeOutline) -> Self {
+        let what = format!("solve the challenge \"{}\"", challenge.title);
+        let why = format!("fix your design with lesson {}", challenge.lesson);
+        let command = format!("{CHALLENGE_COMMAND}{}", challenge.id);
+        Self {
+            lesson: Some(challenge.lesson),
+            ..Self::new(StudyKind::Drill, CHALLENGE_MINUTES, what, &why, command)
+        }
+    }
+
+    pub(super) fn challenge_review(challenge: &ChallengeOutline) -> Self {
+        let first = Self::challenge(challenge);
+        Self {
+            what: format!("redo the challenge \"{}\"", challenge.title),
+            why: "it has other numbers this time".to_owned(),
+            command: format!("{}{REVIEW_FLAG}", first.command),
+            ..first
+        }
+    }
+
+    pub(super) fn interview_drill(phase: &str, about: &str, level: PlanLevel) -> Self {
         let what = format!("do an interview drill on {about}");
         let why = "get used to the format, one phase at a time";
-        let command = format!("kvorum interview --phase {phase}");
+        let command = format!("kvorum interview --phase {phase}{}", level_option(level));
         Self::new(StudyKind::Drill, DRILL_MINUTES, what, why, command)
     }
 
     /// Creates a full mock interview. `extra` is the number of minutes by which it exceeds the daily study time.
-    pub(super) fn mock_interview(extra: u32, is_staff: bool) -> Self {
+    pub(super) fn mock_interview(extra: u32, level: PlanLevel) -> Self {
         let why = match extra {
             0 => "rehearse the whole interview against the clock".to_owned(),
             extra => format!("it needs one sitting, so set aside {extra} extra minutes today"),
         };
         let what = "do a full mock interview".to_owned();
-        let level = if is_staff { " --level staff" } else { "" };
+        let level = level_option(level);
         let command = format!("kvorum interview --minutes {INTERVIEW_MINUTES}{level}");
         Self::new(StudyKind::Interview, INTERVIEW_MINUTES, what, &why, command)
     }
@@ -310,45 +363,62 @@ impl StudyBlock {
                 ..self.clone()
             };
         }
-        let rest = match (self.work, self.lesson) {
-            (StudyKind::Questions, Some(lesson)) => Self::lesson_quiz(lesson, left, &self.why),
-            (StudyKind::Review, _) => Self::review_quiz(left),
-            (StudyKind::Speaking, lesson) => Self::speaking_practice(lesson, left),
-            (StudyKind::Exam, _) => Self::exam(left),
-            _ => self.clone(),
-        };
         Self {
             what: format!("{} ({left} left)", self.what),
-            ..rest
+            ..self.with_count(left)
         }
     }
 
-    /// Returns a description in a few words, for the list of upcoming days.
-    pub(super) fn short_description(&self) -> String {
-        let lesson = self.lesson.unwrap_or_default();
-        match self.work {
-            StudyKind::Placement => "placement test".to_owned(),
-            StudyKind::Reading if self.is_cheat_sheet_substitute() => {
-                format!("skim lesson {lesson}")
-            }
-            StudyKind::Reading => format!("read lesson {lesson}"),
-            StudyKind::Questions => format!("questions on lesson {lesson}"),
-            StudyKind::Review => "review".to_owned(),
-            StudyKind::Exercise if self.command.starts_with(HUNT_COMMAND) => "bug hunt".to_owned(),
-            StudyKind::Exercise if self.command.starts_with(PROJECT_COMMAND) => {
-                "project".to_owned()
-            }
-            StudyKind::Exercise => {
-                let number = self.what.split("exercise ").nth(1).unwrap_or_default();
-                let number = number.split([',', ' ']).next().unwrap_or_default();
-                format!("exercise {number}")
-            }
-            StudyKind::Speaking => "speaking practice".to_owned(),
-            StudyKind::Exam => "exam".to_owned(),
-            StudyKind::Sheet => "cheat sheet".to_owned(),
-            StudyKind::ModelAnswer => format!("model answer of lesson {lesson}"),
-            StudyKind::Drill => "interview drill".to_owned(),
-            StudyKind::Interview => "mock interview".to_owned(),
+    /// Returns this round of questions or spoken answers with another length.
+    pub(super) fn with_count(&self, count: u32) -> Self {
+        match Activity::for_block(self) {
+            Activity::Questions(lesson) => Self::lesson_quiz(lesson, count, &self.why),
+            Activity::Review => Self::review_quiz(count),
+            Activity::Speaking => Self::speaking_practice(self.lesson, count),
+            Activity::Exam => Self::exam(count),
+            _ => self.clone(),
         }
     }
+
+    /// Returns a description in a few words.
+    fn short_description(&self) -> String {
+        match Activity::for_block(self) {
+            Activity::Placement => "placement test".to_owned(),
+            Activity::Overview => "overview".to_owned(),
+            Activity::LessonSheet(lesson) => format!("skim lesson {lesson}"),
+            Activity::Essentials(lesson) => format!("read lesson {lesson}"),
+            Activity::DeepDive(_) => "deep dive".to_owned(),
+            Activity::Questions(lesson) => format!("questions on lesson {lesson}"),
+            Activity::Review => "review".to_owned(),
+            Activity::Exercise if self.command.starts_with(HUNT_COMMAND) => "bug hunt".to_owned(),
+            Activity::Exercise if self.command.starts_with(PROJECT_COMMAND) => "project".to_owned(),
+            Activity::Exercise => {
+                let number = self.command.rsplit(' ').next().unwrap_or_default();
+                format!("exercise {number}")
+            }
+            Activity::Challenge(_) | Activity::ChallengeReview(_) => "challenge".to_owned(),
+            Activity::Speaking => "speaking practice".to_owned(),
+            Activity::Exam => "exam".to_owned(),
+            Activity::CourseSheet => "cheat sheet".to_owned(),
+            Activity::ModelAnswer(lesson) => format!("model answer of lesson {lesson}"),
+            Activity::Drill => "interview drill".to_owned(),
+            Activity::Interview => "mock interview".to_owned(),
+        }
+    }
+}
+
+/// Describes a day's tasks in a few words each, for the list of upcoming days. Tasks with the same description are counted.
+pub(super) fn short_descriptions(tasks: &[StudyBlock]) -> Vec<String> {
+    let mut counted: Vec<(String, usize)> = Vec::new();
+    for description in tasks.iter().map(StudyBlock::short_description) {
+        match counted.iter_mut().find(|(known, _)| *known == description) {
+            Some((_, count)) => *count += 1,
+            None => counted.push((description, 1)),
+        }
+    }
+    let descriptions = counted.into_iter().map(|(description, count)| match count {
+        1 => description,
+        count => count_with_noun(count, &description),
+    });
+    descriptions.collect()
 }

@@ -3,7 +3,8 @@
 use jiff::Timestamp;
 use jiff::civil::Date;
 
-use super::{DailyPlan, StudyBlock};
+use super::DailyPlan;
+use super::block::short_descriptions;
 use crate::typed::today;
 
 /// The maximum length of a line without its line ending, in bytes.
@@ -31,7 +32,7 @@ impl DailyPlan {
         let dates = today(self.now_ms).series(jiff::Span::new().days(1));
         for ((ahead, tasks), date) in (0..).zip(days).zip(dates) {
             let minutes: u32 = tasks.iter().map(|task| task.minutes).sum();
-            let briefs = Vec::from_iter(tasks.iter().map(StudyBlock::short_description));
+            let briefs = short_descriptions(tasks);
             let title = match self.has_interview_date && ahead == self.plan.days {
                 true => "Kvorum: interview day".to_owned(),
                 false if tasks.is_empty() => "Kvorum: free practice".to_owned(),

@@ -2,10 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::block::{StudyBlock, StudyKind};
+use super::activity::Activity;
+use super::block::StudyBlock;
 use super::history::{StudyHistory, is_speaking_prompt_answer, whole_minutes};
-use super::marks::ShortReading;
-use crate::finished::finishes_lesson;
+use super::marks::{ShortReading, finishes_essentials};
+use crate::internal::challenges::challenge_id;
+use crate::internal::syllabus::{Syllabus, marked_deep_dive};
 use crate::store::{Attempt, AttemptKind};
 
 /// Returns `tasks` with the completed ones marked, and the partly completed ones reduced to what is left. `exercises`
@@ -17,6 +19,7 @@ pub(super) fn apply_progress_to_tasks(
     tasks: &[StudyBlock],
     exercises: &BTreeMap<String, String>,
     history: &StudyHistory,
+    syllabus: &Syllabus,
     now_ms: i64,
 ) -> Vec<StudyBlock> {
     let today = &history.today;
@@ -39,33 +42,40 @@ pub(super) fn apply_progress_to_tasks(
         let is_marked = ShortReading::for_block(task).is_some_and(|text| {
             on_lesson().any(|one| ShortReading::from_attempt(one) == Some(text))
         });
-        let is_done = match task.work {
-            StudyKind::Review => return task.remaining_after(reviewed),
-            StudyKind::Exam => return task.remaining_after(examined),
-            StudyKind::Speaking => {
+        let is_done = match Activity::for_block(task) {
+            Activity::Review => return task.remaining_after(reviewed),
+            Activity::Exam => return task.remaining_after(examined),
+            Activity::Speaking => {
                 return task.remaining_after(
                     on_lesson()
                         .map(|one| u32::from(is_speaking_prompt_answer(one)))
                         .sum(),
                 );
             }
-            StudyKind::Questions => {
-                let asked = asked.entry(task.lesson.unwrap_or_default()).or_default();
+            Activity::Questions(lesson) => {
+                let asked = asked.entry(lesson).or_default();
                 let taken = task.count.min(*asked);
                 *asked -= taken;
                 return task.remaining_after(taken);
             }
-            StudyKind::Placement => true,
-            StudyKind::Sheet => is_marked,
-            StudyKind::Reading => is_marked || on_lesson().any(finishes_lesson),
-            // A lesson ends with its model answer, and a speaking prompt shows one.
-            StudyKind::ModelAnswer => {
-                is_marked
-                    || on_lesson().any(|one| finishes_lesson(one) || is_speaking_prompt_answer(one))
+            Activity::Placement => true,
+            Activity::Overview | Activity::CourseSheet | Activity::ModelAnswer(_) => is_marked,
+            Activity::Essentials(_) | Activity::LessonSheet(_) => {
+                is_marked || on_lesson().any(finishes_essentials)
             }
-            StudyKind::Drill => !history.mocks_today.is_empty(),
-            StudyKind::Interview => history.mocks_today.iter().any(|mock| !mock.is_drill),
-            StudyKind::Exercise => {
+            // The task or the mark may have the id from before the deep dive was renamed or merged.
+            Activity::DeepDive(id) => today.iter().filter_map(marked_deep_dive).any(|read| {
+                read == id
+                    || syllabus
+                        .deep_dive(read)
+                        .is_some_and(|it| Some(it) == syllabus.deep_dive(id))
+            }),
+            Activity::Challenge(id) | Activity::ChallengeReview(id) => today
+                .iter()
+                .any(|one| one.right && challenge_id(one) == Some(id)),
+            Activity::Drill => !history.mocks_today.is_empty(),
+            Activity::Interview => history.mocks_today.iter().any(|mock| !mock.is_drill),
+            Activity::Exercise => {
                 let item = exercises.get(&task.command);
                 item.is_some_and(|item| is_exercise_done_today(today, item, task.minutes))
             }

@@ -1,38 +1,40 @@
-//! Measures how much of the course the learner has done. Readiness is an estimate that moves slowly and can fall, but
-//! completion counts finished work, so it rises with each day's plan.
+//! Measures how much of the plan the learner has done. Readiness is an estimate that moves slowly and can fall, but
+//! completion counts finished work.
+//!
+//! The plan changes from day to day, so there is no fixed list of tasks to count. Instead, each day's work closes the
+//! same fraction of the gap to 100% as it is of the work that was left. Only work raises completion, a missed day
+//! doesn't change it, and the last task brings it to 100%.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
-use super::history::is_speaking_prompt_answer;
-use super::marks::ShortReading;
-use super::mocks;
-use crate::finished::finishes_lesson;
-use crate::lesson::{LESSON_COUNT, STAFF_CHAPTER};
+use super::activity::Activity;
+use super::balance::TimeSpent;
+use super::block::{SPEAKING_MINUTES, StudyBlock, minutes_for_questions};
+use super::history::{is_speaking_prompt_answer, whole_minutes};
+use super::mocks::{self, DRILL_MINUTES, INTERVIEW_MINUTES};
+use super::reading::ReadingLength;
+use crate::design_challenges::{CHALLENGE_MINUTES, challenge_outlines};
+use crate::internal::challenges::states_in;
+use crate::internal::syllabus::{LessonPart, Syllabus, parts_read_in};
+use crate::lesson::STAFF_CHAPTER;
+use crate::plan_options::PlanLevel;
 use crate::store::{Attempt, AttemptKind};
 
-/// The number of each lesson's questions to answer correctly, and of its prompts to answer aloud.
-const LESSON_QUESTIONS: usize = 15;
-const LESSON_PROMPTS: usize = 3;
-/// The number of practice answers, including reviews and wrong answers, so that a hard day also counts.
-const PRACTICE_ANSWERS: usize = 250;
-/// The number of exam questions to answer.
-const EXAM_QUESTIONS: usize = 20;
-
-/// How much of the course is done. Exercises are optional, so they don't count.
+/// How much of the plan is done. Without an interview date, the plan never ends, so this measures the whole course.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[non_exhaustive]
 pub struct CourseCompletion {
-    /// The fraction of the course that is done, from 0 to 1.
+    /// The fraction that is done, from 0 to 1.
     pub share: f64,
     /// The fraction that was done before today.
     pub before_today: f64,
-    /// The parts of the course.
+    /// The kinds of work, each with what is done and what is still planned.
     pub parts: Vec<CoursePart>,
 }
 
-/// One kind of work in the course.
+/// One kind of work in the plan.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[non_exhaustive]
 pub struct CoursePart {
@@ -42,31 +44,11 @@ pub struct CoursePart {
     pub done: usize,
     /// The number that completes this part.
     pub total: usize,
-    /// This part's percentage of the course.
+    /// This part's approximate percentage of the time.
     pub weight: u8,
 }
 
 impl CourseCompletion {
-    /// Measures the completion from the attempts that count. `is_earlier` selects those from before today.
-    pub(super) fn new(
-        attempts: &[Attempt],
-        is_staff: bool,
-        is_earlier: impl Fn(&Attempt) -> bool,
-    ) -> Self {
-        let share = |parts: &[CoursePart]| {
-            let percent =
-                |part: &CoursePart| f64::from(part.weight) * part.done as f64 / part.total as f64;
-            parts.iter().map(percent).sum::<f64>() / 100.0
-        };
-        let earlier = Vec::from_iter(attempts.iter().filter(|one| is_earlier(one)).cloned());
-        let parts = completion_by_course_part(attempts, is_staff);
-        Self {
-            share: share(&parts),
-            before_today: share(&completion_by_course_part(&earlier, is_staff)),
-            parts,
-        }
-    }
-
     /// Returns the completion as a whole percentage, which is 100 only when everything is done.
     #[must_use]
     pub fn percent(&self) -> u32 {
@@ -86,54 +68,215 @@ fn whole_percent(share: f64) -> u32 {
     (100.0 * share + 1e-9) as u32
 }
 
-fn completion_by_course_part(attempts: &[Attempt], is_staff: bool) -> Vec<CoursePart> {
-    let lessons = usize::from(LESSON_COUNT) + usize::from(is_staff);
-    let in_course = || {
-        attempts
-            .iter()
-            .filter(|attempt| is_staff || attempt.lesson != STAFF_CHAPTER)
-    };
-    let is_read = |attempt: &Attempt| {
-        let text = ShortReading::from_attempt(attempt);
-        finishes_lesson(attempt) || matches!(text, Some(ShortReading::LessonSheet(_)))
-    };
-    let is_quiz = |attempt: &Attempt| attempt.kind == AttemptKind::Quiz;
-    let per_lesson = |limit: usize, counts: &dyn Fn(&Attempt) -> bool| {
-        let mut items: BTreeMap<u8, BTreeSet<&str>> = BTreeMap::new();
-        for attempt in in_course().filter(|attempt| counts(attempt)) {
-            let lesson = items.entry(attempt.lesson).or_default();
-            lesson.insert(&attempt.item);
+/// Where the plan stood on the morning of a day. It is saved with that day's tasks.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(super) struct DayStart {
+    /// The completion, from 0 to 1.
+    pub share: f64,
+    /// The [`Work::minutes`] of everything that the learner had done.
+    pub done_minutes: u32,
+    /// The minutes that were planned for the days after this one.
+    pub later_minutes: u32,
+    pub spent: TimeSpent,
+}
+
+impl DayStart {
+    /// Returns the completion after the day's `tasks` have been `checked` off. Work outside the plan counts through
+    /// `done_minutes`.
+    pub(super) fn share_after(
+        &self,
+        tasks: &[StudyBlock],
+        checked: &[StudyBlock],
+        done_minutes: u32,
+    ) -> f64 {
+        let left = total_minutes(checked.iter().filter(|task| !task.is_done));
+        let gained = total_minutes(tasks).saturating_sub(left);
+        let gained = f64::from(gained.max(done_minutes.saturating_sub(self.done_minutes)));
+        let closed = match left.saturating_add(self.later_minutes) {
+            0 if gained > 0.0 => 1.0,
+            ahead => gained / (gained + f64::from(ahead)).max(1.0),
+        };
+        let share = self.share.clamp(0.0, 1.0);
+        share + (1.0 - share) * closed
+    }
+}
+
+pub(super) fn total_minutes<'t>(tasks: impl IntoIterator<Item = &'t StudyBlock>) -> u32 {
+    let minutes = tasks.into_iter().map(|task| task.minutes);
+    minutes.fold(0, u32::saturating_add)
+}
+
+/// The kinds of work that are counted, in the order that they are listed.
+#[derive(Clone, Copy)]
+enum Kind {
+    Lessons,
+    ModelAnswers,
+    DeepDives,
+    Challenges,
+    Spoken,
+    Mocks,
+    Questions,
+    Exercises,
+}
+
+const KIND_NAMES: [&str; 8] = [
+    "lessons read",
+    "model answers read",
+    "deep dives read",
+    "challenges passed",
+    "answers spoken aloud",
+    "drills and mock interviews",
+    "questions answered",
+    "exercises tried",
+];
+
+/// An amount of work: for each kind, the number of items and their typical time in minutes.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Work([(usize, u32); KIND_NAMES.len()]);
+
+impl Work {
+    /// Returns the work that `attempts` show.
+    pub(super) fn done(attempts: &[Attempt], syllabus: &Syllabus, level: PlanLevel) -> Self {
+        let mut work = Self::default();
+        for part in parts_read_in(attempts, syllabus) {
+            work.add_reading(&part, syllabus, level);
         }
-        let done: usize = items.values().map(|items| items.len().min(limit)).sum();
-        (done, limit * lessons)
-    };
-    let is_correct = |attempt: &Attempt| is_quiz(attempt) && attempt.right && !attempt.exam;
-    let (examined, _) = per_lesson(EXAM_QUESTIONS, &|attempt| is_quiz(attempt) && attempt.exam);
-    let is_practice = |attempt: &&Attempt| is_quiz(attempt) && !attempt.exam;
-    let practiced = in_course().filter(is_practice).count();
-    let mocks = mocks::completed_mocks(attempts);
-    let interviews = mocks.iter().filter(|mock| !mock.is_drill).count();
-    let parts = [
-        ("lessons read", per_lesson(1, &is_read), 30),
-        (
-            "questions answered correctly",
-            per_lesson(LESSON_QUESTIONS, &is_correct),
-            20,
-        ),
-        ("practice answers", (practiced, PRACTICE_ANSWERS), 20),
-        (
-            "answers spoken aloud",
-            per_lesson(LESSON_PROMPTS, &is_speaking_prompt_answer),
-            15,
-        ),
-        ("exam questions", (examined, EXAM_QUESTIONS), 5),
-        ("mock interviews", (interviews, 2), 10),
-    ];
-    let parts = parts.map(|(name, (done, total), weight)| CoursePart {
-        name,
-        done: done.min(total),
-        total,
-        weight,
-    });
-    parts.into()
+        let states = states_in(attempts, 0);
+        let passed = challenge_outlines().iter();
+        for state in passed.filter_map(|it| states.get(&it.id).filter(|state| state.is_passed)) {
+            work.add(
+                Kind::Challenges,
+                1,
+                CHALLENGE_MINUTES.saturating_mul(state.round),
+            );
+        }
+        for mock in mocks::completed_mocks(attempts) {
+            let minutes = if mock.is_drill {
+                DRILL_MINUTES
+            } else {
+                INTERVIEW_MINUTES
+            };
+            work.add(Kind::Mocks, 1, minutes);
+        }
+        let spoken = attempts.iter().filter(|it| is_speaking_prompt_answer(it));
+        spoken.for_each(|_| work.add(Kind::Spoken, 1, SPEAKING_MINUTES));
+        let of_kind = |kind| attempts.iter().filter(move |it| it.kind == kind);
+        let answers = of_kind(AttemptKind::Quiz).count();
+        work.add(
+            Kind::Questions,
+            answers,
+            minutes_for_questions(answers as u32),
+        );
+        let exercises = BTreeSet::from_iter(of_kind(AttemptKind::Exercise).map(|it| &it.item));
+        let checks = of_kind(AttemptKind::Exercise).map(|check| check.elapsed_ms);
+        let minutes = whole_minutes(checks.fold(0, u64::saturating_add));
+        work.add(Kind::Exercises, exercises.len(), minutes);
+        work
+    }
+
+    /// Returns the work in the unfinished `tasks`. `started` has the commands of the exercises that were already tried.
+    pub(super) fn planned<'t>(
+        tasks: impl IntoIterator<Item = &'t StudyBlock>,
+        mut started: BTreeSet<&'t str>,
+    ) -> Self {
+        let mut work = Self::default();
+        for task in tasks.into_iter().filter(|task| !task.is_done) {
+            let (kind, count) = match Activity::for_block(task) {
+                Activity::Placement | Activity::Overview | Activity::CourseSheet => continue,
+                Activity::Essentials(_) | Activity::LessonSheet(_) => (Kind::Lessons, 1),
+                Activity::ModelAnswer(_) => (Kind::ModelAnswers, 1),
+                Activity::DeepDive(_) => (Kind::DeepDives, 1),
+                Activity::Challenge(_) => (Kind::Challenges, 1),
+                Activity::ChallengeReview(_) => (Kind::Challenges, 0),
+                Activity::Speaking => (Kind::Spoken, task.count),
+                Activity::Drill | Activity::Interview => (Kind::Mocks, 1),
+                Activity::Questions(_) | Activity::Review | Activity::Exam => {
+                    (Kind::Questions, task.count)
+                }
+                Activity::Exercise => (Kind::Exercises, started.insert(&task.command).into()),
+            };
+            work.add(kind, count as usize, task.minutes);
+        }
+        work
+    }
+
+    /// Returns the reading and the challenges of the learner's level that `attempts` haven't done.
+    pub(super) fn left_in_course(
+        attempts: &[Attempt],
+        syllabus: &Syllabus,
+        level: PlanLevel,
+    ) -> Self {
+        let lessons = (1..=STAFF_CHAPTER)
+            .flat_map(|it| [LessonPart::Essentials(it), LessonPart::ModelAnswer(it)]);
+        let dives = syllabus.deep_dives.iter();
+        let parts = lessons.chain(dives.map(|dive| LessonPart::DeepDive(dive.id.clone())));
+        let (read, states) = (parts_read_in(attempts, syllabus), states_in(attempts, 0));
+        let mut work = Self::default();
+        for part in parts.filter(|part| !read.contains(part)) {
+            work.add_reading(&part, syllabus, level);
+        }
+        let challenges = challenge_outlines().iter();
+        for challenge in challenges.filter(|it| level.includes_lesson(it.lesson)) {
+            if !states
+                .get(&challenge.id)
+                .is_some_and(|state| state.is_passed)
+            {
+                work.add(Kind::Challenges, 1, CHALLENGE_MINUTES);
+            }
+        }
+        work
+    }
+
+    fn add_reading(&mut self, part: &LessonPart, syllabus: &Syllabus, level: PlanLevel) {
+        match *part {
+            LessonPart::Essentials(lesson) if level.includes_lesson(lesson) => {
+                self.add(
+                    Kind::Lessons,
+                    1,
+                    ReadingLength::essentials(lesson).minutes(),
+                );
+            }
+            LessonPart::ModelAnswer(lesson) if level.includes_lesson(lesson) => {
+                let minutes = ReadingLength::model_answer(lesson).minutes();
+                self.add(Kind::ModelAnswers, 1, minutes);
+            }
+            LessonPart::DeepDive(ref id) => {
+                if let Some(dive) = syllabus.deep_dive(id).filter(|dive| level.includes(dive)) {
+                    self.add(Kind::DeepDives, 1, dive.minutes);
+                }
+            }
+            LessonPart::Essentials(_) | LessonPart::ModelAnswer(_) => {}
+        }
+    }
+
+    fn add(&mut self, kind: Kind, count: usize, minutes: u32) {
+        let sums = &mut self.0[kind as usize];
+        *sums = (sums.0 + count, sums.1.saturating_add(minutes));
+    }
+
+    pub(super) fn minutes(&self) -> u32 {
+        self.0
+            .iter()
+            .map(|sums| sums.1)
+            .fold(0, u32::saturating_add)
+    }
+
+    /// Returns the fraction that this work is of itself and the work that is `left`.
+    pub(super) fn share_with(&self, left: &Self) -> f64 {
+        let done = f64::from(self.minutes());
+        done / (done + f64::from(left.minutes())).max(1.0)
+    }
+
+    /// Lists this work together with the work that is `left`.
+    pub(super) fn parts_with(&self, left: &Self) -> Vec<CoursePart> {
+        let minutes = (f64::from(self.minutes()) + f64::from(left.minutes())).max(1.0);
+        let kinds = KIND_NAMES.into_iter().zip(self.0).zip(left.0);
+        let parts = kinds.map(|((name, done), left)| CoursePart {
+            name,
+            done: done.0,
+            total: done.0 + left.0,
+            weight: (100.0 * (f64::from(done.1) + f64::from(left.1)) / minutes).round() as u8,
+        });
+        parts.filter(|part| part.total > 0).collect()
+    }
 }

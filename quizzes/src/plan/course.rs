@@ -1,51 +1,73 @@
 //! The planner's model of the learner's progress, which it advances as it schedules each day.
 
-use super::block::{Offer, StudyBlock, StudyKind};
+use std::collections::BTreeMap;
+
+use super::activity::Activity;
+use super::balance::TimeSpent;
+use super::block::{Offer, StudyBlock};
 use super::dates::days_between;
 use super::history::StudyHistory;
 use super::mocks::MockSchedule;
-use super::reading::ReadingLength;
+use super::whiteboard::ChallengeSchedule;
 use crate::bank::Bank;
 use crate::choose::is_known;
+use crate::internal::challenges::states_in;
+use crate::internal::syllabus::{
+    ANSWERS_FAMILIAR, DeepDive, LessonPart, Syllabus, familiar_parts, parts_read_in,
+};
 use crate::learner::Learner;
-use crate::lesson::STAFF_CHAPTER;
+use crate::lesson::{LESSON_COUNT, STAFF_CHAPTER};
+use crate::plan_options::PlanLevel;
 
 /// The minimum remaining time assumed for an exercise that hasn't been passed yet, in minutes.
 const BUILDING_MIN: u32 = 10;
 /// A lesson that was only skimmed comes back when the latest answers to this many of its questions are wrong.
 pub(super) const MISSES_TO_RETURN: u32 = 2;
-/// The time to practice one lesson's questions after reading it, in minutes.
-const ASKING_MINUTES: u32 = 12;
-/// The fraction of study time before the final days that goes to new material. The rest is for review and speaking
-/// practice.
-const NEW_WORK: f64 = 0.7;
-/// The number of days before the interview that are reserved for review, speaking practice and the exam.
-pub(super) const LAST_DAYS: i64 = 3;
-/// The final days are reserved for review only if the learner has read at least this many lessons.
-const READ_TO_REVIEW: usize = 3;
-/// The number of a lesson's questions to ask soon after the learner reads it.
-const ASKED_SOON: u32 = 8;
 /// An exercise with fewer minutes than this remaining counts as finished, rather than being scheduled on another day.
 const MINUTES_LOOSE: u32 = 8;
 /// The estimated fraction of the answered questions that becomes due for review each day.
 const FADING: f64 = 0.12;
+/// The number of speaking prompts assumed for each lesson's essentials if the bank has no syllabus.
+const PROMPTS_ASSUMED: u32 = 4;
 /// How often each lesson's topic comes up in interviews, on a scale from 1 to 3. This prioritizes the lessons when time
-/// is short.
-const ASKED: [f64; 11] = [2.0, 3.0, 3.0, 3.0, 2.0, 1.0, 2.0, 1.0, 1.0, 3.0, 2.0];
+/// is short. Only a staff plan has the last one.
+const ASKED: [f64; 11] = [2.0, 3.0, 3.0, 3.0, 2.0, 1.0, 2.0, 1.0, 1.0, 3.0, 3.0];
 
 /// The learner's actual or projected progress in each kind of study activity.
 #[derive(Clone, Debug)]
-pub(super) struct CourseState {
+pub(super) struct CourseState<'b> {
     pub lessons: Vec<LessonState>,
     /// The available exercises, each with its remaining time in minutes.
     pub offers: Vec<Offer>,
-    /// The total time spent on exercises, in minutes.
-    pub built: u32,
     /// The number of exercises that the plan has scheduled to completion.
     pub finished: u32,
-    /// The number of exam questions that haven't been asked yet.
-    pub held_back: u32,
+    /// The number of unasked exam questions, and of speaking prompts, about what the learner has read.
+    pub exam_questions: u32,
+    pub prompts: u32,
     pub mocks: MockSchedule,
+    pub challenges: ChallengeSchedule,
+    /// The unread deep dives of the learner's level.
+    dives: Vec<&'b DeepDive>,
+    /// The number of deep dives read, by whether they are for staff interviews only.
+    dives_read: [u32; 2],
+    /// Whether the learner has read an answer to the whole question: the overview, or lesson 10's model answer.
+    pub has_complete_answer: bool,
+    /// What each unread part of a lesson will allow the plan to ask.
+    untaught: BTreeMap<LessonPart, Askable>,
+    /// The parts read today. Their questions wait for tomorrow, so that the order of today's tasks doesn't matter.
+    read_today: Vec<Askable>,
+    pub has_read_lesson_yesterday: bool,
+    has_read_lesson_today: bool,
+    pub spent: TimeSpent,
+}
+
+/// The unasked questions and the prompts that one part of a lesson teaches.
+#[derive(Clone, Debug, Default)]
+struct Askable {
+    /// The lesson of each practice question.
+    practice: Vec<u8>,
+    exam: u32,
+    prompts: u32,
 }
 
 /// The learner's actual or projected progress in one lesson.
@@ -60,10 +82,12 @@ pub(super) struct LessonState {
     pub needs_refresher: bool,
     /// The number of practice questions whose latest answer was wrong.
     pub missed: u32,
-    /// Whether the learner has read the lesson's model answer and practiced it aloud.
+    /// Whether the learner has read the lesson's model answer.
     pub is_rehearsed: bool,
-    /// The number of practice questions answered at least once. `open` counts the unanswered ones.
+    /// The number of practice questions, and of those that were answered at least once.
+    pub questions: u32,
     pub met: u32,
+    /// The number of unanswered questions on the essentials and on the other parts that the learner has read.
     pub open: u32,
     /// The estimated number of questions that are due for review.
     pub due: f64,
@@ -74,62 +98,139 @@ pub(super) struct LessonState {
     worth: f64,
 }
 
-impl CourseState {
-    /// Computes the progress in each lesson at `at_ms`, from the answers in `learner` and the reading in `history`.
-    pub(super) fn new(learner: &Learner, history: &StudyHistory, bank: &Bank, at_ms: i64) -> Self {
-        let lessons = bank.lessons().into_iter().map(|number| {
-            let (mut met, mut open, mut missed, mut due) = (0, 0, 0, 0.0);
-            for question in bank.lesson_questions(number) {
-                match learner.state(question) {
-                    _ if question.is_exam => {}
-                    Some(state) => {
-                        met += 1;
-                        missed += u32::from(!state.last_right);
-                    }
-                    None => open += 1,
-                }
-                due += f64::from(u8::from(
-                    !question.is_exam && learner.is_due(question, at_ms),
-                ));
+impl LessonState {
+    fn new(number: u8, learner: &Learner, history: &StudyHistory, bank: &Bank, at_ms: i64) -> Self {
+        let mut practice = bank.lesson_questions(number);
+        practice.retain(|question| !question.is_exam);
+        let (mut met, mut missed, mut due) = (0, 0, 0.0);
+        for question in &practice {
+            if let Some(state) = learner.state(question) {
+                met += 1;
+                missed += u32::from(!state.last_right);
+                due += f64::from(u8::from(learner.is_due(question, at_ms)));
             }
-            let known = 1.0 / (1.0 + (-learner.ability(number)).exp());
-            let asked = ASKED.get(usize::from(number).saturating_sub(1));
-            let is_known = is_known(learner, bank, number);
-            let is_closed = history.closed.contains(&number);
-            let skims = history.skimmed.get(&number).map_or(0, |days| days.len());
-            let is_covered = match skims {
-                // Earlier releases didn't record reading in the terminal, so plenty of good answers count as well.
-                0 => met >= ASKED_SOON && 3 * missed <= met,
-                1 => missed < MISSES_TO_RETURN,
-                // A short day has room only for the cheat sheet, and repeating it forever would stall the course.
-                _ => true,
-            };
-            LessonState {
-                number,
-                is_known,
-                needs_refresher: is_known && !is_closed && skims == 0,
-                missed,
-                is_rehearsed: history.spoken.contains(&number),
-                reviewed: 0.0,
-                is_read: is_closed || is_known || is_covered,
-                met,
-                open,
-                due,
-                worth: asked.copied().unwrap_or(1.0) * (1.0 - known),
-            }
-        });
-        let lessons: Vec<LessonState> = lessons.collect();
-        let held_back = bank
-            .questions()
-            .iter()
-            .filter(|question| question.is_exam && learner.state(question).is_none());
+        }
+        let known = 1.0 / (1.0 + (-learner.ability(number)).exp());
+        let is_known = is_known(learner, bank, number);
+        let is_closed = history.closed.contains(&number);
+        let skims = history.skimmed.get(&number).map_or(0, |days| days.len());
+        let is_covered = match skims {
+            // Earlier releases didn't record reading in the terminal, so plenty of good answers count as well.
+            0 => met >= ANSWERS_FAMILIAR && 3 * missed <= met,
+            1 => missed < MISSES_TO_RETURN,
+            // A short day has room only for the cheat sheet, and repeating it forever would stall the course.
+            _ => true,
+        };
         Self {
-            mocks: MockSchedule::default(),
-            held_back: saturating_u32(held_back.count()),
-            lessons,
+            number,
+            is_known,
+            needs_refresher: is_known && !is_closed && skims == 0,
+            missed,
+            is_rehearsed: history.has_read_model_answer(number),
+            reviewed: 0.0,
+            is_read: is_closed || is_known || is_covered,
+            questions: saturating_u32(practice.len()),
+            met,
+            open: 0,
+            due,
+            worth: how_often_asked(number) * (1.0 - known),
+        }
+    }
+}
+
+impl<'b> CourseState<'b> {
+    /// Computes the progress at `at_ms`, from the answers in `learner` and the reading in `history`.
+    pub(super) fn new(
+        learner: &Learner,
+        history: &StudyHistory,
+        bank: &'b Bank,
+        level: PlanLevel,
+        at_ms: i64,
+    ) -> Self {
+        let syllabus = Syllabus::for_bank(bank);
+        let lessons = bank.lessons().into_iter();
+        let lessons = lessons.map(|number| LessonState::new(number, learner, history, bank, at_ms));
+        let mut taught = parts_read_in(&history.earlier, syllabus);
+        taught.extend(familiar_parts(learner, bank));
+        let dives = syllabus.deep_dives.iter();
+        let mut course = Self {
+            lessons: lessons.collect(),
             offers: Vec::new(),
-            built: 0,
             finished: 0,
+            exam_questions: 0,
+            prompts: 0,
+            mocks: MockSchedule::default(),
+            challenges: ChallengeSchedule::new(&states_in(&history.earlier, at_ms), at_ms),
+            dives: dives.filter(|dive| level.includes(dive)).collect(),
+            dives_read: [0; 2],
+            has_complete_answer: history.has_complete_answer(),
+            untaught: BTreeMap::new(),
+            read_today: Vec::new(),
+            has_read_lesson_yesterday: false,
+            has_read_lesson_today: false,
+            spent: TimeSpent::default(),
+        };
+        course.sort_questions_by_part(learner, bank);
+        for part in &taught {
+            course.teach(part);
+        }
+        course.release_questions();
+        course.has_read_lesson_yesterday = history.has_read_lesson_yesterday;
+        course
+    }
+
+    fn sort_questions_by_part(&mut self, learner: &Learner, bank: &Bank) {
+        let syllabus = Syllabus::for_bank(bank);
+        let questions = bank.questions().iter();
+        for question in questions.filter(|question| learner.state(question).is_none()) {
+            let part = syllabus.part_for(&question.anchor);
+            if question.is_exam {
+                self.untaught.entry(part).or_default().exam += 1;
+            } else if part == LessonPart::Essentials(question.lesson) {
+                // The plan asks a lesson's questions only after the lesson.
+                self.open_question(question.lesson);
+            } else {
+                let askable = self.untaught.entry(part).or_default();
+                askable.practice.push(question.lesson);
+            }
+        }
+        let lessons = bank.lessons();
+        for (_, anchor) in syllabus.prompts.iter().filter(|it| lessons.contains(&it.0)) {
+            let askable = self.untaught.entry(syllabus.part_for(anchor)).or_default();
+            askable.prompts += 1;
+        }
+        if syllabus.prompts.is_empty() {
+            for part in lessons.into_iter().map(LessonPart::Essentials) {
+                self.untaught.entry(part).or_default().prompts = PROMPTS_ASSUMED;
+            }
+        }
+    }
+
+    fn open_question(&mut self, lesson: u8) {
+        if let Some(lesson) = self.lesson_mut(lesson) {
+            lesson.open += 1;
+        }
+    }
+
+    fn teach(&mut self, part: &LessonPart) {
+        if let LessonPart::DeepDive(id) = part
+            && let Some(at) = self.dives.iter().position(|dive| dive.id == *id)
+        {
+            self.dives_read[usize::from(self.dives.remove(at).is_staff)] += 1;
+        }
+        if let Some(askable) = self.untaught.remove(part) {
+            // Speaking comes after all of a day's reading.
+            self.prompts += askable.prompts;
+            self.read_today.push(askable);
+        }
+    }
+
+    fn release_questions(&mut self) {
+        for askable in std::mem::take(&mut self.read_today) {
+            self.exam_questions += askable.exam;
+            for lesson in askable.practice {
+                self.open_question(lesson);
+            }
         }
     }
 
@@ -141,12 +242,11 @@ impl CourseState {
         now_ms: i64,
         interview_ms: i64,
     ) {
-        self.built = history.total_exercise_minutes_before_today();
         for mock in &history.mocks {
             let days = days_between(mock.at_ms.min(now_ms), interview_ms);
             self.mocks.record_completion(mock.is_drill, days);
         }
-        let is_staff = self.includes_staff_chapter();
+        let is_staff = self.lesson(STAFF_CHAPTER).is_some();
         let offers = offers
             .iter()
             .filter(|offer| is_staff || offer.lesson != STAFF_CHAPTER);
@@ -160,156 +260,162 @@ impl CourseState {
         self.offers = remaining.collect();
     }
 
+    pub(super) fn lesson(&self, number: u8) -> Option<&LessonState> {
+        self.lessons.iter().find(|lesson| lesson.number == number)
+    }
+
+    fn lesson_mut(&mut self, number: u8) -> Option<&mut LessonState> {
+        let mut lessons = self.lessons.iter_mut();
+        lessons.find(|lesson| lesson.number == number)
+    }
+
     pub(super) fn lessons_read(&self) -> impl DoubleEndedIterator<Item = &LessonState> {
         self.lessons.iter().filter(|lesson| lesson.is_read)
-    }
-
-    /// Returns whether the course includes the staff-level chapter.
-    pub(super) fn includes_staff_chapter(&self) -> bool {
-        self.lessons
-            .iter()
-            .any(|lesson| lesson.number == STAFF_CHAPTER)
-    }
-
-    /// Returns the lessons that the learner has read but barely practiced.
-    pub(super) fn unpracticed_lessons(&self) -> impl Iterator<Item = &LessonState> {
-        self.lessons_read()
-            .filter(|lesson| !lesson.is_known && lesson.met < ASKED_SOON && lesson.open > 0)
-    }
-
-    /// Returns the lesson where new questions help most, among those that were read and that `is_allowed` accepts.
-    pub(super) fn least_practiced_lesson(
-        &self,
-        is_allowed: impl Fn(u8) -> bool,
-    ) -> Option<&LessonState> {
-        let need =
-            |one: &LessonState| one.worth * f64::from(one.open) / f64::from(one.open + one.met);
-        let open = self
-            .lessons_read()
-            .filter(|one| one.open > 0 && is_allowed(one.number));
-        open.rev().max_by(|a, b| need(a).total_cmp(&need(b)))
     }
 
     pub(super) fn unread_lessons(&self) -> impl DoubleEndedIterator<Item = &LessonState> {
         self.lessons.iter().filter(|lesson| !lesson.is_read)
     }
 
-    /// Returns the minutes needed to read the remaining lessons and answer the first questions on each.
-    fn minutes_for_unread_lessons(&self) -> f64 {
-        let minutes =
-            |one: &LessonState| ReadingLength::essentials(one.number).minutes() + ASKING_MINUTES;
-        f64::from(self.unread_lessons().map(minutes).sum::<u32>())
+    /// Returns whether the learner has read a lesson, or its cheat sheet if they already knew it.
+    pub(super) fn has_studied(&self, lesson: u8) -> bool {
+        self.lesson(lesson)
+            .is_some_and(|lesson| lesson.is_read && !lesson.needs_refresher)
     }
 
-    /// Returns whether a day that is `days` days before the interview is reserved for review and speaking practice.
-    pub(super) fn is_final_review_day(&self, days: i64) -> bool {
-        days == 0 || days <= LAST_DAYS && self.lessons_read().count() >= READ_TO_REVIEW
+    /// Returns the studied lesson where new questions help most, among those that `is_allowed` accepts.
+    pub(super) fn least_practiced_lesson(
+        &self,
+        is_allowed: impl Fn(&LessonState) -> bool,
+    ) -> Option<&LessonState> {
+        let need =
+            |one: &LessonState| one.worth * f64::from(one.open) / f64::from(one.open + one.met);
+        let open = self
+            .lessons_read()
+            .filter(|one| one.open > 0 && !one.needs_refresher && is_allowed(one));
+        open.rev().max_by(|a, b| need(a).total_cmp(&need(b)))
     }
 
     pub(super) fn due_question_count(&self) -> u32 {
         self.lessons_read().map(|lesson| lesson.due).sum::<f64>() as u32
     }
 
-    /// Returns the total minutes available for new material before the final review days.
-    fn minutes_left_for_new_material(&self, days: i64, minutes: u32) -> f64 {
-        (days - LAST_DAYS).max(1) as f64 * f64::from(minutes) * NEW_WORK
-    }
-
-    /// Returns the next lesson to read, and whether there is time for all the remaining lessons. If there is, they come
-    /// in course order. Otherwise, the lesson with the highest priority comes first.
-    pub(super) fn next_lesson_and_whether_all_fit(
-        &self,
-        days: i64,
-        minutes: u32,
-    ) -> Option<(u8, bool)> {
-        let has_time =
-            self.minutes_for_unread_lessons() <= self.minutes_left_for_new_material(days, minutes);
-        let next = match has_time {
-            true => self.unread_lessons().next(),
+    /// Returns the next lesson in course order, or the one with the highest priority if time is short.
+    pub(super) fn next_lesson(&self, has_time_for_all: bool) -> Option<&LessonState> {
+        let mut unread = self.unread_lessons();
+        match has_time_for_all {
+            true => unread.next(),
             // `max_by` returns the last maximum, so reversing breaks ties in course order.
-            false => self
-                .unread_lessons()
-                .rev()
-                .max_by(|a, b| a.worth.total_cmp(&b.worth)),
-        };
-        next.map(|lesson| (lesson.number, has_time))
+            false => unread.rev().max_by(|a, b| a.worth.total_cmp(&b.worth)),
+        }
     }
 
-    /// Returns the index in `offers` of the next exercise. A started exercise comes first, then one from the latest
-    /// lesson read. Exercises only use the time that the lessons leave over, which is spread evenly across the lessons.
-    pub(super) fn next_exercise_index(&self, days: i64, minutes: u32) -> Option<usize> {
-        let begun = self.offers.iter().position(|offer| offer.is_begun);
-        if begun.is_some() {
-            return begun;
-        }
-        let (read, all) = (self.lessons_read().count(), self.lessons.len());
-        let spare = (self.minutes_left_for_new_material(days, minutes)
-            - self.minutes_for_unread_lessons())
-        .max(0.0);
-        let built = f64::from(self.built);
-        let share = (spare + built) * read as f64 / all.max(1) as f64;
-        let fits = |offer: &Offer| read == all || built + f64::from(offer.minutes) <= share;
-        let mut lessons = self.lessons_read().rev();
-        // Skip the exercises of lessons that the learner already knew until all lessons have been read.
-        lessons.find_map(|lesson| {
-            if lesson.is_known && read < all {
-                return None;
-            }
+    /// Returns the most useful deep dive of a studied lesson that takes at most `minutes`. The number of questions about
+    /// a deep dive shows how often its topic comes up. Those for staff interviews take turns with the others.
+    pub(super) fn next_deep_dive(&self, minutes: u32) -> Option<&'b DeepDive> {
+        let wants_staff = self.dives_read[1] <= self.dives_read[0];
+        let rank = |dive: &DeepDive| {
+            let askable = self.untaught.get(&LessonPart::DeepDive(dive.id.clone()));
+            let asked = askable.map_or(0, |it| {
+                saturating_u32(it.practice.len()) + it.exam + it.prompts
+            });
+            let worth = f64::from(asked + 1) * how_often_asked(dive.lesson);
+            (dive.is_staff == wants_staff, worth as u32)
+        };
+        let dives = self.dives.iter().copied().rev();
+        dives
+            .filter(|dive| dive.minutes <= minutes && self.has_studied(dive.lesson))
+            .max_by_key(|dive| rank(dive))
+    }
+
+    /// Returns the next exercise. A started one comes first, then one from the latest lesson read. The lessons that the
+    /// learner already knew come last.
+    pub(super) fn next_exercise(&self) -> Option<&Offer> {
+        let first_in = |lesson: &LessonState| {
             let mut offers = self.offers.iter();
-            offers.position(|offer| offer.lesson == lesson.number && fits(offer))
-        })
+            offers.find(|offer| offer.lesson == lesson.number)
+        };
+        let latest = || self.lessons_read().rev().filter(|it| !it.needs_refresher);
+        let begun = self.offers.iter().find(|offer| offer.is_begun);
+        begun
+            .or_else(|| latest().filter(|it| !it.is_known).find_map(first_in))
+            .or_else(|| latest().find_map(first_in))
     }
 
     /// Updates the projected progress as if the learner had completed `block`, `days` days before the interview.
     pub(super) fn apply_completed_block(&mut self, block: &StudyBlock, days: i64) {
-        let lesson = self
-            .lessons
-            .iter_mut()
-            .find(|lesson| Some(lesson.number) == block.lesson);
-        match (block.work, lesson) {
-            (StudyKind::Reading, Some(lesson)) => {
-                (lesson.is_read, lesson.needs_refresher) = (true, false);
+        self.spent.add(block);
+        match Activity::for_block(block) {
+            Activity::Overview => self.has_complete_answer = true,
+            Activity::Essentials(number) | Activity::LessonSheet(number) => {
+                if let Some(lesson) = self.lesson_mut(number) {
+                    (lesson.is_read, lesson.needs_refresher) = (true, false);
+                }
+                self.has_read_lesson_today = true;
+                self.teach(&LessonPart::Essentials(number));
             }
-            (StudyKind::ModelAnswer, Some(lesson)) => lesson.is_rehearsed = true,
-            (StudyKind::Drill, _) => self.mocks.record_completion(true, days),
-            (StudyKind::Interview, _) => self.mocks.record_completion(false, days),
-            (StudyKind::Questions, Some(lesson)) => {
-                let new = block.count.min(lesson.open);
-                lesson.met += new;
-                lesson.open -= new;
+            Activity::ModelAnswer(number) => {
+                if let Some(lesson) = self.lesson_mut(number) {
+                    lesson.is_rehearsed = true;
+                }
+                self.has_complete_answer |= number == LESSON_COUNT;
+                self.teach(&LessonPart::ModelAnswer(number));
             }
-            (StudyKind::Review, _) => {
-                let share = f64::from(block.count) / f64::from(self.due_question_count().max(1));
+            Activity::DeepDive(id) => self.teach(&LessonPart::DeepDive(id.to_owned())),
+            Activity::Challenge(id) | Activity::ChallengeReview(id) => {
+                self.challenges.record_pass(id);
+            }
+            Activity::Drill => self.mocks.record_completion(true, days),
+            Activity::Interview => self.mocks.record_completion(false, days),
+            Activity::Questions(number) => {
+                if let Some(lesson) = self.lesson_mut(number) {
+                    let new = block.count.min(lesson.open);
+                    lesson.met += new;
+                    lesson.open -= new;
+                }
+            }
+            Activity::Review => {
+                let due: f64 = self.lessons_read().map(|lesson| lesson.due).sum();
+                let share = f64::from(block.count) / due.max(1.0);
                 for lesson in &mut self.lessons {
                     let reviewed = lesson.due * share.min(1.0);
                     lesson.reviewed += reviewed;
                     lesson.due -= reviewed;
                 }
             }
-            (StudyKind::Exercise, _) => {
-                let same = |offer: &Offer| offer.command == block.command;
-                if let Some(at) = self.offers.iter().position(same) {
-                    let offer = &mut self.offers[at];
-                    offer.is_begun = true;
-                    offer.minutes = offer.minutes.saturating_sub(block.minutes);
-                    if offer.minutes < MINUTES_LOOSE {
-                        self.offers.remove(at);
-                        self.finished += 1;
-                    }
-                }
-                self.built += block.minutes;
-            }
-            (StudyKind::Exam, _) => self.held_back = self.held_back.saturating_sub(block.count),
-            _ => {}
+            Activity::Exercise => self.work_on_exercise(block),
+            Activity::Exam => self.exam_questions = self.exam_questions.saturating_sub(block.count),
+            Activity::Placement | Activity::CourseSheet | Activity::Speaking => {}
         }
     }
 
-    /// Advances the projection by one day, which makes some of the answered questions due for review.
+    fn work_on_exercise(&mut self, block: &StudyBlock) {
+        let same = |offer: &Offer| offer.command == block.command;
+        if let Some(at) = self.offers.iter().position(same) {
+            let offer = &mut self.offers[at];
+            offer.is_begun = true;
+            offer.minutes = offer.minutes.saturating_sub(block.minutes);
+            if offer.minutes < MINUTES_LOOSE {
+                self.offers.remove(at);
+                self.finished += 1;
+            }
+        }
+    }
+
+    /// Advances the projection by one day, which makes some questions and challenges due for review.
     pub(super) fn advance_day(&mut self) {
         for lesson in &mut self.lessons {
             lesson.due = (lesson.due + FADING * f64::from(lesson.met)).min(f64::from(lesson.met));
         }
+        self.challenges.advance_day();
+        self.release_questions();
+        self.has_read_lesson_yesterday = std::mem::take(&mut self.has_read_lesson_today);
     }
+}
+
+fn how_often_asked(lesson: u8) -> f64 {
+    let asked = ASKED.get(usize::from(lesson).saturating_sub(1));
+    asked.copied().unwrap_or(1.0)
 }
 
 fn saturating_u32(count: usize) -> u32 {

@@ -2,10 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use super::activity::Activity;
+use super::block::short_descriptions;
 use super::check_off::apply_progress_to_tasks;
-use super::completion::CourseCompletion;
+use super::completion::{CourseCompletion, total_minutes};
 use super::course::CourseState;
 use super::history::StudyHistory;
+use super::measure::PlanRecords;
+use super::pace::PlanSettings;
 use super::saved::{PlanInputs, SavedPlan, SavedPlans};
 use super::{
     DAYS_AHEAD_MAX, DayAhead, LessonOutlook, MINUTES_USUAL, Offer, StudyBlock, StudyKind,
@@ -14,8 +18,9 @@ use super::{
 use crate::bank::Bank;
 use crate::choose::next_placement;
 use crate::error::QuizError;
+use crate::internal::syllabus::Syllabus;
 use crate::plan_options::{
-    bank_for_level, is_project_planned, is_staff_level_planned, plans_coding_round,
+    PlanLevel, bank_for_level, is_project_planned, plan_level, plans_coding_round,
 };
 use crate::progress::{PlannedWork, Readiness, ReadinessInputs};
 use crate::store::{RecordError, StudyStore};
@@ -32,7 +37,7 @@ const ANSWERS_PLACED: u32 = 10;
 pub struct DailyPlan {
     /// Today's tasks and the forecast.
     pub plan: StudyPlan,
-    /// How much of the course is done.
+    /// How much of the plan is done.
     pub completion: CourseCompletion,
     /// Whether to offer the placement test. It is never a task, so the learner can start with the first lesson.
     pub offers_placement: bool,
@@ -68,8 +73,9 @@ impl DailyPlan {
         let days = days_between(now_ms, planned_ms);
         let attempts = store.counted_attempts()?;
         let plans = SavedPlans::load(store, now_ms)?;
-        let is_staff = is_staff_level_planned(store)?;
+        let level = plan_level(store)?;
         let bank = &*bank_for_level(store, bank)?;
+        let syllabus = Syllabus::for_bank(bank);
         let has_coding_round = plans_coding_round(store)?;
         let has_project = is_project_planned(store)?;
         let offers = offers
@@ -81,8 +87,9 @@ impl DailyPlan {
             minutes,
             has_coding_round,
             has_project,
-            is_staff,
-            answers: history.answers,
+            is_staff: level == PlanLevel::Staff,
+            is_mid: level == PlanLevel::Mid,
+            answers: history.earlier.len(),
         };
 
         let previous = plans.current(now_ms);
@@ -93,12 +100,34 @@ impl DailyPlan {
             date = local_day_number(now_ms);
             history = StudyHistory::new(&attempts, bank, &plans, date, now_ms);
         }
-        let mut course = CourseState::new(&history.morning, &history, bank, now_ms);
+        let records = PlanRecords {
+            attempts: &attempts,
+            history: &history,
+            plans: &plans,
+            bank,
+            inputs: inputs(&history),
+            date,
+        };
+        let begun_ms = history
+            .earlier
+            .iter()
+            .map(|it| it.at_ms)
+            .fold(now_ms, i64::min);
+        let settings = PlanSettings {
+            minutes,
+            length_days: days.saturating_add(date - plans.local_day(begun_ms)),
+            level,
+            wants_code: has_coding_round || has_project,
+        };
+        let carried = records.carried_start();
+        let mut course = CourseState::new(&history.morning, &history, bank, level, now_ms);
         course.restore_exercises_and_mocks(&history, offers, now_ms, planned_ms);
-        let today = saved.cloned().unwrap_or_else(|| {
-            let mut plan = plan_today(course.clone(), &history, inputs(&history), days, now_ms);
+        course.spent = carried.unwrap_or_default().spent;
+        let mut today = saved.cloned().unwrap_or_else(|| {
+            let choices = (records.inputs, &settings);
+            let mut plan = plan_today(course.clone(), &history, choices, days, now_ms);
             if let Some(previous) = previous {
-                keep_finished_tasks(&mut plan, previous, &history, now_ms);
+                keep_finished_tasks(&mut plan, previous, &history, syllabus, now_ms);
             }
             plan
         });
@@ -107,8 +136,21 @@ impl DailyPlan {
         }
         let later_days = Vec::from_iter((1..=days.min(DAYS_AHEAD_MAX)).map(|day| {
             course.advance_day();
-            day::plan_day(&mut course, days - day, minutes, minutes)
+            day::plan_day(&mut course, &settings, days - day, minutes)
         }));
+        let start = *today
+            .start
+            .get_or_insert_with(|| records.start_of_day(carried, &today.tasks, &later_days));
+        let checked =
+            apply_progress_to_tasks(&today.tasks, &today.exercises, &history, syllabus, now_ms);
+        let completion = match upcoming_ms {
+            Some(_) => {
+                records.plan_completion(&start, (&today.tasks, &checked), &later_days, offers)
+            }
+            None => past_interview_ms
+                .and_then(|at_ms| records.final_completion(at_ms))
+                .unwrap_or_else(|| records.course_completion()),
+        };
 
         let learner = store.learner()?;
         let grounds = |at_ms| -> Vec<ReadinessInputs> {
@@ -118,7 +160,7 @@ impl DailyPlan {
                 .collect()
         };
         let without = grounds(planned_ms.max(now_ms));
-        let so_far = CourseState::new(&learner, &history, bank, now_ms);
+        let so_far = CourseState::new(&learner, &history, bank, level, now_ms);
         let with = forecast_inputs_after_plan(&without, &history, &so_far, &course);
         let share =
             |grounds: &[ReadinessInputs]| Readiness::from_lesson_inputs(bank, grounds).share;
@@ -130,13 +172,13 @@ impl DailyPlan {
         weakest.sort_by(|a, b| a.share.total_cmp(&b.share).then(a.lesson.cmp(&b.lesson)));
         let ahead = (1..).zip(&later_days).map(|(day, tasks)| DayAhead {
             day: dates::format_day_ahead(now_ms, day),
-            work: tasks.iter().map(StudyBlock::short_description).collect(),
+            work: short_descriptions(tasks),
         });
         let plan = StudyPlan {
             interview_ms: planned_ms,
             days,
             minutes,
-            today: apply_progress_to_tasks(&today.tasks, &today.exercises, &history, now_ms),
+            today: checked,
             ahead: ahead.take(DAYS_LISTED).collect(),
             lessons: course.lessons_read().map(|lesson| lesson.number).collect(),
             exercises: course.finished,
@@ -144,7 +186,7 @@ impl DailyPlan {
             on_the_day_without: share(&without),
             on_the_day_with: share(&with),
             weakest,
-            with_more_time: next_task_from_later_days(&later_days, &history, now_ms),
+            with_more_time: next_task_from_later_days(&later_days, &history, syllabus, now_ms),
         };
 
         // A look at the plan must not make a new visitor a learner, and a trial of other settings must not replace it.
@@ -154,9 +196,7 @@ impl DailyPlan {
         let is_to_save = saved.is_none() && has_begun && is_own && past_interview_ms.is_none();
         Ok(Self {
             plan,
-            completion: CourseCompletion::new(&attempts, is_staff, |one| {
-                plans.local_day(one.at_ms) < date
-            }),
+            completion,
             offers_placement: learner.course().answers < ANSWERS_PLACED
                 && next_placement(bank, &learner, &[]).is_some(),
             has_interview_date: upcoming_ms.is_some(),
@@ -177,9 +217,9 @@ impl DailyPlan {
 }
 
 fn plan_today(
-    mut course: CourseState,
+    mut course: CourseState<'_>,
     history: &StudyHistory,
-    inputs: PlanInputs,
+    (inputs, settings): (PlanInputs, &PlanSettings),
     days: i64,
     now_ms: i64,
 ) -> SavedPlan {
@@ -189,9 +229,9 @@ fn plan_today(
     let placement =
         (history.placed > 0).then(|| StudyBlock::completed_placement_test(history.placed));
     let mut tasks = Vec::from_iter(placement);
-    let spent = tasks.iter().map(|task| task.minutes).sum();
-    let left = inputs.minutes.saturating_sub(spent);
-    tasks.extend(day::plan_day(&mut course, days, inputs.minutes, left));
+    tasks.iter().for_each(|task| course.spent.add(task));
+    let left = inputs.minutes.saturating_sub(total_minutes(&tasks));
+    tasks.extend(day::plan_day(&mut course, settings, days, left));
     exercises.retain(|command, _| tasks.iter().any(|task| task.command == *command));
     SavedPlan {
         at_ms: now_ms,
@@ -199,6 +239,7 @@ fn plan_today(
         inputs,
         tasks,
         exercises,
+        start: None,
     }
 }
 
@@ -207,31 +248,40 @@ fn keep_finished_tasks(
     plan: &mut SavedPlan,
     previous: &SavedPlan,
     history: &StudyHistory,
+    syllabus: &Syllabus,
     now_ms: i64,
 ) {
     let is_planned = |old: &StudyBlock| {
         plan.tasks.iter().any(|new| {
-            (new.work, new.lesson) == (old.work, old.lesson)
+            Activity::for_block(new) == Activity::for_block(old)
                 && (old.work != StudyKind::Exercise || new.command == old.command)
         })
     };
-    let mut finished =
-        apply_progress_to_tasks(&previous.tasks, &previous.exercises, history, now_ms);
+    let mut finished = apply_progress_to_tasks(
+        &previous.tasks,
+        &previous.exercises,
+        history,
+        syllabus,
+        now_ms,
+    );
     finished.retain(|task| task.is_done && task.work != StudyKind::Placement && !is_planned(task));
     plan.tasks.splice(..0, finished);
     plan.exercises.extend(previous.exercises.clone());
 }
 
-/// Returns the first lesson or exercise of a later day that the learner hasn't already done today.
+/// Returns the first lesson, challenge or exercise of a later day that the learner hasn't already done today.
 fn next_task_from_later_days(
     later_days: &[Vec<StudyBlock>],
     history: &StudyHistory,
+    syllabus: &Syllabus,
     now_ms: i64,
 ) -> Option<StudyBlock> {
-    let is_long =
-        |task: &&StudyBlock| matches!(task.work, StudyKind::Reading | StudyKind::Exercise);
+    let is_long = |task: &&StudyBlock| {
+        matches!(task.work, StudyKind::Reading | StudyKind::Exercise)
+            || matches!(Activity::for_block(task), Activity::Challenge(_))
+    };
     let tasks = Vec::from_iter(later_days.iter().flatten().filter(is_long).cloned());
-    let tasks = apply_progress_to_tasks(&tasks, &BTreeMap::new(), history, now_ms);
+    let tasks = apply_progress_to_tasks(&tasks, &BTreeMap::new(), history, syllabus, now_ms);
     tasks.into_iter().find(|task| !task.is_done)
 }
 
@@ -240,12 +290,12 @@ fn next_task_from_later_days(
 fn forecast_inputs_after_plan(
     without: &[ReadinessInputs],
     history: &StudyHistory,
-    so_far: &CourseState,
-    planned: &CourseState,
+    so_far: &CourseState<'_>,
+    planned: &CourseState<'_>,
 ) -> Vec<ReadinessInputs> {
     let lessons = so_far.lessons.iter().zip(&planned.lessons);
     let with = without.iter().zip(lessons).map(|(grounds, (now, end))| {
-        let all = f64::from((now.met + now.open).max(1));
+        let all = f64::from(now.questions.max(1));
         grounds.after_planned_work(PlannedWork {
             is_read: end.is_read && !now.is_read && !history.is_finished_today(now.number),
             met: f64::from(now.met) / all,

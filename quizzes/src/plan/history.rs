@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use uuid::Uuid;
 
-use super::marks::ShortReading;
+use super::marks::{ShortReading, finishes_essentials};
 use super::mocks::{self, CompletedMock};
 use super::saved::SavedPlans;
 use crate::bank::{Bank, Question};
@@ -12,6 +12,7 @@ use crate::choose::{Depth, next_placement, placement_question};
 use crate::finished::finishes_lesson;
 use crate::learner::Learner;
 use crate::learner::memory::is_in_future;
+use crate::lesson::LESSON_COUNT;
 use crate::store::documents::is_document;
 use crate::store::{Attempt, AttemptKind};
 
@@ -24,16 +25,19 @@ const PLACEMENT_LESSONS_MIN: usize = 3;
 pub(super) struct StudyHistory {
     /// The learner model at the start of today, plus any placement test answers from today.
     pub morning: Learner,
-    /// The number of attempts that are from before today or from today's placement test.
-    pub answers: usize,
+    /// The attempts that are from before today or from today's placement test.
+    pub earlier: Vec<Attempt>,
     /// The number of placement test answers from today.
     pub placed: u32,
-    /// Lessons that were marked as read, or whose closing poll was answered, before today.
+    /// Lessons whose essentials were read before today.
     pub closed: BTreeSet<u8>,
     /// The earlier days on which each lesson's cheat sheet was read.
     pub skimmed: BTreeMap<u8, BTreeSet<i64>>,
     /// Lessons with a spoken answer before today.
-    pub spoken: BTreeSet<u8>,
+    spoken: BTreeSet<u8>,
+    /// The summaries and model answers that were read before today.
+    texts: Vec<ShortReading>,
+    pub has_read_lesson_yesterday: bool,
     /// The drills and mock interviews before today.
     pub mocks: Vec<CompletedMock>,
     pub mocks_today: Vec<CompletedMock>,
@@ -67,6 +71,8 @@ impl StudyHistory {
         before.sort_by_key(|attempt| !is_in_future(attempt.at_ms, now_ms));
         for attempt in before {
             history.add_attempt(attempt, bank, plans);
+            history.has_read_lesson_yesterday |=
+                finishes_essentials(attempt) && plans.local_day(attempt.at_ms) == day - 1;
         }
         let mut learner = history.morning.clone();
         let mut rest = today.as_slice();
@@ -87,12 +93,13 @@ impl StudyHistory {
     }
 
     fn add_attempt(&mut self, attempt: &Attempt, bank: &Bank, plans: &SavedPlans) {
-        self.answers += 1;
+        self.earlier.push(attempt.clone());
+        self.texts.extend(ShortReading::from_attempt(attempt));
         update_learner(&mut self.morning, attempt, bank);
         if attempt.kind == AttemptKind::Exercise {
             let built_ms = self.built_ms.entry(attempt.item.clone()).or_default();
             *built_ms = built_ms.saturating_add(attempt.elapsed_ms);
-        } else if finishes_lesson(attempt) {
+        } else if finishes_essentials(attempt) {
             self.closed.insert(attempt.lesson);
         } else if is_speaking_prompt_answer(attempt) {
             self.spoken.insert(attempt.lesson);
@@ -106,7 +113,7 @@ impl StudyHistory {
     /// Returns whether the learner has finished reading a lesson today.
     pub(super) fn is_finished_today(&self, lesson: u8) -> bool {
         let mut today = self.today.iter();
-        today.any(|attempt| attempt.lesson == lesson && finishes_lesson(attempt))
+        today.any(|attempt| attempt.lesson == lesson && finishes_essentials(attempt))
     }
 
     /// Returns the minutes spent on an exercise before today.
@@ -114,9 +121,17 @@ impl StudyHistory {
         whole_minutes(self.built_ms.get(item).copied().unwrap_or(0))
     }
 
-    /// Returns the minutes spent on all exercises before today.
-    pub(super) fn total_exercise_minutes_before_today(&self) -> u32 {
-        whole_minutes(self.built_ms.values().sum())
+    /// Returns whether a lesson's model answer was read before today. A finished lesson with a spoken answer counts too,
+    /// except for the answer to the whole question, which is too important to assume.
+    pub(super) fn has_read_model_answer(&self, lesson: u8) -> bool {
+        let is_finished = |one: &Attempt| one.lesson == lesson && finishes_lesson(one);
+        let is_implied = self.spoken.contains(&lesson) && self.earlier.iter().any(is_finished);
+        self.texts.contains(&ShortReading::ModelAnswer(lesson))
+            || is_implied && lesson != LESSON_COUNT
+    }
+
+    pub(super) fn has_complete_answer(&self) -> bool {
+        self.texts.contains(&ShortReading::Overview) || self.has_read_model_answer(LESSON_COUNT)
     }
 }
 

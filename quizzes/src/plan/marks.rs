@@ -1,7 +1,9 @@
-//! Records that the learner has read a cheat sheet or a model answer. Reading leaves no answers, so it needs a mark.
+//! Records that the learner has read a summary or a part of a lesson. Reading leaves no answers, so it needs a mark.
 
-use super::block::{StudyBlock, StudyKind};
-use crate::finished::mark_lesson_read;
+use super::activity::Activity;
+use super::block::StudyBlock;
+use crate::finished::{finishes_lesson, mark_lesson_read};
+use crate::internal::syllabus::mark_deep_dive_read;
 use crate::lesson::LESSON_COUNT;
 use crate::store::{Attempt, AttemptKind, RecordError, StudyStore};
 
@@ -15,18 +17,21 @@ pub enum ShortReading {
     LessonSheet(u8),
     /// The section "In the interview" of this lesson.
     ModelAnswer(u8),
+    /// The section "Essentials" of this lesson.
+    Essentials(u8),
+    /// The page "The whole design in five minutes".
+    Overview,
 }
 
 impl ShortReading {
     /// Returns the text that `block` assigns, if it is one of these.
     #[must_use]
     pub fn for_block(block: &StudyBlock) -> Option<Self> {
-        match block.work {
-            StudyKind::Sheet => Some(Self::CourseSheet),
-            StudyKind::Reading if block.is_cheat_sheet_substitute() => {
-                block.lesson.map(Self::LessonSheet)
-            }
-            StudyKind::ModelAnswer => block.lesson.map(Self::ModelAnswer),
+        match Activity::for_block(block) {
+            Activity::Overview => Some(Self::Overview),
+            Activity::CourseSheet => Some(Self::CourseSheet),
+            Activity::LessonSheet(lesson) => Some(Self::LessonSheet(lesson)),
+            Activity::ModelAnswer(lesson) => Some(Self::ModelAnswer(lesson)),
             _ => None,
         }
     }
@@ -38,6 +43,8 @@ impl ShortReading {
             Self::CourseSheet,
             Self::LessonSheet(lesson),
             Self::ModelAnswer(lesson),
+            Self::Essentials(lesson),
+            Self::Overview,
         ];
         let mut texts = texts.into_iter();
         texts.find(|text| attempt.kind == AttemptKind::Poll && attempt.item == text.item_id())
@@ -48,6 +55,8 @@ impl ShortReading {
             Self::CourseSheet => "course/cheat-sheet".to_owned(),
             Self::LessonSheet(lesson) => format!("lesson/{lesson}/cheat-sheet"),
             Self::ModelAnswer(lesson) => format!("lesson/{lesson}/model-answer"),
+            Self::Essentials(lesson) => format!("lesson/{lesson}/essentials"),
+            Self::Overview => "course/overview".to_owned(),
         }
     }
 
@@ -57,8 +66,10 @@ impl ShortReading {
     /// Returns [`RecordError`] if the mark can't be saved.
     pub fn mark_read(self, store: &dyn StudyStore, at_ms: i64) -> Result<(), RecordError> {
         let lesson = match self {
-            Self::CourseSheet => LESSON_COUNT,
-            Self::LessonSheet(lesson) | Self::ModelAnswer(lesson) => lesson,
+            Self::CourseSheet | Self::Overview => LESSON_COUNT,
+            Self::LessonSheet(lesson) | Self::ModelAnswer(lesson) | Self::Essentials(lesson) => {
+                lesson
+            }
         };
         let mark = Attempt {
             right: true,
@@ -77,9 +88,15 @@ pub fn mark_reading_task_done(
     block: &StudyBlock,
     at_ms: i64,
 ) -> Result<(), RecordError> {
-    match (ShortReading::for_block(block), block.lesson) {
-        (Some(text), _) => text.mark_read(store, at_ms),
-        (None, Some(lesson)) if block.is_reading() => mark_lesson_read(store, lesson, at_ms),
-        _ => Ok(()),
+    match Activity::for_block(block) {
+        Activity::Essentials(lesson) => mark_lesson_read(store, lesson, at_ms),
+        Activity::DeepDive(id) => mark_deep_dive_read(store, id, block.lesson.unwrap_or(1), at_ms),
+        _ => ShortReading::for_block(block).map_or(Ok(()), |text| text.mark_read(store, at_ms)),
     }
+}
+
+/// Returns whether `attempt` shows that the learner has read the essentials of its lesson.
+pub(super) fn finishes_essentials(attempt: &Attempt) -> bool {
+    let text = ShortReading::from_attempt(attempt);
+    finishes_lesson(attempt) || matches!(text, Some(ShortReading::Essentials(_)))
 }

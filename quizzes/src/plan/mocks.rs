@@ -9,21 +9,25 @@ use crate::store::{Attempt, AttemptKind};
 pub(super) const DRILL_MINUTES: u32 = 10;
 pub(super) const INTERVIEW_MINUTES: u32 = 45;
 
+/// The drill that covers the whole design, and so is the one to do last.
+const HIGH_LEVEL_DRILL: (&str, &str) = ("high-level", "the high-level design");
 /// The phases that successive drills practice, each with its description.
 const DRILLS: [(&str, &str); 5] = [
     ("requirements", "clarifying the requirements"),
-    ("high-level", "the high-level design"),
+    HIGH_LEVEL_DRILL,
     ("estimation", "estimating the load"),
     ("failures", "handling failures"),
     ("deep-dive", "a deep dive"),
 ];
 /// A drill is due after this many days without any interview practice.
-const DRILL_EVERY_DAYS: i64 = 7;
+pub(super) const DRILL_EVERY_DAYS: i64 = 7;
 /// The mock interviews: the number of days before the real one, and the number of lessons to have read by then. A
 /// missed one is offered again on the next day. All but the last also wait for a first drill.
 const INTERVIEWS: [(i64, usize); 4] = [(14, 10), (7, 3), (2, 3), (1, 0)];
 /// A mock interview up to this many days ahead of its planned day counts as the planned one.
 const EARLY_DAYS_MAX: i64 = 2;
+/// Long days can have more mock interviews, at least this many days from each other and from the real one.
+const EXTRA_EVERY_DAYS: i64 = 4;
 /// Earlier releases saved only scores. A drill scores one or two dimensions, and a full interview at least this many.
 const DIMENSIONS_FULL: usize = 4;
 
@@ -50,25 +54,45 @@ impl MockSchedule {
         self.last_drill.or(self.last_interview).is_none()
     }
 
-    /// Returns the phase to drill and its description, if a drill is due on that day. Only the first drill may share
-    /// its day with a full interview.
-    pub(super) fn due_drill(&self, days: i64, read: usize) -> Option<(&'static str, &'static str)> {
-        if !self.has_never_practiced() && self.is_full_interview_due(days, read) {
-            return None;
-        }
+    /// Returns the phase to drill and its description, if the last interview practice was at least `gap_days` earlier.
+    pub(super) fn due_drill(
+        &self,
+        days: i64,
+        gap_days: i64,
+    ) -> Option<(&'static str, &'static str)> {
         let mut past = [self.last_drill, self.last_interview].into_iter().flatten();
-        past.all(|last| last - days >= DRILL_EVERY_DAYS)
-            .then(|| DRILLS[self.drills % DRILLS.len()])
+        let drill = match days <= 1 {
+            true => HIGH_LEVEL_DRILL,
+            false => DRILLS[self.drills % DRILLS.len()],
+        };
+        past.all(|last| last - days >= gap_days).then_some(drill)
+    }
+
+    /// Returns the number of mock interviews that every prepared learner still gets after that day.
+    pub(super) fn interviews_ahead(&self, days: i64) -> u32 {
+        let [_, (weekly, _), _, (last, _)] = INTERVIEWS;
+        let is_ahead = |planned: i64| u32::from(days > planned && !self.has_done(planned));
+        is_ahead(weekly) + is_ahead(last)
+    }
+
+    pub(super) fn allows_extra_interview(&self, days: i64) -> bool {
+        days >= EXTRA_EVERY_DAYS
+            && self.last_drill.is_some_and(|last| last > days)
+            && (self.last_interview).is_none_or(|last| last - days >= EXTRA_EVERY_DAYS)
+    }
+
+    /// Returns whether the mock interview that was planned for that day is done.
+    fn has_done(&self, planned: i64) -> bool {
+        (self.last_interview).is_some_and(|last| last <= planned + EARLY_DAYS_MAX)
     }
 
     /// Returns whether a full mock interview is due on that day, for a learner who has read `read` lessons.
     pub(super) fn is_full_interview_due(&self, days: i64, read: usize) -> bool {
         let is_due = |&(planned, lessons): &(i64, usize)| {
-            let is_done = |last| last <= planned + EARLY_DAYS_MAX;
             (planned - 1..=planned).contains(&days)
                 && read >= lessons
                 && (planned == 1 || !self.has_never_practiced())
-                && !self.last_interview.is_some_and(is_done)
+                && !self.has_done(planned)
         };
         days > 0 && INTERVIEWS.iter().any(is_due)
     }

@@ -1,26 +1,35 @@
 //! Builds a daily study plan and estimates its benefit.
 //!
-//! A plan mixes reading, questions, exercises, speaking practice, mock interviews and the exam. Its inputs are the
-//! answers up to the start of today, the daily study time and the interview date. It lists today's activities with
-//! their commands, and plans each later day by assuming that the previous one was completed. If time is short, the most
-//! common interview topics come first. The final days are reserved for review and speaking practice.
+//! A plan mixes reading, whiteboard challenges, questions, exercises, speaking practice and mock interviews. Its inputs
+//! are the answers up to the start of today, the daily study time, the level and the interview date. It lists today's
+//! activities with their commands, and plans each later day by assuming that the previous one was completed.
+//!
+//! Every plan starts with a complete answer, asks only about what it has assigned, and spends at least 40% of its time
+//! on designs. If time is short, the most common interview topics come first.
 //!
 //! [`DailyPlan::save_todays_tasks`] fixes the tasks when they are first shown. For the rest of the day, they are only checked off.
 
+pub(crate) mod activity;
+mod balance;
 mod block;
 mod calendar;
 mod check_off;
 mod completion;
 mod course;
+mod coverage;
 mod daily;
 mod dates;
 mod day;
 mod history;
 mod marks;
+mod measure;
 mod mocks;
+mod order;
+mod pace;
 mod reading;
 mod render;
 pub(crate) mod saved;
+mod whiteboard;
 
 use serde::Serialize;
 
@@ -70,7 +79,7 @@ pub struct StudyPlan {
     pub on_the_day_with: f64,
     /// The expected score for each lesson if the learner follows the plan, weakest first.
     pub weakest: Vec<LessonOutlook>,
-    /// The next lesson or exercise from a later day, for a learner who has extra time today.
+    /// The next lesson, challenge or exercise from a later day, for a learner who has extra time today.
     pub with_more_time: Option<StudyBlock>,
 }
 

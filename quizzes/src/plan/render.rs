@@ -1,6 +1,6 @@
 //! Renders a study plan as terminal text.
 
-use super::course::LAST_DAYS;
+use super::pace::LAST_DAYS;
 use super::{StudyPlan, day_text, format_days_from_now};
 use crate::lesson::{LESSON_COUNT, lesson_title};
 use crate::screen_text::{ScreenText, to_percent};
@@ -104,7 +104,7 @@ fn describe_coverage(plan: &StudyPlan) -> String {
         [most @ .., last] => (format!("lessons {} and {last}", most.join(", ")), sheets),
     };
     format!(
-        "you have time for {lessons}{exercises}.{others} The last {LAST_DAYS} days are for review, the exam, \
-         speaking practice and a mock interview."
+        "you have time for {lessons}{exercises}.{others} At least 40% of the time goes to whiteboard challenges, \
+         spoken answers and mock interviews."
     )
 }

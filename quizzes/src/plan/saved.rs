@@ -8,7 +8,9 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::block::StudyBlock;
+use super::completion::DayStart;
 use crate::learner::memory::is_in_future;
+use crate::plan_options::PlanLevel;
 use crate::store::{AttemptFilter, AttemptKind, RecordError, StudyStore, documents};
 use crate::typed::{day_number_at_offset, local_day_number, utc_offset_seconds};
 
@@ -25,9 +27,26 @@ pub(super) struct PlanInputs {
     #[serde(default)]
     pub is_staff: bool,
     #[serde(default)]
+    pub is_mid: bool,
+    #[serde(default)]
     pub has_project: bool,
     /// The number of answers that the plan is based on. Only a placement test, an import or a reset changes it.
     pub answers: usize,
+}
+
+impl PlanInputs {
+    pub(super) fn level(&self) -> PlanLevel {
+        match (self.is_staff, self.is_mid) {
+            (true, _) => PlanLevel::Staff,
+            (false, true) => PlanLevel::Mid,
+            (false, false) => PlanLevel::Senior,
+        }
+    }
+
+    pub(super) fn has_settings_of(&self, other: &Self) -> bool {
+        let answers = other.answers;
+        Self { answers, ..*self } == *other
+    }
 }
 
 /// One day's tasks, before any of them is checked off.
@@ -40,6 +59,9 @@ pub(super) struct SavedPlan {
     pub tasks: Vec<StudyBlock>,
     /// The item id of each exercise, by the command that starts it.
     pub exercises: BTreeMap<String, String>,
+    /// Earlier releases didn't save this.
+    #[serde(default)]
+    pub start: Option<DayStart>,
 }
 
 impl SavedPlan {
@@ -85,6 +107,12 @@ impl SavedPlans {
         let today = local_day_number(now_ms);
         let mut plans = self.0.iter();
         plans.rfind(|plan| plan.day_number() >= today && local_day_number(plan.at_ms) <= today)
+    }
+
+    /// Returns the plan that was made last, among those for `day` and earlier days.
+    pub(super) fn latest_until(&self, day: i64) -> Option<&SavedPlan> {
+        let plans = self.0.iter().filter(|plan| plan.day_number() <= day);
+        plans.max_by_key(|plan| plan.at_ms)
     }
 
     /// Returns the learner's date at `at_ms`, in the time zone where they were at that time.

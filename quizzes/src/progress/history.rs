@@ -5,6 +5,8 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 use crate::finished::marks_lesson_as_read;
+use crate::internal::challenges::challenge_id;
+use crate::internal::syllabus::marked_deep_dive;
 use crate::plan::ShortReading;
 use crate::plan::saved::SavedPlans;
 use crate::plan_options::is_plan_option;
@@ -25,8 +27,8 @@ pub struct Trend {
 }
 
 impl Trend {
-    /// Counts the answers by the date where the learner was at the time. Checking an exercise or reading a text extends
-    /// the streak, but isn't an answer.
+    /// Counts the answers by the date where the learner was at the time. Checking an exercise or a challenge, or
+    /// reading a text, extends the streak, but isn't an answer.
     pub(super) fn from_store(store: &dyn StudyStore, now_ms: i64) -> Result<Self, RecordError> {
         let plans = SavedPlans::load(store, now_ms)?;
         let mut days = BTreeMap::new();
@@ -42,7 +44,9 @@ impl Trend {
             });
             let is_reading =
                 marks_lesson_as_read(&attempt) || ShortReading::from_attempt(&attempt).is_some();
-            if attempt.kind != AttemptKind::Exercise && !is_reading {
+            let is_check =
+                attempt.kind == AttemptKind::Exercise || challenge_id(&attempt).is_some();
+            if !is_check && !is_reading && marked_deep_dive(&attempt).is_none() {
                 count.answers += 1;
                 count.right += u32::from(attempt.right);
             }

@@ -136,7 +136,10 @@ impl ReadinessInputs {
 
     fn readiness_logits(&self) -> f64 {
         let early = PER_EARLY_ABILITY * self.prior_weight() * self.course;
-        let inflated = PER_DEPTH * self.depth * (1.0 - self.course.tanh());
+        // Easy questions barely move a high rating. The cubic term fades the correction out before then, so that right
+        // answers to them don't lower the estimate.
+        let strength = self.course + self.course.max(0.0).powi(3);
+        let inflated = PER_DEPTH * self.depth * (1.0 - strength.tanh());
         AT_FIRST + PER_ABILITY * (self.course + self.offset) + early + inflated
     }
 

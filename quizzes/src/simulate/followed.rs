@@ -1,8 +1,8 @@
 //! Checks the accuracy of the study plan's forecast. A simulated learner takes the placement test, is given a forecast,
 //! and then does what the plan says on every day until the interview.
 //!
-//! The learner learns from reading and from questions. Exercises, speaking and mock interviews take their time but
-//! teach nothing, so the forecast gives no credit for them either.
+//! The learner learns from reading and from questions. Challenges, deep dives, exercises, speaking and mock interviews
+//! take their time but teach nothing, so the forecast gives no credit for them either.
 
 use kvorum::base::hash::hash64_with;
 use kvorum::base::rng::Rng;
@@ -12,11 +12,14 @@ use crate::bank::{Bank, Question};
 use crate::challenge::Challenge;
 use crate::choose::{Chooser, QuestionPool, next_placement};
 use crate::error::QuizError;
+use crate::internal::Activity;
+use crate::internal::challenges::{self, ChallengeAttempt};
 use crate::learner::memory::DAY_MS;
 use crate::learner::{Learner, typical_answer_ms};
 use crate::mock::mock_completed;
 use crate::plan::{
-    Offer, StudyBlock, StudyKind, StudyPlan, mark_reading_task_done, parse_interview_date,
+    DailyPlan, MINUTES_USUAL, Offer, StudyBlock, StudyKind, StudyPlan, mark_reading_task_done,
+    parse_interview_date,
 };
 use crate::progress::Readiness;
 use crate::store::{Attempt, AttemptKind, InterviewPlan, MemoryStudyStore, StudyStore};
@@ -133,7 +136,14 @@ struct PlanFollower<'b> {
 
 impl PlanFollower<'_> {
     fn current_plan(&self) -> Result<StudyPlan, QuizError> {
-        StudyPlan::current(&self.store, self.bank, self.now_ms, &self.offers)
+        let settings = self.store.plan()?;
+        let interview_ms = settings.map(|settings| settings.interview_ms);
+        let minutes = settings.map_or(MINUTES_USUAL, |settings| settings.minutes);
+        let (store, offers) = (&self.store, &self.offers);
+        let mut daily =
+            DailyPlan::from_store(store, self.bank, interview_ms, minutes, self.now_ms, offers)?;
+        daily.save_todays_tasks(store)?;
+        Ok(daily.plan)
     }
 
     fn expected_exam_score(&self, at_ms: i64) -> f64 {
@@ -209,22 +219,37 @@ impl PlanFollower<'_> {
             StudyKind::Exam => return self.take_quiz(QuestionPool::Exam, block),
             _ => self.now_ms += i64::from(block.minutes) * MINUTE_MS,
         }
-        let attempt = match block.work {
-            StudyKind::Reading => {
+        let attempt = match Activity::for_block(block) {
+            activity if block.is_reading() => {
+                let is_lesson =
+                    matches!(activity, Activity::Essentials(_) | Activity::LessonSheet(_));
                 // The forecast gives no credit for the cheat sheet of a lesson that the learner already knows.
-                if !block.is_refresher() {
+                if is_lesson && !block.is_refresher() {
                     self.mind.read(lesson, self.now_ms, &mut self.luck);
                 }
                 return Ok(mark_reading_task_done(&self.store, block, self.now_ms)?);
             }
-            StudyKind::Drill | StudyKind::Interview => {
+            Activity::Challenge(id) | Activity::ChallengeReview(id) => {
+                let pass = ChallengeAttempt {
+                    id: id.to_owned(),
+                    lesson,
+                    passed: true,
+                    ..ChallengeAttempt::default()
+                };
+                return Ok(challenges::record(&self.store, &pass, self.now_ms)?);
+            }
+            Activity::Drill | Activity::Interview => {
                 mock_completed("kv", block.work == StudyKind::Drill, begun_ms, self.now_ms)
             }
-            StudyKind::Speaking => {
+            Activity::Speaking => {
                 let item = uuid::Uuid::from_u128(lesson.into()).to_string();
-                Attempt::new(AttemptKind::Mock, item, lesson, self.now_ms)
+                for seed in 0..u64::from(block.count) {
+                    let answer = Attempt::new(AttemptKind::Mock, &item, lesson, self.now_ms);
+                    self.store.append(&Attempt { seed, ..answer })?;
+                }
+                return Ok(());
             }
-            StudyKind::Exercise => self.work_on_exercise(block),
+            Activity::Exercise => self.work_on_exercise(block),
             _ => return Ok(()),
         };
         self.store.append(&attempt)?;

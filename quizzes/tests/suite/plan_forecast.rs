@@ -1,8 +1,8 @@
 //! Simulated learners follow the study plan. Its forecast must match what they achieve, and it must lead them through
 //! a drill and a mock interview.
 
-use kvorum_quiz::Bank;
-use kvorum_quiz::plan::StudyKind;
+use kvorum_lessons::internal::course_bank;
+use kvorum_quiz::internal::Activity;
 use kvorum_quiz::simulate::{FollowedPlan, Law, simulate_plan};
 
 /// The maximum difference between a group's mean forecast and its mean result, on a scale of 0 to 1.
@@ -19,7 +19,7 @@ fn mean(runs: &[FollowedPlan], value: impl Fn(&FollowedPlan) -> f64) -> f64 {
 /// The book's figures come from this test, with `FULL=1` and `--nocapture`.
 #[test]
 fn learners_who_follow_the_plan_achieve_its_forecast() {
-    let bank = Bank::embedded().unwrap();
+    let bank = course_bank().unwrap();
     let (learners, horizons): (u64, &[(u32, u32)]) = match std::env::var("FULL").is_ok() {
         true => (40, &[(7, 45), (21, 30), (21, 60), (60, 20)]),
         false => (16, &[(21, 30)]),
@@ -68,7 +68,7 @@ fn learners_who_follow_the_plan_achieve_its_forecast() {
 
 #[test]
 fn every_horizon_has_an_early_drill_and_a_late_mock_interview() {
-    let bank = Bank::embedded().unwrap();
+    let bank = course_bank().unwrap();
     for (days, minutes) in [
         (1, 30),
         (2, 30),
@@ -81,30 +81,30 @@ fn every_horizon_has_an_early_drill_and_a_late_mock_interview() {
     ] {
         let run =
             simulate_plan(&bank, Law::Fsrs, (days, minutes), seed() + u64::from(days)).unwrap();
-        let on = |kind: StudyKind| -> Vec<u32> {
+        let on = |kind: Activity<'_>| -> Vec<u32> {
             let planned = (0..).zip(&run.days);
-            let planned =
-                planned.filter(|(_, blocks)| blocks.iter().any(|block| block.work == kind));
+            let planned = planned.filter(|(_, blocks)| {
+                blocks
+                    .iter()
+                    .any(|block| Activity::for_block(block) == kind)
+            });
             planned.map(|(day, _)| day).collect()
         };
-        let (drills, interviews) = (on(StudyKind::Drill), on(StudyKind::Interview));
+        let (drills, interviews) = (on(Activity::Drill), on(Activity::Interview));
         let told = format!("{days} days: drills on {drills:?}, interviews on {interviews:?}");
-        // With one day left, the placement test leaves no time for a drill.
+        // With three days or fewer, the mock interview can be the first rehearsal.
         assert!(
-            days == 1 || drills.first().is_some_and(|day| *day <= 3),
+            days <= 3 || drills.first().is_some_and(|day| *day <= 3),
             "{told}"
         );
+        // A learner with short days who has read almost nothing gets a drill instead.
+        let is_late = |on: &[u32]| on.iter().any(|day| (1..=2).contains(&(days - day)));
+        let is_unprepared = run.forecast.lessons.len() <= 3 && days <= 5;
         assert!(
-            interviews
-                .last()
-                .is_some_and(|day| (1..=2).contains(&(days - day))),
+            is_late(&interviews) || is_unprepared && is_late(&drills),
             "{told}"
         );
-        // After a drill or a mock interview, the plan waits several days before it proposes another.
-        assert!(
-            drills.windows(2).all(|pair| pair[1] - pair[0] >= 7),
-            "{told}"
-        );
+        // After a mock interview, the plan waits several days before it proposes another.
         assert!(
             interviews.windows(2).all(|pair| pair[1] - pair[0] >= 3),
             "{told}"

@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 
 use kvorum_quiz::exercise::ExerciseOutline;
+use kvorum_quiz::internal::syllabus::Syllabus;
 use kvorum_quiz::{Bank, BankFile, MemoryStudyStore, Prompt, StudyStore};
 use kvorum_stage::{Declined, read};
 use serde::Deserialize;
@@ -23,6 +24,8 @@ struct CourseTexts {
     polls: String,
     prompts: String,
     exercises: Vec<ExerciseOutline>,
+    #[serde(default)]
+    syllabus: Syllabus,
 }
 
 pub(crate) fn handle_page_call(name: &str, request: &Value) -> Result<Value, Declined> {
@@ -70,7 +73,9 @@ fn load_coach(texts: CourseTexts) -> Result<StudyCoach, Declined> {
     );
     let prompts = Prompt::load(&file(&texts.prompts));
     Ok(StudyCoach::new(
-        bank.map_err(Declined::impossible)?,
+        texts
+            .syllabus
+            .attach_to(bank.map_err(Declined::impossible)?),
         prompts.map_err(Declined::impossible)?,
         texts.exercises,
     ))

@@ -1,6 +1,7 @@
 //! Builds the links from the plan and from feedback to the book's pages. They are relative to the site's root.
 
-use kvorum_quiz::plan::{StudyBlock, StudyKind};
+use kvorum_quiz::internal::Activity;
+use kvorum_quiz::plan::StudyBlock;
 use kvorum_quiz::{Bank, anchor_heading, lesson_title};
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -39,25 +40,30 @@ pub(super) fn practice_href(lesson: u8) -> String {
     format!("review.html?mode=practice&lesson={lesson}")
 }
 
-/// Returns `block` with the `href` of the page that starts it.
+/// Returns `block` with the name of its `activity`, and the `href` of the page that starts it.
 pub(super) fn block_json_with_href(context: &StudyContext<'_>, block: &StudyBlock) -> Value {
     let count = block.count;
     let filter = block
         .lesson
         .map_or_else(String::new, |lesson| format!("lesson={lesson}&"));
-    let lesson = block.lesson.unwrap_or(1);
-    let href = match block.work {
-        StudyKind::Placement => "review.html?mode=placement".to_owned(),
-        StudyKind::Reading if block.command.contains("cheatsheet") => {
-            format!("{lesson:02}-cheatsheet.html?task=sheet")
+    let activity = Activity::for_block(block);
+    let href = match activity {
+        Activity::Placement => "review.html?mode=placement".to_owned(),
+        Activity::Overview => "five-minutes.html?task=overview".to_owned(),
+        Activity::CourseSheet => "cheatsheet.html?task=sheet".to_owned(),
+        Activity::LessonSheet(lesson) => format!("{lesson:02}-cheatsheet.html?task=sheet"),
+        Activity::Essentials(lesson) => lesson_href(context.bank, lesson),
+        Activity::DeepDive(id) => {
+            let (lesson, heading) = id.split_once('/').unwrap_or_default();
+            format!("{lesson:0>2}-dive-{heading}.html?task=deep-dive")
         }
-        StudyKind::Reading => lesson_href(context.bank, lesson),
-        StudyKind::Questions => format!("review.html?mode=practice&{filter}count={count}"),
-        StudyKind::Review => format!("review.html?mode=review&{filter}count={count}"),
-        StudyKind::Exam => format!("review.html?mode=exam&{filter}count={count}"),
-        StudyKind::Speaking => format!("speaking.html?{filter}count={count}"),
-        StudyKind::Sheet => "cheatsheet.html?task=sheet".to_owned(),
-        StudyKind::Exercise => {
+        Activity::Challenge(id) => format!("challenges.html?challenge={id}"),
+        Activity::ChallengeReview(id) => format!("challenges.html?challenge={id}&review=1"),
+        Activity::Questions(_) => format!("review.html?mode=practice&{filter}count={count}"),
+        Activity::Review => format!("review.html?mode=review&{filter}count={count}"),
+        Activity::Exam => format!("review.html?mode=exam&{filter}count={count}"),
+        Activity::Speaking => format!("speaking.html?{filter}count={count}"),
+        Activity::Exercise => {
             let mut exercises = context.exercises.iter();
             let exercise = exercises.find(|exercise| exercise.command() == block.command);
             exercise.map_or_else(
@@ -68,19 +74,19 @@ pub(super) fn block_json_with_href(context: &StudyContext<'_>, block: &StudyBloc
                 },
             )
         }
-        StudyKind::ModelAnswer => format!(
+        Activity::ModelAnswer(lesson) => format!(
             "{}?task=model-answer#in-the-interview",
             lesson_href(context.bank, lesson)
         ),
-        StudyKind::Drill | StudyKind::Interview => match block.command.split_once("--phase ") {
-            Some((_, phase)) => format!("interview.html?phase={phase}"),
-            None if block.command.ends_with("--level staff") => {
-                "interview.html?level=staff".to_owned()
-            }
-            None => "interview.html".to_owned(),
-        },
+        // The page's parameters have the names of the command's options.
+        Activity::Drill | Activity::Interview => {
+            let options = block.command.split(" --").skip(1);
+            let options = Vec::from_iter(options.map(|option| option.replace(' ', "=")));
+            format!("interview.html?{}", options.join("&"))
+        }
     };
     let mut linked = json!(block);
+    linked["activity"] = json!(activity.name());
     linked["href"] = json!(href);
     linked
 }

@@ -1,5 +1,7 @@
 //! The calls that report the learner's plan and progress, and those that change the plan's inputs.
 
+use kvorum_quiz::internal::syllabus::{Syllabus, mark_deep_dive_read};
+use kvorum_quiz::internal::{PlanLevel, plan_level, set_plan_level};
 use kvorum_quiz::learner::ItemState;
 use kvorum_quiz::learner::memory::DAY_MS;
 use kvorum_quiz::plan::{
@@ -87,6 +89,7 @@ fn compute_plan_and_progress(
             "percent": completion.percent(),
             "percent_today": completion.percent_gained_today(),
             "parts": completion.parts,
+            "is_of_plan": daily.has_interview_date || daily.past_interview_ms.is_some(),
         },
         "answers": answers,
         "due": progress.due,
@@ -98,6 +101,7 @@ fn compute_plan_and_progress(
         "coding_round": plans_coding_round(store).map_err(store_error)?,
         "project": is_project_planned(store).map_err(store_error)?,
         "staff_level": is_staff_level_planned(store).map_err(store_error)?,
+        "level": plan_level(store).map_err(store_error)?.name(),
         "interview": interview,
         "past_interview": daily.past_interview_ms.map(day_text),
         "blocks": Vec::from_iter(tasks.iter().map(|block| block_json_with_href(context, block))),
@@ -191,6 +195,13 @@ pub(super) fn set_plan(context: &StudyContext<'_>, sent: &Value) -> Result<Value
             ))
         })?;
     }
+    if let Some(wanted) = sent.get("level") {
+        let level = wanted.as_str().and_then(PlanLevel::from_name);
+        let message = r#"send a level of "mid", "senior" or "staff", without "staff_level""#;
+        let level = level.filter(|_| sent.get("staff_level").is_none());
+        let level = level.ok_or_else(|| Declined::impossible(message))?;
+        set_plan_level(context.store, level, context.now_ms).map_err(store_error)?;
+    }
     if let Some(wanted) = sent.get("coding_round") {
         set_coding_round(context.store, read(wanted)?, context.now_ms).map_err(store_error)?;
     }
@@ -222,9 +233,22 @@ pub(super) fn mark_as_read(context: &StudyContext<'_>, sent: &Value) -> Result<V
         (Some("model-answer"), Some(lesson)) => {
             ShortReading::ModelAnswer(lesson).mark_read(store, now_ms)
         }
+        (Some("essentials"), Some(lesson)) => {
+            ShortReading::Essentials(lesson).mark_read(store, now_ms)
+        }
+        (Some("overview"), None) => ShortReading::Overview.mark_read(store, now_ms),
+        (Some("deep-dive"), Some(lesson)) => {
+            let id = format!("{lesson}/{}", read::<String>(&sent["section"])?);
+            let dive = Syllabus::for_bank(context.bank)
+                .deep_dive(&id)
+                .ok_or_else(|| {
+                    let message = format!("there is no deep dive {id}; open it from its lesson");
+                    Declined::new(Declined::UNKNOWN, message)
+                })?;
+            mark_deep_dive_read(store, &dive.id, dive.lesson, now_ms)
+        }
         _ => {
-            let message =
-                r#"send {"lesson": 3}, optionally with a "task" of "sheet" or "model-answer""#;
+            let message = r#"send {"task": "overview"} or {"lesson": 3}, optionally with a "task" of "sheet", "essentials", "model-answer" or "deep-dive""#;
             return Err(Declined::new(Declined::MALFORMED, message));
         }
     };

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use kvorum_quiz::internal::syllabus::prompts_to_practice;
 use kvorum_quiz::speak::{SpokenMark, choose, save_score};
 use kvorum_quiz::{Circumstances, lesson_title};
 use kvorum_stage::Declined;
@@ -39,14 +40,10 @@ pub(super) fn choose_prompts(
         validate_lesson(request.lesson)?,
         request.count.unwrap_or(PROMPTS_USUAL),
     );
-    let picks = choose(
-        context.prompts,
-        context.store,
-        lesson,
-        count,
-        context.now_ms,
-    )
-    .map_err(store_error)?;
+    let prompts = prompts_to_practice(context.prompts, context.bank, context.store, lesson, count)
+        .map_err(store_error)?;
+    let picks =
+        choose(&prompts, context.store, lesson, count, context.now_ms).map_err(store_error)?;
     let prompts = picks.into_iter().map(|pick| {
         let mut prompt = with_section_link(pick.prompt, &pick.prompt.anchor);
         prompt["lesson_title"] = json!(lesson_title(pick.prompt.lesson));

@@ -26,6 +26,7 @@ impl TestTab {
             "misconceptions": misconceptions.text,
             "polls": polls.text,
             "prompts": Prompt::embedded_file().text,
+            "syllabus": kvorum_lessons::internal::syllabus().unwrap(),
             "exercises": [{
                 "id": "wal", "number": "1.1", "title": "A log", "lesson": 1, "difficulty": 2, "minutes": 20,
                 "concepts": [], "builds_on": [],
@@ -96,7 +97,7 @@ fn the_date_is_set_and_cleared_in_the_learners_time_zone() {
         (&summary["is_new"], &summary["interview"]),
         (&json!(true), &Value::Null)
     );
-    assert_eq!(summary["next"]["href"], "01-single-node.html");
+    assert_eq!(summary["next"]["href"], "five-minutes.html?task=overview");
     assert_eq!(summary["needs_placement"], true);
     assert!(tab.log.is_empty());
 
@@ -137,12 +138,20 @@ fn complete(tab: &mut TestTab, task: &Value) {
                 .to_owned(),
         )
     };
+    let section = href
+        .split_once("-dive-")
+        .and_then(|(_, rest)| rest.split('.').next());
     let saved = match task["work"].as_str().unwrap() {
         "reading" | "sheet" | "model_answer" => {
             tab.call(
                 "read",
-                json!({ "lesson": lesson, "task": parameter("task=") }),
+                json!({ "lesson": lesson, "task": parameter("task="), "section": section }),
             );
+            return;
+        }
+        "drill" if task["activity"] == "challenge" => {
+            let pass = json!({ "id": parameter("challenge="), "lesson": lesson, "passed": true });
+            tab.call("record-challenge", pass);
             return;
         }
         "speaking" => {
@@ -412,6 +421,11 @@ fn bad_requests_are_declined_and_save_nothing() {
         ("read", json!({ "lesson": 259 })),
         ("read", json!({})),
         ("read", json!({ "task": "model-answer" })),
+        (
+            "read",
+            json!({ "lesson": 3, "task": "deep-dive", "section": "nowhere" }),
+        ),
+        ("plan", json!({ "level": "boss" })),
         ("read", json!({ "lesson": 1, "task": "exam" })),
         ("next", json!({ "mode": "cram" })),
         ("next", json!({ "lesson": 0 })),

@@ -258,7 +258,7 @@ fn the_calendar_has_one_event_per_day_and_ends_with_the_interview() {
     assert_eq!(events.len(), 42);
     for (event, part) in [
         (0, "DTSTART;VALUE=DATE:20261128\r\n"),
-        (0, "min: read lesson 1\\, questions on lesson 1"),
+        (0, "min: overview\\, read lesson 1\\, questions on lesson 1"),
         (0, "URL:https://example.org/course/\r\n"),
         (41, "UID:kvorum-study-plan-20270108\r\n"),
         (41, "SUMMARY:Kvorum: interview day\r\n"),

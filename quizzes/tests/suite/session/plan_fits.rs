@@ -2,10 +2,11 @@
 //! current progress, and ends with review.
 
 use kvorum_quiz::choose::{Depth, placement_question};
+use kvorum_quiz::internal::Activity;
 use kvorum_quiz::interview::{Mark, save_score};
 use kvorum_quiz::learner::ability::Challenge;
 use kvorum_quiz::learner::memory::DAY_MS;
-use kvorum_quiz::plan::{Offer, ReadingLength, StudyKind, StudyPlan};
+use kvorum_quiz::plan::{Offer, ReadingLength, ShortReading, StudyKind, StudyPlan};
 use kvorum_quiz::{Attempt, AttemptKind, Question, lesson_read_attempt, mock_completed};
 
 use super::desk::Desk;
@@ -114,8 +115,8 @@ fn each_daily_plan_fits_its_time_budget_or_explains_the_overrun() {
 fn a_three_week_plan_covers_all_lessons_and_some_exercises() {
     let outlook = Desk::new().plans(21, 30, NOW_MS);
     assert_eq!(
-        kinds(&outlook)[..2],
-        [StudyKind::Reading, StudyKind::Questions]
+        kinds(&outlook)[..3],
+        [StudyKind::Sheet, StudyKind::Reading, StudyKind::Questions]
     );
     assert_eq!(reads(&outlook), Some(1));
     assert_eq!(
@@ -175,7 +176,7 @@ fn a_learner_starts_after_the_lessons_passed_in_the_placement_test() {
             NOW_MS,
         );
     }
-    let outlook = desk.plans(30, 30, NOW_MS + 60_000);
+    let outlook = desk.plans(30, 60, NOW_MS + 60_000);
     assert!(outlook.today[0].work == StudyKind::Placement && outlook.today[0].is_done);
     assert_eq!(reads(&outlook), Some(4), "{outlook:#?}");
 }
@@ -214,24 +215,32 @@ fn the_daily_plan_stays_stable_as_its_tasks_are_completed() {
     assert!(of_lesson.clone().count() > 1);
     assert!(
         of_lesson
-            .filter(|block| block.work != StudyKind::Speaking)
+            .filter(|block| matches!(block.work, StudyKind::Reading | StudyKind::Questions))
             .all(|block| block.is_done)
     );
 }
 
 #[test]
-fn the_day_before_the_interview_has_a_drill_and_a_mock_interview() {
-    let expected = [StudyKind::Sheet, StudyKind::Drill, StudyKind::Interview];
-    assert_eq!(kinds(&Desk::new().plans(1, 30, NOW_MS)), expected);
+fn the_day_before_the_interview_teaches_the_answer_and_then_rehearses_it() {
+    for (minutes, rehearsal) in [
+        (30, Activity::Drill),
+        (60, Activity::Drill),
+        (90, Activity::Interview),
+    ] {
+        let plan = Desk::new().plans(1, minutes, NOW_MS);
+        let tasks = Vec::from_iter(plan.today.iter().map(Activity::for_block));
+        assert_eq!(tasks[..2], [Activity::Overview, Activity::ModelAnswer(10)]);
+        assert_eq!(tasks.last(), Some(&rehearsal));
+    }
 }
 
 #[test]
 fn the_plan_knows_which_drills_and_interviews_were_done() {
-    let state = |desk: &Desk, kind: StudyKind, days: i64| {
+    let state = |desk: &Desk, kind: Activity<'_>, days: i64| {
         let plan = desk.plans(days, 90, NOW_MS + (7 - days) * DAY_MS);
         let mut blocks = plan.today.iter();
         blocks
-            .find(|block| block.work == kind)
+            .find(|block| Activity::for_block(block) == kind)
             .map(|block| block.is_done)
     };
     let prepared = || {
@@ -239,16 +248,16 @@ fn the_plan_knows_which_drills_and_interviews_were_done() {
         for lesson in 1..=10 {
             desk.practises(lesson, 9, NOW_MS - 9 * DAY_MS);
         }
-        assert_eq!(state(&desk, StudyKind::Drill, 9), Some(false));
+        assert_eq!(state(&desk, Activity::Drill, 9), Some(false));
         let drill_ms = NOW_MS - 2 * DAY_MS;
         desk.record
             .append(&mock_completed("kv", true, drill_ms - 1, drill_ms))
             .unwrap();
-        assert_eq!(state(&desk, StudyKind::Drill, 9), Some(true));
-        assert_eq!(state(&desk, StudyKind::Drill, 8), None);
-        assert_eq!(state(&desk, StudyKind::Interview, 7), Some(false));
+        assert_eq!(state(&desk, Activity::Drill, 9), Some(true));
+        assert_eq!(state(&desk, Activity::Drill, 8), None);
+        assert_eq!(state(&desk, Activity::Interview, 7), Some(false));
         assert_eq!(
-            state(&desk, StudyKind::Interview, 6),
+            state(&desk, Activity::Interview, 6),
             Some(false),
             "it was missed"
         );
@@ -272,21 +281,27 @@ fn the_plan_knows_which_drills_and_interviews_were_done() {
         save_score(&released.record, &mark, NOW_MS).unwrap();
     }
     for desk in [&unscored, &released] {
-        assert_eq!(state(desk, StudyKind::Interview, 7), Some(true));
+        assert_eq!(state(desk, Activity::Interview, 7), Some(true));
         assert_eq!(
-            state(desk, StudyKind::Speaking, 7),
+            state(desk, Activity::Speaking, 7),
             Some(false),
             "a score is no spoken answer"
         );
-        assert_eq!(state(desk, StudyKind::Interview, 6), None);
-        assert_eq!(state(desk, StudyKind::Interview, 2), Some(false));
+        assert_eq!(state(desk, Activity::Interview, 6), None);
+        assert_eq!(state(desk, Activity::Interview, 2), Some(false));
     }
 }
 
 #[test]
 fn a_reading_is_never_planned_shorter_than_its_text() {
     let desk = Desk::new();
-    desk.practises(1, 12, NOW_MS - DAY_MS);
+    let earlier_ms = NOW_MS - 2 * DAY_MS;
+    desk.practises(1, 12, earlier_ms);
+    ShortReading::Overview
+        .mark_read(&desk.record, earlier_ms)
+        .unwrap();
+    let drill = mock_completed("kv", true, earlier_ms, earlier_ms);
+    desk.record.append(&drill).unwrap();
     let essentials = ReadingLength::essentials(2);
     let text = ReadingLength {
         labs: 0,

@@ -477,7 +477,7 @@ fn progress_shows_both_exercises_and_quiz_answers() {
     let pool = pool.len();
     assert!(text.contains(&format!("5/{pool} known")), "{text}");
     assert!(text.contains("exercises: 1 passed, 1 attempted"), "{text}");
-    assert!(text.ends_with("kvorum read 1\n"), "{text}");
+    assert!(text.ends_with("kvorum read overview\n"), "{text}");
     let coloured = render_progress(&desk.record, &desk.bank, NOW_MS, 80, true).unwrap();
     assert!(coloured.contains("\u{1b}[") && !text.contains('\u{1b}'));
     let progress = kvorum_quiz::Progress::gather(&desk.record, &desk.bank, NOW_MS).unwrap();

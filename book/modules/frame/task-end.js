@@ -1,0 +1,77 @@
+// Checks off the plan's reading tasks, and leads to the next task.
+import { button, element, kvorum, prose } from "../kvorum.js";
+
+/** The pages that are one task each, by the `task` in their address. @type {Record<string, string>} */
+const PAGE_QUESTIONS = {
+  overview: "Finished the overview?",
+  sheet: "Finished this cheat sheet?",
+  "deep-dive": "Finished this deep dive?",
+};
+/** The parts of a lesson that are one task each. @type {Record<string, { task: string, done: string }>} */
+const LESSON_PARTS = {
+  Essentials: { task: "essentials", done: "You read the essentials." },
+  Interview: { task: "model-answer", done: "You read the model answer." },
+};
+
+/** Adds a box that checks off the page. @param {string} task */
+function showPageEnd(task) {
+  const name = decodeURIComponent(location.pathname.replace(/.*\/|\.html$/g, ""));
+  const lesson = Number.parseInt(name, 10) || null;
+  const status = element("p", { ariaLive: "polite" }, "Check it off, and go on with today's plan.");
+  const finish = async () => {
+    if (box.ariaBusy === "true") return;
+    box.ariaBusy = "true";
+    try {
+      await kvorum.study("read", { task, lesson, section: name.replace(/^\d+-dive-/, "") });
+      /** @type {StudySummary} */
+      const { is_day_done, next } = await kvorum.study("summary");
+      location.assign(is_day_done ? "index.html" : next.href);
+    } catch (error) {
+      status.replaceChildren(element("span", { className: "refused" }, `Not saved: ${error.message}`));
+    }
+    box.ariaBusy = "false";
+  };
+  const done = button("Mark as read", finish, { className: "kv-button" });
+  const box = element("div", { className: "lesson-end" }, element("h2", {}, PAGE_QUESTIONS[task]), status, done);
+  const main = document.querySelector("main");
+  main?.insertBefore(box, main.querySelector(":scope > :is(#optional-labs, .pager, .ledger)"));
+}
+
+/** Checks off a part of a lesson when the reader goes past its last step. */
+function followLessonParts() {
+  const notice = element("p", { className: "resume-notice task-notice", role: "status" });
+  addEventListener("hashchange", () => notice.remove());
+  document.addEventListener("lesson-advance", async (event) => {
+    /** @type {{ lesson: number, from: HTMLElement, to: HTMLElement }} */
+    const { lesson, from, to } = /** @type {CustomEvent} */ (event).detail;
+    notice.remove();
+    const part = LESSON_PARTS[from.dataset.part ?? ""];
+    if (!part || from.dataset.part === to.dataset.part) return;
+    // This takes the study module, which only a learner with a plan has already downloaded.
+    if (!kvorum.live && !(await kvorum.ledger.hasPlan())) return;
+    try {
+      await kvorum.study("read", { task: part.task, lesson });
+      /** @type {StudySummary} */
+      const { blocks, is_day_done, next } = await kvorum.study("summary");
+      const activity = part.task.replace("-", "_");
+      if (!blocks.some((block) => block.activity === activity && block.lesson === lesson)) return;
+      const [advice, href] = is_day_done
+        ? ["That completes today's plan.", "index.html"]
+        : [`Next: ${next.what}.`, next.href];
+      notice.replaceChildren(
+        element("span", {}, element("b", {}, `✓ ${part.done} `), ...prose(advice)),
+        element("a", { className: "kv-button", href }, is_day_done ? "Today" : "Continue"),
+      );
+    } catch (error) {
+      notice.replaceChildren(element("span", { className: "refused" }, `Not saved: ${error.message}`));
+    }
+    if (!to.hidden) to.before(notice);
+  });
+}
+
+export function checkOffReading() {
+  if (!kvorum.hasEngine) return;
+  const task = new URLSearchParams(location.search).get("task") ?? "";
+  if (Object.hasOwn(PAGE_QUESTIONS, task)) showPageEnd(task);
+  followLessonParts();
+}

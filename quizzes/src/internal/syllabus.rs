@@ -1,0 +1,194 @@
+//! Says which part of a lesson teaches each question, so that the plan asks only about what the learner has read.
+//!
+//! This crate can't read the lessons. `kvorum-lessons` derives the [`Syllabus`] from their text, and the caller attaches
+//! it to the bank. Without one, there are no deep dives, and every question belongs to its lesson's essentials.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use crate::bank::{Bank, Prompt};
+use crate::finished::finishes_lesson;
+use crate::learner::Learner;
+use crate::plan::ShortReading;
+use crate::store::{Attempt, AttemptFilter, AttemptKind, RecordError, StudyStore, rules};
+
+/// A learner who has answered this many of a lesson's questions has met its essentials, even without a read mark.
+pub(crate) const ANSWERS_FAMILIAR: u32 = 8;
+/// The start of the item id that marks a deep dive as read. The rest is the deep dive's id.
+const DEEP_DIVE_ITEMS: &str = "dive/";
+
+/// A part of a lesson that the plan assigns as one task.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum LessonPart {
+    /// The essentials of this lesson.
+    Essentials(u8),
+    /// The section "In the interview" of this lesson.
+    ModelAnswer(u8),
+    /// The deep dive with this id.
+    DeepDive(String),
+}
+
+/// What the plan needs to know about a deep dive.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DeepDive {
+    /// The [`section_id`] of its heading.
+    pub id: String,
+    /// Its heading.
+    pub title: String,
+    /// The lesson that it belongs to.
+    pub lesson: u8,
+    /// Whether it is for staff interviews only.
+    pub is_staff: bool,
+    /// The time to read it and run its labs, in minutes.
+    pub minutes: u32,
+}
+
+/// The structure of the lessons.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Syllabus {
+    /// All deep dives, in course order.
+    pub deep_dives: Vec<DeepDive>,
+    /// The part that has each heading, by its [`section_id`]. This includes headings that have since been renamed.
+    pub sections: BTreeMap<String, LessonPart>,
+    /// The lesson and the anchor of each speaking prompt.
+    pub prompts: Vec<(u8, String)>,
+}
+
+/// Returns the id of the section that `anchor` names: `03-replication#raft` is `3/raft`. `kvorum read` accepts it.
+#[must_use]
+pub fn section_id(anchor: &str) -> String {
+    let (_, heading) = anchor.split_once('#').unwrap_or_default();
+    format!("{}/{heading}", anchor_lesson(anchor))
+}
+
+fn anchor_lesson(anchor: &str) -> u8 {
+    let number = anchor.get(..2).and_then(|number| number.parse().ok());
+    number.unwrap_or_default()
+}
+
+impl Syllabus {
+    /// Returns the syllabus that is attached to `bank`.
+    #[must_use]
+    pub fn for_bank(bank: &Bank) -> &Self {
+        &bank.syllabus
+    }
+
+    /// Returns `bank` with this syllabus, which the plan and the choice of questions then follow.
+    #[must_use]
+    pub fn attach_to(self, mut bank: Bank) -> Bank {
+        bank.syllabus = Arc::new(self);
+        bank
+    }
+
+    /// Returns the part of a lesson that has the section which `anchor` names.
+    #[must_use]
+    pub fn part_for(&self, anchor: &str) -> LessonPart {
+        let part = self.sections.get(&section_id(anchor)).cloned();
+        part.unwrap_or_else(|| LessonPart::Essentials(anchor_lesson(anchor)))
+    }
+
+    /// Returns the deep dive that has the section with this id today.
+    #[must_use]
+    pub fn deep_dive(&self, id: &str) -> Option<&DeepDive> {
+        match self.sections.get(id)? {
+            LessonPart::DeepDive(id) => self.deep_dives.iter().find(|dive| dive.id == *id),
+            LessonPart::Essentials(_) | LessonPart::ModelAnswer(_) => None,
+        }
+    }
+}
+
+/// Marks the deep dive with this id as read.
+///
+/// # Errors
+/// Returns [`RecordError`] if the mark can't be saved.
+pub fn mark_deep_dive_read(
+    store: &dyn StudyStore,
+    id: &str,
+    lesson: u8,
+    at_ms: i64,
+) -> Result<(), RecordError> {
+    let item = format!("{DEEP_DIVE_ITEMS}{id}");
+    let mark = Attempt {
+        right: true,
+        ..Attempt::new(AttemptKind::Poll, item, lesson, at_ms)
+    };
+    store.append(&mark).map(drop)
+}
+
+/// Returns the id of the deep dive that `attempt` marks as read, if it is such a mark.
+pub(crate) fn marked_deep_dive(attempt: &Attempt) -> Option<&str> {
+    let id = attempt.item.strip_prefix(DEEP_DIVE_ITEMS);
+    id.filter(|_| attempt.kind == AttemptKind::Poll)
+}
+
+/// Returns the parts that `attempts` mark as read. A lesson's cheat sheet stands in for its essentials.
+pub(crate) fn parts_read_in<'a>(
+    attempts: impl IntoIterator<Item = &'a Attempt>,
+    syllabus: &Syllabus,
+) -> BTreeSet<LessonPart> {
+    let polls = attempts.into_iter();
+    let polls = polls.filter(|attempt| attempt.kind == AttemptKind::Poll);
+    let parts = polls.filter_map(|mark| match ShortReading::from_attempt(mark) {
+        Some(ShortReading::Essentials(lesson) | ShortReading::LessonSheet(lesson)) => {
+            Some(LessonPart::Essentials(lesson))
+        }
+        Some(ShortReading::ModelAnswer(lesson)) => Some(LessonPart::ModelAnswer(lesson)),
+        _ if finishes_lesson(mark) => Some(LessonPart::Essentials(mark.lesson)),
+        _ => {
+            let dive = syllabus.deep_dive(marked_deep_dive(mark)?)?;
+            Some(LessonPart::DeepDive(dive.id.clone()))
+        }
+    });
+    parts.collect()
+}
+
+/// Returns the essentials of the lessons that `learner` has practiced enough to have met them.
+pub(crate) fn familiar_parts(learner: &Learner, bank: &Bank) -> Vec<LessonPart> {
+    let lessons = bank.lessons().into_iter();
+    let familiar = lessons.filter(|lesson| learner.lesson(*lesson).answers >= ANSWERS_FAMILIAR);
+    familiar.map(LessonPart::Essentials).collect()
+}
+
+/// Returns the parts that the learner has read, or practiced enough to have met.
+pub(crate) fn taught_parts(
+    store: &dyn StudyStore,
+    learner: &Learner,
+    bank: &Bank,
+) -> Result<BTreeSet<LessonPart>, RecordError> {
+    let resets = store.resets()?;
+    let polls = store.attempts(&AttemptFilter {
+        kind: Some(AttemptKind::Poll),
+        ..AttemptFilter::default()
+    })?;
+    let polls = polls.iter().map(|poll| &poll.attempt);
+    let current = polls.filter(|poll| !rules::is_excluded_by_reset(&resets, poll));
+    let mut parts = parts_read_in(current, &bank.syllabus);
+    parts.extend(familiar_parts(learner, bank));
+    Ok(parts)
+}
+
+/// Returns the prompts for a session of `count` spoken answers. These are the ones about what the learner has read, if
+/// that is enough for the session, and otherwise all of them.
+///
+/// # Errors
+/// Returns [`RecordError`] if the store can't be read.
+pub fn prompts_to_practice(
+    prompts: &[Prompt],
+    bank: &Bank,
+    store: &dyn StudyStore,
+    lesson: Option<u8>,
+    count: usize,
+) -> Result<Vec<Prompt>, RecordError> {
+    let taught = taught_parts(store, &store.learner()?, bank)?;
+    let is_covered = crate::plan_options::lesson_filter(store, lesson)?;
+    let is_taught = |prompt: &&Prompt| taught.contains(&bank.syllabus.part_for(&prompt.anchor));
+    let chosen = prompts.iter().filter(|prompt| is_covered(prompt.lesson));
+    let chosen = Vec::from_iter(chosen.filter(is_taught).cloned());
+    Ok(match chosen.len() >= count {
+        true => chosen,
+        false => prompts.to_vec(),
+    })
+}

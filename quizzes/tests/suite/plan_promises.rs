@@ -1,0 +1,430 @@
+//! Follows whole plans over a grid of days, minutes and levels, and checks what every plan promises.
+
+use std::collections::BTreeSet;
+
+use kvorum_quiz::choose::{Chooser, QuestionPool};
+use kvorum_quiz::design_challenges::challenge_outlines;
+use kvorum_quiz::internal::challenges::{self, ChallengeAttempt};
+use kvorum_quiz::internal::syllabus::{
+    LessonPart, Syllabus, mark_deep_dive_read, prompts_to_practice,
+};
+use kvorum_quiz::internal::{Activity, PlanLevel, Purpose, set_plan_level};
+use kvorum_quiz::learner::ability::Challenge;
+use kvorum_quiz::learner::memory::DAY_MS;
+use kvorum_quiz::plan::{DailyPlan, Offer, ShortReading, StudyBlock, mark_reading_task_done};
+use kvorum_quiz::speak::{self, SpokenMark};
+use kvorum_quiz::store::InterviewPlan;
+use kvorum_quiz::typed::at_utc_offset;
+use kvorum_quiz::{
+    Attempt, AttemptKind, Bank, Circumstances, MemoryStudyStore, Prompt, StudyStore,
+    lesson_read_attempt, mock_completed, set_coding_round,
+};
+
+/// 2026-11-28 at 12:00 UTC.
+const START_MS: i64 = 1_795_867_200_000;
+const EXERCISE_MINUTES: u32 = 30;
+
+/// A learner who does every task, and gets two of three questions right.
+struct Follower<'c> {
+    bank: &'c Bank,
+    prompts: &'c [Prompt],
+    store: MemoryStudyStore,
+    offers: Vec<Offer>,
+    now_ms: i64,
+    answers: u32,
+    /// The parts of lessons that the plan has assigned, and all its tasks so far.
+    assigned: BTreeSet<LessonPart>,
+    tasks: Vec<StudyBlock>,
+}
+
+fn course() -> (Bank, Vec<Prompt>) {
+    let bank = kvorum_lessons::internal::course_bank().unwrap();
+    (bank, Prompt::embedded().unwrap())
+}
+
+impl<'c> Follower<'c> {
+    fn new((bank, prompts): &'c (Bank, Vec<Prompt>)) -> Self {
+        let numbers = (1..=10).flat_map(|lesson| (1..=6).map(move |number| (lesson, number)));
+        let offers = numbers.map(|(lesson, number)| Offer {
+            item: format!("exercise-{lesson}-{number}"),
+            lesson,
+            name: format!("{lesson}.{number}"),
+            minutes: EXERCISE_MINUTES,
+            is_begun: false,
+            command: format!("kvorum exercise watch {lesson}.{number}"),
+        });
+        Self {
+            bank,
+            prompts,
+            store: MemoryStudyStore::default(),
+            offers: offers.collect(),
+            now_ms: START_MS,
+            answers: 0,
+            assigned: BTreeSet::new(),
+            tasks: Vec::new(),
+        }
+    }
+
+    fn choose(&self, days: i64, minutes: u32, level: PlanLevel) {
+        let plan = InterviewPlan {
+            at_ms: self.now_ms,
+            interview_ms: START_MS + days * DAY_MS,
+            minutes,
+        };
+        self.store.keep_plan(&plan).unwrap();
+        set_plan_level(&self.store, level, self.now_ms).unwrap();
+    }
+
+    fn look(&self) -> DailyPlan {
+        let plan = self.store.plan().unwrap().unwrap();
+        let (store, date) = (&self.store, Some(plan.interview_ms));
+        let gather = || {
+            DailyPlan::from_store(
+                store,
+                self.bank,
+                date,
+                plan.minutes,
+                self.now_ms,
+                &self.offers,
+            )
+        };
+        let mut daily = at_utc_offset(0, gather).unwrap().unwrap();
+        daily.save_todays_tasks(store).unwrap();
+        daily
+    }
+
+    /// Does all of a day's tasks, and returns the completion afterward.
+    fn follow_day(&mut self, day: i64) -> u32 {
+        self.now_ms = START_MS + day * DAY_MS + 1;
+        for task in self.look().plan.today {
+            self.complete(&task);
+            self.tasks.push(task);
+        }
+        let daily = self.look();
+        let today = &daily.plan.today;
+        assert!(today.iter().all(|task| task.is_done), "{today:#?}");
+        daily.completion.percent()
+    }
+
+    fn tick(&mut self) -> i64 {
+        self.now_ms += 1000;
+        self.now_ms
+    }
+
+    fn check_assigned(&self, anchor: &str) {
+        let part = Syllabus::for_bank(self.bank).part_for(anchor);
+        assert!(self.assigned.contains(&part), "{anchor} was never assigned");
+    }
+
+    fn complete(&mut self, task: &StudyBlock) {
+        let (at_ms, lesson) = (self.tick(), task.lesson.unwrap_or(1));
+        let activity = Activity::for_block(task);
+        self.assigned.extend(match activity {
+            Activity::Essentials(_) | Activity::LessonSheet(_) => {
+                Some(LessonPart::Essentials(lesson))
+            }
+            Activity::ModelAnswer(_) => Some(LessonPart::ModelAnswer(lesson)),
+            Activity::DeepDive(id) => Some(LessonPart::DeepDive(id.to_owned())),
+            _ => None,
+        });
+        match activity {
+            Activity::Essentials(_) => ShortReading::Essentials(lesson)
+                .mark_read(&self.store, at_ms)
+                .unwrap(),
+            Activity::Questions(_) => self.answer(QuestionPool::Practice, task),
+            Activity::Review => self.answer(QuestionPool::Review, task),
+            Activity::Exam => self.answer(QuestionPool::Exam, task),
+            Activity::Speaking => self.speak(task),
+            Activity::Exercise => self.code(task),
+            Activity::Challenge(id) | Activity::ChallengeReview(id) => {
+                assert!(
+                    self.assigned.contains(&LessonPart::Essentials(lesson)),
+                    "{id}"
+                );
+                let state = challenges::states(&self.store, at_ms).unwrap().remove(id);
+                assert_eq!(state.is_some(), activity == Activity::ChallengeReview(id));
+                assert!(state.as_ref().is_none_or(|state| state.is_due), "{id}");
+                let pass = ChallengeAttempt {
+                    id: id.to_owned(),
+                    lesson,
+                    passed: true,
+                    round: state.map_or(0, |state| state.round),
+                    ..ChallengeAttempt::default()
+                };
+                challenges::record(&self.store, &pass, at_ms).unwrap();
+            }
+            Activity::Drill | Activity::Interview => {
+                let done = mock_completed("kv", activity == Activity::Drill, at_ms, at_ms);
+                self.store.append(&done).unwrap();
+            }
+            _ => mark_reading_task_done(&self.store, task, at_ms).unwrap(),
+        }
+    }
+
+    fn answer(&mut self, pool: QuestionPool, task: &StudyBlock) {
+        let (store, seed) = (&self.store, self.answers.into());
+        let mut chooser =
+            Chooser::new(self.bank, store, pool, task.lesson, seed, self.now_ms).unwrap();
+        for _ in 0..task.count {
+            let at_ms = self.tick();
+            // An earlier task of the day may have asked some of the due questions.
+            let Some(question) = chooser.next(at_ms).map(|pick| pick.question) else {
+                break;
+            };
+            self.check_assigned(&question.anchor);
+            self.answers += 1;
+            let right = !self.answers.is_multiple_of(3);
+            chooser.record_answer(question, right, 0, at_ms);
+            let answer = Attempt {
+                right,
+                exam: question.is_exam,
+                challenge: Some(Challenge::estimate_for_question(question)),
+                ..Attempt::new(AttemptKind::Quiz, question.id, question.lesson, at_ms)
+            };
+            self.store.append(&answer).unwrap();
+        }
+    }
+
+    fn speak(&self, task: &StudyBlock) {
+        let (store, count) = (&self.store, task.count as usize);
+        let prompts =
+            prompts_to_practice(self.prompts, self.bank, store, task.lesson, count).unwrap();
+        for pick in speak::choose(&prompts, store, task.lesson, count, self.now_ms).unwrap() {
+            self.check_assigned(&pick.prompt.anchor);
+            let circumstances = Circumstances {
+                at_ms: self.now_ms,
+                ..Circumstances::default()
+            };
+            speak::save_score(store, pick.prompt, SpokenMark::Good, &circumstances).unwrap();
+        }
+    }
+
+    fn code(&mut self, task: &StudyBlock) {
+        let is_same = |command: &String| *command == task.command;
+        let earlier = self.tasks.iter().filter(|it| is_same(&it.command));
+        let right =
+            earlier.map(|it| it.minutes).sum::<u32>() + task.minutes >= EXERCISE_MINUTES - 5;
+        let at = self
+            .offers
+            .iter()
+            .position(|it| is_same(&it.command))
+            .unwrap();
+        let check = Attempt {
+            right,
+            elapsed_ms: u64::from(task.minutes) * 60_000,
+            ..Attempt::new(
+                AttemptKind::Exercise,
+                &self.offers[at].item,
+                self.offers[at].lesson,
+                self.now_ms,
+            )
+        };
+        self.store.append(&check).unwrap();
+        self.offers[at].is_begun = true;
+        if right {
+            self.offers.remove(at);
+        }
+    }
+
+    fn percent_of_time(&self, purpose: Purpose) -> f64 {
+        let minutes = |task: &StudyBlock| f64::from(task.minutes);
+        let tasks = self.tasks.iter();
+        let own = tasks.filter(|task| Activity::for_block(task).purpose() == purpose);
+        100.0 * own.map(minutes).fold(0.0, |sum, it| sum + it)
+            / self.tasks.iter().map(minutes).sum::<f64>()
+    }
+
+    fn count(&self, name: &str) -> usize {
+        let activities = self.tasks.iter().map(Activity::for_block);
+        activities.filter(|it| it.name() == name).count()
+    }
+}
+
+/// Follows a whole plan, and checks that each day's work raises the completion, up to 100% with the last task.
+fn follow(
+    course: &(Bank, Vec<Prompt>),
+    (days, minutes): (i64, u32),
+    level: PlanLevel,
+    has_coding_round: bool,
+) -> Follower<'_> {
+    let mut follower = Follower::new(course);
+    follower.choose(days, minutes, level);
+    set_coding_round(&follower.store, has_coding_round, START_MS).unwrap();
+    let percents = Vec::from_iter((0..=days).map(|day| follower.follow_day(day)));
+    let told = format!("{days} days, {minutes} minutes, {level:?}: {percents:?}");
+    assert!(percents.is_sorted() && percents[0] > 0, "{told}");
+    assert_eq!(
+        percents.iter().position(|it| *it == 100),
+        Some(days as usize),
+        "{told}"
+    );
+    follower.now_ms += DAY_MS;
+    assert_eq!(follower.look().completion.percent(), 100, "{told}");
+    follower
+}
+
+#[test]
+fn every_plan_teaches_before_it_asks_and_spends_two_fifths_of_its_time_on_designs() {
+    let (course, mut faults) = (course(), Vec::new());
+    let horizons = [1, 2, 3, 5, 7, 10, 14, 21].into_iter();
+    let grid = horizons.flat_map(|days| [15, 20, 30, 45, 60, 120].map(|minutes| (days, minutes)));
+    let grid = grid.chain([(45, 30)]);
+    for ((days, minutes), level) in grid.flat_map(|it| PlanLevel::ALL.map(|level| (it, level))) {
+        let follower = follow(&course, (days, minutes), level, false);
+        let [design, code] =
+            [Purpose::Design, Purpose::Code].map(|it| follower.percent_of_time(it));
+        let [lessons, challenges, dives, interviews] =
+            ["essentials", "challenge", "deep_dive", "interview"].map(|it| follower.count(it));
+        let told = format!(
+            "{days} days, {minutes} minutes, {level:?}: {design:.0}% designs, {code:.0}% exercises, {lessons} lessons, \
+             {challenges} challenges, {dives} deep dives, {interviews} interviews"
+        );
+        println!("{told}");
+        let activities = Vec::from_iter(follower.tasks.iter().map(Activity::for_block));
+        let first = |activity| activities.iter().position(|it| *it == activity);
+        let answer = first(Activity::ModelAnswer(10));
+        // A plan needs four hours before it has room for every kind of work.
+        let is_roomy = days >= 5 && days as u32 * minutes >= 240;
+        let promises = [
+            ("overview first", activities[0] == Activity::Overview),
+            (
+                "model answer",
+                answer.is_some_and(|at| first(Activity::Interview).is_none_or(|it| at < it)),
+            ),
+            ("designs", design >= 40.0),
+            ("exercises", code <= 25.0 && (!is_roomy || code >= 14.0)),
+            ("challenges", !is_roomy || challenges >= lessons.max(1)),
+            ("no deep dives", level != PlanLevel::Mid || dives == 0),
+            (
+                "deep dives",
+                level == PlanLevel::Mid || !is_roomy || dives > 0,
+            ),
+        ];
+        let broken = promises.iter().filter(|(_, is_kept)| !is_kept);
+        faults.extend(broken.map(|(name, _)| format!("{name}: {told}")));
+    }
+    assert!(faults.is_empty(), "{faults:#?}");
+}
+
+#[test]
+fn the_default_plan_has_every_lesson_with_its_challenges() {
+    let course = course();
+    let follower = follow(&course, (21, 30), PlanLevel::Senior, false);
+    let tasks = Vec::from_iter(follower.tasks.iter().map(|task| &task.what));
+    println!("{tasks:#?}");
+    assert!(matches!(
+        Activity::for_block(&follower.tasks[3]),
+        Activity::Challenge(_)
+    ));
+    assert_eq!(follower.count("essentials"), 10);
+    let activities = Vec::from_iter(follower.tasks.iter().map(Activity::for_block));
+    for challenge in challenge_outlines() {
+        let is_extra = challenge.track == kvorum_quiz::design_challenges::ChallengeTrack::Next;
+        assert!(
+            is_extra || activities.contains(&Activity::Challenge(&challenge.id)),
+            "{}",
+            challenge.id
+        );
+    }
+}
+
+#[test]
+fn a_staff_plan_has_staff_deep_dives_and_reviews_its_challenges() {
+    let course = course();
+    let follower = follow(&course, (14, 120), PlanLevel::Staff, false);
+    let activities = Vec::from_iter(follower.tasks.iter().map(Activity::for_block));
+    let is_staff = |activity: &&Activity<'_>| match activity {
+        Activity::DeepDive(id) => {
+            Syllabus::for_bank(&course.0)
+                .deep_dive(id)
+                .unwrap()
+                .is_staff
+        }
+        _ => false,
+    };
+    assert!(activities.iter().filter(is_staff).count() >= 8);
+    assert!(activities.contains(&Activity::Essentials(11)));
+    assert!(
+        activities
+            .iter()
+            .any(|it| matches!(it, Activity::ChallengeReview(_)))
+    );
+}
+
+#[test]
+fn the_coding_round_adds_exercises_and_leaves_designs_their_share() {
+    let course = course();
+    for horizon in [(3, 120), (7, 60), (21, 30), (21, 90)] {
+        let [with, without] =
+            [true, false].map(|it| follow(&course, horizon, PlanLevel::Senior, it));
+        let [more, usual] = [&with, &without].map(|it| it.percent_of_time(Purpose::Code));
+        assert!(
+            more >= 24.0 && more > usual + 4.0,
+            "{horizon:?}: {more} and {usual}"
+        );
+        assert!(with.percent_of_time(Purpose::Design) >= 40.0, "{horizon:?}");
+    }
+}
+
+#[test]
+fn missed_days_leave_the_completion_alone_and_the_rest_of_the_plan_completes_it() {
+    let course = course();
+    let mut follower = Follower::new(&course);
+    follower.choose(14, 45, PlanLevel::Senior);
+    follower.follow_day(0);
+    let before = follower.follow_day(1);
+    for day in [4, 11] {
+        follower.now_ms = START_MS + day * DAY_MS;
+        assert_eq!(follower.look().completion.percent(), before);
+    }
+    let after = Vec::from_iter((12..=14).map(|day| follower.follow_day(day)));
+    assert!(after[1] < 100 && after[2] == 100, "{after:?}");
+}
+
+#[test]
+fn progress_from_an_earlier_release_keeps_its_credit() {
+    let course = course();
+    let mut follower = Follower::new(&course);
+    for lesson in 1..=8 {
+        let read = lesson_read_attempt(lesson, START_MS - DAY_MS);
+        follower.store.append(&read).unwrap();
+    }
+    follower.choose(60, 120, PlanLevel::Senior);
+    // That release counted each lesson as 3% of the course.
+    assert!(follower.look().completion.percent() >= 24);
+    follower
+        .assigned
+        .extend((1..=8).map(LessonPart::Essentials));
+    follower.follow_day(0);
+    let mut activities = follower.tasks.iter().map(Activity::for_block);
+    assert!(!activities.any(|it| matches!(it, Activity::Essentials(1..=8))));
+}
+
+#[test]
+fn a_deep_dive_that_was_read_under_its_old_address_stays_read() {
+    let course = course();
+    let syllabus = Syllabus::for_bank(&course.0);
+    let mut ids = syllabus.sections.keys();
+    let moved = kvorum_lessons::internal::moved_sections().iter();
+    let moved =
+        BTreeSet::from_iter(moved.map(|it| kvorum_quiz::internal::syllabus::section_id(&it.from)));
+    let is_renamed = |id: &&String| {
+        moved.contains(*id) && syllabus.deep_dive(id).is_some_and(|it| it.id != **id)
+    };
+    let old = ids.find(is_renamed).unwrap();
+    let dive = syllabus.deep_dive(old).unwrap();
+    let is_planned = |has_read: bool| {
+        let follower = Follower::new(&course);
+        if has_read {
+            mark_deep_dive_read(&follower.store, old, dive.lesson, START_MS - DAY_MS).unwrap();
+        }
+        follower.choose(60, 120, PlanLevel::Staff);
+        let calendar = follower
+            .look()
+            .to_icalendar(None)
+            .replace("\r\n ", "")
+            .replace("\\,", ",");
+        calendar.contains(&format!("deep dive \"{}\"", dive.title))
+    };
+    assert_eq!((is_planned(false), is_planned(true)), (true, false));
+}
