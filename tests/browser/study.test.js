@@ -87,7 +87,7 @@ for (const isStatic of [false, true])
       assert.equal(loadsStudyModule(), false);
     });
 
-    test("the date leads to a plan that starts with a lesson, and offers the placement test", async () => {
+    test("the date leads to a plan that starts with a complete answer, and offers the placement test", async () => {
       await press("Make a study plan");
       await press("Back");
       await shows(".tour-title", "Correct");
@@ -96,7 +96,8 @@ for (const isStatic of [false, true])
       await page.getByLabel("Study time per day").selectOption("45");
       await isAccessible();
       await press("Make my plan");
-      await shows(".home-plan .is-next", "Read lesson");
+      await shows(".home-plan .is-next", "Read the whole design");
+      await shows(".home-plan", "Read lesson 1");
       assert.deepEqual(await page.locator("h1:visible").allTextContents(), ["Today"]);
       await page.getByRole("link", { name: "Take the placement test" }).click();
       await atQuestion(1);
@@ -432,12 +433,21 @@ describe("a whole day's plan on a phone, without a menu", () => {
         '.home[aria-busy="false"] .is-finished',
         '.has-steps:not(:has(.lesson-end[aria-busy="true"])) .step-buttons .kv-button:not(.plain)',
         "main > .lesson-end button",
+        '[data-app="challenges"]',
       ].join(),
     );
     for (let taps = 0; taps < TAPS_MAX; taps += 1) {
       const target = await main.elementHandle();
       const text = await target.textContent();
       if (text.startsWith("You finished today's plan")) break;
+      // Solving a challenge takes more than the main button, and has tests of its own.
+      if (page.url().includes("challenges.html")) {
+        const id = new URL(page.url()).searchParams.get("challenge");
+        const { lesson } = (await summary()).next;
+        await page.evaluate((sent) => window.kvorum.study("record-challenge", sent), { id, lesson, passed: true });
+        await page.goto(`${site.home}index.html`);
+        continue;
+      }
       const isNextStep = await target.evaluate((it) => it.closest(".step-buttons") && it.textContent !== "Continue");
       if (text === "Check") {
         await answerQuestion(page.locator(".study-round"));
@@ -452,32 +462,38 @@ describe("a whole day's plan on a phone, without a menu", () => {
     assert.equal(await page.locator(".home-plan .is-done").count(), planned.length);
     assert.equal(await page.locator(".study-completion b").textContent(), `${completion.percent}%`);
     assert.deepEqual(await violations(page), []);
-    return blocks.map(({ work }) => work);
+    return blocks.map(({ activity }) => activity);
   };
 
-  test("a new visitor reads a lesson, answers its questions and speaks", async () => {
+  test("a new visitor reads the overview and a lesson, answers its questions and solves a challenge", async () => {
     await openDay(0);
     await press("Make a study plan");
     await press("Make my plan");
-    assert.deepEqual(await followPlan(), ["reading", "questions", "model_answer", "speaking"]);
+    assert.deepEqual(await followPlan(), ["overview", "essentials", "questions", "challenge"]);
     assert.match(await page.locator(".study-completion .gain").textContent(), /^\+\d today$/);
   });
 
   test("an assigned model answer is checked off in a lesson that was finished earlier", async () => {
     await page.evaluate(async () => {
-      const { ledger, study } = window.kvorum;
-      await study("read", { lesson: 2 });
-      const [answer] = (await ledger.read()).filter(({ kind }) => kind === "mock");
-      await ledger.add([{ ...answer, item: "completed/drill/kv", seed: 1 }]);
-      // With an even number of days left, a short day has no exercise. exercise.test.js covers the way back from one.
-      await study("plan", { date: "in 61 days", minutes: 35 });
+      const { study } = window.kvorum;
+      await study("read", { lesson: 10 });
+      await study("plan", { date: "in 61 days", minutes: 15 });
     });
     await openDay(1);
-    assert.ok((await followPlan()).includes("model_answer"));
+    const task = page.locator(".home-plan li", { hasText: "model answer" });
+    await task.locator(".task").click();
+    await page.locator("body.has-steps").waitFor();
+    const notice = page.locator(".task-notice");
+    while (await page.locator('[data-part="Interview"]:visible').count()) await page.keyboard.press("ArrowRight");
+    assert.match(await notice.textContent(), /You read the model answer/);
+    await page.goto(`${site.home}index.html`);
+    assert.match(await task.getAttribute("class"), /is-done/);
   });
 
   test("the day of the interview has the cheat sheet, and the next day asks about another interview", async () => {
     await openDay(61);
+    await page.evaluate(() => window.kvorum.study("plan", { minutes: 30 }));
+    await page.reload();
     assert.deepEqual(await followPlan(), ["sheet", "speaking"]);
     await openDay(62);
     await page.getByRole("heading", { name: "How did your interview go?" }).waitFor();

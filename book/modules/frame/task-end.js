@@ -73,5 +73,8 @@ export function checkOffReading() {
   if (!kvorum.hasEngine) return;
   const task = new URLSearchParams(location.search).get("task") ?? "";
   if (Object.hasOwn(PAGE_QUESTIONS, task)) showPageEnd(task);
+  // The questions between the model answer's steps are about the essentials, which a short plan may never assign.
+  if (task === "model-answer")
+    for (const step of document.querySelectorAll('.lesson-step[data-part="Interview"]:has(.quiz)')) step.remove();
   followLessonParts();
 }
