@@ -483,9 +483,8 @@ describe("a whole day's plan on a phone, without a menu", () => {
     const task = page.locator(".home-plan li", { hasText: "model answer" });
     await task.locator(".task").click();
     await page.locator("body.has-steps").waitFor();
-    const notice = page.locator(".task-notice");
     while (await page.locator('[data-part="Interview"]:visible').count()) await page.keyboard.press("ArrowRight");
-    assert.match(await notice.textContent(), /You read the model answer/);
+    await page.getByRole("heading", { name: "You finished the model answer" }).waitFor();
     await page.goto(`${site.home}index.html`);
     assert.match(await task.getAttribute("class"), /is-done/);
   });

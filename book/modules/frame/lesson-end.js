@@ -9,8 +9,9 @@ import { button, element, kvorum, prose } from "../kvorum.js";
  */
 export function createLessonEnd(box, lesson, onNext) {
   if (!kvorum.hasEngine) return async () => {};
-  // The plan can assign the model answer of a lesson that is already finished.
+  // The plan can assign the model answer alone, whether or not its lesson is finished.
   const task = new URLSearchParams(location.search).get("task") === "model-answer" ? "model-answer" : undefined;
+  const subject = task ? "the model answer" : `lesson ${lesson}`;
   const title = element("h2", { tabIndex: -1 });
   const status = element("p", { ariaLive: "polite" });
   const onward = element("a", { className: "kv-button onward" }, "Continue");
@@ -24,7 +25,7 @@ export function createLessonEnd(box, lesson, onNext) {
   const render = (isFinished, next) => {
     [markRead.hidden, onward.hidden, onward.href] = [isFinished, !isFinished, next?.href ?? "index.html"];
     box.classList.toggle("is-finished", isFinished);
-    title.textContent = isFinished ? `You finished lesson ${lesson}` : `Finished lesson ${lesson}?`;
+    title.textContent = isFinished ? `You finished ${subject}` : `Finished ${subject}?`;
     const advice = isFinished ? "Today's plan has your next step." : "Mark it as read, and your plan moves on.";
     status.replaceChildren(...prose(next ? `Next: ${next.what}.` : advice));
     onNext(onward.href);
@@ -47,7 +48,7 @@ export function createLessonEnd(box, lesson, onNext) {
     box.ariaBusy = "false";
   };
   const markRead = button("Mark as read", finish, { className: "kv-button" });
-  box.append(title, status, element("div", {}, markRead, onward, practice));
+  box.append(title, status, element("div", {}, markRead, onward, task ? "" : practice));
   render(false);
 
   // A vote in the closing poll, or another tab, can also finish the lesson.

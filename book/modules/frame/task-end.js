@@ -46,7 +46,8 @@ function followLessonParts() {
     const { lesson, from, to } = /** @type {CustomEvent} */ (event).detail;
     notice.remove();
     const part = LESSON_PARTS[from.dataset.part ?? ""];
-    if (!part || from.dataset.part === to.dataset.part) return;
+    // The lesson's last step has a box that checks off the task by itself.
+    if (!part || from.dataset.part === to.dataset.part || to.querySelector(".lesson-end")) return;
     // This takes the study module, which only a learner with a plan has already downloaded.
     if (!kvorum.live && !(await kvorum.ledger.hasPlan())) return;
     try {
@@ -73,8 +74,8 @@ export function checkOffReading() {
   if (!kvorum.hasEngine) return;
   const task = new URLSearchParams(location.search).get("task") ?? "";
   if (Object.hasOwn(PAGE_QUESTIONS, task)) showPageEnd(task);
-  // The questions between the model answer's steps are about the essentials, which a short plan may never assign.
-  if (task === "model-answer")
-    for (const step of document.querySelectorAll('.lesson-step[data-part="Interview"]:has(.quiz)')) step.remove();
+  // A lesson's questions and its closing poll are about the essentials, which a short plan may never assign.
+  const tests = '.lesson-step:is([data-part="Interview"]:has(.quiz), [data-part="Quiz"])';
+  if (task === "model-answer") for (const step of document.querySelectorAll(tests)) step.remove();
   followLessonParts();
 }

@@ -55,7 +55,8 @@ async function start() {
   return summary?.is_new ? restoreWelcome() : showPlan(summary);
 }
 
-kvorum.appStarted = start();
+// On a phone, a few finished tasks push the next one off the screen.
+kvorum.appStarted = start().then(() => root.querySelector(".home-plan .is-next")?.scrollIntoView({ block: "nearest" }));
 // The Back button can restore the page from memory, with a plan that is out of date.
 addEventListener("pageshow", (event) => event.persisted && location.reload());
 // A phone keeps the page open for days, and a task may have been finished in another tab or in the terminal.
