@@ -36,6 +36,7 @@ const SETTING_CHANGES: &[(&[BehaviorKind], &str, &str, &[&str])] = &[
     (&[Store], "read", "quorum", &[]),
     (&[Store], "write", "quorum", &[]),
     (&[Store], "sloppy", "off", &[]),
+    (&[Store], "hotsplit", "1", &[]),
     (&[Store], "conflict", "siblings", &[]),
     (
         &[Store],

@@ -410,6 +410,16 @@ impl<'a> RunPlanner<'a> {
                     .finish(),
             );
         }
+        if isolated.len() == 1 {
+            // The node acknowledges a write that no other replica has, and then loses its disk.
+            let alone = self.plan("disk-loss").inject(&cut).write(inside);
+            plans.push(
+                alone
+                    .inject(&Destroy(domain.clone()))
+                    .compete(outside)
+                    .observe(),
+            );
+        }
         let is_leaderless = self.subject.graph.boxes[isolated[0].index]
             .as_store()
             .is_some_and(|it| it.architecture == StoreArchitecture::Leaderless);
@@ -420,20 +430,26 @@ impl<'a> RunPlanner<'a> {
         {
             let (at_other, other_node) = ((inside.0, other.slot), Servers(vec![other]));
             let missed = |id| self.plan(id).inject(&cut);
-            plans.push(match is_leaderless {
-                true => missed("clock")
-                    .inject(&Skew(other))
-                    .write(at_other)
-                    .then(PlanAction::Heal)
-                    .write(inside)
-                    .recover(),
-                false => missed("leader-lag")
-                    .write(at_other)
-                    .then(PlanAction::Heal)
-                    .inject(&Crash(other_node))
-                    .compete(inside)
-                    .observe(),
-            });
+            if is_leaderless || self.subject.splits_value(other.index) {
+                plans.push(
+                    missed("clock")
+                        .inject(&Skew(other))
+                        .write(at_other)
+                        .then(PlanAction::Heal)
+                        .write(inside)
+                        .recover(),
+                );
+            }
+            if !is_leaderless {
+                plans.push(
+                    missed("leader-lag")
+                        .write(at_other)
+                        .then(PlanAction::Heal)
+                        .inject(&Crash(other_node))
+                        .compete(inside)
+                        .observe(),
+                );
+            }
         }
         plans
     }

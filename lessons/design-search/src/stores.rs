@@ -21,6 +21,7 @@ use kvorum_design::internal::{
 use crate::claim::SystemGuarantee;
 use crate::executor::{FOREVER, Millis, millis};
 use crate::faults::{FaultDomain, SKEW};
+use crate::hot_key::KeyParts;
 use crate::interpreter::{
     BoxMessage, CallFailure, CallReply, CallResult, FlowCall, KeyValue, KeyWrite, WriteEffect,
 };
@@ -29,10 +30,9 @@ use crate::run::SystemRun;
 use crate::story::RunEvent;
 use crate::subject::SearchSubject;
 
-const KEY: &[u8] = b"key";
-/// The table and the key of a limiter's count.
+/// The table of a limiter's count.
 const LIMITS: &str = "limits";
-const REQUEST_TIMEOUT: Millis = 300;
+pub(crate) const REQUEST_TIMEOUT: Millis = 300;
 /// The time after a request in which the other replicas catch up.
 const CATCH_UP: Millis = 250;
 /// The time that a cluster gets to recover from a fault: in all if it is leaderless, and otherwise in election timeouts.
@@ -45,23 +45,24 @@ const TIMER_MAX: Millis = 3_600_000;
 const FINAL_READS_MAX: usize = 6;
 
 pub(crate) struct StoreCluster {
-    engine: Cluster,
+    pub(crate) engine: Cluster,
     servers: Vec<BoxServer>,
     recovery: Millis,
     awake_until: Millis,
     /// The times at which the open requests started.
-    open: Vec<Millis>,
+    pub(crate) open: Vec<Millis>,
     is_partitioned: bool,
     /// Whether anything depends on the changes that the replicas apply.
-    is_followed: bool,
+    pub(crate) is_followed: bool,
     /// Each write that a caller has sent here, with its timestamp and whether it has been passed on.
-    submitted: Vec<(FlowCall, Millis, bool)>,
+    pub(crate) submitted: Vec<(FlowCall, Millis, bool)>,
     /// The values that each node has had, in order.
     seen: Vec<Vec<KeyValue>>,
-    /// The context of the last acknowledged write, which the application uses if it can't read a newer one.
-    context: Option<Context>,
+    parts: KeyParts,
+    /// The context of each part's last acknowledged write, which the application uses if it can't read a newer one.
+    contexts: [Option<Context>; 2],
     /// The highest timestamp so far. Between regions, the last write wins.
-    timestamp: Millis,
+    pub(crate) timestamp: Millis,
 }
 
 fn node_id(server: BoxServer) -> NodeId {
@@ -187,8 +188,9 @@ impl StoreCluster {
                 .find(|it| is_leaderless && it.0 == "counter");
             engine.add_table(LIMITS, counter.map_or(Conflict::Cas, |it| it.1), None, None)?;
         }
+        let parts = KeyParts::new(subject.splits_value(first.index));
         if !is_leaderless {
-            engine.leader(KEY)?;
+            engine.leader(parts.keys[0])?;
             engine.run_for(Duration::from_millis(CATCH_UP))?;
         }
         if store.is_in_memory {
@@ -214,7 +216,8 @@ impl StoreCluster {
             submitted: Vec::new(),
             seen: vec![vec![0]; servers.len()],
             timestamp: 0,
-            context: None,
+            parts,
+            contexts: Default::default(),
             servers,
         })
     }
@@ -250,10 +253,11 @@ impl StoreCluster {
         for (&server, seen) in self.servers.iter().zip(&mut self.seen) {
             let is_expected =
                 self.submitted.iter().any(|it| !it.2) && self.engine.is_up(node_id(server));
-            let value = is_expected
-                .then(|| self.engine.peek(node_id(server), KEY).ok())
-                .flatten()
-                .map(|it| decode(&it));
+            let peek = |key: &&[u8]| Some(decode(&self.engine.peek(node_id(server), key).ok()?));
+            let values: Option<Vec<_>> = is_expected
+                .then(|| self.parts.keys.iter().map(peek).collect())
+                .flatten();
+            let value = values.map(|it| self.parts.combine(&it));
             let Some(value) = value.filter(|it| Some(it) != seen.last()) else {
                 continue;
             };
@@ -292,7 +296,7 @@ impl SystemRun {
         .ok()
     }
 
-    fn store_at(&self, server: BoxServer) -> RefMut<'_, StoreCluster> {
+    pub(crate) fn store_at(&self, server: BoxServer) -> RefMut<'_, StoreCluster> {
         self.cluster(server)
             .expect("every store on a request's path has a cluster")
     }
@@ -325,6 +329,10 @@ impl SystemRun {
                 engine.restart(node)
             }
         });
+    }
+
+    pub(crate) fn clock_at(&self, server: BoxServer) -> Millis {
+        self.executor.now.get() + SKEW * u64::from(self.faults.borrow().skewed == Some(server))
     }
 
     pub(crate) fn skew_store_node(&self, server: BoxServer) {
@@ -401,9 +409,22 @@ impl SystemRun {
         }
     }
 
-    async fn read_store(
+    async fn read_value(
         &self,
         at: BoxServer,
+        level: Option<ReplicaLevel>,
+    ) -> Result<KeyValue, CallFailure> {
+        let (keys, mut values) = (self.store_at(at).parts.keys, Vec::new());
+        for key in keys {
+            values.push(decode(&self.read_key(at, key, level, None).await?.values));
+        }
+        Ok(self.store_at(at).parts.combine(&values))
+    }
+
+    async fn read_key(
+        &self,
+        at: BoxServer,
+        key: &[u8],
         level: Option<ReplicaLevel>,
         table: Option<&str>,
     ) -> Result<Read, CallFailure> {
@@ -413,7 +434,7 @@ impl SystemRun {
             table: table.map(str::to_owned),
             ..GetOptions::default()
         };
-        self.ask_engine(at, &|engine| engine.start_get(KEY, &options))
+        self.ask_engine(at, &|engine| engine.start_get(key, &options))
             .await
     }
 
@@ -428,7 +449,7 @@ impl SystemRun {
         }
     }
 
-    async fn write_store(
+    pub(crate) async fn write_store(
         &self,
         at: BoxServer,
         write: KeyWrite,
@@ -441,17 +462,28 @@ impl SystemRun {
             token,
             ..PutOptions::default()
         };
+        let clock = self.clock_at(at);
+        let (part, write) = self.store_at(at).parts.place(write, clock, token.is_some());
+        let key = self.store_at(at).parts.keys[part];
         let conflict = self.store_at(at).engine.conflict(None).unwrap_or_default();
         let is_counter = Conflict::NAMED.contains(&("counter", conflict));
         let (is_atomic, mut before) = (conflict == Conflict::Cas || is_counter, 0);
         // Without an atomic operation, the application reads, modifies and writes. It also reads to resolve siblings.
         let needs_value =
             !is_atomic && matches!(write.effect, WriteEffect::Increment | WriteEffect::Take);
-        if needs_value || conflict == Conflict::Siblings {
-            let store = self.subject.graph.boxes[at.index].as_store();
+        let store = self.subject.graph.boxes[at.index].as_store();
+        let seen = self.store_at(at).contexts[part].clone();
+        if write.effect == WriteEffect::Delete
+            && seen.is_some()
+            && store.is_some_and(|it| it.conflict.as_deref() == Some("orset"))
+        {
+            // A removal from an OR-set names the addition that the user has seen, whether or not its replicas have it yet.
+            options.context = seen;
+        } else if needs_value || conflict == Conflict::Siblings {
             match self
-                .read_store(
+                .read_key(
                     at,
+                    key,
                     store.and_then(|it| it.parse_level(&it.read_level, true).ok()),
                     None,
                 )
@@ -459,7 +491,7 @@ impl SystemRun {
             {
                 Ok(read) => (before, options.context) = (decode(&read.values), Some(read.context)),
                 Err(failure) if needs_value => return Err(failure),
-                Err(_) => options.context.clone_from(&self.store_at(at).context),
+                Err(_) => options.context = seen,
             }
         }
         // Such an application keeps the idempotency keys in the value, and writes it again if it finds this one.
@@ -470,20 +502,28 @@ impl SystemRun {
         };
         options.token = token.filter(|_| !needs_value);
         let start = |engine: &mut Cluster| match write.effect {
-            WriteEffect::Delete => engine.start_delete(KEY, &options),
+            // Every write to a leaderless register goes through Paxos, even without a condition.
+            WriteEffect::Put | WriteEffect::Delete if engine.config().conflict == Conflict::Cas => {
+                let edit = match write.effect {
+                    WriteEffect::Delete => Edit::Delete,
+                    _ => Edit::Put(value.to_string().into()),
+                };
+                engine.start_cas(key, &[], edit, &options)
+            }
+            WriteEffect::Delete => engine.start_delete(key, &options),
             WriteEffect::Increment if is_atomic => {
-                engine.start_increment(KEY, value as i64, &[], &options)
+                engine.start_increment(key, value as i64, &[], &options)
             }
             WriteEffect::Take if is_atomic => engine.start_cas(
-                KEY,
+                key,
                 &[Condition::Absent],
                 Edit::Put(value.to_string().into()),
                 &options,
             ),
-            _ => engine.start_put(KEY, value.to_string().as_bytes(), &options),
+            _ => engine.start_put(key, value.to_string().as_bytes(), &options),
         };
         let written = self.ask_engine(at, &start).await?;
-        self.store_at(at).context = Some(written.context);
+        self.store_at(at).contexts[part] = Some(written.context);
         Ok(())
     }
 
@@ -497,9 +537,10 @@ impl SystemRun {
         let level = self.subject.graph.level(arrow, call.operation);
         let result = match call.write {
             _ if message == BoxMessage::Count => return self.count_in_store(at).await,
-            None => self.read_store(at, level, None).await.map(|it| {
-                CallReply::with_value(self.subject.is_written[at.index].then(|| decode(&it.values)))
-            }),
+            None => self
+                .read_value(at, level)
+                .await
+                .map(|it| CallReply::with_value(self.subject.is_written[at.index].then_some(it))),
             Some(write) => {
                 let is_repeat = self.history.borrow().is_repeat(at.index, call);
                 self.history.borrow_mut().applied.push((at.index, call));
@@ -529,32 +570,6 @@ impl SystemRun {
         result
     }
 
-    /// Gives a write its timestamp. Returns false if it has already lost to one with a later timestamp.
-    fn note_submission(&self, at: BoxServer, call: FlowCall) -> bool {
-        let (regions, mut cluster) = (
-            self.subject.graph.regions.count as Millis,
-            self.store_at(at),
-        );
-        let clock =
-            self.executor.now.get() + SKEW * u64::from(self.faults.borrow().skewed == Some(at));
-        let conflict = cluster.engine.config().conflict;
-        let uses_clocks = ["lww", "lww-wall"]
-            .iter()
-            .any(|&it| Conflict::NAMED.contains(&(it, conflict)));
-        if uses_clocks
-            && self.subject.has_regional_copies(at.index)
-            && clock + SKEW / 2 < cluster.timestamp / regions
-        {
-            return false;
-        }
-        // The region breaks a tie, so that all regions pick the same winner.
-        cluster.timestamp =
-            (cluster.timestamp / regions + 1).max(clock) * regions + at.region as Millis;
-        let entry = (call, cluster.timestamp, !cluster.is_followed);
-        cluster.submitted.push(entry);
-        true
-    }
-
     async fn count_in_store(&self, at: BoxServer) -> CallResult {
         let store = self.subject.graph.boxes[at.index].as_store();
         let [read, write] = [true, false].map(|is_read| {
@@ -576,11 +591,12 @@ impl SystemRun {
             table: Some(LIMITS.to_owned()),
             ..PutOptions::default()
         };
+        let key = self.store_at(at).parts.keys[0];
         let mut count = self
-            .ask_engine(at, &|engine| engine.start_increment(KEY, 1, &[], &options))
+            .ask_engine(at, &|engine| engine.start_increment(key, 1, &[], &options))
             .await?;
         if count.values.is_empty() {
-            count = self.read_store(at, read, Some(LIMITS)).await?;
+            count = self.read_key(at, key, read, Some(LIMITS)).await?;
         }
         Ok(CallReply::with_value(Some(decode(&count.values))))
     }
@@ -607,72 +623,7 @@ impl SystemRun {
                     );
                 }
             }
-            for &to in self.subject.servers[from.index]
-                .iter()
-                .filter(|it| it.slot == 0 && **it != from)
-            {
-                let (run, crashes) = (Rc::clone(self), self.faults.borrow().crash_count(from));
-                self.spawn(async move {
-                    let is_lost = || {
-                        run.has_lost_messages(from, crashes)
-                            || run.faults.borrow().lost_region == Some(to.region)
-                    };
-                    run.executor
-                        .unless(&is_lost, Box::pin(run.replicate(from, to, call, timestamp)))
-                        .await;
-                });
-            }
-        }
-    }
-
-    async fn replicate(&self, from: BoxServer, to: BoxServer, call: FlowCall, timestamp: Millis) {
-        let (Some(mut write), Some(store)) =
-            (call.write, self.subject.graph.boxes[from.index].as_store())
-        else {
-            return;
-        };
-        self.executor
-            .sleep(millis(store.region_lag) + crate::deliveries::ASYNC_LAG)
-            .await;
-        if write.effect == WriteEffect::Take {
-            write.effect = WriteEffect::Put;
-        }
-        let mut delay = 0;
-        while delay < FOREVER {
-            // Writes from other regions take turns, so that the cluster applies them in the order of this comparison.
-            self.executor
-                .wait(2 * REQUEST_TIMEOUT, &|| self.store_at(to).open.is_empty())
-                .await;
-            if write.effect != WriteEffect::Increment && timestamp < self.store_at(to).timestamp {
-                return;
-            }
-            let [sender, receiver] =
-                [from, to].map(|it| self.subject.peers(it).find(|&it| self.has_majority(it)));
-            let link = sender
-                .zip(receiver)
-                .filter(|it| self.faults.borrow().are_connected(it.0, it.1));
-            if let Some((_, receiver)) = link {
-                let newest = self.store_at(to).timestamp.max(timestamp);
-                self.store_at(to).timestamp = newest;
-                let token = if call.is_idempotent {
-                    write.number
-                } else {
-                    timestamp << 8 | write.number
-                };
-                if self
-                    .write_store(
-                        receiver,
-                        write,
-                        store.parse_level(&store.write_level, false).ok(),
-                        Some(token),
-                    )
-                    .await
-                    .is_ok()
-                {
-                    return self.record(call, RunEvent::Replicated(to));
-                }
-            }
-            self.back_off(&mut delay).await;
+            self.copy_to_other_regions(from, call, timestamp);
         }
     }
 
@@ -682,8 +633,8 @@ impl SystemRun {
         let level = (store.architecture == StoreArchitecture::Leaderless)
             .then_some(ReplicaLevel::Count(store.replication));
         for at in self.subject.peers(first).cycle().take(FINAL_READS_MAX) {
-            if let Ok(read) = self.read_store(at, level, None).await {
-                return Some(decode(&read.values));
+            if let Ok(value) = self.read_value(at, level).await {
+                return Some(value);
             }
             self.disturb(at, &|_, _| Ok(()));
             self.executor

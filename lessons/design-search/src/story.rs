@@ -4,6 +4,7 @@ use kvorum_design::internal::{ArrowIndex, BehaviorKind, BoxIndex};
 
 use crate::executor::Millis;
 use crate::faults::{FaultDomain, LastingFault, SKEW};
+use crate::hot_key::part_of;
 use crate::interpreter::{
     BoxMessage, CallFailure, CallResult, FlowCall, KeyValue, KeyWrite, SCALED_LIMIT, WriteEffect,
 };
@@ -291,7 +292,7 @@ impl Storyteller<'_> {
             }
             RunEvent::Finished(Ok(_)) if call.write.is_some() => (
                 call.user,
-                format!("{user} is told that {request} succeeded."),
+                format!("{user} receives an acknowledgment for {request}."),
             ),
             RunEvent::Finished(Ok(reply)) => (
                 call.user,
@@ -360,6 +361,10 @@ impl Storyteller<'_> {
                         reply
                             .value
                             .map_or("other data".to_owned(), |it| self.value(it))
+                    ),
+                    Ok(_) if self.subject.splits_value(at.index) => format!(
+                        "stores {request} in part {} of the split key",
+                        call.write.map_or(0, part_of) + 1
                     ),
                     Ok(_) => format!("acknowledges {request}"),
                     Err(CallFailure::Rejected) => format!("rejects {request}"),

@@ -444,6 +444,19 @@ impl SearchSubject {
                 .all(|&it| graph.level(it, a) == graph.level(it, b))
     }
 
+    /// Returns whether a store splits the tested value over several keys. The parts of a count or a set need no order, so
+    /// each of them behaves like the whole.
+    pub(crate) fn splits_value(&self, index: BoxIndex) -> bool {
+        use OperationEffect::{Add, Count, Delete};
+        let merges = |effect| matches!(effect, Add | Count);
+        let (operations, store) = (&self.graph.operations, self.graph.boxes[index].as_store());
+        let effect = operations[self.source.operation].effect;
+        let is_merged = self.counts
+            || merges(effect)
+            || effect == Delete && operations.iter().any(|it| merges(it.effect));
+        !is_merged && store.is_some_and(|it| it.hot_split > 1)
+    }
+
     pub(crate) fn spans_regions(&self, index: BoxIndex) -> bool {
         self.graph.boxes[index]
             .as_store()

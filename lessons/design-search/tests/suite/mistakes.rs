@@ -1,7 +1,7 @@
 //! The classic mistakes. The search has to find each from the drawing alone, tell its story, and confirm its usual cure.
 
 use kvorum_design::internal::{DesignDrawing, DesignGraph};
-use kvorum_design_search::internal::{SystemClaim, SystemVerdict, find_system_cure};
+use kvorum_design_search::internal::{SystemClaim, SystemVerdict, find_system_cure, search_system};
 
 use crate::{design, search};
 
@@ -90,7 +90,7 @@ fn a_user_misses_their_own_write_behind_a_queue() {
     assert_found_and_cured(
         &graph,
         "read-your-writes",
-        &["v2 succeeded", "reads v1"],
+        &["acknowledgment for v2", "reads v1"],
         "write to raft itself",
     );
 }
@@ -101,7 +101,7 @@ fn a_user_misses_their_own_write_at_a_read_replica() {
     assert_found_and_cured(
         &graph,
         "read-your-writes, without failures",
-        &["v2 succeeded", "reads v1"],
+        &["acknowledgment for v2", "reads v1"],
         "read = \"leader\"",
     );
 }
@@ -139,7 +139,7 @@ fn a_write_behind_cache_loses_an_acknowledged_write() {
     assert_found_and_cured(
         &graph,
         "durable",
-        &["succeeded", "cache #1 crashes", "lacks"],
+        &["acknowledgment", "cache #1 crashes", "lacks"],
         "policy = \"through\"",
     );
 }
@@ -171,4 +171,61 @@ fn last_write_wins_loses_the_later_write() {
         &["cut off", "30 seconds ahead", "lacks v3"],
         "conflict = \"siblings\"",
     );
+}
+
+#[test]
+fn a_split_key_has_no_order_and_no_lock() {
+    let split = "db = { kind = 'raft', hotsplit = 8 }";
+    let graph = design("users -> db", split);
+    let story = ["30 seconds ahead", "of the split key"];
+    assert_found_and_cured(&graph, "strongly consistent", &story, "hotsplit");
+    assert_found_and_cured(
+        &graph,
+        "mutual exclusion",
+        &["part 1", "part 2"],
+        "hotsplit",
+    );
+    for claim in ["strongly consistent, without failures", "highly available"] {
+        assert_eq!(
+            search(&graph, claim).verdict,
+            SystemVerdict::Holds,
+            "{claim}"
+        );
+    }
+}
+
+#[test]
+fn a_removal_from_an_or_set_needs_no_quorum() {
+    let store = |conflict| {
+        format!("db = {{ kind = 'store', conflict = '{conflict}', read = 1, write = 2 }}")
+    };
+    let verdict = |conflict| {
+        search(
+            &design("users -> db", &store(conflict)),
+            "a deleted item stays deleted",
+        )
+        .verdict
+    };
+    assert_eq!(verdict("orset"), SystemVerdict::Holds);
+    assert!(matches!(verdict("siblings"), SystemVerdict::Fails(_)));
+}
+
+#[test]
+fn one_acknowledgment_does_not_survive_a_lost_disk() {
+    let graph = design("users -> db", "db = { kind = 'store', write = 1 }");
+    let mut claim = SystemClaim::parse("durable", &graph).unwrap();
+    claim.waived = ["zone-destroyed", "isolated-zone-destroyed"]
+        .map(str::to_owned)
+        .into();
+    let verdict = search_system(&graph, &claim, &mut |_| true).verdict;
+    assert!(matches!(verdict, SystemVerdict::Fails(run) if run.fault == "disk-loss"));
+}
+
+#[test]
+fn a_store_that_uses_paxos_accepts_plain_writes() {
+    let graph = design("users -> db", "db = { kind = 'store', conflict = 'cas' }");
+    for claim in ["highly available", "a deleted item stays deleted"] {
+        let finding = search(&graph, claim);
+        assert_eq!(finding.verdict, SystemVerdict::Holds, "{}", finding.summary);
+    }
 }
