@@ -405,7 +405,7 @@ pub(crate) struct TortureOptions {
         "mode", "services", "seeds", "seed", "steps", "nodes", "threads", "mutant", "list_mutants", "script",
     ])]
     pub(crate) replay: Option<PathBuf>,
-    /// Also test transactions, streams, indexes, large values and migrations, in raft mode
+    /// Also test the cache, routing, retries and regions, and in raft mode (the default) the data services
     #[arg(long, conflicts_with = "list_mutants")]
     pub(crate) services: bool,
     /// Print the summary or list of mutants as JSON

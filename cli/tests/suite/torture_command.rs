@@ -397,16 +397,21 @@ fn a_bug_in_a_service_is_found_and_its_replay_keeps_the_flag() {
 }
 
 #[test]
-fn services_reject_options_that_do_not_apply() {
-    for (option, message) in [
-        ("--mode=leaderless", "--services runs only in raft mode"),
-        ("--mode=primary", "--services runs only in raft mode"),
-        ("--mode=all", "--services runs only in raft mode"),
-        ("--list-mutants", "cannot be used with"),
-    ] {
-        Place::new()
-            .run(&["torture", "--services", option])
-            .ends_with(2)
-            .complains(message);
+fn services_run_in_every_mode() {
+    for mode in ["leaderless", "primary"] {
+        let script = |options: &[&str]| {
+            let common = ["torture", "--mode", mode, "--seed=1", "--script"];
+            Place::new().run(&[&common[..], options].concat())
+        };
+        let with_services = script(&["--services"]).ends_with(0);
+        assert_ne!(with_services.out, script(&[]).out);
     }
+}
+
+#[test]
+fn services_reject_options_that_do_not_apply() {
+    Place::new()
+        .run(&["torture", "--services", "--list-mutants"])
+        .ends_with(2)
+        .complains("cannot be used with");
 }

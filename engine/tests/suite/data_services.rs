@@ -41,6 +41,35 @@ fn the_services_keep_their_guarantees_for_every_seed() {
 }
 
 #[test]
+fn consumers_and_indexes_move_with_a_migration() {
+    passes(
+        "cluster mode=raft partitions=2
+        consumer create audit
+        index create global
+        index create local scope=local
+        put a red
+        put b blue ttl=3s
+        migration start partitions=3
+        run 1s
+        consumer kill audit
+        put c red
+        migration cutover timeout=1s -> error unavailable
+        consumer restart audit
+        migration cutover -> ok
+        kill n1 n2 n3
+        put a blue
+        query local red -> c
+        consumer restart audit
+        index create late
+        run 5s
+        query global blue -> a
+        query late blue -> a
+        expect stream
+        expect indexes",
+    );
+}
+
+#[test]
 fn a_transaction_past_a_limit_changes_nothing() {
     let mut cluster = passes("cluster mode=raft");
     for (keys, bytes, code) in [

@@ -183,13 +183,9 @@ const FEATURES: [Feature; 14] = [
 ];
 
 /// The pairs that Raft mode rejects, each with a part of its error.
-const REJECTED: [(&str, &str, &str); 7] = [
+const REJECTED: [(&str, &str, &str); 3] = [
     ("cluster TTL", "transactions", "remove the cluster's ttl="),
     ("transactions", "dual writes", "use method=stream"),
-    ("stream", "migration", "can't have both"),
-    ("stream", "dual writes", "can't have both"),
-    ("indexes", "migration", "can't have both"),
-    ("indexes", "dual writes", "can't have both"),
     ("migration", "dual writes", "already exists"),
 ];
 

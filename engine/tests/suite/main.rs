@@ -58,3 +58,4 @@ mod store_threads;
 mod torture;
 mod torture_found;
 mod torture_found_leaders;
+mod torture_pairs;

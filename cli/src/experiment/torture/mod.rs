@@ -35,18 +35,15 @@ const MUTANT_SEEDS_USUAL: u64 = 500;
 /// Returns [`Stop::Interrupted`] on Ctrl-C, after printing a summary of the completed runs.
 pub(crate) fn run_torture(options: &TortureOptions, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let args = &options.runs;
-    if options.services && args.mode.is_some_and(|mode| mode != TortureMode::Raft) {
-        return Err(Stop::Usage(
-            "--services runs only in raft mode; remove --mode".to_owned(),
-        ));
-    }
     let family = match &options.replay {
         Some(file) => {
             let invalid = |error| Stop::Usage(format!("{}: {error}", file.display()));
             ScenarioFamily::Replay(read_script(file)?.parse().map_err(invalid)?)
         }
         None if options.server => ScenarioFamily::Table,
-        None if options.services => ScenarioFamily::Services,
+        None if options.services => {
+            ScenarioFamily::Services(args.mode.unwrap_or(TortureMode::Raft))
+        }
         None => ScenarioFamily::Store(args.mode),
     };
     run_scenario_family(args, &family, terminal)

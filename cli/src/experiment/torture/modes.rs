@@ -27,8 +27,8 @@ pub enum TortureMode {
 pub(super) enum ScenarioFamily {
     /// Requests to the store, in the mode that `--mode` chooses.
     Store(Option<TortureMode>),
-    /// Requests to a Raft cluster and its data services.
-    Services,
+    /// Requests to the store and its services, in the chosen mode.
+    Services(TortureMode),
     /// Redis commands for the live server's default table.
     Table,
     /// One given scenario for that table.
@@ -38,14 +38,14 @@ pub(super) enum ScenarioFamily {
 impl ScenarioFamily {
     pub(super) fn default_plan(&self) -> Plan {
         match self {
-            Self::Store(_) | Self::Services => Plan::default(),
+            Self::Store(_) | Self::Services(_) => Plan::default(),
             Self::Table | Self::Replay(_) => DEFAULT_PLAN,
         }
     }
 
     pub(super) fn mutants(&self) -> &'static [Mutant] {
         match self {
-            Self::Store(_) | Self::Services => Mutant::ALL,
+            Self::Store(_) | Self::Services(_) => Mutant::ALL,
             Self::Table | Self::Replay(_) => MUTANTS,
         }
     }
@@ -55,7 +55,10 @@ impl ScenarioFamily {
             Self::Store(mode) => {
                 run_seed_in(mode_for_seed(mode, plan, seed), seed, plan).map(Into::into)
             }
-            Self::Services => services::run_seed(seed, plan).map(Into::into),
+            Self::Services(mode) => {
+                services::run_seed_in(mode_for_seed(Some(mode), plan, seed), seed, plan)
+                    .map(Into::into)
+            }
             Self::Table => Ok(TableScenario::generate(seed, plan)?.run_and_shrink().into()),
             Self::Replay(ref scenario) => Ok(scenario.run().into()),
         }
@@ -64,7 +67,9 @@ impl ScenarioFamily {
     pub(super) fn script_for_seed(&self, seed: u64, plan: &Plan) -> kvorum::Result<String> {
         match *self {
             Self::Store(mode) => script_in(mode_for_seed(mode, plan, seed), seed, plan),
-            Self::Services => services::script(seed, plan),
+            Self::Services(mode) => {
+                services::script_in(mode_for_seed(Some(mode), plan, seed), seed, plan)
+            }
             Self::Table => Ok(TableScenario::generate(seed, plan)?.to_string()),
             Self::Replay(ref scenario) => Ok(scenario.to_string()),
         }
@@ -73,7 +78,9 @@ impl ScenarioFamily {
     pub(super) fn history_for_seed(&self, seed: u64, plan: &Plan) -> kvorum::Result<History> {
         match *self {
             Self::Store(mode) => history_in(mode_for_seed(mode, plan, seed), seed, plan),
-            Self::Services => services::history(seed, plan),
+            Self::Services(mode) => {
+                services::history_in(mode_for_seed(Some(mode), plan, seed), seed, plan)
+            }
             Self::Table => Ok(TableScenario::generate(seed, plan)?.run().registers),
             Self::Replay(ref scenario) => Ok(scenario.run().registers),
         }
@@ -84,7 +91,11 @@ impl ScenarioFamily {
         match *self {
             Self::Store(None) => String::new(),
             Self::Store(mode) => format!(" --mode {}", mode_for_seed(mode, plan, seed)),
-            Self::Services => " --services".to_owned(),
+            Self::Services(TortureMode::Raft) => " --services".to_owned(),
+            Self::Services(mode) => format!(
+                " --mode {} --services",
+                mode_for_seed(Some(mode), plan, seed)
+            ),
             Self::Table | Self::Replay(_) => " --server".to_owned(),
         }
     }

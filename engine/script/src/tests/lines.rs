@@ -257,7 +257,6 @@ cluster mode=raft; query i v !! there is no index 'i'
 cluster mode=raft; blobs chunk=0 !! chunk must be between 1
 blob put k size=65MiB !! at most 64MiB
 cluster mode=raft; blobs chunk=1; blob put k size=5000 !! use larger chunks
-cluster mode=raft; index create i; migration start !! can't have both
 cluster mode=raft; migration cutover !! no migration is in progress
 cluster mode=raft; target kill n1 !! there is no second cluster
 cluster mode=raft; expect indexes !! nothing to check

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use super::registers::{self, REGISTERS};
+use super::surroundings::is_promised;
 
 /// The time allowed for replicas to converge after the last fault. Any repair message may have been lost, so repair
 /// needs several rounds with each peer, and a node that lost its disk must be rebuilt first.
@@ -85,7 +86,7 @@ fn epilogue_lines(lines: &[String]) -> Vec<String> {
         "applied-once",
         "bounded",
     ] {
-        closing.push(format!("expect {check}"));
+        closing.extend(is_promised(lines, check).then(|| format!("expect {check}")));
     }
     if lines
         .first()

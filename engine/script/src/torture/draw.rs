@@ -7,15 +7,18 @@ use super::moves::TopologyChangeGenerator;
 use super::registers::{BURSTS, REGISTERS, RegisterRequestGenerator};
 use super::requests::RequestGenerator;
 use super::settings::{FaultMix, ScenarioKind, is_register_bug, random_cluster_line_and_faults};
+use super::surroundings::{SurroundingFaults, Surroundings};
 use super::{Plan, episodes, targeted, types};
 use crate::base::mutant::Mutant;
 use crate::base::rng::Rng;
 
 /// The number of scenario steps between disk backups, which a later fault may restore.
 const COPIED_EVERY: usize = 15;
+/// The longest time for which a region or a service is down.
+const OUTAGE_MS_MAX: u64 = 400;
 
 /// Generates the script lines for `seed`, without the closing checks.
-pub(super) fn generate_scenario(seed: u64, plan: &Plan) -> Vec<String> {
+pub(super) fn generate_scenario(seed: u64, plan: &Plan, has_services: bool) -> Vec<String> {
     let plan = &match plan.mutant {
         // With three nodes, every node replicates every key, so a targeted fragment knows which nodes to ask.
         Some(Mutant::EagerRebuild | Mutant::HastyRemove | Mutant::ForgetDeleted) => {
@@ -31,7 +34,26 @@ pub(super) fn generate_scenario(seed: u64, plan: &Plan) -> Vec<String> {
     let mut rng = Rng::from_seed(seed);
     let (cluster, mix) = random_cluster_line_and_faults(&mut rng, seed, plan);
     let leases = LeaseClients::new(seed, plan, Some(REGISTERS)).filter(|_| mix.registers);
-    generate_lines(&mut rng, plan, cluster, &mix, leases)
+    let mut lines = generate_lines(&mut rng, plan, cluster, &mix, leases);
+    // The other kinds of scenario check guarantees that need a client to reach the node that it chose.
+    if has_services && plan.mutant.is_none() && mix.kind == ScenarioKind::Any {
+        let enabled = SurroundingFaults {
+            nodes: plan.nodes,
+            regions_max: plan.nodes,
+            outage_ms_max: OUTAGE_MS_MAX,
+            kill: mix.kill,
+            cut: mix.cut,
+            clock: mix.clock,
+            disk: mix.disk,
+        };
+        let steps = lines.split_off(1);
+        let mut surroundings = Surroundings::new(seed, enabled, &mut lines);
+        for line in steps {
+            lines.push(line);
+            lines.extend(surroundings.generate_step());
+        }
+    }
+    lines
 }
 
 /// Generates the lines of a scenario that starts with the `cluster` line and uses the faults enabled in `mix`.

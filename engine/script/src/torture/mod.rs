@@ -20,6 +20,7 @@ mod registers;
 mod requests;
 pub mod services;
 mod settings;
+mod surroundings;
 mod targeted;
 mod types;
 
@@ -227,7 +228,7 @@ fn generate_scenario(mode: ReplicationMode, seed: u64, plan: &Plan) -> Result<Ve
             plan,
             plan.mutant.is_some_and(Mutant::is_in_services),
         ),
-        false => draw::generate_scenario(seed, plan),
+        false => draw::generate_scenario(seed, plan, false),
     })
 }
 

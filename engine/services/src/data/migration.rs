@@ -20,7 +20,10 @@ use kvorum_node::node::{Condition, Edit, Request, TableId};
 
 use super::runtime::{Io, Process};
 use super::store::{ATTEMPTS_MAX, RETRY_PAUSE, UNTIL_DONE};
-use super::{ClusterRole, MIGRATION_WORKER, MigrationMethod, MigrationSettings, WorkerKind};
+use super::stream::Positions;
+use super::{
+    ClusterRole, MIGRATION_WORKER, MigrationMethod, MigrationSettings, WorkerKind, handover,
+};
 use crate::events::DataServiceEvent;
 
 fn connect_to_target(io: &Io, settings: &MigrationSettings) -> Io {
@@ -188,12 +191,18 @@ pub(super) async fn cut_over(
     let started = io.now();
     io.service_status().fence += 1;
     let fence = io.service_status().fence;
-    let Err(error) = prepare_cutover(io, settings, fence, started.after(timeout)).await else {
-        let blocked = io.now().since(started);
-        io.service_status().cutover_took = Some(blocked);
-        io.crash_process(Process::Worker(MIGRATION_WORKER.to_owned()));
-        io.report(DataServiceEvent::CutoverFinished { blocked });
-        return Ok(());
+    let error = match prepare_cutover(io, settings, fence, started.after(timeout)).await {
+        Ok(stream_end) => {
+            let blocked = io.now().since(started);
+            io.service_status().cutover_took = Some(blocked);
+            io.crash_process(Process::Worker(MIGRATION_WORKER.to_owned()));
+            io.report(DataServiceEvent::CutoverFinished { blocked });
+            if let Some(start) = stream_end {
+                handover::move_readers(io, &start);
+            }
+            return Ok(());
+        }
+        Err(error) => error,
     };
     io.report(DataServiceEvent::CutoverCanceled);
     io.service_status().fence = fence + 2;
@@ -226,12 +235,13 @@ fn cutover_error(reason: &str) -> Error {
     }
 }
 
+/// Does everything but the switch. Returns where the stream's readers continue, if there are any.
 async fn prepare_cutover(
     io: &Io,
     settings: &MigrationSettings,
     fence: u64,
     deadline: Mono,
-) -> Result<()> {
+) -> Result<Option<Positions>> {
     let pause = |reason: &'static str| async move {
         io.sleep(RETRY_PAUSE).await;
         if io.now() < deadline {
@@ -283,6 +293,21 @@ async fn prepare_cutover(
         // Dual writes can leave equal values with different versions.
         reconcile_table(io, &target, 0).await?;
     }
+    let stream_end = handover::prepare_target(&target).await?;
+    // An expiry that comes before the end of the new stream has to be in the old one, or no reader would get it.
+    while stream_end.is_some()
+        && find_differing_rows(io, &target, 0)
+            .await?
+            .iter()
+            .any(|[_, new]| new.is_none())
+    {
+        pause("a key has expired only in the new cluster").await?;
+    }
+    let complete_since = io.now();
     raise_fence(fence + 1).await?;
-    copy_remaining_state(io, &target).await
+    copy_remaining_state(io, &target).await?;
+    while !handover::have_readers_finished(io, complete_since) {
+        pause("a consumer or an index hasn't caught up with the stream").await?;
+    }
+    Ok(stream_end)
 }

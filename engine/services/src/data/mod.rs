@@ -4,6 +4,7 @@
 
 mod blob;
 mod command;
+mod handover;
 mod index;
 mod migration;
 mod runtime;
@@ -32,6 +33,7 @@ pub use settings::{
     IndexSettings, MIGRATION_WORKER, MigrationMethod, MigrationSettings, ServiceStatus, WorkerKind,
     WorkerStatus,
 };
+use store::UNTIL_DONE;
 
 /// How long a client waits for a transaction, or for the setup of a stream reader.
 const TIMEOUT_DEFAULT: Duration = Duration::from_secs(5);
@@ -145,8 +147,8 @@ impl DataServices {
         let (io, status) = (&self.0.io, self.status().clone());
         transaction::kill_coordinator_in(io, region);
         for (name, worker) in &status.workers {
-            let is_running =
-                worker.start.is_some() && !worker.is_down && status.cutover_took.is_none();
+            let has_finished = name == MIGRATION_WORKER && status.cutover_took.is_some();
+            let is_running = worker.start.is_some() && !worker.is_down && !has_finished;
             if is_running && worker.place == Some(ServicePlace::Region(region)) {
                 stream::crash_worker(io, name, false);
             }
@@ -303,6 +305,14 @@ fn check_command_preconditions(io: &Io, command: &ServiceCommand) -> Result<()> 
                     .to_owned(),
             })
         }
+        ServiceCommand::CreateConsumer(..) | ServiceCommand::CreateIndex(..)
+            if find_migration(io).is_ok()
+                && !fenced_tables(io.service_status().fence).is_empty() =>
+        {
+            Err(Error::Unavailable {
+                detail: "a cutover is in progress; try again after it".to_owned(),
+            })
+        }
         ServiceCommand::Query(name, _) => find_index(io, name).map(drop),
         ServiceCommand::PutBlob {
             value, crash_after, ..
@@ -341,6 +351,7 @@ fn check_command_preconditions(io: &Io, command: &ServiceCommand) -> Result<()> 
 }
 
 async fn run_command(io: &Io, id: RequestId, command: ServiceCommand) -> Result<ServiceReply> {
+    let active = &migration::connect_to_active_cluster(io);
     match &command {
         ServiceCommand::Transact { items, token, .. } => {
             io.service_status().coordinator.last_transaction += 1;
@@ -366,13 +377,17 @@ async fn run_command(io: &Io, id: RequestId, command: ServiceCommand) -> Result<
         ServiceCommand::KillCoordinatorAfter(point) => {
             io.service_status().coordinator.crash_point = Some(*point)
         }
-        ServiceCommand::ConfigureStream(_) => stream::enable_change_stream(io).await?,
-        ServiceCommand::CreateConsumer(name, _) => stream::subscribe_to_changes(io, name).await?,
+        ServiceCommand::ConfigureStream(_) => {
+            stream::enable_change_stream(active, UNTIL_DONE).await?
+        }
+        ServiceCommand::CreateConsumer(name, _) => {
+            stream::subscribe_to_changes(active, name).await?
+        }
         ServiceCommand::CreateIndex(name, settings) => {
-            index::create_index(io, name, settings).await?
+            index::create_index(active, name, settings).await?
         }
         ServiceCommand::Query(name, term) => {
-            return index::query_index(io, name, &find_index(io, name)?, term).await;
+            return index::query_index(active, name, &find_index(io, name)?, term).await;
         }
         ServiceCommand::ConfigureBlobs(settings) => io.service_status().blobs = *settings,
         ServiceCommand::PutBlob {
@@ -431,10 +446,6 @@ fn add_worker(io: &Io, name: &str, kind: WorkerKind) -> Result<()> {
     let workers = &mut io.service_status().workers;
     let problem = if let Some(worker) = workers.get(name) {
         format!("the {} already exists", worker.display_name(name))
-    } else if workers.contains_key(MIGRATION_WORKER)
-        || name == MIGRATION_WORKER && !workers.is_empty()
-    {
-        "a migration doesn't move consumers or indexes, so a cluster can't have both; start a new cluster".to_owned()
     } else if workers.len() == STREAM_READERS_MAX {
         format!("a cluster can have at most {STREAM_READERS_MAX} consumers and indexes")
     } else {

@@ -218,6 +218,8 @@ pub struct WorkerStatus {
     pub queried_partitions: usize,
     /// Where it starts if it has no checkpoint. This is `None` until it has subscribed.
     pub(super) start: Option<Positions>,
+    /// When its process last started.
+    pub(super) started_at: Mono,
     pub(super) place: Option<ServicePlace>,
 }
 
@@ -233,6 +235,7 @@ impl WorkerStatus {
             caught_up_at: Mono(0),
             queried_partitions: 0,
             start: None,
+            started_at: Mono(0),
             place,
         }
     }

@@ -17,7 +17,8 @@ use kvorum_node::node::{Edit, PartitionId};
 use super::runtime::{Io, Process};
 use super::store::{PartitionPage, PartitionScan, UNTIL_DONE};
 use super::{
-    ConsumerSettings, MigrationMethod, ServiceEffect, WorkerKind, WorkerStatus, index, migration,
+    ClusterRole, ConsumerSettings, MigrationMethod, ServiceEffect, WorkerKind, WorkerStatus, index,
+    migration,
 };
 use crate::events::{DataServiceEvent, WorkerName};
 
@@ -57,24 +58,25 @@ impl Io {
 }
 
 /// Makes every partition record its changes, with the current retention.
-pub(super) async fn enable_change_stream(io: &Io) -> Result<()> {
+pub(super) async fn enable_change_stream(io: &Io, attempts: usize) -> Result<()> {
     let retention_ms = io.service_status().retention.as_millis() as u64;
-    io.broadcast_to_partitions(ServiceWrite::EnableStream(retention_ms), UNTIL_DONE)
+    io.broadcast_to_partitions(ServiceWrite::EnableStream(retention_ms), attempts)
         .await
+}
+
+/// Enables the stream, and returns the positions after which a reader gets every later change.
+pub(super) async fn find_stream_end(io: &Io, attempts: usize) -> Result<Positions> {
+    enable_change_stream(io, attempts).await?;
+    let pages = io
+        .query_all_partitions(ServiceQuery::Status, attempts)
+        .await?;
+    let ends = pages.iter().map(|it| (it.range.id, it.status.last_change));
+    Ok(ends.collect())
 }
 
 /// Starts a new reader at the current end of the stream. A backfill starts later, so no change falls between the two.
 pub(super) async fn subscribe_to_changes(io: &Io, name: &str) -> Result<()> {
-    enable_change_stream(io).await?;
-    let pages = io
-        .query_all_partitions(ServiceQuery::Status, UNTIL_DONE)
-        .await?;
-    let mut start = Positions::new();
-    start.extend(
-        pages
-            .iter()
-            .map(|page| (page.range.id, page.status.last_change)),
-    );
+    let start = find_stream_end(io, UNTIL_DONE).await?;
     io.with_worker(name, |it| {
         (it.start, it.caught_up_at) = (Some(start), io.now())
     });
@@ -95,12 +97,13 @@ pub(super) fn crash_worker(io: &Io, name: &str, stays_down: bool) {
     spawn_worker(io, name);
 }
 
-fn spawn_worker(io: &Io, name: &str) {
+pub(super) fn spawn_worker(io: &Io, name: &str) {
     let worker = io.with_worker(name, |it| it.clone());
-    let io = &io.moved_to(worker.place);
+    let io = &migration::connect_to_active_cluster(io).moved_to(worker.place);
     let Some(start) = worker.start.filter(|_| !worker.is_down) else {
         return;
     };
+    io.with_worker(name, |it| it.started_at = io.now());
     if !worker.is_backfilled {
         spawn_backfill(io, name);
     }
@@ -125,7 +128,12 @@ async fn follow_change_stream(
     settings: ConsumerSettings,
     start: Positions,
 ) -> Result<()> {
-    let record = format!("checkpoint/{name}").into_bytes();
+    // A migration copies the old cluster's checkpoints, whose positions don't apply to the new cluster's stream.
+    let folder = match io.role {
+        ClusterRole::Serving => "checkpoint",
+        ClusterRole::Target => "new-checkpoint",
+    };
+    let record = format!("{folder}/{name}").into_bytes();
     let checkpoint = io
         .send_with_retries(io.build_record_read(&record), UNTIL_DONE)
         .await?;

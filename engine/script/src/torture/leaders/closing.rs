@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use super::super::surroundings::is_promised;
 use super::requests::{SHARED_KEYS, WRITTEN_ONCE};
 use super::runner::{LeaderRun, WAIT_FOR_SCRUB};
-use crate::blocking::{MIGRATION_WORKER, WorkerKind};
+use crate::blocking::{MIGRATION_WORKER, MigrationMethod, WorkerKind};
 use crate::check::Asked;
 use crate::node::{Edit, PartitionId, PartitionRange, ReplicationMode, client_key, full_key};
 use crate::{Code, NodeId, Result};
@@ -53,7 +54,9 @@ impl LeaderRun {
 
     fn run_checks(&mut self, checks: &[&str]) {
         for check in checks {
-            self.run_required_line(&format!("expect {check}"));
+            if is_promised(&self.script, check) {
+                self.run_required_line(&format!("expect {check}"));
+            }
         }
     }
 
@@ -102,9 +105,9 @@ impl LeaderRun {
                 WorkerKind::Index(_) => ("index", Some("indexes")),
                 _ => ("migration", None),
             };
+            let has_finished = name == MIGRATION_WORKER && status.cutover_took.is_some();
             restarts.extend(
-                (worker.is_down && status.cutover_took.is_none())
-                    .then(|| format!("{verb} restart {name}")),
+                (worker.is_down && !has_finished).then(|| format!("{verb} restart {name}")),
             );
             checks.extend(check.map(|check| format!("{check} within={RECOVERY_SECONDS}s")));
         }
@@ -126,29 +129,43 @@ impl LeaderRun {
         Ok(checks)
     }
 
-    /// Runs the services' checks. A migration must be able to finish, with the same data in both clusters.
+    /// Runs the services' checks, before and after a migration finishes.
     fn check_services(&mut self, checks: &[String]) -> Result<()> {
-        self.run_checks(&checks.iter().map(String::as_str).collect::<Vec<_>>());
-        for attempts_left in (0..RECOVERY_SECONDS).rev() {
-            let status = self
-                .session
-                .cluster_mut()?
-                .services()
-                .status()
-                .unwrap_or_default();
-            if !status.workers.contains_key(MIGRATION_WORKER) || status.cutover_took.is_some() {
-                break;
-            }
-            if attempts_left == 0
-                || self
+        let checks = Vec::from_iter(checks.iter().map(String::as_str));
+        self.run_checks(&checks);
+        if self.finish_migration()? {
+            self.retry_until_success("put k0 moved")?;
+            self.run_checks(&checks);
+        }
+        Ok(())
+    }
+
+    /// Cuts over, and returns whether a migration was in progress. Only dual writes may have left the clusters different,
+    /// and then a second migration must succeed.
+    fn finish_migration(&mut self) -> Result<bool> {
+        for attempt in 1..=RECOVERY_SECONDS {
+            let services = self.session.cluster_mut()?.services().status();
+            let status = services.unwrap_or_default();
+            let worker = status.workers.get(MIGRATION_WORKER);
+            let Some(WorkerKind::Migration(settings)) = worker
+                .filter(|_| status.cutover_took.is_none())
+                .map(|it| &it.kind)
+            else {
+                return Ok(attempt > 1);
+            };
+            let has_diverged = attempt < RECOVERY_SECONDS
+                && self
                     .execute_line("migration cutover")?
-                    .is_some_and(|it| it.error_code() == Some(Code::Conflict))
-            {
+                    .is_some_and(|it| it.error_code() == Some(Code::Conflict));
+            if has_diverged && settings.method == MigrationMethod::DualWrites {
+                self.run_required_line("migration cancel -> ok");
+                self.run_required_line("migration start -> ok");
+            } else if has_diverged || attempt == RECOVERY_SECONDS {
                 self.run_required_line("migration cutover -> ok");
             }
             self.run_required_line("run 1s");
         }
-        Ok(())
+        Ok(true)
     }
 
     /// Checks that topology changes finish, that every partition and every member serves requests, and that the

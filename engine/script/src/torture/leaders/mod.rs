@@ -10,18 +10,17 @@ mod requests;
 mod runner;
 mod services;
 mod settings;
-mod surroundings;
 mod targeted;
 
 use super::Plan;
 use super::leases::LeaseClients;
+use super::surroundings::{SurroundingFaults, Surroundings};
 use crate::base::rng::Rng;
 use crate::node::ReplicationMode;
 use faults::LeaderFaults;
 use requests::LeaderRequests;
 use services::ServiceClients;
 use settings::LeaderFaultMix;
-use surroundings::Surroundings;
 
 pub(super) use runner::run_leader_scenario;
 
@@ -40,11 +39,26 @@ pub(super) fn generate_scenario(
 ) -> Vec<String> {
     let rng = &mut Rng::from_seed(seed);
     let mix = LeaderFaultMix::random(rng, mode, plan);
-    let (mut services, setup) = has_services.then(|| ServiceClients::new(rng, &mix)).unzip();
+    let (mut services, setup) = (has_services && mode == ReplicationMode::Raft)
+        .then(|| ServiceClients::new(rng, &mix))
+        .unzip();
     let mut lines = vec![mix.random_cluster_line(rng, seed)];
     lines.extend(setup.into_iter().flatten());
-    let mut surroundings =
-        (has_services && plan.mutant.is_none()).then(|| Surroundings::new(seed, &mix, &mut lines));
+    let enabled = SurroundingFaults {
+        nodes: mix.nodes,
+        regions_max: match mode {
+            // A primary needs a replica in each region.
+            ReplicationMode::Primary => mix.replication as u32,
+            _ => mix.nodes,
+        },
+        outage_ms_max: mix.election_ms,
+        kill: mix.kill,
+        cut: mix.cut,
+        clock: mix.clock,
+        disk: mix.disk,
+    };
+    let mut surroundings = (has_services && plan.mutant.is_none())
+        .then(|| Surroundings::new(seed, enabled, &mut lines));
     let (mut faults, mut requests) = (LeaderFaults::new(&mix), LeaderRequests::default());
     let hunted = plan.mutant.filter(|bug| targeted::TARGETS.contains(bug));
     let mut leases = LeaseClients::new(seed, plan, None).filter(|_| !has_services);
@@ -52,7 +66,7 @@ pub(super) fn generate_scenario(
         lines.extend(
             surroundings
                 .iter_mut()
-                .flat_map(|it| it.generate_step(&mix)),
+                .flat_map(Surroundings::generate_step),
         );
         if let Some(leases) = &mut leases {
             lines.extend(leases.generate_requests(&faults.available_gateways()));

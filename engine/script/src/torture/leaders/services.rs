@@ -1,7 +1,6 @@
 //! Generates the commands of the data services, which a scenario mixes with its requests and faults.
 //!
-//! Transactions use the same keys as the single-key requests, so the two contend for them. A seed has either a migration
-//! or consumers and indexes, because a cluster can't have both.
+//! Transactions use the same keys as the single-key requests, so the two contend for them.
 
 use super::settings::{LeaderFaultMix, pick_random};
 use crate::base::mutant::Mutant;
@@ -11,6 +10,7 @@ use crate::base::rng::Rng;
 pub(super) struct ServiceClients {
     number: u64,
     migrates: bool,
+    has_readers: bool,
     /// The lines that create the stream's readers. They run at random steps, so that a backfill meets writes.
     setup: Vec<String>,
     /// The transactions with an idempotency key that haven't been retried yet.
@@ -37,28 +37,47 @@ impl ServiceClients {
             pick_random(rng, &[5, 30, 1_000]),
             pick_random(rng, &[100, 400, 1_000]),
         );
-        let mut setup = vec![
-            "index create local scope=local".to_owned(),
-            format!("index create global rate={rate} poll={poll_ms}ms"),
-        ];
-        if migrates {
-            setup = vec![format!(
-                "migration start partitions={} rate={rate}",
-                rng.between(1, 3)
-            )];
-        } else if mix.mutant.is_none() && rng.chance(0.2) {
-            // An index must rebuild itself when it misses records. A consumer can't.
-            lines.push(format!("stream retention={}ms", poll_ms + 1_000));
-        } else {
-            setup.push(format!(
-                "consumer create audit poll={poll_ms}ms checkpoint={}ms",
-                pick_random(rng, &[0, 1_000])
-            ));
+        let is_mixed = |rng: &mut Rng| mix.mutant.is_none() && rng.chance(0.5);
+        let migration = migrates.then(|| {
+            format!(
+                "migration start partitions={} rate={rate} method={}",
+                rng.between(1, 3),
+                if is_mixed(rng) {
+                    "dual-writes"
+                } else {
+                    "stream"
+                }
+            )
+        });
+        let (mut setup, has_readers) = (Vec::new(), !migrates || is_mixed(rng));
+        if has_readers {
+            setup.extend([
+                "index create local scope=local".to_owned(),
+                format!("index create global rate={rate} poll={poll_ms}ms"),
+            ]);
+            if mix.mutant.is_none() && rng.chance(0.2) {
+                // An index must rebuild itself when it misses records. A consumer can't.
+                lines.push(format!("stream retention={}ms", poll_ms + 1_000));
+            } else {
+                setup.push(format!(
+                    "consumer create audit poll={poll_ms}ms checkpoint={}ms",
+                    pick_random(rng, &[0, 1_000])
+                ));
+            }
+        }
+        if let Some(line) = migration {
+            let position = if has_readers {
+                rng.index(setup.len() + 1)
+            } else {
+                0
+            };
+            setup.insert(position, line);
         }
         (
             Self {
                 number: 0,
                 migrates,
+                has_readers,
                 setup,
                 retries: Vec::new(),
             },
@@ -69,7 +88,8 @@ impl ServiceClients {
     pub(super) fn generate_commands(&mut self, rng: &mut Rng, mix: &LeaderFaultMix) -> Vec<String> {
         let mut commands = Vec::from_iter(self.setup.pop_if(|_| rng.chance(0.3)));
         commands.extend(self.random_race(rng, mix));
-        let worker = if self.migrates {
+        let migrates = self.migrates && (!self.has_readers || rng.chance(0.6));
+        let worker = if migrates {
             "migration {}"
         } else {
             pick_random(rng, &["consumer {} audit", "index {} global"])
@@ -97,7 +117,7 @@ impl ServiceClients {
                 .extend((0..pick_random(rng, &[1, 2, 3])).map(|_| self.random_blob_command(rng))),
             14..=16 => commands
                 .push(worker.replace("{}", pick_random(rng, &["kill", "restart", "restart"]))),
-            17 if self.migrates => {
+            17 if migrates => {
                 commands.push(format!(
                     "target {}",
                     pick_random(
@@ -106,7 +126,7 @@ impl ServiceClients {
                     )
                 ));
             }
-            _ if self.migrates => commands.push("migration cutover timeout=1s".to_owned()),
+            _ if migrates => commands.push("migration cutover timeout=1s".to_owned()),
             _ => commands.push(format!(
                 "query {} t{}",
                 pick_random(rng, &["global", "local"]),
