@@ -12,7 +12,9 @@ use kvorum_lessons::estimate::Catalog;
 use kvorum_lessons::interview::design::board::RunnableDesign;
 use kvorum_lessons::interview::internal::{counterexample_steps, finding_json};
 use kvorum_lessons::interview::requirements::{self, Requirements};
-use kvorum_lessons::interview::trial::{ClaimFinding, ClaimStatus, SearchProgress};
+use kvorum_lessons::interview::trial::{
+    ClaimFinding, ClaimStatus, SearchProgress, cure_requirements,
+};
 use kvorum_load_model::{
     CostItem, LoadMetrics, LoadResult, MachineTier, MonthlyCost, format_latency,
 };
@@ -88,7 +90,7 @@ pub(crate) fn run_design_command(args: &DesignArgs, terminal: &mut Terminal) -> 
         spinner.set_message(format!("{verb} {:?}: run {}", step.claim, step.runs));
     };
     let claims = test_in_parallel(&|index| runnable.test_claim(index, &mut &progress));
-    let checked = test_in_parallel(&|index| {
+    let mut checked = test_in_parallel(&|index| {
         Some(
             requirements
                 .as_ref()?
@@ -97,6 +99,9 @@ pub(crate) fn run_design_command(args: &DesignArgs, terminal: &mut Terminal) -> 
                 .run(runnable.design()?, &mut &progress),
         )
     });
+    if let Some((design, requirements)) = runnable.design().zip(requirements.as_ref()) {
+        cure_requirements(design, requirements, &mut checked, &mut &progress);
+    }
     spinner.finish_and_clear();
     if args.json {
         let list = |findings: &[ClaimFinding]| findings.iter().map(finding_json).collect::<Value>();

@@ -190,6 +190,29 @@ fn load_requirements_use_every_box_and_the_scenarios_own_load() {
 }
 
 #[test]
+fn a_cache_without_a_store_has_the_only_copy() {
+    let text = file("cache", "durable", DIRECT, "kind = 'redis'");
+    assert_eq!(test_claim(&text).status, Fell);
+}
+
+#[test]
+fn a_claim_about_a_data_service_needs_no_scenario() {
+    let claim = "a query finds every acknowledged write";
+    let indexed = |scope| {
+        file(
+            "",
+            claim,
+            DIRECT,
+            &format!("{RAFT}\nindex.scope = '{scope}'"),
+        )
+    };
+    assert_eq!(test_claim(&indexed("local")).status, Held);
+    assert_eq!(test_claim(&indexed("global")).status, Fell);
+    let problems = RunnableDesign::parse(&file("", claim, DIRECT, RAFT), Catalog::built_in());
+    assert!(problems.unwrap_err()[0].contains("set index = true"));
+}
+
+#[test]
 fn a_graph_that_does_not_answer_its_scenario_is_rejected() {
     for (text, words) in [
         (

@@ -291,7 +291,12 @@ impl LoadResult {
             ..0.1 => "Fewer than 0.1% of the requests fail".to_owned(),
             percent => format!("{percent:.1}% of the requests fail"),
         };
+        let unanswered = 1.0 - self.overall.throughput / self.overall.offered;
         lines.push(match self.recovery_seconds {
+            None if self.overall.error_ratio < 0.001 && unanswered > 0.001 => format!(
+                "{:.1}% of the requests are still waiting or retrying when the run ends.",
+                100.0 * unanswered
+            ),
             None => format!("{failed}, and requests are still failing when the run ends."),
             Some(0.0) => format!("{failed}."),
             Some(seconds) => {

@@ -6,7 +6,7 @@ use kvorum_lessons::interview::phase::{Length, Level, Phase};
 use kvorum_lessons::interview::requirements::{reference_design, scenario_twists};
 use kvorum_lessons::interview::session::{Session, Step};
 use kvorum_lessons::interview::transcript::{Claimed, Entry, Event};
-use kvorum_lessons::interview::trial::ClaimStatus::{Fell, Held, Untested};
+use kvorum_lessons::interview::trial::ClaimStatus::{Fell, Held};
 use kvorum_lessons::interview::trial::{ClaimFinding, test_claim_at_index};
 use serde_json::json;
 
@@ -103,7 +103,6 @@ fn a_claim_does_not_hold_if_another_part_of_the_design_can_break_it() {
         (ATOMIC, "durability = 'memory'\n[transactions]", Fell),
         (MIGRATED, "stream.retention = '1s'\n[migration]", Fell),
         (DELIVERED, "regions.count = 2\n[stream]", Fell),
-        (DELIVERED, "[stream]\n[migration]", Untested),
         (
             "no put is refused by the majority",
             "transactions.recovery = false",
@@ -117,6 +116,19 @@ fn a_claim_does_not_hold_if_another_part_of_the_design_can_break_it() {
         search(MIGRATED, "durability = 'memory'\n[migration]").status,
         Held
     );
+}
+
+#[test]
+fn the_other_services_survive_a_migration() {
+    for (claim, service) in [
+        (DELIVERED, "stream"),
+        ("the index converges to the table", "index"),
+        (WHOLE, "blobs"),
+        (MIGRATED, "blobs"),
+    ] {
+        let finding = search(claim, &format!("[{service}]\n[migration]"));
+        assert_eq!(finding.status, Held, "{claim}: {}", finding.summary);
+    }
 }
 
 #[test]

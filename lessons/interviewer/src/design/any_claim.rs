@@ -110,30 +110,6 @@ impl DesignClaim {
                 .iter()
                 .any(|it| it.implies(other))
     }
-
-    /// Returns why no run can confirm the claim for the whole design, if none can.
-    pub(crate) fn untested_reason(&self, design: &Design) -> Option<String> {
-        let is_split = design.surrounding_system_settings().get("store.hotsplit") != Some("1")
-            && !design.splits_item_across_keys();
-        let reason = match self {
-            Self::Service(claim) if design.overlaps_migration(*claim) => {
-                "The search doesn't run a migration together with consumers, indexes or large values."
-            }
-            Self::Store(
-                Claim::Shows { .. }
-                | Claim::StaysDeleted
-                | Claim::OneWins(_)
-                | Claim::CountsOnce(_),
-            )
-            | Self::System(..)
-                if is_split =>
-            {
-                "The design doesn't say how a read combines the parts of its split hot key. For a set or a count, use split."
-            }
-            _ => return design.free_form_untested_reason(),
-        };
-        Some(reason.to_owned())
-    }
 }
 
 impl From<&Claim> for DesignClaim {

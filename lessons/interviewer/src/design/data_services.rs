@@ -155,15 +155,6 @@ impl Design {
         Ok(())
     }
 
-    /// Returns whether `claim` depends on a migration and on another service, which no run combines.
-    pub(super) fn overlaps_migration(&self, claim: ServiceClaim) -> bool {
-        match claim {
-            ServiceClaim::Atomic => false,
-            ServiceClaim::Migrated => self.has_section("blobs"),
-            _ => self.has_section("migration"),
-        }
-    }
-
     /// Returns a copy with the service and the setting that `claim` needs, or `None` if the store doesn't support it.
     pub(crate) fn with_service_for_claim(&self, claim: ServiceClaim) -> Option<Self> {
         let (key, value) = match claim {

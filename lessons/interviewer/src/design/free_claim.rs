@@ -2,15 +2,19 @@
 
 use core::time::Duration;
 
-use kvorum_design::internal::DesignGraph;
+use kvorum_design::internal::{BehaviorKind, DesignDrawing, DesignGraph};
 use kvorum_design_search::internal::SystemClaim;
 use kvorum_estimator::Catalog;
 
-use super::ServiceClaim;
 use super::claim::{match_template, parse_duration};
 use super::graph::{describe_free_form, free_form_boxes};
+use super::graph_file::services_of;
+use super::read::read_with_optional_claims;
+use super::{Design, DesignClaim, ServiceClaim};
 use crate::requirements::{refute_under_load, test_own_latency};
-use crate::trial::{ClaimFinding, ClaimStatus, SearchProgress, find_graph_cure, search_graph};
+use crate::trial::{
+    ClaimFinding, ClaimStatus, SearchProgress, find_graph_cure, search_any_claim, search_graph,
+};
 
 #[derive(Clone, Debug)]
 pub(super) struct FreeClaim {
@@ -23,6 +27,44 @@ enum FreeTest {
     Search(SystemClaim),
     /// The p99 of each of these operations is below the limit in the load run.
     Latency(Vec<usize>, Duration),
+    /// One design for each store that has the claim's service, with that store alone.
+    Service(ServiceClaim, Vec<Design>),
+}
+
+/// Describes each store that has a claim's service as a design for the plain key-value scenario, whose data the runs use.
+fn stores_with_service(graph: &DesignGraph, claim: ServiceClaim) -> Result<Vec<Design>, String> {
+    let (service, mut designs) = (claim.service_section(), Vec::new());
+    for index in graph.boxes_of_kind(BehaviorKind::Store) {
+        let store = &graph.drawing.boxes[index];
+        if !graph.boxes[index]
+            .as_store()
+            .is_some_and(|it| services_of(it).contains(&service))
+        {
+            continue;
+        }
+        let mut alone = DesignDrawing {
+            scenario: Some("kv".to_owned()),
+            boxes: vec![store.clone()],
+            regions: graph.drawing.regions.clone(),
+            ..DesignDrawing::default()
+        };
+        alone.boxes[0]
+            .settings
+            .retain(|name, _| name != "operations" && !name.starts_with("levels."));
+        let client = format!("{}-client", store.id);
+        alone.add_box(&client, "client", &[]);
+        alone.add_arrow(&client, &store.id, &[]);
+        let design = read_with_optional_claims(&alone.to_toml());
+        designs.push(design.map_err(|problems| {
+            Vec::from_iter(problems.into_iter().map(|it| it.message)).join("; ")
+        })?);
+    }
+    if designs.is_empty() {
+        return Err(format!(
+            "\"{claim}\" is about a service that no store has; set {service} = true on a Raft store"
+        ));
+    }
+    Ok(designs)
 }
 
 impl FreeClaim {
@@ -44,12 +86,10 @@ impl FreeClaim {
                 }
                 FreeTest::Latency(sent, parse_duration(time)?)
             }
-            _ if ServiceClaim::parse(text).is_some() => {
-                return Err(format!(
-                    "{text:?} needs a scenario's data; add scenario = \"kv\""
-                ));
-            }
-            _ => FreeTest::Search(SystemClaim::parse(text, graph)?),
+            _ => match ServiceClaim::parse(text).transpose()? {
+                Some(claim) => FreeTest::Service(claim, stores_with_service(graph, claim)?),
+                None => FreeTest::Search(SystemClaim::parse(text, graph)?),
+            },
         };
         Ok(Self {
             text: words.join(" "),
@@ -69,6 +109,21 @@ impl FreeClaim {
                 let loaded = (finding.status == ClaimStatus::Held)
                     .then(|| refute_under_load(graph, catalog, claim));
                 loaded.flatten().unwrap_or(finding).named(&self.text)
+            }
+            FreeTest::Service(claim, stores) => {
+                let mut finding = None;
+                for store in stores {
+                    ClaimFinding::add_part(&mut finding, &mut || {
+                        Some(search_any_claim(
+                            store,
+                            &DesignClaim::Service(*claim),
+                            progress,
+                        ))
+                    });
+                }
+                finding
+                    .expect("a parsed claim has a store")
+                    .named(&self.text)
             }
             FreeTest::Latency(operations, limit) => {
                 test_own_latency(graph, catalog, operations, *limit)

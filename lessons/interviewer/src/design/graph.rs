@@ -220,6 +220,7 @@ impl Design {
                 .into_iter()
                 .any(|it| system.has_section(it))
             || system.get("coordinator.nodes") != Some("0")
+            || system.get("store.hotsplit") != Some("1")
     }
 
     /// Returns whether the design describes nothing but its store's protocol.

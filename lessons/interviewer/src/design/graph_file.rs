@@ -3,8 +3,8 @@
 use core::time::Duration;
 
 use kvorum_design::internal::{
-    BehaviorKind, DesignDrawing, DesignGraph, DrawingError, FlowStep, ReplicaLevel,
-    StoreArchitecture, find_preset,
+    BehaviorKind, DesignDrawing, DesignGraph, DrawingError, DrawnBox, FlowStep, ReplicaLevel,
+    StoreArchitecture, StoreOptions, find_preset,
 };
 use kvorum_estimator::Catalog;
 use kvorum_load_model::SERVICE_SECTIONS;
@@ -36,6 +36,45 @@ fn format_seconds(seconds: f64) -> Option<String> {
     Duration::try_from_secs_f64(seconds)
         .ok()
         .map(format_duration)
+}
+
+/// Returns the names of the data services that a store has.
+pub(super) fn services_of(store: &StoreOptions) -> Vec<&'static str> {
+    let services = [
+        ("transactions", store.has_transactions),
+        ("stream", store.has_stream),
+        ("index", store.has_index),
+        ("blobs", store.has_blobs),
+        ("migration", store.has_migration),
+    ];
+    services
+        .into_iter()
+        .filter(|it| it.1)
+        .map(|it| it.0)
+        .collect()
+}
+
+/// A scenario's data has to be in a store. If a drawing has none, its last cache is one that keeps a single copy in memory.
+fn use_cache_as_store(drawing: &mut DesignDrawing) {
+    let has = |each: &DrawnBox, kind| find_preset(&each.kind).is_some_and(|it| it.behavior == kind);
+    if drawing.boxes.iter().any(|it| has(it, BehaviorKind::Store)) {
+        return;
+    }
+    let mut targets = drawing
+        .arrows
+        .iter()
+        .rev()
+        .filter_map(|it| drawing.box_index(&it.to));
+    if let Some(index) = targets.find(|&it| has(&drawing.boxes[it], BehaviorKind::Cache)) {
+        let cache = &mut drawing.boxes[index];
+        "redis-cluster".clone_into(&mut cache.kind);
+        for (name, value) in [("replication", "1"), ("nodes", "3")] {
+            cache
+                .settings
+                .entry(name.to_owned())
+                .or_insert(value.to_owned());
+        }
+    }
 }
 
 /// Returns whether a request that takes `steps`, and misses every cache, always waits for `store`.
@@ -74,6 +113,7 @@ impl Design {
             ));
         }
         (drawing.scenario, drawing.claims) = (None, Vec::new());
+        use_cache_as_store(&mut drawing);
         let mut scenario_settings = Vec::new();
         for each in drawing
             .boxes
@@ -108,7 +148,9 @@ impl Design {
     /// Takes the settings of the graph's main store, which predictions, follow-ups and estimates are about.
     pub(super) fn with_main_store(self, graph: &DesignGraph) -> Result<Self, DrawingError> {
         let main = self.main_store(graph).ok_or_else(|| {
-            DrawingError::new("the scenario's writes reach no store; draw an arrow to one. If Redis has the only copy, use kind = \"redis-cluster\"".to_owned())
+            DrawingError::new(
+                "the scenario's writes reach no store; draw an arrow to one".to_owned(),
+            )
         })?;
         for (index, operation) in graph.operations.iter().enumerate() {
             if !reached_boxes(graph, index).iter().any(|&it| {
@@ -245,18 +287,8 @@ impl Design {
     fn project_sections(&mut self, graph: &DesignGraph, index: usize) {
         let (each, regions) = (&graph.boxes[index], graph.regions_of(index).len());
         let Some(store) = each.as_store() else { return };
-        let services = [
-            ("transactions", store.has_transactions),
-            ("stream", store.has_stream),
-            ("index", store.has_index),
-            ("blobs", store.has_blobs),
-            ("migration", store.has_migration),
-        ];
-        self.sections = services
-            .iter()
-            .filter(|it| it.1)
-            .map(|it| (it.0.to_owned(), toml::Table::new().into()))
-            .collect();
+        let section = |name: &str| (name.to_owned(), toml::Table::new().into());
+        self.sections = services_of(store).into_iter().map(section).collect();
         for (name, value) in &each.settings {
             let service = name
                 .split_once('.')

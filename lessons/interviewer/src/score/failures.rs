@@ -1,7 +1,7 @@
 //! Scores the failures dimension from the runs of the design and the candidate's predictions.
 
 use super::{DimensionScore, ScoreEvidence, ScoreSource};
-use crate::design::{Claim, Design, DesignClaim};
+use crate::design::Design;
 use crate::measure::{self, RecordedRun};
 use crate::rubric::Dimension;
 use crate::session::Session;
@@ -64,9 +64,7 @@ pub(super) fn is_inconclusive(session: &Session) -> bool {
         return false;
     };
     let is_out_of_reach = |claim: &String| {
-        run.held(session.scenario, claim)
-            || Claim::read(session.scenario, claim)
-                .is_ok_and(|claim| DesignClaim::Store(claim).untested_reason(&design).is_some())
+        run.held(session.scenario, claim) || design.free_form_untested_reason().is_some()
     };
     !meets_requirements(session, &run)
         && measure::required_claims(session.scenario)

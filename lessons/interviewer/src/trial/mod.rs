@@ -126,6 +126,22 @@ pub(crate) fn search_any_claim(
     search_whole_design(design, claim, FaultScope::Always, None, progress)
 }
 
+/// Adds a cure to each failed check. `findings` has the results of [`Requirements::checks`], in their order.
+#[doc(hidden)]
+pub fn cure_requirements(
+    design: &Design,
+    requirements: &Requirements,
+    findings: &mut [ClaimFinding],
+    progress: &mut dyn FnMut(SearchProgress),
+) {
+    let mut cures = FixSearch::new(design, requirements, &[]);
+    for (index, finding) in findings.iter_mut().enumerate() {
+        if finding.status == ClaimStatus::Fell {
+            finding.cure = cures.find_fix(index, progress);
+        }
+    }
+}
+
 fn test_claims_and_requirements(
     design: &Design,
     requirements: &Requirements,

@@ -163,16 +163,34 @@ impl ServiceRun<'_, '_> {
         if self.system.has_section("stream") {
             self.run_line(&stream_script_line(self.system))?;
         }
-        match claim {
-            _ if self.fault == ServiceFault::Missing => self.test_workaround(claim),
-            ServiceClaim::Atomic => self.test_transaction(),
-            ServiceClaim::Delivered(_) => self.test_stream(),
-            ServiceClaim::IndexConverges | ServiceClaim::IndexIsFresh => {
-                self.test_index(claim == ServiceClaim::IndexIsFresh)
-            }
-            ServiceClaim::NeverTorn => self.test_blob(),
-            ServiceClaim::Migrated => self.test_migration(),
+        let (why, check) = match claim {
+            _ if self.fault == ServiceFault::Missing => return self.test_workaround(claim),
+            ServiceClaim::Atomic => return self.test_transaction(),
+            ServiceClaim::Migrated => return self.test_migration(),
+            ServiceClaim::Delivered(_) => (self.test_stream()?, "stream"),
+            ServiceClaim::IndexConverges | ServiceClaim::IndexIsFresh => (
+                self.test_index(claim == ServiceClaim::IndexIsFresh)?,
+                "indexes",
+            ),
+            ServiceClaim::NeverTorn => (self.test_blob()?, "blobs"),
+        };
+        // A long outage slows the cluster's timers so much that no cutover would finish in time.
+        if self.system.has_section("migration")
+            && !matches!(self.fault, ServiceFault::ConsumerOutage(_))
+        {
+            self.start_migration()?;
+            self.run_required_request(&format!("put {} moving", self.key))?;
+            self.run_required_request("migration cutover")?;
+            self.run_required_request(&format!("put {} moved", self.key))?;
+            self.fixture.wait(SETTLE_TIME)?;
+            self.run_expectation(check, "The service doesn't survive the migration.")?;
         }
+        Ok(why)
+    }
+
+    fn start_migration(&mut self) -> RunStep {
+        self.run_with_design_setting("migration start partitions=1 method", "migration.method")?;
+        Ok(self.fixture.wait(SETTLE_TIME)?)
     }
 
     fn test_workaround(&mut self, claim: ServiceClaim) -> RunStep<&'static str> {
@@ -317,8 +335,11 @@ impl ServiceRun<'_, '_> {
 
     fn test_migration(&mut self) -> RunStep<&'static str> {
         self.run_required_request(&format!("put {} old", self.key))?;
-        self.run_with_design_setting("migration start partitions=1 method", "migration.method")?;
-        self.fixture.wait(SETTLE_TIME)?;
+        self.start_migration()?;
+        let has_blobs = self.system.has_section("blobs");
+        if has_blobs {
+            self.run_required_request("blob put large value")?;
+        }
         self.fixture.inject_fault()?;
         self.run_line_if_fault(ServiceFault::TargetOutage, "target kill n1 n2 n3")?;
         self.run_line_if_fault(ServiceFault::WorkerCrash, "migration kill")?;
@@ -335,6 +356,9 @@ impl ServiceRun<'_, '_> {
         self.run_required_request("migration cutover")?;
         self.assert_value_survived(is_acknowledged)?;
         self.run_required_request(&format!("put {} newer", self.key))?;
+        if has_blobs {
+            self.run_expectation("blobs", "The new cluster lacks a large value.")?;
+        }
         Ok("The new cluster caught up, and served reads and writes after the cutover.")
     }
 

@@ -6,7 +6,7 @@ use super::run_spec::{FaultTiming, RunSpec};
 use super::search::{add_run_to_fault_tally, mark_refuted, search_store};
 use super::service_runs::{ServiceFault, run_service_test};
 use super::setup::RunNeeds;
-use crate::design::{Claim, Design, DesignClaim, ServiceClaim};
+use crate::design::{Claim, Design, ServiceClaim};
 use crate::fault::{self, InterviewFault};
 
 const STORE_FAULTS: [&str; 5] = ["quiet", "leader-crash", "cut", "zone-destroyed", "power"];
@@ -23,7 +23,7 @@ pub(crate) fn search_service_claim(
 ) -> ClaimFinding {
     let mut finding = ClaimFinding::untested(String::new());
     finding.claim = claim.to_string();
-    let mut untested = DesignClaim::Service(claim).untested_reason(design);
+    let mut untested = design.free_form_untested_reason();
     let mut example = None;
     for (store_fault, fault, timing) in plan_runs(design, claim) {
         if crate::cancel::is_canceled() {

@@ -404,7 +404,7 @@ pub(crate) fn search_whole_design(
         )
     });
     finding
-        .unless_unknown(claim.untested_reason(design))
+        .unless_unknown(design.free_form_untested_reason())
         .named(&name)
 }
 

@@ -264,6 +264,15 @@ fn an_operation_without_traffic_still_has_a_latency() {
 }
 
 #[test]
+fn requests_that_are_still_retrying_are_not_reported_as_served() {
+    let result = run_drawn(
+        "client>raft rate=5k duration=10s client.retries=5 client.backoff=2s; 2s: fail raft",
+    );
+    let summary = result.summary().concat();
+    assert!(summary.contains("still waiting or retrying"), "{summary}");
+}
+
+#[test]
 fn dynamodb_throttles_a_hot_key_and_bills_by_request() {
     let hot = "client>dynamodb rate=4k reads=0% skew=0 hotkey=50%";
     let throttled = run_drawn(hot);
