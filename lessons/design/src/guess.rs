@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 
 use crate::drawing::NAME_CHARACTERS_MAX;
 use crate::options::BehaviorKind::{Cache, Client, Store};
-use crate::preset::{BoxPreset, find_preset, presets};
+use crate::preset::{BoxPreset, StorePart, find_preset, presets};
 
 /// The most words that a keyword can be written as. `DynamoDB` has two.
 const KEYWORD_WORDS_MAX: usize = 4;
@@ -74,7 +74,9 @@ fn find_keywords(text: &str) -> Vec<KindKeyword> {
     while start < words.len() {
         let longest = (1..=KEYWORD_WORDS_MAX).rev().find_map(|count| {
             let phrase = words.get(start..start + count)?.concat();
-            let singular = || KEYWORDS.get(phrase.strip_suffix('s')?);
+            // The S of "Store (S3)" isn't a plural ending.
+            let can_be_plural = words[start + count - 1] != "s";
+            let singular = || KEYWORDS.get(phrase.strip_suffix('s').filter(|_| can_be_plural)?);
             Some((count, *KEYWORDS.get(&phrase).or_else(singular)?))
         });
         start += longest.map_or(1, |it| it.0);
@@ -97,11 +99,17 @@ fn head_keyword(found: &[KindKeyword]) -> Option<KindKeyword> {
 pub(crate) fn deciding_keyword(label: &str) -> Option<KindKeyword> {
     let label = label.trim();
     if let Some(preset) = find_preset(label) {
-        return Some(KindKeyword {
+        let whole = KindKeyword {
             text: &preset.name,
             preset,
             is_weak: false,
-        });
+        };
+        return Some(
+            find_keywords(label)
+                .into_iter()
+                .find(|it| it.preset == preset)
+                .unwrap_or(whole),
+        );
     }
     // The name comes first. What follows a line break or a bracket describes it.
     let all = find_keywords(label);
@@ -118,6 +126,19 @@ pub(crate) fn deciding_keyword(label: &str) -> Option<KindKeyword> {
         .and_then(|it| head_keyword(&find_keywords(it)))
         .filter(|_| name.is_weak)
         .unwrap_or(name);
+    // "Postgres (read replica)" is one replica, but "Postgres (3 replicas)" and "Primary and standby" are whole stores.
+    let is_role =
+        |it: &&KindKeyword| it.preset.part == Some(StorePart::Replica) && it.text != it.preset.name;
+    let is_whole = all
+        .iter()
+        .any(|it| it.is_weak && it.preset.settings.contains_key("partitions"));
+    if let Some(role) = all
+        .iter()
+        .find(is_role)
+        .filter(|_| name.preset.behavior == Store && !is_whole)
+    {
+        return Some(*role);
+    }
     // A product is more specific than its category, as in "Database (Postgres)" or "Redis store".
     let is_category = |it: &KindKeyword| it.preset.name == it.preset.behavior.word();
     let is_more_specific = |it: &&KindKeyword| match (name.preset.behavior, it.preset.behavior) {

@@ -11,7 +11,6 @@ use super::sketch::{NOTES_MAX, Sketch, SketchLink, SketchShape, excerpt};
 use super::too_large;
 use crate::document::COORDINATE_PIXELS_MAX;
 use crate::drawing::{ARROWS_MAX, BOXES_MAX, DrawingError};
-use crate::guess::guess_kind;
 
 /// How far from a box an arrow may end.
 const ARROW_REACH_PIXELS: f64 = 80.0;
@@ -74,7 +73,14 @@ pub(super) fn parse(text: &str) -> Result<Sketch, DrawingError> {
     reader.attach_captions();
     reader.connect_ends();
     reader.attach_arrow_labels();
-    Ok(reader.into_sketch())
+    let mut sketch = reader.into_sketch();
+    if let Some(element) = elements.iter().find(|it| !it.is_placed) {
+        sketch.remarks.push(format!(
+            "The element with the ID {:?} has no valid position, so check the boxes and arrows against your drawing.",
+            element.id
+        ));
+    }
+    Ok(sketch)
 }
 
 fn is_name(text: &str) -> bool {
@@ -167,7 +173,7 @@ impl<'a> SceneReader<'a> {
             if let Some(connector) =
                 owner.and_then(|id| reader.connectors.iter_mut().find(|it| it.element.id == id))
             {
-                element.text.clone_into(&mut connector.text);
+                append_line(&mut connector.text, element.text);
                 continue;
             }
             let known = owner
@@ -189,7 +195,7 @@ impl<'a> SceneReader<'a> {
             if owner.is_none() || known.is_none() {
                 figure.bounds = figure.bounds.union(element.bounds);
             }
-            figure.add_text(element.text);
+            append_line(&mut figure.text, element.text);
             figure_of.insert(element.id, index);
             icons.extend(icon.map(|it| (it, index)));
         }
@@ -241,7 +247,7 @@ impl<'a> SceneReader<'a> {
             core::mem::take(&mut self.figures[part].text),
         );
         self.figures[part].merged_into = Some(whole);
-        self.figures[whole].add_text(&text);
+        append_line(&mut self.figures[whole].text, &text);
         self.figures[whole].bounds = self.figures[whole].bounds.union(bounds);
         for end in self
             .connectors
@@ -253,7 +259,7 @@ impl<'a> SceneReader<'a> {
         }
     }
 
-    /// Marks each shape that is drawn around a shape with a label, or around two with arrows.
+    /// Marks each shape that is drawn around a shape with a label, or around two with arrows or captions.
     fn find_enclosures(&mut self) {
         let shapes = self.select(&|it| !it.is_text);
         let mut weights = Vec::from_iter(
@@ -265,6 +271,16 @@ impl<'a> SceneReader<'a> {
             self.smallest_around(text, &shapes)
                 .into_iter()
                 .for_each(|it| weights[it] = 2);
+        }
+        for text in self.select(&|it| it.is_text) {
+            let caption = self.figures[text].bounds;
+            let beside = shapes
+                .iter()
+                .filter(|&&it| self.figures[it].bounds.coverage(caption) <= 0.5);
+            let gaps = beside.map(|&it| (it, self.figures[it].bounds.gap(caption)));
+            if let Some((icon, _)) = nearest(gaps, CAPTION_REACH_PIXELS) {
+                weights[icon] = weights[icon].max(1);
+            }
         }
         let mut contents = vec![0; self.figures.len()];
         for &inner in &shapes {
@@ -326,11 +342,12 @@ impl<'a> SceneReader<'a> {
         let mut pairs = Vec::new();
         for shape in self.select(&|it| !it.is_text && it.text.is_empty()) {
             let bounds = self.figures[shape].bounds;
-            let is_outside = |it: &&usize| {
+            // The title of an enclosure is above it, and the boxes inside get their captions first.
+            let is_in_place = |it: &&usize| {
                 !self.figures[shape].is_enclosure
-                    || bounds.coverage(self.figures[**it].bounds) < 0.5
+                    || self.figures[**it].bounds.center()[1] < bounds.min[1]
             };
-            for &name in names.iter().filter(is_outside) {
+            for &name in names.iter().filter(is_in_place) {
                 let caption = self.figures[name].bounds;
                 // A caption is usually centered, and the label of an arrow beside the icon isn't.
                 let offset = (caption.center()[0] - bounds.center()[0]).abs();
@@ -340,7 +357,7 @@ impl<'a> SceneReader<'a> {
                     0.0
                 };
                 let gap = bounds.gap(caption);
-                pairs.extend((gap <= 1.5 * CAPTION_REACH_PIXELS).then_some((
+                pairs.extend((gap <= 2.0 * CAPTION_REACH_PIXELS).then_some((
                     gap + offset / 2.0 + penalty,
                     name,
                     shape,
@@ -372,13 +389,13 @@ impl<'a> SceneReader<'a> {
                     .filter(|&&it| Some(it) != other)
                     .map(|&index| {
                         let figure = &self.figures[index];
-                        // A box wins over its enclosure, and over a text that is about as near.
+                        // A box wins over its enclosure or a text, if that is about as near.
                         (
                             index,
                             match figure {
                                 Figure {
                                     is_enclosure: true, ..
-                                } => figure.bounds.outline_distance(point) + CAPTION_REACH_PIXELS,
+                                } => figure.bounds.outline_distance(point) + TOUCH_PIXELS / 2.0,
                                 Figure { is_text: true, .. } => {
                                     figure.bounds.gap(Bounds::at(point)) + ARROW_REACH_PIXELS
                                         - CAPTION_REACH_PIXELS
@@ -445,10 +462,14 @@ impl<'a> SceneReader<'a> {
             .connectors
             .iter()
             .filter(|it| it.ends.contains(&Some(index)) && !it.ends.contains(&None));
-        let has_kind = |text: &str| is_name(text) && guess_kind(text).is_some();
         match links.count() {
             _ if figure.is_enclosure => false,
-            0 => !figure.is_text && has_kind(&figure.text),
+            // A number in a circle marks a step.
+            0 => {
+                !figure.is_text
+                    && figure.text.contains(char::is_alphabetic)
+                    && is_name(&figure.text)
+            }
             // An arrow from a paragraph only shows what the paragraph is about.
             1 if figure.is_text => is_name(&figure.text),
             _ => true,
@@ -567,12 +588,10 @@ impl<'a> SceneReader<'a> {
     }
 }
 
-impl Figure {
-    fn add_text(&mut self, text: &str) {
-        let text = text.trim();
-        if !text.is_empty() && self.text != text {
-            self.text += if self.text.is_empty() { "" } else { "\n" };
-            self.text += text;
-        }
+fn append_line(text: &mut String, line: &str) {
+    let line = line.trim();
+    if !line.is_empty() && text.as_str() != line {
+        text.push_str(if text.is_empty() { "" } else { "\n" });
+        text.push_str(line);
     }
 }

@@ -89,6 +89,10 @@ fn first_word(text: &str) -> &str {
     &text[..end.unwrap_or(text.len())]
 }
 
+fn is_blank(letter: char) -> bool {
+    letter.is_whitespace() && letter != '\n'
+}
+
 fn is_header(word: &str) -> bool {
     ["graph", FLOWCHART, "flowchart-elk"]
         .iter()
@@ -236,7 +240,7 @@ impl<'a> FlowchartParser<'a> {
     }
 
     fn skip_blanks(&mut self) {
-        self.take_while(&|it| it.is_whitespace() && it != '\n');
+        self.take_while(&is_blank);
     }
 
     fn eat(&mut self, prefix: &str) -> bool {
@@ -287,7 +291,7 @@ impl<'a> FlowchartParser<'a> {
             return Ok(Some(()));
         }
         let word = first_word(self.rest);
-        let after = self.rest[word.len()..].trim_start_matches([' ', '\t']);
+        let after = self.rest[word.len()..].trim_start_matches(is_blank);
         if after.starts_with(['-', '=', '&']) || after.starts_with(":::") {
             return self.read_chain();
         }

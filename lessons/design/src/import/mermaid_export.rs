@@ -121,7 +121,7 @@ impl DesignDocument {
                 encode_label(&note.text)
             ));
         }
-        // Arrows between the same boxes are told apart by their order, so those stay in the record together.
+        // Arrows between the same boxes differ only in their order, so those stay in the record together.
         let all = record.drawing.arrows.clone();
         record.drawing.arrows.retain(|it| {
             all.iter().any(|other| {

@@ -125,7 +125,11 @@ pub fn import_drawing(text: &str) -> Result<ImportedDesign, DrawingError> {
     if text.len() > IMPORT_BYTES_MAX {
         return Err(too_large(IMPORT_BYTES_MAX >> 20, "MiB"));
     }
-    let text = text.replace("\r\n", "\n").replace('\r', "\n");
+    let mut text = text.replace("\r\n", "\n").replace('\r', "\n");
+    // Some web pages turn the spaces in copied code into no-break spaces, which the comments of an export can't have.
+    if text.contains("%%\u{a0}kvorum:") || text.contains("kvorum:\u{a0}") {
+        text = text.replace('\u{a0}', " ");
+    }
     let diagrams = find_diagrams(&text);
     let is_readable = |it: &&DiagramSource<'_>| {
         it.format == DrawingFormat::Excalidraw

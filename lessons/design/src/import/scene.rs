@@ -29,6 +29,8 @@ pub(super) struct SceneElement<'a> {
     pub(super) id: &'a str,
     pub(super) kind: ElementKind,
     pub(super) bounds: Bounds,
+    /// Whether the file gives a position. Without one, the element is at the origin.
+    pub(super) is_placed: bool,
     pub(super) text: &'a str,
     /// The ID of the shape or arrow that a text is bound to.
     pub(super) container: Option<&'a str>,
@@ -60,10 +62,16 @@ pub(super) fn read_elements(scene: &Value) -> Result<Vec<SceneElement<'_>>, Draw
     Ok(live().map(read_element).collect())
 }
 
+fn parse_number(value: &Value) -> Option<f64> {
+    let number = value
+        .as_f64()
+        .or_else(|| value.as_str()?.trim().parse().ok());
+    number.filter(|it| it.is_finite())
+}
+
 fn read_element(json: &Value) -> SceneElement<'_> {
     let number = |value: &Value| {
-        value
-            .as_f64()
+        parse_number(value)
             .unwrap_or(0.0)
             .clamp(-SCENE_PIXELS_MAX, SCENE_PIXELS_MAX)
     };
@@ -137,6 +145,9 @@ fn read_element(json: &Value) -> SceneElement<'_> {
         id: json["id"].as_str().unwrap_or(""),
         kind,
         bounds,
+        is_placed: parse_number(&json["x"])
+            .and(parse_number(&json["y"]))
+            .is_some(),
         text,
         container: json["containerId"].as_str(),
         groups: list("groupIds")

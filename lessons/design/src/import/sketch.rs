@@ -5,9 +5,9 @@ use crate::document::{DesignDocument, DrawnNote};
 use crate::drawing::{
     ARROWS_MAX, BOXES_MAX, DrawingError, DrawnArrow, DrawnBox, NAME_CHARACTERS_MAX, WrittenSettings,
 };
-use crate::guess::deciding_keyword;
+use crate::guess::{deciding_keyword, guess_kind};
 use crate::options::BehaviorKind::{self, Client, Service, Store};
-use crate::preset::find_preset;
+use crate::preset::{BoxPreset, find_preset};
 
 /// The maximum number of notes in an imported drawing.
 pub(super) const NOTES_MAX: usize = 512;
@@ -62,15 +62,18 @@ pub(super) fn to_one_line(text: &str) -> String {
 pub(super) fn excerpt(text: &str) -> String {
     let line = to_one_line(text);
     let dots = if line.chars().count() > 40 { "..." } else { "" };
-    format!("\"{line:.40}{dots}\"")
+    match line.is_empty() {
+        true => "a shape without a label".to_owned(),
+        false => format!("\"{line:.40}{dots}\""),
+    }
 }
 
 impl Sketch {
     pub(super) fn add_note(&mut self, text: &str, at: Option<[i32; 2]>) {
-        let text = text.trim().to_owned();
-        self.document
-            .notes
-            .extend((!text.is_empty()).then_some(DrawnNote { text, at }));
+        if !to_one_line(text).is_empty() {
+            let text = text.trim().to_owned();
+            self.document.notes.push(DrawnNote { text, at });
+        }
     }
 
     pub(super) fn is_group(&self, index: usize) -> bool {
@@ -247,7 +250,12 @@ impl Sketch {
         let by_text = |text: &str, source: &str, is_own: bool| {
             let keyword = deciding_keyword(text)?;
             let reason = format!("{source} suggests \"{}\"", keyword.text.replace('-', " "));
-            Some((keyword.preset, reason, is_own && !keyword.preset.is_opaque))
+            let is_vague = keyword.is_weak && !matches!(keyword.preset.behavior, Client | Service);
+            Some((
+                keyword.preset,
+                reason,
+                is_own && !is_vague && !keyword.preset.is_opaque,
+            ))
         };
         let by_label = by_text(&shape.text, "its label", true);
         // A cylinder that is labeled "Users" or "Orders API logs" holds data.
@@ -282,6 +290,20 @@ impl Sketch {
         let is_inside = is_called || only_writes && links().any(|it| it.to == index);
         if preset.behavior == Client && is_inside && links().any(|it| it.from == index) {
             return ("service", "it passes requests on".to_owned(), false);
+        }
+        let is_in_memory = |it: &BoxPreset| it.settings.contains_key("durability");
+        let is_durable = |it: &BoxPreset| it.behavior == Store && !is_in_memory(it);
+        if is_in_memory(preset)
+            && self
+                .shapes
+                .iter()
+                .any(|it| guess_kind(&it.text).is_some_and(is_durable))
+        {
+            return (
+                "cache",
+                "it keeps data in memory, and the drawing also has a database".to_owned(),
+                false,
+            );
         }
         (preset.name.as_str(), reason, is_confident)
     }
@@ -356,6 +378,9 @@ impl Sketch {
                 if self.links.len() > ARROWS_MAX {
                     return Err(too_large(ARROWS_MAX, "arrows"));
                 }
+            }
+            if self.links.len() == before {
+                self.add_note(&link.text, self.shapes[link.from].at);
             }
             if !is_plain {
                 let [from, to] = [link.from, link.to].map(|it| excerpt(&self.shapes[it].text));
