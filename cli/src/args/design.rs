@@ -9,7 +9,7 @@ use kvorum::base::internal::units::parse_integer;
 #[derive(Clone, Debug, Parser)]
 #[command(name = "design", after_help = EXAMPLE)]
 pub(crate) struct DesignArgs {
-    /// The design file, or - for standard input
+    /// A design file, Mermaid flowchart or Excalidraw drawing, or - for standard input
     #[arg(value_hint = ValueHint::FilePath)]
     pub(crate) file: PathBuf,
     /// Also check the scenario's requirements, after this many twists
@@ -24,6 +24,9 @@ pub(crate) struct DesignArgs {
     /// Use the hardware profiles and prices in this file
     #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
     pub(crate) catalog: Option<PathBuf>,
+    /// Instead of running the design, write it to a new .toml file, or as Mermaid to a .mmd or .md file
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath, conflicts_with_all = ["requirements", "json", "svg", "catalog"])]
+    pub(crate) save: Option<PathBuf>,
 }
 
 const EXAMPLE: &str = "\

@@ -1,13 +1,11 @@
 //! `kvorum design`: runs a design file through the load model, and checks its claims in the simulator.
 
 use std::collections::BTreeMap;
-use std::io::{self, Write as _};
-use std::path::Path;
+use std::io::Write as _;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 
 use anstyle::Style;
-use kvorum::live::{read_text, text};
 use kvorum_lessons::estimate::Catalog;
 use kvorum_lessons::interview::design::board::RunnableDesign;
 use kvorum_lessons::interview::internal::{counterexample_steps, finding_json};
@@ -20,14 +18,13 @@ use kvorum_load_model::{
 };
 use serde_json::{Value, json};
 
+use super::design_input::{DesignInput, FILE_BYTES_MAX, invalid_file_error, read_file_or_stdin};
 use crate::args::DesignArgs;
 use crate::console::numbers::format_with_commas;
 use crate::console::terminal::{ASIDE, BAD, GOOD, TITLE, Terminal};
 use crate::exit::{Exit, Stop};
-use crate::files::{STANDARD, write_file};
+use crate::files::write_file;
 
-/// The maximum size of a design file or a catalog, in bytes.
-const FILE_BYTES_MAX: usize = 1 << 20;
 /// The most threads that check claims.
 const THREADS_MAX: usize = 8;
 /// The widths of a chart's name and of its maximum, in characters.
@@ -40,11 +37,20 @@ const BARS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█']
 
 pub(crate) fn run_design_command(args: &DesignArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let catalog = match &args.catalog {
-        Some(path) => Catalog::parse(&read_file_or_stdin(path)?)
+        Some(path) => Catalog::parse(&read_file_or_stdin(path, FILE_BYTES_MAX)?)
             .map_err(|message| invalid_file_error(path, &[message]))?,
         None => Catalog::built_in().clone(),
     };
-    let runnable = RunnableDesign::parse(&read_file_or_stdin(&args.file)?, &catalog)
+    let input = DesignInput::read(&args.file)?;
+    if let Some(path) = &args.save {
+        return input.save(&args.file, path, terminal);
+    }
+    if !args.json {
+        input.print_import(terminal)?;
+        input.print_correction_advice(terminal)?;
+        terminal.flush()?;
+    }
+    let runnable = RunnableDesign::parse(&input.text, &catalog)
         .map_err(|problems| invalid_file_error(&args.file, &problems))?;
     let requirements = match args.requirements {
         Some(twists) => Some(
@@ -113,6 +119,7 @@ pub(crate) fn run_design_command(args: &DesignArgs, terminal: &mut Terminal) -> 
             ("claims", list(&claims)),
         ];
         fields.extend(requirements.map(|_| ("requirements", list(&checked))));
+        fields.extend(input.imported.map(|it| ("import", json!(it))));
         // A JSON map would sort its keys, but the design comes first.
         let fields = Vec::from_iter(
             fields
@@ -172,23 +179,6 @@ fn find_requirements(runnable: &RunnableDesign<'_>, twists: usize) -> Result<Req
         )),
         _ => Ok(Requirements::new(design.scenario, twists)),
     }
-}
-
-fn read_file_or_stdin(path: &Path) -> Result<String, Stop> {
-    let text = match path == Path::new(STANDARD) {
-        true => text::read(io::stdin().lock(), FILE_BYTES_MAX),
-        false => read_text(path, FILE_BYTES_MAX),
-    };
-    text.map_err(|error| {
-        invalid_file_error(path, &[format!("{error}; give the path of a TOML file")])
-    })
-}
-
-fn invalid_file_error(path: &Path, problems: &[String]) -> Stop {
-    let lines = problems
-        .iter()
-        .map(|problem| format!("{}: {problem}", path.display()));
-    Stop::Usage(lines.collect::<Vec<_>>().join("\n"))
 }
 
 fn print_reading(runnable: &RunnableDesign<'_>, terminal: &mut Terminal) -> Result<(), Stop> {

@@ -1,0 +1,181 @@
+//! The input of `kvorum design`, which is a design file, a Mermaid flowchart or an Excalidraw drawing.
+
+use std::io::{self, Write as _};
+use std::path::Path;
+
+use anstyle::Style;
+use kvorum::live::read_text;
+use kvorum::live::text::{self, TextError};
+use kvorum_design::internal::{
+    DesignDocument, DesignDrawing, DrawingFormat, IMPORT_BYTES_MAX, ImportedDesign, import_drawing,
+};
+
+use crate::console::terminal::Terminal;
+use crate::exit::{Exit, Stop};
+use crate::files::{Existing, STANDARD, unwritable_file_error, write_atomically};
+
+/// The maximum size of a design file or a catalog, in bytes.
+pub(super) const FILE_BYTES_MAX: usize = 1 << 20;
+/// The width of a kind in the list of guesses, in characters.
+const KIND_COLUMNS: usize = 14;
+
+pub(super) struct DesignInput {
+    /// The design file, which is the result of the import if there was one.
+    pub(super) text: String,
+    pub(super) imported: Option<ImportedDesign>,
+}
+
+pub(super) fn read_file_or_stdin(path: &Path, bytes_max: usize) -> Result<String, Stop> {
+    let text = match path == Path::new(STANDARD) {
+        true => text::read(io::stdin().lock(), bytes_max),
+        false => read_text(path, bytes_max),
+    };
+    text.map_err(|error| match error {
+        TextError::TooLong { .. } => too_long_error(path, bytes_max),
+        TextError::Source(_) => invalid_file_error(path, &[format!("{error}; check the path")]),
+        _ => invalid_file_error(path, &[error.to_string()]),
+    })
+}
+
+fn too_long_error(path: &Path, bytes_max: usize) -> Stop {
+    let limit = bytes_max >> 20;
+    invalid_file_error(
+        path,
+        &[format!(
+            "the file is longer than the limit of {limit} MiB; remove images and anything else that isn't needed"
+        )],
+    )
+}
+
+pub(super) fn invalid_file_error(path: &Path, problems: &[String]) -> Stop {
+    let lines = problems
+        .iter()
+        .map(|problem| format!("{}: {problem}", path.display()));
+    Stop::Usage(lines.collect::<Vec<_>>().join("\n"))
+}
+
+fn has_extension(path: &Path, extensions: &[&str]) -> bool {
+    let extension = path.extension().unwrap_or_default();
+    extensions
+        .iter()
+        .any(|it| extension.eq_ignore_ascii_case(it))
+}
+
+impl DesignInput {
+    pub(super) fn read(path: &Path) -> Result<Self, Stop> {
+        let text = read_file_or_stdin(path, IMPORT_BYTES_MAX)?;
+        if DrawingFormat::detect(&text).is_some()
+            || has_extension(path, &["mmd", "mermaid", "excalidraw"])
+        {
+            let imported =
+                import_drawing(&text).map_err(|it| invalid_file_error(path, &[it.message]))?;
+            return Ok(Self {
+                text: imported.document.to_toml(),
+                imported: Some(imported),
+            });
+        }
+        match text.len() > FILE_BYTES_MAX {
+            true => Err(too_long_error(path, FILE_BYTES_MAX)),
+            false => Ok(Self {
+                text,
+                imported: None,
+            }),
+        }
+    }
+
+    /// Shows what an import guessed and what it changed.
+    pub(super) fn print_import(&self, terminal: &mut Terminal) -> Result<(), Stop> {
+        let Some(imported) = &self.imported else {
+            return Ok(());
+        };
+        let (format, document) = (imported.format.name(), &imported.document);
+        terminal.title(&format!("Imported from {format}"))?;
+        let counts = [
+            (document.drawing.boxes.len(), "box", "boxes"),
+            (document.drawing.arrows.len(), "arrow", "arrows"),
+            (document.notes.len(), "note", "notes"),
+        ];
+        let [boxes, arrows, notes] = counts
+            .map(|(count, one, many)| format!("{count} {}", if count == 1 { one } else { many }));
+        terminal.print_prose(&format!("The drawing has {boxes}, {arrows} and {notes}."))?;
+        if !imported.guesses.is_empty() {
+            terminal.print_prose(
+                "Kvorum guessed these kinds. A question mark means that it isn't sure.",
+            )?;
+            writeln!(terminal)?;
+        }
+        for guess in &imported.guesses {
+            let kind = format!(
+                "{}{}",
+                guess.kind,
+                if guess.is_confident { "" } else { "?" }
+            );
+            let text = format!(
+                "{} (\"{}\"), because {}",
+                guess.id, guess.label, guess.reason
+            );
+            terminal.print_item(
+                format!("  {kind:KIND_COLUMNS$}"),
+                KIND_COLUMNS + 2,
+                Style::new(),
+                &text,
+            )?;
+        }
+        for remark in &imported.remarks {
+            writeln!(terminal)?;
+            terminal.print_item("Note: ", 6, Style::new(), remark)?;
+        }
+        Ok(writeln!(terminal)?)
+    }
+
+    pub(super) fn print_correction_advice(&self, terminal: &mut Terminal) -> Result<(), Stop> {
+        if self
+            .imported
+            .as_ref()
+            .is_some_and(|it| !it.guesses.is_empty())
+        {
+            terminal.print_prose(
+                "To correct a guess, or to add settings and claims, run this command with --save design.toml. Then edit that file, and run it.",
+            )?;
+            writeln!(terminal)?;
+        }
+        Ok(())
+    }
+
+    /// Writes the design to a new file, in the format that the file's extension names.
+    pub(super) fn save(
+        &self,
+        source: &Path,
+        path: &Path,
+        terminal: &mut Terminal,
+    ) -> Result<Exit, Stop> {
+        let to_mermaid = || {
+            match DesignDrawing::is_graph_file(&self.text) {
+            true => DesignDocument::parse(&self.text).map(|it| it.to_mermaid()).map_err(|it| invalid_file_error(source, &[it.message])),
+            false => Err(invalid_file_error(source, &["only a file with [boxes] and arrows can become a flowchart; open it on the whiteboard to convert it".to_owned()])),
+        }
+        };
+        let text = match path {
+            _ if has_extension(path, &["toml"]) => self.text.clone(),
+            _ if has_extension(path, &["mmd", "mermaid"]) => to_mermaid()?,
+            _ if has_extension(path, &["md"]) => format!("```mermaid\n{}```\n", to_mermaid()?),
+            _ => return Err(invalid_file_error(
+                path,
+                &[
+                    "end the name with .toml for a design file, or with .mmd or .md for Mermaid"
+                        .to_owned(),
+                ],
+            )),
+        };
+        write_atomically(path, Existing::Kept, |file| {
+            file.write_all(text.as_bytes())
+                .map_err(|error| unwritable_file_error(path, &error))
+        })?;
+        self.print_import(terminal)?;
+        terminal.print_prose(&format!("Saved the design as {}.", path.display()))?;
+        if let Some(problem) = self.imported.as_ref().and_then(|it| it.problem.as_ref()) {
+            terminal.print_prose(&format!("It can't run yet: {problem}."))?;
+        }
+        Ok(Exit::from_check(true))
+    }
+}

@@ -1,0 +1,85 @@
+//! `kvorum design` reads Mermaid and Excalidraw, and converts between formats.
+
+use serde_json::Value;
+
+use crate::command::Place;
+
+const FLOWCHART: &str = "graph LR\n  u[Users] --> m[Mystery] --> d[(Postgres)]\n";
+
+#[test]
+fn a_flowchart_runs_after_its_guesses_are_shown() {
+    let ran = Place::new().feed(&["design", "-"], FLOWCHART).ends_with(0);
+    let ran = ran
+        .says("sql           d (\"Postgres\")")
+        .says("box?")
+        .says("--save")
+        .says("Monthly cost");
+    assert!(ran.out.starts_with("Imported from Mermaid"), "{}", ran.out);
+    assert!(
+        ran.out.lines().all(|it| it.chars().count() <= 80),
+        "{}",
+        ran.out
+    );
+}
+
+#[test]
+fn a_json_report_has_the_guesses_for_an_excalidraw_scene() {
+    let scene = r#"{ "type": "excalidraw", "elements": [
+        { "type": "text", "text": "Users", "x": 0, "y": 0, "width": 60, "height": 20 },
+        { "type": "text", "text": "User DB", "x": 300, "y": 0, "width": 60, "height": 20 },
+        { "type": "arrow", "x": 70, "y": 10, "points": [[0, 0], [220, 0]] }] }"#;
+    let ran = Place::new()
+        .feed(&["design", "-", "--json"], scene)
+        .ends_with(0);
+    let report: Value = serde_json::from_str(&ran.out).unwrap();
+    assert_eq!(report["import"]["guesses"][1]["kind"], "store");
+}
+
+#[test]
+fn a_corrected_guess_survives_a_trip_through_mermaid() {
+    let place = Place::new();
+    place
+        .feed(&["design", "-", "--save", "a.toml"], FLOWCHART)
+        .ends_with(0);
+    let corrected = place.read("a.toml").replace("\"box\"", "\"gateway\"");
+    place.write("a.toml", &corrected);
+    place
+        .run(&["design", "a.toml", "--save", "b.md"])
+        .ends_with(0);
+    place
+        .run(&["design", "b.md", "--save", "c.toml"])
+        .ends_with(0);
+    assert!(corrected.contains("gateway"));
+    assert_eq!(place.read("c.toml"), corrected);
+    for (name, advice) in [("a.toml", "already exists"), ("a.png", "end the name with")] {
+        place
+            .run(&["design", "b.md", "--save", name])
+            .ends_with(2)
+            .complains(advice);
+    }
+}
+
+#[test]
+fn a_drawing_that_cannot_run_can_still_be_saved() {
+    let (place, text) = (Place::new(), "graph LR\nusers --> a --> b --> c --> a");
+    place
+        .feed(&["design", "-"], text)
+        .ends_with(2)
+        .says("--save")
+        .complains("closes a loop");
+    place
+        .feed(&["design", "-", "--save", "a.toml"], text)
+        .ends_with(0)
+        .says("can't run yet");
+    assert!(place.read("a.toml").contains("c -> a"));
+}
+
+#[test]
+fn an_oversized_drawing_is_rejected() {
+    let place = Place::new();
+    place.write("big.excalidraw", " ".repeat(9 << 20));
+    place
+        .run(&["design", "big.excalidraw"])
+        .ends_with(2)
+        .complains("limit of 8 MiB");
+}
