@@ -1,5 +1,6 @@
 //! The command-line arguments of `kvorum`. Clap uses the doc comments in this module as help text.
 
+mod challenge;
 #[cfg(test)]
 mod conventions;
 mod design;
@@ -22,6 +23,7 @@ use clap::builder::styling::{AnsiColor, Styles};
 use clap::{CommandFactory as _, Parser, Subcommand, ValueHint};
 use kvorum_quiz::typed;
 
+pub(crate) use challenge::ChallengeOperation;
 pub(crate) use design::DesignArgs;
 pub use engine::{
     ClusterArgs, LoadFormat, LoadOptions, PlacementName, RingArgs, RunArgs, SEEDS_USUAL,
@@ -93,6 +95,9 @@ pub(crate) enum CliCommand {
     Read(ReadArgs),
     /// Show today's study plan
     Plan(PlanOptions),
+    /// Fix a failing design in five minutes
+    #[command(subcommand, after_help = challenge::CHALLENGE_HELP)]
+    Challenge(ChallengeOperation),
     /// Answer quiz questions, with spaced repetition
     Quiz(QuizArgs),
     /// Practice answering interview questions aloud
@@ -185,6 +190,9 @@ impl CliCommand {
                 ExerciseOperation::List { json, .. } | ExerciseOperation::Lint { json, .. },
             ) => *json,
             Self::Store(Compact(args) | Repair(args) | Stats(args) | Verify(args)) => args.json,
+            Self::Challenge(
+                ChallengeOperation::List { json } | ChallengeOperation::Check { json, .. },
+            ) => *json,
             Self::Design(args) => args.json,
             Self::Estimate(args) => args.json,
             Self::Interview(args) => args.json,

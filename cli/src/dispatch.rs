@@ -8,8 +8,8 @@ use crate::exit::{Exit, Stop};
 use crate::experiment::{design, estimate, repl, ring, run, topology, torture, tour};
 use crate::other::{completions, man};
 use crate::study::{
-    cheatsheet, exercise, hunt, interview, learn, maintenance, plan, progress, project, quiz, read,
-    record, speak, welcome,
+    challenge, cheatsheet, exercise, hunt, interview, learn, maintenance, plan, progress, project,
+    quiz, read, record, speak, welcome,
 };
 use crate::{live, store};
 
@@ -51,6 +51,7 @@ pub(crate) fn run_command(
             Some(QuizCommand::Simulate(args)) => quiz::simulate::simulate(args, terminal),
             None => quiz::quiz(quiz, db, terminal),
         },
+        CliCommand::Challenge(args) => challenge::run_challenge(args, db, terminal),
         CliCommand::Speak(args) => speak::speak(args, db, terminal),
         CliCommand::Interview(args) => interview::interview(args, db, terminal),
         CliCommand::Exercise(args) => exercise::run_exercise(args, db, terminal),

@@ -14,12 +14,12 @@ const ELECTION = "03-replication.html";
 /** @param {string} name */
 const htmlOf = async (name) => (await fetch(new URL(name, await servedLink()))).text();
 /** @param {string} html */
-const countLabs = (html) => html.match(/<div class="(load-)?lab"/g)?.length ?? 0;
+const countLabs = (html) => html.match(/<div class="lab"/g)?.length ?? 0;
 /** Returns what decides the layout of a page's labs: their subjects, modes and types of question. @param {string} html */
 const kindsOfLabs = (html) =>
-  (html.match(/<div class="(load-)?lab"[^>]*/g) ?? []).flatMap((tag) => [
+  (html.match(/<div class="lab"[^>]*/g) ?? []).flatMap((tag) => [
     tag.includes("data-ask=") ? "prediction" : "no prediction",
-    ...(tag.match(/load-lab|subject&quot;:&quot;\w+|mode=\w+/g) ?? []),
+    ...(tag.match(/subject&quot;:&quot;\w+|mode=\w+/g) ?? []),
   ]);
 
 /**
@@ -48,7 +48,7 @@ async function answerEveryLab() {
   };
 
   const problems = [];
-  const labs = /** @type {HTMLElement[]} */ ([...document.querySelectorAll(".lab, .load-lab")]);
+  const labs = /** @type {HTMLElement[]} */ ([...document.querySelectorAll(".lab")]);
   for (const lab of labs) {
     const name = lab.dataset.name ?? lab.querySelector(".lab-title")?.textContent;
     const all = (selector) =>
@@ -66,7 +66,7 @@ async function answerEveryLab() {
         if (boxes.length === 0 || !boxes.every((box) => isInside(box, freeArea())))
           report(`${selector} is out of view`);
       }
-      const [[picture], [caption]] = [all(".lab-picture, .load-picture"), all(".lab-caption > span")];
+      const [[picture], [caption]] = [all(".lab-picture"), all(".lab-caption > span")];
       const parts = all(".node, .timer, .stage-client b:not(:empty), .store-part, .store-tables li, .lab-shares li");
       for (const part of parts)
         if (!isInside(boxOf(part), boxOf(picture))) report(`the picture cuts off “${part.textContent}”`);
@@ -81,15 +81,14 @@ async function answerEveryLab() {
 
     const step = /** @type {HTMLElement | null} */ (lab.closest(".lesson-step"));
     if (step?.hidden) location.hash = step.firstElementChild?.id ?? "";
-    await waitFor(".lab-picture, .load-picture");
-    const [player] = all(".lab-player, .load-player");
+    await waitFor(".lab-picture");
+    const [player] = all(".lab-player");
     if (!step) {
       // Which bars cover the screen depends on the scroll position.
       scrollBy(0, boxOf(player).top);
       scrollBy(0, boxOf(player).top - freeArea().top);
     }
-    await waitFor(".lab-picture .node, .lab-picture svg, .load-picture svg");
-    const isLoadLab = lab.matches(".load-lab");
+    await waitFor(".lab-picture .node, .lab-picture svg");
     const choices = all(".lab-choice").sort((a, b) => b.textContent.length - a.textContent.length);
 
     if (choices.length === 0) {
@@ -99,12 +98,12 @@ async function answerEveryLab() {
       check("after the run", [lab.querySelector(".lab-explanation") ? ".lab-question" : ".lab-picture"]);
       continue;
     }
-    check("before the answer", isLoadLab ? [] : [".lab-picture", ".lab-question", ".lab-choice"]);
+    check("before the answer", [".lab-picture", ".lab-question", ".lab-choice"]);
     const covered = all(".node").filter((node) => boxOf(node).bottom > boxOf(all(".prediction")[0]).top);
     if (covered.length > 0) problems.push(`${name} at ${innerWidth} px: the question covers a node`);
     choices[0].click();
     await waitFor(".lab-verdict");
-    if (!isLoadLab) await waitFor(".lab-caption > small:not(:empty)");
+    await waitFor(".lab-caption > small:not(:empty)");
     const why = [".prediction .feedback", ".lab-explanation > :first-child"].filter((it) => all(it).length > 0);
     check("after the answer", [".lab-verdict", ...why]);
     all(".lab-actions button")[0].click();
@@ -377,23 +376,3 @@ inLab("each node names its region", "language.html", named("regions.kv"), async 
     "n4, Region 2",
   ]);
 });
-
-inLab(
-  "a load lab replaces its charts with those of the chosen design",
-  "01-dive-tail-latency.html",
-  ".load-lab",
-  async (lab, page) => {
-    const chart = () => lab.locator(".load-chart:visible").innerHTML();
-    const start = await chart();
-    const verdicts = [];
-    for (const choice of await lab.locator(".lab-choice").all()) {
-      await choice.click();
-      assert.notEqual(await chart(), start);
-      verdicts.push(await lab.locator(".lab-verdict strong").innerText());
-      if (verdicts.length === 1) assert.deepEqual(await violations(page), []);
-      await press(lab, "Try another choice");
-      assert.equal(await chart(), start);
-    }
-    assert.deepEqual([...new Set(verdicts.map((it) => it[0]))].sort(), ["✓", "✗"]);
-  },
-);

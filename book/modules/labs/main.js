@@ -1,7 +1,6 @@
 // Turns the page's labs into pictures that ask a question and play the answer.
 import { kvorum } from "../kvorum.js";
 import { createLab } from "./lab.js";
-import { enhanceLoadLab } from "./load-lab.js";
 
 /** @param {string} selector */
 const all = (selector) => [.../** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(selector))];
@@ -20,4 +19,3 @@ async function restorePredictions(labs) {
 
 // If this fails, the lab asks again, and reports the problem when the reader answers.
 restorePredictions(all(".lab").map(createLab)).catch(() => {});
-all(".load-lab").forEach(enhanceLoadLab);

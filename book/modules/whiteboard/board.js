@@ -439,6 +439,12 @@ export async function mountBoard(options) {
     notify: board.notify,
     play,
     stop: board.stop,
+    replayRun: board.replayRun,
+    closeSheets() {
+      board.stop();
+      board.closeSheets();
+      board.actions.closeSettings();
+    },
     thumbnail: (sketch) =>
       drawThumbnail(sceneOf({ ...design.view(), reading: null }, sketch, { width: Infinity, height: Infinity })),
     destroy() {

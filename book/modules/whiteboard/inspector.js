@@ -65,7 +65,7 @@ export function createInspector(board) {
     }));
     const shared = [
       ...(board.hasWorkload ? bind(view.forms.workload, (it) => it.workload, "workload.") : []),
-      ...(offer.settings ? [] : bind(view.forms.regions, (it) => it.regions, "regions.")),
+      ...bind(offeredFields(view.forms.regions, "regions", offer), (it) => it.regions, "regions."),
     ];
     const kinds = offeredKinds(view, offer);
     const type = element(

@@ -43,6 +43,15 @@ export function marksOf({ shapes, links }, load, moment, flowOf) {
   if (!load) return marks;
   for (const shape of shapes) marks.set(shape.key, loadMark(shape, load, moment));
   for (const { verb, target, node, factor } of eventsAt(load, moment)) {
+    // A zone or a region has no box of its own, so the stores in it show the event.
+    if (/^(zone|region) \d+$/.test(target) && !factor)
+      for (const { key } of shapes.filter((it) => it.behavior === "store" && marks.get(it.key)?.state !== "overloaded"))
+        marks.set(key, {
+          ...marks.get(key),
+          state: "troubled",
+          badge: `${target} ${EVENT_BADGES[verb]}`,
+          tone: "warning",
+        });
     const named = verb === "spike" ? shapes.filter((it) => it.behavior === "client") : shapesNamed(shapes, target);
     for (const { key } of named) {
       const isWhole = !node && !factor;

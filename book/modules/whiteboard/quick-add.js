@@ -20,7 +20,7 @@ export function createQuickAdd(board) {
     ariaExpanded: "true",
   });
   Object.assign(input, {
-    placeholder: "Kafka, Redis, User DB…",
+    placeholder: board.offer.kinds ? "Choose a box, or type its name" : "Kafka, Redis, User DB…",
     maxLength: NAME_CHARACTERS_MAX,
     autocomplete: "off",
     spellcheck: false,
@@ -52,7 +52,8 @@ export function createQuickAdd(board) {
     const guess = typed && kindOf(view, (await callEditor("guess", { text: typed })).kind ?? "");
     const stem = typed.toLowerCase().replaceAll(" ", "-");
     const completions = offered.flatMap((kind) => {
-      const fits = (/** @type {string} */ it) => (stem ? it.startsWith(stem) : STARTERS.includes(it));
+      const fits = (/** @type {string} */ it) =>
+        stem ? it.startsWith(stem) : (board.offer.kinds ?? STARTERS).includes(it);
       const name = [kind.preset, ...kind.names].find(fits);
       return name && !(guess && kind === guess) ? [{ name: titleOf(name), kind }] : [];
     });

@@ -48,7 +48,9 @@ function detailOf(view, sketch, box) {
   if (kind.is_part || !hasMachines(view, box)) return title.toLowerCase() === nameOf(box).toLowerCase() ? "" : title;
   const nodes = settingOf(view, box, "nodes");
   const size = nodes === "1" ? "1 node" : `${nodes} nodes`;
-  if (behavior === "store") return `${settingOf(view, box, "architecture").replace("raft", "Raft")} · ${size}`;
+  // A single node replicates nothing, so it has no architecture to speak of.
+  if (behavior === "store" && size !== "1 node")
+    return `${settingOf(view, box, "architecture").replace("raft", "Raft")} · ${size}`;
   return nameOf(box).toLowerCase().includes(behavior) ? size : `${behavior} · ${size}`;
 }
 

@@ -42,6 +42,7 @@ interface BoardField {
   /** Empty if the value is typed. */
   choices: string[];
   is_main: boolean;
+  isNew?: boolean;
   /** The architectures of the stores that have this field. Empty means all. */
   architectures: string[];
 }
@@ -237,6 +238,8 @@ interface BoardOffer {
   kinds?: string[];
   /** The settings of each behavior and of arrows, each with its allowed values. An empty list allows any value. */
   settings?: Record<string, Record<string, string[]>>;
+  /** The settings to show first and mark as new, such as `store.zones`. */
+  featured?: string[];
   /** The IDs of the boxes that can be moved and connected, but not changed or deleted. */
   locked?: string[];
   workload?: boolean;
@@ -290,6 +293,10 @@ interface Whiteboard {
   open(text: string, options?: { isExample?: boolean }): Promise<void>;
   applyFix(edits: BoardEdit[]): Promise<void>;
   select(id: string): void;
+  /** Closes everything that covers the drawing. */
+  closeSheets(): void;
+  /** Plays the load run on the drawing, second by second. */
+  replayRun(): void;
   /** Focuses the canvas, so that typing adds a box. */
   focus(): void;
   showPanel(): void;

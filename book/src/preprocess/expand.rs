@@ -13,8 +13,10 @@ use super::lesson_files::{LESSON_BYTES_MAX, lesson_text, read_lesson};
 use super::measured::render_measurement;
 use super::place::SourceLocation;
 use super::tabs::Tab;
-use super::{exercises, figures, interactive_figure, poll, quiz, reading_time, source, tabs};
-use crate::{BookError, LoadLab, WhiteboardDiagram};
+use super::{
+    challenges, exercises, figures, interactive_figure, poll, quiz, reading_time, source, tabs,
+};
+use crate::{BookError, WhiteboardDiagram};
 
 /// Directives that mdBook handles itself.
 const MDBOOK_DIRECTIVES: [&str; 5] = [
@@ -29,7 +31,7 @@ const MDBOOK_DIRECTIVES: [&str; 5] = [
 const DIRECTIVES: [&str; 15] = [
     "#lesson",
     "#lab",
-    "#load",
+    "#challenges",
     "#diagram",
     "#level",
     "#ring",
@@ -207,9 +209,7 @@ impl Expansion {
                 };
                 self.expand_lab(place, text, &arguments)
             }
-            "load" => LoadLab::run(&arguments, |path| read_lesson(&self.lessons, path))
-                .map(|lab| lab.to_html())
-                .map_err(|error| place.error(error)),
+            "challenges" => challenges::render_challenges(place, &arguments.words),
             "diagram" => {
                 WhiteboardDiagram::load(&arguments, |path| read_lesson(&self.lessons, path))
                     .and_then(|diagram| diagram.to_html())

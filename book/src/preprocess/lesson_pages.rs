@@ -17,8 +17,9 @@ const ESSENTIALS: &str = "Essentials";
 const DEEP_DIVES: &str = "Deep dives";
 /// The sections that are shown as steps, with the name of their part in the progress bar and the lowest level of heading
 /// that starts a step. All other sections are in the last step.
-const STEPPED_SECTIONS: [(&str, &str, usize); 3] = [
+const STEPPED_SECTIONS: [(&str, &str, usize); 4] = [
     (ESSENTIALS, ESSENTIALS, 4),
+    ("Challenges", "Challenges", 3),
     ("In the interview", "Interview", 3),
     ("Quiz", "Quiz", 2),
 ];

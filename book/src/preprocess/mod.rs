@@ -5,7 +5,7 @@
 //! | `{{#lesson 02-x/lesson.md}}` | that file from `lessons/`, expanded recursively |
 //! | `{{#lab 02-x/move.kv}}`, or a fence `kv lab=NAME` | the script, with its output and diagrams collapsed |
 //! | `{{#result}}` ... `{{#end}}`, right after a lab | text that stays hidden until the reader answers or skips the lab |
-//! | `{{#load 02-x/hot-key}}` | a load lab from that lesson's `load-labs.toml` |
+//! | `{{#challenges 2}}`, `{{#challenges celebrity}}` | links to the lesson's challenges, or to one by its ID |
 //! | `{{#diagram 02-x/lookup}}` | a diagram from that lesson's `diagrams.toml` |
 //! | `{{#level senior}}` | the label of a deep dive: `senior` or `staff` |
 //! | `{{#ring nodes=5 tokens=1}}` | the hash ring of a cluster with these settings, drawn by the engine |
@@ -28,6 +28,7 @@
 //!
 //! A failed `->` assertion or an invalid directive fails the build, and the error gives the file and line.
 
+mod challenges;
 mod directive;
 mod exercises;
 mod expand;

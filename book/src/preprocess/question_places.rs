@@ -8,9 +8,8 @@ const PASSIVE_STEPS_MAX: usize = 2;
 /// A question that is harder than this is chosen only if there is no other.
 const DIFFICULTY_MAX: u8 = 3;
 /// What the HTML of a step contains if the step gives the reader something to do.
-const ACTIVITIES: [&str; 5] = [
+const ACTIVITIES: [&str; 4] = [
     "class=\"lab\"",
-    "class=\"load-lab\"",
     "class=\"poll\"",
     "class=\"toy",
     "class=\"challenge",

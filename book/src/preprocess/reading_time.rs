@@ -28,7 +28,6 @@ fn reading_minutes(text: &str) -> f64 {
     let words = words.filter(|word| word.contains(char::is_alphanumeric));
     words.count() as f64 / WORDS_PER_MINUTE
         + MINUTES_PER_LAB * text.matches("{{#lab ").count() as f64
-        + MINUTES_PER_LAB * text.matches("{{#load ").count() as f64
         + MINUTES_PER_DIAGRAM * text.matches("{{#diagram ").count() as f64
         + QUESTION_MINUTES_PER_STEP * text.matches("\n###").count() as f64
 }

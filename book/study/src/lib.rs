@@ -17,7 +17,10 @@ pub mod quiz;
 #[doc(hidden)]
 pub mod internal {
     /// The calls that [`crate::quiz::StudyCoach`] handles for the whiteboard.
-    pub const WHITEBOARD_CALLS: [&str; 6] = [
+    pub const WHITEBOARD_CALLS: [&str; 9] = [
+        "challenge-list",
+        "challenge-open",
+        "challenge-check",
         "designs",
         "save-design",
         "rename-design",

@@ -18,11 +18,15 @@
 //! | `designs` | | the saved `designs`, most recent first |
 //! | `save-design` | `name`, `text`, and the `version` that was opened or `is_new` | the `design`, and all `designs` |
 //! | `rename-design`, `delete-design` | `name`, and the new name as `to` | the renamed `design`, and all `designs` |
+//! | `challenge-list` | | the status of each challenge, and the one to do next |
+//! | `challenge-open` | `id`, `review` | the story, the goals, the offer, the hints and the learner's design |
+//! | `challenge-check` | `id`, `round`, `text`, `is_preview`, `hints`, `elapsed_ms` | the verdict |
 //! | `challenges` | | the state of each attempted challenge |
 //! | `record-challenge` | `id`, `lesson`, `passed`, `round`, `hints`, `elapsed_ms`, `summary` | the same states |
 
 #[cfg(any(target_arch = "wasm32", test))]
 mod browser;
+mod challenge;
 mod links;
 mod overview;
 mod review;
@@ -114,6 +118,9 @@ impl StudyCoach {
             "export" if sent["calendar"] == true => overview::calendar_json(context, sent),
             "export" => transfer::export_progress(store),
             "import" => transfer::import_progress(store, sent),
+            "challenge-list" => challenge::list_challenges(context),
+            "challenge-open" => challenge::open_challenge(context, &read(sent)?),
+            "challenge-check" => challenge::check_challenge(context, &read(sent)?),
             "designs" => whiteboard::designs_json(context),
             "save-design" => whiteboard::save_design(context, &read(sent)?),
             "rename-design" => whiteboard::rename_design(context, &read(sent)?),

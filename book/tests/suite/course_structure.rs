@@ -10,8 +10,9 @@ use crate::built::BOOK;
 const WHOLE: [&str; 2] = ["print.html", "toc.html"];
 
 /// The headings that every lesson has, in order.
-const SKELETON: [&str; 13] = [
+const SKELETON: [&str; 14] = [
     "## Essentials",
+    "## Challenges",
     "## In the interview",
     "### What to draw",
     "### A 60-second answer",
@@ -43,7 +44,7 @@ const VISUALS: [&str; 7] = [
     "{{#toy ",
     "{{#curve ",
     "{{#lab ",
-    "{{#load ",
+    "{{#challenges ",
     "{{#poll ",
 ];
 
@@ -205,7 +206,7 @@ fn every_staff_follow_up_has_a_diagram_a_lab_an_answer_and_a_trade_off() {
             assert!(topic.contains(part), "no {part} in {topic}");
         }
         assert!(
-            topic.contains(" ask=") || topic.contains("{{#load "),
+            topic.contains(" ask=") || topic.contains("{{#challenges "),
             "{topic}"
         );
     }
@@ -372,7 +373,6 @@ fn pages_label_their_pictures_and_load_no_external_resources() {
             "class=\"diagram-svg\"",
             "class=\"compare-lanes\"",
             "class=\"stage\"",
-            "class=\"load-chart\"",
         ];
         let drawn: usize = drawn.iter().map(|class| page.matches(class).count()).sum();
         let decorative = pictures - drawn;

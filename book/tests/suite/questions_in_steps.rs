@@ -23,14 +23,7 @@ fn first_id(step: &str) -> &str {
 
 #[test]
 fn the_reader_does_something_at_least_every_third_step() {
-    let activities = [
-        "lab\"",
-        "load-lab\"",
-        "poll\"",
-        "toy ",
-        "challenge",
-        "question\"",
-    ];
+    let activities = ["lab\"", "poll\"", "toy ", "challenge", "question\""];
     let is_active = |step: &&str| {
         activities
             .iter()

@@ -1,5 +1,6 @@
 //! The commands under "Study" in the help, the welcome screen, and their access to the progress database.
 
+pub(crate) mod challenge;
 pub mod cheatsheet;
 mod course_progress;
 pub mod exercise;

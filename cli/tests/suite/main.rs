@@ -2,6 +2,7 @@
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 mod bad_input;
+mod challenge;
 mod closed_pipe;
 mod cluster_piped;
 mod cluster_terminal;

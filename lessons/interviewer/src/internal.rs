@@ -1,11 +1,20 @@
 //! Items that Kvorum's other crates share. They aren't part of the public API.
 
+use kvorum_design::internal::DesignGraph;
 pub use kvorum_design::internal::IMPORT_BYTES_MAX as DRAWING_BYTES_MAX;
+use kvorum_design_search::internal::SystemClaim;
 
 pub use crate::cancel::run_cancelable;
 use crate::transcript::Entry;
 use crate::transcript::version::RulesVersion;
 pub use crate::trial::story::{CounterexampleStep, counterexample_steps, finding_json};
+use crate::trial::{ClaimFinding, search_graph};
+
+/// Searches a graph for a counterexample to the claim called `name`, without looking for a cure.
+#[must_use]
+pub fn search_claim(graph: &DesignGraph, claim: &SystemClaim, name: &str) -> ClaimFinding {
+    search_graph(graph, claim, name, &mut |_| {})
+}
 
 /// Checks that this release can open the interview `id`.
 ///

@@ -319,7 +319,8 @@ fn the_default_plan_has_every_lesson_with_its_challenges() {
     assert_eq!(follower.count("essentials"), 10);
     let activities = Vec::from_iter(follower.tasks.iter().map(Activity::for_block));
     for challenge in challenge_outlines() {
-        let is_extra = challenge.track == kvorum_quiz::design_challenges::ChallengeTrack::Next;
+        let lesson = challenge.closes_lesson();
+        let is_extra = lesson.is_none_or(|it| it == kvorum_quiz::STAFF_CHAPTER);
         assert!(
             is_extra || activities.contains(&Activity::Challenge(&challenge.id)),
             "{}",

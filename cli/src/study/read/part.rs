@@ -3,10 +3,11 @@
 use kvorum::draw::{SpacetimeOptions, spacetime_text};
 use kvorum::script::{Report, RunOptions, Step, run};
 use kvorum_book::{
-    Arguments, Directive, LoadLab, WhiteboardDiagram, directive_on, exercise_outlines, source_lines,
+    Arguments, Directive, WhiteboardDiagram, directive_on, exercise_outlines, source_lines,
 };
 use kvorum_lessons::exercise::overview;
 use kvorum_lessons::{expand_measured_directives, files};
+use kvorum_quiz::design_challenges::challenge_outlines;
 use kvorum_quiz::{Bank, PollRound, STAFF_CHAPTER};
 
 use crate::console::markdown::render;
@@ -104,6 +105,18 @@ fn render_staff_practice() -> String {
         .collect()
 }
 
+/// Lists the challenges that a lesson's number or a challenge's ID names, as Markdown.
+fn render_challenges(names: &[String]) -> String {
+    let outlines = challenge_outlines().iter();
+    outlines
+        .filter(|it| {
+            let lesson = it.closes_lesson().map(|lesson| lesson.to_string());
+            names.contains(&it.id) || lesson.is_some_and(|lesson| names.contains(&lesson))
+        })
+        .map(|it| format!("- {}: `kvorum challenge start {}`\n", it.title, it.id))
+        .collect()
+}
+
 /// Renders the parts of one lesson for a given terminal width.
 pub struct Reader<'a> {
     pub lesson: u8,
@@ -131,10 +144,7 @@ impl Reader<'_> {
         let told = match name {
             "lab" => return self.render_lab(arguments),
             "ring" => return self.render_ring(arguments),
-            "load" => Some(
-                LoadLab::run(arguments, read_lesson_file)
-                    .map_or_else(|error| error, |lab| lab.to_markdown()),
-            ),
+            "challenges" => Some(render_challenges(&arguments.words)),
             "diagram" => Some(diagram(arguments)),
             "level" => Some(format!("*For {} interviews*", arguments.words.join(" "))),
             "toy" | "curve" => {

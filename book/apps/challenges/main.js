@@ -1,0 +1,277 @@
+// The challenges page. The whiteboard edits the design and plays the runs, and the Rust judge decides what passes.
+"use strict";
+
+window.kvorum.appStarted = (async (kvorum) => {
+  const { element, drawn, button, study, storage } = kvorum;
+  const root = /** @type {HTMLElement} */ (document.querySelector('[data-app="challenges"]'));
+  const query = new URLSearchParams(location.search);
+  const LESSON_COUNT = 10;
+  const LIST_LABELS = { begun: "Started", passed: "Passed", due: "Due for review" };
+
+  /** @param {string} id */
+  const addressOf = (id) => `challenges.html?challenge=${id}`;
+  /** @param {string} text @param {string} href @param {string} [look] */
+  const link = (text, href, look = "") => element("a", { href, className: `kv-button ${look}` }, text);
+  /** @param {string} text @param {() => unknown} onclick @param {string} [look] */
+  const action = (text, onclick, look = "") => button(text, onclick, { className: `kv-button ${look}` });
+  /** @param {string} text */
+  const note = (text) => (text.trim() ? element("p", { className: "challenge-note" }, text) : "");
+  /** @param {string} text */
+  const refusal = (text) =>
+    element("p", { className: "refused", role: "alert" }, text.charAt(0).toUpperCase() + text.slice(1));
+
+  /** The list is in the page already, so this only adds the learner's progress. */
+  const showList = async () => {
+    root.replaceChildren();
+    // The static site would have to download the study module to learn that nothing is passed.
+    const isNew = !kvorum.live && (await kvorum.ledger.isEmpty());
+    /** @type {{ statuses: Record<string, string>, next: ChallengeOutline | null }} */
+    const { statuses, next } = isNew ? { statuses: {}, next: null } : await study("challenge-list");
+    for (const item of document.querySelectorAll("[data-challenge]")) {
+      const status = statuses[item.getAttribute("data-challenge") ?? ""];
+      if (!Object.hasOwn(LIST_LABELS, status)) continue;
+      item.setAttribute("data-status", status);
+      item.querySelector("small")?.append(" · ", element("em", {}, LIST_LABELS[status]));
+    }
+    const first = document.querySelector("[data-challenge]")?.getAttribute("data-challenge") ?? "";
+    if (isNew) root.append(link("Start the first challenge", addressOf(first)));
+    else if (next) root.append(link(`Next: ${next.title}`, addressOf(next.id)));
+  };
+
+  /** @param {string} id */
+  const showChallenge = async (id) => {
+    root.replaceChildren(note("Loading…"));
+    /** @type {[OpenedChallenge, unknown]} */
+    const [challenge] = await Promise.all([
+      study("challenge-open", { id, review: query.get("review") === "1" }),
+      kvorum.load("apps/challenges/parts.js", "apps/whiteboard/whiteboard.js"),
+    ]);
+    const { goalList, originNote, debrief } = kvorum.challengeParts;
+    const { round, hints, lesson, next, design } = challenge;
+    const draftKey = `challenge/${id}/${round}`;
+    /** @type {ChallengeDraft | undefined} */
+    const saved = await storage.get(draftKey);
+    const draft = saved?.opening === design.text ? saved : { opening: design.text, text: design.text, hints: 0 };
+    const saveDraft = () => storage.set(draftKey, draft);
+
+    /** The latest run, with the design that it was for. @type {{ text: string, verdict: ChallengeVerdict, isPreview: boolean } | undefined} */
+    let latest;
+    /** The reasons why the drawing can't run, as the board sees them. @type {string[]} */
+    let drawingProblems = [];
+    /** Where the study plan continues after a pass. */
+    let planned = { text: "Today", href: "index.html" };
+    let [isRunning, error, startedMs] = [false, "", Date.now()];
+
+    // The staff-level chapter and the further topics have no step that lists their challenges.
+    const isInLesson = challenge.track !== "next" && lesson.lesson <= LESSON_COUNT;
+    const back = isInLesson ? `${lesson.href}#challenges` : "challenges.html";
+    const place = round > 0 ? "Review" : isInLesson ? `Lesson ${lesson.lesson} challenge` : "Challenge";
+    const stage = element("div", { className: "challenge-board" });
+    const body = element("div", {
+      className: "challenge-body",
+      tabIndex: 0,
+      role: "region",
+      ariaLabel: "Goals and results",
+    });
+    const actions = element("div", { className: "challenge-actions" });
+    const view = element(
+      "section",
+      { className: "challenge", id: "challenge" },
+      element(
+        "header",
+        {},
+        element(
+          "a",
+          { href: back, ariaLabel: "Leave this challenge", title: "Leave this challenge. Your design is saved." },
+          drawn("svg", { viewBox: "0 0 24 24", "aria-hidden": true }, drawn("path", { d: "M5 5l14 14M19 5L5 19" })),
+        ),
+        element("div", {}, element("small", {}, place), element("h1", {}, challenge.title)),
+      ),
+      stage,
+      element("div", { className: "challenge-panel" }, body, actions),
+    );
+    root.replaceChildren(view);
+    document.title = `${challenge.title} - ${document.title}`;
+
+    const board = await kvorum.whiteboard({
+      parent: stage,
+      text: draft.text,
+      results: false,
+      offer: {
+        ...challenge.offer,
+        featured: challenge.new_settings,
+        workload: false,
+        requirements: false,
+        failures: false,
+        files: false,
+      },
+      onChange({ text, problems }) {
+        [draft.text, drawingProblems] = [text, problems.map(({ message }) => message)];
+        saveDraft();
+        board.showLoad(text === latest?.text ? (latest.verdict.load ?? undefined) : undefined);
+        render();
+      },
+    });
+
+    /** Returns a function that plays a goal's failure, if there is one to watch. @param {ChallengeGoal} goal */
+    const watcherOf = (goal) => {
+      const { text, finding } = goal;
+      const { goals = [], load } = latest?.verdict ?? {};
+      if (finding?.example?.steps) {
+        const { why, steps } = finding.example;
+        return () => {
+          board.focus();
+          board.play({ claim: text, held: false, why, steps });
+        };
+      }
+      // The last goal is the budget. The others share one load run, which is worth watching if something happens in it.
+      const first = goals.slice(0, -1).find((it) => it.status === "missed" && !it.finding);
+      return goal === first && load?.events.length ? board.replayRun : undefined;
+    };
+
+    /** The first run of the opening design shows the problem, and isn't recorded as an attempt. */
+    const run = async (isPreview = !latest && draft.text === design.text) => {
+      if (isRunning) return;
+      [isRunning, error] = [true, ""];
+      render();
+      try {
+        // The board may still be applying the last edit.
+        const { text } = await board.state();
+        // On a phone, a sheet would cover the result.
+        board.closeSheets();
+        const sent = { id, round, text, is_preview: isPreview, hints: draft.hints, elapsed_ms: Date.now() - startedMs };
+        /** @type {ChallengeVerdict} */
+        const verdict = await study("challenge-check", sent);
+        if (!latest) draft.text = text;
+        latest = { text, verdict, isPreview };
+        if (!isPreview) startedMs = Date.now();
+        if (text === draft.text) board.showLoad(verdict.load ?? undefined);
+        if (verdict.is_passed && (kvorum.live || (await kvorum.ledger.hasPlan()))) {
+          /** @type {StudySummary} */
+          const summary = await study("summary");
+          if (!summary.is_day_done && !summary.past_interview) planned = { text: "Your plan", href: summary.next.href };
+        }
+      } catch (thrown) {
+        error = thrown.message;
+      }
+      isRunning = false;
+      render();
+      body.scrollTop = 0;
+      body.focus({ preventScroll: true });
+    };
+
+    /** @param {string} text */
+    const replaceDesign = async (text) => {
+      await board.setText(text);
+      [draft.text, drawingProblems] = [(await board.state()).text, []];
+      saveDraft();
+      board.showLoad(undefined);
+      render();
+    };
+
+    const showHint = () => {
+      board.closeSheets();
+      draft.hints = Math.min(draft.hints + 1, hints.length + 1);
+      saveDraft();
+      if (draft.hints > hints.length) return replaceDesign(challenge.solution);
+      render();
+      body.querySelector(".challenge-hint:last-of-type")?.scrollIntoView({ block: "nearest" });
+    };
+
+    const hintParts = () =>
+      hints
+        .slice(0, draft.hints)
+        .map((hint, at) =>
+          element(
+            "aside",
+            { className: "challenge-hint" },
+            element("b", {}, `Hint ${at + 1} of ${hints.length}. `),
+            hint,
+          ),
+        );
+
+    /** @param {string} text @param {string} [tone] */
+    const headline = (text, tone = "") => element("h2", { className: tone, role: "status" }, text);
+    const story = () => element("p", { className: "challenge-story" }, challenge.story);
+    const openGoals = () => goalList(challenge.goals.map((text) => ({ text })));
+    const restart = () => button("Start over with the starting design", () => replaceDesign(challenge.start));
+    const hintButton = () => action(draft.hints < hints.length ? "Hint" : "Show a solution", showHint, "plain");
+
+    /** Returns the name of the current state, the panel's contents and its buttons. @returns {[string, Children, Children]} */
+    const describe = () => {
+      if (!latest) {
+        const parts = [
+          story(),
+          note(originNote(challenge)),
+          element("h3", {}, "Goals"),
+          openGoals(),
+          ...drawingProblems.map(refusal),
+        ];
+        return ["intro", parts, [action("Run the design", () => run())]];
+      }
+      const { verdict, isPreview } = latest;
+      const rest = [...hintParts(), element("h3", {}, "What happened"), story(), restart()];
+      if (draft.text !== latest.text) {
+        const parts = [...drawingProblems.map(refusal), headline("Will your change meet the goals?"), openGoals()];
+        return ["edited", [...parts, ...rest], [hintButton(), action("Run my design", () => run())]];
+      }
+      if (verdict.is_passed && isPreview && design.origin !== "solved") {
+        const text = "Your earlier choices cover this. To see the problem, try a design that has it.";
+        const buttons = [
+          action("See it fail", () => replaceDesign(challenge.start).then(() => run(true)), "plain"),
+          action("Count it as passed", () => run(false)),
+        ];
+        return [
+          "covered",
+          [headline("Your design already passes", "good"), note(text), goalList(verdict.goals)],
+          buttons,
+        ];
+      }
+      if (verdict.debrief) {
+        const onward =
+          round > 0
+            ? link("Continue", planned.href)
+            : next
+              ? link("Next challenge", addressOf(next.id))
+              : isInLesson
+                ? link("Back to the lesson", `${lesson.href}#in-the-interview`)
+                : link("All challenges", "challenges.html");
+        const parts = [headline("Passed", "good"), ...debrief(verdict.debrief), element("h3", {}, "Goals")];
+        const buttons = round > 0 ? [onward] : [link(planned.text, planned.href, "plain"), onward];
+        return ["passed", [...parts, goalList(verdict.goals), restart()], buttons];
+      }
+      const missed = verdict.goals.filter(({ status }) => status !== "met").length;
+      const title = missed > 0 ? `${missed} of ${verdict.goals.length} goals not met` : "This design can't run";
+      const prompt = element(
+        "p",
+        { className: "challenge-prompt" },
+        challenge.offer.kinds.length > 0 ? "Select or add a box" : "Select a box to change it",
+      );
+      const goals = missed > 0 ? goalList(verdict.goals, watcherOf) : openGoals();
+      return [
+        "failed",
+        [headline(title, "bad"), ...verdict.problems.map(refusal), goals, ...rest],
+        [hintButton(), prompt],
+      ];
+    };
+
+    const render = () => {
+      const hadFocus = actions.contains(document.activeElement);
+      const [state, parts, buttons] = describe();
+      if (state !== view.dataset.state) body.scrollTop = 0;
+      [view.dataset.state, view.ariaBusy] = [state, `${isRunning}`];
+      body.replaceChildren(error ? refusal(error) : "", ...parts);
+      const waiting = element("p", { className: "challenge-prompt is-running", role: "status" }, "Running the design…");
+      actions.replaceChildren(...(isRunning ? [waiting] : buttons));
+      if (hadFocus) (actions.querySelector("button") ?? body).focus({ preventScroll: true });
+    };
+    render();
+  };
+
+  const id = query.get("challenge");
+  try {
+    await (id === null ? showList() : showChallenge(id));
+  } catch (error) {
+    root.replaceChildren(refusal(error.message));
+  }
+})(window.kvorum);

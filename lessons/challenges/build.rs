@@ -1,0 +1,24 @@
+//! Generates the list of the files in `data`, which `src/challenge.rs` embeds in the binary.
+#![expect(
+    clippy::disallowed_methods,
+    reason = "a build script writes for the compiler"
+)]
+
+use std::path::Path;
+use std::{env, fs, io};
+
+fn main() -> io::Result<()> {
+    println!("cargo::rerun-if-changed=data");
+    let mut entries = Vec::new();
+    for entry in fs::read_dir(env::current_dir()?.join("data"))? {
+        let file = entry?.path();
+        if file.extension().is_some_and(|it| it == "toml") {
+            let id = file.file_stem().unwrap_or_default();
+            entries.push(format!("({id:?}, include_str!({file:?})),\n"));
+        }
+    }
+    entries.sort();
+    let out = env::var_os("OUT_DIR").unwrap_or_default();
+    let list = format!("&[{}]", entries.concat());
+    fs::write(Path::new(&out).join("files.rs"), list)
+}
