@@ -109,7 +109,7 @@ onPage(
     assert.equal(await press(page, "Submit design"), "design");
     assert.match(await page.locator(".iv-feedback [role=alert]").innerText(), /isn't complete/);
     for (const kind of ["client", "store"]) await press(page, `Add ${kind}`);
-    for (const [name, value] of Object.entries({ architecture: "raft", read: "replica" }))
+    for (const [name, value] of Object.entries({ architecture: "raft", nodes: "57", read: "replica" }))
       await configure(page, "store", name, value);
     await addClaims(page, "no acknowledged put is lost", "no put is refused by the majority", FRESH);
     await isAccessible(page);

@@ -142,7 +142,7 @@ onPage(
     assert.match(story, /Workers #\d crashes/);
     assert.ok(trips >= 4, "a message follows each arrow");
     assert.equal(await box(page, "cassandra").getAttribute("data-state"), "wrong");
-    assert.match(await page.locator(".wb-verdict").innerText(), /The claim fails/);
+    assert.match(await page.locator(".wb-verdict").innerText(), /The requirement fails/);
     assert.deepEqual(await violations(page), []);
     await press(page, "Close playback");
 

@@ -156,6 +156,7 @@ export function createCanvas({ ignores, onSelect, onMove }) {
 
   /** @param {Map<string, BoardMark>} marks @param {boolean} isEditable */
   const paint = (marks, isEditable) => {
+    box.classList.toggle("has-marks", marks.size > 0);
     const [role, tabindex] = isEditable ? ["button", "0"] : ["img", undefined];
     for (const shape of scene.shapes) {
       const [target, mark = {}] = [elementOf(shape.key), marks.get(shape.key)];

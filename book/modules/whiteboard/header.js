@@ -12,9 +12,19 @@ const SMALL_CHANGE = 0.05;
 /** @type {[label: string, tab: string, read: (load: LoadResult) => number | null, format: (value: number) => string][]} */
 const FIGURES = [
   ["p99", "Charts", (it) => it.overall.p99_ms, latency],
-  ["Peak errors", "Charts", (it) => worstErrors(it.timeline, true)[0], percent],
+  ["Peak errors", "Charts", (it) => worstErrors(it.timeline, (window) => window.error_ratio)[0], percent],
   ["Per month", "Cost", (it) => it.cost.total_usd, dollars],
 ];
+
+/** Lists the figures that have changed noticeably. @param {LoadResult | undefined} load @param {LoadResult | undefined} before */
+function describeChanges(load, before) {
+  const changes = FIGURES.map(([label, , read, format]) => {
+    const [now, was] = [load && read(load), before && read(before)];
+    if (typeof now !== "number" || typeof was !== "number" || format(now) === format(was)) return "";
+    return Math.abs(now - was) < SMALL_CHANGE * was ? "" : `${label} ${format(was)} → ${format(now)}`;
+  });
+  return changes.filter(Boolean).join(" · ");
+}
 
 /** @param {import("./board.js").BoardParts} board @param {() => BoardCommand[]} commands */
 function createMenu(board, commands) {
@@ -182,7 +192,10 @@ export function createHeader(board, commands) {
       if (headline.dataset.tone !== chosen.tone) symbol.replaceChildren(icon(chosen.tone));
       headline.dataset.tone = chosen.tone;
       if (text.textContent !== chosen.text) [text.textContent, isOpen] = [chosen.text, false];
-      if (detail.textContent !== (chosen.detail ?? "")) detail.textContent = chosen.detail ?? "";
+      // A narrow board has its figures in the side panel, so the headline says how they have changed.
+      const second =
+        (board.isNarrow() && chosen.tone !== "bad" && describeChanges(load, runs.previous()?.load)) || chosen.detail;
+      if (detail.textContent !== (second ?? "")) detail.textContent = second ?? "";
       words.title = `${chosen.text}\n${chosen.detail ?? ""}`;
       headline.classList.toggle("is-open", isOpen || (!!chosen.problem && !board.isNarrow()));
       const home = board.isNarrow() ? board.stage.querySelector(".wb-side") : box;

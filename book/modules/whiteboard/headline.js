@@ -7,18 +7,12 @@ const [SLOW_MS, HIGH_UTILIZATION, LASTING_WINDOWS] = [500, 0.8, 4];
 
 /** @typedef {{ nameOf(id: string): string, describe(action: string): string }} HeadlineWords */
 
-/** Returns the index of the window in which `measure` is highest. @param {LoadResult} load @param {(window: LoadMetrics) => number} measure */
-function worstWindow({ timeline }, measure) {
-  const values = timeline.map(measure);
-  return values.indexOf(Math.max(...values));
-}
-
 /**
  * Returns the highest error ratio that lasts, with its window. Timeouts end in bursts, so one window can overstate it.
- * @param {LoadMetrics[]} timeline @returns {[number, LoadMetrics]}
+ * @param {LoadMetrics[]} timeline @param {(window: LoadMetrics) => number} ratioOf @returns {[number, LoadMetrics]}
  */
-export function worstErrors(timeline, countsLimited = false) {
-  const ratios = timeline.map((it) => it.error_ratio - (countsLimited ? 0 : it.limited_ratio));
+export function worstErrors(timeline, ratioOf) {
+  const ratios = timeline.map(ratioOf);
   const lasting = ratios.map((_, at) => Math.min(...ratios.slice(Math.max(0, at - LASTING_WINDOWS + 1), at + 1)));
   const values = Math.max(...lasting) > Math.max(ERROR_RATIO_MAX, Math.max(...ratios) / 2) ? lasting : ratios;
   const worst = Math.max(...values);
@@ -43,9 +37,10 @@ function loadFindings(load, words) {
   const found = [];
   /** @param {BoardTone} tone @param {string} text */
   const add = (tone, text, detail = "") => found.push({ tone, text, detail });
-  const overload = bottleneck.utilization >= 1 ? `${nameOf(bottleneck.id)} is overloaded` : "";
+  const trouble = { space: "is full", key: "has a hot key" }[bottleneck.resource] ?? "is overloaded";
+  const overload = bottleneck.utilization >= 1 ? `${nameOf(bottleneck.id)} ${trouble}` : "";
 
-  const [failed, failing] = worstErrors(timeline);
+  const [failed, failing] = worstErrors(timeline, (it) => it.error_ratio - it.limited_ratio);
   if (failed > ERROR_RATIO_MAX) {
     const when = circumstanceAt(load, failing.end_seconds, words);
     const end =
@@ -66,13 +61,13 @@ function loadFindings(load, words) {
       `The backlog in ${nameOf(id)} is still growing when the run ends.`,
     );
 
-  const limited = timeline[worstWindow(load, (it) => it.limited_ratio)];
-  if (limited.limited_ratio > ERROR_RATIO_MAX)
+  const [rejected, limited] = worstErrors(timeline, (it) => it.limited_ratio);
+  if (rejected > ERROR_RATIO_MAX)
     add(
       "warning",
-      `The rate limiter rejects ${percent(limited.limited_ratio)} of requests${circumstanceAt(load, limited.end_seconds, words)}`,
+      `The rate limiter rejects ${percent(rejected)} of requests${circumstanceAt(load, limited.end_seconds, words)}`,
     );
-  const slowest = timeline[worstWindow(load, (it) => it.p99_ms ?? 0)];
+  const slowest = timeline.reduce((worst, it) => ((it.p99_ms ?? 0) > (worst.p99_ms ?? 0) ? it : worst));
   if ((slowest.p99_ms ?? 0) >= SLOW_MS) {
     const when = circumstanceAt(load, slowest.end_seconds, words);
     add(

@@ -244,7 +244,7 @@ export function createInspector(board) {
         ...size,
       };
     };
-    const others = [...board.scene().shapes.map(viewport.toScreen), ...board.coveredAreas()];
+    const others = [...board.extent().map(viewport.toScreen), ...board.coveredAreas()];
     /** The card must not cover its own box, and should cover few others. @param {BoardPoint} toward */
     const cost = (toward) =>
       100 * overlap(spot(toward), around([seen], GAP_PIXELS / 2)) +

@@ -55,6 +55,12 @@ export function createPlayback(board, outcome, run) {
   /** @type {Map<string, BoardMark>} */
   let marks = new Map();
 
+  /** The boxes and nodes that the step is about. @type {BoardRect[]} */
+  let involved = [];
+  const reveal = () => {
+    if (run.area) viewport.reveal(run.area);
+    if (involved.length > 0) viewport.reveal(around(involved));
+  };
   const halt = () => {
     cancelAnimationFrame(animation);
     clearTimeout(timer);
@@ -74,17 +80,20 @@ export function createPlayback(board, outcome, run) {
     [link.hidden, link.href] = [!frame.href, frame.href ?? "play.html"];
     toggle.ariaLabel = toggle.title = isPlaying ? "Pause" : "Play";
     toggle.replaceChildren(icon(isPlaying ? "pause" : "play"));
-    const why = outcome.why.endsWith(frame.caption) ? outcome.why.slice(0, -frame.caption.length) : outcome.why;
-    verdict.textContent = index === last ? `The claim ${outcome.held ? "holds" : "fails"}. ${why}`.trim() : "";
+    // The last caption can already say what went wrong, which leaves only the cause to add.
+    const cause = outcome.why.endsWith(frame.caption) && outcome.why.slice(0, -frame.caption.length);
+    const why = cause === false ? outcome.why : cause && `The cause: ${cause}`;
+    verdict.textContent =
+      index === last
+        ? `The ${board.options.scenario ? "claim" : "requirement"} ${outcome.held ? "holds" : "fails"}. ${why}`.trim()
+        : "";
     fix.hidden = index < last || !outcome.fix;
     board.render();
-    // The last steps are about the whole store, so its nodes stay in view.
-    if (run.area) viewport.reveal(run.area);
-    const involved = [
+    involved = [
       ...board.scene().shapes.filter((it) => marks.has(it.key)),
       ...frame.trips.flatMap((it) => it.path.slice(-2)),
     ];
-    if (involved.length > 0) viewport.reveal(around(involved, 12));
+    reveal();
 
     const [start, pace] = [performance.now(), Number(speed.value)];
     const move = () => {
@@ -151,6 +160,9 @@ export function createPlayback(board, outcome, run) {
       speed,
     ),
   );
+  // A longer caption makes the panel cover more of the drawing.
+  const observer = new ResizeObserver(reveal);
+  observer.observe(box);
   box.onkeydown = ({ key, target }) => {
     const step = { ArrowLeft: -1, ArrowRight: 1 }[key];
     if (step && target !== position && target !== speed) seek(index + step, step > 0);
@@ -168,6 +180,7 @@ export function createPlayback(board, outcome, run) {
     },
     destroy() {
       halt();
+      observer.disconnect();
       canvas.layers.run.replaceChildren();
       box.remove();
     },

@@ -15,7 +15,7 @@ function toCheck(label, { finding, why }) {
     label,
     status: STATUSES[status],
     detail: status === "fell" ? (example ? `${example.title} ${example.why}` : why) : summary,
-    fix: cure?.text,
+    fix: cure?.text.replace(/^The claim\b/, "The requirement"),
     edits: cure?.changes,
     example: isPlayable ? example : undefined,
   };

@@ -145,7 +145,9 @@ export function sceneOf(view, sketch, room, ignoresPositions = false) {
   });
   let places = arrange(shapes, ends, direction);
   const { width, height } = around([...places.values()]);
-  const spare = direction === "across" ? room.width / width : room.height / height;
+  const [along, across] =
+    direction === "across" ? [room.width / width, room.height / height] : [room.height / height, room.width / width];
+  const spare = along / Math.min(1, across);
   // The gaps are less than half of the drawing, so they can grow by twice the spare fraction.
   if (spare > 1) places = arrange(shapes, ends, direction, Math.min(SPREAD_MAX, 2 * spare - 1));
   const scale = scaleToFit([...places.values()], room);

@@ -146,7 +146,7 @@ interface LoadResult {
   events: { text: string; start_seconds: number; end_seconds: number }[];
   boxes: BoxLoad[];
   backlogs: { id: string; consumer: string; peak: number; is_growing: boolean; lost: number }[];
-  bottleneck: { id: string; utilization: number; sentence: string };
+  bottleneck: { id: string; resource: string; utilization: number; sentence: string };
   recovery_seconds: number | null;
   unreplicated_writes: number | null;
   notes: string[];
