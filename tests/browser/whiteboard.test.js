@@ -10,6 +10,7 @@ const { arrows, assertNear, box, control, drag, middle, middleOfArrow, middleOfB
 const site = await host(staticSite(folder));
 after(site.close);
 
+/** @type {Record<string, unknown>} */
 const DESKTOP = { viewport: { width: 1440, height: 900 }, permissions: ["clipboard-read", "clipboard-write"] };
 const PHONE = { viewport: { width: 360, height: 780 }, hasTouch: true, isMobile: true };
 const RAFT = 'scenario = "cart"\nclaims = ["no add is refused"]\narchitecture = "raft"\nnodes = 6\nzones = 3\n';

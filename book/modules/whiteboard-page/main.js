@@ -29,11 +29,13 @@ async function start() {
       textButton("Dismiss", () => alert.replaceChildren()),
     );
   };
-  /** @returns {import("./library.js").OpenDesign | undefined} */
-  const linked = () => {
+  /** @returns {Promise<import("./library.js").OpenDesign | undefined>} */
+  const linked = async () => {
     try {
       const text = linkedDesign();
-      return text === undefined ? undefined : { name: LINKED_NAME, text };
+      if (text === undefined) return undefined;
+      const { title } = await callEditor("edit", { text });
+      return { name: title?.slice(0, NAME_CHARACTERS_MAX).trim() || LINKED_NAME, text };
     } catch (error) {
       fail(error);
       return undefined;
@@ -51,7 +53,7 @@ async function start() {
   };
   const first = examples.find((/** @type {{ id: string }} */ it) => it.id === FIRST_EXAMPLE);
   const example = { name: first.title, text: first.text };
-  const library = createLibrary(linked() ?? draft ?? example, draft, { onUpdate: showName, onError: fail });
+  const library = createLibrary((await linked()) ?? draft ?? example, draft, { onUpdate: showName, onError: fail });
   name.onkeydown = ({ key }) => {
     if (key === "Enter") board?.focus();
   };
@@ -64,11 +66,11 @@ async function start() {
   showName();
 
   /** @param {import("./library.js").OpenDesign} design */
-  const open = async (design, isExample = false) => {
+  const open = async (design, isExample = false, isLinked = false) => {
     try {
       await board?.state();
       await library.open(design);
-      if (design.name !== LINKED_NAME || design.version) forgetLink();
+      if (!isLinked) forgetLink();
       await board?.open(design.text, { isExample });
       board?.focus();
     } catch (error) {
@@ -121,9 +123,9 @@ async function start() {
     },
   });
   board.focus();
-  addEventListener("hashchange", () => {
-    const design = linked();
-    if (design) open(design);
+  addEventListener("hashchange", async () => {
+    const design = await linked();
+    if (design) open(design, false, true);
   });
 }
 

@@ -211,6 +211,7 @@ export function createHeader(board, commands) {
         figures.replaceChildren(...(shown ? figureButtons(shown, before) : [])),
       );
       figures.classList.toggle("is-stale", !load);
+      figures.classList.toggle("is-expected", status === "running");
       const claims = design.sketch()?.claims.length ?? 0;
       const passed = checks.filter((it) => it.status === "passed").length;
       tally.textContent = board.hasRuns ? (checks.length > 0 ? `${passed}/${checks.length}` : "") : `${claims}`;

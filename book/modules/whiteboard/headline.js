@@ -99,7 +99,9 @@ export function headlineOf({ load, checks, status, error, headline }, words) {
   const failed = checks.find((it) => it.status === "failed");
   if (error) return { tone: "bad", text: "The run didn't finish", detail: sentence(error) };
   if (headline) return { ...headline, check: failed };
-  if (!load) return { tone: "neutral", text: status === "canceled" ? "You canceled the run" : "Running your design…" };
+  if (!load && status === "canceled") return { tone: "neutral", text: "You canceled the run" };
+  if (!load)
+    return { tone: "neutral", text: "Running your design…", detail: "First under load, and then with failures." };
   const [worst] = loadFindings(load, words);
   if (worst.tone === "bad")
     return failed ? { ...worst, detail: `${worst.detail} “${capitalized(failed.label)}” also fails.` } : worst;
