@@ -15,6 +15,13 @@ pub(crate) struct Outcome {
     pub prediction: AnswerInput,
 }
 
+/// Returns the values in an output. Siblings have no order.
+fn values(output: &str) -> Vec<&str> {
+    let mut values = Vec::from_iter(output.split(", "));
+    values.sort_unstable();
+    values
+}
+
 impl DrawnQuestion<'_> {
     /// Returns the choices in an order that doesn't depend on the answer. Other kinds of question have none.
     pub(crate) fn outcomes(&self) -> Vec<Outcome> {
@@ -64,7 +71,7 @@ impl DrawnQuestion<'_> {
         let mut outputs: Vec<String> = Vec::new();
         for output in listed.map(|it| self.fill_placeholders(it)) {
             // An outcome is blank in the variants that it doesn't apply to.
-            if !output.is_empty() && !outputs.iter().any(|it| prediction_matches(it, &output)) {
+            if !output.is_empty() && !outputs.iter().any(|it| values(it) == values(&output)) {
                 outputs.push(output);
             }
         }

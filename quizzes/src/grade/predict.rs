@@ -92,8 +92,11 @@ pub(super) fn grade_prediction(
             note.about.clone_from(label);
         }
     }
-    let mut outcomes = outcomes.iter();
-    if let Some(actual) = outcomes.find(|it| grade(&it.prediction).is_ok_and(|it| it.right)) {
+    let happens = |outcome: &&Outcome| match &outcome.prediction {
+        AnswerInput::Text(output) => prediction_matches(&result.to_string(), output),
+        number => grade(number).is_ok_and(|it| it.right),
+    };
+    if let Some(actual) = outcomes.iter().find(happens) {
         graded.key.clone_from(&actual.label);
         if *reads == PrintReading::Text {
             graded.told.clone_from(&actual.label);

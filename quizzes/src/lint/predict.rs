@@ -10,7 +10,8 @@ use super::report::LintReport;
 use crate::answer::AnswerInput;
 use crate::bank::{Bank, Body, PrintReading, Question};
 use crate::drawn::DrawnQuestion;
-use crate::grade::GradeError;
+use crate::grade::{GradeError, prediction_matches};
+use crate::outcomes::Outcome;
 
 /// The minimum number of parameter combinations in a prediction question. Each must produce a different script.
 const COMBINATIONS_MIN: usize = 100;
@@ -115,9 +116,11 @@ impl VariantCheckResults {
         let has_steps = asked.question().has_steps();
         if has_steps {
             let options = asked.options();
-            let is_right =
-                |at: &usize| judge(&AnswerInput::Choice(vec![*at])).is_ok_and(|it| it.right);
-            let right = (1..=options.len()).filter(is_right).count();
+            let happens = |outcome: &&Outcome| match &outcome.prediction {
+                AnswerInput::Text(output) => prediction_matches(printed, output),
+                number => judge(number).is_ok_and(|it| it.right),
+            };
+            let right = asked.outcomes().iter().filter(happens).count();
             if right != 1 || !CHOICES.contains(&options.len()) {
                 let (least, most) = CHOICES.into_inner();
                 let rule = format!("expected {least} to {most} choices, of which one is {printed}");
