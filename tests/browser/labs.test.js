@@ -88,7 +88,9 @@ async function answerEveryLab() {
       scrollBy(0, boxOf(player).top);
       scrollBy(0, boxOf(player).top - freeArea().top);
     }
-    await waitFor(".lab-picture .node, .lab-picture svg");
+    await waitFor(".lab-picture :is(.node, .service-card, svg)");
+    // A picture that was hidden while the window changed its size places its nodes again before it is painted.
+    await nextFrame();
     const choices = all(".lab-choice").sort((a, b) => b.textContent.length - a.textContent.length);
 
     if (choices.length === 0) {
@@ -187,7 +189,6 @@ inLab(
   async (lab, page) => {
     await card(lab, "n1").waitFor();
     assert.match(await captionOf(lab), /n1 is the leader\. n2 is cut off/);
-    assert.equal(await lab.locator(".timer:visible").count(), 2);
     assert.doesNotMatch(await lab.locator(".lab-player").innerText(), /eggs/, "the picture gives the answer away");
     await press(lab, "eggs");
     await waitForRun(lab);
@@ -195,6 +196,7 @@ inLab(
 
     await timeSlider(lab).press("Home");
     await stepTo(lab, /A majority has entry 4/);
+    assert.equal(await lab.locator(".timer:visible").count(), 2);
     const committed = (node) => card(lab, node).locator('.safe[data-index="4"]').count();
     assert.deepEqual([await committed("n1"), await committed("n2")], [1, 0]);
     assert.equal(await lab.locator(".cut-cross").count(), 2);

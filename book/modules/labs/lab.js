@@ -158,7 +158,7 @@ export function createLab(lab, number) {
       if (isNew || player.isVisible()) start(isNew);
       else whenVisible = () => start(false);
     }
-    if (isNew && kvorum.hasEngine) scrollIntoViewTogether(player.box, prediction.box);
+    if (isNew && kvorum.hasEngine) scrollIntoViewTogether(player.box, prediction.box, player.box);
     else explain();
   };
 

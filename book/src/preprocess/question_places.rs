@@ -7,13 +7,9 @@ use kvorum_quiz::bank::Body;
 const PASSIVE_STEPS_MAX: usize = 2;
 /// A question that is harder than this is chosen only if there is no other.
 const DIFFICULTY_MAX: u8 = 3;
+const LAB: &str = "class=\"lab\"";
 /// What the HTML of a step contains if the step gives the reader something to do.
-const ACTIVITIES: [&str; 4] = [
-    "class=\"lab\"",
-    "class=\"poll\"",
-    "class=\"toy",
-    "class=\"challenge",
-];
+const ACTIVITIES: [&str; 4] = [LAB, "class=\"poll\"", "class=\"toy", "class=\"challenge"];
 
 /// A step of a lesson, before any question is added.
 pub(super) struct ReadingStep<'a> {
@@ -29,13 +25,23 @@ pub(super) fn place_questions<'q>(
 ) -> Vec<Vec<&'q Question>> {
     // The questions that the reader could answer but hasn't been asked, each with the index of its step.
     let mut ready: Vec<(usize, &Question)> = Vec::new();
+    let mut due: Vec<&Question> = Vec::new();
     let mut passive = 0;
     let mut places = Vec::new();
     for (at, step) in steps.iter().enumerate() {
         let anchored = questions.iter().copied();
-        let (mut asked, optional): (Vec<_>, Vec<_>) = anchored
+        let (wanted, optional): (Vec<_>, Vec<_>) = anchored
             .filter(|it| step.anchors.contains(&it.anchor))
             .partition(|it| it.on_page);
+        due.extend(wanted);
+        // A question's explanation would give away the result of the lab on the same idea, so it waits for that lab.
+        let is_next_lab = steps
+            .get(at + 1)
+            .is_some_and(|next| next.text.contains(LAB));
+        let mut asked = match is_next_lab {
+            true => Vec::new(),
+            false => std::mem::take(&mut due),
+        };
         let optional = optional.into_iter().filter(|it| is_quick(it));
         ready.extend(optional.map(|question| (at, question)));
         passive = if is_active(step) { 0 } else { passive + 1 };
@@ -83,7 +89,7 @@ mod tests {
         }));
         let steps = Vec::from_iter(steps.chars().enumerate().map(|(at, kind)| ReadingStep {
             anchors: vec![at.to_string()],
-            text: if kind == 'L' { ACTIVITIES[0] } else { "" },
+            text: if kind == 'L' { LAB } else { "" },
         }));
         let placed = place_questions(&steps, &Vec::from_iter(&questions));
         let mut found = Vec::new();
@@ -103,6 +109,7 @@ mod tests {
     fn a_lab_makes_a_question_unnecessary_unless_its_author_wants_it_on_the_page() {
         assert_eq!(places("..L..L", &[(0, 1, false), (3, 1, false)]), []);
         assert_eq!(places("..L..L", &[(3, 5, true)]), [(3, 0)]);
+        assert_eq!(places("..L..L", &[(1, 5, true)]), [(2, 0)]);
     }
 
     #[test]

@@ -114,7 +114,7 @@ pub(super) fn render_question(
 /// Renders a stem, with its picture and its steps set apart.
 pub(super) fn render_stem(text: &mut ScreenText, stem: &str) {
     for line in stem.lines() {
-        if is_step(line) {
+        if is_step(line) && !text.is_for_screen_reader() {
             text.push_indented("  ", "    ", line);
         } else if !is_picture_row(line) {
             text.push_paragraphs(line);

@@ -63,12 +63,16 @@ pub(super) fn opening_animation(script: &str, run: &LabRun, ask: Option<&str>) -
         .rposition(|it| step_verb(it) == "cluster");
     let first = first.unwrap_or(0);
     let own = &steps[first..=focus];
-    let action = &own[count_setup_steps(&own[..own.len() - 1], &run.results[first..])];
+    let is_request =
+        |it: &Step| WRITES.contains(&step_verb(it)) || OTHER_REQUESTS.contains(&step_verb(it));
+    // A question about the history is about the latest request, so that request isn't part of the setup.
+    let is_history = steps[focus].source.starts_with("show history");
+    let asked = own.iter().rposition(is_request).filter(|_| is_history);
+    let asked = asked.unwrap_or(own.len() - 1);
+    let action = &own[count_setup_steps(&own[..asked], &run.results[first..])];
 
     // The nodes are drawn in the order of the first key's replicas, so the run has to reach the first request.
-    let is_request =
-        |it: &&Step| WRITES.contains(&step_verb(it)) || OTHER_REQUESTS.contains(&step_verb(it));
-    let request_line = own.iter().find(is_request).map_or(0, |it| it.line);
+    let request_line = own.iter().find(|it| is_request(it)).map_or(0, |it| it.line);
     let source = &steps[focus].source;
     let may_show_placement = source.starts_with("plan ")
         || source.starts_with("show balance")
@@ -193,6 +197,8 @@ mod tests {
     fn the_opening_ends_before_a_failure_is_detected_or_a_write_fails() {
         let detected = opening("cluster nodes=5\nkill n3\nrun 1m\nasked: show stats");
         assert_eq!(detected["line"], 3);
+        let timed = opening("cluster nodes=3\nput a b\nasked: show history");
+        assert_eq!(timed["line"], 2);
         let failed = opening(
             "cluster nodes=3\nisolate n1\nput a secret via n1 -> error ambiguous\nasked: get a via n2",
         );

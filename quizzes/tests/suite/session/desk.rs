@@ -262,7 +262,7 @@ pub fn wrong_line(asked: &DrawnQuestion<'_>) -> String {
     let count = asked.options().len();
     let places: Vec<String> = (1..=count).map(|at| at.to_string()).collect();
     let lines = match &asked.question().body {
-        Body::Single(_) | Body::Multiple(_) => places,
+        Body::Single(_) | Body::Multiple(_) | Body::Predict { .. } => places,
         Body::Ordering { .. } => {
             let down: Vec<String> = places.iter().rev().cloned().collect();
             vec![places.join(" "), down.join(" ")]

@@ -48,16 +48,13 @@ fn plain_mode_uses_labeled_sentences_without_graphics_or_color() {
 }
 
 #[test]
-fn plain_mode_announces_a_script_line_by_line() {
+fn plain_mode_announces_the_picture_of_a_prediction() {
     let desk = Desk::new();
     let mut player = Player::new(&desk.bank, |asked| vec![right_line(asked)]);
     desk.run(&mut player, &plain(Mode::Practice)).unwrap();
     let screen = unwrapped(&player.screen);
-    assert!(screen.contains("The script has "), "{screen}");
-    assert!(
-        screen.contains(" lines. Line 1: cluster nodes="),
-        "{screen}"
-    );
+    assert!(screen.contains("Picture: ["), "{screen}");
+    assert!(!screen.contains("cluster nodes="), "{screen}");
 }
 
 #[test]

@@ -127,7 +127,8 @@ fn a_wrong_answer_is_explained_with_its_misconception_and_a_next_step() {
         "Misconception: \"",
         "Why it's tempting: ",
         "In fact: ",
-        "The engine returned: moved ",
+        "[Before: ",
+        "Why: The simulator measures ",
         "In an interview: ",
         "Source: ",
         "Read more: lesson 2, Consistent Hashing: \"",
@@ -188,6 +189,23 @@ fn an_interactive_session_reprompts_on_invalid_input_and_pauses_between_question
     player.pauses = ["", "q"].map(str::to_owned).into();
     let summary = desk.run(&mut player, &options(Some(2), 100)).unwrap();
     assert_eq!((summary.answered, summary.ending), (2, Ending::Stopped));
+}
+
+#[test]
+fn i_dont_know_counts_as_wrong_and_shows_the_answer_to_any_question() {
+    for line in ["I don't know", "idk", "n"] {
+        let desk = Desk::new();
+        let mut player = Player::new(&desk.bank, |_| vec![line.to_owned()]);
+        let summary = desk.run(&mut player, &options(Some(2), 12)).unwrap();
+        assert_eq!((summary.answered, summary.right), (12, 0));
+        assert_eq!(player.screen.matches("Here is the answer.").count(), 12);
+        assert!(!player.screen.contains("Misconception"));
+        assert!(
+            desk.attempts()
+                .iter()
+                .all(|it| it.answer == "(I don't know)")
+        );
+    }
 }
 
 #[test]
