@@ -489,6 +489,17 @@ describe("a whole day's plan on a phone, without a menu", () => {
     assert.match(await task.getAttribute("class"), /is-done/);
   });
 
+  test("going past the essentials checks them off, and offers the next task", async () => {
+    await page.evaluate(() => window.kvorum.study("plan", { minutes: 120 }));
+    const { href } = (await summary()).blocks.find(({ activity, is_done }) => activity === "essentials" && !is_done);
+    await page.goto(`${site.home}${href}`);
+    await page.locator("body.has-steps").waitFor();
+    while (await page.locator('[data-part="Essentials"]:visible').count()) await page.keyboard.press("ArrowRight");
+    const onward = await page.locator(".task-notice a").getAttribute("href");
+    const { blocks, next } = await summary();
+    assert.deepEqual([blocks.find((block) => block.href === href).is_done, onward], [true, next.href]);
+  });
+
   test("the day of the interview has the cheat sheet, and the next day asks about another interview", async () => {
     await openDay(61);
     await page.evaluate(() => window.kvorum.study("plan", { minutes: 30 }));
