@@ -372,7 +372,7 @@ test("a lab says so if the engine can't be downloaded, and works once it can", a
   const { page, close } = await open(server.home + LESSON);
   context.after(close);
   const lab = page.locator(".lab").first();
-  await lab.locator("summary").first().click();
+  await lab.locator(".lab-main").click();
   await shows(lab, ".refused", "Could not load the engine module");
   for (const [path, bytes] of engines) server.files.set(path, bytes);
   await press(lab, "Try again");
