@@ -50,13 +50,12 @@ impl TimeSpent {
     }
 
     /// Adds a past day's checked-off tasks. A skipped challenge or exercise counts too, because otherwise a learner who
-    /// always skips them would get nothing else. A day without any work doesn't count.
+    /// always skips them would get nothing else.
     pub(super) fn add_past_day(&mut self, tasks: &[StudyBlock]) {
-        if tasks.iter().any(|task| task.is_done) {
-            let counts = |task: &&StudyBlock| {
-                task.is_done || Activity::for_block(task).purpose() != Purpose::Learning
-            };
-            tasks.iter().filter(counts).for_each(|task| self.add(task));
+        for task in tasks {
+            if task.is_done || Activity::for_block(task).purpose() != Purpose::Learning {
+                self.add(task);
+            }
         }
     }
 

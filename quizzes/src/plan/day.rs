@@ -17,7 +17,7 @@ const QUESTIONS_MIN: u32 = 3;
 const QUESTIONS_STEP: u32 = 5;
 /// The maximum number of new questions on one lesson per day.
 const QUESTIONS_MAX: u32 = 8;
-/// The first drill comes on this day of the plan at the latest, counting from 0.
+/// The first drill comes on this day of the plan, counting from 0. If it is skipped, it returns as often.
 const FIRST_DRILL_DAY: i64 = 2;
 /// A day shorter than this can't hold a lesson and a challenge, so they take turns when this many challenges are waiting.
 const SHORT_DAY_MINUTES: u32 = 25;
@@ -159,7 +159,9 @@ impl DayPlanner<'_, '_> {
 
     fn schedule_study(&mut self) {
         let read = self.course.lessons_read().count();
-        let is_first_due = read > 0 && self.settings.length_days - self.days >= FIRST_DRILL_DAY;
+        // The first drill displaces a lesson only on some days, so that skipping it doesn't stall the course.
+        let day_of_plan = self.settings.length_days - self.days;
+        let is_first_due = read > 0 && day_of_plan > 0 && day_of_plan % FIRST_DRILL_DAY == 0;
         // On the last day, a drill stands in for the mock interview if there is none.
         if self.days == 1 || is_first_due && self.course.mocks.has_never_practiced() {
             self.schedule_drill(1);

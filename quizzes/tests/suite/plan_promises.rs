@@ -383,6 +383,23 @@ fn missed_days_leave_the_completion_alone_and_the_rest_of_the_plan_completes_it(
 }
 
 #[test]
+fn a_learner_who_only_reads_and_answers_still_gets_through_the_lessons() {
+    let course = course();
+    let mut follower = Follower::new(&course);
+    follower.choose(45, 30, PlanLevel::Senior);
+    for day in 0..30 {
+        follower.now_ms = START_MS + day * DAY_MS + 1;
+        for task in follower.look().plan.today {
+            if Activity::for_block(&task).purpose() == Purpose::Learning {
+                follower.complete(&task);
+                follower.tasks.push(task);
+            }
+        }
+    }
+    assert_eq!(follower.count("essentials"), 10);
+}
+
+#[test]
 fn progress_from_an_earlier_release_keeps_its_credit() {
     let course = course();
     let mut follower = Follower::new(&course);

@@ -232,7 +232,9 @@ pub(super) fn list_claims(scenario: &Scenario, text: &str, written: &[&str]) -> 
             about: form.map_or("The simulator doesn't know this claim.", |form| form.1),
             required: is_required,
             chosen: chosen.contains(&sentence),
-            untested: design.as_ref().and_then(crate::design::Design::free_form_untested_reason),
+            untested: design
+                .as_ref()
+                .and_then(crate::design::Design::free_form_untested_reason),
             sentence,
         });
     }
