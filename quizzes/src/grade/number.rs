@@ -50,9 +50,10 @@ pub(super) fn grade_number(
     given: f64,
 ) -> Grading {
     let near = |target: f64| scale.is_within_tolerance(target, given);
+    let is_good_estimate = scale.is_right_order_of_magnitude(key, given);
     let is_known = |wrong: &WrongAnswer| {
         let value = asked.evaluate_validated(&wrong.answer);
-        near(value) || scale.is_close(value, given)
+        near(value) || !is_good_estimate && scale.is_close(value, given)
     };
     let off = |wrong: &WrongAnswer| (given - asked.evaluate_validated(&wrong.answer)).abs();
     // A close answer is right unless it could just as well come from a known mistake.
@@ -64,7 +65,7 @@ pub(super) fn grade_number(
         .iter()
         .filter(|wrong| !exact && is_known(wrong))
         .min_by(|one, other| off(one).total_cmp(&off(other)));
-    let by_magnitude = !exact && known.is_none() && scale.is_right_order_of_magnitude(key, given);
+    let by_magnitude = !exact && known.is_none() && is_good_estimate;
     let answer = format_with_unit(given, scale);
     let told = format_with_unit(key, scale);
     let text = match known {
