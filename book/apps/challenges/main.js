@@ -90,7 +90,11 @@ window.kvorum.appStarted = (async (kvorum) => {
       stage,
       element("div", { className: "challenge-panel" }, body, actions),
     );
+    // The board takes a moment to start, which leaves time to read the story.
+    body.append(element("p", { className: "challenge-story" }, challenge.story));
+    actions.append(element("p", { className: "challenge-prompt is-running" }, "Loading the whiteboard…"));
     root.replaceChildren(view);
+    document.body.classList.add("has-challenge");
     document.title = `${challenge.title} - ${document.title}`;
 
     const board = await kvorum.whiteboard({

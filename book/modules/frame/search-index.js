@@ -7,7 +7,7 @@ import { element } from "../kvorum.js";
 const RESULTS_MAX = 20;
 const EXCERPT_CHARS_MAX = 160;
 /** These lists name a word more densely than the section that explains it. */
-const LISTS = /^(Sources|Exercises|Quiz|Cheat sheet|Essentials|Deep dives|More|In Kvorum.s source)$/;
+const LISTS = /^(Sources|Challenges|Exercises|Quiz|Cheat sheet|Essentials|Deep dives|More|In Kvorum.s source)$/;
 
 /** Returns the lowercase words of a text, with a space before and after each. @param {string} text */
 const words = (text) =>

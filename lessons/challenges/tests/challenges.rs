@@ -1,4 +1,5 @@
 //! Runs every challenge's own designs, and tries to get around the judge.
+#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 use kvorum_challenges::internal::{
     ChallengeVerdict, DESIGN_CHARS_MAX, DesignChallenge, DesignOrigin, GoalStatus,
