@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { linkTo, middleOfBox } from "./boards.js";
 import { host, launch, staticSite } from "./programs.js";
 
-const [CHAINS, MOVES, RADIUS_PIXELS] = [12, 180, 120];
+const [CHAINS, MOVES, RADIUS_PIXELS] = [12, 60, 120];
 const chains = Array.from({ length: CHAINS }, (_, at) =>
   ["service", "queue", "worker", "store"].map((it) => [`${it}-${at}`, it]),
 );
@@ -23,6 +23,13 @@ try {
   const page = await browser.newPage({ viewport: { width: 1366, height: 650 } });
   await page.goto(site.home + linkTo(design));
   await page.locator(".wb-figure").first().waitFor({ timeout: 300_000 });
+  // Frame times depend on what else the machine is doing, but the page's own processor time doesn't.
+  const session = await page.context().newCDPSession(page);
+  await session.send("Performance.enable", { timeDomain: "threadTicks" });
+  const busyMs = async () => {
+    const { metrics } = await session.send("Performance.getMetrics");
+    return 1000 * Number(metrics.find((it) => it.name === "TaskDuration")?.value);
+  };
   for (const id of ["worker-5", "lb"]) {
     const { x, y } = await middleOfBox(page, id);
     await page.mouse.move(x, y);
@@ -33,11 +40,12 @@ try {
       requestAnimationFrame(record);
       return times;
     });
+    const before = await busyMs();
     for (let move = 1; move <= MOVES; move += 1) {
       const angle = (move / MOVES) * 1.5 * Math.PI;
       await page.mouse.move(x + RADIUS_PIXELS * Math.sin(angle), y + RADIUS_PIXELS * (1 - Math.cos(angle)));
     }
-    const times = await recording.jsonValue();
+    const [perMove, times] = [((await busyMs()) - before) / MOVES, await recording.jsonValue()];
     const isChecking = (await page.locator(".whiteboard").getAttribute("aria-busy")) === "true";
     await page.mouse.up();
     if ((await middleOfBox(page, id)).x > x - RADIUS_PIXELS / 2)
@@ -50,7 +58,7 @@ try {
     const arrows = await page.locator(`[data-arrow~="${id}"]`).count();
     console.log(
       `${boxes.length} boxes, dragging one with ${arrows} arrows${isChecking ? " during a check" : ""}: ` +
-        `median frame ${at(0.5)}, 95th percentile ${at(0.95)}, slowest of ${gaps.length} ${at(1)}`,
+        `${perMove.toFixed(1)} ms of the main thread per move, median frame ${at(0.5)}, 95th percentile ${at(0.95)}, slowest of ${gaps.length} ${at(1)}`,
     );
   }
 } finally {

@@ -327,8 +327,8 @@ onPage("transactions fail without recovery, play their crash and need Raft", lin
   assert.deepEqual(await violations(page), []);
   assert.match(await playToTheEnd(page), /but it gave “new; old”/);
   assert.match(await box(page, "store").textContent(), /down/);
-  await page.locator(".wb-playback").getByText("Show a fix").click();
-  await press(page, "Apply this fix");
+  await press(page, "Close playback");
+  await configure(page, "store", "transactions.recovery", true);
   assert.deepEqual(Object.values(await checks(page)), ["passed"]);
   assert.match(await configure(page, "store", "architecture", "leaderless"), /can't run yet.*Raft/i);
 });

@@ -2,7 +2,7 @@
 import { Edge, Graph, Selection, Snapline } from "@antv/x6";
 import { drawn, element } from "../kvorum.js";
 import { whenChanged } from "./controls.js";
-import { center, contains, curveBetween, distance, pathData, samplesOf } from "./geometry.js";
+import { center, contains, curveBetween, distance, pathData, pointOn, samplesOf } from "./geometry.js";
 import { wrap } from "./scene.js";
 import { drawShape } from "./shapes.js";
 
@@ -25,13 +25,25 @@ const ARROW = {
     reach: { connection: true },
     line: { connection: true },
     traffic: { connection: true },
-    head: { d: "M1 0-8 4.5V-4.5Z", atConnectionRatio: 1 },
-    label: { atConnectionRatioIgnoreGradient: 0.5, y: -7 },
+    head: { d: "M1 0-8 4.5V-4.5Z" },
+    label: { y: -7 },
   },
 };
 
-// Each arrow has the function that gives its curve, so that playback can follow the same one.
-Graph.registerConnector("board", (_from, _to, _route, _options, view) => pathData(view.cell.getData().curve()), true);
+/**
+ * Returns an arrow's path, and moves its head and label. X6 would place those by subdividing the curve for every frame.
+ * @param {import("@antv/x6").EdgeView} view
+ */
+function routeArrow({ cell, container }) {
+  /** @type {BoardCurve} */
+  const curve = cell.getData().curve();
+  const [[, , control, tip], middle] = [curve, pointOn(curve, 0.5)];
+  const degrees = (Math.atan2(tip.y - control.y, tip.x - control.x) * 180) / Math.PI;
+  container.querySelector(".wb-head")?.setAttribute("transform", `translate(${tip.x} ${tip.y}) rotate(${degrees})`);
+  container.querySelector(".wb-arrow-label")?.setAttribute("transform", `translate(${middle.x} ${middle.y})`);
+  return pathData(curve);
+}
+Graph.registerConnector("board", (_from, _to, _route, _options, view) => routeArrow(view), true);
 
 /** @param {Element} target @param {Record<string, string | undefined>} attributes */
 function setAttributes(target, attributes) {

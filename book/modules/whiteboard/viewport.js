@@ -3,6 +3,8 @@ import { around, center, clamp } from "./geometry.js";
 import { scaleToFit } from "./scene.js";
 
 const [SCALE_MIN, SCALE_MAX, GRID_PIXELS] = [0.1, 3, 24];
+/** Below this scale, the grid is coarser, and the traffic is too small to be worth animating. */
+const FAR_SCALE = 0.45;
 /** A small drawing is enlarged up to this scale. */
 const FIT_SCALE_MAX = 1.1;
 
@@ -17,7 +19,8 @@ export function createViewport({ box, graph }, freeArea, onMove) {
   let isChosen = false;
   const apply = () => {
     graph.matrix(new DOMMatrix([scale, 0, 0, scale, x, y]));
-    const pitch = GRID_PIXELS * scale * (scale < 0.5 ? 4 : 1);
+    box.classList.toggle("is-far", scale < FAR_SCALE);
+    const pitch = GRID_PIXELS * scale * (scale < FAR_SCALE ? 4 : 1);
     Object.assign(box.style, { backgroundPosition: `${x}px ${y}px`, backgroundSize: `${pitch}px ${pitch}px` });
     onMove();
   };

@@ -31,6 +31,13 @@ pub(super) fn to_graph_file(text: &str, mode: BoardMode) -> Result<String, Strin
         .map(|it| copy_scenario_settings(it, &mut drawing));
     board.rewire(&mut drawing);
     drawing.events = events;
+    let partition = board.boxes_of_kind(BoxKind::Partition).next_back();
+    let label = partition.and_then(|it| it.label.clone());
+    if let Some((index, label)) = drawing.box_index("store").zip(label) {
+        drawing.boxes[index]
+            .settings
+            .insert("label".to_owned(), label);
+    }
     let mut notes = leftover_notes(&board, &drawing);
     let lost = losses.into_iter().flatten();
     notes.extend(lost.map(|text| DrawnNote { text, at: None }));

@@ -1,9 +1,8 @@
 //! Edits a file that has `[boxes]` and `arrows`. Entries that an edit doesn't change keep their spelling and comments.
 
 use kvorum_design::internal::{
-    BehaviorKind, DesignDocument, DesignDrawing, DrawnArrow, DrawnBox, WrittenSettings, find_preset,
+    DesignDocument, DesignDrawing, DrawnArrow, DrawnBox, WrittenSettings,
 };
-use kvorum_load_model::SERVICE_SECTIONS;
 use serde::{Deserialize, Serialize};
 use toml_edit::{DocumentMut, InlineTable, Item, Value};
 
@@ -80,10 +79,7 @@ impl GraphSketch {
 
     /// Applies one change of a cure.
     pub(super) fn apply_fix(&mut self, edit: &SettingEdit) -> Result<(), String> {
-        let key = match edit.key.strip_prefix(BOX_KEY_PREFIX) {
-            Some(key) => key.to_owned(),
-            None => self.key_on_store(&edit.key).unwrap_or_default(),
-        };
+        let key = edit.key.strip_prefix(BOX_KEY_PREFIX).unwrap_or_default();
         let named = self.boxes.iter_mut().filter_map(|it| {
             let name = key.strip_prefix(it.id.as_str())?.strip_prefix('.')?;
             Some((it, name))
@@ -101,20 +97,6 @@ impl GraphSketch {
             (_, None) => drop(each.settings.remove(name)),
         }
         Ok(())
-    }
-
-    /// The cure of a data service names only its setting. Returns that name after the ID of the store with the service.
-    fn key_on_store(&self, name: &str) -> Option<String> {
-        let service = name
-            .split('.')
-            .next()
-            .filter(|it| SERVICE_SECTIONS.contains(it))?;
-        let stores = self.boxes.iter().filter(|each| {
-            find_preset(&each.kind).is_some_and(|it| it.behavior == BehaviorKind::Store)
-        });
-        let store =
-            stores.min_by_key(|each| !each.settings.keys().any(|it| it.starts_with(service)))?;
-        Some(format!("{}.{name}", store.id))
     }
 
     fn to_drawing(&self) -> DesignDrawing {
