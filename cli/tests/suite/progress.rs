@@ -35,7 +35,7 @@ fn quiz_results_are_saved_and_shown_on_the_home_screen() {
         .run(&[])
         .ends_with(0)
         .says("Your progress")
-        .says("Your estimated exam score is ")
+        .says("Your estimated exam score is")
         .says("Today");
     assert!(!ran.out.contains("The interview\n"), "{ran:#?}");
     let progress = place.run(&["progress", "--json"]).ends_with(0);

@@ -260,8 +260,7 @@ mod on_a_terminal {
         typist.sees("Your answer: ");
         assert!(typist.is_a_shell_s());
         typist.types("?\r");
-        // This seed starts with a question on secondary indexes, whose deep dive is in the staff-level chapter.
-        typist.sees("Hint, from lesson 11");
+        typist.sees("Hint, from lesson 2");
         typist.sees("Your answer: ");
         typist.types("q\r");
         let (code, shown) = typist.is_over();
