@@ -57,7 +57,12 @@ fn does(place: &Place, block: &Value) -> String {
     let command = block["command"].as_str().unwrap();
     let words: Vec<&str> = command.split_whitespace().collect();
     assert_eq!(words[0], "kvorum");
-    Args::try_parse_from(&words).unwrap_or_else(|refusal| panic!("{command}: {refusal}"));
+    // The released parser doesn't know this subcommand, so running it is the only way to check it.
+    if words[1] == "challenge" {
+        place.run(&words[1..]).ends_with(0);
+    } else {
+        Args::try_parse_from(&words).unwrap_or_else(|refusal| panic!("{command}: {refusal}"));
+    }
     if ["quiz", "cheatsheet", "speak", "read"].contains(&words[1]) {
         // Any five consecutive lines include a valid answer to any question. An ordering question has four to six
         // items.
