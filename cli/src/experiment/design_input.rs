@@ -89,7 +89,7 @@ impl DesignInput {
             return Ok(());
         };
         let (format, document) = (imported.format.name(), &imported.document);
-        terminal.title(&format!("Imported from {format}"))?;
+        terminal.title(format!("Imported from {format}"))?;
         let counts = [
             (document.drawing.boxes.len(), "box", "boxes"),
             (document.drawing.arrows.len(), "arrow", "arrows"),

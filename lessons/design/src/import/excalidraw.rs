@@ -497,7 +497,9 @@ impl<'a> SceneReader<'a> {
         let scale = scale.min((f64::from(COORDINATE_PIXELS_MAX) - 2.0 * BOX_PIXELS[0]) / extent);
         move |point| {
             [0, 1].map(|axis| {
-                ((point[axis] - all.min[axis]) * scale + BOX_PIXELS[axis] / 2.0).round() as i32
+                let pixels = (point[axis] - all.min[axis]) * scale + BOX_PIXELS[axis] / 2.0;
+                // The label of a stray arrow can be far from every figure.
+                (pixels.round() as i32).clamp(-COORDINATE_PIXELS_MAX, COORDINATE_PIXELS_MAX)
             })
         }
     }

@@ -1,4 +1,5 @@
 //! Tests of how a drawing is imported and read.
+#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 mod documents;
 mod errors;
