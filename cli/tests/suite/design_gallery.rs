@@ -27,14 +27,14 @@ fn assert_load(id: &str, load: &LoadResult) {
             assert!(
                 overall.limited_ratio > 0.3 && overall.error_ratio - overall.limited_ratio < 1e-3
             );
-            assert!(!load.bottleneck.is_overloaded());
+            assert!(!load.is_overloaded());
         }
         "view-counter" => {
             assert!(overall.write_error_ratio < 1e-6);
             assert!(load.backlogs[0].peak > 10_000.0 && load.backlogs[0].drained_seconds.is_some());
         }
         _ => assert!(
-            overall.error_ratio < 1e-6 && !load.bottleneck.is_overloaded(),
+            overall.error_ratio < 1e-6 && !load.is_overloaded(),
             "{id}"
         ),
     }
