@@ -33,10 +33,7 @@ fn assert_load(id: &str, load: &LoadResult) {
             assert!(overall.write_error_ratio < 1e-6);
             assert!(load.backlogs[0].peak > 10_000.0 && load.backlogs[0].drained_seconds.is_some());
         }
-        _ => assert!(
-            overall.error_ratio < 1e-6 && !load.is_overloaded(),
-            "{id}"
-        ),
+        _ => assert!(overall.error_ratio < 1e-6 && !load.is_overloaded(), "{id}"),
     }
 }
 

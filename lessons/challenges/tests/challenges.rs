@@ -80,8 +80,13 @@ fn find_flaws(challenge: &DesignChallenge) -> Vec<String> {
 #[test]
 fn every_start_and_mistake_fails_and_every_solution_passes() {
     let only = std::env::var("CHALLENGE").ok();
-    let chosen = all_rounds().filter(|it| only.as_ref().is_none_or(|id| *id == it.outline.id));
-    let flaws = Vec::from_iter(chosen.map(|it| find_flaws(&it)));
+    // Every first round runs. The reviews only change the numbers, so they are sampled unless `EXHAUSTIVE` is set.
+    let step = std::env::var_os("EXHAUSTIVE").map_or(7, |_| 1);
+    let chosen = all_rounds().enumerate().filter(|(index, it)| match &only {
+        Some(id) => *id == it.outline.id,
+        None => it.round == 0 || index % step == 0,
+    });
+    let flaws = Vec::from_iter(chosen.map(|it| find_flaws(&it.1)));
     assert!(!flaws.is_empty(), "CHALLENGE names no challenge");
     assert!(flaws.concat().is_empty(), "{}", flaws.concat().join("\n"));
 }

@@ -217,7 +217,8 @@ impl LeaderRun {
     /// Compares [`Cluster::lost_writes`](crate::blocking::Cluster::lost_writes) with what clients can read. A key that
     /// was written only once must be empty if the list has that write, and must hold its value otherwise.
     fn check_list_of_lost_writes(&mut self) -> Result<()> {
-        if self.has_violation() {
+        // With a cluster-wide TTL, an empty key may just have expired.
+        if self.has_violation() || self.cluster()?.config().ttl.is_some() {
             return Ok(());
         }
         let cluster = self.cluster()?;
