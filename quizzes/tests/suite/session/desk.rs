@@ -157,9 +157,13 @@ fn variants(bank: &Bank) -> Vec<Variant<'_>> {
     variants
 }
 
-/// Removes all whitespace for comparisons, because a narrow screen can also wrap a word at a hyphen.
+/// Removes all whitespace for comparisons, because a narrow screen can also wrap a word at a hyphen. A picture
+/// that is spelled out for a screen reader gets its symbols back.
 fn solid(text: &str) -> String {
-    text.split_whitespace().collect()
+    String::from_iter(text.split_whitespace())
+        .replace("Picture:", "")
+        .replace("]iscutofffrom[", "]-x-[")
+        .replace("]to[", "]->[")
 }
 
 pub fn unwrapped(text: &str) -> String {

@@ -74,7 +74,8 @@ fn an_exam_withholds_all_feedback_until_the_final_report() {
     let report = unwrapped(report);
     // A line can also break after a hyphen, as in "30-minute".
     let joined = |text: &str| unwrapped(text).replace("- ", "-");
-    for missed in &summary.missed {
+    // The report has a prediction's picture and steps between its sentences.
+    for missed in summary.missed.iter().flat_map(|it| it.split(". ")) {
         assert!(
             joined(&report).contains(&joined(missed)),
             "{missed}: {report}"
