@@ -13,7 +13,7 @@ use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use axum::routing::post;
 use kvorum_lessons::interview::calls::{self, CALLS, JournalChange, StoredJournal};
-use kvorum_lessons::interview::internal::{DRAWING_BYTES_MAX, run_cancelable};
+use kvorum_lessons::interview::internal::{IMPORT_BYTES_MAX, run_cancelable};
 use kvorum_lessons::interview::journal::{DESIGN, FOLDER, Journal, REPORT};
 use kvorum_lessons::interview::transcript::Event;
 use kvorum_quiz::{Clock as _, SystemClock};
@@ -25,7 +25,7 @@ use super::live::{HttpError, http_error, json_response, run_blocking};
 
 const BOARD_CALL: &str = "board";
 /// The maximum size of the whiteboard's requests, in bytes. It fits an imported drawing with JSON's escapes.
-const BOARD_BODY_BYTES_MAX: usize = 2 * DRAWING_BYTES_MAX;
+const BOARD_BODY_BYTES_MAX: usize = 2 * IMPORT_BYTES_MAX;
 
 /// Sets its flag when the request is dropped, which happens when the page aborts it.
 #[derive(Debug, Default)]

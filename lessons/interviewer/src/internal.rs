@@ -1,7 +1,7 @@
 //! Items that Kvorum's other crates share. They aren't part of the public API.
 
 use kvorum_design::internal::DesignGraph;
-pub use kvorum_design::internal::IMPORT_BYTES_MAX as DRAWING_BYTES_MAX;
+pub use kvorum_design::internal::IMPORT_BYTES_MAX;
 use kvorum_design_search::internal::SystemClaim;
 
 pub use crate::cancel::run_cancelable;
