@@ -1,12 +1,24 @@
 // Highlights the code blocks of a page, and gives each a Copy button.
-import { button } from "../kvorum.js";
+import { button, element } from "../kvorum.js";
 
 const NOTICE_MS = 2000;
 
+/** Downloads the highlighter, which most pages don't need. Without it, code stays plain. @param {Element[]} blocks */
+function highlight(blocks) {
+  const src = document.getElementById("highlighter")?.dataset.src;
+  const onload = () => {
+    const { hljs } = /** @type {{ hljs?: { highlightBlock(block: Element): void } }} */ (window);
+    for (const code of blocks) hljs?.highlightBlock(code);
+  };
+  if (src && blocks.length > 0) document.head.append(element("script", { src, onload }));
+}
+
 export function enhanceCodeBlocks() {
-  const { hljs } = /** @type {{ hljs?: { highlightBlock(block: Element): void } }} */ (window);
-  for (const code of document.querySelectorAll('pre > code[class*="language-"], main > pre > code')) {
-    hljs?.highlightBlock(code);
+  const blocks = [...document.querySelectorAll('pre > code[class*="language-"], main > pre > code')];
+  highlight(blocks);
+  for (const code of blocks) {
+    // A block has its final layout before the highlighter arrives.
+    code.classList.add("hljs");
     // The clipboard needs HTTPS or localhost.
     if (!navigator.clipboard) continue;
     const copyText = async () => {
