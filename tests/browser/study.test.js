@@ -217,7 +217,8 @@ for (const isStatic of [false, true])
         const options = await card().locator(".options label > span").allTextContents();
         const reversed = options.map((_, at) => options.length - at);
         // An ordering starts with a slip, which the same key undoes.
-        const keys = { single: [1, 2], multiple: [1, 3], ordering: [1, 1, ...reversed] }[kind];
+        const predict = options.length > 0 ? [1, 2] : undefined;
+        const keys = { single: [1, 2], predict, multiple: [1, 3], ordering: [1, 1, ...reversed] }[kind];
         const check = kind === "short" ? "Control+Enter" : "Enter";
         await keyboard.press(check);
         await shows(".refused", "first.");
