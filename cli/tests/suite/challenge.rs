@@ -29,7 +29,7 @@ fn a_passing_design_is_recorded_and_carried_to_the_next_challenge() {
     assert_eq!(first_status(&place), "begun");
 
     let own = place.read(FIRST).replace("db", "shop");
-    place.write(FIRST, &own.replace("memory", "synced"));
+    place.write(FIRST, own.replace("memory", "synced"));
     place.run(&start).says("you were working on");
     let passed = place.run(&check).ends_with(0).says("best known");
     fits(&passed.says("Say this in the interview"));
@@ -69,7 +69,7 @@ fn bad_input_gets_advice_and_is_not_an_attempt() {
     misspelled.ends_with(2).complains("'power-failure'");
     place.run(&["challenge", "start"]).ends_with(0);
     let start = place.read(FIRST);
-    place.write(FIRST, &start.replace("nodes = 1", "nodes = 3"));
+    place.write(FIRST, start.replace("nodes = 1", "nodes = 3"));
     check().complains("Set it to 1");
     place.write(FIRST, "arrows = [");
     check().complains(FIRST);
