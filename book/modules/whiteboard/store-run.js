@@ -1,4 +1,4 @@
-// Shows a recorded run of one store on the drawing. The store opens into its nodes, which stand in their zones.
+// Shows a recorded run of one store on the drawing. The store opens into its nodes, which appear in their zones.
 import { drawn, kvorum } from "../kvorum.js";
 import { drawCard } from "./close-up.js";
 import { around, center, freeSide } from "./geometry.js";
