@@ -104,10 +104,32 @@ pub(crate) fn schedule_region_check(world: &mut World) {
     }
 }
 
+/// Finds a partition that survives only in standby regions, and returns the regions that have lost it. A standby's replica
+/// never takes over by itself, so without a failover the partition would never get another primary.
+fn incomplete_regions(world: &World, active: RegionId) -> Vec<RegionId> {
+    let regions = world.leader_settings().regions;
+    let mut down = WorldView(world, world.serving).members();
+    down.retain(|node| !world.is_up(*node));
+    let has_lost = |region: RegionId, group: &GroupFacts| {
+        let running = group.replicas.iter().filter(|it| it.has_data());
+        // A node that is down may still come back with its replica.
+        let mut holders = running.map(|it| it.id.node).chain(down.iter().copied());
+        holders.all(|node| regions.region_of(node) != region)
+    };
+    let groups = world.partition_groups(GroupDetail::Running);
+    let stranded = groups.iter().find(|it| {
+        it.leader().is_none() && it.authoritative_replica().is_some() && has_lost(active, it)
+    });
+    let all = regions.all_regions();
+    all.filter(|region| stranded.is_some_and(|group| has_lost(*region, group)))
+        .collect()
+}
+
 pub(crate) fn check_regions_and_fail_over(world: &mut World) {
     let (now, before) = (world.now, world.services.router().regions.active_region());
+    let incomplete = before.map_or_else(Vec::new, |active| incomplete_regions(world, active));
     for event in with_router(world, world.serving, |router, view| {
-        router.regions.check_regions(now, view)
+        router.regions.check_regions(now, view, &incomplete)
     }) {
         world.report_notice(&event);
     }

@@ -266,3 +266,18 @@ fn random_region_failures_keep_consensus_linearizable_and_every_design_converges
         passes(&lines);
     });
 }
+
+#[test]
+fn a_standby_takes_over_if_the_active_region_loses_its_only_replica() {
+    // The nodes restart at once, so no region ever lacks a running majority.
+    for wiped in [&[1, 4][..], &[1, 4, 2, 5]] {
+        let faults = wiped
+            .iter()
+            .map(|node| format!("wipe n{node}; restart n{node}; run 300ms; "));
+        let faults = String::from_iter(faults);
+        run_lines(
+            "nodes=6 regions=3 mode=primary",
+            &format!("put k v wait=2 -> ok; {faults}run 20s; get k -> v; put k w wait=2 -> ok"),
+        );
+    }
+}

@@ -17,7 +17,7 @@ impl LoadBalancer {
 impl RegionMonitor {
     /// Checks every region once, and describes each change. This may change the [active](Self::active_region) region.
     pub fn run_health_checks(&mut self, now: Mono, cluster: &dyn ClusterView) -> Vec<String> {
-        self.check_regions(now, cluster)
+        self.check_regions(now, cluster, &[])
             .iter()
             .map(ToString::to_string)
             .collect()

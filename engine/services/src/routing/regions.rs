@@ -91,11 +91,17 @@ impl RegionMonitor {
     }
 
     /// Checks every region once, and returns each change. This may change the [active](Self::active_region) region.
+    /// The regions in `incomplete` have lost a partition, so they count as unhealthy although their nodes respond.
     #[doc(hidden)]
-    pub fn check_regions(&mut self, now: Mono, cluster: &dyn ClusterView) -> Vec<GatewayEvent> {
+    pub fn check_regions(
+        &mut self,
+        now: Mono,
+        cluster: &dyn ClusterView,
+        incomplete: &[RegionId],
+    ) -> Vec<GatewayEvent> {
         let (mut events, mut standby) = (Vec::new(), None);
         for region in self.settings.all_regions() {
-            if self.is_healthy(region, cluster) {
+            if self.is_healthy(region, cluster) && !incomplete.contains(&region) {
                 standby = standby.or(Some(region));
                 self.unhealthy_since.remove(&region);
                 if self.failed.remove(&region) {
