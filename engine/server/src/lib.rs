@@ -1,7 +1,7 @@
 //! # The Kvorum server
 //!
-//! Runs the same node as the simulator, but in its own process: with a real disk, TCP connections to its peers, and the
-//! Redis protocol for clients.
+//! Runs a node in its own process: with a real disk, TCP connections to its peers, and the Redis protocol for clients. The
+//! default table runs the node of `kvorum-keyspace`, and the leaderless tables run the same node as the simulator.
 //!
 //! ```text
 //!  clients --RESP-->  front --LiveTable--+--> raft ------------------> ShardHost
