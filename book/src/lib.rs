@@ -5,9 +5,9 @@
 //! doesn't need `mdbook` installed. [`serve`] builds the book and serves it on loopback, with editable labs.
 
 mod builder;
-mod compat;
 mod diagram;
 mod error;
+mod load_lab;
 mod outline;
 mod player;
 mod preprocess;
@@ -16,9 +16,9 @@ mod serve;
 mod source;
 
 pub use builder::{BuildReport, PyodidePackage, build, build_with};
-pub use compat::load_lab::LoadLab;
 pub use diagram::WhiteboardDiagram;
 pub use error::BookError;
+pub use load_lab::LoadLab;
 pub use outline::exercise_outlines;
 pub use player::{player_page, project_player_page, recorded_player_page};
 pub use preprocess::{Arguments, Directive, directive_on, run_as_preprocessor, source_lines};

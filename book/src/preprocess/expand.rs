@@ -16,7 +16,7 @@ use super::tabs::Tab;
 use super::{
     challenges, exercises, figures, interactive_figure, poll, quiz, reading_time, source, tabs,
 };
-use crate::{BookError, WhiteboardDiagram};
+use crate::{BookError, LoadLab, WhiteboardDiagram};
 
 /// Directives that mdBook handles itself.
 const MDBOOK_DIRECTIVES: [&str; 5] = [
@@ -28,9 +28,10 @@ const MDBOOK_DIRECTIVES: [&str; 5] = [
 ];
 
 /// Kvorum's whole-line directives, which are listed in the error for an unknown directive.
-const DIRECTIVES: [&str; 15] = [
+const DIRECTIVES: [&str; 16] = [
     "#lesson",
     "#lab",
+    "#load",
     "#challenges",
     "#diagram",
     "#level",
@@ -209,6 +210,9 @@ impl Expansion {
                 };
                 self.expand_lab(place, text, &arguments)
             }
+            "load" => LoadLab::run(&arguments, |path| read_lesson(&self.lessons, path))
+                .map(|lab| lab.to_html())
+                .map_err(|wrong| place.error(wrong)),
             "challenges" => challenges::render_challenges(place, &arguments.words),
             "diagram" => {
                 WhiteboardDiagram::load(&arguments, |path| read_lesson(&self.lessons, path))

@@ -5,6 +5,7 @@
 //! | `{{#lesson 02-x/lesson.md}}` | that file from `lessons/`, expanded recursively |
 //! | `{{#lab 02-x/move.kv}}`, or a fence `kv lab=NAME` | the script, with its output and diagrams collapsed |
 //! | `{{#result}}` ... `{{#end}}`, right after a lab | text that stays hidden until the reader answers or skips the lab |
+//! | `{{#load 02-x/hot-key}}` | a load lab from that lesson's `load-labs.toml` |
 //! | `{{#challenges 2}}`, `{{#challenges celebrity}}` | links to the lesson's challenges, or to one by its ID |
 //! | `{{#diagram 02-x/lookup}}` | a diagram from that lesson's `diagrams.toml` |
 //! | `{{#level senior}}` | the label of a deep dive: `senior` or `staff` |

@@ -164,3 +164,14 @@ fn every_question_and_misconception_anchor_exists() {
     }
     assert!(looked_at > 0);
 }
+
+#[test]
+fn a_book_can_have_its_own_load_labs() {
+    let (folder, source, out) = book_with("# Page\n\n{{#load 01-x/busy}}\n", "");
+    let labs = "[busy]\ntitle = 'Busy'\nquestion = 'What helps?'\nruns = [
+        { text = '', design.workload.duration = '5s', expect = [] },
+        { choice = 'More nodes', text = '', design.nodes = 12, expect = ['errors < 1'] }]";
+    fs::write(folder.path().join("lessons/01-x/load-labs.toml"), labs).unwrap();
+    build(&source, &out).unwrap();
+    assert!(page(&out, "page.html").contains("<summary>More nodes</summary>"));
+}

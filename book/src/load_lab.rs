@@ -1,9 +1,15 @@
-//! Load labs, which the challenges have replaced. A program can still run one from its own `load-labs.toml`.
+//! Load labs. Each shows a design that fails under load, and asks which of a few changes fixes it.
+//!
+//! `{{#load 09-expiry/stampede}}` names a table in that lesson's `load-labs.toml`. The design and each choice run when the
+//! book is built, and the build fails if a run contradicts its `expect` list. Kvorum's own lessons use challenges instead.
 
 use std::collections::BTreeMap;
 
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use kvorum_lessons::estimate::Catalog;
 use kvorum_load_model::{LoadResult, SystemDesign};
+use kvorum_stage::html::{escape, text_to_html};
 use serde::Deserialize;
 use toml::{Table, Value};
 
@@ -33,8 +39,8 @@ struct LoadRunSource {
 #[derive(Debug)]
 pub struct LoadLab {
     source: LoadLabSource,
-    /// The result of each run.
-    results: Vec<LoadResult>,
+    /// The design file and the result of each run.
+    results: Vec<(String, LoadResult)>,
 }
 
 impl LoadLab {
@@ -70,9 +76,47 @@ impl LoadLab {
                 .iter()
                 .try_for_each(|condition| check_expectation(condition, &result))
                 .map_err(locate)?;
-            results.push(result);
+            results.push((design, result));
         }
         Ok(Self { source, results })
+    }
+
+    /// Renders the lab for a page. It works without JavaScript, with a fold for each choice.
+    pub(crate) fn to_html(&self) -> String {
+        let LoadLabSource {
+            title,
+            question,
+            runs,
+        } = &self.source;
+        let mut html = format!(
+            "<div class=\"load-lab\">\n<p class=\"lab-title\"><span>Load lab</span> {}</p>\n",
+            escape(title)
+        );
+        for (index, (run, (design, result))) in runs.iter().zip(&self.results).enumerate() {
+            let text = format!(
+                "<p class=\"load-text\">{}</p>",
+                text_to_html(run.text.trim())
+            );
+            let summary: Vec<String> = result.summary().iter().map(|line| escape(line)).collect();
+            let figures = format!(
+                "{}<div class=\"load-figures\"><p>{}</p><p>These figures come from a <a href=\"load-model.html\">queueing \
+                 model</a>. <a href=\"whiteboard.html#design={}\">Change this design on the whiteboard</a>.</p></div>",
+                result.to_svg(),
+                summary.join(" "),
+                URL_SAFE_NO_PAD.encode(design)
+            );
+            html += &match index {
+                0 => format!(
+                    "<div class=\"load-start\">{text}{figures}</div>\n<p class=\"lab-question\">{}</p>\n",
+                    text_to_html(question)
+                ),
+                _ => format!(
+                    "<details class=\"load-choice\"><summary>{}</summary>{text}{figures}</details>\n",
+                    text_to_html(&run.choice)
+                ),
+            };
+        }
+        html + "</div>"
     }
 
     /// Renders the lab for a terminal, without its charts.
@@ -87,7 +131,7 @@ impl LoadLab {
             format!(
                 "{}\n\n> {}\n\n",
                 runs[index].text.trim(),
-                self.results[index].summary().join(" ")
+                self.results[index].1.summary().join(" ")
             )
         };
         let mut text = format!("**Load lab: {title}**\n\n{}{question}\n\n", describe(0));
@@ -149,7 +193,7 @@ mod tests {
             );
             LoadLab::run(&Arguments::parse("01/busy").unwrap(), |_| Ok(text.clone()))
         };
-        assert!(run(90).unwrap().to_markdown().contains("- <more>"));
+        assert!(run(90).unwrap().to_html().contains("<summary>&lt;more"));
         assert!(
             run(9)
                 .unwrap_err()
