@@ -63,6 +63,10 @@ impl OptionSpec {
         let text = written.get(self.name).map_or(self.default, |it| it.trim());
         let is_open = matches!(self.default, "off" | "all" | "auto")
             && text.eq_ignore_ascii_case(self.default);
+        if is_open && !matches!(self.range, OptionRange::Choice(_) | OptionRange::Text) {
+            // Most numbers are left open, and parsing the word would only build an error message.
+            return Ok((f64::INFINITY, text));
+        }
         match (self.range, self.range.parse(text)) {
             (OptionRange::Choice(words), Ok(index)) => Ok((index, words[index as usize])),
             (_, Ok(number)) => Ok((number, text)),

@@ -1,0 +1,75 @@
+//! Remembers the latest load runs, because several requirements judge the same one. For example, the run at the peak
+//! decides the throughput, the cost and each operation's latency.
+
+use std::collections::VecDeque;
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+
+use kvorum_design::internal::DesignGraph;
+use kvorum_estimator::Catalog;
+use kvorum_load_model::internal::run_graph;
+use kvorum_load_model::{DesignError, LoadResult};
+
+/// The number of runs to keep. It covers every load case of one design.
+const RECENT_RUNS_MAX: usize = 8;
+
+/// A result depends only on the graph and the catalog, so reusing it can't change a verdict.
+struct LoadRun {
+    graph: DesignGraph,
+    catalog: Catalog,
+    result: OnceLock<Result<LoadResult, DesignError>>,
+}
+
+static RECENT_RUNS: Mutex<VecDeque<Arc<LoadRun>>> = Mutex::new(VecDeque::new());
+
+/// Returns what [`run_graph`] returns. If another thread is making the same run, this one waits for its result.
+pub(super) fn run_or_reuse(
+    graph: &DesignGraph,
+    catalog: &Catalog,
+) -> Result<LoadResult, DesignError> {
+    let run = find_or_add_run(graph, catalog);
+    run.result.get_or_init(|| run_graph(graph, catalog)).clone()
+}
+
+fn find_or_add_run(graph: &DesignGraph, catalog: &Catalog) -> Arc<LoadRun> {
+    let mut runs = RECENT_RUNS.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some(run) = runs
+        .iter()
+        .find(|it| it.graph == *graph && it.catalog == *catalog)
+    {
+        return Arc::clone(run);
+    }
+    runs.truncate(RECENT_RUNS_MAX - 1);
+    runs.push_front(Arc::new(LoadRun {
+        graph: graph.clone(),
+        catalog: catalog.clone(),
+        result: OnceLock::new(),
+    }));
+    Arc::clone(&runs[0])
+}
+
+#[cfg(test)]
+mod tests {
+    use kvorum_design::internal::DesignDrawing;
+
+    use super::{Catalog, run_graph, run_or_reuse};
+
+    #[test]
+    fn another_design_or_catalog_gets_its_own_result() {
+        let mut slower = Catalog::built_in().clone();
+        slower
+            .hardware
+            .iter_mut()
+            .for_each(|it| it.requests_per_second /= 2.0);
+        let usual = Catalog::built_in();
+        for (nodes, catalog) in [(6, usual), (9, usual), (6, &slower), (6, usual)] {
+            let text = format!(
+                "arrows = ['users -> db']\nworkload.duration = '5s'\nboxes.users = 'client'\nboxes.db.nodes = {nodes}"
+            );
+            let graph = DesignDrawing::parse(&text).unwrap().read().unwrap();
+            assert_eq!(
+                run_or_reuse(&graph, catalog).unwrap(),
+                run_graph(&graph, catalog).unwrap()
+            );
+        }
+    }
+}
