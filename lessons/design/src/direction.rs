@@ -2,9 +2,7 @@
 
 use crate::drawing::{DEPTH_MAX, DrawingError};
 use crate::graph::{ArrowIndex, BoxIndex, DesignGraph, GraphArrow};
-use crate::options::BehaviorKind::{
-    Balancer, Cache, Client, Limiter, Queue, Service, Store, Worker,
-};
+use crate::options::BehaviorKind::{Cache, Client, Queue, Service, Store, Worker};
 use crate::options::{BalancerRole, BoxBehavior, CachingPolicy};
 
 pub(crate) fn orient_arrows(graph: &mut DesignGraph) -> Result<(), DrawingError> {
@@ -76,8 +74,7 @@ pub(crate) fn orient_arrows(graph: &mut DesignGraph) -> Result<(), DrawingError>
         };
         rank(index) > rank(reverse)
     });
-    let serves_requests =
-        |graph: &DesignGraph, it| matches!(graph.target(it).kind(), Service | Balancer | Limiter);
+    let serves_requests = |graph: &DesignGraph, it| graph.target(it).kind().forwards_requests();
     drop_arrows(graph, replies, &|graph, it| {
         let (from, to) = (graph.arrows[it].from, graph.arrows[it].to);
         matches!(graph.source(it).kind(), Store | Cache)

@@ -385,7 +385,7 @@ impl FlowPlanner<'_> {
                     .iter()
                     .any(|&other| !matches!(self.kind(other), Limiter | Cache))
         });
-        let has_service = has(&[Service, Balancer, Limiter]);
+        let has_service = all.iter().any(|&it| self.kind(it).forwards_requests());
         let guarded = all
             .iter()
             .copied()
@@ -525,7 +525,7 @@ impl FlowPlanner<'_> {
     /// balancer.
     fn group_tiers(&self, mut arrows: Vec<ArrowIndex>, chooses_one: bool) -> Vec<FlowStep> {
         let is_server = |it| match self.kind(it) {
-            Service | Worker | Balancer | Limiter => true,
+            kind if kind == Worker || kind.forwards_requests() => true,
             Cache if self.graph.source(it).kind() == Limiter => true,
             _ => self.graph.source(it).kind() == Balancer,
         };

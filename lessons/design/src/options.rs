@@ -274,6 +274,11 @@ impl BehaviorKind {
         [own, machines, calls, CommonOptions::SPECS]
     }
 
+    /// Returns whether a box with this behavior holds no data, and passes a request on while its caller waits.
+    pub(crate) fn forwards_requests(self) -> bool {
+        matches!(self, Self::Balancer | Self::Service | Self::Limiter)
+    }
+
     /// Returns a number of machines that carries the default workload with a zone down.
     pub(crate) fn default_nodes(self) -> usize {
         match self {
