@@ -254,7 +254,7 @@ test("without a script every lab, poll and answer can be unfolded", async () => 
     assert.notEqual(await first.getAttribute("open"), null, part);
   }
   const lab = await page.locator(".lab").first().innerText();
-  assert.match(lab, /What percentage of the keys move.*The result is moved 8\d/s);
+  assert.match(lab, /What percentage of the keys move.*The result is 8\d%/s);
   assert.equal(await page.locator(".prediction").count(), 0);
   await close();
 });
