@@ -261,7 +261,10 @@ onPage(
       await page.setViewportSize({ width, height: 900 });
       const picture = await lab.locator(".lab-picture").boundingBox();
       assert.ok(picture.x >= 0 && picture.x + picture.width <= width, `the lab is cut off at ${width} px`);
-      for (const part of await lab.locator(".store-part").all()) {
+      // This lab never flushes, so its picture leaves out the empty list of SSTables.
+      const parts = await lab.locator(".store-part:visible").all();
+      assert.equal(parts.length, 2);
+      for (const part of parts) {
         const { x, y, ...size } = await part.boundingBox();
         const fits = x + size.width <= picture.x + picture.width && y + size.height <= picture.y + picture.height;
         assert.ok(fits, `${await part.innerText()} is cut off at ${width} px`);
