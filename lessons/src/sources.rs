@@ -1,4 +1,4 @@
-//! The engine source files that the book quotes. They are embedded so that an installed command can build the book.
+//! The source files that the book quotes. They are embedded so that an installed command can build the book.
 
 macro_rules! sources {
     ($($path:literal),* $(,)?) => {
@@ -7,6 +7,7 @@ macro_rules! sources {
 }
 
 const SOURCES: &[(&str, &str)] = sources![
+    "engine/keyspace/src/shard/leader.rs",
     "engine/node/src/causal/cell.rs",
     "engine/node/src/causal/hlc.rs",
     "engine/node/src/membership/incarnation.rs",
@@ -23,6 +24,7 @@ const SOURCES: &[(&str, &str)] = sources![
     "engine/replication/src/raft/leader.rs",
     "engine/replication/src/raft/membership.rs",
     "engine/replication/src/raft/reads.rs",
+    "engine/services/src/data/transaction.rs",
     "engine/sim/src/drive.rs",
     "engine/sim/src/world.rs",
     "engine/storage/src/expiry/cache/active.rs",
@@ -33,6 +35,9 @@ const SOURCES: &[(&str, &str)] = sources![
     "engine/storage/src/store/read.rs",
     "engine/storage/src/store/sync.rs",
     "engine/storage/src/store/write.rs",
+    "lessons/design/src/flow.rs",
+    "lessons/design-search/src/search.rs",
+    "lessons/load-model/src/pool.rs",
 ];
 
 /// The text of a file of the engine, `engine/node/src/ring/hash_ring.rs`, where some lesson shows it.
