@@ -196,8 +196,9 @@ const journey = async ({ goto, evaluate, shows, click, type }, home, exportProgr
     ofKind("exercise").map(({ right }) => right),
     [false, true],
   );
+  // The drawing moves from its draft to the log after a pause, so it may or may not be there yet.
   assert.equal(
-    ofKind("poll").filter(({ item }) => item !== "plan/day").length,
+    ofKind("poll").filter(({ item }) => item !== "plan/day" && !item.startsWith("design/")).length,
     2,
     "the prediction, and the mark of the lesson",
   );
