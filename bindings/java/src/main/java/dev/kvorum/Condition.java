@@ -4,12 +4,13 @@ import dev.kvorum.internal.Request;
 import dev.kvorum.internal.Utf8;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** What must hold of a register, a key of a table of kind {@link Conflict#CAS}, for a change of it to take place. */
 public final class Condition {
 
-    private static final Condition ABSENT = new Condition(Kind.ABSENT, request -> {});
-    private static final Condition EXISTS = new Condition(Kind.EXISTS, request -> {});
+    private static final Condition ABSENT = new Condition(Kind.ABSENT, request -> {}, () -> "absent");
+    private static final Condition EXISTS = new Condition(Kind.EXISTS, request -> {}, () -> "exists");
 
     /** In the order of the native library's. */
     private enum Kind {
@@ -21,10 +22,12 @@ public final class Condition {
 
     private final Kind kind;
     private final Consumer<Request> operand;
+    private final Supplier<String> description;
 
-    private Condition(Kind kind, Consumer<Request> operand) {
+    private Condition(Kind kind, Consumer<Request> operand, Supplier<String> description) {
         this.kind = kind;
         this.operand = operand;
+        this.description = description;
     }
 
     /**
@@ -52,7 +55,7 @@ public final class Condition {
      * @return the condition
      */
     public static Condition version(long version) {
-        return new Condition(Kind.VERSION, request -> request.number(version));
+        return new Condition(Kind.VERSION, request -> request.number(version), () -> "version " + version);
     }
 
     /**
@@ -63,7 +66,7 @@ public final class Condition {
      */
     public static Condition value(byte[] value) {
         byte[] own = Objects.requireNonNull(value, "value").clone();
-        return new Condition(Kind.VALUE, request -> request.bytes(own));
+        return new Condition(Kind.VALUE, request -> request.bytes(own), () -> "value " + Utf8.shown(own));
     }
 
     /**
@@ -74,6 +77,11 @@ public final class Condition {
      */
     public static Condition value(String value) {
         return value(Utf8.encode(Objects.requireNonNull(value, "value")));
+    }
+
+    @Override
+    public String toString() {
+        return "if " + description.get();
     }
 
     void addTo(Request request) {

@@ -2,6 +2,7 @@ package dev.kvorum;
 
 import dev.kvorum.internal.Handle;
 import dev.kvorum.internal.Op;
+import dev.kvorum.internal.Request;
 import dev.kvorum.internal.Response;
 import dev.kvorum.internal.Utf8;
 import java.util.List;
@@ -20,6 +21,15 @@ public final class IndexesHandle {
     }
 
     /**
+     * Calls {@link #create(String, IndexSettings)} with the default settings.
+     *
+     * @param name the index's name
+     */
+    public void create(String name) {
+        create(name, IndexSettings.defaults());
+    }
+
+    /**
      * Adds an index. A global index is backfilled in the background, and then follows the change stream.
      *
      * @param name the index's name
@@ -27,6 +37,16 @@ public final class IndexesHandle {
      */
     public void create(String name, IndexSettings settings) {
         startCreate(name, settings).result();
+    }
+
+    /**
+     * Starts {@link #create(String)} and returns immediately.
+     *
+     * @param name the index's name
+     * @return the request
+     */
+    public Pending<Void> startCreate(String name) {
+        return startCreate(name, IndexSettings.defaults());
     }
 
     /**
@@ -49,9 +69,7 @@ public final class IndexesHandle {
      * @throws InvalidArgumentException if a key isn't UTF-8
      */
     public List<String> query(String name, String value) {
-        return query(name, KeyOperations.bytes(value, "value")).stream()
-                .map(Utf8::decode)
-                .toList();
+        return startQuery(name, value).result();
     }
 
     /**
@@ -64,6 +82,18 @@ public final class IndexesHandle {
      */
     public List<byte[]> query(String name, byte[] value) {
         return startQuery(name, value).result();
+    }
+
+    /**
+     * Starts {@link #query(String, String)} and returns immediately.
+     *
+     * @param name the index's name
+     * @param value the value
+     * @return the request
+     */
+    public Pending<List<String>> startQuery(String name, String value) {
+        Request request = calls.named(name).bytes(KeyOperations.bytes(value, "value"));
+        return calls.start(Op.INDEX_QUERY, request, it -> it.list(key -> Utf8.decode(key.bytes())));
     }
 
     /**

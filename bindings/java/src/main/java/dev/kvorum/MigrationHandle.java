@@ -21,13 +21,27 @@ public final class MigrationHandle {
         calls = new ServiceCalls(cluster);
     }
 
+    /** Calls {@link #create(MigrationSettings)} with the default settings. */
+    public void create() {
+        create(MigrationSettings.defaults());
+    }
+
     /**
-     * Creates the target, and backfills it in the background. This can't be combined with consumers or indexes.
+     * Creates the target, and backfills it in the background. Consumers and indexes move at the cutover.
      *
      * @param settings the settings
      */
     public void create(MigrationSettings settings) {
         startCreate(settings).result();
+    }
+
+    /**
+     * Starts {@link #create()} and returns immediately.
+     *
+     * @return the request
+     */
+    public Pending<Void> startCreate() {
+        return startCreate(MigrationSettings.defaults());
     }
 
     /**

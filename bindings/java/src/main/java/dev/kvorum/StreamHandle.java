@@ -28,6 +28,15 @@ public final class StreamHandle {
     }
 
     /**
+     * Calls {@link #createConsumer(String, ConsumerSettings)} with the default settings.
+     *
+     * @param name the consumer's name
+     */
+    public void createConsumer(String name) {
+        createConsumer(name, ConsumerSettings.defaults());
+    }
+
+    /**
      * Adds a consumer, which receives every later change at least once, in order for each key.
      *
      * @param name the consumer's name
@@ -35,6 +44,16 @@ public final class StreamHandle {
      */
     public void createConsumer(String name, ConsumerSettings settings) {
         startCreateConsumer(name, settings).result();
+    }
+
+    /**
+     * Starts {@link #createConsumer(String)} and returns immediately.
+     *
+     * @param name the consumer's name
+     * @return the request
+     */
+    public Pending<Void> startCreateConsumer(String name) {
+        return startCreateConsumer(name, ConsumerSettings.defaults());
     }
 
     /**

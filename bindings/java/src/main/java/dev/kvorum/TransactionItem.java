@@ -1,20 +1,30 @@
 package dev.kvorum;
 
 import dev.kvorum.internal.Request;
+import dev.kvorum.internal.Utf8;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** One key's part of a write transaction. It is immutable. */
 public final class TransactionItem {
 
+    /** What the item does to its key. The operand is a put's value or an increment's amount. */
+    private record Edit(String verb, Consumer<Request> addOperand, Supplier<String> operandText) {
+        Edit(String verb) {
+            this(verb, request -> {}, () -> "");
+        }
+    }
+
     private final byte[] key;
-    private final Consumer<Request> edit;
+    private final Edit edit;
     private final List<Condition> conditions;
     private final Optional<Long> minimum;
 
-    private TransactionItem(byte[] key, Consumer<Request> edit, List<Condition> conditions, Optional<Long> minimum) {
+    private TransactionItem(byte[] key, Edit edit, List<Condition> conditions, Optional<Long> minimum) {
         this.key = Objects.requireNonNull(key, "key").clone();
         this.edit = edit;
         this.conditions = conditions;
@@ -31,8 +41,8 @@ public final class TransactionItem {
      */
     public static TransactionItem put(byte[] key, byte[] value, Condition... conditions) {
         byte[] copy = Objects.requireNonNull(value, "value").clone();
-        return new TransactionItem(
-                key, request -> request.text("put").bytes(copy), List.of(conditions), Optional.empty());
+        Edit edit = new Edit("put", request -> request.bytes(copy), () -> " " + Utf8.shown(copy));
+        return new TransactionItem(key, edit, List.of(conditions), Optional.empty());
     }
 
     /**
@@ -55,7 +65,7 @@ public final class TransactionItem {
      * @return the item
      */
     public static TransactionItem delete(byte[] key, Condition... conditions) {
-        return new TransactionItem(key, request -> request.text("delete"), List.of(conditions), Optional.empty());
+        return new TransactionItem(key, new Edit("delete"), List.of(conditions), Optional.empty());
     }
 
     /**
@@ -78,8 +88,8 @@ public final class TransactionItem {
      * @return the item
      */
     public static TransactionItem increment(byte[] key, long by, Condition... conditions) {
-        return new TransactionItem(
-                key, request -> request.text("incr").number(by), List.of(conditions), Optional.empty());
+        Edit edit = new Edit("incr", request -> request.number(by), () -> " " + by);
+        return new TransactionItem(key, edit, List.of(conditions), Optional.empty());
     }
 
     /**
@@ -102,7 +112,7 @@ public final class TransactionItem {
      * @return the item
      */
     public static TransactionItem check(byte[] key, Condition... conditions) {
-        return new TransactionItem(key, request -> request.text("check"), List.of(conditions), Optional.empty());
+        return new TransactionItem(key, new Edit("check"), List.of(conditions), Optional.empty());
     }
 
     /**
@@ -126,8 +136,17 @@ public final class TransactionItem {
         return new TransactionItem(key, edit, conditions, Optional.of(minimum));
     }
 
+    @Override
+    public String toString() {
+        StringJoiner text = new StringJoiner(", ", "TransactionItem[", "]");
+        text.add(edit.verb() + " " + Utf8.shown(key) + edit.operandText().get());
+        conditions.forEach(condition -> text.add(condition.toString()));
+        minimum.ifPresent(lowest -> text.add("minimum " + lowest));
+        return text.toString();
+    }
+
     void addTo(Request request) {
-        edit.accept(request.bytes(key));
+        edit.addOperand().accept(request.bytes(key).text(edit.verb()));
         request.list(conditions, (fields, condition) -> condition.addTo(fields)).option(minimum, Request::number);
     }
 }

@@ -41,6 +41,16 @@ public final class TransactionsHandle {
     }
 
     /**
+     * Calls {@link #write(List, TransactionOptions)} without options.
+     *
+     * @param items the items, each for a different key
+     * @return a result for each item
+     */
+    public List<VersionedValue> write(List<TransactionItem> items) {
+        return write(items, TransactionOptions.none());
+    }
+
+    /**
      * Applies all items or none. The limits are 100 keys and 4 MiB.
      *
      * @param items the items, each for a different key
@@ -52,6 +62,26 @@ public final class TransactionsHandle {
      */
     public List<VersionedValue> write(List<TransactionItem> items, TransactionOptions options) {
         return startWrite(items, options).result();
+    }
+
+    /**
+     * Starts {@link #write(TransactionItem...)} and returns immediately.
+     *
+     * @param items the items, each for a different key
+     * @return the request
+     */
+    public Pending<List<VersionedValue>> startWrite(TransactionItem... items) {
+        return startWrite(List.of(items));
+    }
+
+    /**
+     * Starts {@link #write(List)} and returns immediately.
+     *
+     * @param items the items, each for a different key
+     * @return the request
+     */
+    public Pending<List<VersionedValue>> startWrite(List<TransactionItem> items) {
+        return startWrite(items, TransactionOptions.none());
     }
 
     /**
@@ -86,6 +116,26 @@ public final class TransactionsHandle {
     public Pending<List<VersionedValue>> startRead(String... keys) {
         return sendRead(
                 Stream.of(keys).map(key -> KeyOperations.bytes(key, "key")).toList(), Optional.empty());
+    }
+
+    /**
+     * Calls {@link #read(String...)} with the keys of a list.
+     *
+     * @param keys up to 100 distinct keys
+     * @return the state of each key
+     */
+    public List<VersionedValue> read(List<String> keys) {
+        return startRead(keys).result();
+    }
+
+    /**
+     * Starts {@link #read(List)} and returns immediately.
+     *
+     * @param keys up to 100 distinct keys
+     * @return the request
+     */
+    public Pending<List<VersionedValue>> startRead(List<String> keys) {
+        return startRead(keys.toArray(String[]::new));
     }
 
     /**

@@ -77,6 +77,50 @@ class DataServicesTest {
     }
 
     @Test
+    void settingsAndOptionsCanBeOmitted() {
+        indexes.create("first");
+        indexes.startCreate("second").result();
+        cluster.stream().createConsumer("audit");
+        cluster.stream().startCreateConsumer("billing").result();
+        transactions.startWrite(put("alice", "100")).result();
+        transactions.write(TRANSFER);
+        transactions.startWrite(TRANSFER).result();
+        assertEquals(List.of("40", "60"), balances());
+        assertEquals(transactions.read("bob", "alice"), transactions.read(List.of("bob", "alice")));
+        cluster.runFor(ofSeconds(3));
+        assertEquals(List.of("alice"), indexes.startQuery("first", "40").result());
+        assertEquals(List.of("bob"), indexes.query("second", "60"));
+        assertEquals(5, cluster.stream().changes("audit").size());
+        assertEquals(5, cluster.stream().changes("billing").size());
+        migration.create();
+        migration.cancel();
+        migration.startCreate().result();
+        assertTrue(migration.state().isUp());
+    }
+
+    @Test
+    void anItemShowsItsEditAndItsConditions() {
+        assertEquals(
+                "TransactionItem[incr alice -30, minimum 0]", TRANSFER.get(0).toString());
+        assertEquals(
+                "TransactionItem[put seat ann, if absent]",
+                put("seat", "ann", Condition.absent()).toString());
+        assertEquals(
+                "TransactionItem[check (2 bytes), if exists]",
+                check(new byte[] {-1, 0}, Condition.exists()).toString());
+        assertEquals(
+                "TransactionItem[delete seat, if version 3, if value ann]",
+                delete("seat", Condition.version(3), Condition.value("ann")).toString());
+    }
+
+    @Test
+    void aNullConditionIsRejected() {
+        assertThrows(NullPointerException.class, () -> Condition.value((String) null));
+        assertThrows(NullPointerException.class, () -> Condition.value((byte[]) null));
+        assertThrows(NullPointerException.class, () -> put("seat", "ann", (Condition) null));
+    }
+
+    @Test
     void oneFailedConditionAbortsTheWholeTransaction() {
         byte[] binary = {-1, 0, ','};
         long version = transactions

@@ -44,7 +44,7 @@ final class Failures {
             case 5 -> new OverloadedException(text);
             case 6 -> new CorruptionException(text);
             case 7 -> new ClosedException(text);
-            case 8 -> new InvalidArgumentException(text);
+            case 8 -> new InvalidArgumentException(Advice.translate(text));
             case 9 -> new IoException(text);
             case 10 -> new DiskFullException(text);
             case 11 -> new PartFailedException(text, Parts.takeRaised());
