@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any, Literal, Self, TypedDict, Unpack
 
+from kvorum._conditions import warn_if_unconditional
 from kvorum._native import Pending
 from kvorum.errors import InvalidArgument
 from kvorum.services import _Handle
@@ -47,6 +48,9 @@ class TransactionItem:
     _verb: str
     _arguments: Mapping[str, object]
     _conditions: _Conditions
+
+    def __post_init__(self) -> None:
+        warn_if_unconditional(self._conditions)
 
     @classmethod
     def put(cls, key: bytes | str, value: bytes | str, **conditions: Unpack[_Conditions]) -> Self:
@@ -354,7 +358,7 @@ class MigrationHandle(_Service):
         method: Literal["stream", "dual-writes"] = "stream",
         rate: int | None = None,
     ) -> None:
-        """Creates the target, and backfills it in the background. This can't be combined with consumers or indexes.
+        """Creates the target, and backfills it in the background. Consumers and indexes move at the cutover.
 
         nodes       the target's nodes, 3 by default
         partitions  the target's partitions, 4 by default

@@ -6,6 +6,8 @@ scenario script writes after ``-> error``; ``retryable`` says whether the same c
 
 from typing import ClassVar
 
+from kvorum._advice import translate_advice
+
 __all__ = [
     "Ambiguous",
     "CheckFailed",
@@ -82,6 +84,9 @@ class InvalidArgument(KvorumError, ValueError):
 
     code = "invalid-argument"
 
+    def __init__(self, *args: object) -> None:
+        super().__init__(*(translate_advice(it) if isinstance(it, str) else it for it in args))
+
 
 class Io(KvorumError):
     """The disk failed. A write in flight may or may not survive; open the store again to see."""
@@ -114,7 +119,8 @@ class ScriptError(InvalidArgument):
     reason: str
 
     def __init__(self, text: str, file: str = "", line: int = 0, column: int = 0, reason: str = "") -> None:
-        super().__init__(text)
+        # An error in a script keeps its advice in the scenario language.
+        KvorumError.__init__(self, text)
         self.file = file
         self.line = line
         self.column = column
