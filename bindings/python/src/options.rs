@@ -76,6 +76,13 @@ pub fn parse_incr_options(
         "context" => Err(unexpected_keyword_error(method, name)),
         _ => options.set_keyword(method, name, value),
     })?;
+    if let Some(keywords) = keywords
+        && conditions.is_empty()
+        && keywords.iter().any(|(_, value)| value.is_none())
+    {
+        let module = keywords.py().import("kvorum._conditions")?;
+        module.call_method1("warn_if_unconditional", (keywords,))?;
+    }
     Ok((conditions, options))
 }
 

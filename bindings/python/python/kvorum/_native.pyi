@@ -705,6 +705,9 @@ class Cluster:
         ``if_absent`` requires that the key has no value, and ``if_exists`` that it has one. ``if_version`` requires the
         version that a get() returned, and ``if_value`` a specific value. If a condition fails, nothing changes, and
         Conflict is raised with the register's current contents.
+
+        Passing None as ``if_value`` or ``if_version`` sets no condition. If the write has no other, it issues a
+        RuntimeWarning. After a get(), pass its version, which also works for a key that has no value.
         """
     def cas_delete(
         self,
