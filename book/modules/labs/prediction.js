@@ -133,6 +133,8 @@ export function createPrediction(lab, number, on) {
   /** @param {string} prediction @param {HTMLElement} pressed */
   const submit = async (prediction, pressed) => {
     [inputs.disabled, pressed.ariaBusy] = [true, "true"];
+    // On a slow network, the engine may still be downloading.
+    outcome.replaceChildren(element("p", { className: "lab-waiting" }, "Checking your answer…"));
     const request = { lab: path, step: ask, prediction, elapsed_ms: Math.round(performance.now() - shownAt) };
     // Only the engine grades. Without it, the reader compares the prediction with the result.
     try {
