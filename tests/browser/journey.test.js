@@ -196,8 +196,10 @@ const journey = async ({ goto, evaluate, shows, click, type }, home, exportProgr
     ofKind("exercise").map(({ right }) => right),
     [false, true],
   );
+  const designs = attempts.filter(({ item }) => item.startsWith("design/"));
+  assert.match(JSON.stringify(designs), /idempotent/, "the export has the last edit of the drawing");
   assert.equal(
-    ofKind("poll").filter(({ item }) => item !== "plan/day").length,
+    ofKind("poll").filter(({ item }) => item !== "plan/day" && !item.startsWith("design/")).length,
     2,
     "the prediction, and the mark of the lesson",
   );
@@ -220,7 +222,11 @@ for (const { name, start, isStatic } of [
       if (start) await driver.click("button", /^Export progress$/);
       else {
         // WebKit's WebDriver can't save a download.
-        const text = await driver.evaluate(async () => (await window.kvorum.study("export")).text);
+        const text = await driver.evaluate(async () => {
+          HTMLAnchorElement.prototype.click = () => {};
+          await window.kvorum.ledger.download();
+          return (await window.kvorum.study("export")).text;
+        });
         writeFileSync(join(downloadsPath, "progress.jsonl"), text);
       }
       return downloaded(downloadsPath);
