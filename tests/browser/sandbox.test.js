@@ -230,7 +230,13 @@ const PARTS =
 onPage("a tap on any box or arrow breaks it, and a second one repairs it", linkTo(PARTS), PHONE, async (page) => {
   assert.equal(await source(page), PARTS);
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), PHONE.viewport.width);
-  const healthy = await settle(page);
+  // The headline's second sentence compares with the run before, so it differs after a repair.
+  const result = async () => [
+    (await settle(page)).split(". ")[0],
+    ...(await page.locator(".wb-figure b").allTextContents()),
+  ];
+  const healthy = await result();
+  assert.ok(healthy.length > 2, "the result has its latency and cost");
   const cells = await page.$$eval("[data-box], [data-arrow]", (all) =>
     all.map(({ dataset }) => dataset.box ?? dataset.arrow),
   );
@@ -239,12 +245,12 @@ onPage("a tap on any box or arrow breaks it, and a second one repairs it", linkT
     const toggle = async () => {
       await press(page, "Break it");
       await tap(page, await (cell.includes(" ") ? on.middleOfArrow : middleOfBox)(page, cell));
-      return settle(page);
+      return result();
     };
     await toggle();
     assert.match(await source(page), /2s\.\.6s: (fail|isolate|spike)/, cell);
     assert.ok(await page.locator(`:is([data-box="${cell}"], [data-arrow="${cell}"])[data-state]`).count(), cell);
-    assert.equal(await toggle(), healthy);
+    assert.deepEqual(await toggle(), healthy);
   }
   for (const part of ["zone", "region"]) {
     await press(page, "Break it");
