@@ -1,17 +1,8 @@
 // What a box is: its behavior, its name and its effective settings.
+import { byBehavior } from "./behaviors.js";
 import { capitalized } from "./format.js";
 
-/** The eight behaviors, in the order of the toolbar. @type {Record<BoardBehavior, string>} */
-export const BEHAVIORS = {
-  client: "Client",
-  balancer: "Load balancer",
-  service: "Service",
-  limiter: "Rate limiter",
-  cache: "Cache",
-  queue: "Queue",
-  worker: "Worker",
-  store: "Store",
-};
+export const BEHAVIORS = byBehavior("title");
 /** The spelling of the presets' names that capitals alone don't give. @type {Record<string, string>} */
 const TITLES = {
   ...BEHAVIORS,

@@ -3,7 +3,7 @@
 type BoardPoint = { x: number; y: number };
 type BoardRect = BoardPoint & { width: number; height: number };
 type BoardSettings = Record<string, string>;
-type BoardBehavior = "client" | "balancer" | "service" | "limiter" | "cache" | "queue" | "worker" | "store";
+type BoardBehavior = keyof typeof import("./behaviors.js").APPEARANCE;
 type BoardTone = "good" | "warning" | "bad" | "neutral";
 
 // The design
