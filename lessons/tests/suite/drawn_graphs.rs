@@ -221,6 +221,21 @@ fn a_claim_is_checked_by_its_own_words_and_its_cure_can_be_applied() {
 }
 
 #[test]
+fn a_cure_that_reroutes_an_arrow_can_be_applied() {
+    let claim = "eventually consistent";
+    let text = format!(
+        "claims = ['{claim}']\narrows = ['user -> api -> db', 'api -> index']\n\
+        [boxes]\nuser = {{}}\napi = {{}}\ndb = 'raft'\nindex = 'raft'\n"
+    );
+    let failed = check(&text, claim);
+    assert_eq!(failed["status"], "fell");
+    let fixed = edit(&text, json!({ "fix": failed["cure"]["changes"] }));
+    let fixed = text_of(&fixed);
+    assert!(fixed.contains("db -> index"), "{fixed}");
+    assert_eq!(check(fixed, claim)["status"], "held");
+}
+
+#[test]
 fn a_canceled_search_stops_early_and_gives_no_verdict() {
     let text = "scenario = 'kv'\nclaims = ['no acknowledged put is lost']\n\
         arrows = ['user -> api -> db']\n[boxes]\nuser = {}\napi = {}\ndb = 'raft'\n";

@@ -41,7 +41,7 @@ pub(crate) use drawn::DrawnBoard;
 use file::BoardFile;
 use form::BoardField;
 use graph::{BoardGraph, BoxKind};
-pub(crate) use graph_file::BOX_KEY_PREFIX;
+pub(crate) use graph_file::cure_edits;
 pub use runnable::RunnableDesign;
 pub(super) use sections::{check_version, replace_drawing_with_sections};
 

@@ -2,7 +2,7 @@
 
 use core::time::Duration;
 
-use kvorum_design::internal::{BehaviorKind, DesignDrawing, DesignGraph, MachineOptions};
+use kvorum_design::internal::{BehaviorKind, DesignGraph, MachineOptions};
 use kvorum_design_search::internal::{
     ClaimScope, SystemClaim, SystemGuarantee, SystemVerdict, find_system_cure, search_system,
 };
@@ -15,8 +15,7 @@ use super::search::search_store;
 use super::service_search::search_service_claim;
 use super::story::{SYSTEM_FAULT_PREFIX, to_example_run};
 use crate::cancel::is_canceled;
-use crate::design::SettingEdit;
-use crate::design::board::BOX_KEY_PREFIX;
+use crate::design::board::cure_edits;
 use crate::design::{Claim, Design, DesignClaim, ServiceClaim, reached_boxes};
 use crate::requirements::{refute_under_load, test_own_errors, test_own_latency};
 use crate::scenario::OperationKind;
@@ -88,39 +87,12 @@ pub(crate) fn find_graph_cure(
     Some((
         VerifiedCure {
             text: cure.text,
-            changes: box_changes(&graph.drawing, &cure.drawing),
+            changes: cure_edits(&graph.drawing, &cure.drawing),
             breaks: None,
             runs: cure.runs,
         },
         cure.drawing.read().ok()?,
     ))
-}
-
-/// Lists what a cure changes on each box. The list is empty if the cure also changes an arrow.
-fn box_changes(old: &DesignDrawing, new: &DesignDrawing) -> Vec<SettingEdit> {
-    let mut changes = Vec::new();
-    let pairs = old.boxes.iter().zip(&new.boxes);
-    for (before, after) in pairs.filter(|_| old.arrows == new.arrows) {
-        let mut add = |name: &str, value: Option<&String>| {
-            changes.push(SettingEdit {
-                key: format!("{BOX_KEY_PREFIX}{}.{name}", after.id),
-                value: value.cloned(),
-            });
-        };
-        if before.kind != after.kind {
-            add("kind", Some(&after.kind));
-        }
-        let added = after
-            .settings
-            .keys()
-            .filter(|it| !before.settings.contains_key(*it));
-        for name in before.settings.keys().chain(added) {
-            if before.settings.get(name) != after.settings.get(name) {
-                add(name, after.settings.get(name));
-            }
-        }
-    }
-    changes
 }
 
 /// Runs `test` on the design's graph.

@@ -13,7 +13,9 @@ use crate::design::SettingEdit;
 /// The section that holds the positions of the boxes.
 const LAYOUT: &str = "layout";
 /// How the key of a cure's change starts if it names a box, as in `boxes.counter.idempotent`.
-pub(crate) const BOX_KEY_PREFIX: &str = "boxes.";
+pub(super) const BOX_KEY_PREFIX: &str = "boxes.";
+/// The key of a cure's change that replaces the arrows. Their order matters, so its value lists all of them, as JSON.
+const ARROWS_KEY: &str = "arrows";
 
 /// The parts of a graph file that the page edits.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -42,6 +44,12 @@ struct SketchArrow {
     settings: WrittenSettings,
 }
 
+impl From<DrawnArrow> for SketchArrow {
+    fn from(DrawnArrow { from, to, settings }: DrawnArrow) -> Self {
+        Self { from, to, settings }
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 struct SketchNote {
     text: String,
@@ -57,11 +65,7 @@ impl GraphSketch {
             kind: it.kind,
             settings: it.settings,
         });
-        let arrows = drawing.arrows.into_iter().map(|it| SketchArrow {
-            from: it.from,
-            to: it.to,
-            settings: it.settings,
-        });
+        let arrows = drawing.arrows.into_iter().map(SketchArrow::from);
         let notes = document.notes.iter().map(|it| SketchNote {
             text: it.text.clone(),
             at: it.at,
@@ -79,6 +83,11 @@ impl GraphSketch {
 
     /// Applies one change of a cure.
     pub(super) fn apply_fix(&mut self, edit: &SettingEdit) -> Result<(), String> {
+        if edit.key == ARROWS_KEY {
+            self.arrows = serde_json::from_str(edit.value.as_deref().unwrap_or_default())
+                .map_err(|error| format!("the fix has no valid list of arrows: {error}"))?;
+            return Ok(());
+        }
         let key = edit.key.strip_prefix(BOX_KEY_PREFIX).unwrap_or_default();
         let named = self.boxes.iter_mut().filter_map(|it| {
             let name = key.strip_prefix(it.id.as_str())?.strip_prefix('.')?;
@@ -120,6 +129,39 @@ impl GraphSketch {
     fn positions(&self) -> Vec<(&String, [i32; 2])> {
         Vec::from_iter(self.boxes.iter().filter_map(|it| Some((&it.id, it.at?))))
     }
+}
+
+/// Lists what a cure changes in a drawing, for [`GraphSketch::apply_fix`].
+pub(crate) fn cure_edits(old: &DesignDrawing, new: &DesignDrawing) -> Vec<SettingEdit> {
+    let mut changes = Vec::new();
+    for (before, after) in old.boxes.iter().zip(&new.boxes) {
+        let mut add = |name: &str, value: Option<&String>| {
+            changes.push(SettingEdit {
+                key: format!("{BOX_KEY_PREFIX}{}.{name}", after.id),
+                value: value.cloned(),
+            });
+        };
+        if before.kind != after.kind {
+            add("kind", Some(&after.kind));
+        }
+        let added = after
+            .settings
+            .keys()
+            .filter(|it| !before.settings.contains_key(*it));
+        for name in before.settings.keys().chain(added) {
+            if before.settings.get(name) != after.settings.get(name) {
+                add(name, after.settings.get(name));
+            }
+        }
+    }
+    if old.arrows != new.arrows {
+        let arrows = Vec::from_iter(new.arrows.iter().cloned().map(SketchArrow::from));
+        changes.push(SettingEdit {
+            key: ARROWS_KEY.to_owned(),
+            value: serde_json::to_string(&arrows).ok(),
+        });
+    }
+    changes
 }
 
 /// Replaces a file's claims with exactly these sentences.
