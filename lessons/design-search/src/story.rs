@@ -196,7 +196,7 @@ impl Storyteller<'_> {
     fn write(&self, write: KeyWrite) -> String {
         match write.effect {
             WriteEffect::Put => self.value(write.number),
-            WriteEffect::Increment => format!("increment {}", self.rank(write.number)),
+            WriteEffect::Increment => format!("increment #{}", self.rank(write.number)),
             WriteEffect::Delete => "the delete".to_owned(),
             WriteEffect::Take => format!("lock request {}", self.rank(write.number)),
         }

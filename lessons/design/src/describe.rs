@@ -172,7 +172,7 @@ impl DesignGraph {
             ),
         );
         note(
-            "No client has a path for these operations",
+            "The run leaves out these operations, because no arrow leads to a box that serves them",
             self.operations
                 .iter()
                 .filter(|it| it.clients.is_empty())

@@ -576,7 +576,7 @@ impl<'a> SceneReader<'a> {
                     excerpt(&self.figures[it].text)
                 })
             });
-            match element.kind == Arrow && ends.iter().any(Option::is_some) {
+            match element.kind == Arrow && (!text.is_empty() || ends.iter().any(Option::is_some)) {
                 true => sketch.remarks.push(format!(
                     "The arrow from {from} to {to} doesn't connect two boxes, so it was left out."
                 )),

@@ -89,6 +89,20 @@ fn heads_strokes_and_bindings_decide_the_arrow() {
 }
 
 #[test]
+fn a_labeled_arrow_with_two_free_ends_is_reported_as_an_arrow() {
+    let design = import(vec![
+        arrow([0, 900], [300, 900], json!({})),
+        with(
+            text("retry", 100, 890),
+            json!({ "containerId": "arrow 0 900" }),
+        ),
+    ]);
+    let remarks = design.remarks.join(" ");
+    assert!(remarks.contains("doesn't connect two boxes"), "{remarks}");
+    assert!(!remarks.contains("no label"), "{remarks}");
+}
+
+#[test]
 fn an_arrow_that_ends_far_from_any_box_is_reported() {
     let design = import(vec![
         arrow([110, 30], [250, 300], json!({})),
