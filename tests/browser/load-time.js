@@ -1,4 +1,5 @@
-// Times the benchmark designs in the static site: the load of one at two rates, and the load and claims of one with 20 boxes.
+// Times the benchmark designs in the static site: the load of one at two rates, and the load, claims and interview
+// requirements of one with 20 boxes.
 // Usage: node tests/browser/load-time.js. It reads KVORUM, CHROMIUM and SITE as programs.js describes.
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -35,6 +36,21 @@ try {
   do claims.push(await call({ sandbox: { claim: claims.length }, text: graph }));
   while (claims.length < claims[0].count);
   console.log(`${claims.length} claims of the 20 boxes: ${claims.reduce((sum, { ms }) => sum + ms, 0)} ms`);
+
+  const journal = { id: "kv-1", entries: [] };
+  const interview = async (name, sent) => {
+    const journals = journal.entries.length > 0 ? [journal] : [];
+    const { store } = await page.evaluate(
+      (request) => window.kvorum.module("study").exchange(request, { timeoutMs: 600_000 }),
+      { call: `interview/${name}`, journals, now_ms: Date.now(), ...sent },
+    );
+    journal.entries.push(...store.append);
+  };
+  await interview("begin", { scenario: "kv", phase: "failures" });
+  await interview("design", { text: graph.replace(/^claims = .*/m, 'scenario = "kv"') });
+  const start = performance.now();
+  await interview("run");
+  console.log(`all requirements of the 20 boxes, in an interview: ${Math.round(performance.now() - start)} ms`);
 } finally {
   await browser.close();
   site.close();
