@@ -196,7 +196,8 @@ const journey = async ({ goto, evaluate, shows, click, type }, home, exportProgr
     ofKind("exercise").map(({ right }) => right),
     [false, true],
   );
-  // The drawing moves from its draft to the log after a pause, so it may or may not be there yet.
+  const designs = attempts.filter(({ item }) => item.startsWith("design/"));
+  assert.match(JSON.stringify(designs), /idempotent/, "the export has the last edit of the drawing");
   assert.equal(
     ofKind("poll").filter(({ item }) => item !== "plan/day" && !item.startsWith("design/")).length,
     2,
@@ -221,7 +222,11 @@ for (const { name, start, isStatic } of [
       if (start) await driver.click("button", /^Export progress$/);
       else {
         // WebKit's WebDriver can't save a download.
-        const text = await driver.evaluate(async () => (await window.kvorum.study("export")).text);
+        const text = await driver.evaluate(async () => {
+          HTMLAnchorElement.prototype.click = () => {};
+          await window.kvorum.ledger.download();
+          return (await window.kvorum.study("export")).text;
+        });
         writeFileSync(join(downloadsPath, "progress.jsonl"), text);
       }
       return downloaded(downloadsPath);
