@@ -3,7 +3,7 @@
 use kvorum_design::internal::{DesignDrawing, DesignGraph};
 use kvorum_estimator::Catalog;
 use kvorum_load_model::LoadResult;
-use kvorum_load_model::internal::run_graph;
+use kvorum_load_model::internal::run_or_reuse;
 use serde::Serialize;
 
 use crate::challenge::{DesignChallenge, KnownDesign, without_workload};
@@ -82,7 +82,8 @@ impl DesignChallenge {
         design: &DesignDrawing,
     ) -> Result<(DesignGraph, LoadResult), Vec<String>> {
         let graph = self.read_design(design)?;
-        let load = run_graph(&graph, Catalog::built_in()).map_err(|error| vec![error.message])?;
+        let load =
+            run_or_reuse(&graph, Catalog::built_in()).map_err(|error| vec![error.message])?;
         Ok((graph, load))
     }
 

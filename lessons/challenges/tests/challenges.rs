@@ -5,6 +5,8 @@ use kvorum_challenges::internal::{
     ChallengeVerdict, DESIGN_CHARS_MAX, DesignChallenge, DesignOrigin, GoalStatus,
 };
 use kvorum_design::internal::{DesignDrawing, find_preset};
+use kvorum_estimator::Catalog;
+use kvorum_load_model::internal::validate_graph;
 use kvorum_quiz::design_challenges::challenge_outlines;
 
 fn load(id: &str) -> DesignChallenge {
@@ -39,7 +41,8 @@ fn turn_everything_up(challenge: &DesignChallenge, mut design: DesignDrawing) ->
                 (None, _) => "1M".to_owned(),
             };
             settings.insert(name.to_owned(), value);
-            if challenge.run_under_load(&bigger).is_ok() {
+            let graph = challenge.read_design(&bigger);
+            if graph.is_ok_and(|it| validate_graph(&it, Catalog::built_in()).is_ok()) {
                 design = bigger;
             }
         }

@@ -7,9 +7,9 @@ use core::time::Duration;
 use kvorum_design::internal::{BehaviorKind, DesignGraph, DrawingError};
 use kvorum_design_search::internal::{SystemClaim, SystemGuarantee};
 use kvorum_estimator::{Catalog, HardwareRole, format_quantity};
+use kvorum_load_model::internal::run_or_reuse;
 use kvorum_load_model::{LoadMetrics, LoadResult, SERVICE_SECTIONS, format_latency};
 
-use super::recent_runs::run_or_reuse;
 use crate::design::{Design, format_duration, load, reached_boxes};
 use crate::facts::figures::format_count;
 use crate::scenario::Scenario;

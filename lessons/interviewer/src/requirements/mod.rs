@@ -6,11 +6,9 @@
 //! | `file` | parses `requirements.toml` |
 //! | `twists` | changes a requirement late in an interview |
 //! | `load` | runs the checks that need the load model |
-//! | `recent_runs` | lets those checks share a run |
 
 mod file;
 mod load;
-mod recent_runs;
 mod twists;
 
 use core::time::Duration;

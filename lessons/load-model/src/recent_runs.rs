@@ -1,13 +1,14 @@
 //! Remembers the latest load runs, because several requirements judge the same one. For example, the run at the peak
-//! decides the throughput, the cost and each operation's latency.
+//! decides the throughput, the cost and each operation's latency. A challenge also reruns its known solutions.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use kvorum_design::internal::DesignGraph;
 use kvorum_estimator::Catalog;
-use kvorum_load_model::internal::run_graph;
-use kvorum_load_model::{DesignError, LoadResult};
+
+use crate::simulation::run_graph;
+use crate::{DesignError, LoadResult};
 
 /// The number of runs to keep. It covers every load case of one design.
 const RECENT_RUNS_MAX: usize = 8;
@@ -22,10 +23,10 @@ struct LoadRun {
 static RECENT_RUNS: Mutex<VecDeque<Arc<LoadRun>>> = Mutex::new(VecDeque::new());
 
 /// Returns what [`run_graph`] returns. If another thread is making the same run, this one waits for its result.
-pub(super) fn run_or_reuse(
-    graph: &DesignGraph,
-    catalog: &Catalog,
-) -> Result<LoadResult, DesignError> {
+///
+/// # Errors
+/// Fails as [`run_graph`] does.
+pub fn run_or_reuse(graph: &DesignGraph, catalog: &Catalog) -> Result<LoadResult, DesignError> {
     let run = find_or_add_run(graph, catalog);
     run.result.get_or_init(|| run_graph(graph, catalog)).clone()
 }
