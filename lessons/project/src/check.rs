@@ -14,6 +14,7 @@ use crate::scenarios::{StageScenario, generate_scenarios};
 use crate::sim::ProjectSim;
 use crate::sim::actions::ScenarioAction;
 use crate::stages::ProjectStage;
+use crate::timeline::Timeline;
 use crate::trace::Trace;
 
 /// A run in which the program broke a rule.
@@ -30,10 +31,13 @@ pub struct Failure {
     pub rule: String,
     /// The evidence.
     pub message: String,
-    /// The run's faults, requests and results, each with its time.
+    /// The run's faults, requests, results and state changes, each with its time.
     pub actions: Vec<String>,
     /// Every step of the run.
     pub trace: Trace,
+    #[serde(default)]
+    pub(crate) milestones: Vec<usize>,
+    pub(crate) stalled_node: Option<usize>,
 }
 
 struct FinishedRun {
@@ -41,7 +45,7 @@ struct FinishedRun {
     /// The number of the scenario's actions that were started.
     performed: usize,
     trace: Trace,
-    timeline: Vec<String>,
+    timeline: Timeline,
 }
 
 /// Checks one program. Its processes are reused from run to run, and killed when this is dropped.
@@ -114,7 +118,9 @@ impl StageChecker {
                     seed,
                     rule,
                     message,
-                    actions: run.timeline,
+                    actions: run.timeline.lines,
+                    milestones: run.timeline.milestones,
+                    stalled_node: run.timeline.stalled_node,
                     trace: run.trace,
                 }));
             }

@@ -6,6 +6,8 @@
 pub mod check;
 pub mod cost;
 pub mod error;
+#[doc(hidden)]
+pub mod internal;
 mod limits;
 pub mod process;
 pub mod protocol;
@@ -14,5 +16,6 @@ mod rules;
 mod scenarios;
 mod sim;
 pub mod stages;
+mod timeline;
 pub mod trace;
 pub mod workspace;

@@ -20,6 +20,8 @@ pub(crate) const RUN_EVENTS_MAX: u64 = 200_000;
 pub(crate) const RUN_OUTPUT_BYTES_MAX: usize = 256 << 20;
 /// The simulated time within which a cluster must do anything that a rule requires of it.
 pub(crate) const PROGRESS_MS_MAX: u64 = 10_000;
+/// How long a scenario waits for an election that no rule requires.
+pub(crate) const ELECTION_WAIT_MS: u64 = PROGRESS_MS_MAX / 4;
 pub(crate) const CLIENT_TIMEOUT_MS: u64 = 500;
 pub(crate) const IDLE_MESSAGES_PER_SECOND_MAX: usize = 100;
 pub(crate) const SHRINK_RUNS_MAX: usize = 80;

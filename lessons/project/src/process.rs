@@ -99,6 +99,8 @@ pub struct NodeProcess {
     watched: Arc<Mutex<SharedProcessState>>,
     step_timeout: Duration,
     has_stepped: bool,
+    /// The current step's last log line. A step that fails has no effects, so its error quotes this.
+    last_log_line: Option<String>,
     /// The size of the last step's effects.
     pub(crate) output_bytes: usize,
 }
@@ -142,6 +144,7 @@ impl NodeProcess {
             watched,
             step_timeout: program.step_timeout,
             has_stepped: false,
+            last_log_line: None,
             output_bytes: 0,
         })
     }
@@ -152,10 +155,10 @@ impl NodeProcess {
         lock(&self.watched).tree.child.id()
     }
 
-    /// Delivers an event, and returns its effects without the final `done`.
+    /// Delivers an event, and returns its effects without the final `done`. Printed lines become `log` effects.
     ///
     /// # Errors
-    /// Fails, and kills the process, if it exits, hangs, floods its output or writes anything but effects.
+    /// Fails, and kills the process, if it exits, hangs, floods its output or writes an invalid effect.
     pub fn deliver_event(&mut self, event: &Event) -> Result<Vec<Effect>, ProcessError> {
         let timeout = self.step_timeout
             * if self.has_stepped {
@@ -164,6 +167,7 @@ impl NodeProcess {
                 FIRST_STEP_TIMEOUTS
             };
         self.has_stepped = true;
+        self.last_log_line = None;
         lock(&self.watched).remaining = Some(timeout);
         let result = self.write_event_and_read_effects(event);
         lock(&self.watched).remaining = None;
@@ -178,6 +182,11 @@ impl NodeProcess {
                 printable_excerpt(kind),
                 event.src
             );
+            if let Some(line) = &self.last_log_line {
+                text.push_str(&format!(
+                    "\nThe last line that it printed or logged in this step was:\n    {line}"
+                ));
+            }
             if !watched.stderr_tail.is_empty() {
                 text.push_str("\nIts standard error ends with:");
                 for line in String::from_utf8_lossy(&watched.stderr_tail).lines() {
@@ -217,13 +226,22 @@ impl NodeProcess {
                 return Err(io::ErrorKind::UnexpectedEof.into());
             }
             match parse_effect_line(&line, &event.dest) {
-                Ok(Some(effect)) => effects.push(effect),
-                Ok(None) if self.stdout.buffer().is_empty() => return Ok(Ok(effects)),
+                Ok(Some(effect)) => {
+                    if let Effect::Log { text } = &effect {
+                        self.last_log_line = Some(printable_excerpt(text));
+                    }
+                    effects.push(effect);
+                }
                 Ok(None) => {
-                    let extra = printable_excerpt(&String::from_utf8_lossy(self.stdout.buffer()));
-                    return Ok(Err(format!(
-                        "printed to standard output after `done`, which must end the step:\n    {extra}"
-                    )));
+                    // Text that is printed after `done` stays in the buffer, and is logged with the next step.
+                    let rest = String::from_utf8_lossy(self.stdout.buffer());
+                    return Ok(match rest.lines().find(|line| resembles_effect(line)) {
+                        Some(extra) => Err(format!(
+                            "wrote an effect after `done`, which must end the step:\n    {}",
+                            printable_excerpt(extra)
+                        )),
+                        None => Ok(effects),
+                    });
                 }
                 Err(cause) => return Ok(Err(cause)),
             }
@@ -266,14 +284,26 @@ impl Drop for NodeProcess {
 fn parse_effect_line(line: &[u8], node: &str) -> Result<Option<Effect>, String> {
     let line = str::from_utf8(line)
         .map_err(|_| "wrote invalid UTF-8. Set the encoding of standard output to UTF-8.")?;
-    Effect::parse(line, node).map_err(|why| match line.starts_with('{') && line.contains("\"body\"") {
-        true => format!("wrote an invalid effect: {}.\n    {}", printable_excerpt(&why), printable_excerpt(line)),
-        false => format!(
-            "printed a line to standard output that isn't an effect. Use the `log` effect or standard error for \
-             debugging. The line was:\n    {}",
-            printable_excerpt(line)
-        ),
-    })
+    Effect::parse(line, node).or_else(|why| {
+let excerpt = printable_excerpt(line);
+if ends_with_effect(line, node) {
+return Err(format!("printed text and an effect on one line. End what you print with a newline.\n    {excerpt}"));
+}
+if resembles_effect(line) {
+return Err(format!("wrote an invalid effect: {}.\n    {excerpt}", printable_excerpt(&why)));
+}
+Ok(Some(Effect::Log { text: line.trim_end().to_owned() }))
+})
+}
+
+fn resembles_effect(line: &str) -> bool {
+    line.trim_start().starts_with('{') && line.contains("\"body\"")
+}
+
+/// Logging such a line would silently drop its effect.
+fn ends_with_effect(line: &str, node: &str) -> bool {
+    line.match_indices('{')
+        .any(|(at, _)| Effect::parse(&line[at..], node).is_ok())
 }
 
 fn run_watchdog(watched: &Weak<Mutex<SharedProcessState>>) {

@@ -6,6 +6,7 @@ use std::path::Path;
 use kvorum_project::check::{Failure, StageChecker};
 use kvorum_project::cost::CostComparison;
 use kvorum_project::error::ProjectError;
+use kvorum_project::internal::{node_to_replay, summary_lines};
 use kvorum_project::stages::{ProjectStage, STAGES};
 use serde_json::json;
 
@@ -18,7 +19,6 @@ use crate::exit::{Exit, Stop};
 
 /// The default number of seeds for the stage that the learner is working on.
 const SEEDS: u32 = 5;
-const SHOWN_ACTIONS_MAX: usize = 40;
 
 pub(super) fn check_stages(
     args: &ProjectCheckArgs,
@@ -145,16 +145,18 @@ fn print_failure(
 ) -> Result<(), Stop> {
     let nodes = count_with_noun(failure.trace.layout.node_count(), "node");
     terminal.title(format_args!("\nScenario: {} ({nodes})", failure.scenario))?;
-    let hidden = failure.actions.len().saturating_sub(SHOWN_ACTIONS_MAX);
-    if hidden > 0 {
-        writeln!(
-            terminal,
-            "  ({}, which --json lists)",
-            count_with_noun(hidden, "earlier line")
-        )?;
-    }
-    for action in &failure.actions[hidden..] {
-        writeln!(terminal, "{}", printable(action))?;
+    let mut next = 0;
+    for at in summary_lines(failure) {
+        if at > next {
+            writeln!(
+                terminal,
+                "{:11}({}, which --json lists)",
+                "",
+                count_with_noun(at - next, "more line")
+            )?;
+        }
+        writeln!(terminal, "{}", printable(&failure.actions[at]))?;
+        next = at + 1;
     }
     writeln!(terminal, "\n{BAD}Broken rule: {}{BAD:#}", failure.rule)?;
     for line in failure.message.lines().map(printable) {
@@ -164,11 +166,7 @@ fn print_failure(
         }
     }
     let options = format_program_options(program.dir.as_deref(), program.command.as_deref());
-    let node = failure
-        .trace
-        .steps()
-        .next_back()
-        .map_or("n1", |step| &step.event.dest);
+    let node = node_to_replay(failure);
     let again = format!(
         "kvorum project check {} --only --seed {} --seeds 1{options}",
         failure.stage, failure.seed

@@ -1,13 +1,15 @@
 //! Checks the results that clients get.
 //!
-//! The engine's linearizability checker judges every history. Until requests for a key overlap, a sequential model also
-//! predicts each result, which gives a simpler message.
+//! The engine's linearizability checker judges each result as it arrives, so a run ends at the first wrong one. Until
+//! requests for a key overlap, a sequential model predicts the result instead, which gives a simpler message.
 
 use core::fmt;
 use std::collections::BTreeMap;
 
 use kvorum::base::time::Mono;
-use kvorum::check::{Asked, History, Operation, Outcome, Promise, linearizable};
+use kvorum::check::{
+    Asked, History, Operation, Outcome, Promise, Violation, linearizable, linearizable_key,
+};
 use kvorum::node::{Answer, Condition, Edit, Level};
 use serde_json::{Value, json};
 
@@ -204,11 +206,39 @@ impl KeyModel {
     }
 }
 
+/// A request in the learner's terms. The engine's history has every write as a compare-and-set.
+#[derive(Debug)]
+struct SentRequest {
+    client: usize,
+    request: StoreRequest,
+    sent_ms: u64,
+    /// The result, and the time of its arrival.
+    result: Option<(StoreResult, u64)>,
+}
+
+impl fmt::Display for SentRequest {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "c{} sent `{}` at {} ms",
+            self.client + 1,
+            self.request,
+            self.sent_ms
+        )?;
+        match &self.result {
+            Some((result, at_ms)) => write!(f, ", and got {result} at {at_ms} ms."),
+            None => f.write_str(", and its outcome is unknown."),
+        }
+    }
+}
+
 /// The requests for keys. All attempts of a request are one operation.
 #[derive(Debug)]
 pub(crate) struct ClientHistory {
     stage: u8,
     history: History,
+    /// The request behind each of the history's operations.
+    sent: Vec<SentRequest>,
     keys: BTreeMap<String, KeyModel>,
 }
 
@@ -221,6 +251,7 @@ impl ClientHistory {
         Self {
             stage,
             history: History::default(),
+            sent: Vec::new(),
             keys: BTreeMap::new(),
         }
     }
@@ -252,6 +283,12 @@ impl ClientHistory {
         model.has_overlapped |= model.is_busy;
         model.is_busy = true;
         model.version_max += u64::from(!request.is_read());
+        self.sent.push(SentRequest {
+            client,
+            request: request.clone(),
+            sent_ms: now_ms,
+            result: None,
+        });
         let opened = self.history.open(Operation {
             client: client as u32 + 1,
             session: None,
@@ -323,7 +360,39 @@ impl ClientHistory {
         }
         self.history
             .close(number, ms_to_monotonic_time(now_ms), &answer);
+        self.sent[number].result = Some((result.clone(), now_ms));
+        if model.has_overlapped
+&& let Err(violation) = linearizable_key(&self.history, &self.history.operations()[number].key)
+// Later results can settle an inconclusive search. If they don't, the check of the whole history fails.
+&& !violation.is_unknown()
+        {
+            return Err(self.explain_violation(&violation, Some(number)));
+        }
         Ok(())
+    }
+
+    /// Lists the requests that the checker names, the `latest` one, and the unfinished writes to their key.
+    fn explain_violation(&self, violation: &Violation, latest: Option<usize>) -> BrokenRule {
+        let rule = self.stage_rule_name();
+        let Some(last) = latest.or(violation.operations.last().copied()) else {
+            return BrokenRule {
+                rule,
+                message: violation.words.clone(),
+            };
+        };
+        let mut message = format!(
+            "{} No order of the requests that respects real time gives this result.",
+            self.sent[last]
+        );
+        for (number, other) in self.sent.iter().enumerate() {
+            let is_open_write = other.result.is_none()
+                && !other.request.is_read()
+                && other.request.key() == self.sent[last].request.key();
+            if number != last && (is_open_write || violation.operations.contains(&number)) {
+                message.push_str(&format!("\n    {other}"));
+            }
+        }
+        BrokenRule { rule, message }
     }
 
     /// Checks the whole history. A search that is inconclusive fails too.
@@ -331,10 +400,7 @@ impl ClientHistory {
         match linearizable(&self.history) {
             // A scenario that only tests elections sends no requests. Other rules require an answer to those that are sent.
             Err(it) if it.has_nothing_to_check() => Ok(()),
-            verdict => verdict.map_err(|violation| BrokenRule {
-                rule: self.stage_rule_name(),
-                message: violation.words,
-            }),
+            verdict => verdict.map_err(|violation| self.explain_violation(&violation, None)),
         }
     }
 }

@@ -1,5 +1,6 @@
 //! The safety rules, which are checked throughout every run.
 
+mod changes;
 pub(crate) mod history;
 pub(crate) mod raft;
 

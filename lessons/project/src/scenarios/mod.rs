@@ -2,6 +2,7 @@
 //!
 //! Every run starts all nodes before its actions, and ends with [`ScenarioAction::Verify`].
 
+mod leases;
 mod replicated;
 mod sharded;
 mod single_node;
@@ -159,14 +160,17 @@ impl ScenarioWriter {
         let minority = first..first + 1 + self.rng.index(group.len() / 2);
         self.add_actions([AwaitWinner(group.start)]);
         self.add_traffic(nodes, keys, requests);
-        let fault = match self.rng.below(8) {
+        let tests_reads = self.stage >= 5 && layout.groups == 1;
+        let fault = match self.rng.below(if tests_reads { 10 } else { 8 }) {
             0 => Crash(minority),
             1 => Crash(group),
             2 | 3 => Partition(minority),
             4 => Pause(minority),
             5 => Arm(group, CrashTrigger::AnyWrite),
             6 => Arm(group, CrashTrigger::TornWrite),
-            _ => Network(NetworkQuality::Faulty),
+            7 => Network(NetworkQuality::Faulty),
+            8 => CutLink(first, group.end - 1),
+            _ => Hold(group.end - 1, first),
         };
         self.add_actions([fault]);
         if self.rng.chance(0.3) {
@@ -176,6 +180,10 @@ impl ScenarioWriter {
         let span_ms = self.rng.between(200, 900);
         self.add_actions([Run(span_ms)]);
         self.add_traffic(nodes, keys, requests);
+        if tests_reads {
+            let key = keys[self.rng.index(keys.len())].as_ref();
+            self.add_actions([ReadAtLeaders(key.to_owned()), Run(1)]);
+        }
         if self.rng.chance(0.75) {
             self.add_actions([Heal]);
         }

@@ -1,5 +1,6 @@
 //! The scenarios of stages 3 to 6, which have one Raft group.
 
+use super::leases::add_lease_scenarios;
 use super::{ScenarioWriter, cas, delete, get, put};
 use crate::sim::NetworkQuality::{Duplicating, Faulty};
 use crate::sim::actions::ScenarioAction::*;
@@ -150,6 +151,27 @@ pub(super) fn add_replication_scenarios(s: &mut ScenarioWriter) {
         Elect(1),
     ]);
 
+    s.begin_scenario("A leader crashes right after it commits", 3);
+    s.add_actions([
+        Elect(0),
+        Crash(2..3),
+        Call(0, put("a", "x")),
+        CrashLosingUnsynced(0),
+        Restart(0..1),
+        Elect(0),
+        Call(0, put("a", "y")),
+    ]);
+    // After the pause, the follower's acknowledgment arrives before any timer that would fsync.
+    s.add_actions([
+        Start(0, put("a", "z")),
+        Run(0),
+        Pause(0..1),
+        Run(30),
+        Resume,
+        Run(0),
+        CrashLosingUnsynced(0),
+    ]);
+
     s.begin_scenario("A leader steps down, but its entry still commits", 3);
     s.add_actions([
         Elect(0),
@@ -294,6 +316,7 @@ pub(super) fn add_read_and_retry_scenarios(s: &mut ScenarioWriter) {
     ]);
     s.add_traffic(3, KEYS, 10);
 
+    add_lease_scenarios(s);
     s.add_random_scenario(KEYS, 6);
 }
 
@@ -371,6 +394,13 @@ pub(super) fn add_snapshot_scenarios(s: &mut ScenarioWriter) {
         }
         s.add_actions([Crash(0..3)]);
     }
+
+    s.begin_scenario("Conflicting entries reach past a received snapshot", 3);
+    s.add_actions([Elect(0), Call(0, put("a", "x")), Partition(0..1)]);
+    s.add_actions((1..=14).map(|number| StartOnce(0, put(&format!("k{number}"), "x"))));
+    s.add_actions([Elect(1)]);
+    s.add_puts(1, "a", 11);
+    s.add_actions([Arm(0..1, Snapshot), Partition(0..0), Run(500)]);
 
     s.begin_scenario("Compaction frees disk space", 3);
     s.add_actions([ExpectBoundedDisk]);

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use super::crash::CrashTrigger;
 use super::{DELAY_MS_MAX, InFlightMessage, NetworkQuality, ProjectSim, QueuedEvent};
-use crate::limits::PROGRESS_MS_MAX;
+use crate::limits::{ELECTION_WAIT_MS, PROGRESS_MS_MAX};
 use crate::protocol::{KVORUM, Role, node_name};
 use crate::rules::RuleResult;
 use crate::rules::history::StoreRequest;
@@ -29,14 +29,28 @@ pub(crate) enum ScenarioAction {
     AwaitWinner(usize),
     /// Gives the node time to become a candidate.
     AwaitCandidate(usize),
+    /// Gives any node of the slot's group time to become a candidate, and swaps it into the slot.
+    AwaitAnyCandidate(usize),
     Crash(Range<usize>),
+    /// Crashes a node, which loses every byte that it hasn't fsynced.
+    CrashLosingUnsynced(usize),
     Restart(Range<usize>),
     /// Makes each node crash once, in the next step that matches, and restart soon after.
     Arm(Range<usize>, CrashTrigger),
     Pause(Range<usize>),
     Resume,
-    /// Separates these nodes from the others, in place of any earlier partition.
+    /// Separates these nodes from the others, in place of any earlier partition or cut.
     Partition(Range<usize>),
+    /// Cuts only the link between two nodes, in place of any earlier partition or cut.
+    CutLink(usize, usize),
+    /// Holds back the messages from the first node to the second, including those in flight.
+    Hold(usize, usize),
+    /// Gives the nodes time to send a message that is held back.
+    AwaitHeld,
+    /// Delivers the held messages, even across a partition, and stops holding.
+    Release,
+    /// Keeps delivering the first node's latest message to the second, so that a vote is cast as early as possible.
+    RepeatUntilElected(usize, usize),
     Network(NetworkQuality),
     /// Delivers late copies of earlier messages of every type.
     Redeliver,
@@ -46,6 +60,10 @@ pub(crate) enum ScenarioAction {
     Call(usize, StoreRequest),
     /// Sends a request without waiting.
     Start(usize, StoreRequest),
+    /// Like `Start`, but the client ignores replies, and retries only in `Verify`. Each request needs its own key.
+    StartOnce(usize, StoreRequest),
+    /// Starts a get at every node that reports itself as a leader.
+    ReadAtLeaders(String),
     /// Like `Call`, but the result is lost, and the client retries only in `Verify`.
     LoseResult(usize, StoreRequest),
     /// Moves a shard to a group, and waits for that.
@@ -69,22 +87,33 @@ impl ProjectSim<'_> {
             A::Run(span_ms) => self.run_for(span_ms)?,
             A::Elect(slot) => {
                 let leader = self.expect_leader(self.layout.group_for_node(slot))?;
-                self.move_leader_to_slot(slot, leader);
+                self.move_to_slot(slot, leader);
             }
             A::AwaitWinner(slot) => {
                 let group = self.layout.group_for_node(slot);
                 self.run_until(PROGRESS_MS_MAX, |sim| {
                     sim.connected_majority(group).is_empty() || sim.leader(group).is_some()
                 })?;
-                self.move_leader_to_slot(slot, self.leader(group));
+                self.move_to_slot(slot, self.leader(group));
             }
             A::AwaitCandidate(slot) => {
-                self.run_until(PROGRESS_MS_MAX / 4, |sim| {
+                self.run_until(ELECTION_WAIT_MS, |sim| {
                     sim.reported_state(sim.slots[slot]).role == Role::Candidate
                 })?;
             }
+            A::AwaitAnyCandidate(slot) => {
+                let members = self.layout.group_members(self.layout.group_for_node(slot));
+                let find = |sim: &Self| {
+                    members
+                        .clone()
+                        .find(|node| sim.reported_state(*node).role == Role::Candidate)
+                };
+                self.run_until(ELECTION_WAIT_MS, |sim| find(sim).is_some())?;
+                self.move_to_slot(slot, find(self));
+            }
+            A::CrashLosingUnsynced(slot) => self.crash_node(self.slots[slot], "", true)?,
             A::Crash(mut slots) => {
-                slots.try_for_each(|slot| self.crash_node(self.slots[slot], None))?
+                slots.try_for_each(|slot| self.crash_node(self.slots[slot], "", false))?
             }
             A::Restart(mut slots) => {
                 slots.try_for_each(|slot| self.start_node(self.slots[slot]))?
@@ -95,6 +124,15 @@ impl ProjectSim<'_> {
             A::Pause(slots) => slots.for_each(|slot| self.pause_node(self.slots[slot])),
             A::Resume => self.resume_paused_nodes(),
             A::Partition(slots) => self.partition_network(self.slots[slots].to_vec()),
+            A::CutLink(left, right) => self.cut_link([self.slots[left], self.slots[right]]),
+            A::Hold(from, to) => self.hold_messages([self.slots[from], self.slots[to]]),
+            A::AwaitHeld => {
+                self.run_until(ELECTION_WAIT_MS, |sim| !sim.links.held.is_empty())?;
+            }
+            A::Release => self.release_messages(),
+            A::RepeatUntilElected(from, to) => {
+                self.repeat_until_elected(self.slots[from], self.slots[to])?
+            }
             A::Network(quality) => self.set_network_quality(quality),
             A::Redeliver => self.redeliver_old_messages()?,
             A::Heal => self.end_all_faults()?,
@@ -115,6 +153,16 @@ impl ProjectSim<'_> {
                     self.start_request(self.slots[slot], request, false)?;
                 }
             }
+            A::StartOnce(slot, request) => {
+                self.start_request_without_retries(self.slots[slot], request)?
+            }
+            A::ReadAtLeaders(key) => {
+                for node in 0..self.nodes.len() {
+                    if self.reported_state(node).role == Role::Leader {
+                        self.start_request(node, StoreRequest::Get(key.clone()), false)?;
+                    }
+                }
+            }
             A::Move(shard, to) => self.move_shard(shard, to, true)?,
             A::StartMove(shard, to) => self.move_shard(shard, to, false)?,
             A::Verify => self.read_back_and_check_history()?,
@@ -128,23 +176,17 @@ impl ProjectSim<'_> {
         Ok(())
     }
 
-    fn add_to_trace_and_timeline(&mut self, text: String) {
-        self.add_to_timeline(&text);
+    pub(super) fn add_to_trace_and_timeline(&mut self, text: String) {
+        self.add_milestone(&text);
         self.records.push(Record::Note {
             at_ms: self.now_ms,
             text,
         });
     }
 
-    fn move_leader_to_slot(&mut self, slot: usize, leader: Option<usize>) {
-        if let Some(old) = self.slots.iter().position(|node| Some(*node) == leader) {
+    fn move_to_slot(&mut self, slot: usize, node: Option<usize>) {
+        if let Some(old) = self.slots.iter().position(|it| Some(*it) == node) {
             self.slots.swap(slot, old);
-            let node = self.slots[slot];
-            self.add_to_timeline(&format!(
-                "{} leads term {}",
-                node_name(node),
-                self.reported_state(node).term
-            ));
         }
     }
 
@@ -170,7 +212,8 @@ impl ProjectSim<'_> {
         }
     }
 
-    fn partition_network(&mut self, mut side: Vec<usize>) {
+    pub(super) fn partition_network(&mut self, mut side: Vec<usize>) {
+        self.restore_link(&side);
         if side.is_empty() && self.nodes.iter().all(|node| !node.is_split_off) {
             return;
         }
@@ -179,7 +222,7 @@ impl ProjectSim<'_> {
         }
         side.sort_unstable();
         let names = Vec::from_iter(side.iter().copied().map(node_name)).join(", ");
-        self.add_to_timeline(&match side.is_empty() {
+        self.add_milestone(&match side.is_empty() {
             true => "The partition heals".to_owned(),
             false => format!("A partition separates {names} from the other nodes"),
         });
@@ -192,7 +235,8 @@ impl ProjectSim<'_> {
     fn set_network_quality(&mut self, quality: NetworkQuality) {
         if core::mem::replace(&mut self.network, quality) != quality {
             let behavior = match quality {
-                NetworkQuality::Reliable => "is reliable again",
+                NetworkQuality::Reliable => "is back to normal",
+                NetworkQuality::Fast => "starts to deliver messages in 1 ms",
                 NetworkQuality::Duplicating => "starts to duplicate messages",
                 NetworkQuality::Faulty => "starts to lose, duplicate and delay messages",
             };
@@ -204,6 +248,7 @@ impl ProjectSim<'_> {
         self.partition_network(Vec::new());
         self.set_network_quality(NetworkQuality::Reliable);
         self.resume_paused_nodes();
+        self.release_messages();
         (0..self.nodes.len()).try_for_each(|node| {
             self.nodes[node].trigger = None;
             self.start_node(node)

@@ -97,6 +97,20 @@ impl ProjectSim<'_> {
         Ok(index)
     }
 
+    /// Sends one attempt of a request. The next one waits for [`Self::retry_lost_results`].
+    pub(super) fn start_request_without_retries(
+        &mut self,
+        via: usize,
+        request: StoreRequest,
+    ) -> RuleResult {
+        let index = self.start_request(via, request, true)?;
+        self.set_client_timer(index, None);
+        if let Some(open) = &mut self.clients[index].open {
+            open.is_waiting = false;
+        }
+        Ok(())
+    }
+
     fn set_client_timer(&mut self, index: usize, timer: Option<(u64, QueuedEvent)>) {
         let key = timer.map(|(after_ms, event)| self.schedule(after_ms, event));
         if let Some(old) = core::mem::replace(&mut self.clients[index].timer, key) {
@@ -122,7 +136,12 @@ impl ProjectSim<'_> {
             body,
             cause: None,
         };
-        if self.should_clients_retry() && self.network != NetworkQuality::Reliable {
+        if self.should_clients_retry()
+            && matches!(
+                self.network,
+                NetworkQuality::Duplicating | NetworkQuality::Faulty
+            )
+        {
             self.transmit(message);
         } else {
             self.schedule(0, QueuedEvent::Message(message));

@@ -34,7 +34,13 @@ impl CrashTrigger {
             .rposition(|it| matches!(it, Effect::Fsync { .. }));
         match self {
             _ if writes.is_empty() => None,
-            Self::AnyWrite => Some(rng.index(effects.len() + 1)),
+            Self::AnyWrite => {
+                // Log lines don't count, so that adding one doesn't change the run that is being debugged.
+                let points = (0..=effects.len())
+                    .filter(|at| !matches!(effects.get(*at), Some(Effect::Log { .. })));
+                let points = Vec::from_iter(points);
+                Some(points[rng.index(points.len())])
+            }
             Self::TornWrite => last_append.map(|at| at + 1),
             Self::MissingFsync if last_append > last_fsync => Some(effects.len()),
             Self::MissingFsync => {

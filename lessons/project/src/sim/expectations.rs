@@ -59,8 +59,10 @@ impl ProjectSim<'_> {
             .unwrap_or(self.layout.group_members(group).start)
     }
 
-    fn has_no_random_faults(&self) -> bool {
+    /// Random faults can stall any program, and a faulty link can stall Raft without pre-vote and check-quorum.
+    fn can_require_progress(&self) -> bool {
         self.network != NetworkQuality::Faulty
+            && self.links.is_empty()
             && self.nodes.iter().all(|node| node.trigger.is_none())
     }
 
@@ -88,7 +90,7 @@ impl ProjectSim<'_> {
         if !self.is_replicated() || self.connected_majority(group).is_empty() {
             return Ok(None);
         }
-        let is_required = self.has_no_random_faults();
+        let is_required = self.can_require_progress();
         let is_elected = self.run_until(PROGRESS_MS_MAX, |sim| {
             sim.agreed_leader_and_term(group).is_some()
         })?;
@@ -109,7 +111,7 @@ impl ProjectSim<'_> {
                 .first()
                 .map(|node| self.nodes[*node].is_split_off)
         };
-        if !self.has_no_random_faults() {
+        if !self.can_require_progress() {
             return None;
         }
         if self.layout.groups == 1 {
@@ -216,16 +218,19 @@ impl ProjectSim<'_> {
             let index = self
                 .reported_state(self.best_contact_node(group))
                 .commit_index;
-            let has_caught_up = |sim: &Self| {
+            let find_lagging = |sim: &Self| {
                 sim.layout
                     .group_members(group)
-                    .all(|node| sim.reported_state(node).commit_index >= index)
+                    .find(|node| sim.stage >= 4 && sim.reported_state(*node).commit_index < index)
             };
+            self.run_until(PROGRESS_MS_MAX, |sim| find_lagging(sim).is_none())?;
+            let lagging = find_lagging(self);
+            self.timeline.stalled_node = lagging;
             require!(
-                self.stage < 4 || self.run_until(PROGRESS_MS_MAX, has_caught_up)?,
+                lagging.is_none(),
                 "Catch-up",
-                "After 10 seconds without faults, a node of {} still hasn't committed index {index}.{}",
-                group_name(group),
+                "After 10 seconds without faults, {} still hasn't committed index {index}.{}",
+                node_name(lagging.unwrap_or_default()),
                 self.describe_nodes()
             );
         }
@@ -233,7 +238,6 @@ impl ProjectSim<'_> {
     }
 
     pub(super) fn read_back_and_check_history(&mut self) -> RuleResult {
-        self.history.check_linearizability()?;
         self.end_faults_and_converge()?;
         if self.stage == 4 {
             // This stage promises that reads follow an acknowledged write.
@@ -284,8 +288,8 @@ impl ProjectSim<'_> {
                 .agreed_leader_and_term(0)
                 != leader)?,
             RULE,
-            "A node left its leader, although nothing had failed. Heartbeats must keep resetting each follower's \
-             election timer, and a leader must not time out.{}",
+            "A node left its leader, although nothing had failed. Check that heartbeats keep resetting each \
+             follower's election timer, and that a leader doesn't time out.{}",
             self.describe_nodes()
         );
         let rate = (self.messages - before) / WATCHED_SECONDS / (self.layout.group_size - 1);

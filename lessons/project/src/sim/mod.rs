@@ -8,6 +8,7 @@ mod clients;
 pub(crate) mod crash;
 mod disk;
 mod expectations;
+mod links;
 
 use std::collections::BTreeMap;
 
@@ -17,12 +18,14 @@ use serde_json::Value;
 use self::clients::{ShardPlacement, SimulatedClient};
 use self::crash::CrashTrigger;
 use self::disk::NodeDisk;
+use self::links::LinkFaults;
 use crate::limits::{RUN_EVENTS_MAX, RUN_OUTPUT_BYTES_MAX};
 use crate::process::NodeProcess;
-use crate::protocol::{Effect, Event, Layout, StateReport, node_name};
+use crate::protocol::{Effect, Event, KVORUM, Layout, StateReport, node_name, printable_excerpt};
 use crate::rules::history::ClientHistory;
 use crate::rules::raft::{GroupMonitor, MemberState};
 use crate::rules::{PROTOCOL, RuleResult, require};
+use crate::timeline::{LineKind, Timeline};
 use crate::trace::{Record, Step, Trace};
 
 pub(crate) const DELAY_MS_MAX: u64 = 10;
@@ -35,6 +38,8 @@ const REBOOT_MS: u64 = 20;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum NetworkQuality {
     Reliable,
+    /// Reliable, and every message has the shortest delay.
+    Fast,
     Duplicating,
     Faulty,
 }
@@ -83,6 +88,7 @@ pub(crate) struct ProjectSim<'a> {
     scheduled: u64,
     output_bytes: usize,
     network: NetworkQuality,
+    links: LinkFaults,
     nodes: Vec<SimulatedNode>,
     /// The node that each of a scenario's slots refers to.
     slots: Vec<usize>,
@@ -91,8 +97,7 @@ pub(crate) struct ProjectSim<'a> {
     shards: Vec<ShardPlacement>,
     history: ClientHistory,
     records: Vec<Record>,
-    /// The faults, requests and elections so far, as sentences.
-    timeline: Vec<String>,
+    timeline: Timeline,
     pub(crate) messages: usize,
     pub(crate) fsyncs: usize,
 }
@@ -137,12 +142,13 @@ impl<'a> ProjectSim<'a> {
             scheduled: 0,
             output_bytes: 0,
             network: NetworkQuality::Reliable,
+            links: LinkFaults::default(),
             nodes: (0..layout.node_count())
                 .map(|_| SimulatedNode::default())
                 .collect(),
             slots: (0..layout.node_count()).collect(),
             groups: (0..layout.groups)
-                .map(|group| GroupMonitor::new(layout.group_members(group)))
+                .map(|group| GroupMonitor::new(stage, layout.group_members(group)))
                 .collect(),
             clients: Vec::new(),
             shards: layout
@@ -152,13 +158,13 @@ impl<'a> ProjectSim<'a> {
                 .collect(),
             history: ClientHistory::new(stage),
             records: Vec::new(),
-            timeline: Vec::new(),
+            timeline: Timeline::default(),
             messages: 0,
             fsyncs: 0,
         }
     }
 
-    pub(crate) fn into_trace_and_timeline(self) -> (Trace, Vec<String>) {
+    pub(crate) fn into_trace_and_timeline(self) -> (Trace, Timeline) {
         (
             Trace {
                 layout: self.layout.clone(),
@@ -178,7 +184,34 @@ impl<'a> ProjectSim<'a> {
     }
 
     fn add_to_timeline(&mut self, text: &str) {
-        self.timeline.push(format!("{:>6} ms  {text}", self.now_ms));
+        self.timeline.add(self.now_ms, LineKind::Routine, text);
+    }
+
+    fn add_milestone(&mut self, text: &str) {
+        self.timeline.add(self.now_ms, LineKind::Milestone, text);
+    }
+
+    /// Ends the timeline with the latest step, in which a rule was broken.
+    fn add_failed_step(&mut self) {
+        let Some(Record::Step(Step { event, cause, .. })) = self.records.last() else {
+            return;
+        };
+        let field = |name: &str| printable_excerpt(event.body[name].as_str().unwrap_or_default());
+        let input = match cause.map(|(record, _)| &self.records[record]) {
+            Some(Record::Step(sender)) => format!(
+                "`{}`, which {} sent at {} ms",
+                field("type"),
+                event.src,
+                sender.event.now_ms
+            ),
+            _ if event.is_init() => "`init`".to_owned(),
+            _ if event.src == KVORUM => format!("the timer `{}`", field("name")),
+            _ => format!("`{}` from {}", field("type"), event.src),
+        };
+        self.add_milestone(&format!(
+            "The check fails as {} handles {input}",
+            event.dest
+        ));
     }
 
     fn schedule(&mut self, after_ms: u64, event: QueuedEvent) -> QueueKey {
@@ -213,6 +246,9 @@ impl<'a> ProjectSim<'a> {
 
     fn dispatch(&mut self, event: QueuedEvent) -> RuleResult {
         match event {
+            QueuedEvent::Message(message) if self.should_hold(&message) => {
+                self.links.held.push(message)
+            }
             QueuedEvent::Message(InFlightMessage { node, .. }) | QueuedEvent::Timer(node, _)
                 if self.nodes[node].is_paused =>
             {
@@ -281,6 +317,28 @@ impl<'a> ProjectSim<'a> {
         event: Event,
         cause: Option<(usize, usize)>,
     ) -> RuleResult {
+        let has_crashed = self
+            .run_step_until_crash(node, event, cause)
+            .inspect_err(|_| self.add_failed_step())?;
+        if has_crashed {
+            let loses_all = self.nodes[node].trigger.take() == Some(CrashTrigger::MissingFsync);
+            let when = match self.records.last() {
+                Some(Record::Step(step)) => format!(" while handling {}", step.event.body["type"]),
+                _ => String::new(),
+            };
+            self.crash_node(node, &when, loses_all)?;
+            self.schedule(REBOOT_MS, QueuedEvent::Reboot(node));
+        }
+        Ok(())
+    }
+
+    /// Runs and checks a step, and returns whether it triggered a crash.
+    fn run_step_until_crash(
+        &mut self,
+        node: usize,
+        event: Event,
+        cause: Option<(usize, usize)>,
+    ) -> RuleResult<bool> {
         let (record, is_init) = (self.records.len(), event.is_init());
         let mut effects = self.run_and_record_step(node, event, cause)?;
         let (trigger, snapshot_index) = (
@@ -301,12 +359,7 @@ impl<'a> ProjectSim<'a> {
         for (at, effect) in effects.into_iter().enumerate() {
             self.execute_effect(node, effect, (record, at), is_complete)?;
         }
-        if cut.is_some() {
-            self.nodes[node].trigger = None;
-            self.crash_node(node, trigger)?;
-            self.schedule(REBOOT_MS, QueuedEvent::Reboot(node));
-        }
-        Ok(())
+        Ok(cut.is_some())
     }
 
     fn check_report(
@@ -317,12 +370,16 @@ impl<'a> ProjectSim<'a> {
         is_complete: bool,
     ) -> RuleResult {
         let group = &mut self.groups[self.layout.group_for_node(node)];
-        match &report {
-            _ if is_init => group.on_node_start(node, report.as_ref())?,
-            Some(report) if is_complete => group.on_report(node, report)?,
-            Some(report) => group.on_interrupted_step(node, report)?,
-            None => {}
+        let verdict = match &report {
+            _ if is_init => group.on_node_start(node, report.as_ref()),
+            Some(report) if is_complete => group.on_report(node, report),
+            Some(report) => group.on_interrupted_step(node, report),
+            None => Ok(()),
+        };
+        for (kind, text) in group.changes.drain(..) {
+            self.timeline.add(self.now_ms, kind, &text);
         }
+        verdict?;
         let (state, limit) = (self.reported_state(node), self.layout.log_entries_max);
         let entries = state.commit_index as u64 - state.snapshot_index;
         require!(
@@ -355,7 +412,9 @@ impl<'a> ProjectSim<'a> {
                     return self.on_reply(node, &dest, &body, is_reported);
                 };
                 self.messages += 1;
-                if self.nodes[node].is_split_off == self.nodes[peer].is_split_off {
+                if self.nodes[node].is_split_off == self.nodes[peer].is_split_off
+                    && !self.links.is_cut(node, peer)
+                {
                     self.transmit(InFlightMessage {
                         src: node_name(node),
                         node: peer,
@@ -386,6 +445,8 @@ impl<'a> ProjectSim<'a> {
         for copy in core::iter::repeat_n(message, copies) {
             let delay_max = if self.sample_network_fault() {
                 FAULTY_DELAY_MS_MAX
+            } else if self.network == NetworkQuality::Fast {
+                1
             } else {
                 DELAY_MS_MAX
             };
@@ -409,13 +470,14 @@ impl<'a> ProjectSim<'a> {
             return Ok(());
         }
         if self.records.len() >= self.nodes.len() {
-            self.add_to_timeline(&format!("{} restarts", node_name(node)));
+            self.add_milestone(&format!("{} restarts", node_name(node)));
         }
         let event = self.build_init_event(node);
         self.run_step_and_apply_effects(node, event, None)
     }
 
-    fn crash_node(&mut self, node: usize, trigger: Option<CrashTrigger>) -> RuleResult {
+    /// Crashes a node. Its unsynced bytes get random damage, unless it `loses_all` of them.
+    fn crash_node(&mut self, node: usize, when: &str, loses_all: bool) -> RuleResult {
         let host = &mut self.nodes[node];
         if !host.is_up {
             return Ok(());
@@ -425,15 +487,9 @@ impl<'a> ProjectSim<'a> {
         for key in core::mem::take(&mut host.timers).values() {
             self.queue.remove(key);
         }
-        let damage = host
-            .disk
-            .damage_unsynced_data(&mut self.rng, trigger == Some(CrashTrigger::MissingFsync));
-        let when = match self.records.last().filter(|_| trigger.is_some()) {
-            Some(Record::Step(step)) => format!(" while handling {}", step.event.body["type"]),
-            _ => String::new(),
-        };
+        let damage = host.disk.damage_unsynced_data(&mut self.rng, loses_all);
         let separator = if damage.is_empty() { "" } else { ": " };
-        self.add_to_timeline(&format!(
+        self.add_milestone(&format!(
             "{} crashes{when}{separator}{damage}",
             node_name(node)
         ));
@@ -449,11 +505,10 @@ impl<'a> ProjectSim<'a> {
         // Only the program can read its files, and the checks need to know now which votes and entries survived. So it
         // runs a recovery whose effects are discarded. That step stays in the trace only if it fails.
         let event = self.build_init_event(node);
-        self.add_to_timeline(&format!("{} recovers from its files", node_name(node)));
-        let effects = self.run_and_record_step(node, event, None)?;
-        self.check_report(node, merge_reports(&effects), true, true)?;
+        self.run_and_record_step(node, event, None)
+            .and_then(|effects| self.check_report(node, merge_reports(&effects), true, true))
+            .inspect_err(|_| self.add_failed_step())?;
         self.records.pop();
-        self.timeline.pop();
         Ok(())
     }
 }

@@ -3,6 +3,7 @@
 use core::time::Duration;
 
 use kvorum_project::check::StageChecker;
+use kvorum_project::protocol::Effect;
 use kvorum_project::stages::STAGES;
 
 use crate::programs::Reference;
@@ -20,7 +21,9 @@ fn with_statement(statement: &str) -> Reference {
 #[test]
 fn each_misbehavior_is_named() {
     for (statement, expected) in [
-        ("os.write(1, b'hello\\n')", "isn't an effect"),
+        ("os.write(1, b'hello')", "text and an effect on one line"),
+        ("os.write(1, b'last words\\n'); sys.exit(0)", "last words"),
+        ("os.write(1, b'{\"body\": 1}\\n')", "invalid effect"),
         ("os.write(1, b'\\xff\\n')", "invalid UTF-8"),
         ("sys.exit(0)", "exited"),
         ("1 / 0", "ZeroDivisionError"),
@@ -74,7 +77,7 @@ fn each_misbehavior_is_named() {
 #[test]
 fn a_hang_is_named() {
     let reference = with_statement("time.sleep(600)");
-    let mut program = reference.workspace.build().unwrap();
+    let mut program = reference.program();
     program.step_timeout = Duration::from_millis(500);
     let failure = StageChecker::new(program)
         .check_stage(&STAGES[0], 1)
@@ -91,6 +94,25 @@ fn printed_lines_may_differ_between_runs() {
             .check_stage(&STAGES[0], 1)
             .unwrap()
             .is_none()
+    );
+}
+
+#[test]
+fn a_line_on_standard_output_is_logged_with_its_step() {
+    let program = with_statement(
+        "os.write(1, b'{\"a\": 1}\\n'); return self.env.reply(client, request, error(10))",
+    );
+    let failure = program
+        .checker()
+        .without_shrinking()
+        .check_stage(&STAGES[0], 1)
+        .unwrap()
+        .unwrap();
+    assert_eq!(failure.rule, "Store semantics");
+    let text = "{\"a\": 1}".to_owned();
+    assert_eq!(
+        failure.trace.steps().next_back().unwrap().effects[0],
+        Effect::Log { text }
     );
 }
 

@@ -1,8 +1,11 @@
 //! Copies of the Python reference, for tests to edit.
 
 use std::fs;
+use std::process::Command;
+use std::sync::OnceLock;
 
 use kvorum_project::check::StageChecker;
+use kvorum_project::process::Program;
 use kvorum_project::workspace::Workspace;
 use tempfile::TempDir;
 
@@ -41,7 +44,23 @@ impl Reference {
         self
     }
 
+    /// The tests start hundreds of processes, so they bypass any launcher script, skip `site`, and cache bytecode.
+    pub(crate) fn program(&self) -> Program {
+        static INTERPRETER: OnceLock<String> = OnceLock::new();
+        let mut program = self.workspace.build().unwrap();
+        let interpreter = INTERPRETER.get_or_init(|| {
+            let output = Command::new(&program.arguments[0])
+                .args(["-c", "import sys; print(sys.executable)"])
+                .output()
+                .unwrap();
+            String::from_utf8(output.stdout).unwrap().trim().to_owned()
+        });
+        program.arguments[0].clone_from(interpreter);
+        program.arguments.insert(1, "-ES".to_owned());
+        program
+    }
+
     pub(crate) fn checker(&self) -> StageChecker {
-        StageChecker::new(self.workspace.build().unwrap())
+        StageChecker::new(self.program())
     }
 }

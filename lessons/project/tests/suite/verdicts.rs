@@ -2,6 +2,9 @@
 
 use core::ops::RangeInclusive;
 
+use kvorum_project::check::Failure;
+use kvorum_project::internal::{node_to_replay, summary_lines};
+use kvorum_project::protocol::Effect;
 use kvorum_project::stages::{ProjectStage, STAGES};
 use serde::Deserialize;
 
@@ -15,6 +18,11 @@ struct Patch {
     name: String,
     #[serde(default)]
     rules: Vec<String>,
+    /// Text that the printed failure must have.
+    #[serde(default)]
+    report: Vec<String>,
+    /// The name of a design to change, instead of the reference.
+    base: Option<String>,
     file: String,
     edit: Vec<Edit>,
 }
@@ -38,7 +46,11 @@ impl Patch {
     }
 
     fn apply(&self) -> Reference {
-        self.edit.iter().fold(Reference::new(), |program, edit| {
+        let base = self.base.as_ref().map_or_else(Reference::new, |name| {
+            let designs = Self::load("other_designs.toml", "design");
+            designs.iter().find(|it| it.name == *name).unwrap().apply()
+        });
+        self.edit.iter().fold(base, |program, edit| {
             program.edit(&self.file, &edit.old, &edit.new)
         })
     }
@@ -46,6 +58,13 @@ impl Patch {
 
 fn seeds(full: u64) -> RangeInclusive<u64> {
     1..=std::env::var_os("FULL").map_or(1, |_| full)
+}
+
+fn format_report(failure: &Failure) -> String {
+    let lines = summary_lines(failure)
+        .into_iter()
+        .map(|at| failure.actions[at].as_str());
+    Vec::from_iter(lines.chain([failure.message.as_str()])).join("\n")
 }
 
 fn assert_passes(
@@ -113,11 +132,10 @@ fn every_planted_bug_fails_with_its_rule() {
                 let failure = checker
                     .check_stage(stage, seed)
                     .unwrap()
-                    .map(|it| (it.rule, it.scenario, it.message));
-                if !failure
-                    .as_ref()
-                    .is_some_and(|(rule, ..)| bug.rules.contains(rule))
-                {
+                    .map(|it| (format_report(&it), it.rule, it.scenario));
+                if !failure.as_ref().is_some_and(|(report, rule, _)| {
+                    bug.rules.contains(rule) && bug.report.iter().all(|text| report.contains(text))
+                }) {
                     missed.push(format!("{}, seed {seed}: {failure:?}", bug.name));
                     break;
                 }
@@ -157,6 +175,64 @@ fn a_failure_is_shrunk_and_repeats_exactly() {
     assert_eq!(shrunk.rule, found.rule);
     program.workspace.save_failure(&again).unwrap();
     assert!(program.workspace.last_failure().unwrap() == shrunk);
+}
+
+#[test]
+fn a_run_ends_at_the_first_result_that_is_not_linearizable() {
+    // Only overlapping requests get to this branch, so the sequential model can't judge the result.
+    let program = Reference::new().edit(
+        "store.py",
+        "kind == \"cas\" and value",
+        "kind == \"cas\" and key != \"b\" and value",
+    );
+    let failure = program
+        .checker()
+        .without_shrinking()
+        .check_stage(&STAGES[3], 1)
+        .unwrap()
+        .unwrap();
+    let report = format_report(&failure);
+    assert!(
+        failure
+            .message
+            .starts_with("c2 sent `cas \"b\" from null to \"y\"`"),
+        "{report}"
+    );
+    assert!(
+        failure
+            .message
+            .contains("c1 sent `cas \"b\" from null to \"x\"`"),
+        "{report}"
+    );
+    let effects = &failure.trace.steps().next_back().unwrap().effects;
+    assert!(
+        effects
+            .iter()
+            .any(|it| matches!(it, Effect::Send { dest, .. } if dest == "c2")),
+        "{report}"
+    );
+}
+
+#[test]
+fn the_node_that_fell_behind_is_the_one_to_replay() {
+    let program = Reference::new().edit(
+        "raft.py",
+        "self.commit(min(",
+        "self.env.node_id != min(set(self.env.node_ids) - {self.leader}) and self.commit(min(",
+    );
+    let failure = program
+        .checker()
+        .without_shrinking()
+        .check_stage(&STAGES[3], 1)
+        .unwrap()
+        .unwrap();
+    let node = node_to_replay(&failure);
+    assert!(
+        failure.message.contains(&format!("{node} still hasn't")),
+        "{}",
+        failure.message
+    );
+    assert!(failure.message.contains(&format!("{node}: follower")));
 }
 
 #[test]

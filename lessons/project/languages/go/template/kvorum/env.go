@@ -87,7 +87,7 @@ func (e *Env) Remove(file string) {
 	e.Send(driver, "remove", fields{"file": file})
 }
 
-// Logf records a line of debugging output. Use it instead of fmt.Printf, because standard output carries the effects.
+// Logf records a line of debugging output. fmt.Println works too.
 func (e *Env) Logf(format string, args ...any) {
 	e.Send(driver, "log", fields{"text": fmt.Sprintf(format, args...)})
 }

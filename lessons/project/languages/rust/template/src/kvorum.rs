@@ -226,7 +226,7 @@ impl Env {
         self.emit(json!({"type": "remove", "file": file}));
     }
 
-    /// Records a line of debugging output. The output of `println!` would mix with the effects.
+    /// Records a line of debugging output. `println!` works too.
     pub fn log(&mut self, text: impl ToString) {
         self.emit(json!({"type": "log", "text": text.to_string()}));
     }

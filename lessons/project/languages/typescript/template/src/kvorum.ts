@@ -145,7 +145,7 @@ export class Env<Message extends Body = Body> {
     this.#emit(KVORUM, { type: "remove", file });
   }
 
-  /** Records a line of debugging output. Use this instead of `console.log`, whose output would mix with the effects. */
+  /** Records a line of debugging output. `console.log` works too. */
   log(text: string): void {
     this.#emit(KVORUM, { type: "log", text });
   }

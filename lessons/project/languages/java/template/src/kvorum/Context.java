@@ -90,7 +90,7 @@ public final class Context {
         emit(KVORUM, Map.of("type", "remove", "file", file));
     }
 
-    /** Records a line of debugging output. Use this instead of {@code System.out}, which carries the effects. */
+    /** Records a line of debugging output. {@code System.out.println} works too. */
     public void log(String text) {
         emit(KVORUM, Map.of("type", "log", "text", String.valueOf(text)));
     }
