@@ -55,7 +55,7 @@ pub struct StageChecker {
     processes: Vec<NodeProcess>,
     shrinks: bool,
     /// The last stage whose passing runs were replayed. One seed per stage is enough to test for determinism.
-    replayed_stage: Option<u8>,
+    pub(crate) replayed_stage: Option<u8>,
 }
 
 impl StageChecker {

@@ -1,7 +1,8 @@
-//! What the `kvorum` command needs to print a failure. This isn't a stable API.
+//! What the `kvorum` command and this crate's tests need. This isn't a stable API.
 
-use crate::check::Failure;
+use crate::check::{Failure, StageChecker};
 use crate::protocol::node_name;
+use crate::stages::ProjectStage;
 use crate::timeline::select_summary_lines;
 
 /// Returns the indexes of the `actions` to print. A long run keeps its end, and the faults and elections before it.
@@ -17,4 +18,9 @@ pub fn node_to_replay(failure: &Failure) -> String {
         (None, Some(step)) => step.event.dest.clone(),
         (node, _) => node_name(node.unwrap_or(0)),
     }
+}
+
+/// Saves the time of replaying the next stage's passing runs, for a program that is known to be deterministic.
+pub fn skip_determinism_check(checker: &mut StageChecker, stage: &ProjectStage) {
+    checker.replayed_stage = Some(stage.number);
 }

@@ -308,11 +308,13 @@ impl GroupMonitor {
     /// Checks a log whose first `kept` entries are unchanged.
     fn check_log_change(&self, node: usize, old: &MemberState, kept: usize) -> RuleResult {
         let (name, new) = (node_name(node), &self.members[&node]);
+        let is_truncated =
+            new.role != Role::Leader && kept == new.log.len() && kept < old.log.len();
         // A log that ends in the current term is a prefix of the leader's, so nothing in it can conflict.
         require!(
-            self.stage < 4 || kept == old.log.len() || old.log_end().term != new.term,
+            self.stage < 4 || !is_truncated || old.log_end().term != new.term,
             "Log truncation",
-            "{name} deleted or changed its entries from index {}, although they match the log of the leader of its \
+            "{name} deleted its entries from index {}, although they match the log of the leader of its \
              term, {}. That leader may already have counted them toward a majority.",
             kept + 1,
             new.term
@@ -365,6 +367,7 @@ impl GroupMonitor {
         self.check_election_restriction(node, &old)?;
         let log = &self.members[&node].log;
         let kept = common_prefix_len(&old.log, log);
+        self.check_log_change(node, &old, kept)?;
         let mut removed = kept..old.log.len().min(self.committed.len());
         require!(
             kept >= old.commit_index
@@ -389,7 +392,6 @@ impl GroupMonitor {
         self.safety
             .on_save(id, term, report.voted_for.clone(), changed)
             .map_err(broken_rule_from_message)?;
-        self.check_log_change(node, &old, kept)?;
         if self.members[&node].has_won_since(&old) {
             self.leaders.insert(term, node);
             self.safety

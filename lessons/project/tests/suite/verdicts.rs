@@ -3,7 +3,7 @@
 use core::ops::RangeInclusive;
 
 use kvorum_project::check::Failure;
-use kvorum_project::internal::{node_to_replay, summary_lines};
+use kvorum_project::internal::{node_to_replay, skip_determinism_check, summary_lines};
 use kvorum_project::protocol::Effect;
 use kvorum_project::stages::{ProjectStage, STAGES};
 use serde::Deserialize;
@@ -128,6 +128,7 @@ fn every_planted_bug_fails_with_its_rule() {
             );
             let program = bug.apply();
             let mut checker = program.checker().without_shrinking();
+            skip_determinism_check(&mut checker, stage);
             for seed in seeds(20) {
                 let failure = checker
                     .check_stage(stage, seed)
