@@ -125,11 +125,11 @@ onPage(
 
     assert.match(
       await breakBox(page, "cassandra"),
-      /^warning: No requests fail while Cassandra is down.*messages wait in Kafka/,
+      /^warning: Writes are delayed while Cassandra is down\. No requests fail.*messages wait in Kafka/,
     );
     assert.match(await box(page, "kafka").textContent(), /waiting/);
     await press(page, "Exactly once");
-    assert.match(await settle(page), /^bad: “Exactly once” fails/);
+    assert.match(await settle(page), /^bad: “Exactly once” fails\. Separately, writes are delayed/);
     assert.deepEqual(await violations(page), []);
     await press(page, "See why");
     const [caption, last] = [page.locator(".wb-caption"), await page.getByLabel("Position").getAttribute("max")];
@@ -151,6 +151,69 @@ onPage(
     assert.match(await page.locator(".wb-check").innerText(), /Now holds/);
     await configure(page, "workers", "nodes", "24");
     assert.match(await page.locator(".wb-figure", { hasText: "Per month" }).innerText(), /was \$/);
+  },
+);
+
+const isClipped = (locator) =>
+  locator.evaluate((it) => it.scrollWidth > it.clientWidth || it.scrollHeight > it.clientHeight + 2);
+
+onPage(
+  "by touch, a crashed worker leads to the double count and to its fix",
+  linkTo("[workload]\nrate = '10k'\n[boxes]\nclient = {}\n"),
+  PHONE,
+  async (page) => {
+    await on.openSettings(page, "client");
+    await on.closeSettings(page);
+    for (const kind of ["service", "queue", "worker", "store", "cache"]) await press(page, `Add ${kind}`);
+    await settle(page);
+    const button = await control(page, "button", "Break it").boundingBox();
+    assert.ok((await box(page, "client").locator(".wb-body").boundingBox()).y >= button.y + button.height);
+
+    assert.match(await breakBox(page, "worker"), /^warning: Writes are delayed while Worker is down/);
+    assert.match(await box(page, "store").textContent(), /% afterward/);
+    await press(page, "Test for duplicates");
+    assert.match(await settle(page), /^bad: “Exactly once” fails/);
+    assert.deepEqual(await page.locator(".wb-headline button").allTextContents(), ["See why"]);
+    assert.equal(await isClipped(page.locator(".wb-headline-text span")), false);
+    await press(page, "See why");
+    await press(page, "Skip to the result");
+    assert.match(await page.locator(".wb-playback .wb-fix").textContent(), /Idempotent: .*idempotency key/);
+
+    const clicks = await page.evaluateHandle(() => {
+      const seen = [];
+      addEventListener("click", ({ target }) => seen.push(/** @type {Element} */ (target).ariaLabel), true);
+      return seen;
+    });
+    await tap(page, await middleOfBox(page, "worker"));
+    await control(page, "switch", "Idempotent").tap();
+    assert.match(await settle(page), /“Exactly once” now holds/);
+    assert.deepEqual(
+      await clicks.jsonValue(),
+      ["Idempotent"],
+      "a tap on a box doesn't also click the sheet that it opens",
+    );
+  },
+);
+
+const UNFINISHED = `arrows = ["users -> limiter -> api", "worker -> db"]
+[boxes]
+users = {}
+limiter = { limit = "50k", label = "The rate limiter in front of the public API" }
+api = {}
+worker = {}
+db = {}
+`;
+
+onPage(
+  "the headline isn't green while no request reaches the store, and a long one wraps",
+  linkTo(UNFINISHED),
+  DESKTOP,
+  async (page) => {
+    assert.match(await settle(page), /^neutral: No request reaches worker yet/);
+    assert.match(await box(page, "limiter").textContent(), /limit 50k\/s/);
+    assert.match(await connect(page, "worker", "api"), /^neutral: Nothing is stored yet/);
+    assert.match(await breakBox(page, "limiter"), /^bad: .*public API is down/);
+    assert.equal(await isClipped(page.locator(".wb-headline-text b")), false);
   },
 );
 
@@ -197,6 +260,7 @@ onPage(
       "an edit clears the old results",
     );
     assert.equal(await page.locator(".wb-headline").getAttribute("data-tone"), "neutral");
+    assert.match(await page.locator(".wb-header").textContent(), /Checking the requirements.*\?\/2/);
     const aborted = page.waitForEvent("requestfailed");
     await press(page, "Cancel");
     await aborted;

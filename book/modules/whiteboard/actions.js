@@ -174,6 +174,8 @@ export function createActions(board) {
     },
     /** @param {string} key Empty for the background. @param {BoardPoint} point @param {string} [node] */
     tap(key, point, node) {
+      // The last step names the box to change, so a tap on a box goes on to its settings.
+      if (state.playback?.isAtEnd() && board.shapeOf(key) && !board.options.readOnly) board.stop();
       if (!board.canEdit()) return;
       canvas.focus(key);
       board.closeSheets();

@@ -178,7 +178,7 @@ export async function mountBoard(options) {
     if (state.playback?.box.contains(document.activeElement)) canvas.focus();
     state.playback?.destroy();
     state.playback = undefined;
-    requestAnimationFrame(() => viewport.isChosen() || board.fit());
+    requestAnimationFrame(() => viewport.isChosen() || !inspector.box.hidden || board.fit());
   };
   /** @type {Whiteboard["play"]} */
   const play = async (outcome) => {
@@ -356,7 +356,12 @@ export async function mountBoard(options) {
     },
     onMove: (moves, onto) => board.actions.move(moves, onto),
   });
-  const viewport = createViewport(canvas, freeArea, () => inspector.place());
+  const viewport = createViewport(
+    canvas,
+    freeArea,
+    () => areasOf(toolbar.boxes.slice(1)),
+    () => inspector.place(),
+  );
   Object.assign(board, { design, runs, canvas, viewport });
   board.actions = createActions(board);
   const picture = createPicture(board);

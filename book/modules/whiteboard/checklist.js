@@ -1,6 +1,7 @@
 // The requirements as a checklist, and the dialog in which the user chooses them.
 import { element } from "../kvorum.js";
 import { aside, div, icon, iconButton, openDialog, textButton, whenChanged } from "./controls.js";
+import { createFix } from "./fix.js";
 import { capitalized } from "./format.js";
 
 const STATUS_WORDS = { passed: "Holds", failed: "Fails", unknown: "Not tested", pending: "Checking…" };
@@ -89,7 +90,7 @@ export function createChecklist(board) {
 
   /** @param {BoardCheck} check @param {BoardCheck | undefined} before @param {boolean} isRunning */
   const row = (check, before, isRunning) => {
-    const { label, status, detail, fix, edits, example } = check;
+    const { label, status, detail, fix, example } = check;
     const word = !board.hasRuns ? "" : status === "pending" && !isRunning ? "Not run" : STATUS_WORDS[status];
     const hasChanged = before && status !== "pending" && before.status !== "pending" && before.status !== status;
     const verdict = element("small", {}, hasChanged ? `Now ${word.toLowerCase()}` : word);
@@ -98,14 +99,13 @@ export function createChecklist(board) {
     const drop = () => design.edit((sketch) => sketch.claims.splice(sketch.claims.indexOf(label) >>> 0, 1));
     const remove = isEditable ? iconButton("delete", `Remove: ${label}`, drop) : "";
     const verb = status === "failed" ? "Play the counterexample" : "Play a passing run";
-    const apply = edits?.length ? textButton("Apply this fix", () => design.applyFix(edits), "is-link") : "";
     const about = design.view().claims.find((it) => withoutParameter(it.sentence) === withoutParameter(label))?.about;
     const fold = element(
       "details",
       { open: folds.get(`${status} ${label}`) ?? status === "failed" },
       element("summary", {}, symbol, name, verdict),
       aside(detail ?? about ?? ""),
-      fix ? element("details", { className: "wb-fix" }, element("summary", {}, "Show a fix"), aside(fix), apply) : "",
+      fix ? createFix(board, check) : "",
       div(
         "wb-check-tools",
         example ? textButton(verb, () => board.playCheck(check), "is-outlined", "play") : "",

@@ -13,6 +13,9 @@ const [ZOOM_PIXELS, WHEEL_PIXELS_MAX, LINE_PIXELS] = [120, 24, 16];
 export const closestData = (target, name) =>
   (target instanceof Element && target.closest(`[data-${name}]`)?.getAttribute(`data-${name}`)) || undefined;
 
+/** @param {Event} event */
+const preventDefault = (event) => event.cancelable && event.preventDefault();
+
 /** @param {import("./board.js").BoardParts} board */
 export function attachGestures(board) {
   const { canvas, viewport, actions, state, signal } = board;
@@ -105,7 +108,12 @@ export function attachGestures(board) {
     capture: true,
   });
   // Without this, a tap is repeated as mouse events, which land on whatever it has just opened.
-  box.addEventListener("touchend", (event) => event.cancelable && event.preventDefault(), { signal, capture: true });
+  // The listener is on the touched element, because the tap can redraw its box and so take it out of the canvas.
+  box.addEventListener("touchstart", ({ target }) => target?.addEventListener("touchend", preventDefault), {
+    signal,
+    capture: true,
+    passive: true,
+  });
 
   /** @param {WheelEvent} event */
   const onWheel = (event) => {

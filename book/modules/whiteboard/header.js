@@ -2,7 +2,7 @@
 import { element } from "../kvorum.js";
 import { div, icon, iconButton, textButton, whenChanged } from "./controls.js";
 import { actionOf, describeAction } from "./failures.js";
-import { dollars, latency, percent, sentence } from "./format.js";
+import { capitalized, dollars, latency, percent, sentence } from "./format.js";
 import { headlineOf, worstErrors } from "./headline.js";
 import { isTextField } from "./keys.js";
 
@@ -16,14 +16,22 @@ const FIGURES = [
   ["Per month", "Cost", (it) => it.cost.total_usd, dollars],
 ];
 
-/** Lists the figures that have changed noticeably. @param {LoadResult | undefined} load @param {LoadResult | undefined} before */
-function describeChanges(load, before) {
+/** Lists the requirements and the figures that have changed noticeably. @param {BoardResult} result @param {BoardResult} [previous] */
+function describeChanges({ load, checks }, previous) {
+  const before = previous?.load;
+  const fixed = checks
+    .filter(
+      ({ label, status }) =>
+        status === "passed" && previous?.checks.some((it) => it.label === label && it.status === "failed"),
+    )
+    .map(({ label }) => `“${capitalized(label)}” now holds`);
   const changes = FIGURES.map(([label, , read, format]) => {
     const [now, was] = [load && read(load), before && read(before)];
     if (typeof now !== "number" || typeof was !== "number" || format(now) === format(was)) return "";
     return Math.abs(now - was) < SMALL_CHANGE * was ? "" : `${label} ${format(was)} → ${format(now)}`;
   });
-  return changes.filter(Boolean).join(" · ");
+  // No-break spaces keep each figure on one line.
+  return [...fixed, ...changes.map((it) => it.replaceAll(" ", "\u00a0"))].filter(Boolean).join(" · ");
 }
 
 /** @param {import("./board.js").BoardParts} board @param {() => BoardCommand[]} commands */
@@ -122,16 +130,18 @@ export function createHeader(board, commands) {
     if (found.tone !== "good" || options.judge) return found;
     // An unfinished drawing has no errors either, but that isn't good news.
     const used = view.reading?.operations.flatMap((it) => it.steps.flatMap((step) => step.arrows.flat())) ?? [];
-    const idle = boxes.find(
-      (it) => !used.includes(it.runsAs) && links.every(({ from, to }) => from !== it && to !== it),
-    );
+    const reached = boxes.filter((it) => used.includes(it.runsAs));
+    const connected = new Set(reached);
+    for (const shape of connected)
+      for (const { from, to } of links) if (from === shape || to === shape) connected.add(from).add(to);
+    const idle = boxes.find((it) => !connected.has(it));
     if (idle)
       return {
         tone: "neutral",
-        text: `${idle.name} isn't connected yet`,
+        text: `No request reaches ${idle.name} yet`,
         detail: "Drag a handle from one box to the box that it calls.",
       };
-    if (boxes.some((it) => it.behavior === "store" || it.behavior === "cache")) return found;
+    if (reached.some((it) => it.behavior === "store" || it.behavior === "cache")) return found;
     return { tone: "neutral", text: "Nothing is stored yet", detail: "Keep going until the requests reach a store." };
   };
 
@@ -146,7 +156,9 @@ export function createHeader(board, commands) {
     const list = [];
     const repair = () => design.edit((sketch) => sketch.events.splice(0));
     if (check?.example && !state.playback) list.push(["See why", () => board.playCheck(check), "is-primary"]);
-    if (board.hasFailures && board.canEdit() && design.sketch()?.events.length) list.push(["Repair", repair, ""]);
+    // Beside a counterexample, "Repair" would seem to fix the requirement.
+    if (!check?.example && board.hasFailures && board.canEdit() && design.sketch()?.events.length)
+      list.push(["Repair", repair, ""]);
     const lacksChecks = board.hasRuns && tone === "good" && checks.length === 0 && status === "done";
     if (lacksChecks && list.length === 0 && !state.isPanelOpen)
       list.push(["Test it", () => board.togglePanel(true), ""]);
@@ -194,7 +206,7 @@ export function createHeader(board, commands) {
       if (text.textContent !== chosen.text) [text.textContent, isOpen] = [chosen.text, false];
       // A narrow board has its figures in the side panel, so the headline says how they have changed.
       const second =
-        (board.isNarrow() && chosen.tone !== "bad" && describeChanges(load, runs.previous()?.load)) || chosen.detail;
+        (board.isNarrow() && chosen.tone !== "bad" && describeChanges(runs.result(), runs.previous())) || chosen.detail;
       if (detail.textContent !== (second ?? "")) detail.textContent = second ?? "";
       words.title = `${chosen.text}\n${chosen.detail ?? ""}`;
       headline.classList.toggle("is-open", isOpen || (!!chosen.problem && !board.isNarrow()));
@@ -204,7 +216,7 @@ export function createHeader(board, commands) {
       rebuildButtons([list.map((it) => it[0]), chosen.problem, chosen.check], () =>
         buttons.replaceChildren(...list.map((it) => textButton(...it))),
       );
-      // On a narrow board, a headline of two lines leaves no room for its detail.
+      // A headline of two lines leaves only one for its detail.
       words.classList.toggle("is-long", text.offsetHeight > 1.5 * Number.parseFloat(getComputedStyle(text).lineHeight));
       const [shown, before] = [board.shownLoad(), load && runs.previous()?.load];
       rebuildFigures([shown?.overall, shown?.cost.total_usd, before?.overall, before?.cost.total_usd], () =>
@@ -213,7 +225,9 @@ export function createHeader(board, commands) {
       figures.classList.toggle("is-stale", !load);
       figures.classList.toggle("is-expected", status === "running");
       const claims = design.sketch()?.claims.length ?? 0;
-      const passed = checks.filter((it) => it.status === "passed").length;
+      const passed = checks.some((it) => it.status === "pending")
+        ? "?"
+        : checks.filter((it) => it.status === "passed").length;
       tally.textContent = board.hasRuns ? (checks.length > 0 ? `${passed}/${checks.length}` : "") : `${claims}`;
       panelButton.ariaExpanded = `${state.isPanelOpen}`;
       progress.hidden = status !== "running";

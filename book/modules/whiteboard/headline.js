@@ -77,13 +77,14 @@ function loadFindings(load, words) {
     );
   }
   const during = events.length > 0 ? ` while ${events.map((it) => words.describe(it.text)).join(" and ")}` : "";
-  const success = `${failed > ERROR_RATIO_MAX / 100 ? "Almost no" : "No"} requests fail${during}`;
+  const noErrors = `${failed > ERROR_RATIO_MAX / 100 ? "Almost no" : "No"} requests fail`;
+  const success = noErrors + during;
   const [backlog] = backlogs.filter((it) => it.peak >= 1).sort((a, b) => b.peak - a.peak);
   if (backlog)
     add(
       "warning",
-      `${success}, but writes are delayed`,
-      `Up to ${count(backlog.peak)} messages wait in ${nameOf(backlog.id)}.`,
+      `Writes are delayed${during}`,
+      `${noErrors}, but up to ${count(backlog.peak)} messages wait in ${nameOf(backlog.id)}.`,
     );
   const busiest = bottleneck.id
     ? `${nameOf(bottleneck.id)} is the busiest box, at ${percent(bottleneck.utilization)} of its capacity.`
@@ -106,7 +107,11 @@ export function headlineOf({ load, checks, status, error, headline }, words) {
   if (worst.tone === "bad")
     return failed ? { ...worst, detail: `${worst.detail} “${capitalized(failed.label)}” also fails.` } : worst;
   if (failed) {
-    const detail = load.events.length > 0 ? `${sentence(worst.text)} ${worst.detail}` : failed.detail;
+    // A counterexample has its own faults, so the effect of the user's failures is a separate finding.
+    const detail =
+      load.events.length > 0 && failed.example
+        ? `Separately, ${sentence(worst.text).replace(/^./, (it) => it.toLowerCase())}`
+        : failed.detail;
     return { tone: "bad", text: `“${capitalized(failed.label)}” fails`, detail, check: failed };
   }
   const open = checks.filter((it) => it.status !== "passed");
@@ -117,6 +122,6 @@ export function headlineOf({ load, checks, status, error, headline }, words) {
       text: `${worst.text}, and ${checks.length === 1 ? "the requirement holds" : "all requirements hold"}`,
     };
   // The headline is never green while a requirement has no result.
-  if (status === "running") return { ...worst, tone: "neutral" };
+  if (status === "running") return { ...worst, tone: "neutral", detail: "Checking the requirements…" };
   return { tone: "warning", text: `${worst.text}, but “${open[0].label}” isn't tested`, detail: open[0].detail };
 }

@@ -15,7 +15,7 @@ export function createHints(board) {
   const clock = div("wb-notice wb-clock");
   const empty = div("wb-empty");
   const rebuild = whenChanged();
-  let timer = 0;
+  let [timer, isTipDismissed] = [0, false];
 
   const typing = isTouch ? "or double-tap the canvas and type a name" : "or just type a name";
   if (options.readOnly) empty.append(element("p", {}, "Nothing was drawn."));
@@ -34,12 +34,36 @@ export function createHints(board) {
       toggleFailure(board, action);
       actions.endMode();
     });
-  const hintParts = () => {
+  /** The load run can't show duplicates, so a backlog in a design without requirements leads to the one that can. */
+  const untestedQueue = () => {
+    const sketch = design.sketch();
+    const isCovering = state.showsSettings || (board.isNarrow() && state.isPanelOpen);
+    if (isTipDismissed || isCovering || !board.hasRuns || options.judge || board.offer.requirements === false) return;
+    if (!sketch?.events.length || sketch.claims.length > 0) return;
+    const filled = board.runs.result().load?.backlogs.filter((it) => it.peak >= 1);
+    return board.scene().shapes.find((it) => it.behavior === "queue" && filled?.some(({ id }) => id === it.runsAs))
+      ?.name;
+  };
+  /** @param {string} queue */
+  const tipParts = (queue) => [
+    element("span", {}, `${queue} can deliver a message twice after a failure.`),
+    textButton("Test for duplicates", () => {
+      board.canvas.focus();
+      design.edit((sketch) => sketch.claims.push("exactly once"));
+    }),
+    textButton("Not now", () => {
+      isTipDismissed = true;
+      board.canvas.focus();
+      board.render();
+    }),
+  ];
+  /** @param {string | undefined} queue */
+  const hintParts = (queue) => {
     const [verb, cancel] = [isTouch ? "Tap" : "Click", textButton("Cancel", actions.endMode)];
     const from = board.shapeOf(state.arrowFrom ?? "");
     if (from)
       return [element("span", {}, `${verb} the box that ${from.name} calls, or an empty spot for a new box.`), cancel];
-    if (!state.isBreaking) return [];
+    if (!state.isBreaking) return queue ? tipParts(queue) : [];
     const region = Number(design.sketch()?.regions.count) > 1 ? [failure("Fail a region", "fail region 1")] : [];
     const others = [failure("Fail a zone", "fail zone 1"), ...region, failure("Spike the traffic", "spike 3x")];
     return [element("span", {}, `${verb} a box to crash it, or an arrow to cut it.`), ...others, cancel];
@@ -58,7 +82,8 @@ export function createHints(board) {
     },
     show() {
       empty.hidden = board.scene().shapes.length > 0 || !design.sketch();
-      rebuild([state.arrowFrom, state.isBreaking], () => hint.replaceChildren(...hintParts()));
+      const queue = untestedQueue();
+      rebuild([state.arrowFrom, state.isBreaking, queue], () => hint.replaceChildren(...hintParts(queue)));
       const now = board.shownLoad()?.timeline[state.moment ?? -1];
       const p99 = typeof now?.p99_ms === "number" ? ` · p99 ${latency(now.p99_ms)}` : "";
       clock.textContent = now ? `At ${Math.round(now.end_seconds)} s: errors ${percent(now.error_ratio)}${p99}` : "";

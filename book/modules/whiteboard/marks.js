@@ -14,7 +14,7 @@ export function eventsAt(load, moment) {
 }
 
 /** @param {BoardShape} shape @param {LoadResult} load @param {number} [moment] @returns {BoardMark} */
-function loadMark(shape, { boxes, backlogs }, moment) {
+function loadMark(shape, { boxes, backlogs, events, timeline }, moment) {
   const own = boxes.filter((it) => it.id === shape.runsAs && it.zone === null && it.tier !== "balancer");
   if (own.length === 0) return {};
   /** @param {"utilization" | "queue"} name @param {number} [at] */
@@ -25,11 +25,18 @@ function loadMark(shape, { boxes, backlogs }, moment) {
   const fill = shape.behavior === "queue" ? waiting / Math.max(1, highest("queue")) : undefined;
   /** @type {BoardMark} */
   const mark = { utilization, fill: fill !== undefined && waiting < 1 ? 0 : fill, description };
-  if (utilization >= 1) return { ...mark, state: "overloaded", tone: "bad", badge: `${percent(utilization)} load` };
+  // The drawing shows the failures and the peaks together, although a peak can come later, while a backlog drains.
+  const isLate =
+    moment === undefined &&
+    events.length > 0 &&
+    timeline.every(
+      (it, at) =>
+        highest("utilization", at) < HIGH_UTILIZATION || events.every((event) => event.end_seconds < it.end_seconds),
+    );
+  const badge = `${percent(utilization)} ${isLate ? "afterward" : "load"}`;
+  if (utilization >= 1) return { ...mark, state: "overloaded", tone: "bad", badge };
   if (hasBacklog) return { ...mark, tone: "warning", badge: `${count(waiting)} waiting` };
-  return utilization < HIGH_UTILIZATION
-    ? mark
-    : { ...mark, tone: toneOfLoad(utilization), badge: `${percent(utilization)} load` };
+  return utilization < HIGH_UTILIZATION ? mark : { ...mark, tone: toneOfLoad(utilization), badge };
 }
 
 /**

@@ -1,6 +1,7 @@
 // Plays a run on the canvas: the moving messages, one caption for each step, the controls and the verdict.
 import { drawn, element } from "../kvorum.js";
-import { aside, div, icon, iconButton, prefersStill, textButton } from "./controls.js";
+import { div, icon, iconButton, prefersStill } from "./controls.js";
+import { createFix } from "./fix.js";
 import { capitalized } from "./format.js";
 import { around, curveBetween, pathData, pointOn, reversed } from "./geometry.js";
 import { wrap } from "./scene.js";
@@ -128,18 +129,7 @@ export function createPlayback(board, outcome, run) {
   const verdict = element("p", { className: "wb-verdict", role: "status" });
   verdict.dataset.tone = outcome.held ? "good" : "bad";
   const link = element("a", { target: "_blank" }, "Open in the player");
-  const { edits } = outcome;
-  const apply =
-    edits?.length && !board.options.readOnly
-      ? textButton("Apply this fix", () => board.design.applyFix(edits), "is-link")
-      : "";
-  const fix = element(
-    "details",
-    { className: "wb-fix" },
-    element("summary", {}, "Show a fix"),
-    aside(outcome.fix ?? ""),
-    apply,
-  );
+  const fix = createFix(board, outcome);
   const title = element(
     "h2",
     {},
@@ -172,6 +162,7 @@ export function createPlayback(board, outcome, run) {
     box,
     area: run.area,
     marks: () => marks,
+    isAtEnd: () => index === last,
     start() {
       if (prefersStill()) seek(0);
       else play();

@@ -44,6 +44,7 @@ function detailOf(view, sketch, box) {
   const isOnlyClient =
     behavior === "client" && sketch.boxes.filter((it) => behaviorOf(view, it) === "client").length === 1;
   if (isOnlyClient && view.rate) return `${count(view.rate)} requests/s`;
+  if (behavior === "limiter") return `limit ${settingOf(view, box, "limit").replace(/\/s$/, "")}/s`;
   const title = titleOf(kind.preset).replace(/^[A-Z](?=[a-z ]*$)/, (it) => it.toLowerCase());
   if (kind.is_part || !hasMachines(view, box)) return title.toLowerCase() === nameOf(box).toLowerCase() ? "" : title;
   const nodes = settingOf(view, box, "nodes");

@@ -51,10 +51,11 @@ const handles = ({ width, height }) =>
     const { x, y } = beside({ x: 0, y: 0, width, height }, side, pointRect(side), HANDLE_GAP_PIXELS);
     return drawn(
       "g",
-      { class: "wb-handle", "data-side": at, transform: `translate(${x} ${y}) rotate(${at * 90})` },
+      { class: "wb-handle", "data-side": at, transform: `translate(${x} ${y})` },
       drawn("circle", { class: "wb-reach", r: HANDLE_GAP_PIXELS + 1 }),
       drawn("circle", { r: 8 }),
-      drawn("path", { d: "M-3.5 0h7M.5-3l3 3-3 3" }),
+      // A handle can cover the head of an incoming arrow, so its symbol must have no direction.
+      drawn("path", { d: "M-3.5 0h7M0-3.5v7" }),
     );
   });
 

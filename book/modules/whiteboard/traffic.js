@@ -99,11 +99,7 @@ export function createPaths(board) {
       const chosen = operations[names.indexOf(state.operation ?? "")]?.steps ?? [];
       rebuildText([chosen, remarks], () => {
         steps.replaceChildren(...chosen.map((it) => element("li", {}, it.text)));
-        const summary = element(
-          "summary",
-          {},
-          `${remarks.length === 1 ? "1 note" : `${remarks.length} notes`} on your drawing`,
-        );
+        const summary = element("summary", {}, "How Kvorum reads your drawing");
         notes.replaceChildren(summary, ...remarks.map((it) => element("p", { className: "wb-aside" }, it)));
         notes.hidden = remarks.length === 0;
       });

@@ -1,19 +1,21 @@
 // Which part of the drawing is in view.
-import { around, center, clamp } from "./geometry.js";
-import { scaleToFit } from "./scene.js";
+import { around, center, clamp, overlap } from "./geometry.js";
+import { LEGIBLE_SCALE, scaleToFit } from "./scene.js";
 
 const [SCALE_MIN, SCALE_MAX, GRID_PIXELS] = [0.1, 3, 24];
 /** Below this scale, the grid is coarser, and the traffic is too small to be worth animating. */
 const FAR_SCALE = 0.45;
 /** A small drawing is enlarged up to this scale. */
 const FIT_SCALE_MAX = 1.1;
+const BUTTON_GAP_PIXELS = 10;
 
 /**
  * @param {import("./canvas.js").BoardCanvas} canvas
  * @param {() => BoardRect} freeArea Returns the part of the canvas that no panel covers.
+ * @param {() => BoardRect[]} buttonAreas Returns the places of the buttons that float over that part.
  * @param {() => void} onMove
  */
-export function createViewport({ box, graph }, freeArea, onMove) {
+export function createViewport({ box, graph }, freeArea, buttonAreas, onMove) {
   let [x, y, scale] = [0, 0, 1];
   /** Whether the user has chosen the view. Until then, it follows the drawing. */
   let isChosen = false;
@@ -63,9 +65,22 @@ export function createViewport({ box, graph }, freeArea, onMove) {
     fit(rects, scaleMin = SCALE_MIN) {
       const [area, all] = [freeArea(), around(rects)];
       if (area.width <= 0 || area.height <= 0 || !box.isConnected) return;
-      const room = { width: area.width / FIT_SCALE_MAX, height: area.height / FIT_SCALE_MAX };
-      scale = rects.length > 0 ? Math.max(scaleMin, scaleToFit(rects, room) * FIT_SCALE_MAX) : 1;
-      [x, y] = [center(area).x - center(all).x * scale, center(area).y - center(all).y * scale];
+      /** @param {BoardRect} part */
+      const fitInto = (part) => {
+        const room = { width: part.width / FIT_SCALE_MAX, height: part.height / FIT_SCALE_MAX };
+        scale = rects.length > 0 ? Math.max(scaleMin, scaleToFit(rects, room) * FIT_SCALE_MAX) : 1;
+        [x, y] = [center(part).x - center(all).x * scale, center(part).y - center(all).y * scale];
+      };
+      fitInto(area);
+      // The drawing moves below a button that would cover a box, unless that makes its text too small.
+      const button = buttonAreas().find(
+        (it) => it.y <= area.y && rects.some((rect) => overlap(toScreen(rect), it) > 0),
+      );
+      if (button) {
+        const [wasLegible, top] = [scale >= LEGIBLE_SCALE, button.y + button.height + BUTTON_GAP_PIXELS];
+        fitInto({ ...area, y: top, height: area.y + area.height - top });
+        if (wasLegible && scale < LEGIBLE_SCALE) fitInto(area);
+      }
       isChosen = false;
       apply();
     },
