@@ -25,8 +25,8 @@ const installFake = (availability) => {
     abort() {
       this.stop();
     }
-    hear(transcript, isFinal) {
-      this.results = [...this.results.filter((result) => result.isFinal), { 0: { transcript }, isFinal }];
+    hear(transcript, isFinal, confidence) {
+      this.results = [...this.results.filter((result) => result.isFinal), { 0: { transcript, confidence }, isFinal }];
       this.onresult({ results: this.results });
     }
   }
@@ -130,6 +130,20 @@ onInterview("a failure on the device doesn't fall back to a service", "available
   await it.page.evaluate("started[0].onerror({ error: 'not-allowed' })");
   await it.sees("isn't allowed to use the microphone");
   assert.deepEqual(await it.recognizers(), [[true, false]]);
+});
+
+onInterview("cumulative results add each word once", "available", "light", async (it) => {
+  await it.press("Dictate");
+  await it.sees("Listening");
+  const results = [
+    ["how", 0],
+    ["How long", 0],
+    ["how long is it", 0.9],
+    ["very", 0.9],
+    ["very long", 0.9],
+  ];
+  for (const [text, confidence] of results) await it.page.evaluate(`started[0].hear("${text}", true, ${confidence})`);
+  assert.equal(await it.field.inputValue(), "how long is it very very long");
 });
 
 onInterview("typing works without speech recognition", "missing", "light", async (it) => {

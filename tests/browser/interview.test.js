@@ -363,20 +363,41 @@ onPage(
   },
 );
 
-onPage("the whiteboard has hints", `${SERVED}?phase=high-level`, PHONE, async (page) => {
-  const manual = page.getByText("The interview has the seven phases");
-  assert.equal(await manual.isVisible(), false);
-  await page.locator("#how-it-works > summary").click();
-  assert.equal(await manual.isVisible(), true);
-  await start(page);
-  assert.equal(await answer(page, "I'd keep three replicas of each key, in different zones."), "design");
-  assert.equal(await press(page, "Get a hint"), "design");
-  assert.match(
-    await page.locator(".talk .interviewer p").last().innerText(),
-    /^Hint 1 of 3: Go through the requirements/,
-  );
-  await isAccessible(page);
-});
+onPage(
+  "the candidate talks and gets hints with the whiteboard in view",
+  `${SERVED}?phase=high-level`,
+  PHONE,
+  async (page) => {
+    const manual = page.getByText("The interview has the seven phases");
+    assert.equal(await manual.isVisible(), false);
+    await page.locator("#how-it-works > summary").click();
+    assert.equal(await manual.isVisible(), true);
+    await start(page);
+    assert.equal(await answer(page, "I'd keep three replicas of each key, in different zones."), "design");
+    await press(page, "More chat");
+    assert.equal(await press(page, "Get a hint"), "design");
+    await press(page, "Less chat");
+    assert.match(
+      await page.locator(".talk .interviewer p").last().innerText(),
+      /^Hint 1 of 3: Go through the requirements/,
+    );
+    for (const size of [
+      { width: 1366, height: 650 },
+      { width: 390, height: 664 },
+    ]) {
+      await page.setViewportSize(size);
+      await control(page, "textbox", "Your message").fill("What's the latency target?");
+      assert.equal(await press(page, "Say"), "design");
+      assert.match(await page.locator(".talk .interviewer p").last().innerText(), /10 ms/);
+      await page.locator(".iv-room").evaluate((room) => room.scrollIntoView({ block: "end", behavior: "instant" }));
+      for (const part of [".talk", ".iv-composer", ".whiteboard", ".iv-actions"]) {
+        const { y, height } = await page.locator(part).boundingBox();
+        assert.ok(y >= 0 && y + height <= size.height + 1, `${part} is in view at a width of ${size.width}`);
+      }
+    }
+    await isAccessible(page);
+  },
+);
 
 onPage("hints reach the report, and silence can't be ticked", `${SERVED}?phase=api`, PHONE, async (page) => {
   await start(page);

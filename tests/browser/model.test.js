@@ -197,6 +197,25 @@ for (const [mode, home, device] of /** @type {const} */ ([
     await close();
   });
 
+  test(`${mode}: a preset fills in the URL, and a connection test explains its result`, async () => {
+    const mock = await mockModel();
+    const { page, close } = await open(`${home}interview.html`, device);
+    await configure(page, mock.url, KEY);
+    await click(page, "Cancel");
+    mock.responses = [{ status: 404 }, { status: 400 }, reply({ ready: true })];
+    for (const result of ["Check the URL and the model's name", "The connection works"]) {
+      await click(page, "Test the connection");
+      await page.getByText(result).waitFor();
+    }
+    assert.equal(mock.requests[2].key, `Bearer ${KEY}`);
+    await page.getByLabel("Provider").selectOption({ label: "LM Studio" });
+    assert.equal(await page.getByLabel("Endpoint URL").inputValue(), "http://localhost:1234/v1");
+    assert.equal(await page.getByLabel("API key").inputValue(), "");
+    assert.equal(await page.getByText("The connection works").count(), 0);
+    await check(page, `${mode}-preset`);
+    await close();
+  });
+
   test(`${mode}: every failure falls back, and nothing is lost`, async () => {
     const [mock, elsewhere] = [await mockModel(), await mockModel()];
     const { page, close } = await open(`${home}interview.html?phase=api`, device);

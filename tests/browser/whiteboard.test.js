@@ -70,7 +70,7 @@ onBoard("a Raft design is drawn with the mouse, and every step can be undone", {
   await control(page, "combobox", "Architecture").selectOption("raft");
   assert.deepEqual(await violations(page), []);
   await press(page, "Close settings");
-  assert.match(await settle(page), /at least one claim/);
+  assert.match(await settle(page), /^good: The design is ready/);
   assert.match(await on.addClaims(page, "no add is refused"), /^good: The design is ready/);
   const drawn = await state(page);
   assert.match(drawn.text, /store = \{ kind = "store", architecture = "raft"/);

@@ -3,6 +3,8 @@
 
 (({ interview: app, element, button, parts }) => {
   const DRAFT = "answer";
+  /** The steps at which the candidate can talk although no question is open. */
+  const WHITEBOARD_STEPS = ["design", "mend", "run"];
 
   app.composer = (room) => {
     const { drafts } = room;
@@ -33,6 +35,7 @@
       const typed = field.value;
       if (!typed.trim()) {
         field.focus();
+        if (isAtWhiteboard()) throw new Error("Type your message first.");
         throw new Error(call === "ask" ? "Type your question first." : "Type your answer first, or skip the question.");
       }
       // Whatever the candidate types while the call is under way stays in the field.
@@ -40,6 +43,7 @@
         setText(field.value.startsWith(typed) ? field.value.slice(typed.length) : field.value),
       );
     };
+    const isAtWhiteboard = () => WHITEBOARD_STEPS.includes(room.interview.step.kind);
     const isEstimate = () => room.interview.step.kind === "ask" && room.interview.step.estimate !== undefined;
     field.onkeydown = ({ key, ctrlKey, metaKey }) => {
       if (key === "Enter" && (ctrlKey || metaKey)) room.act(() => send(isEstimate() ? "ask" : "say"));
@@ -47,7 +51,7 @@
     /** Submits the typed text, so that it isn't lost when the candidate moves on. */
     const flush = async () => {
       dictation.stop();
-      if (room.interview.step.kind !== "ask" || !field.value.trim()) return;
+      if ((room.interview.step.kind !== "ask" && !isAtWhiteboard()) || !field.value.trim()) return;
       await room.call("say", { text: field.value });
       setText("");
     };
@@ -87,7 +91,9 @@
     const answer = parts.action("Answer", () => room.act(() => send("say")), true);
     answer.title = "Ctrl+Enter";
     const skipQuestion = button("Skip question", () => room.act(skip), { className: "iv-quiet" });
-    const label = element("label", { htmlFor: field.id });
+    const ask = parts.action("Ask a question", () => room.act(() => send("ask")));
+    const next = button("Next phase", () => room.act(nextPhase), { className: "iv-quiet" });
+    const label = element("label", { htmlFor: field.id }, "Your answer");
     const feedbackPlace = element("div");
     const box = element(
       "div",
@@ -97,10 +103,7 @@
       field,
       dictation.box,
       feedbackPlace,
-      parts.row(
-        answer,
-        parts.action("Ask a question", () => room.act(() => send("ask"))),
-      ),
+      parts.row(answer, ask),
       element(
         "div",
         { className: "iv-minor" },
@@ -108,7 +111,7 @@
         button("Get a hint", () => room.act(askForHint), { className: "iv-quiet" }),
         topicsToggle,
         skipQuestion,
-        button("Next phase", () => room.act(nextPhase), { className: "iv-quiet" }),
+        next,
       ),
       allTopics,
     );
@@ -118,13 +121,26 @@
       field,
       feedbackPlace,
       flush,
-      show({ step, paused }) {
-        box.hidden = step.kind !== "ask" && step.kind !== "wait";
+      show({ step, paused, offered = [] }) {
+        closest.replaceChildren(...offered.map(topicButton));
+        if (step.kind === "wait") return;
+        const isAside = isAtWhiteboard();
+        box.hidden = step.kind !== "ask" && !isAside;
+        box.classList.toggle("is-compact", isAside);
         if (box.hidden || paused) dictation.stop();
-        answer.hidden = skipQuestion.hidden = isEstimate();
-        label.textContent = isEstimate() ? "Your question" : "Your answer";
-        field.placeholder = isEstimate() ? "" : "Answer the way you would say it, or ask a question.";
-        closest.replaceChildren(...(step.kind === "ask" ? step.topics.map(topicButton) : []));
+        answer.hidden = isEstimate();
+        answer.textContent = isAside ? "Say" : "Answer";
+        answer.classList.toggle("plain", isAside);
+        skipQuestion.hidden = isEstimate() || isAside;
+        ask.hidden = next.hidden = isAside;
+        field.rows = isAside ? 1 : 3;
+        if (isAside) [label.textContent, field.placeholder] = ["Your message", "Explain or ask as you go."];
+        else if (isEstimate()) [label.textContent, field.placeholder] = ["Your question", ""];
+        else
+          [label.textContent, field.placeholder] = [
+            "Your answer",
+            "Answer the way you would say it, or ask a question.",
+          ];
       },
     };
   };

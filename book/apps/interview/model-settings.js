@@ -31,6 +31,49 @@
   /** Text that isn't a number becomes 0, which `model-setup` rejects. @param {HTMLInputElement} input */
   const optionalNumber = ({ value }) => (value.trim() ? Number(value) || 0 : null);
 
+  /**
+   * Sends a test message with the settings as typed, and shows the progress and the result in `status`.
+   * @param {{ key: string }} typed @param {HTMLElement} status @param {AbortSignal} signal
+   */
+  const testConnection = async (typed, status, signal) => {
+    const setup = { ...(await app.call("model-setup", typed)), key: typed.key };
+    let reply = await app.call("model-setup", { ...typed, test: true });
+    while (reply.send && !signal.aborted) {
+      const { wait_seconds, tries } = reply.send;
+      status.textContent =
+        wait_seconds > 0 ? `The server asked to wait ${wait_seconds} s.` : `Sending a test message to ${setup.url}.`;
+      await new Promise((resolve) => setTimeout(resolve, wait_seconds * 1000));
+      const outcome = await model.send(setup, reply.send, signal, () => {});
+      reply = await app.call("model-setup", { ...typed, test: true, tries, outcome });
+    }
+    signal.throwIfAborted();
+    if (!reply.ok) throw new Error(reply.message);
+    status.textContent = reply.message;
+  };
+
+  /** Builds the menu of presets, which fills in the URL. @param {HTMLInputElement} url @param {HTMLInputElement} key */
+  const providerMenu = (url, key) => {
+    /** @type {ModelProvider[]} */
+    let providers = [];
+    const [select, advice] = [element("select"), aside()];
+    const showMatch = () => {
+      const provider = providers.find((it) => `${url.value}/`.startsWith(`${it.url}/`));
+      [select.value, advice.textContent] = [provider?.url ?? "", provider?.advice ?? ""];
+    };
+    url.addEventListener("input", showMatch);
+    select.oninput = () => {
+      // One provider must not get the key that was typed for another.
+      [url.value, key.value] = [select.value, ""];
+      showMatch();
+    };
+    const fill = async () => {
+      ({ providers } = await app.call("model-setup", { providers: true }));
+      select.replaceChildren(...providers.map((it) => new Option(it.name, it.url)), new Option("Other", ""));
+      showMatch();
+    };
+    return { box: element("label", {}, element("span", {}, "Provider"), select), advice, fill };
+  };
+
   app.hooks.settings = async (parent) => {
     await model.loaded;
     const url = field("Endpoint URL", { type: "url", placeholder: "http://localhost:11434/v1" });
@@ -38,9 +81,11 @@
     const key = field("API key (if needed)", { type: "password" });
     const timeout = field("Timeout in seconds (optional)", { type: "text", inputMode: "numeric" });
     const tokens = field("Token limit per reply (optional)", { type: "text", inputMode: "numeric" });
+    const provider = providerMenu(url.input, key.input);
     const fields = element(
       "div",
       { className: "iv-model-fields" },
+      provider.box,
       url.box,
       name.box,
       key.box,
@@ -66,14 +111,30 @@
       key.input.value = "";
       draw();
     };
+    const readFields = () => ({
+      url: url.input.value,
+      model: name.input.value,
+      key: key.input.value.trim(),
+      timeout_seconds: optionalNumber(timeout.input),
+      tokens_max: optionalNumber(tokens.input),
+    });
+    const testStatus = element("p", { role: "status" });
+    let testing = new AbortController();
+    const cancelTest = () => {
+      testing.abort();
+      [testing, testStatus.textContent] = [new AbortController(), ""];
+    };
+    const test = parts.guarded(refusal, async () => {
+      cancelTest();
+      const { signal } = testing;
+      await testConnection(readFields(), testStatus, signal).catch((error) => {
+        if (signal.aborted) return;
+        testStatus.textContent = "";
+        throw error;
+      });
+    });
     const review = parts.guarded(refusal, async () => {
-      const typed = {
-        url: url.input.value,
-        model: name.input.value,
-        key: key.input.value.trim(),
-        timeout_seconds: optionalNumber(timeout.input),
-        tokens_max: optionalNumber(tokens.input),
-      };
+      const typed = readFields();
       let setup = await app.call("model-setup", typed);
       if (setup.url === defaults.key_url) setup = await app.call("model-setup", { ...typed, has_key: true });
       const agree = () => choose({ ...setup, needs_key: typed.key !== "" }, typed.key);
@@ -82,8 +143,9 @@
     const draw = () => {
       const { setup } = model;
       summary.textContent = `Language model: ${setup?.model ?? "off"}`;
-      fields.hidden = !!setup;
-      if (!setup) return offer(undefined, action("Review what is sent", review));
+      fields.hidden = provider.advice.hidden = !!setup;
+      cancelTest();
+      if (!setup) return offer(undefined, action("Review what is sent", review), action("Test the connection", test));
       [url.input.value, name.input.value] = [setup.url, setup.model];
       timeout.input.value = String(setup.timeout_seconds);
       tokens.input.value = String(setup.tokens_max ?? "");
@@ -99,7 +161,19 @@
     const about =
       "Optional. A model at an OpenAI-compatible endpoint, such as Ollama or llama.cpp, asks follow-up questions and scores your answers. ";
     const intro = aside(about, parts.link("How it works", "language-model.html"));
-    parent.append(element("details", { className: "iv-model" }, summary, intro, fields, refusal, choice));
+    const details = element(
+      "details",
+      { className: "iv-model" },
+      summary,
+      intro,
+      fields,
+      provider.advice,
+      testStatus,
+      refusal,
+      choice,
+    );
+    details.addEventListener("toggle", parts.guarded(refusal, provider.fill), { once: true });
+    parent.append(details);
     if (!live) return;
     await parts.guarded(refusal, async () => {
       defaults = await post("/api/model/defaults", {});

@@ -54,8 +54,12 @@
       .join(" ");
 
   /** @type {InterviewModel["send"]} */
-  const send = async ({ url, model, timeout_seconds, response_bytes_max }, request, signal, onPreview) => {
-    const { key } = app.model;
+  const send = async (
+    { url, model, key, headers, timeout_seconds, response_bytes_max },
+    request,
+    signal,
+    onPreview,
+  ) => {
     const { body, stream_bytes_max } = request;
     if (live) {
       const sent = { url, model, key, timeout_seconds, body, stream: true };
@@ -75,7 +79,7 @@
     try {
       response = await fetch(url, {
         method: "POST",
-        headers: { "Content-Type": "application/json", ...(key ? { Authorization: `Bearer ${key}` } : {}) },
+        headers: { ...headers, "Content-Type": "application/json", ...(key ? { Authorization: `Bearer ${key}` } : {}) },
         body,
         redirect: "manual",
         credentials: "omit",

@@ -5,6 +5,8 @@ interface ModelSetup {
   url: string;
   model: string;
   disclosure: string;
+  /** The extra headers that this endpoint requires of a browser. */
+  headers?: Record<string, string> | null;
   timeout_seconds: number;
   /** The token limit for a reply. Settings without one get the default. */
   tokens_max?: number;
@@ -13,6 +15,9 @@ interface ModelSetup {
   /** Whether the candidate typed a key. */
   needs_key: boolean;
 }
+
+/** A preset from lessons/interviewer/providers.toml. */
+type ModelProvider = { name: string; url: string; advice: string };
 
 /** A `ChatOutcome`, which the page passes on. */
 type ModelOutcome = { kind: string; seconds?: number; detail?: string };
@@ -29,7 +34,7 @@ interface InterviewModel {
   loaded: Promise<unknown>;
   /** `onPreview` gets the words of a streamed question so far, or an empty text to withdraw them. */
   send(
-    setup: ModelSetup,
+    setup: ModelSetup & { key: string },
     request: { body: string; stream_bytes_max?: number },
     signal: AbortSignal,
     onPreview: (text: string) => void,

@@ -35,14 +35,14 @@
     }
     while (reply.send) {
       const { wait_seconds, progress } = reply.send;
-      context.status(progress);
+      context.status(wait_seconds > 0 ? `The model's server asked to wait ${wait_seconds} s. ${progress}` : progress);
       await new Promise((resolve) => setTimeout(resolve, wait_seconds * 1000));
       context.signal.throwIfAborted();
       // Another tab may have turned the model off, or chosen another endpoint.
       if (model.setup?.url !== setup.url) return;
       tries = reply.send.tries;
       try {
-        const outcome = await model.send(setup, reply.send, context.signal, preview);
+        const outcome = await model.send({ ...setup, key: model.key }, reply.send, context.signal, preview);
         reply = await context.call("model-turn", { ...task, tries, outcome });
       } finally {
         preview("");

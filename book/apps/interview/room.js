@@ -220,6 +220,7 @@
         if (!task) composer.field.focus({ preventScroll: true });
       },
       showView(view) {
+        enlargeChat(false);
         if (view === "board") results.stop();
         [boardView.hidden, resultsView.hidden] = [view !== "board", view === "board"];
         [boardTab.ariaPressed, resultsTab.ariaPressed] = [`${view === "board"}`, `${view !== "board"}`];
@@ -284,18 +285,24 @@
     const conversation = element("div", { className: "iv-conversation" }, talk.box, composer.box);
     const jump = makeJump(conversation, boardView, room);
     const end = button("End", () => dialog.showModal(), { className: "iv-quiet", ariaLabel: "End interview" });
-    root.replaceChildren(
-      element(
-        "div",
-        { className: "iv-room" },
-        element("div", { className: "iv-head" }, title, voice.control),
-        element("div", { className: "iv-time" }, clock.timer, jump, pause, end),
-        clock.phases,
-        conversation,
-        element("div", { className: "iv-workspace" }, desk, actions),
-      ),
-      dialog,
+    /** On a phone, the conversation and the whiteboard share the screen while a design is due. @param {boolean} isLarge */
+    const enlargeChat = (isLarge) => {
+      conversation.classList.toggle("is-large", isLarge);
+      resize.textContent = isLarge ? "Less chat" : "More chat";
+    };
+    const resize = button("", () => enlargeChat(!conversation.classList.contains("is-large")), {
+      className: "iv-quiet iv-resize",
+    });
+    const layout = element(
+      "div",
+      { className: "iv-room" },
+      element("div", { className: "iv-head" }, title, voice.control),
+      element("div", { className: "iv-time" }, clock.timer, jump, resize, pause, end),
+      clock.phases,
+      conversation,
+      element("div", { className: "iv-workspace" }, desk, actions),
     );
+    root.replaceChildren(layout, dialog);
     const board = app.board(boardPlace, room);
     const results = app.results(resultsView, signal);
     room.showView("board");
@@ -311,6 +318,11 @@
       taskShown = new AbortController();
       task = hookedReview() ? { title: "This phase is over", body: [], actions: [] } : app.task(room, taskShown.signal);
       taskBox.hidden = actions.hidden = !task;
+      // A design's instructions go in the conversation, which leaves the whole workspace to the whiteboard.
+      const isDrawing = ["design", "mend"].includes(room.interview.step.kind);
+      layout.classList.toggle("is-drawing", isDrawing);
+      if (isDrawing) talk.box.append(taskBox);
+      else desk.prepend(taskBox);
       if (!task) {
         taskBox.replaceChildren();
         actions.replaceChildren();
@@ -324,7 +336,8 @@
       taskBox.replaceChildren(heading, ...task.body);
       actions.replaceChildren(feedback.box, parts.row(...task.actions));
       heading.focus({ preventScroll: true });
-      heading.scrollIntoView({ block: "start" });
+      if (isDrawing) talk.showNewest();
+      (isDrawing ? layout : heading).scrollIntoView({ block: isDrawing ? "end" : "start" });
     };
 
     const draw = () => {
@@ -349,6 +362,8 @@
       else if (runs > 0 && !resultsView.hidden) showRun(shownRun);
       runCount = runs;
 
+      // The task stays on screen while a language model replies to a question about it.
+      if (step.kind === "wait" && task) return;
       const nextTurn = turnOf(interview) + (hookedReview() ? "held" : "");
       const isNew = nextTurn !== turn;
       if (isNew || said.length > lineCount) voice.speak(spoken(interview, lineCount));

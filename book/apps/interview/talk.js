@@ -75,11 +75,15 @@
     );
     const box = element("div", { className: "talk", role: "log", ariaLabel: "Conversation", tabIndex: 0 }, brief);
     // The box gets shorter when the answer field or the topic buttons appear, and the newest line must stay in view.
-    const scrollToEnd = () => box.scrollTo({ top: box.scrollHeight, behavior: "instant" });
-    new ResizeObserver(scrollToEnd).observe(box);
+    const showNewest = () => {
+      const offset = (box.lastElementChild ?? box).getBoundingClientRect().top - box.getBoundingClientRect().top;
+      box.scrollBy({ top: offset, behavior: "instant" });
+    };
+    new ResizeObserver(showNewest).observe(box);
     let count = 0;
     return {
       box,
+      showNewest,
       show(next) {
         const agreed = next.settled && `Agreed so far: ${next.settled}`;
         brief.hidden = isAsked && !agreed;
@@ -88,7 +92,7 @@
         const added = app.lines(next, showRun).slice(count);
         box.append(...added);
         count += added.length;
-        if (added.length > 0) scrollToEnd();
+        if (added.length > 0) showNewest();
       },
     };
   };

@@ -2,7 +2,7 @@
 "use strict";
 
 (({ interview: app, element, button, parts }) => {
-  const { aside, counted, sentence } = parts;
+  const { counted, sentence } = parts;
 
   /** @param {InterviewRoom} room @param {string} text @param {() => Promise<unknown>} work @param {boolean} [isPrimary] */
   const action = (room, text, work, isPrimary) => parts.action(text, () => room.act(work), isPrimary);
@@ -78,18 +78,14 @@
     if (first) room.play(first);
   };
 
-  /** Asks for a hint at the whiteboard. On a phone, the conversation is out of view, so a notice repeats the reply.
-   * @param {InterviewRoom} room */
-  const hint = (room) =>
-    action(room, "Get a hint", async () => {
-      await room.call("ask", { text: "Can I have a hint?" });
-      const reply = room.interview.said.at(-1);
-      if (reply?.who === "interviewer") room.notice(reply.text);
-    });
-
   /** @param {string[]} required */
   const requirements = (required) =>
-    required.length > 0 ? aside(`The problem requires: ${required.join("; ")}.`) : "";
+    element(
+      "details",
+      {},
+      element("summary", {}, `What I'll check (${required.length})`),
+      element("ul", {}, ...required.map((text) => element("li", {}, sentence(text)))),
+    );
 
   /** @param {InterviewRoom} room @param {InterviewClaim} claim */
   const failure = (room, claim) => {
@@ -141,7 +137,6 @@
       actions: [
         action(room, "Run it again", again, true),
         action(room, "Keep my design", () => submit(room.call("design"))),
-        hint(room),
       ],
     };
   };
@@ -239,7 +234,7 @@
         return {
           title: "Draw your design",
           body: [element("p", {}, step.say), requirements(step.required)],
-          actions: [action(room, "Submit design", room.board.submit, true), ...skip, hint(room)],
+          actions: [action(room, "Submit design", room.board.submit, true), ...skip],
         };
       }
       case "mend":

@@ -118,6 +118,8 @@ interface InterviewState {
   spent_ms: number;
   total_ms: number;
   paused: boolean;
+  /** The topics closest to a question that the interviewer didn't understand. */
+  offered?: InterviewTopic[];
   clock_runs: boolean;
   topics: InterviewTopic[];
   design: string | null;
@@ -221,7 +223,7 @@ interface InterviewApp {
   talk(
     interview: InterviewState,
     showRun: (at: number) => void,
-  ): { box: HTMLElement; show(next: InterviewState): void };
+  ): { box: HTMLElement; showNewest(): void; show(next: InterviewState): void };
   clock(signal: AbortSignal): { timer: HTMLElement; phases: HTMLElement; show(interview: InterviewState): void };
   voice(
     currentPrompt: () => string[],

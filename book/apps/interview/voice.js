@@ -14,6 +14,25 @@
     network: "The browser's speech service couldn't be reached.",
   };
 
+  /**
+   * Returns the words that each result adds. Chrome on Android marks a partial result as final, with a confidence of 0,
+   * and repeats its words in the next result.
+   * @param {SpeechRecognitionAlternative[]} results
+   */
+  const addedWords = (results) => {
+    /** @type {string[]} */
+    let partial = [];
+    return results.map(({ transcript, confidence }) => {
+      const words = transcript.split(/\s+/).filter(Boolean);
+      if (words.length === 0) return "";
+      // The recognizer may have corrected some of the earlier words.
+      const same = partial.filter((word, at) => word.toLowerCase() === words[at]?.toLowerCase());
+      const added = 2 * same.length >= partial.length ? words.slice(partial.length) : words;
+      partial = confidence === 0 ? words : [];
+      return added.join(" ");
+    });
+  };
+
   app.voice = (currentPrompt, signal) => {
     const synthesis = window.speechSynthesis;
     if (!synthesis) return { control: "", speak() {}, stop() {} };
@@ -89,7 +108,7 @@
       let finalCount = 0;
       recognition.onresult = ({ results }) => {
         if (active !== recognition) return;
-        const texts = Array.from(results, (result) => result[0].transcript.trim());
+        const texts = addedWords(Array.from(results, (result) => result[0]));
         for (; results[finalCount]?.isFinal; finalCount += 1) if (texts[finalCount]) onWords(texts[finalCount]);
         tentative.textContent = texts.slice(finalCount).join(" ").trim();
       };

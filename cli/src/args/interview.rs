@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::ValueHint;
 use clap::builder::TypedValueParser as _;
+use kvorum_lessons::interview::internal::model_providers;
 use kvorum_lessons::interview::model::chat::{
     REPLY_TOKENS_DEFAULT, REPLY_TOKENS_MAX, TIMEOUT_SECONDS_DEFAULT, TIMEOUT_SECONDS_MAX,
 };
@@ -63,6 +64,9 @@ pub(crate) struct LanguageModelArgs {
     /// The base URL of an OpenAI-compatible endpoint, such as `http://localhost:11434/v1`. Overrides KVORUM_MODEL_URL
     #[arg(long, value_name = "URL", value_hint = ValueHint::Url)]
     pub(crate) model_url: Option<String>,
+    /// Use the usual endpoint of this provider or local server, instead of --model-url
+    #[arg(long, value_name = "NAME", value_parser = choice(model_providers().iter().map(|it| it.id.as_str())), conflicts_with_all = ["model_url", "no_model"])]
+    pub(crate) model_provider: Option<String>,
     /// The name of the model at that endpoint. Overrides KVORUM_MODEL
     #[arg(long, value_name = "NAME")]
     pub(crate) model: Option<String>,
@@ -78,6 +82,9 @@ pub(crate) struct LanguageModelArgs {
     /// Don't use the model that the environment configures
     #[arg(long, conflicts_with_all = ["model_url", "model", "allow_sending", "measure_model"])]
     pub(crate) no_model: bool,
+    /// Send the model a test message, and explain any failure
+    #[arg(long, conflicts_with_all = ["scenario", "minutes", "level", "phase", "design", "new", "review", "open", "partner", "export_prompt", "no_model", "measure_model"])]
+    pub(crate) test_model: bool,
     /// Compare the model's scores with the labelled transcripts in a folder [default: the built-in ones]
     #[arg(long, value_name = "FOLDER", value_hint = ValueHint::DirPath, conflicts_with_all = ["scenario", "minutes", "level", "phase", "design", "new", "review", "open", "partner"])]
     pub(crate) measure_model: Option<Option<PathBuf>>,
@@ -96,9 +103,9 @@ can also type these commands:
   /end     end the interview now and see the report
 Any other line is part of your answer, even if it starts with / or #.
 
-In the high-level design phase, you describe your design in a file and list the
-guarantees that you claim. In the failure phase, you predict what it will do,
-and the simulator tests each claim. Your estimates, predictions and claims are
+In the high-level design phase, you describe your design in a file, and /say
+lets you talk meanwhile. In the failure phase, you predict what it will do, and
+the simulator tests each requirement. Your estimates, predictions and design are
 checked. For the rest, you compare your answers with the model answers at the
 end. The timer never interrupts an answer. Every answer is saved immediately,
 so you can run the same command later to resume.
@@ -112,7 +119,7 @@ Exit codes:
   0    finished, or stopped by /stop or the end of the input
   2    unknown scenario or interview, or invalid design file or model setting
   3    a file or the progress database could not be read or written, or
-       the model stopped replying during --measure-model
+       the model failed during --test-model or --measure-model
   130  interrupted";
 
 fn parse_timeout(text: &str) -> Result<u64, String> {

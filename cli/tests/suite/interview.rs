@@ -253,6 +253,8 @@ fn a_command_at_the_design_prompt_does_not_submit_the_design() {
         typist.types(unknown);
         typist.sees("hasn't been submitted");
     }
+    typist.types("/say How many users are there?\r");
+    typist.sees("daily");
     typist.types("/stop\r");
     let (code, shown) = typist.ends();
     assert_eq!(code, Some(0), "{shown}");

@@ -475,3 +475,11 @@ fn a_question_appears_while_it_is_streamed_and_counts_only_when_complete() {
         );
     }
 }
+
+#[test]
+fn a_connection_test_says_what_to_check() {
+    let mock = MockModel::start(&[&response("401 No", ""), &reply(&json!({ "ready": true }))]);
+    let test = || mock.interview(&Place::new(), &["--test-model"], "");
+    test().ends_with(3).complains("denied access");
+    test().ends_with(0).says("The connection works");
+}

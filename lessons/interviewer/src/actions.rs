@@ -17,7 +17,7 @@ use super::session::{Session, Step};
 use super::transcript::Event;
 use super::transcript::version::RulesVersion;
 use super::trial::SearchProgress;
-use super::{estimates, probe, review};
+use super::{closing, estimates, probe, review};
 
 /// The maximum size of an answer, a design or a model's line, in bytes.
 pub const TEXT_BYTES_MAX: usize = 1 << 16;
@@ -130,6 +130,14 @@ impl Session {
                 Step::Over => Event::Ended,
                 _ => return,
             };
+            if event == Event::Reviewing
+                && self.transcript.phase().is_some()
+                && self.left_ms(now_ms) <= 0
+                && !self.phase_has_event(|it| *it == Event::Passed)
+            {
+                let say = closing::OUT_OF_TIME.to_owned();
+                self.record_event(now_ms, Event::Told { say });
+            }
             self.record_event(now_ms, event);
         }
     }
@@ -172,13 +180,24 @@ impl Session {
     }
 
     /// Records the candidate's message. If it is a clarifying question, the interviewer's question stays open.
-    /// Otherwise it answers that question, and an empty message skips it. A message that ends in a question never ends
-    /// a phase, unless it asks to move on.
+    /// Otherwise it answers that question, and an empty message skips it. After a phase's last question, the
+    /// interviewer waits until the candidate asks to move on or the time is up. The candidate can also talk while a
+    /// design or a run is due.
     ///
     /// # Errors
-    /// Fails if no question is open or the text is too long.
+    /// Fails if the interviewer isn't waiting for an answer, a design or a run, or if the text is too long.
     pub fn say(&mut self, now_ms: i64, text: &str) -> Result<(), InterviewRefusal> {
+        if self.is_at_whiteboard(now_ms) && !text.trim().is_empty() {
+            self.clarify(now_ms, text)?;
+            self.acknowledge_statement(now_ms, text.trim());
+            return Ok(());
+        }
         let text = self.validate_message(text, false)?;
+        if closing::declines_invitation(self, &text) {
+            self.record_event(now_ms, Event::Said { text });
+            self.record_event(now_ms, Event::Passed);
+            return Ok(());
+        }
         let response = self.prepare_response(&text);
         if response.waits || self.would_end_phase_on_question(now_ms, &text, &response) {
             self.record_event(now_ms, Event::Inquired { text });
@@ -192,10 +211,9 @@ impl Session {
     /// Records a clarifying question or a request for a hint, whatever its wording.
     ///
     /// # Errors
-    /// Fails if no question is open and no design is due, or if the text is empty or too long.
+    /// Fails if no question is open and no design or run is due, or if the text is empty or too long.
     pub fn clarify(&mut self, now_ms: i64, text: &str) -> Result<(), InterviewRefusal> {
-        let is_drawing = matches!(self.step(now_ms), Step::Design | Step::Mend);
-        let text = self.validate_message(text, is_drawing)?;
+        let text = self.validate_message(text, self.is_at_whiteboard(now_ms))?;
         if text.is_empty() {
             return Err(InterviewRefusal::invalid(
                 "type the question that you want to ask",
@@ -219,7 +237,7 @@ impl Session {
         self.record_event(
             now_ms,
             Event::Told {
-                say: fact.say.clone(),
+                say: self.current_answer(fact),
             },
         );
         Ok(())
@@ -239,6 +257,10 @@ impl Session {
             .iter()
             .filter_map(|id| sheet.iter().find(|fact| fact.id == *id))
             .collect()
+    }
+
+    fn is_at_whiteboard(&self, now_ms: i64) -> bool {
+        matches!(self.step(now_ms), Step::Design | Step::Mend | Step::Run)
     }
 
     fn validate_message(&self, text: &str, is_drawing: bool) -> Result<String, InterviewRefusal> {

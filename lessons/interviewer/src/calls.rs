@@ -10,8 +10,8 @@
 //! | `list` | empty | Replies with the past interviews, newest first. |
 //! | `begin` | `scenario`, `level`, and `minutes` or a `phase` | The scenario and the level are optional. |
 //! | `open` | `id` | The step of a finished interview holds its report. |
-//! | `say` | `text` | Answers the question or asks a clarifying one. Empty text skips the question. |
-//! | `ask` | `text` | Asks a clarifying question, or asks for a hint. It also works while a design is due. |
+//! | `say` | `text` | Answers the question or asks a clarifying one. Empty text skips the question. It also works while a design or a run is due. |
+//! | `ask` | `text` | Asks a clarifying question, or asks for a hint. It also works while a design or a run is due. |
 //! | `topic` | `topic` | Asks for a fact by its id. |
 //! | `estimate` | `values`, as typed, by field id | |
 //! | `next` | empty | Skips the rest of the phase, or a self-assessment. |
@@ -26,6 +26,8 @@
 //! | `model-line` | `model`, `text`, `asks` | Records a language model's reply or follow-up question. |
 //! | `model-score` | `model`, `dimension`, `score`, `quote`, `reason` | Records a language model's score. |
 //! | `model-setup` | `url`, `model`, and optionally `key`, `timeout_seconds` and `tokens_max` | Replies with the valid settings and their `disclosure`. |
+//! | `model-setup` | `providers` | Replies with the presets for common `providers`. |
+//! | `model-setup` | the settings, `test`, and the last request's `tries` and `outcome` | Replies with a request to `send`, or with whether the connection is `ok` and a `message`. |
 //! | `model-turn` | `model`, a `dimension` to score, `tokens_max`, `stream`, and the last request's `tries` and `outcome` | Replies with a request to `send`, or with the interview and the `turn`'s result. |
 //! | `model-read` | `status`, `retry_after`, `body`, `key`, `partial` | Replies with the `outcome` of an HTTP response, or the `preview` of a partial one. |
 //! | `prompt` | `id` | Replies with the `text` of a prompt for a chat assistant. |

@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
-use crate::facts::{self, AskedIn, Clarification, ClarificationKind, Clarified, TopicRole};
+use crate::facts::{
+    self, AskedIn, Clarification, ClarificationKind, Clarified, SheetFact, TopicRole,
+};
 use crate::phase::Phase;
 use crate::session::{Session, Step};
 use crate::transcript::Event;
@@ -12,6 +14,8 @@ use crate::{estimates, follow_up, hint, model_answer, scenario, talk};
 const MOVING_ON: &str = "That's okay. Let's leave that one.";
 const NOT_FOLLOWED: &str = "I didn't follow how that relates to the problem.";
 const ANYTHING_TO_ADD: &str = "Is there anything to add, or shall we move on?";
+const LISTENING: &str = "Okay, keep going.";
+const WAITING_FOR_DESIGN: &str = "We'll move on as soon as you finish this step at the whiteboard.";
 /// The start of a reply that says something again.
 const REPEATING: &str = "Sure. ";
 /// The start of the reply to a request for other words, which a scripted interviewer doesn't have.
@@ -37,6 +41,28 @@ const UNASKED_MAX: usize = 2;
 const UNFAMILIAR_RATIO: usize = 4;
 
 impl Session {
+    /// Returns what the interviewer says about a fact now: nothing that is about to be graded, and nothing outdated.
+    pub(crate) fn current_answer(&self, fact: &SheetFact) -> String {
+        let will_estimate = self.length.phases().contains(&Phase::Estimation)
+            && self.transcript.phase() <= Some(Phase::Estimation)
+            && !self
+                .transcript
+                .events()
+                .any(|it| matches!(it, Event::Estimated { .. } | Event::Ended));
+        match will_estimate {
+            true => facts::answer_before_estimates(self.scenario, fact),
+            false => facts::answer_after_twists(self.scenario, fact, self.twist_count()),
+        }
+    }
+
+    /// Replies to the message that was just recorded, if the candidate was only thinking aloud.
+    pub(crate) fn acknowledge_statement(&mut self, now_ms: i64, text: &str) {
+        if self.look_up_replies(text, 1).replies.is_empty() {
+            let say = LISTENING.to_owned();
+            self.record_event(now_ms, Event::Told { say });
+        }
+    }
+
     /// Returns the scripted replies to the last event, if that is a clarifying question.
     pub(crate) fn pending_clarification_replies(&self) -> Option<Clarified> {
         let Event::Inquired { text } = self.transcript.events().next_back()? else {
@@ -125,6 +151,9 @@ impl Session {
         reply: &Clarification,
         asked_in: &AskedIn<'_>,
     ) -> Option<String> {
+        if let ClarificationKind::Fact(fact) = reply.kind {
+            return Some(self.current_answer(fact));
+        }
         if reply.kind == ClarificationKind::Repeat {
             let stems = facts::word_stems(&reply.question);
             let means_question = stems.iter().any(|stem| QUESTION_STEMS.contains(&&**stem));
@@ -145,6 +174,7 @@ impl Session {
         }
         Some(match (facts::reply_role(self.scenario, reply)?, asked_in.phase) {
             (TopicRole::Hint, phase) => hint::next_hint(self, phase, asked_in.prompt),
+            (TopicRole::MoveOn, _) if self.unanswered_question().is_none() => WAITING_FOR_DESIGN.to_owned(),
             (TopicRole::Time, _) => self.describe_time_left(),
             (TopicRole::CheckIn, Phase::Requirements) => {
                 format!("I'm with you so far. {}", self.describe_unasked_essential_facts())
@@ -194,7 +224,9 @@ impl Session {
         let heard: Vec<&str> = self.transcript.events().filter_map(reply_text).collect();
         let sheet = facts::sheet(self.scenario);
         let is_heard = |ids: &[&str]| {
-            (sheet.iter()).any(|fact| ids.contains(&&*fact.id) && heard.contains(&&*fact.say))
+            (sheet.iter()).any(|fact| {
+                ids.contains(&&*fact.id) && heard.contains(&&*self.current_answer(fact))
+            })
         };
         let unasked = ESSENTIALS.iter().filter(|(_, ids)| !is_heard(ids));
         let names: Vec<&str> = unasked.map(|(name, _)| *name).take(UNASKED_MAX).collect();

@@ -5,6 +5,9 @@ pub use kvorum_design::internal::IMPORT_BYTES_MAX;
 use kvorum_design_search::internal::SystemClaim;
 
 pub use crate::cancel::run_cancelable;
+pub use crate::model::connection::{
+    ModelProvider, connection_test_request, explain_connection_test, model_providers,
+};
 use crate::transcript::Entry;
 use crate::transcript::version::RulesVersion;
 pub use crate::trial::story::{CounterexampleStep, counterexample_steps, finding_json};

@@ -21,7 +21,7 @@
 //! - [`talk`] holds the interviewer's questions and the study material. [`probe`] picks the next question.
 //! - [`facts`] answers clarifying questions. [`follow_up`] picks questions from the design and its results.
 //!   [`model_answer`] has each phase's model answer and key points.
-//! - `conversation` replies to the candidate's messages, and `hint` derives the hints.
+//! - `conversation` replies to the candidate's messages, `hint` derives the hints, and `closing` ends a phase.
 //! - [`session`] derives the next step from the [`transcript`] of events, and [`actions`] appends to it.
 //! - [`estimates`] records the candidate's numbers, and [`measure`] records the runs of their design.
 //! - [`score`] scores each dimension and names the score's source. [`review`] prepares self-assessment, and [`report`]
@@ -34,6 +34,7 @@
 pub mod actions;
 pub mod calls;
 mod cancel;
+mod closing;
 mod compat;
 mod conversation;
 pub mod cost;

@@ -15,7 +15,7 @@ pub use crate::compat::aliases::probe::{Replies, main_line, replies};
 const FOLLOW_UPS_MAX: usize = 2;
 
 /// The number of unanswered questions in a row after which the interviewer ends the phase.
-const UNANSWERED_MAX: usize = 2;
+pub(crate) const UNANSWERED_MAX: usize = 2;
 
 /// The question after a run in which a claim failed. The fixes are shown once the question is answered or skipped.
 pub const EXPLAIN: &str = "One of your claims just failed. Can you explain why in one sentence, and tell me what would fix it?";

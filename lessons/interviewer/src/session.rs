@@ -7,7 +7,7 @@ use super::scenario::{self, Scenario};
 use super::talk::{self, Talk};
 use super::transcript::version::RulesVersion;
 use super::transcript::{Claimed, Entry, Event, Transcript};
-use super::{estimates, measure, probe, score};
+use super::{closing, estimates, measure, probe, score};
 
 /// The maximum number of simulation runs before any twist, counting the first run and one after each revision.
 const RUNS_MAX: usize = 3;
@@ -138,6 +138,7 @@ impl Session {
             .or_else(|| self.next_twist().filter(|_| phase == Phase::Failures))
             .or_else(|| {
                 probe::next_main_question_text(self, phase)
+                    .or_else(|| closing::next_invitation(self))
                     .filter(|_| has_time)
                     .map(str::to_owned)
             })
@@ -276,7 +277,7 @@ impl Session {
         self.phase_has_event(Event::ends_questions)
     }
 
-    fn phase_has_event(&self, is_it: impl Fn(&Event) -> bool) -> bool {
+    pub(crate) fn phase_has_event(&self, is_it: impl Fn(&Event) -> bool) -> bool {
         self.transcript
             .current_phase_entries()
             .iter()

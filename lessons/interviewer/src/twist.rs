@@ -32,11 +32,10 @@ impl Session {
         Requirements::new(self.scenario, self.twist_count())
     }
 
-    /// Returns the requirements to show while the candidate draws. A drill lists all of them, because it has no
-    /// requirements phase in which to ask.
+    /// Returns the requirements to show while the candidate draws.
     #[must_use]
     pub fn stated_requirements(&self) -> Vec<String> {
-        if !self.is_drill() || !self.should_check_all_requirements() {
+        if !self.should_check_all_requirements() {
             return measure::required_claims(self.scenario);
         }
         let requirements = self.requirements();

@@ -93,8 +93,7 @@ fn an_empty_or_malformed_design_gets_an_actionable_error() {
     for (text, part) in [
         ("", "scenario = \"kv\""),
         ("scenario = \"card\"", "did you mean 'cart'?"),
-        ("scenario = \"cart\"", "claims = [\"no add is refused\""),
-        ("scenario = \"cart\"\nclaims = []", "add at least one claim"),
+        ("scenario = \"cart\"\nclaims = 3", "claims must be a list"),
         ("nodes = = 3", "line 1"),
     ] {
         let found = problems(text);

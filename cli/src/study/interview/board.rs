@@ -29,7 +29,8 @@ const LOOK: Duration = Duration::from_millis(300);
 const INDENT: &str = "        ";
 /// The reply to input that the design prompt doesn't recognize.
 const DESIGN_HELP: &str = "Your design hasn't been submitted. Press Enter to submit it, or type e to edit it, d to draw \
-                           it, h for a hint, /pause to pause the timer, /stop to save and quit, or /end to end the interview.";
+                           it, h for a hint, /say TEXT to talk, /pause to pause the timer, \
+                           /stop to save and quit, or /end to end the interview.";
 
 /// Parses a design. If `meant` is given, the design must be for that scenario.
 ///
@@ -74,7 +75,9 @@ impl InterviewDialog<'_> {
 
     /// Asks the candidate to fill in the design file, and waits until they submit a valid design.
     pub(super) fn ask_for_design(&mut self) -> Result<Option<Ending>, Stop> {
-        self.print_interviewer_line("Write your design in this file, and list the guarantees that you claim. I'll test them, along with every requirement.")?;
+        self.print_interviewer_line(
+            "Write your design in this file. I'll test it against every requirement.",
+        )?;
         let required = self.session.stated_requirements().join("; ");
         self.print_styled(ASIDE, &format!("The problem requires: {required}."))?;
         self.watch_design_file()
@@ -100,7 +103,7 @@ impl InterviewDialog<'_> {
         }
         self.print_styled(COMMAND, &path.display().to_string())?;
         if self.terminal.has_keys() {
-            let keys = "The file is checked each time you save it. Press e to open your editor, d to draw the design, h for a hint, or Enter to continue.";
+            let keys = "The file is checked each time you save it. Press e to open your editor, d to draw the design, h for a hint, or Enter to continue. To ask or explain something, type /say and your words.";
             self.print_styled(ASIDE, keys)?;
         }
         let mut seen = None;
@@ -133,6 +136,9 @@ impl InterviewDialog<'_> {
                     ("e" | "/edit", _) => self.open_in_editor(&path)?,
                     ("d", Ok(design)) => self.draw_design(&design)?,
                     ("h" | "/hint", _) => self.submit_clarification("Can I have a hint?")?,
+                    (line, _) if line.starts_with("/say ") => {
+                        self.talk_while_drawing(line.trim_start_matches("/say "))?
+                    }
                     ("q" | "/stop", _) => return Ok(Some(Ending::Stopped)),
                     ("/end", _) => return self.end_interview(),
                     ("/pause", _) => match self.pause_until_enter()? {

@@ -128,12 +128,14 @@ impl InterviewDialog<'_> {
             Event::ModelSaid { model, say, .. } => {
                 self.print_interviewer_line(&format!("{say} ({model})"))
             }
+            Event::Offered { .. } if self.session.unanswered_question().is_none() => {
+                self.print_styled(ASIDE, "To choose a topic, type /say and its number.")
+            }
             Event::Offered { .. } => self.print_styled(
                 ASIDE,
                 "Type a number to choose a topic, or go on with your answer.",
             ),
             Event::Estimated { estimates } => self.print_estimates(estimates),
-            Event::Reviewing => self.warn_if_out_of_time(),
             _ => Ok(()),
         }
     }
@@ -367,16 +369,15 @@ impl InterviewDialog<'_> {
         })
     }
 
-    /// Prints a warning if the current phase has run out of time.
-    fn warn_if_out_of_time(&mut self) -> Result<(), Stop> {
-        let left = self.session.left_ms(now_ms());
-        if left > 0 {
-            return Ok(());
-        }
-        let over = format_clock(-left);
-        let text =
-            format!("You're {over} over the time for this phase, so the interviewer is moving on.");
-        self.print_styled(ASIDE, &text)
+    /// Records what the candidate says while a design is due, and shows the reply.
+    pub(super) fn talk_while_drawing(&mut self, text: &str) -> Result<(), Stop> {
+        self.apply_action(|session, now_ms| session.say(now_ms, text))?;
+        let task = ModelTask::for_last_message(&self.session);
+        consult_model(self, task)?;
+        self.apply_action(|session, now_ms| {
+            session.advance(now_ms);
+            Ok(())
+        })
     }
 
     /// Reads one line, and handles the commands that work at every prompt, such as `/pause`. The prompt normally shows

@@ -73,6 +73,9 @@ pub fn interview(
         return partner::print_interviewer_guide(scenario, length, level, terminal);
     }
     let client = model::configured_client(args)?;
+    if let Some(client) = client.as_ref().filter(|_| args.language_model.test_model) {
+        return model::test_connection(client, terminal);
+    }
     if let (Some(client), Some(folder)) = (&client, &args.language_model.measure_model) {
         return agreement::measure_agreement(client, folder.as_deref(), args, terminal);
     }

@@ -1,11 +1,15 @@
 //! The optional language model in the terminal: its configuration, the candidate's consent, and waiting for a reply.
 
+use std::io::Write as _;
 use std::ops::ControlFlow;
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 use std::time::Duration;
 
+use kvorum_lessons::interview::internal::{
+    connection_test_request, explain_connection_test, model_providers,
+};
 use kvorum_lessons::interview::model::chat::{ChatRequest, ModelEndpoint, ModelFailure};
 use kvorum_lessons::interview::model::{FAILURES_MAX, ModelTask};
 use kvorum_model_client::{
@@ -16,7 +20,7 @@ use kvorum_quiz::{Line, Terminal};
 use super::dialog::{InterviewDialog, terminal_error};
 use crate::args::InterviewArgs;
 use crate::console::terminal::{ASIDE, BAD, printable, wrapped};
-use crate::exit::Stop;
+use crate::exit::{Exit, Stop};
 
 /// The polling interval for a key press while the model is working.
 const POLL: Duration = Duration::from_millis(50);
@@ -32,7 +36,13 @@ pub(super) struct AgreedModel {
 pub(super) fn configured_client(args: &InterviewArgs) -> Result<Option<ModelClient>, Stop> {
     let args = &args.language_model;
     let own_url = nonblank_env_var(URL_VARIABLE);
-    let url = args.model_url.as_ref().or(own_url.as_ref());
+    let provider = model_providers()
+        .iter()
+        .find(|it| Some(&it.id) == args.model_provider.as_ref());
+    let url = provider
+        .map(|it| &it.url)
+        .or(args.model_url.as_ref())
+        .or(own_url.as_ref());
     let model = args
         .model
         .clone()
@@ -41,9 +51,11 @@ pub(super) fn configured_client(args: &InterviewArgs) -> Result<Option<ModelClie
         _ if args.no_model => return Ok(None),
         (Some(url), Some(model)) => ModelEndpoint::new(url, &model),
         (Some(_), None) => Err(format!("name the model with --model or {MODEL_VARIABLE}")),
-        (None, _) if args.model.is_some() || args.measure_model.is_some() => Err(format!(
-            "there is no default endpoint; give one with --model-url or {URL_VARIABLE}"
-        )),
+        (None, _) if args.model.is_some() || args.measure_model.is_some() || args.test_model => {
+            Err(format!(
+                "there is no default endpoint; give one with --model-provider, --model-url or {URL_VARIABLE}"
+            ))
+        }
         (None, _) => return Ok(None),
     };
     let client = endpoint.and_then(|endpoint| {
@@ -56,6 +68,27 @@ pub(super) fn configured_client(args: &InterviewArgs) -> Result<Option<ModelClie
         Ok(client.with_tokens_max(args.model_max_tokens))
     });
     client.map(Some).map_err(Stop::Usage)
+}
+
+/// Sends a test message. It has none of the user's text, so asking for the test is consent enough.
+pub(super) fn test_connection(
+    client: &ModelClient,
+    terminal: &mut crate::console::terminal::Terminal,
+) -> Result<Exit, Stop> {
+    let (endpoint, columns) = (client.endpoint(), terminal.columns());
+    let wrap = |text: &str| wrapped(&printable(text), columns).join("\n");
+    let disclosure = endpoint.disclosure_of("a test message", client.has_key());
+    writeln!(terminal, "{}", wrap(&disclosure))?;
+    terminal.flush()?;
+    let reply = client.complete(&connection_test_request());
+    let message = explain_connection_test(endpoint, reply).map_err(|problem| {
+        Stop::Environment(match endpoint.is_hosted() && !client.has_key() {
+            true => format!("{problem} No API key was sent. Set KVORUM_MODEL_KEY, and unset {URL_VARIABLE} if it names another endpoint."),
+            false => problem,
+        })
+    })?;
+    writeln!(terminal, "{}", wrap(&message))?;
+    Ok(Exit::Done)
 }
 
 /// Prints `disclosure` and returns whether the candidate consents to sending data. `--allow-sending` gives consent

@@ -95,6 +95,7 @@ pub(super) fn interview_json(id: &str, session: &Session, now_ms: i64, holds: bo
         "paused": transcript.is_paused(),
         "clock_runs": transcript.is_clock_running(),
         "topics": topics_json(facts::sheet(session.scenario)),
+        "offered": topics_json(session.offered_topics()),
         "design": transcript.design(),
         "said": transcript_json(session),
         "step": if holds { json!({ "kind": "wait" }) } else { step_json(session, now_ms) },
@@ -129,7 +130,7 @@ fn step_json(session: &Session, now_ms: i64) -> Value {
         }
         Step::Design => design(
             "design",
-            "Draw your design, and choose the guarantees that you claim. I'll test them, along with every requirement.",
+            "Draw your design, and talk me through it as you go. I'll test it against every requirement.",
         ),
         Step::Mend => {
             let mut step = design("mend", session.revision_prompt());

@@ -61,6 +61,7 @@ pub struct EstimateCheck {
 /// Lists the quantities to estimate in a scenario.
 #[must_use]
 pub fn estimate_questions(scenario: &Scenario) -> Vec<EstimateQuestion> {
+    let load = scenario_workload(scenario);
     let question = |(id, label, unit, _): (&str, &str, &str, &str)| EstimateQuestion {
         id: id.to_owned(),
         label: label.to_owned(),
@@ -70,7 +71,7 @@ pub fn estimate_questions(scenario: &Scenario) -> Vec<EstimateQuestion> {
             "B" => "A size such as 50 GB or 2 TB.".to_owned(),
             _ => format!(
                 "Assume that {}.",
-                describe_hardware(&scenario_workload(scenario))
+                describe_hardware(&load, assumed_hardware(&load))
             ),
         },
     };
@@ -162,7 +163,7 @@ pub fn check_estimate(
             "{data} × a replication factor of {} × {} for overhead",
             inputs.copies, inputs.space_amplification
         ),
-        _ => explain_node_count(&inputs, &sheet),
+        _ => explain_node_count(&inputs, assumed_hardware(&inputs), &sheet),
     };
     let (tolerance, fewest) = match id {
         "nodes" => (
@@ -190,16 +191,21 @@ pub fn check_estimate(
 }
 
 /// Checks that a design has enough nodes for the scenario's load and, given the candidate's estimate of the node count,
-/// that the design follows that estimate.
+/// that the design follows that estimate. Both checks allow for the machines that the design uses.
 #[must_use]
 pub fn check_capacity(design: &Design, estimated_nodes: Option<f64>) -> Vec<EstimateCheck> {
-    let inputs = design.estimator_inputs_for_load(scenario_workload(design.scenario));
+    let assumed = design.estimator_inputs_for_load(scenario_workload(design.scenario));
+    let (inputs, hardware) =
+        apply_chosen_hardware(design, assumed).unwrap_or((assumed, assumed_hardware(&assumed)));
     let nodes = f64::from(design.number("nodes"));
     let mut checks = Vec::new();
-    if let Ok(sheet) = compute_worksheet(&inputs) {
+    let mut hardware_factor = 1.0;
+    if let Ok(sheet) = estimate_on_hardware(&inputs, hardware) {
+        hardware_factor =
+            compute_worksheet(&assumed).map_or(1.0, |usual| sheet.nodes / usual.nodes);
         let mut explanation = format!(
             "{}. Hardware varies, so at least 1/{NODES_TOLERANCE} of that counts. Your design has {}.",
-            explain_node_count(&inputs, &sheet),
+            explain_node_count(&inputs, hardware, &sheet),
             format_quantity(nodes, "nodes")
         );
         let replicas = f64::from(design.number("partitions")) * inputs.copies;
@@ -220,21 +226,50 @@ pub fn check_capacity(design: &Design, estimated_nodes: Option<f64>) -> Vec<Esti
             explanation,
         });
     }
-    checks.extend(estimated_nodes.map(|estimated| EstimateCheck {
-        id: "consistency".to_owned(),
-        label: "The design follows your estimate".to_owned(),
-        ok: is_within_factor(nodes, estimated, TOLERANCE),
-        given: format_quantity(nodes, "nodes"),
-        expected: format_quantity(estimated, "nodes"),
-        explanation: format!(
-            "Your design has {}, and you estimated {}. They should be within a factor of {TOLERANCE}.", format_quantity(nodes, "nodes"), format_quantity(estimated, "nodes")
-        ),
-    }));
+    if let Some(estimated) = estimated_nodes {
+        let converted = estimated * hardware_factor;
+        let [given, expected, equivalent] =
+            [nodes, estimated, converted.ceil()].map(|it| format_quantity(it, "nodes"));
+        let conversion = match hardware_factor == 1.0 {
+            true => String::new(),
+            false => format!(", which corresponds to {equivalent} with your hardware"),
+        };
+        checks.push(EstimateCheck {
+            id: "consistency".to_owned(),
+            label: "The design follows your estimate".to_owned(),
+            ok: (estimated.min(converted) / TOLERANCE..=estimated.max(converted) * TOLERANCE).contains(&nodes),
+            explanation: format!(
+                "Your design has {given}, and you estimated {expected}{conversion}. They should be within a factor of {TOLERANCE}."
+            ),
+            given,
+            expected,
+        });
+    }
     checks
 }
 
-fn is_within_factor(value: f64, expected: f64, tolerance: f64) -> bool {
-    (expected / tolerance..=expected * tolerance).contains(&value)
+/// Returns the inputs for the machines and disks of a design's main store, and their profile.
+fn apply_chosen_hardware(
+    design: &Design,
+    mut inputs: Inputs,
+) -> Option<(Inputs, &'static Hardware)> {
+    let graph = design.to_graph(Catalog::built_in()).ok()?;
+    let main = &graph.boxes[design.main_store(&graph)?];
+    let (store, assumed) = (main.as_store()?, assumed_hardware(&inputs));
+    let hardware = Catalog::built_in()
+        .find_hardware(&main.machines.hardware)
+        .unwrap_or(assumed);
+    if hardware.name != assumed.name {
+        inputs = inputs.with_hardware(hardware);
+        if is_in_memory_workload(&inputs) {
+            inputs.disk_bytes = hardware.memory_bytes;
+        }
+    }
+    if !is_in_memory_workload(&inputs) {
+        inputs.disk_bytes = store.disk_bytes.unwrap_or(inputs.disk_bytes);
+        inputs.disk_rate = store.disk_rate.unwrap_or(inputs.disk_rate);
+    }
+    Some((inputs, hardware))
 }
 
 fn is_in_memory_workload(inputs: &Inputs) -> bool {
@@ -259,11 +294,10 @@ fn node_count_ignoring_request_limits(inputs: &Inputs, sheet: &Worksheet) -> f64
     estimate(inputs).map_or(sheet.nodes, |bytes| bytes.nodes.min(sheet.nodes))
 }
 
-fn describe_hardware(inputs: &Inputs) -> String {
+fn describe_hardware(inputs: &Inputs, hardware: &Hardware) -> String {
     let size = format_quantity(inputs.disk_bytes, "B");
     let fill = (inputs.disk_fill * 100.0).round();
-    let requests = format_quantity(assumed_hardware(inputs).requests_per_second, "/s")
-        .replace("/s", " requests/s");
+    let requests = format_quantity(hardware.requests_per_second, "/s").replace("/s", " requests/s");
     let storage = match is_in_memory_workload(inputs) {
         true => format!("{size} of memory"),
         false => format!(
@@ -275,7 +309,7 @@ fn describe_hardware(inputs: &Inputs) -> String {
 }
 
 /// Explains what decides the node count.
-fn explain_node_count(inputs: &Inputs, sheet: &Worksheet) -> String {
+fn explain_node_count(inputs: &Inputs, hardware: &Hardware, sheet: &Worksheet) -> String {
     let limit = match sheet.decisive {
         "N" => "the replication factor",
         "nodes by space" if is_in_memory_workload(inputs) => "memory",
@@ -302,7 +336,7 @@ fn explain_node_count(inputs: &Inputs, sheet: &Worksheet) -> String {
     };
     format!(
         "If {}, the load needs {}{spare}. The deciding factor is {limit}{reduced}",
-        describe_hardware(inputs),
+        describe_hardware(inputs, hardware),
         format_quantity(sheet.nodes, "nodes")
     )
 }

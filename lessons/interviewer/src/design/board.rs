@@ -276,30 +276,21 @@ fn find_file_problems(
     board: &BoardGraph,
     fields: &[BoardField],
 ) -> Vec<BoardProblem> {
-    let unfit = find_interview_problem(scenario, file);
-    if file.setting_value("scenario").as_ref() != Some(&scenario.id) {
-        return Vec::from_iter(unfit);
+    if let Some(problem) = find_interview_problem(scenario, file) {
+        return vec![problem];
     }
-    let has_claims = !file.claims().is_empty();
-    let mut found = Design::read(text).err().unwrap_or_default();
-    found.retain(|problem| has_claims || !problem.message.contains("claim"));
-    let mut problems = attach_problems_to_boxes(found, text, board, fields);
-    problems.extend(unfit);
-    problems
+    let found = Design::read(text).err().unwrap_or_default();
+    attach_problems_to_boxes(found, text, board, fields)
 }
 
-/// Returns why an interview can't take a file: it is for another scenario, or it has no claims.
+/// Returns a problem if a file is for another scenario than the interview's.
 fn find_interview_problem(scenario: &Scenario, file: &BoardFile) -> Option<BoardProblem> {
-    if file.setting_value("scenario").as_ref() != Some(&scenario.id) {
-        return Some(BoardProblem::general(format!(
+    (file.setting_value("scenario").as_ref() != Some(&scenario.id)).then(|| {
+        BoardProblem::general(format!(
             "This file is not for this interview. In the design file, set scenario = \"{}\".",
             scenario.id
-        )));
-    }
-    let message = "Add at least one claim for the simulator to test.";
-    file.claims()
-        .is_empty()
-        .then(|| BoardProblem::general(message.to_owned()))
+        ))
+    })
 }
 
 /// Attaches each problem to the box that has the setting on its line.

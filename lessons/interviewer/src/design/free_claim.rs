@@ -9,7 +9,6 @@ use kvorum_estimator::Catalog;
 use super::claim::{match_template, parse_duration};
 use super::graph::{describe_free_form, free_form_boxes};
 use super::graph_file::services_of;
-use super::read::read_with_optional_claims;
 use super::{Design, DesignClaim, ServiceClaim};
 use crate::requirements::{refute_under_load, test_own_latency};
 use crate::trial::{
@@ -54,7 +53,7 @@ fn stores_with_service(graph: &DesignGraph, claim: ServiceClaim) -> Result<Vec<D
         let client = format!("{}-client", store.id);
         alone.add_box(&client, "client", &[]);
         alone.add_arrow(&client, &store.id, &[]);
-        let design = read_with_optional_claims(&alone.to_toml());
+        let design = Design::read(&alone.to_toml());
         designs.push(design.map_err(|problems| {
             Vec::from_iter(problems.into_iter().map(|it| it.message)).join("; ")
         })?);

@@ -90,7 +90,7 @@ impl Design {
     /// # Errors
     /// Returns every problem in the file, sorted by line.
     pub fn read(text: &str) -> Result<Self, Vec<Problem>> {
-        read::parse_design(text, None, true)
+        read::parse_design(text, None)
     }
 
     /// Parses a design file for a scenario that is not in [`scenario::all`](super::scenario::all), such as one that an
@@ -99,7 +99,7 @@ impl Design {
     /// # Errors
     /// Returns the same errors as [`Design::read`].
     pub fn read_for(scenario: &'static Scenario, text: &str) -> Result<Self, Vec<Problem>> {
-        read::parse_design(text, Some(scenario), true)
+        read::parse_design(text, Some(scenario))
     }
 
     /// Returns the value of a setting, or its default if the file omits it. For example, `conflict` defaults to

@@ -21,27 +21,19 @@ const PARTS: [&str; 4] = ["scenario", "claims", "levels", "load"];
 
 struct DesignReader<'a> {
     text: &'a str,
-    needs_claims: bool,
     problems: Vec<Problem>,
     /// The line number of each setting and each consistency level.
     lines: BTreeMap<String, usize>,
-}
-
-/// Parses a design that may have no claims yet.
-pub(super) fn read_with_optional_claims(text: &str) -> Result<Design, Vec<Problem>> {
-    parse_design(text, None, false)
 }
 
 /// Parses a design for `scenario`, or for the scenario that the file names if it is `None`.
 pub(super) fn parse_design(
     text: &str,
     scenario: Option<&'static Scenario>,
-    needs_claims: bool,
 ) -> Result<Design, Vec<Problem>> {
     board::check_version(text).map_err(|problem| vec![problem])?;
     let mut reader = DesignReader {
         text,
-        needs_claims,
         problems: Vec::new(),
         lines: BTreeMap::new(),
     };
@@ -99,13 +91,6 @@ impl DesignReader<'_> {
             board: board::DrawnBoard::default(),
             graph_file: None,
         };
-        if self.needs_claims && table.get("claims").is_none() {
-            let message = format!(
-                "the design has no claims to test; add claims = [\"{}\"]",
-                scenario.must.join("\", \"")
-            );
-            self.add_problem(0..0, message);
-        }
         if DesignDrawing::is_graph_file(self.text) {
             if let Some(claims) = table.get("claims") {
                 self.read_claims(&mut design, claims);
@@ -220,12 +205,6 @@ impl DesignReader<'_> {
                 Ok(parsed) => design.add_claim(parsed),
                 Err(message) => self.add_problem(claim.span(), message),
             }
-        }
-        if self.needs_claims && claims.is_empty() {
-            self.add_problem(
-                value.span(),
-                "add at least one claim for the simulator to test",
-            );
         }
     }
 
@@ -357,10 +336,10 @@ fn unknown_name_message(what: &str, word: &str, known: &[&str]) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::{Design, Problem, read_with_optional_claims};
+    use super::{Design, Problem};
 
     fn read(lines: &str) -> Result<Design, Vec<Problem>> {
-        read_with_optional_claims(&format!("scenario = 'kv'\n{lines}"))
+        Design::read(&format!("scenario = 'kv'\n{lines}"))
     }
 
     #[test]

@@ -5,6 +5,24 @@ use kvorum_quiz::typed;
 use crate::scenario::Scenario;
 
 const SECONDS_PER_DAY: f64 = 86_400.0;
+/// The placeholders that give away an estimate. Most workloads are mainly reads, so the whole peak is one of them.
+const GRADED: [&str; 4] = ["{peak_qps}", "{peak_reads}", "{peak_writes}", "{total}"];
+
+/// Returns an answer without the sentences that give away an estimate.
+pub(super) fn withhold_graded_figures(say: &str) -> String {
+    let is_graded = |text: &str| GRADED.iter().any(|name| text.contains(name));
+    if !is_graded(say) {
+        return say.to_owned();
+    }
+    let kept: String = say
+        .split_inclusive(". ")
+        .filter(|it| !is_graded(it))
+        .collect();
+    format!(
+        "{} I'll leave the totals for you to estimate.",
+        kept.trim_end()
+    )
+}
 
 /// Returns each placeholder, such as `{peak_qps}`, with its value as the interviewer says it.
 pub(super) fn placeholder_values(

@@ -284,20 +284,6 @@ impl FactSheet {
             .collect()
     }
 
-    /// Returns whether the words are about something that no fact mentions.
-    pub(super) fn is_about_unlisted_topic(&self, words: &[String]) -> bool {
-        let mut stems = word_stems(words);
-        let has_match = self
-            .find_matches(&stems)
-            .iter()
-            .any(|one| one.topic.is_fact());
-        stems.retain(|stem| !self.neutral.contains(stem));
-        let mut facts = self.topics.iter().filter(|topic| topic.is_fact());
-        !has_match
-            && !stems.is_empty()
-            && !facts.any(|topic| stems.iter().any(|stem| topic.is_related_word(stem)))
-    }
-
     fn count_unexplained_words(&self, stems: &[String], explained: WordSet) -> usize {
         let is_unexplained = |(at, stem): &(usize, &String)| {
             explained >> at & 1 == 0 && !self.neutral.contains(*stem)

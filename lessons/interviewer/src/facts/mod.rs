@@ -9,6 +9,7 @@ mod lookup;
 mod pattern;
 mod remark;
 mod sheet;
+mod twists;
 mod words;
 
 use std::sync::OnceLock;
@@ -17,6 +18,7 @@ use grammar::AskingClause;
 pub use sheet::FactSheet;
 use sheet::SheetTopic;
 pub(crate) use sheet::TopicRole;
+pub(crate) use twists::answer_after_twists;
 
 use crate::phase::Phase;
 use crate::scenario::{self, Scenario};
@@ -102,6 +104,20 @@ pub fn respond(scenario: &Scenario, text: &str, asked_in: &AskedIn<'_>) -> Clari
     embedded_sheet(scenario).respond(text, asked_in)
 }
 
+/// Returns a fact's answer without the numbers that the candidate has to estimate.
+pub(crate) fn answer_before_estimates(scenario: &Scenario, fact: &SheetFact) -> String {
+    let mut topics = embedded_sheet(scenario).topics.iter();
+    let topic = topics.find(|topic| topic.fact.id == fact.id);
+    topic
+        .map_or(&fact.say, |topic| &topic.say_before_estimates)
+        .clone()
+}
+
+/// Returns whether a message's last sentence asks to move on.
+pub(crate) fn ends_with_request_to_move_on(scenario: &Scenario, text: &str) -> bool {
+    embedded_sheet(scenario).ends_with_request_to_move_on(text)
+}
+
 /// Returns the kind of remark that a reply responds to, if any.
 pub(crate) fn reply_role(scenario: &Scenario, reply: &Clarification) -> Option<TopicRole> {
     embedded_sheet(scenario).reply_role(&reply.say)
@@ -109,9 +125,7 @@ pub(crate) fn reply_role(scenario: &Scenario, reply: &Clarification) -> Option<T
 
 /// Returns whether `say` is the fixed reply to a remark.
 pub(crate) fn is_small_talk_reply(scenario: &Scenario, say: &str) -> bool {
-    embedded_sheet(scenario)
-        .reply_role(say)
-        .is_some_and(|role| role != TopicRole::Unlisted)
+    embedded_sheet(scenario).reply_role(say).is_some()
 }
 
 /// Returns whether a message is only about the conversation.
@@ -227,7 +241,7 @@ impl FactSheet {
             reply.kind == ClarificationKind::GoAhead
                 && !matches!(
                     self.reply_role(&reply.say),
-                    Some(TopicRole::Hint | TopicRole::Time | TopicRole::Unlisted)
+                    Some(TopicRole::Hint | TopicRole::Time)
                 )
         };
         // Thanks need no reply next to anything else, and a request to move on waits for the other questions.
@@ -310,16 +324,13 @@ impl FactSheet {
         {
             return found;
         }
-        let subject = match checks_in {
-            true => contexts
-                .into_iter()
-                .find(|words| grammar::is_assumption(words) && !self.is_only_filler(words)),
-            false => Some(clause.asking),
-        };
         // An assumption that may contradict a fact is unclear, and must not get a nod.
-        subject.map_or(topics, |words| {
-            self.unlisted_proposal_topic(words).into_iter().collect()
-        })
+        let is_assumption =
+            |words: &[String]| grammar::is_assumption(words) && !self.is_only_filler(words);
+        if contexts.into_iter().any(is_assumption) {
+            topics.clear();
+        }
+        topics
     }
 
     /// Splits a message into sentences, and decides which of them ask something.

@@ -8,11 +8,7 @@ impl FactSheet {
     /// Returns the first topic that has a `remark` phrase in these words.
     pub(super) fn find_remark_topic(&self, words: &[String]) -> Option<&SheetTopic> {
         let stems = word_stems(words);
-        let mut topics = self
-            .topics
-            .iter()
-            .filter(|topic| topic.role != TopicRole::Unlisted);
-        topics.find(|topic| {
+        self.topics.iter().find(|topic| {
             topic
                 .remarks
                 .iter()
@@ -20,20 +16,12 @@ impl FactSheet {
         })
     }
 
-    /// Returns the reply that leaves a choice to the candidate, if the words propose something that no fact mentions.
-    pub(super) fn unlisted_proposal_topic(&self, words: &[String]) -> Option<&SheetTopic> {
-        let stems = word_stems(words);
-        let mut topics = self
-            .topics
-            .iter()
-            .filter(|topic| topic.role == TopicRole::Unlisted);
-        let topic = topics.find(|topic| {
-            topic
-                .remarks
-                .iter()
-                .any(|one| one.find_match(&stems).is_some())
-        });
-        topic.filter(|_| self.is_about_unlisted_topic(words))
+    /// Returns whether a message's last sentence asks to move on.
+    pub(super) fn ends_with_request_to_move_on(&self, text: &str) -> bool {
+        let last = grammar::split_sentences(text).pop().unwrap_or_default();
+        let words = words::split_words(last);
+        let role = self.find_remark_topic(&words).map(|topic| topic.role);
+        role == Some(TopicRole::MoveOn) && self.is_remark_with_filler(&words)
     }
 
     /// Returns whether the words are a remark with little but filler around it.
@@ -47,11 +35,7 @@ impl FactSheet {
             return false;
         };
         let stems = word_stems(words);
-        let topics = self
-            .topics
-            .iter()
-            .filter(|topic| topic.role != TopicRole::Unlisted);
-        let remarks = topics.flat_map(|topic| &topic.remarks);
+        let remarks = self.topics.iter().flat_map(|topic| &topic.remarks);
         let matched = remarks.fold(0, |all, one| all | one.find_match(&stems).unwrap_or(0));
         let mut others = stems.iter().enumerate().filter(|(at, stem)| {
             matched >> at & 1 == 0

@@ -72,8 +72,6 @@ pub(crate) enum TopicRole {
     Gaps,
     /// Thanks, a greeting or an apology. It gets a reply only if the message says nothing else.
     Courtesy,
-    /// A request for permission or an assumption, about something that the sheet doesn't mention.
-    Unlisted,
 }
 
 /// How strongly a pattern indicates its topic, from weakest to strongest.
@@ -89,6 +87,8 @@ pub(super) enum PatternStrength {
 #[derive(Debug)]
 pub(super) struct SheetTopic {
     pub(super) fact: SheetFact,
+    /// The answer while the candidate still has to estimate the load.
+    pub(super) say_before_estimates: String,
     pub(super) role: TopicRole,
     pub(super) patterns: Vec<(PatternStrength, TopicPattern)>,
     /// Whether only this scenario has the topic.
@@ -186,6 +186,7 @@ impl FactSheet {
                 .map(|word| known.allow_spelling(word))
                 .collect();
             let fill = |say: String, (name, value): &(&str, String)| say.replace(name, value);
+            let withheld = figures::withhold_graded_figures(&say);
             let fact = SheetFact {
                 id: entry.id,
                 topic,
@@ -194,6 +195,7 @@ impl FactSheet {
             };
             topics.push(SheetTopic {
                 fact,
+                say_before_estimates: figures.iter().fold(withheld, fill),
                 role: entry.role,
                 is_specific: index >= shared_count,
                 own_patterns_start: if index < shared_count {

@@ -6,6 +6,7 @@ use serde_json::json;
 use super::chat::{
     ChatOutcome, ChatProgress, ChatRequest, ChatTries, ModelFailure, status_message,
 };
+use super::context::reply_tokens_left;
 use super::response::OUT_OF_TOKENS;
 
 /// The default limit for a reply, in tokens. Reasoning models count their reasoning against it.
@@ -73,7 +74,11 @@ impl ChatAttempt {
             true => "max_completion_tokens",
             false => "max_tokens",
         };
-        body[limit] = json!(self.tokens_max);
+        // A user who raises the limit has a model with a larger context window.
+        body[limit] = json!(match self.tokens_max > REPLY_TOKENS_DEFAULT {
+            true => self.tokens_max,
+            false => self.tokens_max.min(reply_tokens_left(request)),
+        });
         body.to_string()
     }
 

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 pub use super::attempt::{ChatAttempt, REPLY_TOKENS_DEFAULT, REPLY_TOKENS_MAX};
+use super::context::reply_tokens_left;
 pub use super::response::ChatResponse;
 use super::response::find_json_objects;
 use super::to_single_line;
@@ -18,8 +19,8 @@ pub const TIMEOUT_SECONDS_DEFAULT: u64 = 120;
 pub const TIMEOUT_SECONDS_MAX: u64 = 3600;
 /// The maximum size of a response body that isn't streamed, in bytes.
 pub const RESPONSE_BYTES_MAX: usize = 256 << 10;
-/// The longest `Retry-After` that is worth waiting for, in seconds.
-const RETRY_SECONDS_MAX: u64 = 10;
+/// The longest `Retry-After` that is worth waiting for, in seconds. Most rate limits are per minute.
+const RETRY_SECONDS_MAX: u64 = 60;
 /// The maximum size of an endpoint's URL, in bytes.
 const URL_BYTES_MAX: usize = 2000;
 /// The maximum size of an API key, in bytes.
@@ -239,7 +240,7 @@ impl ChatRequest {
             let schema = json!({ "name": "reply", "strict": true, "schema": self.schema });
             body["response_format"] = json!({ "type": "json_schema", "json_schema": schema });
             body["temperature"] = json!(0);
-            body["max_tokens"] = json!(REPLY_TOKENS_DEFAULT);
+            body["max_tokens"] = json!(REPLY_TOKENS_DEFAULT.min(reply_tokens_left(self)));
         }
         body
     }
@@ -319,12 +320,22 @@ impl ChatTries {
         let message = match outcome {
             ChatOutcome::Reply { text } => return ChatProgress::Done(Ok(text)),
             ChatOutcome::Status {
-                code: 429 | 503,
+                code: 429 | 503 | 529,
                 retry_seconds: Some(seconds @ ..=RETRY_SECONDS_MAX),
                 ..
             } if !self.has_waited => {
                 self.has_waited = true;
                 return ChatProgress::Retry(seconds);
+            }
+            ChatOutcome::Status {
+                code: code @ (429 | 503 | 529),
+                retry_seconds: Some(seconds @ 1..),
+                detail,
+            } => {
+                format!(
+                    "{} It asks you to wait {seconds} s.",
+                    status_message(code, &detail)
+                )
             }
             ChatOutcome::Status { code, detail, .. } => {
                 let words = ["response_format", "schema", "grammar"];
@@ -363,6 +374,7 @@ pub(super) fn status_message(code: u16, detail: &str) -> String {
             "redirected the request. Kvorum doesn't follow redirects, so configure the final URL"
         }
         401 | 403 => "denied access. Check the API key",
+        402 => "requires payment. Check your account's credit",
         404 => "doesn't have this path or model. Check the URL and the model's name",
         429 => "is limiting your requests",
         500.. => "failed",

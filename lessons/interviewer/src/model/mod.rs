@@ -8,12 +8,15 @@
 //! - `prompt` builds the requests and the [`export`]. `quote` verifies the evidence for a score.
 //! - [`chat`] implements the chat completions protocol, including its errors and retries. `attempt` adapts a request
 //!   to the server, and `response` separates the final reply from reasoning.
+//! - `context` fits a request into a small context window. `connection` has the presets and the connection test.
 //! - [`agreement`] compares a model's scores with labelled transcripts.
 //! - `page` has the calls with which the interview page does all this.
 
 pub mod agreement;
 mod attempt;
 pub mod chat;
+pub(crate) mod connection;
+mod context;
 pub(crate) mod page;
 mod prompt;
 mod quote;
@@ -109,7 +112,7 @@ impl ModelTask {
     /// Fails if the candidate's answers are too long to send.
     pub fn request(&self, session: &Session) -> Result<ChatRequest, ModelFailure> {
         match self {
-            Self::Clarify(questions) => prompt::build_clarification_request(session, questions),
+            Self::Clarify(questions) => Ok(prompt::build_clarification_request(session, questions)),
             Self::FollowUp => prompt::build_follow_up_request(session),
             Self::Score(dimension) => prompt::build_scoring_request(session, dimension),
         }
@@ -228,8 +231,11 @@ fn reply_with_selected_facts(
     let replies = response.replies.into_iter();
     let clear = replies.filter(|one| !matches!(one.kind, ClarificationKind::Unsure(_)));
     let clear: Vec<String> = clear.map(|one| one.say).collect();
-    for fact in selected.iter().filter(|fact| !clear.contains(&fact.say)) {
-        session.record_model_message(at_ms, model, &fact.say, false)?;
+    for fact in selected {
+        let say = session.current_answer(fact);
+        if !clear.contains(&say) {
+            session.record_model_message(at_ms, model, &say, false)?;
+        }
     }
     for say in clear {
         session.record_event(at_ms, Event::Told { say });

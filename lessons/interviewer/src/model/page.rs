@@ -7,6 +7,9 @@ use super::chat::{
     REPLY_TOKENS_DEFAULT, REPLY_TOKENS_MAX, RESPONSE_BYTES_MAX, TIMEOUT_SECONDS_DEFAULT,
     TIMEOUT_SECONDS_MAX,
 };
+use super::connection::{
+    connection_test_request, explain_connection_test, find_provider, model_providers,
+};
 use super::response::STREAM_BYTES_MAX;
 use super::{FAILURES_MAX, ModelTask};
 use crate::actions::{InterviewRefusal, validate_model_name};
@@ -31,11 +34,18 @@ fn read_tokens_max(sent: &Value) -> Result<u32, InterviewRefusal> {
     })
 }
 
-/// Handles `model-setup`, which validates the settings and returns what the candidate must agree to.
+/// Handles `model-setup`, which validates the settings and returns what the candidate must agree to. It also lists
+/// the presets and tests the connection.
 pub(crate) fn handle_model_setup(sent: &Value) -> Result<Value, InterviewRefusal> {
+    if sent["providers"] == true {
+        return Ok(json!({ "providers": model_providers() }));
+    }
     let text = |name| required_field::<String>(sent, name, "text");
     let endpoint = ModelEndpoint::new(&text("url")?, &text("model")?);
     let endpoint = endpoint.map_err(InterviewRefusal::invalid)?;
+    if sent["test"] == true {
+        return test_connection(sent, &endpoint);
+    }
     let has_key = read_api_key(sent)?.is_some() || sent["has_key"] == true;
     let seconds = match &sent["timeout_seconds"] {
         Value::Null => Some(TIMEOUT_SECONDS_DEFAULT),
@@ -50,12 +60,42 @@ pub(crate) fn handle_model_setup(sent: &Value) -> Result<Value, InterviewRefusal
     Ok(json!({
         "url": endpoint.url(),
         "model": endpoint.model(),
+        "headers": find_provider(&endpoint).map(|it| &it.browser_headers),
         "disclosure": endpoint.disclosure(has_key),
         "timeout_seconds": seconds,
         "tokens_max": read_tokens_max(sent)?,
         "response_bytes_max": RESPONSE_BYTES_MAX,
         "failures_max": FAILURES_MAX,
     }))
+}
+
+/// Returns how to send a request next, and whether to, given the last attempt and its outcome.
+fn read_progress(
+    sent: &Value,
+    wants_stream: bool,
+) -> Result<(ChatAttempt, ChatProgress), InterviewRefusal> {
+    let tries = optional_field::<ChatAttempt>(sent, "tries", "the object from the last reply")?;
+    let mut tries = tries.unwrap_or_default();
+    (tries.tokens_max, tries.wants_stream) = (read_tokens_max(sent)?, wants_stream);
+    let outcome = optional_field::<ChatOutcome>(sent, "outcome", "the outcome of a request")?;
+    let progress = outcome.map_or(ChatProgress::Retry(0), |outcome| {
+        tries.decide_retry(outcome)
+    });
+    Ok((tries, progress))
+}
+
+/// Returns the next request of a connection test, or the test's result.
+fn test_connection(sent: &Value, endpoint: &ModelEndpoint) -> Result<Value, InterviewRefusal> {
+    Ok(match read_progress(sent, false)? {
+        (tries, ChatProgress::Retry(seconds)) => {
+            let body = tries.request_body(&connection_test_request(), endpoint.model());
+            json!({ "send": { "body": body, "wait_seconds": seconds, "tries": tries } })
+        }
+        (_, ChatProgress::Done(reply)) => match explain_connection_test(endpoint, reply) {
+            Ok(message) => json!({ "ok": true, "message": message }),
+            Err(message) => json!({ "ok": false, "message": message }),
+        },
+    })
 }
 
 /// Handles `model-read`, which turns an HTTP response into a [`ChatOutcome`], or the start of one into a preview.
@@ -92,14 +132,7 @@ pub(crate) fn handle_model_turn(
     let Some(task) = task else {
         return Ok(ModelTurn::Over(json!({ "used": false })));
     };
-    let tries = optional_field::<ChatAttempt>(sent, "tries", "the object from the last reply")?;
-    let mut tries = tries.unwrap_or_default();
-    tries.tokens_max = read_tokens_max(sent)?;
-    tries.wants_stream = sent["stream"] == true && task.is_streamable();
-    let outcome = optional_field::<ChatOutcome>(sent, "outcome", "the outcome of a request")?;
-    let progress = outcome.map_or(ChatProgress::Retry(0), |outcome| {
-        tries.decide_retry(outcome)
-    });
+    let (tries, progress) = read_progress(sent, sent["stream"] == true && task.is_streamable())?;
     let reply = match (progress, task.request(session)) {
         (ChatProgress::Retry(seconds), Ok(request)) => {
             return Ok(ModelTurn::Send(json!({

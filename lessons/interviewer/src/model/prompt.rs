@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use super::chat::{ChatRequest, ModelFailure};
+use super::context::{PROMPT_TOKENS_MAX, PromptLine, estimate_tokens, fit_lines};
 use super::{FACTS_MAX, QUESTION_CHARS_MAX, REASON_CHARS_MAX, is_evidence_for};
 use crate::phase::Phase;
 use crate::rubric::Dimension;
@@ -11,10 +12,16 @@ use crate::session::Session;
 use crate::transcript::Event;
 use crate::{facts, measure, review};
 
-/// The maximum size of the transcript in a request, in bytes. That is about 5,000 tokens.
-const TRANSCRIPT_BYTES_MAX: usize = 20_000;
-/// The maximum size of the design file in a request, in bytes.
-const DESIGN_BYTES_MAX: usize = 3000;
+/// The maximum size of one message of the candidate, in bytes. Too little of a longer one would fit in a request.
+const MESSAGE_BYTES_MAX: usize = 20_000;
+/// The maximum size of the design file in a request, in tokens.
+const DESIGN_TOKENS_MAX: usize = 300;
+/// The maximum size of the checked results in a request, in tokens.
+const RESULTS_TOKENS_MAX: usize = 500;
+/// The maximum size of the candidate's unclear questions in a request, in tokens.
+const QUESTIONS_TOKENS_MAX: usize = 400;
+/// The number of the conversation's latest lines that a follow-up is based on.
+const FOLLOW_UP_LINES_MAX: usize = 12;
 /// The maximum length of a quote that the schema allows, in characters.
 const QUOTE_CHARS_MAX: usize = 300;
 
@@ -39,113 +46,130 @@ fn wrap_in_tag(tag: &str, lines: &str) -> String {
     }
 }
 
-/// Returns the lines of the conversation, each with its phase.
-fn conversation_lines(session: &Session) -> Vec<(Phase, String)> {
+/// Returns lines between tags, all within `tokens_max`.
+fn format_section(tag: &str, lines: &[PromptLine], tokens_max: usize) -> String {
+    let tokens_max = tokens_max.saturating_sub(estimate_tokens(&wrap_in_tag(tag, " ")));
+    wrap_in_tag(tag, &fit_lines(lines, tokens_max, encode_untrusted_line))
+}
+
+/// Returns the conversation of the `wanted` phases.
+fn conversation_lines(session: &Session, wanted: impl Fn(Phase) -> bool) -> Vec<PromptLine> {
     let mut phase = Phase::Requirements;
     let line = |event: &Event| {
-        let line = match event {
+        let (label, text) = match event {
             Event::Phase { phase: next } => {
                 phase = *next;
-                encode_untrusted_line("phase", phase.title())
+                ("phase", phase.title())
             }
             Event::Asked { say } | Event::Told { say } | Event::ModelSaid { say, .. } => {
-                encode_untrusted_line("interviewer", say)
+                ("interviewer", say.as_str())
             }
-            Event::Said { text } | Event::Inquired { text } => {
-                encode_untrusted_line("candidate", text)
-            }
+            Event::Said { text } | Event::Inquired { text } => ("candidate", text.as_str()),
             _ => return None,
         };
-        Some((phase, line))
+        wanted(phase).then(|| (label.to_owned(), text.to_owned()))
     };
     session.transcript.events().filter_map(line).collect()
 }
 
-/// Returns the conversation of the `wanted` phases. Earlier phases are left out to fit the limit, but never the last.
-fn conversation_excerpt(
+/// Puts the design, the results and the conversation before a request's last instruction, as far as they fit.
+fn add_evidence(
     session: &Session,
-    wanted: impl Fn(Phase) -> bool,
-) -> Result<String, ModelFailure> {
-    let mut lines = conversation_lines(session);
-    lines.retain(|(phase, _)| wanted(*phase));
-    let mut kept = String::new();
-    for phase in lines.chunk_by(|one, next| one.0 == next.0).rev() {
-        let text: String = phase.iter().map(|(_, line)| line.as_str()).collect();
-        if text.len() + kept.len() <= TRANSCRIPT_BYTES_MAX {
-            kept.insert_str(0, &text);
-        } else if kept.is_empty() {
-            return Err(too_long_error());
-        } else {
-            kept.insert_str(
-                0,
-                &encode_untrusted_line("note", "Earlier phases are left out."),
-            );
-            break;
-        }
+    conversation: &[PromptLine],
+    mut request: ChatRequest,
+) -> Result<ChatRequest, ModelFailure> {
+    let latest = conversation.iter().rfind(|(label, _)| label == "candidate");
+    if latest.is_some_and(|(_, text)| text.len() > MESSAGE_BYTES_MAX) {
+        return Err(ModelFailure::new(format!(
+            "Your text wasn't sent to the model, because it's over {MESSAGE_BYTES_MAX} bytes."
+        )));
     }
-    Ok(wrap_in_tag("transcript", &kept))
+    request.system +=
+        " A text that ends in three dots was shortened, which isn't the candidate's fault.";
+    let checked = design_excerpt(session, DESIGN_TOKENS_MAX)
+        + &format_section("results", &result_lines(session, true), RESULTS_TOKENS_MAX);
+    let used = [&request.system, &request.user, &checked].map(|text| estimate_tokens(text));
+    let tokens_left = PROMPT_TOKENS_MAX.saturating_sub(used.iter().sum());
+    request.user =
+        checked + &format_section("transcript", conversation, tokens_left) + &request.user;
+    Ok(request)
 }
 
-fn too_long_error() -> ModelFailure {
-    ModelFailure::new(format!(
-        "Your text wasn't sent to the model, because it's over {TRANSCRIPT_BYTES_MAX} bytes."
-    ))
-}
-
-/// Returns the latest design without its comments, cut to `bytes_max`.
-fn design_excerpt(session: &Session, bytes_max: usize) -> String {
+/// Returns the latest design without its comments, cut to `tokens_max`.
+fn design_excerpt(session: &Session, tokens_max: usize) -> String {
     let lines = session.transcript.design().unwrap_or_default().lines();
     let lines = lines.map(str::trim);
     let lines: Vec<&str> = lines
         .filter(|line| !line.is_empty() && !line.starts_with('#'))
         .collect();
-    let text = lines.join("\n");
-    match &text[..text.floor_char_boundary(bytes_max)] {
-        "" => String::new(),
-        text => wrap_in_tag("design", &encode_untrusted_line("file", text)),
+    match lines.is_empty() {
+        true => String::new(),
+        false => format_section(
+            "design",
+            &[("file".to_owned(), lines.join("\n"))],
+            tokens_max,
+        ),
     }
 }
 
-/// Returns what was checked: the estimates, the predictions, and the claims and costs of the latest `runs_max` runs.
-/// It leaves out the suggested fixes, which the candidate may not have seen yet.
-fn describe_results(session: &Session, runs_max: usize) -> String {
-    let mut lines = String::new();
+/// Returns what was checked: the estimates, the predictions, and each run's costs and claims.
+/// It leaves out the suggested fixes, which the candidate may not have seen yet. If `is_brief`, it has only the outcomes
+/// of the latest run, or the estimates before there is one.
+fn result_lines(session: &Session, is_brief: bool) -> Vec<PromptLine> {
+    let (runs, mut lines) = (measure::runs(session), Vec::new());
     for event in session.transcript.events() {
-        if let Event::Estimated { estimates } = event {
+        if let Event::Estimated { estimates } = event
+            && (!is_brief || runs.is_empty())
+        {
             lines.extend(
                 estimates
                     .iter()
-                    .map(|one| encode_untrusted_line("estimate", &one.sentence())),
+                    .map(|one| ("estimate".to_owned(), one.sentence())),
             );
         }
     }
-    let runs = measure::runs(session);
-    for prediction in runs.iter().flat_map(|run| &run.predictions) {
-        lines += &encode_untrusted_line("prediction", &prediction.sentence());
-    }
-    for (number, run) in (1..).zip(&runs).skip(runs.len().saturating_sub(runs_max)) {
-        for claim in run.claims {
-            let label = format!("run {number}, claim {}", claim.outcome());
-            lines += &encode_untrusted_line(&label, &format!("{}. {}", claim.claim, claim.why));
+    for (number, run) in (1..)
+        .zip(&runs)
+        .filter(|(number, _)| !is_brief || *number == runs.len())
+    {
+        let mut add = |label: &str, text| lines.push((format!("run {number}, {label}"), text));
+        for prediction in run.predictions.iter().filter(|it| !is_brief || !it.right) {
+            add("prediction", prediction.sentence());
         }
-        for cost in run.details.iter().flat_map(|details| &details.costs) {
-            lines += &encode_untrusted_line(
-                &format!("run {number}, measured"),
-                &format!("{}: {}", cost.what, cost.value),
+        for cost in run
+            .details
+            .iter()
+            .filter(|_| !is_brief)
+            .flat_map(|details| &details.costs)
+        {
+            add("measured", format!("{}: {}", cost.what, cost.value));
+        }
+        let (named, explained): (Vec<_>, Vec<_>) =
+            run.claims.iter().partition(|it| is_brief && it.held);
+        if !named.is_empty() {
+            add(
+                "claims held",
+                Vec::from_iter(named.iter().map(|it| it.claim.as_str())).join("; "),
+            );
+        }
+        for claim in explained {
+            add(
+                &format!("claim {}", claim.outcome()),
+                format!("{}. {}", claim.claim, claim.why),
             );
         }
         for claim in measure::unclaimed(session.scenario, run.claims) {
-            lines +=
-                &encode_untrusted_line(&format!("run {number}, required but not claimed"), &claim);
+            add("required but not claimed", claim);
         }
     }
     if runs
         .last()
         .is_some_and(|run| run.design != session.transcript.design())
     {
-        lines += &encode_untrusted_line("note", "The design has changed since the last run.");
+        let note = "The design has changed since the last run.";
+        lines.push(("note".to_owned(), note.to_owned()));
     }
-    wrap_in_tag("results", &lines)
+    lines
 }
 
 fn describe_interview(session: &Session) -> String {
@@ -156,11 +180,10 @@ fn describe_interview(session: &Session) -> String {
     )
 }
 
-fn format_fact_sheet(session: &Session) -> String {
+fn format_fact_sheet(session: &Session, tokens_max: usize) -> String {
     let sheet = facts::sheet(session.scenario).iter();
-    sheet
-        .map(|fact| format!("- {}: {}\n", fact.id, fact.say))
-        .collect()
+    let lines = Vec::from_iter(sheet.map(|fact| (fact.id.clone(), session.current_answer(fact))));
+    fit_lines(&lines, tokens_max, |id, say| format!("- {id}: {say}\n"))
 }
 
 /// Returns a dimension's rubric levels. With `has_points`, the result also includes the key points.
@@ -178,7 +201,7 @@ fn format_criteria(session: &Session, dimension: &Dimension, has_points: bool) -
     text
 }
 
-fn object_schema(properties: Value) -> Value {
+pub(super) fn object_schema(properties: Value) -> Value {
     let names = properties
         .as_object()
         .into_iter()
@@ -187,40 +210,43 @@ fn object_schema(properties: Value) -> Value {
     json!({ "type": "object", "properties": properties, "required": required, "additionalProperties": false })
 }
 
-pub(super) fn build_clarification_request(
-    session: &Session,
-    questions: &[String],
-) -> Result<ChatRequest, ModelFailure> {
-    let lines: String = questions
-        .iter()
-        .map(|one| encode_untrusted_line("candidate", one))
-        .collect();
-    if lines.len() > TRANSCRIPT_BYTES_MAX {
-        return Err(too_long_error());
-    }
+pub(super) fn build_clarification_request(session: &Session, questions: &[String]) -> ChatRequest {
+    let lines = Vec::from_iter(
+        questions
+            .iter()
+            .map(|one| ("candidate".to_owned(), one.clone())),
+    );
     let ids = facts::sheet(session.scenario)
         .iter()
         .map(|fact| fact.id.as_str());
     let id = json!({ "type": "string", "enum": ids.collect::<Vec<_>>() });
-    Ok(ChatRequest {
-        system: format!(
-            "You are the interviewer in {}\n\nYour fact sheet, by id:\n{}\nSelect the facts that directly answer the \
-             candidate's questions, at most {FACTS_MAX}. Select none if no fact does. {DATA_RULE}",
-            describe_interview(session),
-            format_fact_sheet(session)
-        ),
-        user: wrap_in_tag("questions", &lines) + r#"Reply with only this JSON: {"facts": ["id"]}"#,
+    let system = |sheet: &str| {
+        format!(
+            "You are the interviewer in {}\n\nYour fact sheet, by id:\n{sheet}\nSelect the facts that directly answer the \
+         candidate's questions, at most {FACTS_MAX}. Select none if no fact does. {DATA_RULE}",
+            describe_interview(session)
+        )
+    };
+    let user = format_section("questions", &lines, QUESTIONS_TOKENS_MAX)
+        + r#"Reply with only this JSON: {"facts": ["id"]}"#;
+    let used = estimate_tokens(&system("")) + estimate_tokens(&user);
+    ChatRequest {
+        system: system(&format_fact_sheet(
+            session,
+            PROMPT_TOKENS_MAX.saturating_sub(used),
+        )),
+        user,
         schema: object_schema(
             json!({ "facts": { "type": "array", "items": id, "maxItems": FACTS_MAX } }),
         ),
-    })
+    }
 }
 
 pub(super) fn build_follow_up_request(session: &Session) -> Result<ChatRequest, ModelFailure> {
     let phase = session.transcript.phase().unwrap_or(Phase::Requirements);
     let settled = session.revealed_key_requirement();
     let settled = settled.map(|settled| format!(" Agreed so far: {settled}"));
-    Ok(ChatRequest {
+    let request = ChatRequest {
         system: format!(
             "You are the interviewer in {}{}\n\nThis phase should cover {}. Ask one follow-up question about the \
              candidate's last answer, in at most {QUESTION_CHARS_MAX} characters, and refer to their own words. Any \
@@ -232,21 +258,24 @@ pub(super) fn build_follow_up_request(session: &Session) -> Result<ChatRequest, 
             settled.unwrap_or_default(),
             phase.expected_whiteboard_summary()
         ),
-        user: design_excerpt(session, DESIGN_BYTES_MAX)
-            + &describe_results(session, 1)
-            + &conversation_excerpt(session, |_| true)?
-            + r#"Reply with only this JSON: {"question": "your follow-up question"}"#,
+        user: r#"Reply with only this JSON: {"question": "your follow-up question"}"#.to_owned(),
         schema: object_schema(
             json!({ "question": { "type": "string", "maxLength": QUESTION_CHARS_MAX } }),
         ),
-    })
+    };
+    let lines = conversation_lines(session, |_| true);
+    add_evidence(
+        session,
+        &lines[lines.len().saturating_sub(FOLLOW_UP_LINES_MAX)..],
+        request,
+    )
 }
 
 pub(super) fn build_scoring_request(
     session: &Session,
     dimension: &Dimension,
 ) -> Result<ChatRequest, ModelFailure> {
-    Ok(ChatRequest {
+    let request = ChatRequest {
         system: format!(
             "You score \"{}\" from 1 to 4 in {}\nThe requirement that drives the design: {}\n\n{}\n{SCORING_RULE} \
              {DATA_RULE}",
@@ -259,19 +288,18 @@ pub(super) fn build_scoring_request(
                 session.is_past(Phase::for_dimension(&dimension.id))
             )
         ),
-        user: design_excerpt(session, DESIGN_BYTES_MAX)
-            + &describe_results(session, usize::MAX)
-            + &conversation_excerpt(session, |phase| is_evidence_for(phase, dimension))?
-            + "Reply with only a JSON object that has three fields. \"quote\" is the candidate's sentence that best \
+        user: "Reply with only a JSON object that has three fields. \"quote\" is the candidate's sentence that best \
                supports your score, copied word for word. \"reason\" explains the score in one or two sentences. \
-               \"score\" is 1, 2, 3 or 4.",
+               \"score\" is 1, 2, 3 or 4.".to_owned(),
         // The fields are in alphabetical order, so a model writes its evidence before its score.
         schema: object_schema(json!({
             "quote": { "type": "string", "maxLength": QUOTE_CHARS_MAX },
             "reason": { "type": "string", "maxLength": REASON_CHARS_MAX },
             "score": { "type": "integer", "enum": [1, 2, 3, 4] },
         })),
-    })
+    };
+    let lines = conversation_lines(session, |phase| is_evidence_for(phase, dimension));
+    add_evidence(session, &lines, request)
 }
 
 /// Returns a prompt with the rubric, the transcript and the run results, to paste into any chat assistant. For an
@@ -304,16 +332,16 @@ pub fn export(session: &Session) -> String {
     if session.has_ended() {
         text += &format!(
             "# The interviewer's fact sheet\n\n{}\n",
-            format_fact_sheet(session)
+            format_fact_sheet(session, usize::MAX)
         );
     }
-    let lines: String = conversation_lines(session)
-        .into_iter()
-        .map(|(_, line)| line)
-        .collect();
     text += "# The interview\n\n";
     text += &(design_excerpt(session, usize::MAX)
-        + &describe_results(session, usize::MAX)
-        + &wrap_in_tag("transcript", &lines));
+        + &format_section("results", &result_lines(session, false), usize::MAX)
+        + &format_section(
+            "transcript",
+            &conversation_lines(session, |_| true),
+            usize::MAX,
+        ));
     text.trim_end().to_owned() + "\n"
 }

@@ -89,7 +89,7 @@ impl ChatResponse {
 
     /// Reads a completion or one event of it. Reasoning in other fields, or in other kinds of parts, is ignored.
     fn read_json(&mut self, json: &Value, field: &str) {
-        if !json["error"].is_null() {
+        if !first_object(json)["error"].is_null() {
             self.error = Some(error_detail(json));
         }
         let choice = &json["choices"][0];
@@ -136,7 +136,7 @@ impl ChatResponse {
                 matches!(code, 401 | 403) || key.is_some_and(|key| key.partly_appears_in(detail));
             ChatOutcome::Status {
                 code,
-                retry_seconds: retry_after.and_then(|value| value.trim().parse().ok()),
+                retry_seconds: retry_after.and_then(parse_retry_seconds),
                 detail: if is_secret { "" } else { detail }.to_owned(),
             }
         };
@@ -178,10 +178,25 @@ impl ChatResponse {
     }
 }
 
+/// Parses a `Retry-After` header. Some servers send a fraction, which is rounded up.
+fn parse_retry_seconds(value: &str) -> Option<u64> {
+    let seconds: f64 = value.trim().parse().ok()?;
+    (seconds.is_finite() && seconds >= 0.0).then(|| seconds.ceil() as u64)
+}
+
+/// Returns the first element of an array, or any other value as it is. Some servers wrap their errors in an array.
+fn first_object(json: &Value) -> &Value {
+    json.get(0).unwrap_or(json)
+}
+
 /// Returns a server's error message, with the parameter that it blames.
 fn error_detail(json: &Value) -> String {
-    let fields = [&json["error"]["message"], &json["error"], &json["message"]];
-    let message = fields.into_iter().find_map(Value::as_str);
+    let json = first_object(json);
+    let errors = [&json["error"], &json["errors"], &json["detail"], json].map(first_object);
+    let mut fields = errors
+        .into_iter()
+        .flat_map(|it| [&it["message"], &it["msg"], it]);
+    let message = fields.find_map(Value::as_str);
     let detail = truncate(
         &to_single_line(message.unwrap_or_default()),
         DETAIL_CHARS_MAX,

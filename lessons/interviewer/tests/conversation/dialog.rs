@@ -3,11 +3,14 @@
 use std::collections::BTreeMap;
 
 use kvorum_interviewer::actions::ModelScore;
+use kvorum_interviewer::design::Design;
 use kvorum_interviewer::measure::{OpenPrediction, PosedPrediction};
 use kvorum_interviewer::phase::{Length, Level, Phase};
 use kvorum_interviewer::session::{Session, Step};
 use kvorum_interviewer::transcript::{Claimed, Entry, Event};
-use kvorum_interviewer::{model_answer, probe, report, review, scenario, score};
+use kvorum_interviewer::{
+    cost, facts, model_answer, probe, report, requirements, review, scenario, score,
+};
 
 const ANSWER: &str = "I'd keep three replicas of each key, in different zones.";
 const CART: &str = "scenario = 'cart'\nclaims = ['no add is refused']\nnodes = 30\nzones = 3\n";
@@ -181,7 +184,7 @@ fn an_assumption_is_confirmed_or_corrected_from_the_fact_sheet() {
             ),
             (
                 "I'm assuming that we don't need emoji, is that fair?",
-                "yours to decide",
+                "The closest topics",
             ),
             (
                 "I'm assuming that it's cheap enough to fetch whole years, is that fair?",
@@ -465,5 +468,191 @@ fn the_interviewer_blames_a_claim_only_if_the_candidate_made_it() {
         assert!(probe::strong_answer(&session, question).is_some());
         let earlier = probe::EXPLAIN.replace("failed", "fell");
         assert!(probe::strong_answer(&session, &earlier).is_some());
+    }
+}
+
+/// Answers questions until the interviewer asks whether there is anything else.
+fn at_end_of(phase: Phase) -> Session {
+    let mut session = at("payments", phase);
+    for number in 0..12 {
+        say(
+            &mut session,
+            &format!("{ANSWER} That makes {number} nodes."),
+        );
+    }
+    assert_eq!(session.transcript.phase(), Some(phase));
+    session
+}
+
+#[test]
+fn a_phase_ends_only_when_the_candidate_is_done() {
+    for phase in [Phase::Requirements, Phase::Api, Phase::DeepDive] {
+        let waiting = at_end_of(phase);
+        for (text, ends) in [
+            ("Yes, I have a couple more things.", false),
+            ("Yes", false),
+            ("Okay.", false),
+            ("No, wait.", false),
+            ("No payment may be lost.", false),
+            ("I'm not ready to move on.", false),
+            ("I'm almost done.", false),
+            ("Can we skip emoji?", false),
+            ("What's the budget? Then let's move on?", false),
+            ("", true),
+            ("Nope", true),
+            ("No, I think that covers it, thanks.", true),
+            ("That's all.", true),
+            ("Consistency drives the design. Let's move on.", true),
+        ] {
+            let mut session = waiting.clone();
+            say(&mut session, text);
+            assert_eq!(session.is_past(phase), ends, "{phase:?}: {text}");
+        }
+    }
+}
+
+#[test]
+fn the_interviewer_steps_in_when_the_time_is_up() {
+    let mut session = at_end_of(Phase::Requirements);
+    session.say(600_000, ANSWER).unwrap();
+    session.advance(600_000);
+    let say = "We're out of time for this phase, so let's move on.".to_owned();
+    assert!(session.is_past(Phase::Requirements) && session.transcript.has(&Event::Told { say }));
+}
+
+#[test]
+fn an_unfamiliar_wording_never_denies_a_requirement() {
+    for (id, text, words) in [
+        (
+            "payments",
+            "Do I need to handle a blackout?",
+            "power failure",
+        ),
+        (
+            "payments",
+            "Do I need to handle a hurricane?",
+            "closest topics",
+        ),
+        (
+            "cart",
+            "Is it a big deal if something I removed pops back up?",
+            "reappears",
+        ),
+    ] {
+        let reply = say(&mut at(id, Phase::Requirements), text);
+        assert!(reply.contains(words), "{text}: {reply}");
+    }
+}
+
+/// Returns the answer to a topic's button.
+fn answer_to_topic(session: &Session, id: &str) -> String {
+    let mut session = session.clone();
+    session.choose_topic(0, id).unwrap();
+    match session.transcript.entries.pop().unwrap().event {
+        Event::Told { say } => say,
+        other => panic!("{other:?}"),
+    }
+}
+
+#[test]
+fn a_number_is_withheld_until_its_estimate_is_graded() {
+    for (phase, is_told) in [
+        (Phase::Requirements, false),
+        (Phase::Estimation, false),
+        (Phase::Api, true),
+    ] {
+        let mut session = at("kv", phase);
+        let mut heard = String::from_iter(
+            facts::sheet(session.scenario)
+                .iter()
+                .map(|it| answer_to_topic(&session, &it.id)),
+        );
+        for text in ["What's the peak QPS?", "hint", "hint", "hint"] {
+            heard += &say(&mut session, text);
+        }
+        for number in ["160,000", "17,000", "170,000", "10 TB"] {
+            assert_eq!(heard.contains(number), is_told, "{phase:?}: {number}");
+        }
+    }
+    for scenario in scenario::all() {
+        let peak = answer_to_topic(&at(&scenario.id, Phase::Estimation), "peak");
+        assert!(peak.contains("times the average"), "{peak}");
+    }
+}
+
+fn after_twists(id: &str, count: usize) -> Session {
+    let mut session = at(id, Phase::DeepDive);
+    for (words, _) in requirements::scenario_twists(session.scenario).take(count) {
+        let say = format!("Now a requirement changes. {words}");
+        session.record_event(0, Event::Asked { say });
+    }
+    session
+}
+
+#[test]
+fn facts_follow_every_twist() {
+    for (id, twists, text, words) in [
+        ("payments", 1, "What's the latency target now?", "200 ms"),
+        ("payments", 2, "What's the budget now?", "$10,000"),
+        ("payments", 3, "How many regions can I use?", "whole region"),
+        ("kv", 2, "What's the peak QPS?", "1.7 million"),
+        ("kv", 3, "Do we need range scans?", "by an attribute"),
+        ("cache", 1, "Are there hot keys?", "300,000"),
+    ] {
+        let reply = say(&mut after_twists(id, twists), text);
+        assert!(reply.contains(words), "{text}: {reply}");
+    }
+    for scenario in scenario::all() {
+        for (count, (words, _)) in (1..).zip(requirements::scenario_twists(scenario)) {
+            let session = after_twists(&scenario.id, count);
+            let budget = words.split(' ').find(|it| it.starts_with('$')).unwrap();
+            assert!(answer_to_topic(&session, "budget").contains(budget));
+            assert!(!answer_to_topic(&session, "requirements").contains('$'));
+        }
+    }
+}
+
+#[test]
+fn the_candidate_talks_while_drawing_and_needs_no_claims() {
+    let mut session = at("kv", Phase::HighLevel);
+    say(&mut session, ANSWER);
+    assert_eq!(
+        say(&mut session, "The cache cuts the latency."),
+        "Okay, keep going."
+    );
+    assert!(say(&mut session, "What's the latency target?").contains("10 ms"));
+    assert_eq!(session.step(0), Step::Design);
+    assert_eq!(session.transcript.answers().len(), 3);
+    assert!(
+        session
+            .stated_requirements()
+            .iter()
+            .any(|it| it.starts_with("costs at most"))
+    );
+    session
+        .submit_design(0, Some("scenario = 'kv'\nclaims = []"))
+        .unwrap();
+}
+
+#[test]
+fn the_node_count_is_judged_on_the_designs_own_hardware() {
+    let graph = |store: &str| {
+        format!("arrows = ['users -> db']\nboxes = {{ users = {{}}, db = {{ {store} }} }}")
+    };
+    for (lines, is_ok) in [
+        ("nodes = 18\nzones = 3".to_owned(), false),
+        (
+            "nodes = 18\nzones = 3\nstore.hardware = 'nvme'".to_owned(),
+            true,
+        ),
+        (graph("nodes = 18, hardware = 'nvme'"), true),
+        (graph("nodes = 3, hardware = 'nvme'"), false),
+    ] {
+        let design = Design::read(&format!("scenario = 'kv'\n{lines}")).unwrap();
+        let checks = cost::check_capacity(&design, Some(57.0));
+        assert!(
+            checks.iter().all(|it| it.ok == is_ok),
+            "{lines}: {checks:?}"
+        );
     }
 }

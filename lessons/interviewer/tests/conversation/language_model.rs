@@ -8,7 +8,7 @@ use kvorum_interviewer::model::{ModelTask, export};
 use kvorum_interviewer::phase::{Length, Level, Phase};
 use kvorum_interviewer::session::Session;
 use kvorum_interviewer::transcript::{Claimed, Entry, Event};
-use kvorum_interviewer::{facts, score};
+use kvorum_interviewer::{calls, facts, score};
 use serde_json::{Value, json};
 
 const ANSWER: &str = "Well, I think that it is what it is. Get returns the value and its version, and I'd add a TTL.";
@@ -584,5 +584,122 @@ fn every_retry_keeps_the_token_limit() {
             }
         }
         assert_eq!(sent, has_schema, "{message}");
+    }
+}
+
+#[test]
+fn a_servers_reason_is_found_in_every_common_shape() {
+    let error = json!({ "message": "No credit" });
+    for (code, body) in [
+        (402, json!([{ "error": error }])),
+        (200, json!([{ "error": error }])),
+        (402, json!({ "errors": [error] })),
+        (402, json!({ "detail": "No credit" })),
+        (402, json!({ "detail": [{ "msg": "No credit" }] })),
+    ] {
+        let outcome = ChatOutcome::from_response(code, None, body.to_string().as_bytes(), None);
+        assert!(
+            matches!(outcome, ChatOutcome::Status { detail, .. } if detail == "No credit"),
+            "{body}"
+        );
+    }
+}
+
+#[test]
+fn a_retry_after_of_up_to_a_minute_is_waited_for() {
+    let decide = |header| {
+        ChatAttempt::default().decide_retry(ChatOutcome::from_response(
+            429,
+            Some(header),
+            b"",
+            None,
+        ))
+    };
+    for (header, seconds) in [("12", 12), ("0.5", 1), ("60", 60)] {
+        assert_eq!(decide(header), ChatProgress::Retry(seconds));
+    }
+    assert!(
+        matches!(decide("61"), ChatProgress::Done(Err(it)) if it.to_string().contains("wait 61 s"))
+    );
+}
+
+#[test]
+fn a_long_interview_fits_a_small_context_with_its_reply() {
+    let mut session = drill(Phase::Api);
+    for number in 0..20 {
+        let text = format!("Answer {number}. {}", ANSWER.repeat(20));
+        let claim = Claimed {
+            claim: format!("claim {number}"),
+            held: false,
+            why: text.clone(),
+            script: "put k v".to_owned(),
+            instead: None,
+        };
+        session.record_event(0, Event::Designed { text: text.clone() });
+        session.record_event(
+            0,
+            Event::Tried {
+                claims: vec![claim; 14],
+                changes: Vec::new(),
+            },
+        );
+        session.record_event(0, Event::Said { text });
+    }
+    for (task, kept) in [
+        (
+            ModelTask::Score(session.dimensions().next().unwrap()),
+            "candidate: \"Answer 0.",
+        ),
+        (ModelTask::FollowUp, "candidate: \"Answer 19."),
+        (ModelTask::Clarify(vec![ANSWER.repeat(50)]), "- scale: "),
+    ] {
+        let request = task.request(&session).unwrap();
+        let body: Value =
+            serde_json::from_str(&ChatAttempt::default().request_body(&request, "m")).unwrap();
+        let (prompt, reply_tokens) = (
+            request.system + &request.user,
+            body["max_tokens"].as_u64().unwrap(),
+        );
+        // English has about four bytes per token.
+        assert!(
+            reply_tokens >= 1024 && prompt.len() as u64 / 4 + reply_tokens <= 4096,
+            "{task:?}"
+        );
+        assert!(prompt.contains(kept), "{prompt}");
+    }
+}
+
+#[test]
+fn every_preset_is_valid_and_adds_its_advice_to_a_failed_test() {
+    let setup = |sent: &Value| {
+        calls::call("model-setup", sent, Vec::new(), &|| 0)
+            .unwrap()
+            .body
+    };
+    let listed = setup(&json!({ "providers": true }));
+    for provider in listed["providers"].as_array().unwrap() {
+        let mut sent = json!({ "url": provider["url"], "model": "m" });
+        assert_eq!(
+            setup(&sent)["headers"] != json!({}),
+            provider["id"] == "anthropic"
+        );
+        sent["test"] = json!(true);
+        let reply = |text| json!({ "kind": "reply", "text": text });
+        for (outcome, is_ok, words) in [
+            (reply(r#"{"ready": true}"#), true, "works"),
+            (reply("Hello!"), false, "JSON"),
+            (
+                json!({ "kind": "timeout", "seconds": 1 }),
+                false,
+                provider["advice"].as_str().unwrap(),
+            ),
+        ] {
+            sent["outcome"] = outcome;
+            let result = setup(&sent);
+            assert!(
+                result["ok"] == is_ok && result["message"].as_str().unwrap().contains(words),
+                "{result}"
+            );
+        }
     }
 }

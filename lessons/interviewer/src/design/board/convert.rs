@@ -8,7 +8,7 @@ use super::file::BoardFile;
 use super::graph::{BoardGraph, BoxKind};
 use super::{BoardMode, RunnableDesign};
 use crate::design::graph_file::SCENARIO_SETTINGS;
-use crate::design::{Design, SETTINGS, read};
+use crate::design::{Design, SETTINGS};
 
 /// Returns a graph file unchanged, and converts any other. Its drawing may be unfinished.
 pub(super) fn to_graph_file(text: &str, mode: BoardMode) -> Result<String, String> {
@@ -104,7 +104,7 @@ fn copy_scenario_settings(design: &Design, drawing: &mut DesignDrawing) -> Vec<S
             .settings
             .extend(own.map(|(name, value)| (name.to_owned(), value.to_owned())));
     }
-    let converted = read::read_with_optional_claims(&drawing.to_toml());
+    let converted = Design::read(&drawing.to_toml());
     let lost = used().filter(|(name, value)| {
         converted
             .as_ref()

@@ -5,7 +5,7 @@ use serde::Serialize;
 use super::file::{BoardFile, DRAWN, HASH_ONLY};
 use super::graph::{BoardGraph, BoxKind};
 use crate::design::{
-    DesignArchitecture, DesignClaim, ServiceClaim, claim_choices, read, sentences, setting_table,
+    Design, DesignArchitecture, DesignClaim, ServiceClaim, claim_choices, sentences, setting_table,
 };
 use crate::scenario::{OperationKind, Scenario};
 
@@ -180,7 +180,7 @@ pub(super) fn mask_claim_parameters(sentence: &str) -> String {
 
 /// Lists the claims that the prompt requires, then all other possible claims, then those in the file that aren't valid.
 pub(super) fn list_claims(scenario: &Scenario, text: &str, written: &[&str]) -> Vec<BoardClaim> {
-    let design = read::read_with_optional_claims(text).ok();
+    let design = Design::read(text).ok();
     let normalize = |sentence: &str| normalize_claim(scenario, sentence);
     let required: Vec<String> = scenario.must.iter().map(|it| normalize(it)).collect();
     let chosen: Vec<String> = written.iter().map(|it| normalize(it)).collect();

@@ -12,7 +12,7 @@ use super::{
     BoardMode, BoardProblem, DrawnBoard, attach_problems_to_boxes, check, form, sections, wiring,
 };
 use crate::design::free_claim::FreeClaim;
-use crate::design::{Design, Problem, read, system};
+use crate::design::{Design, Problem, system};
 use crate::trial::{self, ClaimFinding, SearchProgress};
 
 /// A valid design file, with or without a scenario.
@@ -74,7 +74,7 @@ impl<'a> RunnableDesign<'a> {
         let design = drawing
             .scenario
             .as_ref()
-            .map(|_| read::read_with_optional_claims(text))
+            .map(|_| Design::read(text))
             .transpose();
         let design =
             design.map_err(|problems| Vec::from_iter(problems.into_iter().map(at_line)))?;
@@ -166,7 +166,7 @@ impl<'a> RunnableDesign<'a> {
         let invalid = |error: DesignError| at_setting(&error.setting, error.message);
         let mut claims: Vec<String> = Vec::new();
         let (graph, design, (system, mut notes)) = if file.has_key("scenario") {
-            let design = read::read_with_optional_claims(text).map_err(|problems| {
+            let design = Design::read(text).map_err(|problems| {
                 let fields = file
                     .scenario()
                     .map_or_else(Vec::new, |it| form::form_fields(it, file, board));

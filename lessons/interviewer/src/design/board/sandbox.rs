@@ -13,7 +13,7 @@ use super::{
     BoardMode, BoardRequest, RunnableDesign, apply_edits, drawn, form, graph_view, layout,
     system_form, unreadable_file_json,
 };
-use crate::design::{load, read};
+use crate::design::{Design, load};
 use crate::{scenario, trial};
 
 /// What the page asks for.
@@ -95,8 +95,7 @@ fn form_fields(text: &str, file: &BoardFile) -> Vec<BoardField> {
     let Some(scenario) = file.scenario() else {
         return system_form::form_fields(file, None);
     };
-    let load = read::read_with_optional_claims(text)
-        .map_or_else(|_| load::scenario_workload(scenario), |it| it.load);
+    let load = Design::read(text).map_or_else(|_| load::scenario_workload(scenario), |it| it.load);
     let mut fields = form::form_fields(scenario, file, &file.drawing_synced_to_settings());
     fields.extend(system_form::form_fields(
         file,

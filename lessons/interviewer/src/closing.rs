@@ -1,0 +1,74 @@
+//! Closes a phase. After the last question, the interviewer waits until the candidate wants to move on.
+
+use crate::phase::Phase;
+use crate::session::Session;
+use crate::transcript::Event;
+use crate::{facts, probe, talk};
+
+const FIRST_INVITATION: &str =
+    "That's all I wanted to ask in this phase. Is there anything you'd like to add?";
+const LATER_INVITATION: &str = "Go ahead, and tell me when you'd like to move on.";
+pub(crate) const OUT_OF_TIME: &str = "We're out of time for this phase, so let's move on.";
+/// The phrases that decline an invitation, if the message has nothing else but [`PADDING`].
+const DECLINING: &str = "no, nope, nah, not really, not right now, not for now, nothing, nothing else, nothing more, \
+    nothing to add, I don't think so, I'm good, I'm fine, we're good, all good, that covers it, done, next, move on, \
+    moving on, ready, I'm ready, let's go, let's continue";
+const PADDING: &str = "ok okay well thanks thank you please I think for now";
+/// The shortest message that has nothing new when it's repeated, in words. "Yes" can well be said twice.
+const REPEATED_WORDS_MIN: usize = 4;
+
+/// Returns whether a question only asks if the candidate has more to say.
+fn is_invitation(question: &str) -> bool {
+    let mut shared = talk::shared().asks.iter();
+    [FIRST_INVITATION, LATER_INVITATION].contains(&question)
+        || shared.any(|ask| ask.phase == Some(Phase::Requirements) && ask.say == question)
+}
+
+/// Returns the question that keeps the phase open after an answer. There is none if the candidate skipped the last
+/// question, asked to move on, repeated their previous message or has stopped answering.
+pub(crate) fn next_invitation(session: &Session) -> Option<&'static str> {
+    let entries = session.transcript.current_phase_entries().iter().rev();
+    let mut turns = entries.map(|entry| &entry.event).filter(|event| {
+        matches!(
+            event,
+            Event::Said { .. } | Event::Asked { .. } | Event::Estimated { .. }
+        )
+    });
+    let Event::Said { text } = turns.next()? else {
+        return None;
+    };
+    let is_repeated = text.split_whitespace().count() >= REPEATED_WORDS_MIN
+        && matches!(&session.transcript.answers()[..], [.., previous, _] if previous.text == text);
+    let is_finished = text.is_empty()
+        || is_repeated
+        || facts::ends_with_request_to_move_on(session.scenario, text)
+        || session.consecutive_unanswered_count() >= probe::UNANSWERED_MAX;
+    let was_invited =
+        turns.any(|event| matches!(event, Event::Asked { say } if is_invitation(say)));
+    (!is_finished).then_some(if was_invited {
+        LATER_INVITATION
+    } else {
+        FIRST_INVITATION
+    })
+}
+
+/// Returns whether the open question is an invitation to say more, and `text` declines it.
+pub(crate) fn declines_invitation(session: &Session, text: &str) -> bool {
+    if !session.unanswered_question().is_some_and(is_invitation) {
+        return false;
+    }
+    let padding = facts::word_stems(PADDING);
+    let clauses = |text: &str| -> Vec<Vec<String>> {
+        let mut all = Vec::from_iter(text.split([',', '.', '!']).map(facts::word_stems));
+        for stems in &mut all {
+            stems.retain(|stem| !padding.contains(stem));
+        }
+        all.retain(|stems| !stems.is_empty());
+        all
+    };
+    let (said, declining) = (clauses(text), clauses(DECLINING));
+    text.is_empty()
+        || !said.is_empty() && said.iter().all(|clause| declining.contains(clause))
+        || facts::ends_with_request_to_move_on(session.scenario, text)
+            && !session.prepare_response(text).waits
+}
