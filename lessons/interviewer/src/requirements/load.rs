@@ -452,9 +452,32 @@ fn judge_latency(name: &str, metrics: &LoadMetrics, when: &str, limit: Duration)
 pub(super) fn test_budget(design: &Design, target: LoadTarget, budget: f64) -> ClaimFinding {
     run_load_case(design, target, LoadCase::Peak, &|result| {
         let cost = result.cost.total_usd;
-        (
-            cost <= budget,
-            format!("The design costs about {} per month.", format_dollars(cost)),
-        )
+        (cost <= budget, describe_cost(cost, budget))
     })
+}
+
+/// Describes a cost. It names any excess, because a rounded cost can look the same as the budget.
+fn describe_cost(cost: f64, budget: f64) -> String {
+    let excess = match cost > budget {
+        true => format!(
+            ", and is about {} over the budget",
+            format_dollars((cost - budget).ceil())
+        ),
+        false => String::new(),
+    };
+    format!(
+        "The design costs about {} per month{excess}.",
+        format_dollars(cost)
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::describe_cost;
+
+    #[test]
+    fn rounding_does_not_hide_an_exceeded_budget() {
+        assert!(describe_cost(18_240.0, 18_000.0).contains("$240 over"));
+        assert!(!describe_cost(18_000.0, 18_000.0).contains("over"));
+    }
 }
