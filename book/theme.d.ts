@@ -654,7 +654,7 @@ interface Kvorum extends PlayerParts {
     attempt(work: () => Promise<unknown>): Promise<void>;
     restore(verdict: Verdict): void;
   };
-  /** `regrade` handles the button "I had that". */
+  /** `regrade` handles the button "Count as correct". */
   feedback(question: { kind: string; options: string[] }, verdict: Verdict, regrade: () => Promise<void>): HTMLElement;
   makeReachable(part: ParentNode): void;
   /** Hides the page's content while `work` rearranges it, so that nothing moves under the reader's pointer. */

@@ -97,7 +97,7 @@ window.kvorum = (() => {
 
   // Returns a button that counts a wrong answer as correct. Both scores are saved. `save` replaces the default request.
   const hadThat = (attempt, save = () => window.kvorum.examine("mark", { attempt })) => {
-    const correct = button("I had that", async () => {
+    const correct = button("Count as correct", async () => {
       correct.disabled = true;
       try {
         await save();

@@ -31,7 +31,7 @@
     // A no-break space keeps a formula such as "R = 2" on one line.
     const lines = stem.replace(/\b([NRW]) = /g, "$1\u00a0=\u00a0").split("\n");
     const last = lines.pop() ?? "";
-    const [, setting, asked] = last.match(/^(.*\. )([A-Z][^.]*\?.*)$/) ?? [];
+    const [, setting, asked] = last.match(/^(.*\. )([A-Z][^.]*\?.*|Put [^.]*\.)$/) ?? [];
     // An odd number of backticks means that the question starts inside code.
     const isSplit = asked && asked.split("`").length % 2 === 1;
     const steps = element("ol", { className: "setting" });

@@ -103,9 +103,17 @@ for (const isStatic of [false, true])
       await press(page, "Run the design");
       await reaches("failed");
       for (const name of ["Hint", "Hint", "Hint", "Show a solution"]) await press(page, name);
-      await reaches("edited");
-      await press(page, "Run my design");
+      await page.getByText("The drawing now has a solution").waitFor();
+      await isInView(page.getByText("turn idempotent on"));
+      await press(page, "Run the solution");
       await reaches("passed");
+    });
+
+    test("the lesson marks the challenges that were passed", async () => {
+      await control(page, "link", "Leave this challenge").tap();
+      await page.waitForURL("**/01-single-node.html#challenges");
+      await page.locator(".challenge-list").scrollIntoViewIfNeeded();
+      await page.locator('[data-challenge="double-charge"]', { hasText: "Passed" }).waitFor();
     });
 
     test("a learner who skips ahead gets a starting design, and a review has other numbers", async () => {
@@ -119,6 +127,7 @@ for (const isStatic of [false, true])
     test("the list shows the progress, and a wrong address gets advice", async () => {
       await go("challenges.html");
       await control(page, "link", "Next: A retry storm").waitFor();
+      await page.locator(".challenge-list em").first().waitFor();
       assert.equal(await page.locator('.challenge-list [data-status="passed"]').count(), 2);
       await go("challenges.html?challenge=celebrty");
       await page.getByText("did you mean 'celebrity'?").waitFor();

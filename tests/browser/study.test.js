@@ -92,7 +92,10 @@ for (const isStatic of [false, true])
       await press("Back");
       await shows(".tour-title", "Correct");
       await press("Make a study plan");
+      await press("No date");
+      await page.getByText("Without a date").waitFor();
       await press("2 weeks");
+      await page.getByText("Without a date").waitFor({ state: "hidden" });
       await page.getByLabel("Study time per day").selectOption("45");
       await isAccessible();
       await press("Make my plan");
@@ -167,7 +170,7 @@ for (const isStatic of [false, true])
         await answer(question);
         await question.locator(".verdict").waitFor();
       }
-      await control("I had that").first().click();
+      await control("Count as correct").first().click();
       await shows(".verdict", "Counted as correct");
       const state = () =>
         page
@@ -441,12 +444,11 @@ describe("a whole day's plan on a phone, without a menu", () => {
       const target = await main.elementHandle();
       const text = await target.textContent();
       if (text.startsWith("You finished today's plan")) break;
-      // Solving a challenge takes more than the main button, and has tests of its own.
       if (page.url().includes("challenges.html")) {
-        const id = new URL(page.url()).searchParams.get("challenge");
-        const { lesson } = (await summary()).next;
-        await page.evaluate((sent) => window.kvorum.study("record-challenge", sent), { id, lesson, passed: true });
-        await page.goto(`${site.home}index.html`);
+        for (const name of ["Run the design", "Hint", "Hint", "Hint", "Show a solution", "Run the solution"])
+          await press(name);
+        await page.locator(".challenge-actions a:not(.plain)").click();
+        await page.waitForURL("**/index.html");
         continue;
       }
       const isNextStep = await target.evaluate((it) => it.closest(".step-buttons") && it.textContent !== "Continue");
@@ -506,6 +508,7 @@ describe("a whole day's plan on a phone, without a menu", () => {
     await page.evaluate(() => window.kvorum.study("plan", { minutes: 30 }));
     await page.reload();
     assert.deepEqual(await followPlan(), ["sheet", "speaking"]);
+    assert.equal(await page.locator(".home-offer").count(), 0);
     await openDay(62);
     await page.getByRole("heading", { name: "How did your interview go?" }).waitFor();
     assert.deepEqual([await page.locator(".home-plan").count(), await violations(page)], [0, []]);

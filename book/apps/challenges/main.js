@@ -6,7 +6,6 @@ window.kvorum.appStarted = (async (kvorum) => {
   const root = /** @type {HTMLElement} */ (document.querySelector('[data-app="challenges"]'));
   const query = new URLSearchParams(location.search);
   const LESSON_COUNT = 10;
-  const LIST_LABELS = { begun: "Started", passed: "Passed", due: "Due for review" };
 
   /** @param {string} id */
   const addressOf = (id) => `challenges.html?challenge=${id}`;
@@ -20,19 +19,13 @@ window.kvorum.appStarted = (async (kvorum) => {
   const refusal = (text) =>
     element("p", { className: "refused", role: "alert" }, text.charAt(0).toUpperCase() + text.slice(1));
 
-  /** The list is in the page already, so this only adds the learner's progress. */
+  /** The list is in the page already, so this only adds the link to the next challenge. */
   const showList = async () => {
     root.replaceChildren();
     // The static site would have to download the study module to learn that nothing is passed.
     const isNew = !kvorum.live && (await kvorum.ledger.isEmpty());
-    /** @type {{ statuses: Record<string, string>, next: ChallengeOutline | null }} */
-    const { statuses, next } = isNew ? { statuses: {}, next: null } : await study("challenge-list");
-    for (const item of document.querySelectorAll("[data-challenge]")) {
-      const status = statuses[item.getAttribute("data-challenge") ?? ""];
-      if (!Object.hasOwn(LIST_LABELS, status)) continue;
-      item.setAttribute("data-status", status);
-      item.querySelector("small")?.append(" · ", element("em", {}, LIST_LABELS[status]));
-    }
+    /** @type {{ next: ChallengeOutline | null }} */
+    const { next } = isNew ? { next: null } : await study("challenge-list");
     const first = document.querySelector("[data-challenge]")?.getAttribute("data-challenge") ?? "";
     if (isNew) root.append(link("Start the first challenge", addressOf(first)));
     else if (next) root.append(link(`Next: ${next.title}`, addressOf(next.id)));
@@ -58,8 +51,10 @@ window.kvorum.appStarted = (async (kvorum) => {
     let latest;
     /** The reasons why the drawing can't run, as the board sees them. @type {string[]} */
     let drawingProblems = [];
-    /** Where the study plan continues after a pass. */
-    let planned = { text: "Today", href: "index.html" };
+    /** Where today's plan continues after a pass, if this challenge is part of it. @type {{ text: string, href: string, advice: string } | undefined} */
+    let planned;
+    /** The solution's text as the board writes it, once the learner has asked for it. */
+    let shownSolution = "";
     let [isRunning, error, startedMs] = [false, "", Date.now()];
 
     // The staff-level chapter and the further topics have no step that lists their challenges.
@@ -152,8 +147,11 @@ window.kvorum.appStarted = (async (kvorum) => {
         if (text === draft.text) board.showLoad(verdict.load ?? undefined);
         if (verdict.is_passed && (kvorum.live || (await kvorum.ledger.hasPlan()))) {
           /** @type {StudySummary} */
-          const summary = await study("summary");
-          if (!summary.is_day_done && !summary.past_interview) planned = { text: "Your plan", href: summary.next.href };
+          const { blocks, is_day_done, next: task } = await study("summary");
+          if (blocks.some(({ href }) => new URL(href, location.href).searchParams.get("challenge") === id))
+            planned = is_day_done
+              ? { text: "Today", href: "index.html", advice: "That completes today's plan." }
+              : { text: "Continue", href: task.href, advice: `Next: ${task.what}.` };
         }
       } catch (thrown) {
         error = thrown.message;
@@ -173,11 +171,16 @@ window.kvorum.appStarted = (async (kvorum) => {
       render();
     };
 
-    const showHint = () => {
+    const showHint = async () => {
       board.closeSheets();
       draft.hints = Math.min(draft.hints + 1, hints.length + 1);
       saveDraft();
-      if (draft.hints > hints.length) return replaceDesign(challenge.solution);
+      if (draft.hints > hints.length) {
+        await replaceDesign(challenge.solution);
+        shownSolution = draft.text;
+        body.scrollTop = 0;
+        return render();
+      }
       render();
       body.querySelector(".challenge-hint:last-of-type")?.scrollIntoView({ block: "nearest" });
     };
@@ -215,6 +218,14 @@ window.kvorum.appStarted = (async (kvorum) => {
       }
       const { verdict, isPreview } = latest;
       const rest = [...hintParts(), element("h3", {}, "What happened"), story(), restart()];
+      if (draft.text !== latest.text && draft.text === shownSolution) {
+        const parts = [
+          headline("The drawing now has a solution"),
+          note("It follows the last hint."),
+          ...hintParts().slice(-1),
+        ];
+        return ["edited", [...parts, openGoals(), restart()], [action("Run the solution", () => run())]];
+      }
       if (draft.text !== latest.text) {
         const parts = [...drawingProblems.map(refusal), headline("Will your change meet the goals?"), openGoals()];
         return ["edited", [...parts, ...rest], [hintButton(), action("Run my design", () => run())]];
@@ -232,16 +243,23 @@ window.kvorum.appStarted = (async (kvorum) => {
         ];
       }
       if (verdict.debrief) {
-        const onward =
-          round > 0
-            ? link("Continue", planned.href)
-            : next
-              ? link("Next challenge", addressOf(next.id))
-              : isInLesson
-                ? link("Back to the lesson", `${lesson.href}#in-the-interview`)
-                : link("All challenges", "challenges.html");
-        const parts = [headline("Passed", "good"), ...debrief(verdict.debrief), element("h3", {}, "Goals")];
-        const buttons = round > 0 ? [onward] : [link(planned.text, planned.href, "plain"), onward];
+        const [text, href] =
+          next && round === 0
+            ? ["Next challenge", addressOf(next.id)]
+            : isInLesson && round === 0
+              ? ["Back to the lesson", `${lesson.href}#in-the-interview`]
+              : ["All challenges", "challenges.html"];
+        const buttons =
+          planned && planned.href !== href
+            ? [link(text, href, "plain"), link(planned.text, planned.href)]
+            : [link("Today", "index.html", "plain"), link(text, href)];
+        const moment = verdict.load?.events.length ? "The drawing shows the run's worst moment." : "";
+        const parts = [
+          headline("Passed", "good"),
+          note(`${moment} ${planned?.advice ?? ""}`),
+          ...debrief(verdict.debrief),
+          element("h3", {}, "Goals"),
+        ];
         return ["passed", [...parts, goalList(verdict.goals), restart()], buttons];
       }
       const missed = verdict.goals.filter(({ status }) => status !== "met").length;
@@ -249,7 +267,7 @@ window.kvorum.appStarted = (async (kvorum) => {
       const prompt = element(
         "p",
         { className: "challenge-prompt" },
-        challenge.offer.kinds.length > 0 ? "Select or add a box" : "Select a box to change it",
+        challenge.offer.kinds.length > 0 ? "Change or add a box" : "Change a box's settings",
       );
       const goals = missed > 0 ? goalList(verdict.goals, watcherOf) : openGoals();
       return [

@@ -130,7 +130,7 @@ window.kvorum.appStarted = (async (kvorum) => {
         title,
         sound ? element("audio", { controls: true, src: playback, ariaLabel: "Your recording" }) : "",
         aside(time, wasRecorded && !sound ? " The microphone didn't record any sound." : ""),
-        fold("An example of a weak answer", element("p", {}, ...prose(`“${prompt.weak}”`))),
+        fold("See what a weak answer sounds like", element("p", {}, ...prose(`“${prompt.weak}”`))),
         parts.reread(prompt),
       );
       // Leaving the page would discard the recording.

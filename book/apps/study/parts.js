@@ -204,7 +204,9 @@
           showPreset();
         }),
       );
+      const undated = parts.aside("Without a date, the plan assumes that you have three weeks.");
       const showPreset = () => {
+        undated.hidden = date.value !== "";
         for (const [at, shortcut] of shortcuts.entries()) shortcut.ariaPressed = `${presets[at][1] === date.value}`;
       };
       date.oninput = showPreset;
@@ -250,7 +252,7 @@
           element("label", {}, "Interview date", date),
           element("label", {}, "Study time per day", minutes),
         ),
-        parts.aside("Without a date, the plan assumes that you have three weeks."),
+        undated,
         element("label", { className: "level-choice" }, "Level", level),
         element("label", { className: "choice" }, codingRound, "Add more exercises, for a coding round"),
         element("label", { className: "choice" }, project, "Include the project: build your own store"),

@@ -1,5 +1,6 @@
 // The frame of every page. It runs after the classic scripts, so a page's labs, polls and questions already exist.
 import { kvorum } from "../kvorum.js";
+import { markChallenges } from "./challenge-marks.js";
 import { enhanceCodeBlocks } from "./code-blocks.js";
 import { showCourseProgress } from "./course-map.js";
 import { markDestination } from "./destinations.js";
@@ -22,4 +23,7 @@ const isWholeBook = document.body.classList.contains("whole-book");
 const steps = /** @type {HTMLElement[]} */ ([...document.querySelectorAll(".lesson-step")]);
 if (steps.length > 0 && !isWholeBook) startLesson(steps);
 else addEventListener("load", () => kvorum.fit(document));
-if (!isWholeBook) showCourseProgress();
+if (!isWholeBook) {
+  showCourseProgress();
+  markChallenges();
+}

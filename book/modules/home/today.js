@@ -95,7 +95,7 @@ export async function renderToday(summary, actions) {
     { className: "home-tasks" },
     completion(summary),
     ...planSection(summary),
-    summary.needs_placement ? placementOffer() : "",
+    summary.needs_placement && summary.interview?.days !== 0 ? placementOffer() : "",
     await exportReminder(),
   );
   return [
