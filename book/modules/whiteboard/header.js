@@ -93,12 +93,6 @@ export function createHeader(board, commands) {
     board.render();
   };
 
-  /** Whether an interview's design is complete except for its claims. */
-  const lacksClaims = () => {
-    const { reading, problems, sketch } = design.view();
-    return !!options.scenario && !!reading && problems.length === 1 && sketch?.claims.length === 0;
-  };
-
   /** @returns {BoardHeadline & { check?: BoardCheck, problem?: BoardProblem }} */
   const choose = () => {
     const [view, { shapes, links }] = [design.view(), board.scene()];
@@ -114,12 +108,6 @@ export function createHeader(board, commands) {
       const next = boxes.length === 1 ? "Add the box that it calls" : "Connect the boxes";
       return { tone: "neutral", text: next, detail: "To draw an arrow, select a box and drag one of its handles." };
     }
-    if (lacksClaims())
-      return {
-        tone: "neutral",
-        text: "Add at least one claim",
-        detail: "The simulator tests each guarantee that you claim.",
-      };
     if (problem)
       return { tone: "warning", text: "The design can't run yet", detail: board.describeProblem(problem), problem };
     if (!board.hasRuns) return { tone: "good", text: "The design is ready to submit" };
@@ -162,7 +150,6 @@ export function createHeader(board, commands) {
     const lacksChecks = board.hasRuns && tone === "good" && checks.length === 0 && status === "done";
     if (lacksChecks && list.length === 0 && !state.isPanelOpen)
       list.push(["Test it", () => board.togglePanel(true), ""]);
-    if (lacksClaims() && !state.isPanelOpen) list.push(["Choose", () => board.togglePanel(true), ""]);
     if (status === "running") list.push(["Cancel", runs.cancel, "is-quiet"]);
     if (status === "canceled" || error) list.push(["Run again", runs.restart, ""]);
     return list;
