@@ -108,7 +108,7 @@ fn is_missing(path: &Path) -> bool {
 fn missing_database_message(path: &Path) -> String {
     let path = path.display();
     format!(
-        "there is no progress database at {path} yet; answer a question in `kvorum quiz` to create it"
+        "there is no progress database at {path} yet; Kvorum creates it when it saves your first result"
     )
 }
 

@@ -48,6 +48,15 @@ fn a_passing_design_is_recorded_and_carried_to_the_next_challenge() {
 }
 
 #[test]
+fn the_first_check_creates_a_new_database_as_the_start_says() {
+    let place = Place::new();
+    let run = |operation| place.run(&["--db", "new.sqlite", "challenge", operation]);
+    run("start").ends_with(0).complains("first result");
+    run("check").ends_with(1);
+    run("list").says("begun");
+}
+
+#[test]
 fn hints_come_one_at_a_time_and_end_with_a_solution() {
     let place = Place::new();
     place.run(&["challenge", "start"]).ends_with(0);
