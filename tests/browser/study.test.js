@@ -494,8 +494,11 @@ describe("a whole day's plan on a phone, without a menu", () => {
 
   test("going past the essentials checks them off, and offers the next task", async () => {
     await page.evaluate(() => window.kvorum.study("plan", { minutes: 120 }));
-    const { href } = (await summary()).blocks.find(({ activity, is_done }) => activity === "essentials" && !is_done);
+    const { href, minutes } = (await summary()).blocks.find(
+      ({ activity, is_done }) => activity === "essentials" && !is_done,
+    );
     await page.goto(`${site.home}${href}`);
+    assert.match(await page.locator("p.reading").textContent(), new RegExp(`about ${minutes} minutes`));
     await page.locator("body.has-steps").waitFor();
     while (await page.locator('[data-part="Essentials"]:visible').count()) await page.keyboard.press("ArrowRight");
     const onward = await page.locator(".task-notice a").getAttribute("href");

@@ -187,7 +187,7 @@ impl Expansion {
                 self.depth -= 1;
                 let expanded = expanded?;
                 Ok(match path.rsplit('/').next() {
-                    Some("lesson.md") => reading_time::add_reading_time(&text, &expanded),
+                    Some("lesson.md") => reading_time::add_reading_time(&path, &expanded),
                     Some("cheatsheet.md") => {
                         format!("<div class=\"cheatsheet\">\n\n{expanded}\n</div>")
                     }
