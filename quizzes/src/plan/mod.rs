@@ -152,7 +152,9 @@ impl StudyPlan {
     pub fn next_block(&self) -> StudyBlock {
         let planned = self.next().or(self.with_more_time.as_ref());
         planned.cloned().unwrap_or_else(|| {
-            let lesson = self.weakest.first().map_or(1, |weakest| weakest.lesson);
+            // A short plan leaves lessons out, and those are usually the weakest.
+            let mut weakest = self.weakest.iter().map(|it| it.lesson);
+            let lesson = weakest.find(|it| self.lessons.contains(it)).unwrap_or(1);
             StudyBlock::lesson_quiz(lesson, EXTRA_QUESTIONS, "this is your weakest lesson")
         })
     }

@@ -307,6 +307,19 @@ fn every_plan_teaches_before_it_asks_and_spends_two_fifths_of_its_time_on_design
 }
 
 #[test]
+fn extra_questions_after_a_short_plan_are_on_a_lesson_that_it_assigned() {
+    let course = course();
+    let mut follower = Follower::new(&course);
+    follower.choose(1, 30, PlanLevel::Senior);
+    for day in 0..=1 {
+        follower.follow_day(day);
+        let extra = follower.look().plan.next_block();
+        let part = LessonPart::Essentials(extra.lesson.unwrap());
+        assert!(follower.assigned.contains(&part), "{extra:?}");
+    }
+}
+
+#[test]
 fn the_default_plan_has_every_lesson_with_its_challenges() {
     let course = course();
     let follower = follow(&course, (21, 30), PlanLevel::Senior, false);
