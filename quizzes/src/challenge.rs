@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::bank::{Body, PrintReading, Question};
-use crate::drawn::DrawnQuestion;
+use crate::outcomes::count_outcomes;
 
 /// The probability of guessing a numeric or short answer correctly.
 const GUESS_FREE: f64 = 0.03;
@@ -32,7 +32,7 @@ impl Challenge {
             }
             Body::Numeric { .. } | Body::Short { .. } => GUESS_FREE,
             Body::Predict { .. } if question.has_steps() => {
-                1.0 / DrawnQuestion::new(question, 0).outcomes().len().max(1) as f64
+                1.0 / count_outcomes(question).max(1) as f64
             }
             Body::Predict { reads, .. } => match reads {
                 PrintReading::Number { .. } => GUESS_FREE,

@@ -1,8 +1,10 @@
-//! The choices of a prediction that is told in steps. They are the outcomes that its author listed, so showing them
+//! The choices of a prediction that has steps. They are the outcomes that its author listed, so showing them
 //! doesn't run the script. The linter checks that exactly one of them happens in every variant.
 
+use std::cell::RefCell;
+
 use crate::answer::AnswerInput;
-use crate::bank::{Body, PrintReading, Scale};
+use crate::bank::{Body, PrintReading, Question, Scale};
 use crate::drawn::DrawnQuestion;
 use crate::grade::{format_with_unit, prediction_matches};
 use crate::spoken::spoken_result;
@@ -13,6 +15,31 @@ pub(crate) struct Outcome {
     pub label: String,
     /// The output or the number that the choice stands for.
     pub prediction: AnswerInput,
+}
+
+/// The most questions whose number of choices is remembered.
+const COUNTED_QUESTIONS_MAX: usize = 1024;
+
+thread_local! {
+    /// The number of choices of each question's revision, sorted by revision.
+    static OUTCOME_COUNTS: RefCell<Vec<(String, usize)>> = const { RefCell::new(Vec::new()) };
+}
+
+/// Returns the number of choices in a question's first variant. It remembers the result, because choosing the next
+/// question asks for every question in the bank.
+pub(crate) fn count_outcomes(question: &Question) -> usize {
+    OUTCOME_COUNTS.with_borrow_mut(|counts| {
+        match counts.binary_search_by(|it| it.0.cmp(&question.revision)) {
+            Ok(index) => counts[index].1,
+            Err(index) => {
+                let count = DrawnQuestion::new(question, 0).outcomes().len();
+                if counts.len() < COUNTED_QUESTIONS_MAX {
+                    counts.insert(index, (question.revision.clone(), count));
+                }
+                count
+            }
+        }
+    })
 }
 
 /// Returns the values in an output. Siblings have no order.
