@@ -233,12 +233,12 @@
           room.interview.phase?.id === "failures" ? [] : [action(room, "Draw it later", () => room.call("next"))];
         return {
           title: "Draw your design",
-          body: [element("p", {}, step.say), requirements(step.required)],
+          body: [element("p", {}, step.say), requirements(step.titles)],
           actions: [action(room, "Submit design", room.board.submit, true), ...skip],
         };
       }
       case "mend":
-        return mend(room, step.say, step.required, step.twist);
+        return mend(room, step.say, step.titles, step.twist);
       case "run":
         return predict(room, step.say, step.predictions, signal);
       case "mark":

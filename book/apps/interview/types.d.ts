@@ -93,8 +93,8 @@ interface InterviewReport {
 
 type InterviewStep =
   | { kind: "ask"; say: string; topics: InterviewTopic[]; estimate?: InterviewEstimateForm }
-  | { kind: "design"; say: string; required: string[] }
-  | { kind: "mend"; say: string; required: string[]; twist: boolean }
+  | { kind: "design"; say: string; titles: string[] }
+  | { kind: "mend"; say: string; titles: string[]; twist: boolean }
   | { kind: "run"; say: string; predictions: InterviewQuestion[] }
   | { kind: "mark"; review: InterviewReview }
   | { kind: "limit"; say: string }

@@ -46,6 +46,18 @@ impl Session {
             .collect()
     }
 
+    /// Returns [`Self::stated_requirements`] with the field's standard terms.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn requirement_titles(&self) -> Vec<String> {
+        let requirements = self.requirements();
+        let title = |name: String| {
+            let check = requirements.checks().iter().find(|it| it.name() == name);
+            check.map_or(name, crate::requirements::RequirementCheck::title)
+        };
+        self.stated_requirements().into_iter().map(title).collect()
+    }
+
     /// Returns the entries since the latest twist, or all of them if there was none.
     pub(crate) fn current_round_entries(&self) -> &[Entry] {
         let entries = &self.transcript.entries;

@@ -78,7 +78,7 @@ impl InterviewDialog<'_> {
         self.print_interviewer_line(
             "Write your design in this file. I'll test it against every requirement.",
         )?;
-        let required = self.session.stated_requirements().join("; ");
+        let required = self.session.requirement_titles().join("; ");
         self.print_styled(ASIDE, &format!("The problem requires: {required}."))?;
         self.watch_design_file()
     }

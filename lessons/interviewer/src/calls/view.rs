@@ -115,7 +115,7 @@ fn step_json(session: &Session, now_ms: i64) -> Value {
             .transcript
             .design()
             .map_or_else(|| template(session.scenario), str::to_owned);
-        json!({ "kind": kind, "say": say, "text": text, "required": session.stated_requirements() })
+        json!({ "kind": kind, "say": say, "text": text, "required": session.stated_requirements(), "titles": session.requirement_titles() })
     };
     match session.step(now_ms) {
         Step::Begin(_) => json!({ "kind": "wait" }),

@@ -446,6 +446,24 @@ fn operation_names_for_placeholder<'a>(scenario: &'a Scenario, place: &str) -> V
     fitting.map(|known| known.name.as_str()).collect()
 }
 
+impl Claim {
+    /// Returns the field's usual term for the claim, unless its sentence already says it plainly.
+    pub(crate) fn standard_term(&self) -> Option<&'static str> {
+        Some(match self {
+            Self::Kept(_) => "durable",
+            Self::Answered(_) => "available on both sides of a partition",
+            Self::MajorityServed(_) => "highly available",
+            Self::Shows { within, .. } if within.is_zero() => "strongly consistent",
+            Self::Shows { .. } => "bounded staleness",
+            Self::MinorityRefuses(_) => "no split brain",
+            Self::OneWins(_) => "mutual exclusion",
+            Self::CountsOnce(_) => "exactly once",
+            Self::Ends(_) => "expires by TTL",
+            _ => return None,
+        })
+    }
+}
+
 impl fmt::Display for Claim {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -129,6 +129,15 @@ impl RequirementTest {
 }
 
 impl RequirementCheck {
+    /// Returns the check's name after its standard term, as in "durable (no acknowledged put is lost)".
+    pub(crate) fn title(&self) -> String {
+        let term = match &self.test {
+            RequirementTest::Claim(DesignClaim::Store(claim), _) => claim.standard_term(),
+            _ => None,
+        };
+        term.map_or_else(|| self.name.clone(), |it| format!("{it} ({})", self.name))
+    }
+
     /// Returns what the check tests. For a claim that must hold under every fault, this is the claim's own text.
     #[must_use]
     pub fn name(&self) -> &str {
