@@ -288,6 +288,13 @@ onPage(
   },
 );
 
+const FULL = "arrows = ['users -> db']\n[workload]\nkeys = '500B'\n[boxes]\nusers = 'client'\ndb = 'store'\n";
+
+onPage("a store whose data doesn't fit is marked as full", linkTo(FULL), DESKTOP, async (page) => {
+  assert.match(await settle(page), /^bad/);
+  assert.match(await box(page, "db").locator(".wb-badge").textContent(), /full/);
+});
+
 const PARTS =
   "# 購物車\n[workload]\nduration = '12s'\n[balancer]\n[cache]\n[metadata]\n[coordinator]\nnodes = 9\n[regions]\ncount = 2\n";
 

@@ -1,8 +1,13 @@
 // A lab's question. It leads from the choices, through the run, to the verdict.
 import { button, element, kvorum, prose } from "../kvorum.js";
 
-/** @param {string} text */
-const firstNumber = (text) => Number(text.match(/\d[\d.]*/)?.[0] ?? 0) || 0;
+/** @type {Record<string, number>} */
+const SECONDS_PER_UNIT = { us: 1e-6, ms: 1e-3 };
+/** Returns the first number in an output, in seconds if it is a time. @param {string} text */
+const firstNumber = (text) => {
+  const [, number, unit] = text.match(/\b(\d[\d.]*) ?([um]s\b)?/) ?? [];
+  return Number(number) * (SECONDS_PER_UNIT[unit ?? ""] ?? 1) || 0;
+};
 
 /** @param {NonNullable<GradedPrediction["misconception"]>} misconception */
 function misconceptionNote({ name, truth, where }) {

@@ -52,12 +52,7 @@ function showPicker(board, title) {
       tick.checked = true;
       update(sentence.replace(PARAMETER, () => limit.value.replaceAll(" ", "")));
     };
-    const words = element(
-      "span",
-      {},
-      name,
-      element("small", {}, required ? `The problem requires this. ${about}` : about),
-    );
+    const words = element("span", {}, name, element("small", {}, about));
     return div("wb-choice", element("label", {}, tick, words), limit);
   };
   const own = unlisted.map((sentence) => ({ sentence, about: "", required: false }));

@@ -14,7 +14,7 @@ export function eventsAt(load, moment) {
 }
 
 /** @param {BoardShape} shape @param {LoadResult} load @param {number} [moment] @returns {BoardMark} */
-function loadMark(shape, { boxes, backlogs, events, timeline }, moment) {
+function loadMark(shape, { boxes, backlogs, bottleneck, events, timeline }, moment) {
   const own = boxes.filter((it) => it.id === shape.runsAs && it.zone === null && it.tier !== "balancer");
   if (own.length === 0) return {};
   /** @param {"utilization" | "queue"} name @param {number} [at] */
@@ -34,6 +34,8 @@ function loadMark(shape, { boxes, backlogs, events, timeline }, moment) {
         highest("utilization", at) < HIGH_UTILIZATION || events.every((event) => event.end_seconds < it.end_seconds),
     );
   const badge = `${percent(utilization)} ${isLate ? "afterward" : "load"}`;
+  if (bottleneck.id === shape.runsAs && bottleneck.resource === "space" && bottleneck.utilization > 1)
+    return { ...mark, state: "overloaded", tone: "bad", badge: "full", description: bottleneck.sentence };
   if (utilization >= 1) return { ...mark, state: "overloaded", tone: "bad", badge };
   if (hasBacklog) return { ...mark, tone: "warning", badge: `${count(waiting)} waiting` };
   return utilization < HIGH_UTILIZATION ? mark : { ...mark, tone: toneOfLoad(utilization), badge };
