@@ -629,6 +629,8 @@ fn the_candidate_talks_while_drawing_and_needs_no_claims() {
             .iter()
             .any(|it| it.starts_with("costs at most"))
     );
+    let titles = session.requirement_titles();
+    assert_eq!(titles[0], "durable (no acknowledged put is lost)");
     session
         .submit_design(0, Some("scenario = 'kv'\nclaims = []"))
         .unwrap();
