@@ -37,7 +37,7 @@ try {
   while (claims.length < claims[0].count);
   console.log(`${claims.length} claims of the 20 boxes: ${claims.reduce((sum, { ms }) => sum + ms, 0)} ms`);
 
-  const journal = { id: "kv-1", entries: [] };
+  const journal = { id: "kv-1", entries: /** @type {object[]} */ ([]) };
   const interview = async (name, sent) => {
     const journals = journal.entries.length > 0 ? [journal] : [];
     const { store } = await page.evaluate(
