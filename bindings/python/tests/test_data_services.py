@@ -241,7 +241,7 @@ def test_every_setting_reaches_the_engine(cluster: Cluster, call: Callable[[Clus
         (lambda it: it.migration.kill_target("n1"), InvalidArgument, "migration"),
         (lambda it: it.migration.cutover(timeout=0), InvalidArgument, "timeout must be"),
         (lambda it: it.check_unlocked(within=-1), InvalidArgument, "within must be"),
-        (lambda it: it.check_stream(), InvalidArgument, "consumer create"),
+        (lambda it: it.check_stream(), InvalidArgument, r"stream\.create_consumer"),
     ],
 )
 def test_bad_input_changes_nothing(
