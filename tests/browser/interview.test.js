@@ -52,6 +52,15 @@ const skipTo = async (page, ...wanted) => {
   assert.ok(wanted.includes(await step(page)));
 };
 
+/** Answers each of the phase's questions about the design with its first option. */
+const chooseFirstOptions = async (page) => {
+  while ((await page.locator(".iv-board-question").count()) > 0) {
+    await page.locator(".iv-board-question").getByRole("radio").first().check();
+    for (const rate of await control(page, "textbox", "Requests per second").all()) await rate.fill("5k");
+    await answer(page, "That follows from the replicas.");
+  }
+};
+
 const onPage = (title, address, device, body) =>
   test(title, async (context) => {
     const { page, wrong, close } = await open(address, device);
@@ -82,13 +91,6 @@ onPage(
       if ((await page.locator(".talk > h3").last().textContent()) === title) await press(page, "Next phase");
       assert.equal(await step(page), "ask");
     };
-    /** Ticks every key point. */
-    const assess = async () => {
-      assert.equal(await page.locator(".iv-review :checked").count(), 0);
-      await isAccessible(page);
-      await page.locator(".iv-review input").evaluateAll((boxes) => boxes.map((box) => box.click()));
-      return press(page, "Save assessment");
-    };
     await finishPhase("Requirements");
 
     await answer(page, "I'd start from the peak load.");
@@ -102,6 +104,10 @@ onPage(
     await isAccessible(page);
     await press(page, "Check my estimates");
     assert.match(await page.locator(".talk .checked li").first().innerText(), /^Off[\s\S]*You said 3/);
+    await press(page, "Go back");
+    await press(page, "Requirements");
+    await answer(page, "Range scans are out of scope.");
+    assert.match(await page.locator(".talk .interviewer").last().innerText(), /What does the API look like/);
     await answer(page, "Get, put and delete, with versions.");
     await finishPhase("API and data model");
 
@@ -114,8 +120,10 @@ onPage(
     await addClaims(page, "no acknowledged put is lost", "no put is refused by the majority", FRESH);
     await isAccessible(page);
     assert.notEqual(await press(page, "Submit design"), "design");
+    await chooseFirstOptions(page);
     await finishPhase("High-level design");
     await answer(page, "The leader commits once a majority has the entry.");
+    await chooseFirstOptions(page);
     await finishPhase("First deep dive");
 
     assert.equal(await answer(page, "The other two zones elect a new leader."), "run");
@@ -124,6 +132,8 @@ onPage(
     assert.match(await page.locator(".iv-feedback").innerText(), /predictions blank/);
     for (const question of await page.locator(".iv-question").all()) await question.getByRole("radio").first().check();
     await isAccessible(page);
+    await control(page, "button", "Run my design").click();
+    assert.equal(await press(page, "Cancel"), "run");
     await control(page, "button", "Run my design").click();
     await page.locator(".iv-progress", { hasText: "Testing each claim and requirement" }).waitFor();
     assert.equal(await step(page), "ask");
@@ -161,26 +171,23 @@ onPage(
     await chart.close();
     await finishPhase("Failures and second deep dive");
     await answer(page, "The leader of a hot partition is the limit.");
-    await skipTo(page, "mark");
-    assert.match(await page.locator(".iv-compare").innerText(), /I'd leave out transactions[\s\S]*Model answer/);
-    await assess();
-    // The API's self-assessment is skipped here, and done later in the report.
-    await press(page, "Skip assessment");
-    while ((await step(page)) === "mark") await assess();
+    await chooseFirstOptions(page);
+    assert.equal(await press(page, "Next phase"), "over");
 
     await control(page, "heading", "No verdict").waitFor();
     const api = page.locator('[data-dimension="api"]');
     assert.equal(await api.locator(".iv-source").innerText(), "Not scored");
     await api.getByText("Assess it now").click();
+    assert.match(await api.locator(".iv-compare").innerText(), /with versions[\s\S]*Model answer/);
     await isAccessible(page);
     await api.getByRole("checkbox").first().check();
     await api.getByRole("button", { name: "Save assessment" }).click();
     await api.getByText("You ticked 1 of").waitFor();
     await control(page, "heading", "No verdict").waitFor();
-    assert.equal(await page.locator(".iv-points").count(), 2, "a checklist has no score");
-    const [self, checked] = ["Self-assessed", "Checked"];
+    assert.equal(await page.locator(".iv-points").count(), 5, "a checklist has no score");
     const sources = await page.locator(".iv-source").allInnerTexts();
-    assert.deepEqual(sources, [checked, checked, self, self, self, self, self, self]);
+    assert.deepEqual(sources, [...Array(5).fill("Checked"), "Not scored", "Self-assessed", "Not scored"]);
+    assert.equal(await page.locator(".iv-fixes > li").count(), 3);
     assert.match(
       await page
         .getByRole("link", { name: /^lesson \d/ })
@@ -212,6 +219,7 @@ onPage(
     assert.match(readFileSync(await download.path(), "utf8"), /A follower can lag/);
     const items = await page.evaluate(async () => (await window.kvorum.ledger.read()).map(({ item }) => item));
     assert.ok(items.includes("interview/kv/api"), "the scores must reach the progress page");
+    assert.equal(items.filter((it) => it.startsWith("assigned/")).length, 3);
   },
 );
 
@@ -551,5 +559,39 @@ onPage(
     assert.match(await page.locator(".wb-verdict").innerText(), /The claim fails/);
     await isAccessible(page);
     await end(page);
+  },
+);
+
+onPage(
+  "the candidate points at a box, explains, watches the run, and finds that moment in the report",
+  `${SERVED}?scenario=cart&phase=high-level`,
+  DESKTOP,
+  async (page) => {
+    await start(page);
+    await answer(page, "The application servers call the store.");
+    await typeFile(
+      page,
+      `scenario = "cart"\narrows = ["users -> api -> db"]\nboxes = { users = {}, api = { nodes = 9 }, db = { nodes = 60 } }`,
+    );
+    await press(page, "Submit design");
+    await page.locator('[data-box="db"]').click();
+    await press(page, "Answer");
+    assert.match(await page.locator(".iv-feedback [role=alert]").innerText(), /enter a rate/);
+    await control(page, "textbox", "Requests per second").fill("9M");
+    await page.reload();
+    assert.ok(await control(page, "radio", "db").isChecked());
+    await isAccessible(page);
+    await press(page, "Answer");
+    assert.equal(await page.locator(".is-result").count(), 0, "the result must wait for the explanation");
+    await answer(page, "It stores three copies.");
+    assert.match(await page.locator(".is-result").innerText(), /Wrong.*the answer is "api" at about/s);
+    await page.locator('.iv-answer-run [data-box="api"]', { hasText: /[89]\d%/ }).waitFor();
+    await isAccessible(page);
+    await end(page);
+    const fix = page.locator(".iv-fixes > li", { hasText: "Work out what saturates first" });
+    await fix.getByRole("button", { name: /^See the moment/ }).click();
+    assert.match(await page.locator(".iv-line:focus").innerText(), /Which box saturates first/);
+    await fix.getByRole("link", { name: /^Challenge/ }).click();
+    await page.getByText("A zone fails on the busiest day").first().waitFor();
   },
 );

@@ -48,6 +48,7 @@ try {
   };
   await interview("begin", { scenario: "kv", phase: "failures" });
   await interview("design", { text: graph.replace(/^claims = .*/m, 'scenario = "kv"') });
+  await interview("say", { text: "" });
   const start = performance.now();
   await interview("run");
   console.log(`all requirements of the 20 boxes, in an interview: ${Math.round(performance.now() - start)} ms`);

@@ -30,12 +30,12 @@
     return isSaved;
   };
 
-  app.call = async (name, body = {}) => {
-    if (live) return post(`/api/interview/${name}`, body);
+  app.call = async (name, body = {}, signal = undefined) => {
+    if (live) return post(`/api/interview/${name}`, body, signal);
     for (;;) {
       const stored = name === "board" ? {} : { journals: await journals(body.id), now_ms: Date.now() };
       const request = { ...body, ...stored, call: `interview/${name}` };
-      const { store, ...reply } = await module("study").exchange(request, { timeoutMs: CALL_MS_MAX });
+      const { store, ...reply } = await module("study").exchange(request, { timeoutMs: CALL_MS_MAX, signal });
       if (!store || (await save(store))) return reply;
       if (!REPEATABLE.includes(name)) throw new Error("This interview has just changed in another tab. Try again.");
     }

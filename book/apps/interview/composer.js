@@ -6,8 +6,9 @@
   /** The steps at which the candidate can talk although no question is open. */
   const WHITEBOARD_STEPS = ["design", "mend", "run"];
 
-  app.composer = (room) => {
+  app.composer = (room, desk) => {
     const { drafts } = room;
+    const choices = app.choices(room, desk, () => room.act(() => send("say")));
     const field = element("textarea", {
       id: "iv-answer",
       rows: 3,
@@ -33,13 +34,15 @@
     const send = async (call) => {
       if (dictation.stop()) return room.notice("Your last words were just added. Check the text, and then send it.");
       const typed = field.value;
-      if (!typed.trim()) {
+      const choice = call === "say" ? choices.answer() : "";
+      if (!choice && !typed.trim()) {
+        if (call === "say" && choices.box.isConnected) throw new Error("Choose an answer first, or skip the question.");
         field.focus();
         if (isAtWhiteboard()) throw new Error("Type your message first.");
         throw new Error(call === "ask" ? "Type your question first." : "Type your answer first, or skip the question.");
       }
       // Whatever the candidate types while the call is under way stays in the field.
-      await room.speak(call, typed, () =>
+      await room.speak(call, choice + typed, () =>
         setText(field.value.startsWith(typed) ? field.value.slice(typed.length) : field.value),
       );
     };
@@ -51,8 +54,9 @@
     /** Submits the typed text, so that it isn't lost when the candidate moves on. */
     const flush = async () => {
       dictation.stop();
-      if ((room.interview.step.kind !== "ask" && !isAtWhiteboard()) || !field.value.trim()) return;
-      await room.call("say", { text: field.value });
+      const text = choices.answer() + field.value;
+      if ((room.interview.step.kind !== "ask" && !isAtWhiteboard()) || !text.trim()) return;
+      await room.call("say", { text });
       setText("");
     };
     const skip = async () => {
@@ -87,6 +91,20 @@
       [allTopics.hidden, topicsToggle.ariaExpanded] = [!isOpen, `${isOpen}`];
     };
     showTopics(false);
+    const earlierPhases = element("div", { className: "iv-topics", hidden: true });
+    /** @param {boolean} isOpen */
+    const showPhases = (isOpen) => {
+      [earlierPhases.hidden, back.ariaExpanded] = [!isOpen, `${isOpen}`];
+    };
+    const back = button("Go back", () => showPhases(!!earlierPhases.hidden), {
+      className: "iv-quiet",
+      ariaExpanded: "false",
+    });
+    /** @param {InterviewNamed} phase */
+    const phaseButton = ({ id, title }) =>
+      button(title, () => room.act(() => room.call("topic", { phase: id }).then(() => showPhases(false))), {
+        className: "iv-chip",
+      });
     const askForHint = () => room.call("ask", { text: "Can I have a hint?" });
     const answer = parts.action("Answer", () => room.act(() => send("say")), true);
     answer.title = "Ctrl+Enter";
@@ -111,9 +129,11 @@
         button("Get a hint", () => room.act(askForHint), { className: "iv-quiet" }),
         topicsToggle,
         skipQuestion,
+        back,
         next,
       ),
       allTopics,
+      earlierPhases,
     );
 
     return {
@@ -121,9 +141,16 @@
       field,
       feedbackPlace,
       flush,
-      show({ step, paused, offered = [] }) {
+      choices: choices.box,
+      show({ step, paused, offered = [], earlier }) {
         closest.replaceChildren(...offered.map(topicButton));
         if (step.kind === "wait") return;
+        const question = step.kind === "ask" ? step.board : undefined;
+        choices.show(question);
+        box.classList.toggle("is-choosing", !!question);
+        back.hidden = earlier.length === 0;
+        if (earlierPhases.childElementCount !== earlier.length)
+          earlierPhases.replaceChildren(...earlier.map(phaseButton));
         const isAside = isAtWhiteboard();
         box.hidden = step.kind !== "ask" && !isAside;
         box.classList.toggle("is-compact", isAside);
@@ -132,9 +159,10 @@
         answer.textContent = isAside ? "Say" : "Answer";
         answer.classList.toggle("plain", isAside);
         skipQuestion.hidden = isEstimate() || isAside;
-        ask.hidden = next.hidden = isAside;
-        field.rows = isAside ? 1 : 3;
+        [ask.hidden, next.hidden] = [isAside || !!question, isAside];
+        field.rows = isAside || question ? 1 : 3;
         if (isAside) [label.textContent, field.placeholder] = ["Your message", "Explain or ask as you go."];
+        else if (question) [label.textContent, field.placeholder] = ["Your answer", "Say why, or ask a question."];
         else if (isEstimate()) [label.textContent, field.placeholder] = ["Your question", ""];
         else
           [label.textContent, field.placeholder] = [

@@ -3,7 +3,7 @@
 "use strict";
 
 window.kvorum.appStarted = (async (kvorum) => {
-  const FILES = "api drafts voice clock talk review results board composer tasks room report start".split(" ");
+  const FILES = "api drafts voice clock talk review results board choices composer tasks room report start".split(" ");
   /** Files that add to `kvorum.interview.hooks`. @type {string[]} */
   const EXTENSIONS = ["model.css", "model-transport.js", "model-settings.js", "model.js"];
   const root = /** @type {HTMLElement} */ (document.querySelector('[data-app="interview"]'));

@@ -1,7 +1,7 @@
 // The report of a finished interview. Self-assessments that were skipped can still be done here.
 "use strict";
 
-(({ interview: app, element, parts, live }) => {
+(({ interview: app, element, button, parts, live }) => {
   const { aside, fold, heading, link, sentence } = parts;
   const { root, hooks } = app;
 
@@ -85,6 +85,29 @@
       return item;
     };
 
+    /** @param {InterviewFix} fix */
+    const fixItem = ({ title, evidence, entry, time, lesson, read, section, challenge, challenge_title }) => {
+      const showMoment = () => {
+        transcript.open = true;
+        const moment = Object.assign(document.getElementById(`moment-${entry}`) ?? transcript, { tabIndex: -1 });
+        moment.scrollIntoView({ block: "center" });
+        moment.focus({ preventScroll: true });
+      };
+      return element(
+        "li",
+        {},
+        element("h3", {}, title),
+        element("p", {}, evidence),
+        element(
+          "div",
+          {},
+          button(`See the moment (${time})`, showMoment, { className: "iv-link" }),
+          link(`Lesson ${lesson}: ${section}`, read, "iv-link"),
+          link(`Challenge: ${challenge_title}`, `challenges.html?challenge=${challenge}`, "iv-link"),
+        ),
+      );
+    };
+
     const draw = () => {
       if (interview.step.kind !== "over") return;
       const { id, scenario, level, step } = interview;
@@ -113,6 +136,10 @@
           "iv-scores",
         );
       summary.replaceChildren(
+        ...listed("Fix these next", report.fixes.map(fixItem), "iv-fixes"),
+        report.fixes.length > 0
+          ? aside("From tomorrow, your study plan includes each challenge whose lesson you have read.")
+          : "",
         verdictOf(interview, report),
         tools,
         message,
@@ -120,7 +147,7 @@
           "Scores",
           report.scores.filter((score) => !isChecklist(score)),
         ),
-        ...section("Your checklist", checklists),
+        ...section("Your checklist (optional)", checklists),
         ...listed("Hints that you used", hints),
         ...(report.deciding
           ? [heading("The requirement that drives the design"), element("p", {}, sentence(report.deciding))]
@@ -175,7 +202,15 @@
       results?.show(interview, at);
       results?.title.focus();
     };
-    transcript.append(...app.lines(first, showRun));
+    const answerView = element("div");
+    const playAnswer = app.questionRun(answerView, signal);
+    /** @param {InterviewQuestionRun} run */
+    const watch = (run) => {
+      const line = first.said.find((it) => it?.who === "interviewer" && it.run === run);
+      document.getElementById(`moment-${line?.entry}`)?.after(answerView);
+      playAnswer(run).catch((error) => notice(error.message));
+    };
+    transcript.append(...app.lines(first, showRun, watch));
     transcript.className = "iv-transcript";
     addEventListener("beforeprint", () => Object.assign(transcript, { open: true }), { signal });
   };

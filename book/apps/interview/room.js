@@ -149,10 +149,12 @@
 
     /** The dimensions that `beforeAssessment` has been called for. @type {Set<string>} */
     const offered = new Set();
+    const hasModel = () => !!hooks.beforeAssessment && !!hooks.isActive?.();
+    // A full interview goes straight to its report, which has the whole self-assessment.
+    const isAssessedInReport = first.checklists && !first.drill;
     const hookedReview = () => {
       const { step } = room.interview;
-      const isDue =
-        step.kind === "mark" && hooks.beforeAssessment && hooks.isActive?.() && !offered.has(step.review.dimension);
+      const isDue = step.kind === "mark" && (isAssessedInReport || hasModel()) && !offered.has(step.review.dimension);
       return isDue ? step.review : undefined;
     };
     /** Finishes the interviewer's turn. */
@@ -160,9 +162,10 @@
       if (room.interview.step.kind === "wait") await room.call("open");
       for (let review = hookedReview(); review; review = hookedReview()) {
         const due = review;
-        await runHook((context) => hooks.beforeAssessment?.(context, due));
+        if (hasModel()) await runHook((context) => hooks.beforeAssessment?.(context, due));
         offered.add(due.dimension);
-        draw();
+        if (isAssessedInReport) await room.call("assess", { dimension: due.dimension, skip: true });
+        else draw();
       }
     };
 
@@ -192,8 +195,20 @@
       status: feedback.status,
       notice: (text) => void Object.assign(feedback.notice, { textContent: text }),
       fail: (error) => void Object.assign(feedback.error, { textContent: parts.sentence(error.message) }),
-      async call(name, body) {
-        const reply = await app.call(name, { ...body, id });
+      async callCancelable(name, body) {
+        const canceled = new AbortController();
+        const cancel = button("Cancel", () => canceled.abort(), { className: "iv-link" });
+        feedback.progress.after(cancel);
+        try {
+          await room.call(name, body, canceled.signal);
+        } catch (error) {
+          throw canceled.signal.aborted ? new Error("The run was canceled. You can start it again.") : error;
+        } finally {
+          cancel.remove();
+        }
+      },
+      async call(name, body, canceled) {
+        const reply = await app.call(name, { ...body, id }, canceled);
         if (reply.step && !signal.aborted) {
           room.interview = reply;
           if (reply.step.kind === "over") app.show(reply);
@@ -217,13 +232,14 @@
         await room.call(call, { text, hold });
         onRecorded();
         if (hold) await runHook((context) => hooks.afterSpeech?.(context, { call, text }));
-        if (!task) composer.field.focus({ preventScroll: true });
+        if (!task) focusAnswer();
       },
       showView(view) {
         enlargeChat(false);
-        if (view === "board") results.stop();
-        [boardView.hidden, resultsView.hidden] = [view !== "board", view === "board"];
-        [boardTab.ariaPressed, resultsTab.ariaPressed] = [`${view === "board"}`, `${view !== "board"}`];
+        if (view !== "results") results.stop();
+        [boardView.hidden, boardTab.ariaPressed] = [view !== "board", `${view === "board"}`];
+        [resultsView.hidden, resultsTab.ariaPressed] = [view !== "results", `${view === "results"}`];
+        [answerView.hidden, answerTab.ariaPressed] = [view !== "answer", `${view === "answer"}`];
       },
       play: (claim) => results.play(claim),
     };
@@ -246,10 +262,23 @@
       results.title.focus();
     };
 
+    const answerView = element("div", { className: "iv-board iv-answer-run" });
+    const answerTab = button("Last answer", () => room.showView("answer"), { hidden: true });
+    const playAnswer = app.questionRun(answerView, signal);
+    /** @param {InterviewQuestionRun} run */
+    const watch = async (run) => {
+      switcher.hidden = answerTab.hidden = false;
+      room.showView("answer");
+      await playAnswer(run).catch(room.fail);
+      answerView.scrollIntoView({ block: "nearest" });
+    };
+
+    const desk = element("div", { className: "iv-desk" });
     const clock = app.clock(signal);
     const voice = app.voice(() => ("say" in room.interview.step ? [room.interview.step.say] : []), signal);
-    const talk = app.talk(first, goToRun);
-    const composer = app.composer(room);
+    const talk = app.talk(first, goToRun, watch);
+    const composer = app.composer(room, desk);
+    const focusAnswer = () => (talk.box.querySelector("input") ?? composer.field).focus({ preventScroll: true });
     const pause = parts.action("Pause", () => {
       voice.stop();
       room.act(() => room.call(room.interview.paused ? "resume" : "pause"));
@@ -267,6 +296,7 @@
       { className: "iv-views", role: "group", ariaLabel: "Workspace" },
       boardTab,
       resultsTab,
+      answerTab,
     );
     const [boardPlace, boardHint] = [element("div", { className: "iv-board-place" }), parts.aside()];
     const [boardView, resultsView] = [
@@ -275,7 +305,7 @@
     ];
     const taskBox = element("div", { className: "iv-task" });
     const actions = element("div", { className: "iv-actions" });
-    const desk = element("div", { className: "iv-desk" }, taskBox, switcher, boardView, resultsView);
+    desk.append(taskBox, switcher, boardView, resultsView, answerView);
     const title = element(
       "div",
       { className: "iv-title" },
@@ -327,7 +357,7 @@
         taskBox.replaceChildren();
         actions.replaceChildren();
         composer.feedbackPlace.append(feedback.box);
-        composer.field.focus({ preventScroll: true });
+        focusAnswer();
         // A phone shows the conversation above the workspace.
         if (runCount === 0 || resultsView.hidden) conversation.scrollIntoView({ block: "nearest" });
         return;
@@ -350,14 +380,21 @@
       boardView.classList.toggle("is-sketch", SKETCH_PHASES.includes(phase?.id ?? ""));
       clock.show(interview);
       composer.show(interview);
-      talk.show(interview);
+      talk.show(interview, composer.choices);
       board.show();
       // The start screen shows this, because the list of interviews doesn't say how far each one got.
       app.drafts(id).set("position", phase ? { phase: phase.title, spent_ms: interview.spent_ms } : undefined);
       showSaved();
 
       const runs = app.runs(interview).length;
-      switcher.hidden = runs === 0;
+      [switcher.hidden, resultsTab.hidden] = [runs === 0 && answerTab.hidden, runs === 0];
+      for (const line of said.slice(lineCount)) {
+        if (line?.who === "phase" && !answerView.hidden) room.showView("board");
+        if (line?.who !== "interviewer" || line.credit === undefined) continue;
+        // A phone has no room for both, so there the run waits for its button.
+        if (line.run && !jump.offsetParent) watch(line.run);
+        else room.showView("board");
+      }
       if (runs > runCount) showRun(runs - 1);
       else if (runs > 0 && !resultsView.hidden) showRun(shownRun);
       runCount = runs;

@@ -34,17 +34,24 @@
       ...children,
     );
 
-  app.lines = (interview, showRun) => {
+  app.lines = (interview, showRun, watch) => {
     const runs = app.runs(interview);
     /** @param {InterviewLine} line */
     const lineOf = (line) => {
       if (line.who === "phase") return element("h3", {}, line.text);
       if (line.who === "you") return bubble("you", "You", element("p", {}, line.text));
+      if (line.who === "interviewer" && line.credit !== undefined) {
+        const { credit, run, text } = line;
+        const word = credit === null ? "Blank" : credit === 1 ? "Right" : credit === 0 ? "Wrong" : "Half right";
+        const open = run ? button("Watch the run", () => watch(run), { className: "iv-link" }) : "";
+        const outcome = app.outcome(credit === 0 || credit === 1 ? credit === 1 : null, word);
+        return bubble("checked is-result", "Your answer, checked", outcome, element("p", {}, text), open);
+      }
       if (line.who === "interviewer")
         return bubble(
           "interviewer",
           line.model ? `Interviewer (${line.model})` : "Interviewer",
-          element("p", {}, line.text),
+          element("p", {}, line.question ?? line.text),
         );
       if (line.who === "estimates") {
         const list = element("ul", { className: "iv-outcomes" }, ...line.estimates.map(estimateItem));
@@ -60,10 +67,10 @@
         open,
       );
     };
-    return interview.said.filter(Boolean).map(lineOf);
+    return interview.said.filter(Boolean).map((line) => Object.assign(lineOf(line), { id: `moment-${line.entry}` }));
   };
 
-  app.talk = (interview, showRun) => {
+  app.talk = (interview, showRun, watch) => {
     const isAsked = interview.said.some((line) => line?.who === "interviewer" && line.text.includes(interview.prompt));
     const settled = element("p", { className: "iv-settled" });
     const brief = element(
@@ -76,7 +83,11 @@
     const box = element("div", { className: "talk", role: "log", ariaLabel: "Conversation", tabIndex: 0 }, brief);
     // The box gets shorter when the answer field or the topic buttons appear, and the newest line must stay in view.
     const showNewest = () => {
-      const offset = (box.lastElementChild ?? box).getBoundingClientRect().top - box.getBoundingClientRect().top;
+      // Options belong to the line before them, and a result must be read before the next question.
+      let first = box.lastElementChild ?? box;
+      if (first.matches(".iv-board-question")) first = first.previousElementSibling ?? first;
+      if (first.previousElementSibling?.matches(".is-result")) first = first.previousElementSibling;
+      const offset = first.getBoundingClientRect().top - box.getBoundingClientRect().top;
       box.scrollBy({ top: offset, behavior: "instant" });
     };
     new ResizeObserver(showNewest).observe(box);
@@ -84,13 +95,14 @@
     return {
       box,
       showNewest,
-      show(next) {
+      show(next, choices) {
         const agreed = next.settled && `Agreed so far: ${next.settled}`;
         brief.hidden = isAsked && !agreed;
         if (settled.textContent !== agreed) settled.textContent = agreed;
         // Only new lines are added, so a screen reader announces each one once.
-        const added = app.lines(next, showRun).slice(count);
+        const added = app.lines(next, showRun, watch).slice(count);
         box.append(...added);
+        if (added.length > 0 && next.step.kind === "ask" && next.step.board) box.append(choices);
         count += added.length;
         if (added.length > 0) showNewest();
       },

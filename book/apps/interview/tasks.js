@@ -68,7 +68,7 @@
   /** @param {InterviewRoom} room @param {Record<string, number>} predictions */
   const run = async (room, predictions) => {
     room.status("Testing each claim and requirement, under failures and under load.");
-    await room.call("run", { predictions });
+    await room.callCancelable("run", { predictions });
     const claims =
       app
         .runs(room.interview)

@@ -11,6 +11,30 @@ type InterviewEstimateForm = { given: string[]; fields: { id: string; label: str
 type InterviewEdit = { key: string; value: string | null };
 type InterviewStore = { id: string; at: number; append: unknown[]; attempts: SavedAttempt[] };
 
+/** A counterexample if it has steps, and otherwise the design's load run. */
+type InterviewQuestionRun = { design: string; claim: string; steps: SystemStep[] };
+type InterviewWatcher = (run: InterviewQuestionRun) => unknown;
+
+interface InterviewBoardQuestion {
+  question: string;
+  given: string[];
+  options: { text: string; boxes: string[] }[];
+  wants_rate: boolean;
+}
+
+interface InterviewFix {
+  title: string;
+  evidence: string;
+  /** Matches the `entry` of a line in the transcript. */
+  entry: number;
+  time: string;
+  lesson: number;
+  read: string;
+  section: string;
+  challenge: string;
+  challenge_title: string;
+}
+
 interface InterviewClaim {
   claim: string;
   held: boolean;
@@ -43,7 +67,14 @@ interface InterviewRun {
 type InterviewLine =
   | { who: "phase"; text: string }
   | { who: "you"; text: string }
-  | { who: "interviewer"; text: string; model?: string }
+  | {
+      who: "interviewer";
+      text: string;
+      model?: string;
+      question?: string;
+      credit?: number | null;
+      run?: InterviewQuestionRun | null;
+    }
   | { who: "estimates"; text: string; estimates: InterviewEstimate[] }
   | InterviewRun;
 
@@ -81,6 +112,7 @@ interface InterviewReport {
   legacy: boolean;
   ended_early: boolean;
   deciding: string;
+  fixes: InterviewFix[];
   scores: InterviewScore[];
   reviews: InterviewReview[];
   missed: { dimension: string; text: string }[];
@@ -92,7 +124,13 @@ interface InterviewReport {
 }
 
 type InterviewStep =
-  | { kind: "ask"; say: string; topics: InterviewTopic[]; estimate?: InterviewEstimateForm }
+  | {
+      kind: "ask";
+      say: string;
+      topics: InterviewTopic[];
+      estimate?: InterviewEstimateForm;
+      board?: InterviewBoardQuestion;
+    }
   | { kind: "design"; say: string; titles: string[] }
   | { kind: "mend"; say: string; titles: string[]; twist: boolean }
   | { kind: "run"; say: string; predictions: InterviewQuestion[] }
@@ -123,7 +161,9 @@ interface InterviewState {
   clock_runs: boolean;
   topics: InterviewTopic[];
   design: string | null;
-  said: InterviewLine[];
+  /** The phases that the candidate can go back to. */
+  earlier: InterviewNamed[];
+  said: (InterviewLine & { entry: number })[];
   step: InterviewStep;
 }
 
@@ -151,7 +191,7 @@ interface InterviewLobby {
 interface InterviewContext {
   readonly interview: InterviewState;
   /** Sends a call for this interview. A reply that is an interview is also drawn. */
-  call(name: string, body?: object): Promise<any>;
+  call(name: string, body?: object, canceled?: AbortSignal): Promise<any>;
   /** Shows a line of progress. An empty text removes it. */
   status(text: string): void;
   /** Shows a message until the candidate's next action. */
@@ -195,8 +235,9 @@ interface InterviewRoom extends InterviewContext {
   /** Runs an action of the candidate and shows its errors. It does nothing while another action runs. */
   act(work: () => Promise<unknown>): Promise<void>;
   speak(call: "say" | "ask", text: string, onRecorded: () => void): Promise<void>;
+  callCancelable(name: string, body: object): Promise<void>;
   fail(error: Error): void;
-  showView(view: "board" | "results"): void;
+  showView(view: "board" | "results" | "answer"): void;
   play(claim: InterviewClaim): Promise<void>;
 }
 
@@ -206,7 +247,7 @@ type InterviewTask = { title: string; body: Children; actions: HTMLElement[] };
 interface InterviewApp {
   root: HTMLElement;
   hooks: InterviewHooks;
-  call(name: string, body?: Record<string, any>): Promise<any>;
+  call(name: string, body?: Record<string, any>, signal?: AbortSignal): Promise<any>;
   begin(choice: object): Promise<void>;
   show(interview: InterviewState): void;
   download(name: string, text: string, type: string): void;
@@ -219,11 +260,12 @@ interface InterviewApp {
   outcome(isGood: boolean | null, text: string): HTMLElement;
   claimOutcome(claim: InterviewClaim): HTMLElement;
   score(score: InterviewScore, isChecklist?: boolean): HTMLElement;
-  lines(interview: InterviewState, showRun: (at: number) => void): HTMLElement[];
+  lines(interview: InterviewState, showRun: (at: number) => void, watch: InterviewWatcher): HTMLElement[];
   talk(
     interview: InterviewState,
     showRun: (at: number) => void,
-  ): { box: HTMLElement; showNewest(): void; show(next: InterviewState): void };
+    watch: InterviewWatcher,
+  ): { box: HTMLElement; showNewest(): void; show(next: InterviewState, choices: HTMLElement): void };
   clock(signal: AbortSignal): { timer: HTMLElement; phases: HTMLElement; show(interview: InterviewState): void };
   voice(
     currentPrompt: () => string[],
@@ -252,7 +294,18 @@ interface InterviewApp {
     stop(): Promise<void>;
   };
   board(parent: HTMLElement, room: InterviewRoom): InterviewBoard;
-  composer(room: InterviewRoom): {
+  /** `answer` returns the chosen option as the start of a message, or an empty text. */
+  choices(
+    room: InterviewRoom,
+    desk: HTMLElement,
+    submit: () => unknown,
+  ): { box: HTMLElement; answer(): string; show(question?: InterviewBoardQuestion): void };
+  questionRun(parent: HTMLElement, signal: AbortSignal): (run: InterviewQuestionRun) => Promise<unknown>;
+  composer(
+    room: InterviewRoom,
+    desk: HTMLElement,
+  ): {
+    choices: HTMLElement;
     box: HTMLElement;
     field: HTMLTextAreaElement;
     feedbackPlace: HTMLElement;

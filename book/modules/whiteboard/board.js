@@ -128,7 +128,7 @@ export async function mountBoard(options) {
   const lifetime = new AbortController();
   const [root, stage] = [element("section", { className: "whiteboard", ariaLabel: "Whiteboard" }), div("wb-stage")];
   root.classList.toggle("is-read-only", !!readOnly);
-  const hasRuns = !scenario && !readOnly && options.results !== false;
+  const hasRuns = !scenario && (options.results ?? !readOnly);
   /** @type {BoardUiState} */
   const state = {
     selected: [],

@@ -147,7 +147,7 @@ export function createHeader(board, commands) {
     // Beside a counterexample, "Repair" would seem to fix the requirement.
     if (!check?.example && board.hasFailures && board.canEdit() && design.sketch()?.events.length)
       list.push(["Repair", repair, ""]);
-    const lacksChecks = board.hasRuns && tone === "good" && checks.length === 0 && status === "done";
+    const lacksChecks = board.hasRuns && board.hasPanel && tone === "good" && checks.length === 0 && status === "done";
     if (lacksChecks && list.length === 0 && !state.isPanelOpen)
       list.push(["Test it", () => board.togglePanel(true), ""]);
     if (status === "running") list.push(["Cancel", runs.cancel, "is-quiet"]);
@@ -186,7 +186,7 @@ export function createHeader(board, commands) {
     },
     show() {
       const { load, checks, status } = runs.result();
-      headline.hidden = options.results === false || !!options.readOnly;
+      headline.hidden = !(options.results ?? !options.readOnly);
       const chosen = choose();
       if (headline.dataset.tone !== chosen.tone) symbol.replaceChildren(icon(chosen.tone));
       headline.dataset.tone = chosen.tone;

@@ -257,7 +257,7 @@ interface WhiteboardOptions {
   /** In an interview: its scenario. The board then only edits claims, because the interviewer runs them. */
   scenario?: string;
   readOnly?: boolean;
-  /** False hides the header's results and the side panel, and starts no run. */
+  /** False hides the header's results and the side panel, and starts no run. True runs even a read-only board. */
   results?: boolean;
   /** Whether the board is the whole page, so that the wheel pans it even without the focus. */
   fillsPage?: boolean;

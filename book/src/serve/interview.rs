@@ -61,7 +61,12 @@ impl Interviews {
         }
     }
 
-    fn handle_call(&self, name: &str, sent: &Value) -> Result<Value, HttpError> {
+    fn handle_call(
+        &self,
+        name: &str,
+        sent: &Value,
+        canceled: &Arc<AtomicBool>,
+    ) -> Result<Value, HttpError> {
         let turn = calls::needs_journals(name)
             .then(|| self.turn.lock().unwrap_or_else(PoisonError::into_inner));
         let stored = turn.iter().flat_map(|_| Journal::stored(&self.root));
@@ -71,7 +76,13 @@ impl Interviews {
                 (journal, StoredJournal { id, entries })
             })
             .unzip();
-        let replied = calls::call(name, sent, stored, &|| SystemClock.now_ms());
+        let call = || calls::call(name, sent, stored, &|| SystemClock.now_ms());
+        let replied = match name {
+            // These calls can take long. One that is cut short stores nothing.
+            BOARD_CALL | "run" => run_cancelable(canceled, call)
+                .ok_or_else(|| http_error(StatusCode::GONE, "the run was canceled"))?,
+            _ => call(),
+        };
         let mut replied =
             replied.map_err(|refusal| Declined::new(refusal.status, refusal.message))?;
         if let Some(change) = &replied.change {
@@ -128,11 +139,8 @@ pub(crate) fn interview_routes<S: Clone + Send + Sync + 'static>(
                            bytes: Bytes| async move {
             let cancel = CancelOnDrop::default();
             let flag = Arc::clone(&cancel.0);
-            let call = move |interviews: &Interviews, sent: &Value| match name {
-                // The whiteboard's calls store nothing, so they can stop at any point.
-                BOARD_CALL => run_cancelable(&flag, || interviews.handle_call(name, sent))
-                    .unwrap_or_else(|| Err(http_error(StatusCode::GONE, "the run was canceled"))),
-                _ => interviews.handle_call(name, sent),
+            let call = move |interviews: &Interviews, sent: &Value| {
+                interviews.handle_call(name, sent, &flag)
             };
             let told = run_blocking(interviews, headers, bytes, call).await?;
             Ok::<Response, HttpError>(json_response(StatusCode::OK, &told))

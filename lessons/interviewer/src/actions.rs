@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use super::board_question::{PREPARING, is_board_event};
 use super::design::Design;
 use super::facts::{self, SheetFact};
 use super::measure::{self, OpenPrediction, PosedPrediction};
@@ -115,6 +116,10 @@ impl Session {
                 }
                 Step::Begin(_) if !self.is_reviewing() => Event::Reviewing,
                 Step::Begin(phase) => Event::Phase { phase },
+                Step::Ask(say) if say == PREPARING && self.unanswered_question().is_none() => {
+                    self.ask_about_board(now_ms);
+                    continue;
+                }
                 Step::Ask(say) if self.unanswered_question().is_none() => Event::Asked { say },
                 Step::Mark(_) | Step::OwnLimit if !self.is_reviewing() => Event::Reviewing,
                 Step::Run
@@ -142,13 +147,13 @@ impl Session {
         }
     }
 
-    /// Calls [`Session::advance`]. Any time spent simulating the prediction questions doesn't count against the
+    /// Calls [`Session::advance`]. Any time spent simulating its questions doesn't count against the
     /// candidate.
     pub fn advance_with_clock(&mut self, clock: &dyn Fn() -> i64) {
         let (started_ms, known) = (clock(), self.transcript.entries.len());
         self.advance(started_ms);
-        let added = self.transcript.entries[known..].last();
-        if added.is_some_and(|last| matches!(last.event, Event::Posed { .. })) {
+        let mut added = self.transcript.entries[known..].iter();
+        if added.any(|it| matches!(it.event, Event::Posed { .. })) && !self.has_ended() {
             self.record_event(clock(), Event::Resumed);
         }
     }
@@ -193,6 +198,16 @@ impl Session {
             return Ok(());
         }
         let text = self.validate_message(text, false)?;
+        if self.revisited_phase().is_some() && !self.prepare_response(&text).waits {
+            self.close_revisit(
+                now_ms,
+                (!text.is_empty()).then_some(Event::Inquired { text }),
+            );
+            return Ok(());
+        }
+        if self.respond_at_board(now_ms, &text) {
+            return Ok(());
+        }
         if closing::declines_invitation(self, &text) {
             self.record_event(now_ms, Event::Said { text });
             self.record_event(now_ms, Event::Passed);
@@ -290,13 +305,18 @@ impl Session {
         }
         let estimates =
             estimates::check(self.scenario, typed).map_err(InterviewRefusal::invalid)?;
-        let event = match estimates.iter().any(|one| one.given.is_some()) {
-            true => Event::Estimated { estimates },
-            false => Event::Said {
-                text: String::new(),
-            },
-        };
-        self.record_event(now_ms, event);
+        let is_given = estimates.iter().any(|one| one.given.is_some());
+        let event = is_given.then_some(Event::Estimated { estimates });
+        if self.revisited_phase().is_some() {
+            self.close_revisit(now_ms, event);
+        } else {
+            self.record_event(
+                now_ms,
+                event.unwrap_or(Event::Said {
+                    text: String::new(),
+                }),
+            );
+        }
         Ok(())
     }
 
@@ -311,6 +331,7 @@ impl Session {
             Step::OwnLimit => Event::OwnLimit { named: false },
             _ => Event::Passed,
         };
+        self.give_board_result(now_ms);
         self.record_event(now_ms, event);
         Ok(())
     }
@@ -386,12 +407,17 @@ impl Session {
         !self
             .transcript
             .events()
+            .filter(|event| !is_board_event(event))
             .any(|event| matches!(event, Event::Predicted { .. } | Event::Tried { .. }))
     }
 
     /// Returns the questions that were prepared for the latest design.
     fn prediction_questions(&self) -> Option<&[PosedPrediction]> {
-        let mut events = self.transcript.events().rev();
+        let mut events = self
+            .transcript
+            .events()
+            .rev()
+            .filter(|it| !is_board_event(it));
         match events.find(|event| matches!(event, Event::Posed { .. } | Event::Designed { .. }))? {
             Event::Posed { predictions } => Some(predictions),
             _ => None,
@@ -617,7 +643,9 @@ impl Session {
             )
         });
         let is_free = match self.step(now_ms) {
-            Step::Ask(say) => say != estimates::PROMPT,
+            Step::Ask(say) => {
+                say != estimates::PROMPT && say != PREPARING && self.revisited_phase().is_none()
+            }
             Step::Design | Step::Run | Step::Mend => false,
             _ => true,
         };

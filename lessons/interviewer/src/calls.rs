@@ -10,9 +10,9 @@
 //! | `list` | empty | Replies with the past interviews, newest first. |
 //! | `begin` | `scenario`, `level`, and `minutes` or a `phase` | The scenario and the level are optional. |
 //! | `open` | `id` | The step of a finished interview holds its report. |
-//! | `say` | `text` | Answers the question or asks a clarifying one. Empty text skips the question. It also works while a design or a run is due. |
+//! | `say` | `text` | Answers the question or asks a clarifying one. A step with a `board` takes the letter of an option. Empty text skips the question. It also works while a design or a run is due. |
 //! | `ask` | `text` | Asks a clarifying question, or asks for a hint. It also works while a design or a run is due. |
-//! | `topic` | `topic` | Asks for a fact by its id. |
+//! | `topic` | `topic` or `phase` | Asks for a fact by its id, or goes back to an earlier phase. |
 //! | `estimate` | `values`, as typed, by field id | |
 //! | `next` | empty | Skips the rest of the phase, or a self-assessment. |
 //! | `pause`, `resume`, `end` | empty | |
@@ -285,6 +285,9 @@ fn apply_call(
     match name {
         "say" => session.say(now_ms, &text("text")?)?,
         "ask" => session.clarify(now_ms, &text("text")?)?,
+        "topic" if sent["topic"].is_null() && !sent["phase"].is_null() => {
+            session.go_back(now_ms, &text("phase")?)?
+        }
         "topic" => session.choose_topic(now_ms, &text("topic")?)?,
         "estimate" => {
             let values: BTreeMap<String, Value> =

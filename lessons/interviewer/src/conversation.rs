@@ -13,6 +13,9 @@ use crate::{estimates, follow_up, hint, model_answer, scenario, talk};
 
 const MOVING_ON: &str = "That's okay. Let's leave that one.";
 const NOT_FOLLOWED: &str = "I didn't follow how that relates to the problem.";
+const REPEATED: &str = "That's the same thing that you said last time, so I'll move on.";
+/// The shortest message that has nothing new when it's repeated, in words.
+const REPEATED_WORDS_MIN: usize = 4;
 const ANYTHING_TO_ADD: &str = "Is there anything to add, or shall we move on?";
 const LISTENING: &str = "Okay, keep going.";
 const WAITING_FOR_DESIGN: &str = "We'll move on as soon as you finish this step at the whiteboard.";
@@ -49,7 +52,7 @@ impl Session {
                 .transcript
                 .events()
                 .any(|it| matches!(it, Event::Estimated { .. } | Event::Ended));
-        match will_estimate {
+        match will_estimate || self.is_estimating_late() {
             true => facts::answer_before_estimates(self.scenario, fact),
             false => facts::answer_after_twists(self.scenario, fact, self.twist_count()),
         }
@@ -117,6 +120,11 @@ impl Session {
         let say = match &response.replies[..] {
             [reply] if is_stuck_again(reply) => MOVING_ON,
             [] if self.is_nonsense(text) => NOT_FOLLOWED,
+            [] if self.repeats_last_message(text)
+                && text.split_whitespace().count() >= REPEATED_WORDS_MIN =>
+            {
+                REPEATED
+            }
             _ => return response,
         };
         response.waits = false;
@@ -128,11 +136,22 @@ impl Session {
         response
     }
 
+    /// Returns whether a message that isn't in the transcript yet is the same as the one before it.
+    pub(crate) fn repeats_last_message(&self, text: &str) -> bool {
+        self.transcript
+            .answers()
+            .last()
+            .is_some_and(|it| it.text == text)
+    }
+
     /// Looks up the replies to `text`. `recorded` is 1 if the transcript already has that message, and 0 otherwise.
     fn look_up_replies(&self, text: &str, recorded: usize) -> Clarified {
         let answers = self.transcript.answers();
         let asked_in = AskedIn {
-            phase: self.transcript.phase().unwrap_or(Phase::Requirements),
+            phase: self
+                .revisited_phase()
+                .or(self.transcript.phase())
+                .unwrap_or(Phase::Requirements),
             prompt: self.unanswered_question().unwrap_or(&self.scenario.prompt),
             previous: answers.iter().rev().nth(recorded).map(|answer| answer.text),
         };
@@ -220,16 +239,27 @@ impl Session {
     }
 
     /// Names the first essentials that the candidate hasn't heard about.
-    fn describe_unasked_essential_facts(&self) -> String {
+    pub(crate) fn unasked_essentials(&self) -> Vec<&'static str> {
         let heard: Vec<&str> = self.transcript.events().filter_map(reply_text).collect();
         let sheet = facts::sheet(self.scenario);
         let is_heard = |ids: &[&str]| {
             (sheet.iter()).any(|fact| {
-                ids.contains(&&*fact.id) && heard.contains(&&*self.current_answer(fact))
+                let wordings = || {
+                    [
+                        facts::answer_before_estimates(self.scenario, fact),
+                        fact.say.clone(),
+                        self.current_answer(fact),
+                    ]
+                };
+                ids.contains(&&*fact.id) && wordings().iter().any(|it| heard.contains(&it.as_str()))
             })
         };
         let unasked = ESSENTIALS.iter().filter(|(_, ids)| !is_heard(ids));
-        let names: Vec<&str> = unasked.map(|(name, _)| *name).take(UNASKED_MAX).collect();
+        unasked.map(|(name, _)| *name).take(UNASKED_MAX).collect()
+    }
+
+    fn describe_unasked_essential_facts(&self) -> String {
+        let names = self.unasked_essentials();
         match names.is_empty() {
             true => "You've asked about the essentials. Tell me which requirement drives the design, and we'll move on.".to_owned(),
             false => format!("You haven't asked about {} yet.", names.join(" or ")),
@@ -274,7 +304,10 @@ impl Session {
             Event::Said { text } | Event::Inquired { text } => {
                 !text.is_empty() && !self.is_conversational_remark(text) && !self.is_nonsense(text)
             }
-            Event::Estimated { .. } | Event::Designed { .. } | Event::Tried { .. } => true,
+            Event::Estimated { .. }
+            | Event::Designed { .. }
+            | Event::Tried { .. }
+            | Event::Predicted { .. } => true,
             _ => false,
         };
         events

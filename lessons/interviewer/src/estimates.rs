@@ -6,6 +6,8 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+pub(crate) use range::parse_estimate;
+
 use super::cost::{EstimateQuestion, assumed_load, check_estimate, estimate_questions};
 use super::scenario::Scenario;
 
@@ -92,7 +94,7 @@ pub fn describe_assumed_load(scenario: &Scenario) -> Vec<String> {
 pub fn read(question: &EstimateQuestion, text: &str) -> Result<Option<f64>, String> {
     let value = match text.trim() {
         "" => return Ok(None),
-        text => range::parse_estimate(&question.id, text),
+        text => parse_estimate(&question.id, text),
     };
     match value {
         Ok(value) if value.is_finite() => Ok(Some(value)),

@@ -113,6 +113,8 @@ enum LatestRun {
     Fell,
     Held,
     Fixed,
+    /// The design has never run.
+    Never,
 }
 
 #[derive(Deserialize)]
@@ -225,6 +227,7 @@ impl FollowUpCondition {
                 && self.under.iter().all(|ids| ids.any(|id| id == fault))
         };
         let latest = match (situation.fell.is_empty(), situation.fell_before) {
+            _ if situation.runs == 0 => LatestRun::Never,
             (false, _) => LatestRun::Fell,
             (true, false) => LatestRun::Held,
             (true, true) => LatestRun::Fixed,
@@ -235,9 +238,7 @@ impl FollowUpCondition {
             && self
                 .quorums
                 .is_none_or(|wanted| design.and_then(quorum_overlap) == Some(wanted))
-            && self
-                .run
-                .is_none_or(|wanted| situation.runs > 0 && wanted == latest)
+            && self.run.is_none_or(|wanted| wanted == latest)
             && (!self.is_about_failed_claim() || situation.fell.iter().any(is_this_fall))
     }
 }

@@ -5,11 +5,12 @@ use std::cmp::Reverse;
 
 use serde::Serialize;
 
+use crate::board_question::BoardTurn;
 use crate::design::Design;
 use crate::phase::Phase;
 use crate::session::Session;
 use crate::transcript::Event;
-use crate::{estimates, facts, model_answer, probe, requirements};
+use crate::{facts, model_answer, probe, requirements};
 
 /// The start of every hint, by which the report finds hints in the transcript.
 const PREFIX: &str = "Hint ";
@@ -132,7 +133,10 @@ fn drawing_hints(session: &Session) -> Vec<String> {
 }
 
 fn hints_for_question(session: &Session, phase: Phase, question: &str) -> Vec<String> {
-    if question == estimates::PROMPT {
+    if let Some(BoardTurn::Choice(it) | BoardTurn::Explanation(it)) = session.board_turn() {
+        return vec![it.hint];
+    }
+    if session.wants_estimates() {
         return ESTIMATE_HINTS.map(str::to_owned).into();
     }
     let model = model_answer::for_phase(session.scenario, phase);

@@ -8,6 +8,7 @@ pub use crate::cancel::run_cancelable;
 pub use crate::model::connection::{
     ModelProvider, connection_test_request, explain_connection_test, model_providers,
 };
+pub use crate::report::fixes::{NextFix, next_fixes};
 use crate::transcript::Entry;
 use crate::transcript::version::RulesVersion;
 pub use crate::trial::story::{CounterexampleStep, counterexample_steps, finding_json};
@@ -32,4 +33,19 @@ pub fn check_journal_version(id: &str, entries: &[Entry]) -> Result<(), String> 
         )),
         _ => Ok(()),
     }
+}
+
+/// Returns the design file and the steps of the run behind a board question, if the entry at `index` gives its result.
+/// A load run has no steps.
+#[must_use]
+pub fn board_question_run(
+    session: &crate::session::Session,
+    index: usize,
+) -> Option<(String, Vec<CounterexampleStep>)> {
+    let mut asked = crate::board_question::asked_questions(&session.transcript).into_iter();
+    let run = asked
+        .find(|it| it.result_entry == Some(index))?
+        .question
+        .run?;
+    Some((run.design, run.steps))
 }

@@ -1,10 +1,12 @@
 //! Converts an interview's scores to the form that the progress database stores.
 
+use kvorum_quiz::internal::challenges::assignment;
 use kvorum_quiz::interview::Mark;
 use kvorum_quiz::store::{RecordError, StudyStore};
 use kvorum_quiz::{Attempt, mock_completed};
 
 use super::phase::Level;
+use super::report::fixes::next_fixes;
 use super::score;
 use super::session::Session;
 use super::transcript::Event;
@@ -18,6 +20,8 @@ pub struct InterviewProgress {
     marks: Vec<Mark>,
     /// Tells the study plan that the interview was completed, even if nothing was scored.
     completed: Option<Attempt>,
+    /// Puts the challenges that the report recommends into the study plan.
+    assignments: Vec<Attempt>,
     at_ms: i64,
 }
 
@@ -35,6 +39,11 @@ impl InterviewProgress {
         };
         let before = Session::from_entries(old.to_vec()).filter(Session::has_ended);
         let is_completed = before.is_none() && !session.transcript.has(&Event::EndedEarly);
+        let fixes = if before.is_none() {
+            next_fixes(session)
+        } else {
+            Vec::new()
+        };
         let before = before.as_ref().map(score_records).unwrap_or_default();
         Self {
             marks: score_records(session)
@@ -49,6 +58,9 @@ impl InterviewProgress {
                     last.at_ms,
                 )
             }),
+            assignments: Vec::from_iter(
+                fixes.iter().map(|it| assignment(it.challenge, last.at_ms)),
+            ),
             at_ms: last.at_ms,
         }
     }
@@ -56,7 +68,7 @@ impl InterviewProgress {
     /// Returns whether there is nothing to save.
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.marks.is_empty() && self.completed.is_none()
+        self.marks.is_empty() && self.completed.is_none() && self.assignments.is_empty()
     }
 
     /// Saves the scores.
@@ -69,6 +81,7 @@ impl InterviewProgress {
         }
         self.completed
             .iter()
+            .chain(&self.assignments)
             .try_for_each(|attempt| store.append(attempt).map(drop))
     }
 }

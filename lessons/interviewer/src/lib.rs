@@ -22,6 +22,7 @@
 //! - [`facts`] answers clarifying questions. [`follow_up`] picks questions from the design and its results.
 //!   [`model_answer`] has each phase's model answer and key points.
 //! - `conversation` replies to the candidate's messages, `hint` derives the hints, and `closing` ends a phase.
+//! - `board_question` asks about the candidate's own design, and `revisit` goes back to an earlier phase.
 //! - [`session`] derives the next step from the [`transcript`] of events, and [`actions`] appends to it.
 //! - [`estimates`] records the candidate's numbers, and [`measure`] records the runs of their design.
 //! - [`score`] scores each dimension and names the score's source. [`review`] prepares self-assessment, and [`report`]
@@ -32,6 +33,7 @@
 //! `lessons/interviewer/README.md` explains how to add a scenario.
 
 pub mod actions;
+mod board_question;
 pub mod calls;
 mod cancel;
 mod closing;
@@ -59,6 +61,7 @@ pub mod probe;
 pub mod report;
 pub mod requirements;
 pub mod review;
+mod revisit;
 pub mod rubric;
 pub mod scenario;
 pub mod score;

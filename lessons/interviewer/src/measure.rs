@@ -178,6 +178,7 @@ pub fn runs(session: &Session) -> Vec<RecordedRun<'_>> {
     let (mut design, mut details, mut predictions) = (None, None, Vec::new());
     for event in session.transcript.events() {
         match event {
+            _ if crate::board_question::is_board_event(event) => {}
             Event::Designed { text } => design = Some(text.as_str()),
             Event::Posed { predictions: posed } => {
                 predictions = posed

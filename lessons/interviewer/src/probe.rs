@@ -1,6 +1,7 @@
 //! Chooses the interviewer's next question. Follow-ups depend on the design and its results. A question that got no
 //! real answer is followed by a simpler one.
 
+use super::board_question::{EXPLAIN_CHOICE, asked_questions};
 use super::follow_up::{self, DesignSituation, FollowUpQuestion};
 use super::measure;
 use super::phase::{Level, Phase};
@@ -102,10 +103,17 @@ fn ranked_follow_ups(session: &Session, phase: Phase) -> Vec<&'static FollowUpQu
 
 /// Returns whether the next question may be a follow-up. A phase opens with a main question.
 pub(crate) fn may_follow_up(session: &Session, phase: Phase) -> bool {
+    let at_board = asked_questions(&session.transcript);
+    let is_at_board = |say: &str| {
+        say == EXPLAIN_CHOICE
+            || at_board
+                .iter()
+                .any(|it| say.starts_with(&it.question.question))
+    };
     let asked = session.transcript.current_phase_entries().iter().rev();
     let mut asked = asked
         .filter_map(|entry| question_text(&entry.event))
-        .filter(|say| sample_failure_explanation(say).is_none());
+        .filter(|say| sample_failure_explanation(say).is_none() && !is_at_board(say));
     let since_main =
         asked.position(|say| main_questions(session.talk, phase).any(|ask| ask.say == say));
     since_main.is_some_and(|follow_ups| follow_ups < FOLLOW_UPS_MAX)

@@ -1,6 +1,7 @@
 //! The report after an interview: the scores with their sources, the missed points, and what to study next.
 
 mod escape;
+pub(crate) mod fixes;
 mod markdown;
 
 pub use super::hint::{GivenHint, hints_received};
@@ -160,6 +161,10 @@ pub(crate) fn study_material<'a>(
 ) -> Vec<&'static Practise> {
     let find = |id: &str| shared().practise.iter().find(|place| place.dimension == id);
     dimensions.filter_map(find).take(STUDY_MAX).collect()
+}
+
+fn format_clock(at_ms: u64) -> String {
+    format!("{}:{:02}", at_ms / 60_000, at_ms / 1000 % 60)
 }
 
 fn study_pointer(place: &'static Practise) -> StudyPointer {

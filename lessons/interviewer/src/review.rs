@@ -8,7 +8,7 @@ use super::probe;
 use super::rubric::Dimension;
 use super::score::{self, DimensionScore, ScoreSource};
 use super::session::Session;
-use super::transcript::Event;
+use super::transcript::{Answer, Event};
 
 pub use crate::compat::aliases::review::of;
 
@@ -69,24 +69,24 @@ pub(crate) fn key_points(session: &Session, dimension: &Dimension) -> Vec<&'stat
 /// Returns whether the candidate said, estimated or drew anything that could cover a dimension's key points.
 #[must_use]
 pub fn has_evidence_for_checklist(session: &Session, dimension: &str) -> bool {
-    let mut current = None;
-    let is_evidence = |event: &Event| {
-        let is_answer = match event {
-            Event::Phase { phase } => {
-                current = Some(*phase);
-                false
-            }
-            Event::Said { text } | Event::Inquired { text } => {
-                text.chars().any(char::is_alphanumeric) && !session.is_conversational_remark(text)
-            }
-            Event::Estimated { .. } => true,
-            Event::Designed { .. } => dimension == "high-level",
-            _ => false,
-        };
-        is_answer
-            && (dimension == "communication" || current == Some(Phase::for_dimension(dimension)))
+    let is_answer = |it: &Answer<'_>| {
+        (dimension == "communication" || it.phase == Phase::for_dimension(dimension))
+            && it.text.chars().any(char::is_alphanumeric)
+            && !session.is_conversational_remark(it.text)
     };
-    !session.uses_checklists() || session.transcript.events().any(is_evidence)
+    let mut current = None;
+    let is_evidence = |event: &Event| match event {
+        Event::Phase { phase } => {
+            current = Some(*phase);
+            false
+        }
+        Event::Estimated { .. } => matches!(dimension, "estimation" | "communication"),
+        Event::Designed { .. } => dimension == "high-level" && current == Some(Phase::HighLevel),
+        _ => false,
+    };
+    !session.uses_checklists()
+        || session.transcript.events().any(is_evidence)
+        || session.transcript.answers().iter().any(is_answer)
 }
 
 /// Returns the review of one dimension, or `None` while it would give answers away.

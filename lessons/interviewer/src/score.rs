@@ -3,6 +3,7 @@
 //! A checked score, which comes from the simulator or the capacity estimates, takes precedence over a language model's
 //! score. A model's score takes precedence over self-assessment, which guides practice and gives no verdict.
 
+mod board;
 mod failures;
 
 use std::collections::BTreeSet;
@@ -281,7 +282,7 @@ pub fn score_dimension(session: &Session, dimension: &'static Dimension) -> Dime
         _ if session.is_legacy() => None,
         "estimation" => score_estimation(session, dimension),
         "failures" => failures::score_failure_handling(session, dimension),
-        _ => None,
+        _ => board::score_board_answers(session, dimension),
     };
     checked
         .or_else(|| model_score(session, dimension))

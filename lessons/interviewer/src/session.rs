@@ -7,7 +7,7 @@ use super::scenario::{self, Scenario};
 use super::talk::{self, Talk};
 use super::transcript::version::RulesVersion;
 use super::transcript::{Claimed, Entry, Event, Transcript};
-use super::{closing, estimates, measure, probe, score};
+use super::{board_question, closing, estimates, measure, probe, revisit, score};
 
 /// The maximum number of simulation runs before any twist, counting the first run and one after each revision.
 const RUNS_MAX: usize = 3;
@@ -131,6 +131,9 @@ impl Session {
         }
         // A twist comes after the follow-ups about the run, and even if the time is up.
         let has_time = self.left_ms(now_ms) > 0;
+        if !is_passed && self.is_board_question_due(phase, has_time) {
+            return Step::Ask(board_question::PREPARING.to_owned());
+        }
         let question = || {
             (has_time
                 .then(|| probe::next_follow_up(self, phase))
@@ -152,8 +155,16 @@ impl Session {
     /// Returns the question that is still unanswered. A clarifying question and its reply leave it open.
     #[must_use]
     pub fn unanswered_question(&self) -> Option<&str> {
+        let mut is_in_finished_revisit = false;
         for entry in self.transcript.current_phase_entries().iter().rev() {
             match &entry.event {
+                Event::Told { say } if revisit::is_closing(say) => is_in_finished_revisit = true,
+                Event::Told { say } if revisit::opened_phase(say).is_some() => {
+                    if !std::mem::take(&mut is_in_finished_revisit) {
+                        return Some(say);
+                    }
+                }
+                _ if is_in_finished_revisit => {}
                 Event::Asked { say }
                 | Event::ModelSaid {
                     say, asks: true, ..
@@ -176,7 +187,7 @@ impl Session {
     /// Returns whether the open question asks for the numbers of the capacity estimate.
     #[must_use]
     pub fn wants_estimates(&self) -> bool {
-        self.unanswered_question() == Some(estimates::PROMPT)
+        self.unanswered_question() == Some(estimates::PROMPT) || self.is_estimating_late()
     }
 
     /// Returns whether the interview has ended, early or not.

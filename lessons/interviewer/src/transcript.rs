@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::estimates::CheckedEstimate;
 use super::measure::{PosedPrediction, RunDetails};
 use super::phase::{Length, Level, Phase};
+use super::revisit;
 
 #[allow(deprecated)]
 pub use crate::compat::sentence::{Sentence, sentences};
@@ -250,15 +251,20 @@ impl Transcript {
     #[must_use]
     pub fn answers(&self) -> Vec<Answer<'_>> {
         let (mut phase, mut ask) = (Phase::Requirements, "");
-        let mut answers = Vec::new();
+        let (mut answers, mut revisited) = (Vec::new(), None);
         for (entry, at_ms) in self.timed_entries() {
             match &entry.event {
-                Event::Phase { phase: next } => phase = *next,
+                Event::Phase { phase: next } => (phase, revisited) = (*next, None),
+                Event::Told { say } if revisit::is_closing(say) => revisited = None,
+                Event::Told { say } if let Some(earlier) = revisit::opened_phase(say) => {
+                    revisited = Some((earlier, say.as_str()))
+                }
                 Event::Asked { say }
                 | Event::ModelSaid {
                     say, asks: true, ..
                 } => ask = say,
                 Event::Said { text } | Event::Inquired { text } if !text.trim().is_empty() => {
+                    let (phase, ask) = revisited.unwrap_or((phase, ask));
                     answers.push(Answer {
                         phase,
                         ask,

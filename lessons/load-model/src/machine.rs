@@ -176,7 +176,10 @@ pub(crate) fn has_machines(each: &GraphBox) -> bool {
 }
 
 /// Returns a box's machine with its chosen disk, or `None` if the box has no machines of its own.
-pub(crate) fn choose_hardware(
+///
+/// # Errors
+/// Fails if the catalog lacks the box's profile, or if that can't have the box's disk.
+pub fn choose_hardware(
     each: &GraphBox,
     catalog: &Catalog,
 ) -> Result<Option<Hardware>, DesignError> {

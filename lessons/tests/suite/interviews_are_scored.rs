@@ -798,6 +798,77 @@ fn no_sequence_of_calls_panics_or_gets_stuck() {
 }
 
 #[test]
+fn going_back_adds_to_an_earlier_phase_and_returns_to_the_same_step() {
+    let mut page = InterviewPageState::begin(json!({ "scenario": "cart", "minutes": 45 }));
+    assert_eq!(page.refused("topic", json!({ "phase": "api" })), 409);
+    for _ in 0..3 {
+        page.call("next", json!({}));
+    }
+    let question = page.step();
+    page.call("topic", json!({ "phase": "estimation" }));
+    page.call("estimate", json!({ "values": right_numbers() }));
+    assert_eq!(page.step(), question);
+
+    let drawing = page.play_until("design", &ScriptedCandidate::strong());
+    page.call("topic", json!({ "phase": "api" }));
+    page.call(
+        "say",
+        json!({ "text": "Each add carries an idempotency key." }),
+    );
+    assert_eq!(page.step(), drawing);
+    // The right numbers have been shown, so there is no second try.
+    page.call("topic", json!({ "phase": "estimation" }));
+    assert_eq!(
+        page.refused("estimate", json!({ "values": right_numbers() })),
+        409
+    );
+
+    let report = page.call("end", json!({}))["step"]["report"].clone();
+    let api = list(&report["reviews"])
+        .iter()
+        .find(|it| it["dimension"] == "api")
+        .unwrap();
+    assert_eq!(
+        api["answers"][0]["text"],
+        "Each add carries an idempotency key."
+    );
+    assert_eq!(score(&page, "estimation"), "3 checked");
+}
+
+#[test]
+fn every_topic_to_fix_has_a_lesson_step_and_a_challenge() {
+    let read = |text: &str| toml::from_str::<Value>(text).unwrap();
+    let fixes = read(include_str!("../../10-mock-interview/interview/fixes.toml"));
+    for topic in list(&fixes["topic"]) {
+        assert!(anchor_exists(topic["read"].as_str().unwrap()), "{topic}");
+        let challenges = kvorum_quiz::design_challenges::challenge_outlines();
+        assert!(
+            challenges.iter().any(|it| topic["challenge"] == it.id),
+            "{topic}"
+        );
+    }
+    let questions = read(include_str!(
+        "../../10-mock-interview/interview/board-questions.toml"
+    ));
+    for question in list(&questions["question"]) {
+        assert!(
+            list(&fixes["topic"])
+                .iter()
+                .any(|it| it["id"] == question["topic"]),
+            "{question}"
+        );
+        let effects = question["measure"]["what-worsens"]["effects"].as_array();
+        assert!(
+            effects
+                .into_iter()
+                .flatten()
+                .all(|it| questions["effects"][it.as_str().unwrap()].is_object()),
+            "{question}"
+        );
+    }
+}
+
+#[test]
 fn the_study_material_exists_and_no_question_is_repeated() {
     for dimension in &rubric().dimensions {
         let place = shared()

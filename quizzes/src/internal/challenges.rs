@@ -6,9 +6,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::learner::ItemState;
 use crate::learner::memory::DAY_MS;
+use crate::lesson::LESSON_COUNT;
 use crate::store::{AT_MS_MAX, Attempt, AttemptKind, RecordError, StudyStore};
 
 const ITEM_PREFIX: &str = "challenge/";
+pub(crate) const ASSIGNMENT_PREFIX: &str = "assigned/";
 
 /// One check of a design against a challenge's goal.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
@@ -71,6 +73,35 @@ pub fn record(
         ..Attempt::new(AttemptKind::Mock, item, attempt.lesson, now_ms)
     });
     saved.map(drop)
+}
+
+/// Returns the record with which an interview's report puts a challenge into the study plan.
+#[must_use]
+pub fn assignment(id: &str, at_ms: i64) -> Attempt {
+    Attempt::new(
+        AttemptKind::Mock,
+        format!("{ASSIGNMENT_PREFIX}{id}"),
+        LESSON_COUNT,
+        at_ms,
+    )
+}
+
+/// Returns the challenges that the latest report assigned, except those that have been passed since.
+pub(crate) fn open_assignments<'a>(
+    attempts: impl IntoIterator<Item = &'a Attempt>,
+) -> Vec<&'a str> {
+    let (mut open, mut assigned_ms) = (Vec::new(), None);
+    for attempt in attempts {
+        if let Some(id) = attempt.item.strip_prefix(ASSIGNMENT_PREFIX) {
+            if assigned_ms.replace(attempt.at_ms) != Some(attempt.at_ms) {
+                open.clear();
+            }
+            open.push(id);
+        } else if attempt.right {
+            open.retain(|id| challenge_id(attempt) != Some(id));
+        }
+    }
+    open
 }
 
 /// Returns the state of every attempted challenge, by its id.

@@ -11,7 +11,7 @@ use super::mocks::MockSchedule;
 use super::whiteboard::ChallengeSchedule;
 use crate::bank::Bank;
 use crate::choose::is_known;
-use crate::internal::challenges::states_in;
+use crate::internal::challenges::{open_assignments, states_in};
 use crate::internal::syllabus::{
     ANSWERS_FAMILIAR, DeepDive, LessonPart, Syllabus, familiar_parts, parts_read_in,
 };
@@ -160,7 +160,11 @@ impl<'b> CourseState<'b> {
             exam_questions: 0,
             prompts: 0,
             mocks: MockSchedule::default(),
-            challenges: ChallengeSchedule::new(&states_in(&history.earlier, at_ms), at_ms),
+            challenges: ChallengeSchedule::new(
+                &states_in(&history.earlier, at_ms),
+                &open_assignments(&history.earlier),
+                at_ms,
+            ),
             dives: dives.filter(|dive| level.includes(dive)).collect(),
             dives_read: [0; 2],
             has_complete_answer: history.has_complete_answer(),

@@ -72,6 +72,7 @@ pub(super) fn plan_day(
         day.left += INTERVIEW_MINUTES;
         day.add(StudyBlock::mock_interview(0, settings.level));
     }
+    day.schedule_assigned_challenges();
     match days == 0 || days <= settings.last_days() && is_prepared {
         true => day.schedule_final_review(),
         false => day.schedule_study(),
@@ -403,6 +404,20 @@ impl DayPlanner<'_, '_> {
     fn ready_challenges(&self) -> impl Iterator<Item = &'static ChallengeOutline> {
         let unpassed = self.course.challenges.unpassed();
         unpassed.filter(|challenge| self.course.has_studied(challenge.lesson))
+    }
+
+    /// Schedules what the last interview's report said to fix. A challenge still waits for its lesson.
+    fn schedule_assigned_challenges(&mut self) {
+        for (challenge, is_review) in self.course.challenges.assigned() {
+            let mut block = match is_review {
+                true => StudyBlock::challenge_review(challenge),
+                false => StudyBlock::challenge(challenge),
+            };
+            "your last interview showed this gap".clone_into(&mut block.why);
+            if self.days > 0 && (is_review || self.course.has_studied(challenge.lesson)) {
+                self.add(block);
+            }
+        }
     }
 
     fn schedule_new_challenge(&mut self) -> bool {

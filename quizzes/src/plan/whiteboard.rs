@@ -19,6 +19,8 @@ struct Entry {
     outline: &'static ChallengeOutline,
     /// `None` until the challenge is passed.
     review: Option<Review>,
+    /// Whether an interview's report recommended the challenge.
+    is_assigned: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -28,14 +30,22 @@ struct Review {
 }
 
 impl ChallengeSchedule {
-    pub(super) fn new(states: &BTreeMap<String, ChallengeState>, now_ms: i64) -> Self {
+    pub(super) fn new(
+        states: &BTreeMap<String, ChallengeState>,
+        assigned: &[&str],
+        now_ms: i64,
+    ) -> Self {
         let entries = challenge_outlines().iter().map(|outline| {
             let state = states.get(&outline.id).and_then(|state| state.memory);
             let review = state.map(|state| Review {
                 wait_days: state.memory.stability_days.into(),
                 days_waited: now_ms.abs_diff(state.memory.last_ms) as f64 / DAY_MS as f64,
             });
-            Entry { outline, review }
+            Entry {
+                outline,
+                review,
+                is_assigned: assigned.contains(&outline.id.as_str()),
+            }
         });
         Self(entries.collect())
     }
@@ -70,8 +80,17 @@ impl ChallengeSchedule {
         due.into_iter().map(|(_, outline)| outline).collect()
     }
 
+    /// Returns the challenges that an interview's report assigned, each with whether it was passed before.
+    pub(super) fn assigned(&self) -> Vec<(&'static ChallengeOutline, bool)> {
+        let assigned = self.0.iter().filter(|entry| entry.is_assigned);
+        assigned
+            .map(|entry| (entry.outline, entry.review.is_some()))
+            .collect()
+    }
+
     pub(super) fn record_pass(&mut self, id: &str) {
         for entry in self.0.iter_mut().filter(|entry| entry.outline.id == id) {
+            entry.is_assigned = false;
             let wait = entry.review.map(|review| review.wait_days * WAIT_GROWTH);
             entry.review = Some(Review {
                 wait_days: wait.unwrap_or(FIRST_WAIT_DAYS),

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 use crate::finished::marks_lesson_as_read;
-use crate::internal::challenges::challenge_id;
+use crate::internal::challenges::{ASSIGNMENT_PREFIX, challenge_id};
 use crate::internal::syllabus::marked_deep_dive;
 use crate::plan::ShortReading;
 use crate::plan::saved::SavedPlans;
@@ -33,7 +33,10 @@ impl Trend {
         let plans = SavedPlans::load(store, now_ms)?;
         let mut days = BTreeMap::new();
         for attempt in store.counted_attempts()? {
-            if is_plan_option(&attempt) || is_document(&attempt) {
+            if is_plan_option(&attempt)
+                || is_document(&attempt)
+                || attempt.item.starts_with(ASSIGNMENT_PREFIX)
+            {
                 continue;
             }
             let day = plans.local_day(attempt.at_ms);

@@ -1,6 +1,6 @@
-//! The record's schema, as a ladder of migrations: rung `i` leads from version `i` to version `i + 1`.
+//! The schema of the progress database, as a list of migrations. Migration `i` leads from version `i` to `i + 1`.
 //!
-//! A rung that has been released is never edited. What must change later becomes a new rung, so that a
+//! A migration that has been released is never edited. What must change later becomes a new migration, so that a
 //! record from any earlier release climbs to today's version, and `tests/suite/record/migrates.rs` proves it
 //! on files that those releases wrote.
 
@@ -209,9 +209,9 @@ pub(super) fn migrate_to_latest(connection: &mut Connection) -> rusqlite::Result
     let transaction = connection.transaction_with_behavior(TransactionBehavior::Immediate)?;
     // Read the version again, because another process may have migrated the file while we waited for the lock.
     let from = read_pragma(&transaction, "user_version")?;
-    let rungs = LADDER.iter().skip(usize::try_from(from).unwrap_or(0));
-    for rung in rungs {
-        transaction.execute_batch(rung)?;
+    let migrations = LADDER.iter().skip(usize::try_from(from).unwrap_or(0));
+    for migration in migrations {
+        transaction.execute_batch(migration)?;
     }
     transaction.execute_batch(ADDITION)?;
     write_schema_version(&transaction)?;

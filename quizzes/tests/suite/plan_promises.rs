@@ -459,3 +459,37 @@ fn a_deep_dive_that_was_read_under_its_old_address_stays_read() {
     };
     assert_eq!((is_planned(false), is_planned(true)), (true, false));
 }
+
+#[test]
+fn a_challenge_from_an_interview_report_is_planned_until_it_is_passed() {
+    let course = course();
+    let mut follower = Follower::new(&course);
+    follower.choose(21, 60, PlanLevel::Senior);
+    follower.follow_day(0);
+    let at_ms = follower.tick();
+    // The second one has to wait for its lesson.
+    for id in ["power-failure", "cold-cache"] {
+        follower
+            .store
+            .append(&challenges::assignment(id, at_ms))
+            .unwrap();
+    }
+    let pass = ChallengeAttempt {
+        id: "power-failure".to_owned(),
+        lesson: 1,
+        passed: true,
+        ..ChallengeAttempt::default()
+    };
+    for (day, expected) in [(1, 1), (2, 1), (3, 0)] {
+        follower.now_ms = START_MS + day * DAY_MS;
+        let mut tasks = follower.look().plan.today;
+        tasks.retain(|it| it.why.contains("your last interview"));
+        assert!(
+            tasks.len() == expected && tasks.iter().all(|it| it.command.contains(&pass.id)),
+            "{tasks:#?}"
+        );
+        if day == 2 {
+            challenges::record(&follower.store, &pass, follower.now_ms).unwrap();
+        }
+    }
+}

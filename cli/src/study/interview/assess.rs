@@ -15,7 +15,14 @@ impl InterviewDialog<'_> {
     pub(super) fn assess_dimension(&mut self, dimension: &str) -> Result<Option<Ending>, Stop> {
         let task = ModelTask::scoring(&self.session, dimension);
         consult_model(self, task)?;
-        let Some(review) = review::review_dimension(&self.session, dimension) else {
+        // After a full interview, the report comes first and offers the self-assessment. A script still gets its prompts.
+        let session = &self.session;
+        let is_deferred = self.terminal.is_typed_into()
+            && session.uses_checklists()
+            && !session.is_drill()
+            && !session.has_ended();
+        let Some(review) = review::review_dimension(session, dimension).filter(|_| !is_deferred)
+        else {
             self.apply_action(|session, now_ms| session.assess(now_ms, dimension, None))?;
             return Ok(None);
         };

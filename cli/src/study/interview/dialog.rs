@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use anstyle::Style;
 use kvorum_lessons::interview::actions::{InterviewRefusal, TEXT_BYTES_MAX};
+use kvorum_lessons::interview::internal::board_question_run;
 use kvorum_lessons::interview::journal::{Journal, REPORT};
 use kvorum_lessons::interview::keep::InterviewProgress;
 use kvorum_lessons::interview::model::ModelTask;
@@ -31,7 +32,8 @@ const SPEECH_MS_MIN: i64 = 2000;
 
 /// The help text that lists the commands available while answering.
 const HELP: &str = "Finish an answer with an empty line. Type /hint for a hint, /next to skip to the next phase, \
-                    /topics to list what you can ask about, /pause to pause the timer, /edit to open your editor, \
+                    /back PHASE to add to an earlier one, /topics to list what you can ask about, \
+                    /pause to pause the timer, /edit to open your editor, \
                     /stop to save and quit, or /end to end the interview and see the report.";
 
 /// An interview in progress, with its terminal, session state and on-disk journal.
@@ -101,9 +103,29 @@ impl InterviewDialog<'_> {
     /// Shows the entries from index `from` on.
     pub(super) fn show_entries_since(&mut self, from: usize) -> Result<(), Stop> {
         let entries = self.session.transcript.entries[from..].to_vec();
-        entries
-            .iter()
-            .try_for_each(|entry| self.show_event(&entry.event))
+        for (index, entry) in (from..).zip(&entries) {
+            self.show_event(&entry.event)?;
+            self.show_board_run(index)?;
+        }
+        Ok(())
+    }
+
+    /// Shows the run behind a question about the design, if the entry at `index` gives that question's result.
+    fn show_board_run(&mut self, index: usize) -> Result<(), Stop> {
+        let Some((design, steps)) = board_question_run(&self.session, index) else {
+            return Ok(());
+        };
+        if steps.is_empty() {
+            let path = self.journal.path(&format!("question-{index}.toml"));
+            write_file(&path, &design)?;
+            return self.print_styled(
+                ASIDE,
+                &format!("To see the charts, run: kvorum design {}", path.display()),
+            );
+        }
+        (1..).zip(steps).try_for_each(|(number, step)| {
+            self.print_with_hanging_indent(&format!("{number:4}. "), ASIDE, &step.caption)
+        })
     }
 
     /// Saves the entries from index `from` on. For a finished interview, also saves the scores and the report.
@@ -254,7 +276,8 @@ impl InterviewDialog<'_> {
     pub(super) fn print_interviewer_line(&mut self, say: &str) -> Result<(), Stop> {
         self.write("\n")?;
         let lead = "Interviewer: ";
-        let lines = wrapped(&format!("{lead}{}", printable(say)), self.columns);
+        let text = format!("{lead}{}", printable(say));
+        let lines = Vec::from_iter(text.lines().flat_map(|it| wrapped(it, self.columns)));
         let first = self.apply_style(TITLE, lead.trim_end());
         let rest = lines[0].strip_prefix(lead.trim_end()).unwrap_or_default();
         let mut out = format!("{first}{rest}\n");
@@ -299,6 +322,12 @@ impl InterviewDialog<'_> {
                     }
                 }
                 "" => break Ok(CandidateInput::Text(line)),
+                text if lines.is_empty() && text.split(' ').next() == Some("/back") => {
+                    let name = text.trim_start_matches("/back").trim();
+                    return self
+                        .apply_action(|session, now_ms| session.go_back(now_ms, name))
+                        .map(|()| None);
+                }
                 "/edit" => match self.edit_answer(question) {
                     Ok(text) if text.is_empty() => {}
                     Ok(text) => {

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use anstyle::Style;
+use kvorum_lessons::interview::internal::next_fixes;
 use kvorum_lessons::interview::journal::REPORT;
 use kvorum_lessons::interview::report::{self, InterviewReport};
 use kvorum_lessons::interview::score::ScoreSource;
@@ -28,6 +29,7 @@ impl InterviewDialog<'_> {
     /// Prints the report.
     pub(super) fn print_report(&mut self) -> Result<(), Stop> {
         let report = report::build(&self.session);
+        self.print_fixes()?;
         self.write("\n")?;
         let outcome = match report.card.verdict {
             Some(verdict) => format!("Verdict: {verdict}"),
@@ -75,6 +77,24 @@ impl InterviewDialog<'_> {
             ASIDE,
             &format!("Full report and transcript: {}", path.display()),
         )
+    }
+
+    fn print_fixes(&mut self) -> Result<(), Stop> {
+        for (number, fix) in (1..).zip(next_fixes(&self.session)) {
+            self.write("\n")?;
+            self.print_styled(TITLE, &format!("Fix {number}: {}", fix.title))?;
+            self.print_with_hanging_indent(
+                "  ",
+                Style::new(),
+                &format!("At {}: {}", fix.time, fix.evidence),
+            )?;
+            self.print_command(
+                &format!("kvorum read {}", fix.lesson),
+                &format!("\"{}\"", fix.section),
+            )?;
+            self.print_command(&format!("kvorum challenge start {}", fix.challenge), "")?;
+        }
+        Ok(())
     }
 
     fn print_scores(&mut self, report: &InterviewReport) -> Result<(), Stop> {

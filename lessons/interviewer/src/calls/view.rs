@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 
+use crate::board_question::{BoardTurn, asked_questions};
 use crate::cost::estimate_questions;
 use crate::design::template;
 use crate::facts::{self, SheetFact};
@@ -96,6 +97,7 @@ pub(super) fn interview_json(id: &str, session: &Session, now_ms: i64, holds: bo
         "clock_runs": transcript.is_clock_running(),
         "topics": topics_json(facts::sheet(session.scenario)),
         "offered": topics_json(session.offered_topics()),
+        "earlier": Value::from_iter(session.earlier_phases().into_iter().map(phase_json)),
         "design": transcript.design(),
         "said": transcript_json(session),
         "step": if holds { json!({ "kind": "wait" }) } else { step_json(session, now_ms) },
@@ -121,6 +123,13 @@ fn step_json(session: &Session, now_ms: i64) -> Value {
         Step::Begin(_) => json!({ "kind": "wait" }),
         Step::Ask(say) => {
             let mut step = json!({ "kind": "ask", "say": say, "topics": topics_json(session.offered_topics()) });
+            if let Some(BoardTurn::Choice(it)) = session.board_turn() {
+                let options = it
+                    .options
+                    .iter()
+                    .map(|it| json!({ "text": it.text, "boxes": it.boxes }));
+                step["board"] = json!({ "question": it.question, "given": it.given, "options": Value::from_iter(options), "wants_rate": it.rate.is_some() });
+            }
             if session.wants_estimates() {
                 let fields = estimate_questions(session.scenario).into_iter();
                 let fields = fields.map(|one| json!({ "id": one.id, "label": one.label, "unit": one.unit, "hint": one.hint }));
@@ -200,6 +209,7 @@ fn final_step_json(session: &Session) -> Value {
         .iter()
         .map(|one| review_json(session, one))
         .collect();
+    whole["fixes"] = json!(report::fixes::next_fixes(session));
     whole["hints"] = json!(report::hints_received(session));
     whole["replay"] = phase_json(report.replay);
     whole["markdown"] = report::markdown(session).into();
@@ -221,8 +231,21 @@ fn transcript_json(session: &Session) -> Vec<Value> {
     let mut runs = runs.iter();
     let mut has_spoken = false;
     let mut lines = Vec::new();
-    for event in session.transcript.events() {
-        lines.push(match event {
+    let at_board = asked_questions(&session.transcript);
+    for (index, event) in session.transcript.events().enumerate() {
+        let mut line = match event {
+            Event::Asked { say } | Event::Told { say }
+                if let Some(it) = at_board
+                    .iter()
+                    .find(|it| say.starts_with(&it.question.question)) =>
+            {
+                json!({ "who": "interviewer", "text": say, "question": it.question.question })
+            }
+            Event::Told { say }
+                if let Some(it) = at_board.iter().find(|it| it.result_entry == Some(index)) =>
+            {
+                json!({ "who": "interviewer", "text": say, "credit": it.is_answered().then(|| it.credit()), "run": it.question.run })
+            }
             Event::Phase { phase } => json!({ "who": "phase", "text": phase.title() }),
             Event::Asked { say } | Event::Told { say } => {
                 json!({ "who": "interviewer", "text": say })
@@ -244,7 +267,9 @@ fn transcript_json(session: &Session) -> Vec<Value> {
                 .next()
                 .map_or(Value::Null, |run| run_json(session, run)),
             _ => continue,
-        });
+        };
+        line["entry"] = index.into();
+        lines.push(line);
         match event {
             Event::Inquired { .. } => has_spoken = true,
             Event::Asked { .. } | Event::ModelSaid { asks: true, .. } => has_spoken = false,

@@ -7,7 +7,7 @@ const WIDTH_MAX: f64 = 4.0;
 const SEPARATORS: [&str; 10] = [" to ", " and ", "...", "..", "--", "-", "–", "—", "−", "~"];
 
 /// Parses a number or a range for the quantity `id`.
-pub(super) fn parse_estimate(id: &str, text: &str) -> Result<f64, String> {
+pub(crate) fn parse_estimate(id: &str, text: &str) -> Result<f64, String> {
     let Some((low, high)) = split_range(text) else {
         return parse_number(id, text);
     };

@@ -37,7 +37,10 @@ impl BoardFinding {
                 })?;
                 Some(format!("You have only one {name} node."))
             }
-            Self::Bottleneck => Some(run_load_model(text)?.bottleneck.sentence),
+            Self::Bottleneck => {
+                let bottleneck = run_load_model(text)?.bottleneck;
+                (bottleneck.utilization >= COMFORTABLE_UTILIZATION).then_some(bottleneck.sentence)
+            }
             Self::WrongPrediction => {
                 let runs = measure::runs(session);
                 let mut predictions = runs.iter().flat_map(|run| &run.predictions);

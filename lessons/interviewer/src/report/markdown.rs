@@ -23,6 +23,7 @@ pub fn markdown(session: &Session) -> String {
     if let Some(verdict) = report.card.verdict {
         page += &format!(" Verdict: **{verdict}**.");
     }
+    page += &render_fixes(session);
     page += &format!("\n\n{}\n\n## Scores\n\n", report.card.verdict_note);
     let scores = report.card.scores.iter();
     let (checklists, scores): (Vec<_>, Vec<_>) = scores.partition(|one| one.is_checklist(session));
@@ -79,6 +80,21 @@ pub fn markdown(session: &Session) -> String {
         );
     }
     page + "\n## Transcript\n" + &render_transcript(session)
+}
+
+fn render_fixes(session: &Session) -> String {
+    let fixes = (1..).zip(super::fixes::next_fixes(session));
+    let items = String::from_iter(fixes.map(|(number, it)| {
+        format!(
+            "\n{number}. **{}.** At {}: {} Read \"{}\" (`kvorum read {}`), and then solve \"{}\" (`kvorum challenge start {}`).",
+            it.title, it.time, escape_inline(&it.evidence), it.section, it.lesson, it.challenge_title, it.challenge
+        )
+    }));
+    if items.is_empty() {
+        items
+    } else {
+        format!("\n\n## Fix these next\n{items}")
+    }
 }
 
 /// Returns the table of requirements from the last run. Each failure links to its counterexample in the transcript.
@@ -143,7 +159,7 @@ fn render_transcript(session: &Session) -> String {
     let mut runs = (1..).zip(&runs);
     let mut text = String::new();
     for (entry, at_ms) in session.transcript.timed_entries() {
-        let minute = format!("{}:{:02}", at_ms / 60_000, at_ms / 1000 % 60);
+        let minute = super::format_clock(at_ms);
         text += &match &entry.event {
             Event::Phase { phase } => format!("\n### {} ({minute})\n\n", phase.title()),
             Event::Asked { say } | Event::Told { say } => {

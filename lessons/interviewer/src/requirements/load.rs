@@ -46,7 +46,7 @@ pub(super) fn format_dollars(amount: f64) -> String {
     format!("${}", format_count(amount))
 }
 
-pub(super) fn format_request_rate(rate: f64) -> String {
+pub(crate) fn format_request_rate(rate: f64) -> String {
     format!("{} requests per second", format_count(rate))
 }
 
@@ -175,7 +175,7 @@ impl LoadCase {
 
 /// Puts a load balancer in front of the clients' one target, if the design has none. The simulator's clients avoid dead
 /// nodes too, whether or not the design says how.
-fn with_health_checks(graph: &DesignGraph) -> Option<DesignGraph> {
+pub(crate) fn with_health_checks(graph: &DesignGraph) -> Option<DesignGraph> {
     const ID: &str = "health-checks";
     let kind = |index: usize| graph.boxes[index].kind();
     let entries =

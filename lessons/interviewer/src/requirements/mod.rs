@@ -16,7 +16,9 @@ use core::time::Duration;
 pub(crate) use file::RequirementFile;
 pub use load::LOAD_FAULT_PREFIX;
 use load::{LoadCase, LoadTarget};
-pub(crate) use load::{refute_under_load, test_own_errors, test_own_latency};
+pub(crate) use load::{
+    format_request_rate, refute_under_load, test_own_errors, test_own_latency, with_health_checks,
+};
 pub use twists::{RequirementTwist, reference_design, scenario_twists};
 
 use crate::design::{Claim, Design, DesignClaim, format_duration};
@@ -103,6 +105,11 @@ impl Requirements {
         Self {
             checks: tests.into_iter().map(check).collect(),
         }
+    }
+
+    /// Returns the required peak, in requests per second.
+    pub(crate) fn peak_rate(&self) -> f64 {
+        self.checks.first().map_or(1.0, |it| it.terms.target.rate)
     }
 
     /// Returns the checks.

@@ -56,7 +56,9 @@ pub(crate) use run_spec::{ContactNodeChoice, FaultTiming, RunSpec, victim_count}
 pub use search::{script_error, search_claim};
 pub(crate) use setup::RunNeeds;
 pub(crate) use system::test_loss_of_only_region;
-pub(crate) use whole_design::{find_graph_cure, search_graph, search_stores, search_whole_design};
+pub(crate) use whole_design::{
+    find_graph_cure, search_graph, search_stores, search_whole_design, system_test,
+};
 
 use kvorum_estimator::Catalog;
 

@@ -110,7 +110,7 @@ fn on_graph(
 }
 
 /// Returns the graph and the claim with which the search of the whole system tests a claim, if it has a part in that.
-fn system_test(
+pub(crate) fn system_test(
     design: &Design,
     graph: &DesignGraph,
     claim: &DesignClaim,

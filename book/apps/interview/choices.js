@@ -1,0 +1,92 @@
+// A question about the candidate's own design: its options, pointing at a box, and the run that shows the answer.
+"use strict";
+
+(({ interview: app, element, parts }) => {
+  const DRAFT = "choice";
+  /** @param {number} at */
+  const letterOf = (at) => String.fromCharCode("A".charCodeAt(0) + at);
+
+  app.choices = (room, desk, submit) => {
+    const box = element("div", { className: "iv-board-question" });
+    const rate = element("input", { type: "text", autocomplete: "off", placeholder: "For example, 50k" });
+    /** @type {InterviewBoardQuestion | undefined} */
+    let shown;
+    /** @type {HTMLInputElement[]} */
+    let radios = [];
+    const chosen = () => radios.findIndex(({ checked }) => checked);
+    const save = () => room.drafts.set(DRAFT, { question: shown?.question, at: chosen(), rate: rate.value });
+    box.oninput = save;
+    rate.onkeydown = ({ key }) => key !== "Enter" || void submit();
+
+    /** @param {Event} event */
+    const point = ({ target }) => {
+      const id = target instanceof Element && target.closest("[data-box]")?.getAttribute("data-box");
+      const at = shown?.options.findIndex(({ boxes }) => id && boxes.includes(id)) ?? -1;
+      if (at < 0) return;
+      radios[at].checked = true;
+      save();
+      room.notice(`You pointed at ${shown?.options[at].text}.`);
+    };
+    desk.addEventListener("pointerdown", point, { capture: true });
+
+    return {
+      box,
+      answer() {
+        if (!shown || chosen() < 0) return "";
+        const choice = `${letterOf(chosen())}. ${shown.options[chosen()].text}`;
+        if (!shown.wants_rate) return `${choice}. `;
+        if (/\d/.test(rate.value)) return `${choice}, at ${rate.value.trim()}. `;
+        rate.focus();
+        throw new Error("Also enter a rate, as a number.");
+      },
+      show(question) {
+        if (question?.question === shown?.question) return;
+        shown = question;
+        if (!question) return box.remove();
+        const stored = room.drafts.get(DRAFT);
+        const draft = stored?.question === question.question ? stored : {};
+        const { options, given, wants_rate } = question;
+        rate.value = draft.rate ?? "";
+        radios = options.map((_, at) =>
+          element("input", { type: "radio", name: "iv-choice", checked: draft.at === at }),
+        );
+        const canPoint = options.some(({ boxes }) => boxes.length > 0);
+        box.replaceChildren(
+          element(
+            "fieldset",
+            {},
+            element("legend", {}, canPoint ? "Choose a box here or on the whiteboard" : "Choose one"),
+            ...options.map(({ text }, at) => element("label", { className: "iv-option" }, radios[at], text)),
+          ),
+          wants_rate ? element("label", {}, "Requests per second", rate) : "",
+          given.length > 0 ? parts.fold("Figures that you can use", ...given.map((it) => element("p", {}, it))) : "",
+        );
+      },
+    };
+  };
+
+  app.questionRun = (parent, signal) => {
+    const inTurn = window.kvorum.queue();
+    /** @type {Whiteboard | undefined} */
+    let board;
+    const stop = () => {
+      board?.destroy();
+      board = undefined;
+    };
+    signal.addEventListener("abort", () => inTurn(async () => stop()));
+    return ({ design, claim, steps }) =>
+      inTurn(async () => {
+        stop();
+        const isStill = matchMedia("(prefers-reduced-motion: reduce)").matches;
+        board = await app.whiteboard({
+          parent,
+          text: design,
+          readOnly: true,
+          results: steps.length === 0,
+          offer: { failures: false, workload: false },
+          onVerdict: () => isStill || board?.replayRun(),
+        });
+        if (steps.length > 0) await board.play({ claim, held: false, why: "", steps });
+      });
+  };
+})(window.kvorum);

@@ -1,0 +1,185 @@
+//! Reads a typed answer, and grades it.
+
+use super::BoardQuestion;
+use crate::estimates::parse_estimate;
+use crate::requirements::format_request_rate;
+
+/// A rate is right within this factor in each direction, like the capacity estimates.
+const RATE_FACTOR_MAX: f64 = 2.0;
+/// The longest rate, as in "between 100k and 200k requests per second", in words.
+const RATE_WORDS_MAX: usize = 8;
+/// The shortest text after an answer that counts as its explanation, in words.
+const REASON_WORDS_MIN: usize = 3;
+/// What can come before an answer.
+const LEAD_INS: [&str; 8] = [
+    "i think", "i'd say", "i guess", "probably", "it's", "option", "answer", "the",
+];
+const PUNCTUATION: [char; 9] = ['.', ',', ':', ';', '(', ')', '!', '-', '"'];
+
+/// The candidate's answer. Both parts are missing if they skipped the question.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) struct BoardAnswer {
+    pub(crate) choice: Option<usize>,
+    /// In requests per second.
+    pub(crate) rate: Option<usize>,
+}
+
+fn skip_punctuation(text: &str) -> &str {
+    text.trim_start_matches(|it: char| it.is_whitespace() || PUNCTUATION.contains(&it))
+}
+
+/// Removes `words` from the start of `text`, in any letter case, if a word ends there.
+fn strip_words<'t>(text: &'t str, words: &str) -> Option<&'t str> {
+    let (start, rest) = text.split_at_checked(words.len())?;
+    (start.eq_ignore_ascii_case(words)
+        && !rest.starts_with(|it: char| it.is_alphanumeric() || it == '\''))
+    .then_some(rest)
+}
+
+fn skip_lead_ins(text: &str) -> &str {
+    LEAD_INS.iter().fold(skip_punctuation(text), |text, it| {
+        strip_words(text, it).map_or(text, skip_punctuation)
+    })
+}
+
+/// Returns whether a choice ends before `rest`. In "A leader orders them", the "A" is no choice.
+fn ends_choice(rest: &str) -> bool {
+    let next = rest.trim_start_matches(' ');
+    !next.starts_with(|it: char| it.is_alphabetic())
+        || ["because", "since", "at", "about", "around"]
+            .iter()
+            .any(|it| strip_words(next, it).is_some())
+}
+
+/// Reads a rate at the start of `text`, and returns it with the number of words after it.
+fn read_rate(text: &str) -> Option<(usize, usize)> {
+    let words = Vec::from_iter(strip_words(text, "at").unwrap_or(text).split_whitespace());
+    (1..=words.len().min(RATE_WORDS_MAX))
+        .rev()
+        .find_map(|count| {
+            let rate = parse_estimate(
+                "peak_reads",
+                words[..count].join(" ").trim_end_matches(PUNCTUATION),
+            );
+            Some((
+                rate.ok()?.min(f64::from(u32::MAX)) as usize,
+                words.len() - count,
+            ))
+        })
+}
+
+impl BoardQuestion {
+    /// Returns the option that `text` starts with, by its letter or its words, and the rest of the text.
+    fn read_choice<'t>(&self, text: &'t str) -> Option<(usize, &'t str)> {
+        let by_words = |text, at: usize| {
+            strip_words(skip_lead_ins(text), skip_lead_ins(&self.options[at].text))
+        };
+        let by_letter = |(at, letter): (usize, char)| {
+            let rest = strip_words(skip_lead_ins(text), &letter.to_string())
+                .filter(|it| ends_choice(it))?;
+            Some((at, by_words(rest, at).unwrap_or(rest)))
+        };
+        let all = 0..self.options.len();
+        all.clone().zip('A'..).find_map(by_letter).or_else(|| {
+            let named = all.filter_map(|at| Some((at, by_words(text, at)?)));
+            named
+                .filter(|it| ends_choice(it.1))
+                .min_by_key(|it| it.1.len())
+        })
+    }
+
+    /// Reads a complete answer, and returns whether it comes with an explanation.
+    pub(super) fn read_answer(&self, text: &str) -> Option<(BoardAnswer, bool)> {
+        let (choice, rest) = self.read_choice(text)?;
+        let rest = skip_punctuation(rest);
+        let (rate, reason_words) = match self.rate {
+            Some(_) => read_rate(rest).map(|(rate, words)| (Some(rate), words))?,
+            None => (None, rest.split_whitespace().count()),
+        };
+        Some((
+            BoardAnswer {
+                choice: Some(choice),
+                rate,
+            },
+            reason_words >= REASON_WORDS_MIN,
+        ))
+    }
+
+    /// Returns 1 for a right answer, and a half if only one of its two parts is right.
+    pub(super) fn credit(&self, answer: BoardAnswer) -> f64 {
+        let chosen = answer.choice.and_then(|it| self.options.get(it));
+        let choice = f64::from(chosen.is_some_and(|it| it.is_right));
+        self.rate.map_or(choice, |actual| {
+            let close = actual / RATE_FACTOR_MAX..=actual * RATE_FACTOR_MAX;
+            choice.midpoint(f64::from(
+                answer.rate.is_some_and(|it| close.contains(&(it as f64))),
+            ))
+        })
+    }
+
+    /// Compares an answer with the run's.
+    pub(super) fn describe_result(&self, answer: BoardAnswer) -> String {
+        let at = |rate: Option<f64>| {
+            rate.map_or_else(String::new, |it| {
+                format!(" at about {}", format_request_rate(it))
+            })
+        };
+        let right = self.options.iter().filter(|it| it.is_right);
+        let right = Vec::from_iter(right.map(|it| format!("\"{}\"", it.text))).join(" or ")
+            + &at(self.rate);
+        match answer.choice.and_then(|it| self.options.get(it)) {
+            None => format!("You didn't answer. The answer is {right}."),
+            Some(_) if self.credit(answer) >= 1.0 => format!("You were right: {right}."),
+            Some(chosen) => format!(
+                "You said \"{}\"{}, but the answer is {right}.",
+                chosen.text,
+                at(answer.rate.map(|it| it as f64))
+            ),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::board_question::{BoardOption, BoardQuestion};
+
+    #[test]
+    fn only_a_complete_and_clear_answer_is_read() {
+        let options = ["api", "api-2", "The disk"].map(|it| BoardOption {
+            text: it.to_owned(),
+            ..BoardOption::default()
+        });
+        let question = BoardQuestion {
+            options: options.into(),
+            rate: Some(1e5),
+            ..BoardQuestion::default()
+        };
+        for (text, expected) in [
+            ("a 50k", Some((0, 50_000, false))),
+            (
+                "B. api-2, 1.5 million. It has 3 nodes.",
+                Some((1, 1_500_000, true)),
+            ),
+            (
+                "api-2 at about 200,000 per second",
+                Some((1, 200_000, false)),
+            ),
+            (
+                "I think it's the disk, 80K because every write is compacted",
+                Some((2, 80_000, true)),
+            ),
+            ("(c) 100-400", Some((2, 200, false))),
+            ("A node handles 20k", None),
+            ("The disk does 250 MB/s", None),
+            ("A or B, 50k", None),
+            ("B", None),
+            ("D 50k", None),
+            ("é", None),
+        ] {
+            let read = question.read_answer(text);
+            let read =
+                read.map(|(it, has_reason)| (it.choice.unwrap(), it.rate.unwrap(), has_reason));
+            assert_eq!(read, expected, "{text}");
+        }
+    }
+}

@@ -1,0 +1,199 @@
+//! Decides when the interviewer asks about the board. A right answer leads to a harder question, and a wrong one to a
+//! simpler one.
+
+use kvorum::base::hash::hash64;
+
+use super::BoardQuestion;
+use super::answer::BoardAnswer;
+use super::experiment::build_question;
+use super::record::{
+    AskedQuestion, RESULT_PREFIX, asked_questions, encode_answer, encode_question,
+};
+use super::subject::QuestionSubject;
+use super::template::{QuestionTemplate, TEMPLATES};
+use crate::phase::{Level, Phase};
+use crate::probe::UNANSWERED_MAX;
+use crate::session::Session;
+use crate::transcript::Event;
+
+pub(crate) const QUESTIONS_PER_PHASE: usize = 3;
+/// The number of questions that are asked even if the phase's time is up. Drawing often takes all of it.
+const QUESTIONS_MIN: usize = 2;
+/// The most templates to run in search of one question.
+const TRIES_MAX: usize = 6;
+/// The number of messages without a choice after which the interviewer gives the answer.
+const REMINDERS_MAX: usize = 3;
+/// What [`Session::step`] asks until [`Session::advance`] has run the design and found a question.
+pub(crate) const PREPARING: &str = "Let me take a look at your design.";
+pub(crate) const EXPLAIN_CHOICE: &str = "Why? Talk me through it, and then I'll run it.";
+
+type QuestionBuilder<'a> =
+    &'a mut dyn FnMut(&QuestionSubject, &QuestionTemplate, usize) -> Option<BoardQuestion>;
+
+/// What the interviewer is waiting for.
+pub(crate) enum BoardTurn {
+    Choice(BoardQuestion),
+    Explanation(BoardQuestion),
+}
+
+impl Session {
+    fn board_questions_in_phase(&self) -> Vec<AskedQuestion> {
+        let mut asked = asked_questions(&self.transcript);
+        asked.retain(|it| Some(it.phase) == self.transcript.phase());
+        asked
+    }
+
+    pub(crate) fn board_turn(&self) -> Option<BoardTurn> {
+        let open = self.unanswered_question()?;
+        let last = self.board_questions_in_phase().pop()?;
+        match last.answer {
+            None if open.starts_with(&last.question.question) => {
+                Some(BoardTurn::Choice(last.question))
+            }
+            Some(_) if open == EXPLAIN_CHOICE => Some(BoardTurn::Explanation(last.question)),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn is_board_question_due(&self, phase: Phase, has_time: bool) -> bool {
+        let is_possible = self.has_rules_since(4)
+            && TEMPLATES
+                .question
+                .iter()
+                .any(|it| Phase::for_dimension(&it.dimension) == phase)
+            && self.transcript.design().is_some()
+            && self.phase_has_event(|it| matches!(it, Event::Said { .. }));
+        if !is_possible {
+            return false;
+        }
+        let (all, none_left) = (asked_questions(&self.transcript), encode_question(None));
+        let count = all.iter().filter(|it| it.phase == phase).count();
+        // Someone who keeps skipping gets one question in each later phase.
+        let skipped = all.iter().rev().take_while(|it| !it.is_answered()).count();
+        count
+            < if has_time {
+                QUESTIONS_PER_PHASE
+            } else {
+                QUESTIONS_MIN
+            }
+            && (count == 0 || skipped < UNANSWERED_MAX)
+            && !self.phase_has_event(|it| *it == none_left)
+    }
+
+    /// Runs the design to find the next question, and asks it.
+    pub(crate) fn ask_about_board(&mut self, now_ms: i64) {
+        self.ask_board_question(now_ms, &mut build_question);
+    }
+
+    pub(super) fn ask_board_question(&mut self, now_ms: i64, build: QuestionBuilder<'_>) {
+        let question = self.find_board_question(build);
+        self.record_event(now_ms, encode_question(question.as_ref()));
+        if let Some(question) = question {
+            self.record_event(
+                now_ms,
+                Event::Asked {
+                    say: question.full_text(),
+                },
+            );
+        }
+    }
+
+    fn find_board_question(&self, build: QuestionBuilder<'_>) -> Option<BoardQuestion> {
+        let (subject, asked) = (QuestionSubject::new(self)?, self.board_questions_in_phase());
+        let wanted = match asked.last() {
+            Some(last) if last.is_right() => last.question.difficulty.saturating_add(1),
+            Some(last) => last.question.difficulty.saturating_sub(1),
+            None if self.level == Level::Junior => 1,
+            None => 2,
+        };
+        let is_open = |it: &&QuestionTemplate| {
+            Some(Phase::for_dimension(&it.dimension)) == self.transcript.phase()
+                && asked
+                    .iter()
+                    .all(|old| !it.opens && old.question.id != it.id)
+        };
+        // The start time varies the questions from one interview to the next.
+        let shuffled = |id: &str| hash64(format!("{id} {}", self.begun_ms()).as_bytes());
+        let mut templates = Vec::from_iter(TEMPLATES.question.iter().filter(is_open));
+        templates.sort_by_key(|it| (!it.opens, it.difficulty.abs_diff(wanted), shuffled(&it.id)));
+        let mut boxes = subject.used_boxes();
+        boxes.sort_by_key(|&it| shuffled(&subject.graph.boxes[it].id));
+        let targets = templates.into_iter().filter_map(|it| {
+            Some((
+                it,
+                *boxes.iter().find(|&&index| subject.matches(index, it))?,
+            ))
+        });
+        targets
+            .take(TRIES_MAX)
+            .find_map(|(template, index)| build(&subject, template, index))
+    }
+
+    /// Handles a message that answers or explains the open board question. Returns false for any other message.
+    pub(crate) fn respond_at_board(&mut self, now_ms: i64, text: &str) -> bool {
+        let Some(turn) = self.board_turn() else {
+            return false;
+        };
+        let answer = match &turn {
+            BoardTurn::Choice(question) => question.read_answer(text),
+            BoardTurn::Explanation(_) => None,
+        };
+        if answer.is_none() && self.prepare_response(text).waits {
+            return false;
+        }
+        let text = text.to_owned();
+        if let (BoardTurn::Choice(question), None) = (&turn, answer) {
+            let say = format!(
+                "Go on, and commit to an answer when you're ready. {}",
+                question.how_to_answer()
+            );
+            let has_given_up = text.is_empty()
+                || self.is_conversational_remark(&text)
+                || self.repeats_last_message(&text)
+                || self
+                    .replies_since_question()
+                    .filter(|it| *it == say)
+                    .count()
+                    >= REMINDERS_MAX;
+            if !has_given_up {
+                self.record_event(now_ms, Event::Inquired { text });
+                self.record_event(now_ms, Event::Told { say });
+                return true;
+            }
+        }
+        self.record_event(now_ms, Event::Said { text });
+        if let Some((answer, has_reason)) = answer {
+            self.record_event(now_ms, encode_answer(answer));
+            if !has_reason {
+                self.record_event(
+                    now_ms,
+                    Event::Asked {
+                        say: EXPLAIN_CHOICE.to_owned(),
+                    },
+                );
+                return true;
+            }
+        }
+        self.give_board_result(now_ms);
+        true
+    }
+
+    /// Gives the result of the latest question, unless that has been done.
+    pub(crate) fn give_board_result(&mut self, now_ms: i64) {
+        let Some(last) = self
+            .board_questions_in_phase()
+            .pop()
+            .filter(|it| it.result_entry.is_none())
+        else {
+            return;
+        };
+        if last.answer.is_none() {
+            self.record_event(now_ms, encode_answer(BoardAnswer::default()));
+        }
+        let result = last
+            .question
+            .describe_result(last.answer.unwrap_or_default());
+        let say = format!("{RESULT_PREFIX}{result} {}", last.question.why);
+        self.record_event(now_ms, Event::Told { say });
+    }
+}

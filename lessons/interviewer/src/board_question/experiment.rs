@@ -1,0 +1,380 @@
+//! Turns a template into a question by running the design. A question without a clear result isn't asked.
+
+use kvorum_design::internal::{BoxIndex, DesignGraph, GraphBox};
+use kvorum_estimator::{Catalog, format_quantity};
+use kvorum_load_model::internal::{choose_hardware, run_or_reuse};
+use kvorum_load_model::{LoadResult, format_latency};
+
+use super::subject::QuestionSubject;
+use super::template::{
+    ClaimOption, EffectTest, LoadFigure, Measurement, QuestionTemplate, TEMPLATES,
+};
+use super::{BoardOption, BoardQuestion, QuestionRun};
+use crate::facts::figures::format_count;
+use crate::requirements::{format_request_rate, with_health_checks};
+use crate::trial::story::counterexample_steps;
+use crate::trial::{ClaimFinding, ClaimStatus};
+
+/// The most options of a question. Each gets a letter.
+const OPTIONS_MAX: usize = 26;
+/// The fewest wrong options that make a trade-off worth asking about.
+const WRONG_EFFECTS_MIN: usize = 2;
+/// The most load runs in the search for the rate at which a design saturates.
+const SATURATION_RUNS_MAX: usize = 6;
+/// The utilization that this search aims for, and the range that it accepts. Above 100%, a box shields those behind it.
+const UTILIZATION_TARGET: f64 = 0.9;
+const UTILIZATION_RANGE: core::ops::Range<f64> = 0.8..0.97;
+/// A box also counts as the first to saturate if it has this fraction of the highest utilization.
+const TIE_FRACTION_MIN: f64 = 0.8;
+/// Between these error ratios, it isn't clear whether a kind of request fails.
+const UNCLEAR_ERROR_RATIOS: core::ops::Range<f64> = 0.0001..0.002;
+/// Between these factors, it isn't clear whether a figure got worse.
+const UNCLEAR_GROWTH: core::ops::Range<f64> = 1.03..1.15;
+
+/// Builds the question about one box.
+pub(super) fn build_question(
+    subject: &QuestionSubject,
+    template: &QuestionTemplate,
+    index: BoxIndex,
+) -> Option<BoardQuestion> {
+    let say = subject.fill(index, &template.say)?;
+    let mut graph = subject.graph.clone();
+    graph.drawing.workload.extend(template.workload.clone());
+    let graph = at_rate(
+        &graph,
+        graph.workload.rate * template.traffic.unwrap_or(1.0),
+    )?;
+    let found = match &template.measure {
+        Measurement::Saturation {} => find_saturation(subject, graph)?,
+        Measurement::FailingRequests(events) => {
+            let events = events
+                .iter()
+                .map(|it| subject.fill(index, &format!("2s: {it}")));
+            find_failing_requests(subject, graph, events.collect::<Option<_>>()?)?
+        }
+        Measurement::FirstThatHolds(options) => find_first_that_holds(subject, index, options)?,
+        Measurement::WhatWorsens {
+            set,
+            everywhere,
+            effects,
+        } => {
+            let changed = subject.with_settings((!everywhere).then_some(index), set)?;
+            find_what_worsens(subject, index, &changed, effects)?
+        }
+    };
+    let has = |is_right| found.options.iter().any(|it| it.is_right == is_right);
+    (has(true) && has(false) && found.options.len() <= OPTIONS_MAX).then(|| BoardQuestion {
+        id: template.id.clone(),
+        dimension: template.dimension.clone(),
+        difficulty: template.difficulty,
+        topic: template.topic.clone(),
+        question: format!("{say} {}", found.question).trim_end().to_owned(),
+        hint: template.hint.clone(),
+        ..found
+    })
+}
+
+fn option(text: &str, is_right: bool) -> BoardOption {
+    BoardOption {
+        text: text.to_owned(),
+        boxes: Vec::new(),
+        is_right,
+    }
+}
+
+fn run_load(graph: &DesignGraph) -> Option<LoadResult> {
+    run_or_reuse(graph, Catalog::built_in()).ok()
+}
+
+fn at_rate(graph: &DesignGraph, rate: f64) -> Option<DesignGraph> {
+    let mut drawing = graph.drawing.clone();
+    drawing
+        .workload
+        .insert("rate".to_owned(), format!("{:.0}", rate.max(1.0)));
+    drawing.read().ok()
+}
+
+fn peak_utilization(load: &LoadResult, id: &str) -> f64 {
+    let own = load.boxes.iter().filter(|it| it.id == id);
+    own.flat_map(|it| &it.utilization)
+        .copied()
+        .fold(0.0, f64::max)
+}
+
+/// Returns a run that is just short of saturation.
+fn approach_saturation(mut graph: DesignGraph) -> Option<(DesignGraph, LoadResult)> {
+    for _ in 0..SATURATION_RUNS_MAX {
+        let load = run_load(&graph)?;
+        let is_space = load.bottleneck.resource == "space";
+        let utilization = match is_space {
+            true if load.bottleneck.utilization > UTILIZATION_TARGET => return None,
+            true => graph
+                .boxes
+                .iter()
+                .map(|it| peak_utilization(&load, &it.id))
+                .fold(0.0, f64::max),
+            false => load.bottleneck.utilization,
+        };
+        // A worker never shows more than 100%, so a growing backlog doesn't say how far over the limit the rate is.
+        let factor = match load.backlogs.iter().any(|it| it.is_growing) {
+            true => 0.2,
+            false if !is_space && UTILIZATION_RANGE.contains(&utilization) => {
+                return Some((graph, load));
+            }
+            false => UTILIZATION_TARGET / utilization,
+        };
+        graph = at_rate(&graph, graph.workload.rate * factor)?;
+    }
+    None
+}
+
+fn describe_machines(each: &GraphBox) -> Option<String> {
+    let machine = choose_hardware(each, Catalog::built_in()).ok()??;
+    let disk = match each.as_store().is_some_and(|it| !it.is_in_memory) {
+        true => format!(
+            ", a disk for {} or {} random reads per second,",
+            format_quantity(machine.disk_bytes_per_second, "B/s"),
+            format_count(machine.disk_iops)
+        ),
+        false => String::new(),
+    };
+    Some(format!(
+        "Each machine of \"{}\" has CPU for {}{disk} and {} of network.",
+        each.name(),
+        format_request_rate(machine.requests_per_second),
+        format_quantity(machine.network_bytes_per_second, "B/s")
+    ))
+}
+
+fn find_saturation(subject: &QuestionSubject, graph: DesignGraph) -> Option<BoardQuestion> {
+    let (graph, load) = approach_saturation(graph)?;
+    let (bottleneck, workload) = (&load.bottleneck, &graph.workload);
+    let boxes = subject.used_boxes().into_iter().map(|it| &graph.boxes[it]);
+    let boxes = Vec::from_iter(
+        boxes.filter(|it| describe_machines(it).is_some() || it.as_store().is_some()),
+    );
+    let is_first = |id: &str| {
+        id == bottleneck.id
+            || peak_utilization(&load, id) >= TIE_FRACTION_MIN * bottleneck.utilization
+    };
+    let (what, options) = match boxes[..] {
+        [only] => (
+            format!("resource of \"{}\"", only.name()),
+            Vec::from(
+                ["CPU", "disk", "network"]
+                    .map(|it| option(&format!("The {it}"), it == bottleneck.resource)),
+            ),
+        ),
+        _ => (
+            "box".to_owned(),
+            Vec::from_iter(boxes.iter().map(|it| BoardOption {
+                boxes: it.parts.iter().chain([&it.id]).cloned().collect(),
+                ..option(it.name(), is_first(&it.id))
+            })),
+        ),
+    };
+    let mut given = vec![format!(
+        "Reads are {:.0}% of the requests, and an item has {}.",
+        100.0 * workload.reads,
+        format_quantity(workload.value_bytes, "B")
+    )];
+    let hit_ratio = load.overall.hit_ratio.filter(|_| workload.reads > 0.0);
+    given.extend(hit_ratio.map(|it| format!("A cache answers {:.0}% of the reads.", 100.0 * it)));
+    given.extend(boxes.iter().filter_map(|it| describe_machines(it)));
+    Some(BoardQuestion {
+        question: format!("Which {what} saturates first, and at about what total request rate?"),
+        given,
+        options,
+        rate: Some(workload.rate / bottleneck.utilization),
+        why: format!(
+            "I ran {}. {}",
+            format_request_rate(workload.rate),
+            bottleneck.sentence
+        ),
+        run: Some(subject.load_run(&graph)),
+        ..BoardQuestion::default()
+    })
+}
+
+fn find_failing_requests(
+    subject: &QuestionSubject,
+    graph: DesignGraph,
+    events: Vec<String>,
+) -> Option<BoardQuestion> {
+    // With several regions, an event strikes only the first one, which isn't what the question says.
+    if graph.regions.count > 1
+        || run_load(&graph)?.overall.error_ratio >= UNCLEAR_ERROR_RATIOS.start
+    {
+        return None;
+    }
+    let mut drawing = with_health_checks(&graph).unwrap_or(graph).drawing;
+    drawing
+        .workload
+        .insert("duration".to_owned(), "20s".to_owned());
+    drawing.events = events;
+    let graph = drawing.read().ok()?;
+    let load = run_load(&graph)?;
+    let ratios = [
+        load.settled.read_error_ratio,
+        load.settled.write_error_ratio,
+    ];
+    let has_both = graph.workload.reads > 0.0 && graph.workload.reads < 1.0;
+    let [reads, writes] = ratios.map(|it| usize::from(it >= UNCLEAR_ERROR_RATIOS.end));
+    let [read_share, write_share] = ratios.map(|it| match it {
+        _ if it < UNCLEAR_ERROR_RATIOS.start => "none".to_owned(),
+        ..0.1 => format!("{:.1}%", 100.0 * it),
+        _ => format!("{:.0}%", 100.0 * it),
+    });
+    let backlog = match load.backlogs.iter().find(|it| it.is_growing) {
+        Some(it) => format!(" The backlog in \"{}\" keeps growing.", it.id),
+        None => String::new(),
+    };
+    let options = [
+        "No requests",
+        "Only reads, some or all",
+        "Only writes, some or all",
+        "Both reads and writes",
+    ];
+    (has_both && !ratios.iter().any(|it| UNCLEAR_ERROR_RATIOS.contains(it))).then(|| BoardQuestion {
+        options: Vec::from_iter((0..).zip(options).map(|(at, it)| option(it, at == reads + 2 * writes))),
+        why: format!("At the end of the run, {read_share} of the reads and {write_share} of the writes fail.{backlog}"),
+        run: Some(subject.load_run(&graph)),
+        ..BoardQuestion::default()
+    })
+}
+
+/// Returns the description and the run of a counterexample.
+fn counterexample(
+    subject: &QuestionSubject,
+    graph: &DesignGraph,
+    finding: ClaimFinding,
+) -> Option<(String, QuestionRun)> {
+    let example = finding.example?;
+    let run = QuestionRun {
+        claim: finding.claim,
+        steps: counterexample_steps(&example.fault, &example.script)?,
+        ..subject.load_run(graph)
+    };
+    Some((format!("{} {}", example.title, example.why), run))
+}
+
+fn find_first_that_holds(
+    subject: &QuestionSubject,
+    index: BoxIndex,
+    options: &[ClaimOption],
+) -> Option<BoardQuestion> {
+    let mut question = BoardQuestion::default();
+    for each in options {
+        question
+            .options
+            .push(option(&subject.fill(index, &each.say)?, false));
+    }
+    for (each, offered) in options.iter().zip(&mut question.options) {
+        if let Some(claim) = &each.claim {
+            let graph = subject.with_settings(Some(index), &each.set)?;
+            let finding = subject.search(&graph, &subject.fill(index, claim)?)?;
+            if finding.status == ClaimStatus::Fell {
+                let (story, run) = counterexample(subject, &graph, finding)?;
+                question.why = format!("This run rules out \"{}\": {story}", offered.text);
+                question.run = Some(run);
+                continue;
+            }
+            question.why = format!("That held in {} runs. {}", finding.runs, question.why)
+                .trim_end()
+                .to_owned();
+        }
+        offered.is_right = true;
+        break;
+    }
+    Some(question)
+}
+
+impl LoadFigure {
+    /// Returns the figure's name, its value in a run, and that value as text.
+    fn read(self, load: &LoadResult) -> Option<(&'static str, f64, String)> {
+        let latency = |name, value: Option<f64>| Some((name, value?, format_latency(value?)));
+        match self {
+            Self::ReadLatency => latency("The p99 of reads", load.overall.read_p99_ms),
+            Self::WriteLatency => latency("The p99 of writes", load.overall.write_p99_ms),
+            Self::Cost => Some((
+                "The monthly bill",
+                load.cost.total_usd,
+                format!("${}", format_count(load.cost.total_usd)),
+            )),
+            Self::Fill => Some((
+                "The space in use",
+                load.mean_fill,
+                format!("{:.1}%", 100.0 * load.mean_fill),
+            )),
+        }
+    }
+}
+
+/// What a change did to one thing that can get worse.
+enum EffectOutcome {
+    NoWorse,
+    Worse(String, QuestionRun),
+}
+
+/// Returns `None` if the runs can't tell, as when the claim already failed before the change.
+fn test_effect(
+    subject: &QuestionSubject,
+    index: BoxIndex,
+    changed: &DesignGraph,
+    test: &EffectTest,
+) -> Option<EffectOutcome> {
+    match test {
+        EffectTest::Claim(claim) => {
+            let claim = subject.fill(index, claim)?;
+            let after = subject.search(changed, &claim)?;
+            if after.status == ClaimStatus::Held {
+                return Some(EffectOutcome::NoWorse);
+            }
+            subject
+                .search(&subject.graph, &claim)
+                .filter(|it| it.status == ClaimStatus::Held)?;
+            counterexample(subject, changed, after)
+                .map(|(story, run)| EffectOutcome::Worse(story, run))
+        }
+        EffectTest::Figure(figure) => {
+            // Rejected requests have no latency and cost less, so an overloaded run says nothing about either.
+            let read = |graph| {
+                let load = run_load(graph)?;
+                let is_valid = matches!(figure, LoadFigure::Fill)
+                    || load.overall.error_ratio < UNCLEAR_ERROR_RATIOS.end;
+                figure.read(&load).filter(|_| is_valid)
+            };
+            let ((name, before, old), (_, after, new)) = (read(&subject.graph)?, read(changed)?);
+            match after / before {
+                growth if growth < UNCLEAR_GROWTH.start => Some(EffectOutcome::NoWorse),
+                growth if growth >= UNCLEAR_GROWTH.end && old != new => Some(EffectOutcome::Worse(
+                    format!("{name} goes from {old} to {new}."),
+                    subject.load_run(changed),
+                )),
+                _ => None,
+            }
+        }
+    }
+}
+
+fn find_what_worsens(
+    subject: &QuestionSubject,
+    index: BoxIndex,
+    changed: &DesignGraph,
+    effects: &[String],
+) -> Option<BoardQuestion> {
+    let (mut question, mut stories) = (BoardQuestion::default(), Vec::new());
+    for effect in effects.iter().map(|it| &TEMPLATES.effects[it]) {
+        match test_effect(subject, index, changed, &effect.test) {
+            None => {}
+            Some(EffectOutcome::NoWorse) => question.options.push(option(&effect.say, false)),
+            Some(EffectOutcome::Worse(story, run)) => {
+                question.options.push(option(&effect.say, true));
+                question.run.get_or_insert(run);
+                stories.push(story);
+            }
+        }
+    }
+    question.why = stories.join(" ");
+    (question.options.len() - stories.len() >= WRONG_EFFECTS_MIN).then_some(question)
+}

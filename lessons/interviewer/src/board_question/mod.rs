@@ -1,0 +1,88 @@
+//! Questions about the candidate's own design, which a run of that design judges.
+//!
+//! ```text
+//!   template + graph --> experiment --> BoardQuestion --> choice or number --> explanation --> result and run
+//! ```
+//!
+//! | Module | Responsibility |
+//! |---|---|
+//! | `template` | reads `board-questions.toml` |
+//! | `subject` | finds the boxes that a template applies to, and changes their settings |
+//! | `experiment` | gets the options and the right answer from runs |
+//! | `answer` | reads and grades a typed answer |
+//! | `record` | stores questions and answers in the journal |
+//! | `dialog` | decides when to ask, and how hard the next question is |
+
+mod answer;
+mod dialog;
+mod experiment;
+mod record;
+mod subject;
+mod template;
+#[cfg(test)]
+mod tests;
+
+use serde::{Deserialize, Serialize};
+
+pub(crate) use dialog::{BoardTurn, EXPLAIN_CHOICE, PREPARING, QUESTIONS_PER_PHASE};
+pub(crate) use record::{AskedQuestion, asked_questions, is_board_event};
+
+use crate::trial::story::CounterexampleStep;
+
+/// A question with its answer. The journal stores all of it, so a later change to the models can't change a score.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct BoardQuestion {
+    /// The ID of the template.
+    pub(crate) id: String,
+    pub(crate) dimension: String,
+    /// From 1 to 3.
+    pub(crate) difficulty: u8,
+    /// The ID of the topic to study after a wrong answer.
+    pub(crate) topic: String,
+    pub(crate) question: String,
+    /// The figures that the candidate needs, such as what a machine can do.
+    pub(crate) given: Vec<String>,
+    pub(crate) hint: String,
+    pub(crate) options: Vec<BoardOption>,
+    /// The right rate in requests per second, if the question also asks for one.
+    pub(crate) rate: Option<f64>,
+    /// What the runs showed.
+    pub(crate) why: String,
+    pub(crate) run: Option<QuestionRun>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct BoardOption {
+    pub(crate) text: String,
+    /// The drawn boxes that the candidate can point at to choose this option.
+    pub(crate) boxes: Vec<String>,
+    pub(crate) is_right: bool,
+}
+
+/// A run to watch: a counterexample if it has steps, and otherwise the design's load run.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct QuestionRun {
+    /// A file for the whiteboard or `kvorum design`.
+    pub(crate) design: String,
+    pub(crate) claim: String,
+    pub(crate) steps: Vec<CounterexampleStep>,
+}
+
+impl BoardQuestion {
+    /// Returns the question with its options, for clients that show only text.
+    pub(crate) fn full_text(&self) -> String {
+        let options = ('A'..).zip(&self.options);
+        let mut lines = vec![self.question.clone()];
+        lines.extend(self.given.iter().cloned());
+        lines.extend(options.map(|(letter, it)| format!("{letter}. {}", it.text)));
+        lines.push(self.how_to_answer().to_owned());
+        lines.join("\n")
+    }
+
+    fn how_to_answer(&self) -> &'static str {
+        match self.rate {
+            Some(_) => "Answer with a letter and a rate, as in \"A 50k\".",
+            None => "Answer with a letter.",
+        }
+    }
+}

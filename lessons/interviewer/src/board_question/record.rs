@@ -1,0 +1,123 @@
+//! Stores questions and answers in the journal. [`Event`] can't gain a variant, so they share the events of the
+//! predictions, under their own ID. Only this module knows that form.
+
+use serde_json::json;
+
+use super::BoardQuestion;
+use super::answer::BoardAnswer;
+use crate::measure::{OpenPrediction, PosedPrediction};
+use crate::phase::Phase;
+use crate::transcript::{Event, Transcript};
+
+const CHOICE_ID: &str = "board";
+const RATE_ID: &str = "board-rate";
+const SKIPPED_ID: &str = "board-skipped";
+/// The start of the line that gives a question's result.
+pub(super) const RESULT_PREFIX: &str = "I ran it. ";
+
+/// A question in the transcript.
+pub(crate) struct AskedQuestion {
+    pub(crate) question: BoardQuestion,
+    pub(crate) phase: Phase,
+    /// The index of the entry that asks it.
+    pub(crate) entry: usize,
+    pub(crate) answer: Option<BoardAnswer>,
+    /// The index of the entry that gives its result.
+    pub(crate) result_entry: Option<usize>,
+}
+
+impl AskedQuestion {
+    pub(crate) fn is_answered(&self) -> bool {
+        self.answer.is_some_and(|it| it.choice.is_some())
+    }
+
+    pub(crate) fn credit(&self) -> f64 {
+        self.question.credit(self.answer.unwrap_or_default())
+    }
+
+    pub(crate) fn is_right(&self) -> bool {
+        self.credit() >= 1.0
+    }
+
+    /// Describes the question, the candidate's answer and the right one.
+    pub(crate) fn summary(&self) -> String {
+        let result = self
+            .question
+            .describe_result(self.answer.unwrap_or_default());
+        format!("{} {result}", self.question.question)
+    }
+}
+
+/// Encodes a question, or the fact that the design has no more of them for this phase.
+pub(super) fn encode_question(question: Option<&BoardQuestion>) -> Event {
+    let open = OpenPrediction {
+        id: CHOICE_ID.to_owned(),
+        question: String::new(),
+        options: vec![String::new()],
+    };
+    let posed = PosedPrediction {
+        open,
+        actual: 0,
+        why: String::new(),
+        script: json!(question).to_string(),
+    };
+    Event::Posed {
+        predictions: vec![posed],
+    }
+}
+
+pub(super) fn encode_answer(answer: BoardAnswer) -> Event {
+    let choice = answer.choice.map_or((SKIPPED_ID, 0), |it| (CHOICE_ID, it));
+    let parts = answer
+        .rate
+        .map(|it| (RATE_ID, it))
+        .into_iter()
+        .chain([choice]);
+    Event::Predicted {
+        given: parts.map(|(id, value)| (id.to_owned(), value)).collect(),
+    }
+}
+
+/// Returns whether an event is a board question or its answer, and so no prediction.
+pub(crate) fn is_board_event(event: &Event) -> bool {
+    match event {
+        Event::Posed { predictions } => predictions
+            .first()
+            .is_some_and(|it| it.open.id == CHOICE_ID),
+        Event::Predicted { given } => {
+            given.contains_key(CHOICE_ID) || given.contains_key(SKIPPED_ID)
+        }
+        _ => false,
+    }
+}
+
+pub(crate) fn asked_questions(transcript: &Transcript) -> Vec<AskedQuestion> {
+    let (mut asked, mut current) = (Vec::<AskedQuestion>::new(), Phase::Requirements);
+    for (index, event) in transcript.events().enumerate() {
+        match (event, asked.last_mut()) {
+            (Event::Phase { phase }, _) => current = *phase,
+            (Event::Posed { predictions }, _) if is_board_event(event) => {
+                asked.extend(
+                    serde_json::from_str(&predictions[0].script).map(|question| AskedQuestion {
+                        question,
+                        phase: current,
+                        entry: index + 1,
+                        answer: None,
+                        result_entry: None,
+                    }),
+                );
+            }
+            (Event::Predicted { given }, Some(last)) if is_board_event(event) => {
+                last.answer = Some(BoardAnswer {
+                    choice: given.get(CHOICE_ID).copied(),
+                    rate: given.get(RATE_ID).copied(),
+                });
+            }
+            (Event::Told { say }, Some(last)) if say.starts_with(RESULT_PREFIX) => {
+                last.result_entry = Some(index)
+            }
+            _ => {}
+        }
+    }
+    asked
+}

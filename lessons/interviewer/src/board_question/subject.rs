@@ -1,0 +1,217 @@
+//! The design that a question is about, at the load that the interview currently requires.
+
+use std::collections::BTreeMap;
+
+use kvorum_design::internal::{
+    BehaviorKind, BoxIndex, CachingPolicy, DesignDocument, DesignGraph, ManagedStore, ReplicaLevel,
+    WrittenSettings,
+};
+use kvorum_design_search::internal::SystemClaim;
+
+use super::QuestionRun;
+use super::template::QuestionTemplate;
+use crate::design::{Design, DesignClaim, reached_boxes};
+use crate::requirements::format_request_rate;
+use crate::session::Session;
+use crate::trial::{ClaimFinding, ClaimStatus, FaultScope, search_graph, system_test};
+
+pub(super) struct QuestionSubject {
+    design: Design,
+    pub(super) graph: DesignGraph,
+    /// The positions of the boxes, so that a run looks like the candidate's drawing.
+    layout: BTreeMap<String, [i32; 2]>,
+}
+
+impl QuestionSubject {
+    /// Returns `None` without a design, or if a box of unknown behavior could change the answers.
+    pub(super) fn new(session: &Session) -> Option<Self> {
+        let design = session.design()?;
+        let mut drawing = design.graph_at_scenario_load().ok()?.drawing;
+        let rate = session.requirements().peak_rate();
+        drawing
+            .workload
+            .insert("rate".to_owned(), format!("{rate:.0}"));
+        drawing
+            .workload
+            .insert("duration".to_owned(), "5s".to_owned());
+        let document = DesignDocument::parse(session.transcript.design()?);
+        design
+            .free_form_untested_reason()
+            .is_none()
+            .then_some(Self {
+                graph: drawing.read().ok()?,
+                layout: document.unwrap_or_default().layout,
+                design,
+            })
+    }
+
+    /// Returns the read or the write that carries the traffic.
+    fn usual_operation(&self, is_read: bool) -> Option<usize> {
+        let mut operations = self.graph.operations.iter();
+        operations.position(|it| it.is_read() == is_read && !it.clients.is_empty())
+    }
+
+    /// Returns the boxes that the traffic reaches.
+    pub(super) fn used_boxes(&self) -> Vec<BoxIndex> {
+        let operations = [true, false]
+            .into_iter()
+            .filter_map(|it| self.usual_operation(it));
+        let reached = Vec::from_iter(operations.flat_map(|it| reached_boxes(&self.graph, it)));
+        Vec::from_iter(
+            self.graph
+                .order
+                .iter()
+                .copied()
+                .filter(|it| reached.contains(it)),
+        )
+    }
+
+    /// Returns whether a template can be about a box.
+    pub(super) fn matches(&self, index: BoxIndex, template: &QuestionTemplate) -> bool {
+        let mut conditions = template.when.iter();
+        conditions.all(|(name, values)| {
+            self.property(index, name)
+                .is_some_and(|it| values.contains(&it))
+        })
+    }
+
+    /// Returns a setting of a box, or one of the derived properties that a template can test.
+    fn property(&self, index: BoxIndex, name: &str) -> Option<String> {
+        let each = &self.graph.boxes[index];
+        let is_own = each
+            .as_store()
+            .is_none_or(|it| it.managed == ManagedStore::None);
+        let flag = |found: Option<BoxIndex>| (is_own && found == Some(index)).then_some("yes");
+        let value = match name {
+            "kind" => each.kind().word(),
+            "main" => flag(self.design.main_store(&self.graph))?,
+            "acknowledges" => flag(self.acknowledging_box())?,
+            "read" | "write" => self.level(index, name == "read")?,
+            _ => match each.settings.get(name) {
+                Some(written) => written,
+                None => {
+                    each.kind()
+                        .tables()
+                        .into_iter()
+                        .flatten()
+                        .find(|it| it.name == name)?
+                        .default
+                }
+            },
+        };
+        Some(match value.to_lowercase().as_str() {
+            "true" => "on".to_owned(),
+            "false" => "off".to_owned(),
+            other => other.to_owned(),
+        })
+    }
+
+    /// Returns the first box that keeps a write, unless it is a store without replicas.
+    fn acknowledging_box(&self) -> Option<BoxIndex> {
+        let boxes = &self.graph.boxes;
+        let keeps_writes = |&index: &BoxIndex| match boxes[index].as_cache() {
+            Some(cache) => cache.policy == CachingPolicy::Behind,
+            None => matches!(
+                boxes[index].kind(),
+                BehaviorKind::Store | BehaviorKind::Queue
+            ),
+        };
+        let first = reached_boxes(&self.graph, self.usual_operation(false)?)
+            .into_iter()
+            .find(keeps_writes);
+        first.filter(|&it| {
+            boxes[it]
+                .as_store()
+                .is_none_or(|store| store.replication > 1)
+        })
+    }
+
+    fn level(&self, index: BoxIndex, is_read: bool) -> Option<&'static str> {
+        let (graph, operation) = (&self.graph, self.usual_operation(is_read)?);
+        let clients = Vec::from_iter(graph.operations[operation].clients.iter().map(|it| it.0));
+        let arrow = graph
+            .arrows_used(operation, &clients)
+            .into_iter()
+            .find(|&it| graph.arrows[it].to == index)?;
+        let replicas = graph.boxes[index].as_store()?.replication;
+        Some(match graph.level(arrow, operation)? {
+            ReplicaLevel::Count(count) if count == replicas => "all",
+            ReplicaLevel::Count(1) => "one",
+            ReplicaLevel::Count(count) if 2 * count > replicas => "quorum",
+            ReplicaLevel::Count(_) => "minority",
+            ReplicaLevel::Leader => "leader",
+            ReplicaLevel::Lease => "lease",
+            ReplicaLevel::Serial => "serial",
+        })
+    }
+
+    /// Fills in the placeholders of a template's text. Returns `None` if the design has no value for one.
+    pub(super) fn fill(&self, index: BoxIndex, text: &str) -> Option<String> {
+        let mut parts = text.split('{');
+        let mut filled = parts.next()?.to_owned();
+        for part in parts {
+            let (name, rest) = part.split_once('}')?;
+            filled += &match name {
+                "box" => format!("\"{}\"", self.graph.boxes[index].name()),
+                "id" => self.graph.boxes[index].id.clone(),
+                "rate" => format_request_rate(self.graph.workload.rate),
+                "read" | "write" => self.graph.operations[self.usual_operation(name == "read")?]
+                    .name
+                    .clone(),
+                "read-level" => self.property(index, "read")?,
+                _ => self.property(index, name)?,
+            };
+            filled += rest;
+        }
+        Some(filled)
+    }
+
+    /// Returns the graph with other settings for one box, or for all of them. Returns `None` if that isn't valid.
+    pub(super) fn with_settings(
+        &self,
+        only: Option<BoxIndex>,
+        set: &WrittenSettings,
+    ) -> Option<DesignGraph> {
+        let mut drawing = self.graph.drawing.clone();
+        let is_changed = |id: &str| only.is_none_or(|it| self.graph.boxes[it].id == id);
+        // A level for one arrow or one operation would override the new level.
+        for arrow in drawing.arrows.iter_mut().filter(|it| is_changed(&it.to)) {
+            arrow.settings.retain(|name, _| !set.contains_key(name));
+        }
+        for each in drawing.boxes.iter_mut().filter(|it| is_changed(&it.id)) {
+            each.settings.extend(set.clone());
+            for operation in &self.graph.operations {
+                if set.contains_key(if operation.is_read() { "read" } else { "write" }) {
+                    each.settings.remove(&format!("levels.{}", operation.name));
+                }
+            }
+        }
+        drawing.read().ok()
+    }
+
+    /// Searches a variant of the graph for a counterexample. Returns `None` if the result is unknown.
+    pub(super) fn search(&self, graph: &DesignGraph, text: &str) -> Option<ClaimFinding> {
+        let claim = DesignClaim::System(text.to_owned(), SystemClaim::parse(text, graph).ok()?);
+        let (graph, claim) = system_test(&self.design, graph, &claim, FaultScope::Always)?;
+        Some(search_graph(&graph, &claim, text, &mut |_| {}))
+            .filter(|it| it.status != ClaimStatus::Untested)
+    }
+
+    /// Returns the load run of a variant of the graph, as a file without a scenario.
+    pub(super) fn load_run(&self, graph: &DesignGraph) -> QuestionRun {
+        let mut drawing = graph.drawing.clone();
+        (drawing.scenario, drawing.claims) = (None, Vec::new());
+        let mut layout = self.layout.clone();
+        let is_complete = drawing.boxes.iter().all(|it| layout.contains_key(&it.id));
+        layout.retain(|id, _| is_complete && drawing.box_index(id).is_some());
+        let document = DesignDocument {
+            drawing,
+            layout,
+            ..DesignDocument::default()
+        };
+        QuestionRun {
+            design: document.to_toml(),
+            ..QuestionRun::default()
+        }
+    }
+}

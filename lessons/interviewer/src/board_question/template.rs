@@ -1,0 +1,92 @@
+//! The format of `board-questions.toml`.
+
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
+
+use kvorum_design::internal::WrittenSettings;
+use serde::Deserialize;
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct TemplateFile {
+    pub(super) question: Vec<QuestionTemplate>,
+    pub(super) effects: BTreeMap<String, ChangeEffect>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct QuestionTemplate {
+    pub(super) id: String,
+    pub(super) dimension: String,
+    pub(super) difficulty: u8,
+    /// Whether the question comes first or not at all, because other runs would give its answer away.
+    #[serde(default)]
+    pub(super) opens: bool,
+    pub(super) topic: String,
+    /// The accepted values of the properties of the box that the question is about.
+    #[serde(default)]
+    pub(super) when: BTreeMap<String, Vec<String>>,
+    pub(super) say: String,
+    pub(super) hint: String,
+    #[serde(default)]
+    pub(super) workload: WrittenSettings,
+    /// The request rate, as a fraction of the peak.
+    pub(super) traffic: Option<f64>,
+    pub(super) measure: Measurement,
+}
+
+/// How runs produce a question's options and its answer.
+#[derive(Deserialize)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+pub(super) enum Measurement {
+    Saturation {},
+    /// The kinds of request that keep failing after these events.
+    FailingRequests(Vec<String>),
+    FirstThatHolds(Vec<ClaimOption>),
+    WhatWorsens {
+        set: WrittenSettings,
+        /// Whether the change applies to every box.
+        #[serde(default)]
+        everywhere: bool,
+        effects: Vec<String>,
+    },
+}
+
+/// An option that is right if its claim is the first to hold. The last option has no claim.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct ClaimOption {
+    pub(super) say: String,
+    pub(super) claim: Option<String>,
+    #[serde(default)]
+    pub(super) set: WrittenSettings,
+}
+
+/// Something that a change can make worse.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct ChangeEffect {
+    pub(super) say: String,
+    pub(super) test: EffectTest,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(super) enum EffectTest {
+    Claim(String),
+    Figure(LoadFigure),
+}
+
+#[derive(Clone, Copy, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(super) enum LoadFigure {
+    ReadLatency,
+    WriteLatency,
+    Cost,
+    Fill,
+}
+
+pub(super) static TEMPLATES: LazyLock<TemplateFile> = LazyLock::new(|| {
+    let text = include_str!("../../../10-mock-interview/interview/board-questions.toml");
+    toml::from_str(text).unwrap_or_else(|error| panic!("board-questions.toml: {error}"))
+});

@@ -1,0 +1,305 @@
+use std::collections::BTreeMap;
+
+use kvorum::base::hash::hash64_with;
+
+use super::experiment::build_question;
+use super::subject::QuestionSubject;
+use super::template::TEMPLATES;
+use super::{BoardQuestion, BoardTurn, EXPLAIN_CHOICE, PREPARING, asked_questions};
+use crate::phase::{Length, Level, Phase};
+use crate::report::fixes::next_fixes;
+use crate::requirements::reference_design;
+use crate::session::{Session, Step};
+use crate::transcript::{Entry, Event};
+use crate::{measure, scenario};
+
+const QUEUED: &str = "scenario = 'cart'
+    arrows = ['users -> lb -> api -> events -> counter -> db', 'api -> db']
+    [boxes]
+    users = 'client'
+    lb = 'balancer'
+    api = { kind = 'service', nodes = 9 }
+    events = 'queue'
+    counter = { kind = 'worker', nodes = 30 }
+    db = { kind = 'store', architecture = 'raft', nodes = 60 }";
+
+fn begin(scenario: &str, design: &str, length: Length, at_ms: i64) -> Session {
+    let event = Event::Began {
+        scenario: scenario.to_owned(),
+        level: Level::Junior,
+        length,
+    };
+    let mut session = Session::from_entries(vec![Entry { at_ms, event }]).unwrap();
+    session.advance(at_ms);
+    session.submit_design(at_ms, Some(design)).unwrap();
+    session
+}
+
+fn say(session: &mut Session, text: &str) {
+    session.say(0, text).unwrap();
+    session.advance(0);
+}
+
+fn open_question(session: &Session) -> BoardQuestion {
+    match session.board_turn() {
+        Some(BoardTurn::Choice(question)) => question,
+        _ => panic!("no choice is due at {:?}", session.step(0)),
+    }
+}
+
+fn typed(question: &BoardQuestion, choice: usize, rate: Option<f64>) -> String {
+    let rate = question.rate.and(rate).map(|it| format!("{it:.0}"));
+    format!(
+        "{} {}",
+        char::from(b'A' + choice as u8),
+        rate.unwrap_or_default()
+    )
+}
+
+fn answer(question: &BoardQuestion, is_right: bool) -> String {
+    let choice = question
+        .options
+        .iter()
+        .position(|it| it.is_right == is_right)
+        .unwrap();
+    typed(
+        question,
+        choice,
+        if is_right { question.rate } else { Some(1.0) },
+    )
+}
+
+#[test]
+fn the_runs_give_the_answers_that_theory_predicts() {
+    let store = |settings: &str| {
+        format!(
+            "scenario = 'kv'\narrows = ['client -> db']\nboxes.client = {{}}\nboxes.db = {{ nodes = 60, {settings} }}"
+        )
+    };
+    let queued = QUEUED.replace(
+        "'api -> db'",
+        "{ from = 'api', to = 'db', operations = 'reads' }",
+    );
+    for (design, id, target, expected) in [
+        (queued.clone(), "saturation", "db", "api"),
+        (queued.clone(), "store-dies", "db", "Only reads"),
+        (queued.clone(), "queue-dies", "events", "Only writes"),
+        (queued.clone(), "queue-dies", "counter", "No requests"),
+        (queued, "own-write", "db", "Not always"),
+        (store("write = 'all'"), "node-dies", "db", "Only writes"),
+        (store("read = 1"), "two-zones", "db", "Only writes"),
+        (store("read = 1"), "stale-read", "db", "A slow message"),
+        (store("read = 2"), "read-one", "db", "A read can miss"),
+        (
+            store("architecture = 'raft'"),
+            "acknowledge-leader",
+            "db",
+            "A majority has fsynced",
+        ),
+        (
+            store("architecture = 'raft'"),
+            "fewer-replicas",
+            "db",
+            "Requests keep failing",
+        ),
+    ] {
+        let scenario = design.split('\'').nth(1).unwrap();
+        let subject =
+            QuestionSubject::new(&begin(scenario, &design, Length::Minutes45, 0)).unwrap();
+        let (template, index) = (
+            TEMPLATES.question.iter().find(|it| it.id == id).unwrap(),
+            subject.graph.find_box(target).unwrap(),
+        );
+        assert!(subject.matches(index, template), "{id}");
+        let question = build_question(&subject, template, index).expect(id);
+        assert!(
+            question
+                .options
+                .iter()
+                .all(|it| it.is_right == it.text.starts_with(expected)),
+            "{question:#?}"
+        );
+        crate::design::board::RunnableDesign::parse(
+            &question.run.unwrap().design,
+            kvorum_estimator::Catalog::built_in(),
+        )
+        .unwrap();
+    }
+}
+
+#[test]
+fn the_result_follows_the_explanation_and_decides_the_next_difficulty() {
+    let mut start = begin("cart", QUEUED, Length::Drill(Phase::HighLevel), 0);
+    say(&mut start, "Writes go through a queue.");
+    let first = open_question(&start);
+    for aside in [
+        "A node can only do so much.",
+        "Can I have a hint?",
+        "What is the latency target?",
+    ] {
+        say(&mut start, aside);
+        assert_eq!(open_question(&start), first, "{aside}");
+    }
+    for (is_right, difficulty, score) in [(true, 3, 4), (false, 1, 1)] {
+        let mut session = start.clone();
+        say(&mut session, &answer(&first, is_right));
+        assert_eq!(session.unanswered_question(), Some(EXPLAIN_CHOICE));
+        assert!(
+            asked_questions(&session.transcript)[0]
+                .result_entry
+                .is_none()
+        );
+        say(&mut session, "Every request passes through those nodes.");
+        assert_eq!(open_question(&session).difficulty, difficulty);
+        while let Some(BoardTurn::Choice(question)) = session.board_turn() {
+            say(
+                &mut session,
+                &format!("{} because of the replicas", answer(&question, is_right)),
+            );
+        }
+        assert_eq!(session.scores_by_dimension(), [("high-level", score)]);
+        let fixes = next_fixes(&session);
+        assert_eq!(fixes.len(), if is_right { 0 } else { 3 });
+        assert!(fixes.iter().all(|it| matches!(
+            session.transcript.entries[it.entry].event,
+            Event::Asked { .. }
+        )));
+    }
+}
+
+/// Takes interviews with a scenario's reference design, and runs each experiment only once.
+struct CopyingCandidate {
+    scenario: &'static scenario::Scenario,
+    questions: BTreeMap<(String, usize), Option<BoardQuestion>>,
+    run: Option<(Vec<measure::PosedPrediction>, [Event; 2])>,
+}
+
+impl CopyingCandidate {
+    /// Returns the checked scores of a candidate who knows this percentage of the answers, and guesses the rest.
+    fn interview(&mut self, seed: u64, known_percent: usize) -> Vec<u8> {
+        let mut session = begin(
+            &self.scenario.id,
+            &reference_design(self.scenario, 0),
+            Length::Minutes45,
+            seed as i64,
+        );
+        let mut count = known_percent << 16;
+        let mut below = |bound: usize| {
+            count += 1;
+            hash64_with(seed, &count.to_le_bytes()) as usize % bound
+        };
+        loop {
+            match (session.step(0), session.board_turn()) {
+                (Step::Mark(_), _) => {
+                    return session
+                        .scores_by_dimension()
+                        .iter()
+                        .map(|it| it.1)
+                        .collect();
+                }
+                (_, Some(BoardTurn::Choice(it))) => {
+                    // A shrewd guess at a rate is between one and eight times the peak.
+                    let guess = typed(
+                        &it,
+                        below(it.options.len()),
+                        Some(session.requirements().peak_rate() * f64::from(1 << below(4))),
+                    );
+                    session
+                        .say(
+                            0,
+                            &if below(100) < known_percent {
+                                answer(&it, true)
+                            } else {
+                                guess
+                            },
+                        )
+                        .unwrap();
+                }
+                (Step::Ask(say), _) if say == PREPARING => {
+                    session.ask_board_question(0, &mut |subject, template, index| {
+                        let known = self.questions.entry((template.id.clone(), index));
+                        known
+                            .or_insert_with(|| build_question(subject, template, index))
+                            .clone()
+                    })
+                }
+                (Step::Run, _) => {
+                    let run = || {
+                        (
+                            measure::build_prediction_questions(&session.design().unwrap()),
+                            measure::test_latest_design(&session, &mut |_| {}).unwrap(),
+                        )
+                    };
+                    let (predictions, events) = self.run.get_or_insert_with(run).clone();
+                    let given = predictions
+                        .iter()
+                        .map(|it| {
+                            (
+                                it.open.id.clone(),
+                                if below(100) < known_percent {
+                                    it.actual
+                                } else {
+                                    below(it.open.options.len())
+                                },
+                            )
+                        })
+                        .collect();
+                    for event in [Event::Posed { predictions }, Event::Predicted { given }]
+                        .into_iter()
+                        .chain(events)
+                    {
+                        session.record_event(0, event);
+                    }
+                }
+                _ if session.unanswered_question().is_some() => session.say(0, "").unwrap(),
+                _ => {
+                    session.skip(0).unwrap();
+                    session.advance(0);
+                }
+            }
+        }
+    }
+}
+
+/// With `FULL=1`, this takes 100 pairs of interviews over all scenarios. `--nocapture` shows every question and its answer.
+#[test]
+fn guessing_scores_clearly_below_understanding() {
+    /// The lead over the four areas that depend on the design, in points.
+    const LEAD_MIN: u8 = 3;
+    let (pairs, scenarios) =
+        std::env::var_os("FULL").map_or((4, 1), |_| (100, scenario::all().len()));
+    let first = std::env::var("SEED").map_or(0, |it| it.parse().unwrap());
+    let (mut clear, mut totals) = (0, [0.0; 2]);
+    for (index, scenario) in scenario::all().iter().take(scenarios).enumerate() {
+        let mut candidate = CopyingCandidate {
+            scenario,
+            questions: BTreeMap::new(),
+            run: None,
+        };
+        for seed in (first..first + pairs).skip(index).step_by(scenarios) {
+            let scores = [0, 90].map(|known_percent| candidate.interview(seed, known_percent));
+            assert!(
+                scores.iter().all(|it| it.len() == 4),
+                "{} SEED={seed}: {scores:?}",
+                scenario.id
+            );
+            let [guessed, understood] = scores.map(|it| it.iter().sum::<u8>());
+            clear += u64::from(understood >= guessed + LEAD_MIN);
+            totals = [
+                totals[0] + f64::from(guessed),
+                totals[1] + f64::from(understood),
+            ];
+        }
+        for ((id, _), question) in &candidate.questions {
+            let result = question
+                .as_ref()
+                .map(|it| format!("{} {}", it.describe_result(Default::default()), it.why));
+            println!("{} {id}: {}", scenario.id, result.unwrap_or_default());
+        }
+    }
+    println!(
+        "A clear lead in {clear} of {pairs} pairs. The average scores are {:.2?}.",
+        totals.map(|it| it / 4.0 / pairs as f64)
+    );
+    assert!(100 * clear >= 95 * pairs);
+}

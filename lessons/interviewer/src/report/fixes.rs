@@ -1,0 +1,238 @@
+//! Chooses the three things to fix next, each with its moment in the interview, a lesson step and a challenge.
+
+use std::sync::LazyLock;
+
+use kvorum_quiz::anchor_heading;
+use kvorum_quiz::design_challenges::challenge_outlines;
+use serde::{Deserialize, Serialize};
+
+use crate::board_question::asked_questions;
+use crate::measure::{self, RecordedRun};
+use crate::phase::Phase;
+use crate::requirements::Requirements;
+use crate::session::Session;
+use crate::transcript::{Claimed, Event};
+
+const FIXES_MAX: usize = 3;
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct FixTopic {
+    id: String,
+    title: String,
+    read: String,
+    challenge: String,
+    #[serde(default)]
+    covers: Vec<String>,
+}
+
+static TOPICS: LazyLock<Vec<FixTopic>> = LazyLock::new(|| {
+    #[derive(Deserialize)]
+    struct FixFile {
+        topic: Vec<FixTopic>,
+    }
+    let file = toml::from_str::<FixFile>(include_str!(
+        "../../../10-mock-interview/interview/fixes.toml"
+    ));
+    file.unwrap_or_else(|error| panic!("fixes.toml: {error}"))
+        .topic
+});
+
+/// Something to work on after an interview.
+#[derive(Clone, Debug, Serialize)]
+pub struct NextFix {
+    /// What to learn.
+    pub title: &'static str,
+    /// What happened in the interview.
+    pub evidence: String,
+    /// The index of the transcript's entry for that moment.
+    pub entry: usize,
+    /// The interview's clock at that moment, such as `12:05`.
+    pub time: String,
+    /// The number of the lesson to read.
+    pub lesson: u8,
+    /// The step's URL, relative to the book's root.
+    pub read: String,
+    /// The step's heading.
+    pub section: String,
+    /// The ID of the challenge to solve.
+    pub challenge: &'static str,
+    /// The challenge's title.
+    pub challenge_title: &'static str,
+}
+
+/// The kinds of mistake, most urgent first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum MistakeRank {
+    UnmetRequirement,
+    /// A wrong answer to a question of this difficulty. An easy one matters more.
+    WrongAnswer(u8),
+    FixedRequirement,
+    Omission,
+}
+
+struct InterviewMistake {
+    rank: MistakeRank,
+    /// An ID that leads to a [`FixTopic`].
+    subject: String,
+    evidence: String,
+    entry: usize,
+}
+
+/// Returns the most urgent mistakes, each on another topic. An interview under earlier rules keeps its report.
+#[must_use]
+pub fn next_fixes(session: &Session) -> Vec<NextFix> {
+    let mut mistakes = if session.has_rules_since(4) {
+        find_mistakes(session)
+    } else {
+        Vec::new()
+    };
+    mistakes.sort_by_key(|it| it.rank);
+    let mut fixes: Vec<NextFix> = Vec::new();
+    for fix in mistakes
+        .into_iter()
+        .filter_map(|it| describe_fix(session, it))
+    {
+        if fixes.len() < FIXES_MAX && fixes.iter().all(|it| it.challenge != fix.challenge) {
+            fixes.push(fix);
+        }
+    }
+    fixes
+}
+
+fn describe_fix(session: &Session, mistake: InterviewMistake) -> Option<NextFix> {
+    let topic = TOPICS
+        .iter()
+        .find(|it| it.id == mistake.subject || it.covers.contains(&mistake.subject));
+    let topic = topic.or(TOPICS.last())?;
+    let challenge = challenge_outlines()
+        .iter()
+        .find(|it| it.id == topic.challenge)?;
+    Some(NextFix {
+        title: &topic.title,
+        evidence: mistake.evidence,
+        entry: mistake.entry,
+        time: super::format_clock(session.transcript.timed_entries().nth(mistake.entry)?.1),
+        lesson: topic.read.split('-').next()?.parse().ok()?,
+        read: topic.read.replacen('#', ".html#", 1),
+        section: anchor_heading(&topic.read).unwrap_or_default(),
+        challenge: &challenge.id,
+        challenge_title: &challenge.title,
+    })
+}
+
+/// Returns the subject of a failed requirement. Under load, the kind of run says more than the requirement does.
+fn failure_subject(session: &Session, run: &RecordedRun<'_>, claim: &Claimed) -> String {
+    let fault = run.search(claim).map_or("", |it| &it.fault);
+    let by_fault = [
+        ("hot-key", "hot-key"),
+        ("spike", "cold-cache"),
+        ("region", "regions"),
+        ("clock", "ordering"),
+    ];
+    let by_fault = by_fault
+        .into_iter()
+        .find(|it| fault.contains(it.0))
+        .map(|it| it.1.to_owned());
+    let by_requirement = |twists| {
+        let requirements = Requirements::new(session.scenario, twists);
+        Some(
+            requirements
+                .checks()
+                .iter()
+                .find(|it| it.name() == claim.claim)?
+                .requirement_id()
+                .to_owned(),
+        )
+    };
+    by_fault
+        .or_else(|| (0..=session.twist_count()).find_map(by_requirement))
+        .unwrap_or_default()
+}
+
+fn find_mistakes(session: &Session) -> Vec<InterviewMistake> {
+    use MistakeRank::{FixedRequirement, Omission, UnmetRequirement, WrongAnswer};
+
+    let mut mistakes = Vec::new();
+    let mut add = |rank, subject: &str, evidence, entry| {
+        mistakes.push(InterviewMistake {
+            rank,
+            subject: subject.to_owned(),
+            evidence,
+            entry,
+        });
+    };
+    for asked in asked_questions(&session.transcript)
+        .iter()
+        .filter(|it| !it.is_right())
+    {
+        let rank = if asked.is_answered() {
+            WrongAnswer(asked.question.difficulty)
+        } else {
+            Omission
+        };
+        add(rank, &asked.question.topic, asked.summary(), asked.entry);
+    }
+    let mut runs = measure::runs(session).into_iter();
+    for (entry, event) in session.transcript.events().enumerate() {
+        match event {
+            Event::Tried { .. } if let Some(run) = runs.next() => {
+                let rank = if runs.len() == 0 {
+                    UnmetRequirement
+                } else {
+                    FixedRequirement
+                };
+                let mut failed = measure::requirement_outcomes(session, &run);
+                failed.retain(|it| it.is_refuted());
+                // One overloaded box fails every check under load, so the first of them stands for the rest.
+                failed.sort_by_key(|it| {
+                    (
+                        run.is_load_model_outcome(it),
+                        failure_subject(session, &run, it) != "throughput",
+                    )
+                });
+                failed.dedup_by(|_, earlier| run.is_load_model_outcome(earlier));
+                for claim in failed {
+                    let evidence =
+                        format!("Your design failed the requirement \"{}\".", claim.claim);
+                    add(
+                        rank,
+                        &failure_subject(session, &run, claim),
+                        evidence,
+                        entry,
+                    );
+                }
+                for wrong in run.predictions.iter().filter(|it| !it.right) {
+                    add(
+                        wrong.given.map_or(Omission, |_| WrongAnswer(2)),
+                        &wrong.posed.open.id,
+                        wrong.sentence(),
+                        entry,
+                    );
+                }
+            }
+            Event::Estimated { estimates } => {
+                for wrong in estimates.iter().filter(|it| !it.right) {
+                    add(
+                        wrong.value.map_or(Omission, |_| WrongAnswer(1)),
+                        "estimation",
+                        wrong.sentence(),
+                        entry,
+                    );
+                }
+            }
+            Event::Phase {
+                phase: Phase::Requirements,
+            } if let names @ [_, ..] = &session.unasked_essentials()[..] => {
+                add(
+                    Omission,
+                    "requirements",
+                    format!("You didn't ask about {}.", names.join(" or ")),
+                    entry,
+                );
+            }
+            _ => {}
+        }
+    }
+    mistakes
+}

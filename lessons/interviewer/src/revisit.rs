@@ -1,0 +1,96 @@
+//! Lets the candidate go back to an earlier phase. The visit is an aside: the clock stays with the current phase, and
+//! the step that it interrupts comes back afterward.
+
+use crate::actions::InterviewRefusal;
+use crate::facts;
+use crate::phase::Phase;
+use crate::session::Session;
+use crate::transcript::Event;
+
+const OPENING: &str = "Let's go back to \"";
+const CLOSING: &str = "Noted. Now back to where we were.";
+
+/// Returns the phase that a line of the interviewer goes back to.
+pub(crate) fn opened_phase(say: &str) -> Option<Phase> {
+    let (title, _) = say.strip_prefix(OPENING)?.split_once('"')?;
+    Phase::ALL.into_iter().find(|it| it.title() == title)
+}
+
+pub(crate) fn is_closing(say: &str) -> bool {
+    say.starts_with(CLOSING)
+}
+
+/// The interface for the page and the terminal. It can change in any release.
+#[doc(hidden)]
+impl Session {
+    /// Returns the phases that the candidate can go back to now.
+    #[must_use]
+    pub fn earlier_phases(&self) -> Vec<Phase> {
+        let is_possible =
+            self.has_rules_since(4) && !self.is_reviewing() && self.revisited_phase().is_none();
+        Vec::from_iter(
+            Phase::ALL
+                .into_iter()
+                .filter(|&it| is_possible && self.is_past(it)),
+        )
+    }
+
+    /// Goes back to the phase with this name, for one answer.
+    ///
+    /// # Errors
+    /// Fails if it isn't one of the [`Session::earlier_phases`].
+    pub fn go_back(&mut self, now_ms: i64, name: &str) -> Result<(), InterviewRefusal> {
+        let earlier = self.earlier_phases();
+        let Some(phase) = earlier
+            .iter()
+            .find(|it| it.name().eq_ignore_ascii_case(name))
+        else {
+            let names = Vec::from_iter(earlier.iter().map(|it| it.name())).join(", ");
+            return Err(InterviewRefusal::wrong_step(match names.is_empty() {
+                true => "there is no phase to go back to right now".to_owned(),
+                false => format!("name the phase to go back to: {names}"),
+            }));
+        };
+        let say = format!(
+            "{OPENING}{}\". What would you like to add or change?",
+            phase.title()
+        );
+        self.record_event(now_ms, Event::Told { say });
+        Ok(())
+    }
+
+    pub(crate) fn revisited_phase(&self) -> Option<Phase> {
+        opened_phase(self.unanswered_question()?)
+    }
+
+    /// Returns whether the candidate went back for estimates that they have neither given nor been told.
+    pub(crate) fn is_estimating_late(&self) -> bool {
+        let gives_numbers = |event: &Event| match event {
+            Event::Told { say } | Event::ModelSaid { say, .. } => {
+                let mut sheet = facts::sheet(self.scenario).iter();
+                sheet.any(|it| {
+                    it.say == *say && facts::answer_before_estimates(self.scenario, it) != *say
+                })
+            }
+            _ => matches!(event, Event::Estimated { .. } | Event::Tried { .. }),
+        };
+        self.revisited_phase() == Some(Phase::Estimation)
+            && !self.transcript.events().any(gives_numbers)
+    }
+
+    /// Records the candidate's addition, and repeats the question that the visit interrupted.
+    pub(crate) fn close_revisit(&mut self, now_ms: i64, addition: Option<Event>) {
+        if let Some(event) = addition {
+            self.record_event(now_ms, event);
+        }
+        self.record_event(
+            now_ms,
+            Event::Told {
+                say: CLOSING.to_owned(),
+            },
+        );
+        if let Some(say) = self.unanswered_question().map(str::to_owned) {
+            self.record_event(now_ms, Event::Told { say });
+        }
+    }
+}
