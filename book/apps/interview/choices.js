@@ -7,7 +7,7 @@
   const letterOf = (at) => String.fromCharCode("A".charCodeAt(0) + at);
 
   app.choices = (room, desk, submit) => {
-    const box = element("div", { className: "iv-board-question" });
+    const box = element("div", { className: "iv-board-question", tabIndex: -1 });
     const rate = element("input", { type: "text", autocomplete: "off", placeholder: "For example, 50k" });
     /** @type {InterviewBoardQuestion | undefined} */
     let shown;

@@ -36,6 +36,7 @@
       const typed = field.value;
       const choice = call === "say" ? choices.answer() : "";
       if (!choice && !typed.trim()) {
+        choices.box.scrollIntoView({ block: "nearest" });
         if (call === "say" && choices.box.isConnected) throw new Error("Choose an answer first, or skip the question.");
         field.focus();
         if (isAtWhiteboard()) throw new Error("Type your message first.");
@@ -108,7 +109,7 @@
     const askForHint = () => room.call("ask", { text: "Can I have a hint?" });
     const answer = parts.action("Answer", () => room.act(() => send("say")), true);
     answer.title = "Ctrl+Enter";
-    const skipQuestion = button("Skip question", () => room.act(skip), { className: "iv-quiet" });
+    const skipQuestion = button("Skip", () => room.act(skip), { className: "iv-quiet", ariaLabel: "Skip question" });
     const ask = parts.action("Ask a question", () => room.act(() => send("ask")));
     const next = button("Next phase", () => room.act(nextPhase), { className: "iv-quiet" });
     const label = element("label", { htmlFor: field.id }, "Your answer");
@@ -126,7 +127,7 @@
         "div",
         { className: "iv-minor" },
         dictation.control,
-        button("Get a hint", () => room.act(askForHint), { className: "iv-quiet" }),
+        button("Hint", () => room.act(askForHint), { className: "iv-quiet", ariaLabel: "Get a hint" }),
         topicsToggle,
         skipQuestion,
         back,

@@ -278,7 +278,8 @@
     const voice = app.voice(() => ("say" in room.interview.step ? [room.interview.step.say] : []), signal);
     const talk = app.talk(first, goToRun, watch);
     const composer = app.composer(room, desk);
-    const focusAnswer = () => (talk.box.querySelector("input") ?? composer.field).focus({ preventScroll: true });
+    const focusAnswer = () =>
+      (composer.choices.isConnected ? composer.choices : composer.field).focus({ preventScroll: true });
     const pause = parts.action("Pause", () => {
       voice.stop();
       room.act(() => room.call(room.interview.paused ? "resume" : "pause"));

@@ -45,7 +45,9 @@
         const word = credit === null ? "Blank" : credit === 1 ? "Right" : credit === 0 ? "Wrong" : "Half right";
         const open = run ? button("Watch the run", () => watch(run), { className: "iv-link" }) : "";
         const outcome = app.outcome(credit === 0 || credit === 1 ? credit === 1 : null, word);
-        return bubble("checked is-result", "Your answer, checked", outcome, element("p", {}, text), open);
+        const [result, advice] = text.split("\n");
+        const method = advice ? parts.fold("How to work it out", element("p", {}, advice)) : "";
+        return bubble("checked is-result", "Your answer, checked", outcome, element("p", {}, result), open, method);
       }
       if (line.who === "interviewer")
         return bubble(

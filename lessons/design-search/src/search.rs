@@ -265,7 +265,7 @@ fn shrink(subject: &Rc<SearchSubject>, mut plan: RunPlan) -> SystemCounterexampl
             (plan, found) = (smaller, still);
         }
     }
-    let steps = tell_story(subject, &found.1, &found.0);
+    let steps = tell_story(subject, &found.1, &found.0, plan.fault == "lag");
     let fault_count = plan
         .actions
         .iter()

@@ -314,6 +314,9 @@ impl SystemRun {
     }
 
     pub(crate) fn crash_store_node(&self, server: BoxServer, erases: bool) {
+        // A disk keeps a random part of its unsynced writes, but memory keeps nothing.
+        let store = self.subject.graph.boxes[server.index].as_store();
+        let erases = erases || store.is_some_and(|it| it.is_in_memory);
         self.disturb(server, &|engine, node| match (erases, engine.is_up(node)) {
             (true, _) => engine.wipe(node),
             (_, true) => engine.kill(node),

@@ -66,6 +66,8 @@ enum StoryPlace {
 }
 
 struct Storyteller<'a> {
+    /// Whether the run cuts a replica off only to make it lag, which needs no failure.
+    is_lag: bool,
     subject: &'a SearchSubject,
     history: &'a SystemHistory,
 }
@@ -75,8 +77,13 @@ pub(crate) fn tell_story(
     subject: &SearchSubject,
     history: &SystemHistory,
     violation: &ClaimViolation,
+    is_lag: bool,
 ) -> Vec<StoryStep> {
-    let teller = Storyteller { subject, history };
+    let teller = Storyteller {
+        subject,
+        history,
+        is_lag,
+    };
     let (boxes, witness, conclusion) = teller.describe_violation(violation);
     let end = witness.and_then(|it| it.end).map_or(Millis::MAX, |it| it.0);
     let events: Vec<_> = history
@@ -224,6 +231,7 @@ impl Storyteller<'_> {
                 ))
             }
             RunEvent::FailedOver => general("The system has time to fail over."),
+            RunEvent::Healed if self.is_lag => general("Replication is still behind."),
             RunEvent::Healed => general("The fault ends."),
             RunEvent::Evicted(cache) if self.subject.claim.guarantee.needs_reads() => Some((
                 StoryPlace::Boxes(vec![*cache]),
@@ -255,6 +263,9 @@ impl Storyteller<'_> {
             LastingFault::Crash(domain @ FaultDomain::Servers(_)) => (domain, "crashes"),
             LastingFault::Crash(domain) => (domain, "loses power"),
             LastingFault::Destroy(domain) => (domain, "is destroyed, with all its data"),
+            LastingFault::Isolate(domain) if self.is_lag => {
+                (domain, "won't get the next write in time")
+            }
             LastingFault::Isolate(domain @ FaultDomain::Servers(servers)) if servers.len() > 1 => {
                 (domain, "are cut off from the other nodes")
             }

@@ -6,8 +6,8 @@ use crate::requirements::format_request_rate;
 
 /// A rate is right within this factor in each direction, like the capacity estimates.
 const RATE_FACTOR_MAX: f64 = 2.0;
-/// The longest rate, as in "between 100k and 200k requests per second", in words.
-const RATE_WORDS_MAX: usize = 8;
+/// What separates a rate from its explanation.
+const RATE_ENDINGS: [&str; 7] = [". ", ", ", ": ", "; ", "\n", " because", " since"];
 /// The shortest text after an answer that counts as its explanation, in words.
 const REASON_WORDS_MIN: usize = 3;
 /// What can come before an answer.
@@ -53,19 +53,14 @@ fn ends_choice(rest: &str) -> bool {
 
 /// Reads a rate at the start of `text`, and returns it with the number of words after it.
 fn read_rate(text: &str) -> Option<(usize, usize)> {
-    let words = Vec::from_iter(strip_words(text, "at").unwrap_or(text).split_whitespace());
-    (1..=words.len().min(RATE_WORDS_MAX))
-        .rev()
-        .find_map(|count| {
-            let rate = parse_estimate(
-                "peak_reads",
-                words[..count].join(" ").trim_end_matches(PUNCTUATION),
-            );
-            Some((
-                rate.ok()?.min(f64::from(u32::MAX)) as usize,
-                words.len() - count,
-            ))
-        })
+    let text = strip_words(text, "at").unwrap_or(text);
+    let end = RATE_ENDINGS.iter().filter_map(|it| text.find(it)).min();
+    let (typed, rest) = text.split_at(end.unwrap_or(text.len()));
+    let rate = parse_estimate("peak_reads", typed.trim().trim_end_matches(PUNCTUATION)).ok()?;
+    Some((
+        rate.min(f64::from(u32::MAX)) as usize,
+        skip_punctuation(rest).split_whitespace().count(),
+    ))
 }
 
 impl BoardQuestion {

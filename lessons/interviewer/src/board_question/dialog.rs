@@ -193,7 +193,10 @@ impl Session {
         let result = last
             .question
             .describe_result(last.answer.unwrap_or_default());
-        let say = format!("{RESULT_PREFIX}{result} {}", last.question.why);
+        let mut say = format!("{RESULT_PREFIX}{result} {}", last.question.why);
+        if !last.is_right() {
+            say += &format!("\n{}", last.question.hint);
+        }
         self.record_event(now_ms, Event::Told { say });
     }
 }

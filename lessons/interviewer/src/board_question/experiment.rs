@@ -1,7 +1,7 @@
 //! Turns a template into a question by running the design. A question without a clear result isn't asked.
 
 use kvorum_design::internal::{BoxIndex, DesignGraph, GraphBox};
-use kvorum_estimator::{Catalog, format_quantity};
+use kvorum_estimator::{Catalog, Inputs, format_quantity};
 use kvorum_load_model::internal::{choose_hardware, run_or_reuse};
 use kvorum_load_model::{LoadResult, format_latency};
 
@@ -77,8 +77,8 @@ pub(super) fn build_question(
 fn option(text: &str, is_right: bool) -> BoardOption {
     BoardOption {
         text: text.to_owned(),
-        boxes: Vec::new(),
         is_right,
+        ..BoardOption::default()
     }
 }
 
@@ -117,6 +117,8 @@ fn approach_saturation(mut graph: DesignGraph) -> Option<(DesignGraph, LoadResul
         };
         // A worker never shows more than 100%, so a growing backlog doesn't say how far over the limit the rate is.
         let factor = match load.backlogs.iter().any(|it| it.is_growing) {
+            // The limit is the order of one key's messages, and not any machine.
+            true if utilization < UTILIZATION_RANGE.end => return None,
             true => 0.2,
             false if !is_space && UTILIZATION_RANGE.contains(&utilization) => {
                 return Some((graph, load));
@@ -180,6 +182,13 @@ fn find_saturation(subject: &QuestionSubject, graph: DesignGraph) -> Option<Boar
     )];
     let hit_ratio = load.overall.hit_ratio.filter(|_| workload.reads > 0.0);
     given.extend(hit_ratio.map(|it| format!("A cache answers {:.0}% of the reads.", 100.0 * it)));
+    let has_disk = boxes
+        .iter()
+        .any(|it| it.as_store().is_some_and(|it| !it.is_in_memory));
+    let rewrites = Inputs::default().write_amplification;
+    given.extend(has_disk.then(|| {
+        format!("With compaction, each replica writes an item to its disk {rewrites} times.")
+    }));
     given.extend(boxes.iter().filter_map(|it| describe_machines(it)));
     Some(BoardQuestion {
         question: format!("Which {what} saturates first, and at about what total request rate?"),
@@ -187,7 +196,7 @@ fn find_saturation(subject: &QuestionSubject, graph: DesignGraph) -> Option<Boar
         options,
         rate: Some(workload.rate / bottleneck.utilization),
         why: format!(
-            "I ran {}. {}",
+            "The run has {}. {}",
             format_request_rate(workload.rate),
             bottleneck.sentence
         ),
@@ -237,7 +246,10 @@ fn find_failing_requests(
     ];
     (has_both && !ratios.iter().any(|it| UNCLEAR_ERROR_RATIOS.contains(it))).then(|| BoardQuestion {
         options: Vec::from_iter((0..).zip(options).map(|(at, it)| option(it, at == reads + 2 * writes))),
-        why: format!("At the end of the run, {read_share} of the reads and {write_share} of the writes fail.{backlog}"),
+        why: match reads + writes {
+0 => format!("At the end of the run, every request succeeds.{backlog}"),
+_ => format!("At the end of the run, {read_share} of the reads and {write_share} of the writes fail.{backlog}"),
+},
         run: Some(subject.load_run(&graph)),
         ..BoardQuestion::default()
     })
@@ -276,6 +288,8 @@ fn find_first_that_holds(
             if finding.status == ClaimStatus::Fell {
                 let (story, run) = counterexample(subject, &graph, finding)?;
                 question.why = format!("This run rules out \"{}\": {story}", offered.text);
+                offered.refutation =
+                    Some((format!("Here is what goes wrong. {story}"), run.clone()));
                 question.run = Some(run);
                 continue;
             }

@@ -57,6 +57,8 @@ pub(crate) struct BoardOption {
     /// The drawn boxes that the candidate can point at to choose this option.
     pub(crate) boxes: Vec<String>,
     pub(crate) is_right: bool,
+    /// The explanation and the run for someone who chooses this option, if a counterexample rules it out.
+    pub(crate) refutation: Option<(String, QuestionRun)>,
 }
 
 /// A run to watch: a counterexample if it has steps, and otherwise the design's load run.

@@ -108,6 +108,12 @@ pub(crate) fn asked_questions(transcript: &Transcript) -> Vec<AskedQuestion> {
                 );
             }
             (Event::Predicted { given }, Some(last)) if is_board_event(event) => {
+                let chosen = given
+                    .get(CHOICE_ID)
+                    .and_then(|&it| last.question.options.get(it));
+                if let Some((why, run)) = chosen.and_then(|it| it.refutation.clone()) {
+                    (last.question.why, last.question.run) = (why, Some(run));
+                }
                 last.answer = Some(BoardAnswer {
                     choice: given.get(CHOICE_ID).copied(),
                     rate: given.get(RATE_ID).copied(),

@@ -84,6 +84,9 @@ impl QuestionSubject {
         let flag = |found: Option<BoxIndex>| (is_own && found == Some(index)).then_some("yes");
         let value = match name {
             "kind" => each.kind().word(),
+            "writes" => self.graph.operations[self.usual_operation(false)?]
+                .effect
+                .word(),
             "main" => flag(self.design.main_store(&self.graph))?,
             "acknowledges" => flag(self.acknowledging_box())?,
             "read" | "write" => self.level(index, name == "read")?,

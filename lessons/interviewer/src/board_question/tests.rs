@@ -117,7 +117,8 @@ fn the_runs_give_the_answers_that_theory_predicts() {
                 .options
                 .iter()
                 .all(|it| it.is_right == it.text.starts_with(expected)),
-            "{question:#?}"
+            "{id}: {:?}",
+            question.options
         );
         crate::design::board::RunnableDesign::parse(
             &question.run.unwrap().design,

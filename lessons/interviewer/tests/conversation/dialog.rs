@@ -361,8 +361,9 @@ fn questions_about(design: &str) -> String {
 #[test]
 fn the_interviewer_asks_about_the_boxes_and_the_bottleneck() {
     let plain = questions_about(CART);
-    assert_eq!(plain.matches("I ran the peak load").count(), 1, "{plain}");
-    assert!(plain.contains("bottleneck"), "{plain}");
+    assert_eq!(plain.matches("saturates first").count(), 1, "{plain}");
+    // Only a resource that is nearly used up is worth a second question.
+    assert!(!plain.contains("when that runs out"), "{plain}");
     assert!(!plain.contains("one box fewer") && !plain.contains("only one"));
     let cached = questions_about(&format!("{CART}[cache]\nnodes = 1\n"));
     assert!(cached.contains("You have only one cache node."), "{cached}");
@@ -373,6 +374,7 @@ fn the_interviewer_asks_about_the_boxes_and_the_bottleneck() {
     let needed = questions_about(&format!(
         "{CART}[cache]\nnodes = 9\n[workload]\nrate = 5000000\n"
     ));
+    assert!(needed.contains("when that runs out"), "{needed}");
     assert!(!needed.contains("one box fewer") && !needed.contains("only one"));
 }
 

@@ -177,6 +177,7 @@ fn every_question_is_asked_about_some_valid_design() {
             "{}: an id is used twice",
             scenario.id
         );
+        unasked = &unasked - &asked(scenario, Level::Staff, &DesignSituation::default());
         for design in &designs {
             for (fell, fell_before) in [(falls.clone(), false), (vec![], false), (vec![], true)] {
                 let situation = DesignSituation {
