@@ -1,6 +1,8 @@
 //! Derives the runs of a search from the graph: which requests to send, and which faults to inject between them.
 
-use kvorum_design::internal::{BehaviorKind, BoxBehavior, BoxIndex, FlowStep, StoreArchitecture};
+use kvorum_design::internal::{
+    BehaviorKind, BoxBehavior, BoxIndex, FlowStep, ReplicaLevel, StoreArchitecture,
+};
 
 use crate::claim::{ClaimScope, SystemGuarantee};
 use crate::executor::{Millis, millis};
@@ -348,6 +350,32 @@ impl<'a> RunPlanner<'a> {
         plans
     }
 
+    /// Returns whether some read of a store waits for several replicas, and yet need not overlap a write.
+    fn can_quorums_miss(self, store: usize) -> bool {
+        let graph = &self.subject.graph;
+        let counts = |operation| {
+            let inputs = self
+                .subject
+                .arrows
+                .iter()
+                .filter(move |&&it| graph.arrows[it].to == store);
+            inputs.filter_map(move |&it| match graph.level(it, operation)? {
+                ReplicaLevel::Count(count) => Some(count),
+                _ => None,
+            })
+        };
+        let replicas = graph.boxes[store].as_store().map_or(0, |it| it.replication);
+        let written = counts(self.subject.source.operation)
+            .min()
+            .unwrap_or(replicas);
+        let mut reads = self
+            .subject
+            .readers
+            .iter()
+            .flat_map(|it| counts(it.operation));
+        reads.any(|read| read > 1 && read + written <= replicas)
+    }
+
     /// Returns the plans that combine a network partition with a second fault.
     fn paired_plans(self, domain: &FaultDomain) -> Vec<RunPlan> {
         let ([inside, outside], cut, mut plans) =
@@ -394,6 +422,11 @@ impl<'a> RunPlanner<'a> {
                     .read_everywhere()
                     .plan,
             );
+            if self.can_quorums_miss(isolated[0].index) {
+                // A read of several replicas misses the write only if the replicas that have it are also slow to reply.
+                let slow = |writer| self.plan("lag").inject(&cut).write(writer);
+                plans.extend([inside, outside].map(|it| slow(it).read_everywhere().plan));
+            }
         }
         if self.guarantee().needs_reads() && !self.subject.layers.is_empty() {
             // In a sweep of concurrent reads, a fresh fill can overwrite the stale one. Here the lagging replica is alone.
@@ -436,6 +469,16 @@ impl<'a> RunPlanner<'a> {
                         .inject(&Skew(other))
                         .write(at_other)
                         .then(PlanAction::Heal)
+                        .write(inside)
+                        .recover(),
+                );
+            }
+            if is_leaderless && (isolated[0].slot, other.slot) == (0, 1) {
+                // A write that waits for every replica can't succeed during the partition.
+                plans.push(
+                    self.plan("clock")
+                        .inject(&Skew(other))
+                        .write(at_other)
                         .write(inside)
                         .recover(),
                 );

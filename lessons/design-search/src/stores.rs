@@ -35,6 +35,8 @@ const LIMITS: &str = "limits";
 pub(crate) const REQUEST_TIMEOUT: Millis = 300;
 /// The time after a request in which the other replicas catch up.
 const CATCH_UP: Millis = 250;
+/// In a larger cluster, an isolated zone needs longer to learn that all other nodes are gone, and to pick its own as fallbacks.
+const QUICK_DETECTION_NODES_MAX: usize = 6;
 /// The time that a cluster gets to recover from a fault: in all if it is leaderless, and otherwise in election timeouts.
 const LEADERLESS_RECOVERY: Millis = 30_000;
 const RECOVERY_ELECTIONS: Millis = 8;
@@ -200,7 +202,9 @@ impl StoreCluster {
         }
         Ok(Self {
             engine,
-            recovery: if is_leaderless {
+            recovery: if store.sloppy && servers.len() > QUICK_DETECTION_NODES_MAX {
+                crate::faults::FAILOVER_MAX
+            } else if is_leaderless {
                 LEADERLESS_RECOVERY
             } else {
                 RECOVERY_ELECTIONS * election.max(500)

@@ -264,7 +264,7 @@ impl Storyteller<'_> {
             LastingFault::Crash(domain) => (domain, "loses power"),
             LastingFault::Destroy(domain) => (domain, "is destroyed, with all its data"),
             LastingFault::Isolate(domain) if self.is_lag => {
-                (domain, "won't get the next write in time")
+                (domain, "can reach the other replicas only slowly")
             }
             LastingFault::Isolate(domain @ FaultDomain::Servers(servers)) if servers.len() > 1 => {
                 (domain, "are cut off from the other nodes")

@@ -115,23 +115,3 @@ fn a_client_that_bypasses_the_limiter_breaks_the_limit() {
     );
     assert!(matches!(finding.verdict, SystemVerdict::Fails(_)));
 }
-
-#[test]
-fn no_store_in_memory_is_durable() {
-    for (architecture, write) in [
-        ("raft", "quorum"),
-        ("primary", "all"),
-        ("leaderless", "all"),
-    ] {
-        for replication in [1, 3, 5] {
-            let store = format!(
-                "db = {{ architecture = '{architecture}', write = '{write}', replication = {replication}, durability = 'memory' }}"
-            );
-            let finding = search(&design("users -> db", &store), "durable");
-            assert!(
-                matches!(finding.verdict, SystemVerdict::Fails(_)),
-                "{store}"
-            );
-        }
-    }
-}

@@ -4,6 +4,7 @@ mod claims;
 mod mistakes;
 mod predictions;
 mod reference;
+mod store_rules;
 
 use kvorum_design::internal::{DesignDrawing, DesignGraph};
 use kvorum_design_search::internal::{SystemClaim, SystemFinding, search_system};

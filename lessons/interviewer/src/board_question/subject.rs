@@ -6,7 +6,7 @@ use kvorum_design::internal::{
     BehaviorKind, BoxIndex, CachingPolicy, DesignDocument, DesignGraph, ManagedStore, ReplicaLevel,
     WrittenSettings,
 };
-use kvorum_design_search::internal::SystemClaim;
+use kvorum_design_search::internal::{SystemClaim, SystemGuarantee};
 
 use super::QuestionRun;
 use super::template::QuestionTemplate;
@@ -194,7 +194,12 @@ impl QuestionSubject {
 
     /// Searches a variant of the graph for a counterexample. Returns `None` if the result is unknown.
     pub(super) fn search(&self, graph: &DesignGraph, text: &str) -> Option<ClaimFinding> {
-        let claim = DesignClaim::System(text.to_owned(), SystemClaim::parse(text, graph).ok()?);
+        let mut claim = SystemClaim::parse(text, graph).ok()?;
+        if claim.guarantee == SystemGuarantee::Durable {
+            // The questions about durability are about copies. Another one asks about clocks.
+            claim.waived.push("clock".to_owned());
+        }
+        let claim = DesignClaim::System(text.to_owned(), claim);
         let (graph, claim) = system_test(&self.design, graph, &claim, FaultScope::Always)?;
         Some(search_graph(&graph, &claim, text, &mut |_| {}))
             .filter(|it| it.status != ClaimStatus::Untested)
