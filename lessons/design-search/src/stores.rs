@@ -318,9 +318,6 @@ impl SystemRun {
     }
 
     pub(crate) fn crash_store_node(&self, server: BoxServer, erases: bool) {
-        // A disk keeps a random part of its unsynced writes, but memory keeps nothing.
-        let store = self.subject.graph.boxes[server.index].as_store();
-        let erases = erases || store.is_some_and(|it| it.is_in_memory);
         self.disturb(server, &|engine, node| match (erases, engine.is_up(node)) {
             (true, _) => engine.wipe(node),
             (_, true) => engine.kill(node),
@@ -328,7 +325,35 @@ impl SystemRun {
         });
     }
 
+    /// Empties a store in memory if all of its nodes are down. Its simulated disks would keep a random part of their
+    /// unsynced writes, and erased ones would wait forever for a copy.
+    fn forget_memory(&self, server: BoxServer) -> kvorum::Result<()> {
+        let store = self.subject.graph.boxes[server.index].as_store();
+        let Some((store, mut cluster)) =
+            store.filter(|it| it.is_in_memory).zip(self.cluster(server))
+        else {
+            return Ok(());
+        };
+        // An open request still needs the engine that it was sent to.
+        if !cluster.open.is_empty()
+            || cluster
+                .servers
+                .iter()
+                .any(|&it| cluster.engine.is_up(node_id(it)))
+        {
+            return Ok(());
+        }
+        let mut empty = StoreCluster::start(&self.subject, cluster.servers[0], store)?;
+        empty
+            .servers
+            .iter()
+            .try_for_each(|&it| empty.engine.kill(node_id(it)))?;
+        (cluster.engine, cluster.contexts) = (empty.engine, empty.contexts);
+        Ok(())
+    }
+
     pub(crate) fn restart_store_node(&self, server: BoxServer) {
+        self.check_engine(self.forget_memory(server));
         self.disturb(server, &|engine, node| {
             if engine.is_up(node) {
                 Ok(())
