@@ -89,6 +89,9 @@ def comparable_info(reply: Any, field: Any = None) -> Any:
         return [comparable_info(item, before) for before, item in zip([None, *reply], reply)]
     if field in ("$radix-tree-keys", "$radix-tree-nodes"):
         return reply[0]
+    # Redis 7.0 counts trimmed entries as unread. The tests of kvorum-keyspace check the number.
+    if field == "$lag":
+        return reply[0]
     if field == "$idle":
         return in_hours(reply)
     if reply[0] == ":" and int(reply[1:]) > 10**12:

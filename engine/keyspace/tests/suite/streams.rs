@@ -212,3 +212,29 @@ fn a_new_leader_continues_a_group_with_its_pending_entries() {
         "[0-0 [1-0] []]; [2 1-0 2-0 [[bob 1] [carol 1]]]"
     );
 }
+
+#[test]
+fn the_lag_is_the_number_of_entries_that_a_group_can_still_read() {
+    let mut sim = Sim::single_node();
+    let client = sim.connect(1);
+    sim.run_pipeline(client, "xgroup create s g 0 mkstream");
+    let mut unread = 0;
+    for _ in 0..300 {
+        let count = sim.rng.between(1, 8);
+        if sim.rng.chance(0.8) {
+            sim.run_pipeline(client, &format!("xadd s maxlen {count} * f v"));
+            unread = count.min(unread + 1);
+        } else {
+            sim.run_pipeline(
+                client,
+                &format!("xreadgroup group g c count {count} streams s >"),
+            );
+            unread -= count.min(unread);
+        }
+        let info = sim.run_pipeline(client, "xinfo groups s");
+        assert!(
+            info.ends_with(&format!("lag {unread}]]")),
+            "{unread}: {info}"
+        );
+    }
+}

@@ -123,10 +123,11 @@ impl<'a, 'k> StreamReport<'a, 'k> {
         for rank in self.groups.group_ranks(self.keyspace)? {
             let group = self.groups.group_at(self.keyspace, rank)?;
             let mut fields = vec![("name", self.size.track_bulk(group.name.clone())?)];
+            let lag = counter.lag(self.keyspace, &mut self.stream, &group)?;
             let progress = [
                 ("last-delivered-id", Resp::text(group.last_id)),
                 ("entries-read", group.entries_read.map(Resp::Integer).into()),
-                ("lag", counter.lag(&group).map(Resp::Integer).into()),
+                ("lag", lag.map(Resp::Integer).into()),
             ];
             let pending = self.describe_pending(&group, None, full)?;
             if full.is_some() {

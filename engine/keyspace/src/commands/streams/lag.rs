@@ -1,7 +1,8 @@
 //! Counts how many entries a consumer group has read, and how far it is behind.
 //!
 //! Redis derives both from counters, and reports no number if `XDEL` may have made the counters wrong. Monitoring tools
-//! depend on these values, so the same rules apply here.
+//! expect that, so the same rules decide here whether there is a number. The lag itself is counted in the stream, because
+//! the counters still include the entries that were trimmed before the group read them.
 
 use super::id::StreamEntryId;
 use super::stored::{StoredStream, StreamHistory};
@@ -34,11 +35,21 @@ impl LagCounter {
     }
 
     /// Returns the number of entries that a group has yet to read.
-    pub(super) fn lag(&self, group: &ConsumerGroup) -> Option<i64> {
+    pub(super) fn lag(
+        &self,
+        keyspace: &mut Keyspace<'_>,
+        stream: &mut StoredStream,
+        group: &ConsumerGroup,
+    ) -> Fallible<Option<i64>> {
         let is_reliable = self.history.added != 0 && !self.has_deletion_from(group.last_id);
         let read = group.entries_read.filter(|_| is_reliable);
-        let read = read.or_else(|| self.count_added_through(group.last_id))?;
-        Some(self.history.added.wrapping_sub(read))
+        if read.is_none() && self.count_added_through(group.last_id).is_none() {
+            return Ok(None);
+        }
+        Ok(Some(match group.last_id.next() {
+            Some(unread) => self.len - stream.count_before(keyspace, unread)? as i64,
+            None => 0,
+        }))
     }
 
     /// Returns whether an entry was deleted that is neither before `id` nor before the first entry.
