@@ -172,6 +172,8 @@ pub(crate) struct KeyWait {
     pub(crate) timeout_ms: Option<u64>,
     /// The command name and arguments to run again, if they differ from the original ones.
     pub(crate) resumed_as: Option<Vec<Bytes>>,
+    /// The consumer group that the command reads for.
+    pub(crate) group: Option<Bytes>,
 }
 
 /// A state of the data that [`Keyspace::roll_back`] can return to.
@@ -270,6 +272,7 @@ impl<'a> Keyspace<'a> {
             keys: keys.to_vec(),
             timeout_ms,
             resumed_as: None,
+            group: None,
         });
     }
 

@@ -16,15 +16,20 @@ pub(super) struct BlockedCommand {
     pub(super) db: usize,
     pub(super) protocol: Protocol,
     pub(super) keys: Vec<Bytes>,
+    /// The consumer group that the command reads for. If one of its consumers finds no entry, the others would find none.
+    pub(super) group: Option<Bytes>,
     pub(super) until: Option<Mono>,
     pub(super) timeout_reply: Resp,
 }
+
+/// The steps of the commands that wait for one key, each with its consumer group.
+type KeyWaiters = BTreeMap<u64, Option<Bytes>>;
 
 /// Each command is identified by the step in which it arrived, so the client that has waited longest is served first.
 #[derive(Debug, Default)]
 pub(super) struct BlockedTable {
     commands: BTreeMap<u64, BlockedCommand>,
-    by_key: BTreeMap<(usize, Bytes), BTreeSet<u64>>,
+    by_key: BTreeMap<(usize, Bytes), KeyWaiters>,
     by_origin: BTreeMap<WorkOrigin, u64>,
 }
 
@@ -51,7 +56,7 @@ impl BlockedTable {
             self.by_key
                 .entry((command.db, key.clone()))
                 .or_default()
-                .insert(step);
+                .insert(step, command.group.clone());
         }
         self.by_origin.insert(command.origin, step);
         self.commands.insert(step, command);
@@ -68,7 +73,7 @@ impl BlockedTable {
             if self
                 .by_key
                 .get_mut(&key)
-                .is_some_and(|steps| steps.remove(&step) && steps.is_empty())
+                .is_some_and(|steps| steps.remove(&step).is_some() && steps.is_empty())
             {
                 self.by_key.remove(&key);
             }
@@ -88,9 +93,22 @@ impl BlockedTable {
         due.into_iter().map(|step| self.remove(step)).collect()
     }
 
-    /// Returns the first command that waits for a key and arrived in step `from` or later.
-    pub(super) fn next_waiter_step(&self, key: &(usize, Bytes), from: u64) -> Option<u64> {
-        self.by_key.get(key)?.range(from..).next().copied()
+    pub(super) fn has_waiters(&self, key: &(usize, Bytes)) -> bool {
+        self.by_key.contains_key(key)
+    }
+
+    /// Returns the first command that waits for a key, arrived in step `from` or later, and isn't in a `drained` group.
+    pub(super) fn next_waiter_step(
+        &self,
+        key: &(usize, Bytes),
+        from: u64,
+        drained: &BTreeSet<Bytes>,
+    ) -> Option<u64> {
+        self.by_key
+            .get(key)?
+            .range(from..)
+            .find(|(_, group)| group.as_ref().is_none_or(|group| !drained.contains(group)))
+            .map(|(step, _)| *step)
     }
 
     pub(super) fn keys_in_database(&self, db: usize) -> impl Iterator<Item = (usize, Bytes)> {

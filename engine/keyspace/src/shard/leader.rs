@@ -265,6 +265,7 @@ impl ShardLeader {
                                 db,
                                 protocol: work.protocol,
                                 keys: wait.keys,
+                                group: wait.group,
                                 until: wait.timeout_ms.map(|ms| view.now.after(left(ms))),
                                 // `BLMOVE` replies with a null string in a transaction, but with a null array here.
                                 timeout_reply: if reply == Resp::Nil {
@@ -401,9 +402,7 @@ impl ShardLeader {
             if let Some(state) = self.watches.get_mut(&key) {
                 state.changed_in = self.step;
             }
-            if self.blocked.next_waiter_step(&key, 0).is_some()
-                && self.ready_keys.back() != Some(&key)
-            {
+            if self.blocked.has_waiters(&key) && self.ready_keys.back() != Some(&key) {
                 self.ready_keys.push_back(key);
             }
         }
@@ -413,8 +412,8 @@ impl ShardLeader {
     /// Retries the blocked commands whose keys have been written.
     fn serve_blocked(&mut self, view: LeaderView<'_>) {
         while let Some(key) = self.ready_keys.pop_front() {
-            let mut from = 0;
-            while let Some(arrived) = self.blocked.next_waiter_step(&key, from) {
+            let (mut from, mut drained) = (0, BTreeSet::new());
+            while let Some(arrived) = self.blocked.next_waiter_step(&key, from, &drained) {
                 if !self.can_accept_work() {
                     return self.ready_keys.push_front(key);
                 }
@@ -443,6 +442,7 @@ impl ShardLeader {
                     .run_atomically(|keyspace| check_reply_size(command.call.run(keyspace)));
                 let waits_for_successor = keyspace.damage.is_some() && view.has_healthy_peer;
                 let is_served = keyspace.wait.is_none() && !waits_for_successor;
+                drained.extend(keyspace.wait.take().and_then(|wait| wait.group));
                 self.notify_key_changes(view);
                 if is_served {
                     let command = self.blocked.remove(arrived);

@@ -3,6 +3,7 @@
 use kvorum::base::codec::put_slice;
 use kvorum::base::hash::hash64;
 use kvorum_keyspace::resp::Resp;
+use kvorum_keyspace::shard::{ClientWork, WorkStep};
 
 use crate::cluster::{Connection, START_WALL_MS, Sim, format_reply};
 
@@ -237,4 +238,42 @@ fn the_lag_is_the_number_of_entries_that_a_group_can_still_read() {
             "{unread}: {info}"
         );
     }
+}
+
+/// Returns how many commands a single node has run, including the repetitions of blocked ones.
+fn steps_run(sim: &mut Sim) -> u64 {
+    let host = &mut sim.process_mut(1).host;
+    let steps = vec![WorkStep::Watch(Vec::new())];
+    host.submit(
+        u64::MAX,
+        0,
+        ClientWork {
+            steps,
+            ..ClientWork::default()
+        },
+    );
+    host.poll().unwrap();
+    host.output.answers.pop().unwrap().mark.unwrap().step
+}
+
+#[test]
+fn an_entry_wakes_one_consumer_per_group_without_running_all_the_others() {
+    let mut sim = Sim::single_node();
+    let writer = sim.connect(1);
+    sim.run_pipeline(writer, "xgroup create s g0 0 mkstream;xgroup create s g1 0");
+    let consumers = Vec::from_iter((0..100).map(|number| {
+        let (client, group) = (sim.connect(1), number / 50);
+        sim.send_commands(
+            client,
+            &format!("xreadgroup group g{group} c{number} block 0 streams s >"),
+        );
+        client
+    }));
+    sim.run_ms(10);
+    let before = steps_run(&mut sim);
+    sim.run_pipeline(writer, "xadd s 1 f v");
+    sim.run_ms(10);
+    assert!(steps_run(&mut sim) - before < 15);
+    let served = (0..100).filter(|number| sim.poll_reply(consumers[*number]).is_some());
+    assert_eq!(Vec::from_iter(served), [0, 50]);
 }

@@ -238,6 +238,9 @@ pub(super) fn read_streams(keyspace: &mut Keyspace<'_>, words: &[Bytes]) -> Fall
             read.keys,
             (ms > 0 && ms as f64 <= TIMEOUT_MS_MAX).then_some(ms),
         );
+        if let Some(wait) = &mut keyspace.wait {
+            wait.group = read.member.map(|[group, _]| group.clone());
+        }
         if ids != read.ids {
             keyspace.resume_as([&words[..words.len() - ids.len()], &ids].concat());
         }
