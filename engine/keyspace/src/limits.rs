@@ -52,8 +52,9 @@ pub const SAVED_REPLY_BYTES_MAX: usize = 20 << 20;
 pub const SAVED_REPLIES_BYTES_MAX: usize = 256 << 20;
 /// The size of the data in one piece of a snapshot, in bytes. The leader serves clients between two pieces.
 pub const SNAPSHOT_PIECE_BYTES: usize = 64 << 10;
-/// The maximum number of pieces of a snapshot that have been sent and not yet stored.
-pub const SNAPSHOT_PIECES_IN_FLIGHT_MAX: usize = 2;
+/// The maximum number of pieces of a snapshot that have been sent and not yet stored. The shards share this
+/// number, but each can always send two pieces.
+pub const SNAPSHOT_PIECES_IN_FLIGHT_MAX: usize = 64;
 /// The size of the row caches of all leaders on one node, in bytes.
 pub const ROW_CACHE_BYTES_MAX: usize = 32 << 20;
 /// The number of watched keys that a leader is sure to remember. If it has forgotten one, `EXEC` aborts.

@@ -168,7 +168,7 @@ impl ShardReplica {
             kept_bytes,
             compact_after: 0,
             incomplete_batch: Vec::new(),
-            sender: SnapshotSender::new(settings.kept_log_percent),
+            sender: SnapshotSender::new(settings.kept_log_percent, settings.shards),
             receiver: SnapshotReceiver::default(),
             problem: None,
             has_healthy_peer: false,

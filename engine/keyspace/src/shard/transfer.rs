@@ -6,7 +6,7 @@
 //! snapshots rely on the same property.
 //!
 //! The last piece therefore leaves the receiver at the leader's current index, however long the transfer took. Neither
-//! node holds more than a few pieces in memory, and the leader can keep compacting its log and its store.
+//! node holds more than a window of pieces in memory, and the leader can keep compacting its log and its store.
 
 use core::time::Duration;
 use std::collections::{BTreeMap, VecDeque};
@@ -28,6 +28,11 @@ const RESEND_AFTER: Duration = Duration::from_millis(150);
 const RESEND_AFTER_MAX: Duration = Duration::from_secs(2);
 /// How long a transfer can be without any message from the other side before it's abandoned.
 const SILENCE_MAX: Duration = Duration::from_secs(30);
+
+/// The number of pieces in flight on a fast link, where more would only queue up ahead of the clients' traffic.
+const WINDOW_PIECES_MIN: usize = 2;
+/// The window has one piece for each such part of the round-trip time, which sustains 32 MiB per second.
+const ROUND_TRIP_PER_PIECE: Duration = Duration::from_millis(2);
 
 /// The leader's term, and a number that grows with each transfer that this leader starts.
 type TransferId = [u64; 2];
@@ -123,12 +128,15 @@ struct OutgoingTransfer {
     heard_at: Mono,
     resend_at: Mono,
     backoff: Duration,
+    /// How long the first receipt took. Later ones also include the time that a piece waits behind the others.
+    round_trip: Option<Duration>,
+    window_pieces: usize,
 }
 
 impl OutgoingTransfer {
     fn can_send(&self) -> bool {
         self.next_key.is_some()
-            && self.in_flight.len() < SNAPSHOT_PIECES_IN_FLIGHT_MAX
+            && self.in_flight.len() < self.window_pieces
             && self
                 .in_flight
                 .iter()
@@ -193,16 +201,18 @@ pub(super) struct SnapshotSender {
     transfers: BTreeMap<ReplicaId, OutgoingTransfer>,
     started: u64,
     piece_bytes: usize,
+    window_pieces_max: usize,
     paused_until: Mono,
 }
 
 impl SnapshotSender {
     /// Creates a sender whose pieces have `size_percent` of the usual size.
-    pub(super) fn new(size_percent: usize) -> Self {
+    pub(super) fn new(size_percent: usize, shards: usize) -> Self {
         Self {
             transfers: BTreeMap::new(),
             started: 0,
             piece_bytes: (SNAPSHOT_PIECE_BYTES * size_percent.min(100) / 100).max(1),
+            window_pieces_max: (SNAPSHOT_PIECES_IN_FLIGHT_MAX / shards).max(WINDOW_PIECES_MIN),
             paused_until: Mono(0),
         }
     }
@@ -260,6 +270,8 @@ impl SnapshotSender {
                     heard_at: now,
                     resend_at: now.after(RESEND_AFTER),
                     backoff: RESEND_AFTER,
+                    round_trip: None,
+                    window_pieces: WINDOW_PIECES_MIN,
                 }
             });
             let mut sent = transfer.in_flight.len();
@@ -286,6 +298,11 @@ impl SnapshotSender {
         else {
             return;
         };
+        let round_trip = *transfer
+            .round_trip
+            .get_or_insert(now.since(transfer.heard_at));
+        transfer.window_pieces = (round_trip.div_duration_f64(ROUND_TRIP_PER_PIECE) as usize)
+            .clamp(WINDOW_PIECES_MIN, self.window_pieces_max);
         transfer.heard_at = now;
         if stored == 0 {
             // The receiver has restarted, or has missed the first piece.
@@ -294,7 +311,8 @@ impl SnapshotSender {
         }
         let is_stored = |piece: &mut SnapshotPiece| piece.sequence < stored && piece.end.is_none();
         while transfer.in_flight.pop_front_if(is_stored).is_some() {
-            (transfer.resend_at, transfer.backoff) = (now.after(RESEND_AFTER), RESEND_AFTER);
+            transfer.backoff = (2 * round_trip).clamp(RESEND_AFTER, RESEND_AFTER_MAX);
+            transfer.resend_at = now.after(transfer.backoff);
         }
     }
 }

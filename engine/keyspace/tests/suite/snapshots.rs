@@ -122,3 +122,19 @@ fn a_single_node_that_stores_no_log_restarts_and_refills_a_new_member() {
     sim.run_ms(200);
     assert!(contents(&sim, 1) == contents(&sim, 2));
 }
+
+#[test]
+fn a_transfer_on_a_slow_link_sends_many_pieces_per_round_trip() {
+    let mut sim = Sim::three_nodes(1);
+    let client = sim.connect(1);
+    sim.kill(3);
+    sim.run_ms(1000);
+    for key in 0..600 {
+        sim.run_pipeline(client, &format!("SETRANGE k{key} 700 x"));
+    }
+    sim.delay_ms = 100;
+    sim.start_node(3);
+    // Each key fills a piece, so two pieces per round trip would take over 30 seconds.
+    sim.run_ms(10_000);
+    assert!(contents(&sim, 1) == contents(&sim, 3));
+}
