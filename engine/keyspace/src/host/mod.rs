@@ -370,7 +370,7 @@ impl ShardHost {
     #[must_use]
     pub fn wake_at(&self) -> Mono {
         let is_due = |(request, at): &(ClientRequest, Mono)| {
-            *at <= self.now() && self.target_node(request.shard).is_some()
+            *at <= self.now() && self.target_node(request).is_some()
         };
         match self.replicas.iter().any(ShardReplica::has_background_work)
             || self.waiting.iter().any(is_due)

@@ -116,13 +116,13 @@ impl ClientRequest {
 }
 
 impl ShardHost {
-    /// Returns the node that can take work for a shard right now.
-    pub(super) fn target_node(&self, shard: usize) -> Option<RequestTarget> {
-        let replica = &self.replicas[shard];
+    /// Returns the node that can take a request right now.
+    pub(super) fn target_node(&self, request: &ClientRequest) -> Option<RequestTarget> {
+        let replica = &self.replicas[request.shard];
         let status = replica.status();
         let node = status.leader?.node;
         let is_ready = match node == self.options.id.node {
-            true => replica.can_accept_work() && !self.is_operation_budget_spent(),
+            true => replica.can_accept(&request.work) && !self.is_operation_budget_spent(),
             false => {
                 self.has_heard_from(node, self.options.heartbeat * SILENT_TICKS_MAX)
                     && !self.reconnected.contains(&node)
@@ -137,7 +137,7 @@ impl ShardHost {
     pub(super) fn send_request(&mut self, mut request: ClientRequest) {
         request.has_lost_contact = false;
         let (now, shard) = (self.now(), request.shard);
-        let Some(to) = self.target_node(shard) else {
+        let Some(to) = self.target_node(&request) else {
             return self.retry_later(request, now);
         };
         // A node without peers can't lose its own replies, so it doesn't pay for saving them.

@@ -91,6 +91,8 @@ pub(super) struct ShardLeader {
     /// The replies that depend on a batch, and separately those that don't, so that a slow disk doesn't delay the latter.
     held: [VecDeque<HeldReply>; 2],
     held_bytes: usize,
+    /// What reads have added to the open batch by deleting expired keys, in bytes.
+    bytes_written_by_reads: usize,
 
     /// Whether expired keys may be waiting to be deleted.
     pub(super) sweep_due: bool,
@@ -133,6 +135,7 @@ impl ShardLeader {
             wants_round: false,
             held: Default::default(),
             held_bytes: 0,
+            bytes_written_by_reads: 0,
             sweep_due: true,
             swept_at_step: 0,
             successor: None,
@@ -143,8 +146,18 @@ impl ShardLeader {
         self.data.row_cache_hits
     }
 
-    pub(super) fn can_accept_work(&self) -> bool {
+    /// Returns whether there is room for `work`. A full batch holds back only writes.
+    pub(super) fn can_accept(&self, work: &ClientWork) -> bool {
+        self.can_accept_writes() || self.can_accept_reads() && !work.writes()
+    }
+
+    fn can_accept_writes(&self) -> bool {
         self.data.overlay.open_batch_bytes() + self.replies.open_record_bytes() < BATCH_BYTES_MAX
+            && self.can_accept_reads()
+    }
+
+    fn can_accept_reads(&self) -> bool {
+        self.bytes_written_by_reads < BATCH_BYTES_MAX
             && self.held_bytes < HELD_REPLY_BYTES_MAX
             && self.successor.is_none()
     }
@@ -160,7 +173,7 @@ impl ShardLeader {
 
     /// Returns whether the leader could do more right now, without any new input.
     pub(super) fn has_background_work(&self) -> bool {
-        (self.sweep_due || !self.ready_keys.is_empty()) && self.can_accept_work()
+        (self.sweep_due || !self.ready_keys.is_empty()) && self.can_accept_writes()
     }
 
     fn proposed_batch_count(&self) -> u64 {
@@ -321,7 +334,8 @@ impl ShardLeader {
             // As in Redis, a blocked client gets a pushed element before any later command can take it.
             if matches!(step, WorkStep::Watch(_))
                 || !self.ready_keys.is_empty()
-                || !self.can_accept_work()
+                || !self.can_accept_writes()
+                    && (writes || self.data.overlay.open_batch_bytes() > before)
                 || replies.len() >= WORK_REPLY_BYTES_MAX
                 || operations >= crate::limits::WORK_OPERATIONS_MAX
             {
@@ -332,6 +346,9 @@ impl ShardLeader {
             .turn_operations
             .update(|used| used + operations);
         let changed = self.data.overlay.open_batch_bytes() > before;
+        if !writes {
+            self.bytes_written_by_reads += self.data.overlay.open_batch_bytes() - before;
+        }
         let done = WorkDone {
             steps,
             db,
@@ -414,7 +431,7 @@ impl ShardLeader {
         while let Some(key) = self.ready_keys.pop_front() {
             let (mut from, mut drained) = (0, BTreeSet::new());
             while let Some(arrived) = self.blocked.next_waiter_step(&key, from, &drained) {
-                if !self.can_accept_work() {
+                if !self.can_accept_writes() {
                     return self.ready_keys.push_front(key);
                 }
                 from = arrived + 1;
@@ -531,7 +548,7 @@ impl ShardLeader {
 
     /// Deletes expired keys, and serves the blocked commands that had to wait for room in a batch.
     pub(super) fn run_background_work(&mut self, view: LeaderView<'_>) {
-        if self.sweep_due && self.can_accept_work() {
+        if self.sweep_due && self.can_accept_writes() {
             let steps = (self.step - self.swept_at_step).min(SWEEP_KEYS_MAX as u64) as usize;
             self.step += 1;
             self.swept_at_step = self.step;
@@ -563,6 +580,7 @@ impl ShardLeader {
             self.data
                 .encode_open_batch(size_percent, &mut self.unproposed);
             self.data.overlay.seal_batch();
+            self.bytes_written_by_reads = 0;
         }
         // The parts of a large batch go out a few at a time, so that no single write or fsync is large.
         while let Some(entry) = self.unproposed.front()

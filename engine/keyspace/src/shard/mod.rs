@@ -287,12 +287,12 @@ impl ShardReplica {
         )
     }
 
-    pub(crate) fn can_accept_work(&self) -> bool {
+    pub(crate) fn can_accept(&self, work: &ClientWork) -> bool {
         !self.is_write_stalled()
             && self
                 .leader
                 .as_ref()
-                .is_some_and(ShardLeader::can_accept_work)
+                .is_some_and(|leader| leader.can_accept(work))
     }
 
     pub(crate) fn has_background_work(&self) -> bool {
@@ -335,7 +335,7 @@ impl ShardReplica {
         waited: Duration,
         results: &mut WorkResults,
     ) {
-        let accepts_work = self.can_accept_work();
+        let accepts_work = self.can_accept(work);
         match self.leader_and_view(now, context) {
             Some((leader, view)) if accepts_work => {
                 leader.run_work(view, origin, work, waited, results)

@@ -228,3 +228,32 @@ fn a_key_that_is_set_after_the_clock_went_back_is_still_deleted() {
     sim.run_ms(2000);
     assert_eq!(keys(&sim), 0);
 }
+
+#[test]
+fn a_full_batch_holds_back_only_writes_and_the_reads_that_depend_on_them() {
+    let mut sim = Sim::three_nodes(1);
+    assert_eq!(sim.run_command(&["SET", "old", "1"]), Resp::OK);
+    (1..=3).for_each(|node| sim.machine_mut(node).sync_ms = 1 << 40);
+    let waiting = [
+        "SET a 1",
+        "SET b 1",
+        "SETRANGE large 5000000 x",
+        "SET old 2",
+        "STRLEN large",
+    ]
+    .map(|command| {
+        let client = sim.connect(1);
+        sim.send_commands(client, command);
+        sim.run_ms(10);
+        client
+    });
+    for node in [1, 2] {
+        let reader = sim.connect(node);
+        assert_eq!(sim.run_pipeline(reader, "GET old;EXISTS none"), "1; 0");
+    }
+    assert!(
+        waiting
+            .iter()
+            .all(|client| sim.poll_reply(*client).is_none())
+    );
+}
