@@ -88,3 +88,13 @@ def test_a_wrong_clock_on_the_leader_is_outvoted_and_logged(tmp_path: Path) -> N
         cluster.fault(f"clock n{leader} fine")
         eventually(lambda: "agrees with the cluster's time again" in logs(tmp_path))
         assert node("get session") == "$x" and 0 < int(node("ttl lock")[1:]) <= 600
+
+
+def test_a_removal_that_would_leave_only_a_wrong_clock_is_rejected(tmp_path: Path) -> None:
+    with serve(tmp_path, "--faults") as cluster:
+        assert cluster.node(1)("set session x ex 3600") == "+OK"
+        cluster.fault("clock n1 +24h")
+        eventually(lambda: figure(cluster, 1, "clock_error_ms") > 0)
+        succeeds(tmp_path, "node remove n3")
+        assert "the clock is wrong on n1" in fails(tmp_path, "node remove n2")
+        assert cluster.node(2)("get session") == "$x"

@@ -46,7 +46,11 @@ pub fn change_membership(args: &MemberArgs, terminal: &mut Terminal) -> Result<E
         change.remove(node).map_err(to_cli_error)?;
     }
     if added.is_some() || removed.is_some() {
-        require_responsive_majority(&cluster, change.plan())?;
+        let readings = cluster.query_all_nodes(TIMEOUT);
+        require_responsive_majority(&cluster, change.plan(), &readings)?;
+        if removed.is_some() {
+            reject_majority_of_wrong_clocks(change.plan(), &readings)?;
+        }
         change.start().map_err(to_cli_error)?;
     }
     if let Some(node) = added {
@@ -189,11 +193,14 @@ fn healthy_count_and_problems(
 }
 
 /// Rejects a change that the cluster couldn't carry out, because too few of its current or future nodes respond.
-fn require_responsive_majority(cluster: &RunningCluster, after: &LivePlan) -> Result<(), Stop> {
-    let readings = cluster.query_all_nodes(TIMEOUT);
+fn require_responsive_majority(
+    cluster: &RunningCluster,
+    after: &LivePlan,
+    readings: &NodeReadings,
+) -> Result<(), Stop> {
     let is_down = |node: &NodeId| cluster.plan.has(*node) && !readings.contains_key(node);
     // A node that was added but never became a voter doesn't count, so that it can always be removed again.
-    let voters = shard_leader_reading(&readings, 0)
+    let voters = shard_leader_reading(readings, 0)
         .map_or(cluster.plan.members().clone(), |shard| shard.voters());
     for (nodes, what) in [
         (&voters, "The cluster has no majority"),
@@ -209,6 +216,24 @@ fn require_responsive_majority(cluster: &RunningCluster, after: &LivePlan) -> Re
         }
     }
     Ok(())
+}
+
+/// Rejects a change after which the clocks that are now outvoted could set the cluster's time.
+fn reject_majority_of_wrong_clocks(after: &LivePlan, readings: &NodeReadings) -> Result<(), Stop> {
+    let is_wrong = |node: &NodeId| {
+        readings
+            .get(node)
+            .is_some_and(|reading| reading.numeric_field("clock_error_ms") > 0)
+    };
+    let wrong = Vec::from_iter(after.members().iter().copied().filter(is_wrong));
+    if 2 * wrong.len() <= after.members().len() {
+        return Ok(());
+    }
+    Err(Stop::Environment(format!(
+        "the clock is wrong on {}. The remaining nodes couldn't outvote it, and keys could expire early or late, so \
+         nothing was changed. Correct the clock first, or add a node",
+        format_node_list(wrong)
+    )))
 }
 
 /// Says what has to happen next, or returns `None` if the voters of every shard are exactly the members.
