@@ -13,15 +13,17 @@ from pathlib import Path
 from servers import Served, eventually, figure, flip_bit, kvorum, raft_group, scrub
 
 NETWORK_FAULTS = ("isolate", "partition", "one-way cut", "slow link")
-DISK_FAULTS = ("bit flip", "bit flip at rest")
+DISK_FAULTS = ("bit flip", "bit flip at rest", "stalled disk", "failing disk")
 FAULTS = ("kill", "kill all", "pause", "clock jump", *DISK_FAULTS, *NETWORK_FAULTS, "add", "remove", "replace")
 CLOCK_JUMPS = ("200ms", "3s", "30s", "2h", "48h")
+# A node reports a stalled disk after this time.
+STALL_SECONDS = 2
 NODES_MIN = 3
 NODES_MAX = 5
 
 
 class Nemesis:
-    """Each fault lasts for at most `longest_seconds`, and strikes a leader more often than a follower."""
+    """Each fault is held for at most `longest_seconds`, and strikes a leader more often than a follower."""
 
     def __init__(
         self, cluster: Served, shards: int, seed: int, longest_seconds: float, log: Callable[[str], None]
@@ -107,6 +109,14 @@ class Nemesis:
             case "bit flip" | "bit flip at rest":
                 with self.damaged(node, is_running=fault == "bit flip"):
                     yield
+            case "stalled disk":
+                self.cluster.fault(f"disk n{node} {self.random.choice(['hang', 'hang', 'slow=100ms', 'slow=1s'])}")
+                time.sleep(STALL_SECONDS)
+                yield
+                self.cluster.fault(f"disk n{node} fine")
+            case "failing disk":
+                with self.failing(node, self.random.choice(["failsync", "failread"])):
+                    yield
             case "add" | "remove" | "replace":
                 with ThreadPoolExecutor(1) as background:
                     line = "node add" if fault == "add" else f"node {fault} n{node}"
@@ -165,6 +175,21 @@ class Nemesis:
         yield
         eventually(has_recovered)
         self.counts["store refilled"] += figure(cluster, node, "generation") > generation
+
+    @contextmanager
+    def failing(self, node: int, fault: str) -> Iterator[None]:
+        """Makes a node's fsyncs or reads fail, and afterward waits until its store is intact."""
+        self.cluster.fault(f"disk n{node} {fault}")
+        # A scrub both fsyncs and reads. The node may already have exited.
+        with suppress(OSError), closing(self.cluster.node(node)) as wire:
+            wire("kvorum scrub")
+        yield
+        self.cluster.fault(f"disk n{node} fine")
+        # The restart ends any failure that the node hasn't acted on yet, which could otherwise overlap the next fault.
+        self.cluster.fault(f"kill n{node}")
+        self.cluster.fault(f"restart n{node}")
+        eventually(lambda: figure(self.cluster, node, "rebuilding") == 0)
+        eventually(lambda: self.change_members("node wait"))
 
     def change_members(self, line: str) -> bool:
         """Returns False if the change was rejected because a second fault has taken too many nodes down."""

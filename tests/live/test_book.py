@@ -6,7 +6,7 @@ from functools import partial
 from pathlib import Path
 
 import pytest
-from servers import KVORUM, ROOT, Served, eventually, kvorum, serve
+from servers import KVORUM, PATIENCE_SECONDS, ROOT, Served, eventually, kvorum, serve
 
 
 def shows(cluster: Served, line: str) -> bool:
@@ -51,8 +51,8 @@ def test_a_walkthrough_prints_what_its_comments_say(tmp_path: Path, script: str)
     expected = " ".join(line.partition("  # ")[2] for line in script.splitlines())
     with serve(tmp_path, "--faults") as cluster:
         script = script.replace("redis-cli", f"redis-cli -h {cluster.host}").replace("kvorum", shlex.quote(KVORUM))
-        ran = subprocess.run(["bash", "-ec", script], cwd=tmp_path, capture_output=True, text=True, check=True)
-    assert ran.stdout.split() == expected.split() != []
+        printed = subprocess.check_output(["bash", "-ec", script], cwd=tmp_path, text=True, timeout=PATIENCE_SECONDS)
+    assert printed.split() == expected.split() != []
 
 
 @pytest.mark.parametrize(("page", "options"), [("live-reference", ""), ("live-leaderless", "--table cas")])
@@ -61,7 +61,8 @@ def test_the_table_of_commands_is_the_printed_one(tmp_path: Path, page: str, opt
     assert f"```text\n{printed}```" in (ROOT / f"book/text/{page}.md").read_text()
 
 
-def test_the_consumer_group_example_prints_what_its_comments_say(tmp_path: Path) -> None:
-    section = (ROOT / "book/text/live.md").read_text().split("\n## Consumer groups\n")[1].split("\n## ")[0]
+@pytest.mark.parametrize("title", ["Consumer groups", "Gray failure"])
+def test_the_example_of_a_section_prints_what_its_comments_say(tmp_path: Path, title: str) -> None:
+    section = (ROOT / "book/text/live.md").read_text().split(f"\n## {title}\n")[1].split("\n## ")[0]
     [block] = section.split("```")[1::2]
     test_a_walkthrough_prints_what_its_comments_say(tmp_path, block.removeprefix("sh"))

@@ -143,6 +143,7 @@ def test_clocks_and_links_are_struck_and_top_shows_who_is_down(tmp_path: Path) -
         eventually(lambda: re.search(r"\nn1 +up +\d+ +1 +2 .*\nn2 +up .*\nn3 +down\n", kvorum(tmp_path, "top").stdout))
         for words, why in [("kill n4", "n1 to n3"), ("burn n1", "cut n1 n2"), ("clock n1 3s", "+30s")]:
             assert why in kvorum(tmp_path, f"fault {words}").stderr
+        assert "need Raft mode" in kvorum(tmp_path, "fault disk n1 hang").stderr
 
 
 @pytest.mark.parametrize(

@@ -8,6 +8,7 @@ use std::time::Instant;
 
 use kvorum::NodeId;
 use kvorum_server::cluster::{ClusterFolder, ClusterPassword, LivePlan, PASSWORD_VARIABLE};
+use kvorum_server::internal::disk_warning_field;
 use kvorum_server::resp::RespClient;
 
 use super::to_cli_error;
@@ -109,6 +110,14 @@ impl NodeReading {
         let value = self.fields.get(name);
         value.and_then(|value| value.parse().ok()).unwrap_or(0)
     }
+}
+
+/// Returns whether a node, or any of its peers, reports that its disk has stalled.
+pub(super) fn has_stalled_disk(readings: &NodeReadings, node: NodeId) -> bool {
+    let field = disk_warning_field(node);
+    readings
+        .values()
+        .any(|reading| reading.fields.contains_key(&field))
 }
 
 /// What the leader of a shard reports about it.

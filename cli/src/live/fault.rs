@@ -6,6 +6,7 @@ use std::time::Instant;
 
 use kvorum::NodeId;
 use kvorum_server::cluster::{ClusterFolder, LiveFaults};
+use kvorum_server::internal::has_disk_fault;
 use kvorum_server::resp::Resp;
 use serde_json::json;
 
@@ -19,6 +20,8 @@ use crate::exit::{Exit, Stop};
 
 /// The timeout for a node's response.
 const TIMEOUT: Duration = Duration::from_secs(5);
+/// The timeout for a node that a disk fault may block. Such a node rereads the faults on its own, well within this time.
+const BLOCKED_TIMEOUT: Duration = Duration::from_millis(500);
 /// The timeout for a node's process to stop or start.
 const PROCESS_TIMEOUT: Duration = Duration::from_secs(60);
 /// How long Raft nodes need to notice that a peer is silent or back, which is five heartbeats. Until then, they would
@@ -69,9 +72,12 @@ pub fn fault(args: &FaultArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
             await_node_start_or_stop(folder, &faults, *node)?;
         }
         for node in plan.nodes() {
+            let may_block = has_disk_fault(&faults, node);
+            let timeout = if may_block { BLOCKED_TIMEOUT } else { TIMEOUT };
             // A node that is down can be skipped, because it reads the faults file when it starts.
-            if let Ok(mut client) = cluster.connect(node, TIMEOUT)
+            if let Ok(mut client) = cluster.connect(node, timeout)
                 && client.call(&["kvorum", "faults"]).ok() != Some(Resp::OK)
+                && !may_block
             {
                 terminal.note(&format!(
                     "{node} is not responding, so it may not have applied the change yet"

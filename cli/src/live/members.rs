@@ -7,7 +7,7 @@ use kvorum::NodeId;
 use kvorum::base::time::Pretty;
 use kvorum_server::cluster::{LivePlan, MembershipChange};
 
-use super::access::{NodeReadings, RunningCluster, shard_leader_reading};
+use super::access::{NodeReadings, RunningCluster, has_stalled_disk, shard_leader_reading};
 use super::{format_data_option, to_cli_error};
 use crate::args::{MemberAction, MemberArgs};
 use crate::console::numbers::count_with_noun;
@@ -20,6 +20,8 @@ pub use crate::compat::aliases::live::change;
 const TIMEOUT: Duration = Duration::from_secs(2);
 /// How long a running node gets to find a new leader before it counts as failed.
 const SETTLE_TIME: Duration = Duration::from_secs(2);
+/// How long a stalled disk gets to recover before its node counts as failed.
+const DISK_SETTLE_TIME: Duration = Duration::from_secs(6);
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 
 /// Makes the requested change.
@@ -116,11 +118,18 @@ pub fn change_membership(args: &MemberArgs, terminal: &mut Terminal) -> Result<E
 
 /// Says how many more nodes can fail, and which ones already have.
 fn describe_fault_tolerance(cluster: &RunningCluster) -> String {
-    let (members, deadline) = (cluster.plan.members(), Instant::now() + SETTLE_TIME);
+    let (members, started) = (cluster.plan.members(), Instant::now());
     let (healthy, problems) = loop {
         let readings = cluster.query_all_nodes(TIMEOUT);
         let (healthy, problems) = healthy_count_and_problems(cluster, &readings);
-        if healthy == readings.len() || Instant::now() >= deadline {
+        let limit = match readings
+            .keys()
+            .any(|node| has_stalled_disk(&readings, *node))
+        {
+            true => DISK_SETTLE_TIME,
+            false => SETTLE_TIME,
+        };
+        if healthy == readings.len() || started.elapsed() >= limit {
             break (healthy, problems);
         }
         std::thread::sleep(LOOK_EVERY);
@@ -166,6 +175,7 @@ fn healthy_count_and_problems(
     };
     let mut problems = Vec::from_iter(plan.members().iter().filter_map(|node| {
         let problem = match readings.get(node) {
+            _ if has_stalled_disk(readings, *node) => "has a stalled disk",
             None => "doesn't respond",
             Some(reading) if reading.numeric_field("damaged") > 0 => "has a damaged store",
             Some(reading) if reading.numeric_field("shards_with_problem") > 0 => "is stalled",

@@ -1,13 +1,16 @@
 //! `kvorum top`: shows per-second statistics for each node of a live cluster.
 
 use core::time::Duration;
+use std::collections::BTreeSet;
 use std::io::Write as _;
 
 use kvorum::NodeId;
 use kvorum::base::time::Pretty;
 use serde_json::{Value, json};
 
-use super::access::{NodeReading, NodeReadings, RunningCluster, shard_leader_reading};
+use super::access::{
+    NodeReading, NodeReadings, RunningCluster, has_stalled_disk, shard_leader_reading,
+};
 use crate::args::TopArgs;
 use crate::console::numbers::{bytes, format_with_commas};
 use crate::console::terminal::{Terminal, printable, wrapped};
@@ -101,7 +104,7 @@ pub fn top(args: &TopArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
         let all = cluster.query_all_nodes(TIMEOUT);
         write!(terminal, "{back_up}")?;
         for node in cluster.plan.nodes() {
-            let state = node_state_label(&cluster, node, all.get(&node));
+            let state = node_state_label(&cluster, node, &all);
             let values = column_values(&cluster, node, &all, &before);
             let cells = values
                 .iter()
@@ -130,7 +133,7 @@ pub fn top(args: &TopArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
 fn node_stats_json(cluster: &RunningCluster, all: &NodeReadings, before: &NodeReadings) -> Value {
     let nodes = cluster.plan.nodes().map(|node| {
         let mut object =
-            json!({ "node": node.to_string(), "state": node_state_label(cluster, node, all.get(&node)) });
+            json!({ "node": node.to_string(), "state": node_state_label(cluster, node, all) });
         let mut values = column_values(cluster, node, all, before).into_iter();
         for TopColumn(_, _, field, _) in columns(cluster) {
             object[field] = values.next().flatten().into();
@@ -178,10 +181,13 @@ fn latency_lines(all: &NodeReadings, before: &NodeReadings) -> Vec<String> {
     lines
 }
 
-/// Returns the nodes' warnings about damaged stores and wrong clocks.
+/// Returns the nodes' warnings about damaged stores, stalled disks and wrong clocks, each only once.
 fn warnings(all: &NodeReadings) -> impl Iterator<Item = &String> {
     let fields = all.values().flat_map(|reading| &reading.fields);
-    fields.filter_map(|(name, text)| name.starts_with("warning_").then_some(text))
+    let mut seen = BTreeSet::new();
+    fields
+        .filter_map(|(name, text)| name.starts_with("warning_").then_some(text))
+        .filter(move |text| seen.insert(*text))
 }
 
 /// Returns the lines of the warnings, each warning after an empty line.
@@ -212,14 +218,21 @@ fn column_values(
     }
 }
 
-fn node_state_label(
-    cluster: &RunningCluster,
-    node: NodeId,
-    reading: Option<&NodeReading>,
-) -> &'static str {
-    let Some(reading) = reading else {
-        return cluster.folder.pid(node).map_or("down", |_| "silent");
+fn node_state_label(cluster: &RunningCluster, node: NodeId, all: &NodeReadings) -> &'static str {
+    let is_stalled = has_stalled_disk(all, node);
+    let Some(reading) = all.get(&node) else {
+        return match cluster.folder.pid(node) {
+            None => "down",
+            Some(_) if is_stalled => "stalled",
+            Some(_) => "silent",
+        };
     };
+    // If most disks have stalled, the nodes keep their roles, and only the warnings say so.
+    if is_stalled
+        && 2 * reading.numeric_field("members_disk_stalled") < reading.numeric_field("members")
+    {
+        return "stalled";
+    }
     let signs = [
         ("damaged", "damaged"),
         ("shards_with_problem", "stalled"),

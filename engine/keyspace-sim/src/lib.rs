@@ -12,6 +12,8 @@ mod clients;
 pub mod cluster;
 mod faults;
 mod generate;
+#[doc(hidden)]
+pub mod internal;
 mod panics;
 mod run;
 mod scenario;

@@ -26,6 +26,8 @@ pub mod commands;
 mod compat;
 pub mod data;
 pub mod host;
+#[doc(hidden)]
+pub mod internal;
 pub mod limits;
 pub mod resp;
 pub mod session;

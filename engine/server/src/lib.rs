@@ -12,6 +12,7 @@
 //! |---|---|---|
 //! | 1 | [`limits`], [`resp`] | all limits; the encoding of requests and replies |
 //! | 2 | [`cluster`], `keys` | the data directory, settings and faults; how registers store Redis values |
+//! | 2 | `disk` | a Raft node's disk: its health and its injected faults |
 //! | 3 | `front` | sockets, client sessions, links to peers, `INFO` and metrics, for every table |
 //! | 4 | `leaderless`, [`driver`], [`commands`] | the leaderless tables: a command is a read and a compare-and-set |
 //! | 4 | `raft`, [`backup`] | the `raft` table |
@@ -28,8 +29,11 @@ pub mod backup;
 pub mod cluster;
 pub mod commands;
 mod compat;
+mod disk;
 pub mod driver;
 mod front;
+#[doc(hidden)]
+pub mod internal;
 mod keys;
 mod leaderless;
 pub mod limits;

@@ -7,16 +7,26 @@ use kvorum::NodeId;
 use kvorum::base::mutant::Mutant;
 use kvorum::base::time::Mono;
 use kvorum_keyspace::host::{HealthReport, HostMessage};
+use kvorum_keyspace::internal::{DiskTrouble, set_disk_trouble};
 
 use super::connections::NoAdmin;
 use super::{MILLISECOND, Process, RUNNING, START_WALL_MS, Sim};
 
 const VALID_MESSAGE: &str = "a node must be able to decode its peer's message";
 const SYNC_RETRY_MS: u64 = 1000;
+/// How long a degraded disk counts as slow before it counts as stalled.
+const STALL_AFTER_MS: u64 = 1000;
 
 impl Sim {
     /// Prepares a node for input, by bringing its clocks up to date.
     pub(super) fn prepare_for_input(&mut self, node: u32) {
+        let trouble = self
+            .degraded_since_ms
+            .get(&node)
+            .map(|since| match self.now_ms - since {
+                ..STALL_AFTER_MS => DiskTrouble::Slow,
+                _ => DiskTrouble::Stalled,
+            });
         let (now_ms, machine) = (self.now_ms, self.machine_mut(node));
         if let Some(process) = &mut machine.process {
             process.has_input = true;
@@ -24,6 +34,7 @@ impl Sim {
                 Mono(now_ms * MILLISECOND),
                 (START_WALL_MS + now_ms).saturating_add_signed(machine.skew_ms),
             );
+            set_disk_trouble(&mut process.host, trouble);
         }
     }
 

@@ -77,6 +77,8 @@ pub struct Sim {
     pub(crate) snapshot_pieces: u64,
     /// The sender and the recipient of the latest snapshot piece.
     pub(crate) snapshot_link: Option<(u32, u32)>,
+    /// The nodes that report trouble with their disks, each with the time at which it began.
+    pub(crate) degraded_since_ms: BTreeMap<u32, u64>,
     last_client: u64,
     default_connection: Option<Connection>,
 }
@@ -126,6 +128,7 @@ impl Sim {
             links: OrderedLinks::new(Rng::from_seed(seed).fork()),
             snapshot_pieces: 0,
             snapshot_link: None,
+            degraded_since_ms: BTreeMap::new(),
             last_client: 0,
             default_connection: None,
         };

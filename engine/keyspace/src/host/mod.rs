@@ -10,6 +10,7 @@
 //! One turn of this loop can take seconds. During such a turn, another thread should send [`ShardHost::busy_notice`].
 
 mod clock;
+pub(crate) mod disk_health;
 mod health;
 mod message;
 mod notice;
@@ -420,8 +421,14 @@ impl ShardHost {
     /// Handles a message from another node.
     pub fn receive(&mut self, from: NodeId, mut message: HostMessage) {
         let now = self.now();
-        self.heard_at.insert(from, now);
-        match Notice::take_from(&mut message) {
+        let notice = Notice::take_from(&mut message);
+        match notice {
+            Some(Ok(Notice::Busy)) if self.is_sidelined(from) => return,
+            // A node whose event loop is blocked sends this too, so it doesn't make the node reachable.
+            Some(Ok(Notice::Disk(_))) => {}
+            _ => _ = self.heard_at.insert(from, now),
+        }
+        match notice {
             Some(Ok(notice)) => return self.on_notice(from, notice),
             // Every notice is repeated, so a malformed one can be treated as lost.
             Some(Err(_)) => return,
@@ -497,7 +504,7 @@ impl ShardHost {
 
     /// Returns the message that tells a peer that this node is alive but busy. While one turn takes longer than the
     /// heartbeat interval, the driver should send it to every peer at that interval. The peers then start no election, and
-    /// their requests keep waiting.
+    /// their requests keep waiting, unless this node's disk has stalled.
     #[must_use]
     pub fn busy_notice() -> HostMessage {
         Notice::Busy.to_message()
@@ -515,6 +522,7 @@ impl ShardHost {
                         .for_each(|replica| replica.on_peer_busy(now, from));
                 }
             }
+            Notice::Disk(trouble) => _ = self.members.troubled_disks.insert(from, (trouble, now)),
             Notice::Finished(finished) => {
                 self.replicas
                     .iter_mut()
@@ -688,6 +696,7 @@ impl ShardHost {
         }
         self.heard_at.retain(|_, at| now.since(*at) < election);
         self.tick_health();
+        self.tick_disk_health();
         let is_reachable = |node| node == id.node || self.heard_at.contains_key(&node);
         self.services.subscriptions.retain_nodes(is_reachable);
         // A leader repeats `WorkResult::Blocked` for each blocked request several times per request timeout. Each of

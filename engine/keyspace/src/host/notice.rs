@@ -7,6 +7,7 @@ use kvorum::base::codec::Reader;
 use kvorum::{Error, Result};
 
 use super::HostMessage;
+use super::disk_health::DiskTrouble;
 use super::message::put_varints;
 use crate::shard::{FinishedRequests, ShardMark, TransferMessage, WorkDone, WorkResult};
 
@@ -17,6 +18,8 @@ const NOTICE_TICKET: u64 = u64::MAX;
 pub(super) enum Notice {
     /// The sender is alive, but a slow command keeps it from sending anything else.
     Busy,
+    /// The sender's disk is in trouble. A healthy node sends no such notice.
+    Disk(DiskTrouble),
     /// The requests that the sender will never send again.
     Finished(FinishedRequests),
     /// A part of a snapshot transfer.
@@ -33,6 +36,8 @@ impl Notice {
         let mut out = Vec::new();
         match self {
             Self::Busy => out.push(0),
+            Self::Disk(DiskTrouble::Slow) => out.push(3),
+            Self::Disk(DiskTrouble::Stalled) => out.push(4),
             Self::Finished(finished) => {
                 out.push(1);
                 finished.encode(&mut out);
@@ -73,6 +78,8 @@ impl Notice {
                 generations: [reader.varint()?, reader.varint()?],
                 message: TransferMessage::decode(input, &mut reader)?,
             },
+            3 => Self::Disk(DiskTrouble::Slow),
+            4 => Self::Disk(DiskTrouble::Stalled),
             tag => {
                 return Err(Error::corruption(format!(
                     "a notice has the unknown type {tag}"

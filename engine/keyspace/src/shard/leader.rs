@@ -99,6 +99,7 @@ pub(super) struct ShardLeader {
     swept_at_step: u64,
     /// The node that will take over once the held replies are sent, and when this leader stops waiting for that.
     pub(super) successor: Option<(NodeId, Mono)>,
+    pub(super) failed_handovers: u32,
 }
 
 impl ShardLeader {
@@ -139,6 +140,7 @@ impl ShardLeader {
             sweep_due: true,
             swept_at_step: 0,
             successor: None,
+            failed_handovers: 0,
         })
     }
 

@@ -7,6 +7,8 @@ use kvorum::NodeId;
 use kvorum::base::time::Mono;
 use kvorum::replication::{GroupConfig, Raft, ReplicaId, Replicator as _};
 
+use crate::internal::DiskTrouble;
+
 /// The number of committed entries that a member can lack and still count as caught up.
 const LAG_ENTRIES_MAX: u64 = 64;
 
@@ -20,9 +22,34 @@ pub(crate) struct WantedMembers {
     pub(crate) damaged: BTreeMap<NodeId, String>,
     /// The reachable peers that have reported a store without any known damage.
     pub(crate) healthy: BTreeSet<NodeId>,
+    /// The nodes whose disks are in trouble, including this node, each with the time of its last report.
+    pub(crate) troubled_disks: BTreeMap<NodeId, (DiskTrouble, Mono)>,
 }
 
 impl WantedMembers {
+    /// Returns whether, as far as `here` knows, `voter` is reachable and has an intact store on a healthy disk.
+    pub(super) fn is_fit_to_lead(&self, voter: ReplicaId, here: ReplicaId) -> bool {
+        let is_intact = match voter.node == here.node {
+            true => voter == here && !self.damaged.contains_key(&here.node),
+            false => {
+                self.healthy.contains(&voter.node)
+                    && self.generations.get(&voter.node) == Some(&voter.generation)
+            }
+        };
+        is_intact && !self.troubled_disks.contains_key(&voter.node)
+    }
+
+    /// Returns whether the disk of `node` has stalled while a majority of the voters is fit to lead.
+    pub(crate) fn is_sidelined(&self, node: NodeId, here: ReplicaId, voters: &[ReplicaId]) -> bool {
+        let fit = voters
+            .iter()
+            .filter(|voter| self.is_fit_to_lead(**voter, here));
+        matches!(
+            self.troubled_disks.get(&node),
+            Some((DiskTrouble::Stalled, _))
+        ) && 2 * fit.count() > voters.len()
+    }
+
     /// Returns the damaged node that `leader` should remove from its groups. All leaders choose the same one, because a
     /// store holds a replica of every shard. A damaged leader removes no node, because it may be unable to refill it.
     pub(crate) fn next_damaged_to_replace(&self, leader: NodeId) -> Option<NodeId> {
@@ -54,7 +81,9 @@ pub(super) fn next_membership_change(
     }
     let commit = raft.status().commit;
     let is_caught_up = |id: ReplicaId| {
-        let progress = raft.progress(now, id);
+        let progress = raft
+            .progress(now, id)
+            .filter(|_| !wanted.is_sidelined(id.node, here, &config.voters));
         id == here
             || progress
                 .is_some_and(|p| p.active && p.matched > 0 && p.matched + LAG_ENTRIES_MAX >= commit)
@@ -139,7 +168,8 @@ pub(super) fn next_membership_change(
     let successor = match is_wanted(&here) {
         true => candidates
             .nth(preferred? % wanted.nodes.len())
-            .filter(|id| *id != here && is_caught_up(*id) && !is_damaged(id)),
+            .filter(|id| *id != here && is_caught_up(*id) && !is_damaged(id))
+            .filter(|id| !wanted.troubled_disks.contains_key(&id.node)),
         false => candidates.find(|id| is_caught_up(*id) && !is_damaged(id)),
     };
     successor.map(|id| MemberChange::HandOver(id.node))

@@ -48,6 +48,8 @@ use crate::limits::{DATABASES, KEPT_LOG_BYTES_MAX, KEPT_LOG_ENTRIES_MAX};
 
 /// How long a leader waits before it starts again on a snapshot that it was unable to read.
 const SNAPSHOT_RETRY: Duration = Duration::from_secs(30);
+/// How often the wait before an attempt to rebalance can double. Each failed attempt pauses the shard.
+const REBALANCE_DOUBLINGS_MAX: u32 = 4;
 
 /// Returns the shard that owns a hash slot. Each of the `shards` shards owns one range of slots.
 #[must_use]
@@ -126,6 +128,8 @@ pub struct ShardReplica {
     receiver: SnapshotReceiver,
     problem: Option<Error>,
     has_healthy_peer: bool,
+    /// Whether a stalled disk keeps this replica from leading.
+    is_sidelined: bool,
     /// Until when this damaged replica relies on the leader's word that the group has removed it.
     released_until: Mono,
 }
@@ -172,6 +176,7 @@ impl ShardReplica {
             receiver: SnapshotReceiver::default(),
             problem: None,
             has_healthy_peer: false,
+            is_sidelined: false,
             released_until: Mono(0),
         })
     }
@@ -370,7 +375,9 @@ impl ShardReplica {
             message,
             GroupMessage::Raft(RaftMessage::InstallSnapshot { .. })
         );
-        if !self.is_write_stalled() && !is_snapshot {
+        let is_declined = self.is_sidelined
+            && matches!(message, GroupMessage::Raft(RaftMessage::TimeoutNow { .. }));
+        if !self.is_write_stalled() && !is_snapshot && !is_declined {
             self.raft.step(now, from, message);
             self.step_down_if_deposed(results);
         }
@@ -464,6 +471,12 @@ impl ShardReplica {
         if self.is_write_stalled() {
             return;
         }
+        let here = self.settings.id;
+        self.is_sidelined = wanted.is_sidelined(here.node, here, &self.raft.config().0.voters);
+        if self.is_sidelined {
+            // Without ticks, a follower starts no election, and a leader whose handover fails is replaced like a dead one.
+            return self.hand_over_at_once(now, wanted);
+        }
         self.raft.tick(now);
         self.step_down_if_deposed(results);
         let voters = &self.raft.config().0.voters;
@@ -492,6 +505,7 @@ impl ShardReplica {
         {
             // The handover failed. Serve the clients for a while before the next attempt.
             leader.since = now;
+            leader.failed_handovers += 1;
         }
         let is_settled = now.since(leader.since)
             >= if is_damaged {
@@ -499,7 +513,9 @@ impl ShardReplica {
             } else {
                 2 * election
             };
-        let preferred = Some(self.shard).filter(|_| self.settings.shards > 1 && is_settled);
+        let backoff = election * (2 << leader.failed_handovers.min(REBALANCE_DOUBLINGS_MAX));
+        let preferred = Some(self.shard)
+            .filter(|_| self.settings.shards > 1 && now.since(leader.since) >= backoff);
         match next_membership_change(&self.raft, now, self.settings.id, wanted, preferred) {
             _ if leader.successor.is_some() || leader.has_partly_proposed_batch() => {}
             // If Raft is busy, the next tick proposes the change again.
@@ -508,6 +524,23 @@ impl ShardReplica {
                 leader.successor = Some((node, now.after(election)))
             }
             _ => {}
+        }
+    }
+
+    /// If this replica leads, transfers the shard without waiting for the writes in progress, which the disk may never
+    /// finish. Their clients' nodes send them to the next leader.
+    fn hand_over_at_once(&mut self, now: Mono, wanted: &WantedMembers) {
+        let voters = self.raft.config().0.voters.iter().copied();
+        let fit = voters.filter(|voter| wanted.is_fit_to_lead(*voter, self.settings.id));
+        let Some(successor) =
+            fit.max_by_key(|voter| self.raft.progress(now, *voter).map(|it| it.matched))
+        else {
+            return;
+        };
+        // Raft rejects this on a follower, or during another transfer.
+        _ = self.raft.transfer(now, successor);
+        if let Some(leader) = &mut self.leader {
+            leader.successor = Some((successor.node, now));
         }
     }
 

@@ -6,6 +6,7 @@ use kvorum_keyspace_sim::cluster;
 mod clocks;
 mod collections;
 mod damage;
+mod disk_health;
 mod failover;
 mod faults;
 mod memory;

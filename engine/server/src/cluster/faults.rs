@@ -1,5 +1,5 @@
-//! Fault injection for a live cluster. The supervisor keeps killed nodes down, and each node applies its own network
-//! and clock faults.
+//! Fault injection for a live cluster. The supervisor keeps killed nodes down, and each node applies its own network,
+//! disk and clock faults.
 
 use core::fmt;
 use core::time::Duration;
@@ -24,7 +24,45 @@ pub const FAULT_WORDS: &str = "Faults:
   slowclients n1 2s        delay the node's replies to its clients
   dropreply n1             commit the next write, but disconnect its client
   heal                     remove all network faults and delays
-  clock n2 +30s            skew the node's wall clock; also -30s, or fine";
+  clock n2 +30s            skew the node's wall clock; also -30s, or fine
+  disk n1 slow=1s          delay each operation on the node's disk (Raft mode)
+  disk n1 hang             block them all; also failsync, failread, or fine";
+
+/// What `kvorum fault disk` does to a node's store.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum InjectedDiskFault {
+    Slow(Duration),
+    Hang,
+    FailSync,
+    FailRead,
+}
+
+impl InjectedDiskFault {
+    fn parse(text: &str) -> Result<Self> {
+        if let Some(delay) = text.strip_prefix("slow=") {
+            return parse_delay(delay).map(Self::Slow);
+        }
+        let mut named = [Self::Hang, Self::FailSync, Self::FailRead].into_iter();
+        named
+            .find(|fault| fault.to_string() == text)
+            .ok_or_else(|| {
+                Error::invalid(format!(
+                    "'{text}' is not a disk fault: use slow=1s, hang, failsync, failread or fine"
+                ))
+            })
+    }
+}
+
+impl fmt::Display for InjectedDiskFault {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Slow(by) => write!(f, "slow={}ms", by.as_micros().div_ceil(1000)),
+            Self::Hang => f.write_str("hang"),
+            Self::FailSync => f.write_str("failsync"),
+            Self::FailRead => f.write_str("failread"),
+        }
+    }
+}
 
 /// The faults that are currently injected into a live cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -38,6 +76,7 @@ pub struct LiveFaults {
     /// The nodes that will drop the reply to their next write.
     pub(crate) drop_reply: BTreeSet<NodeId>,
     pub(crate) clock_ms: BTreeMap<NodeId, i64>,
+    pub(crate) disks: BTreeMap<NodeId, InjectedDiskFault>,
 }
 
 impl LiveFaults {
@@ -69,6 +108,15 @@ impl LiveFaults {
             ["heal"] => {
                 (self.cut, self.slow, self.slow_clients, self.drop_reply) = Default::default()
             }
+            ["disk", ..] if !plan.is_raft() => {
+                return Err(Error::invalid(
+                    "disk faults need Raft mode; start a cluster with --mode raft",
+                ));
+            }
+            ["disk", one, "fine"] => drop(self.disks.remove(&node(one)?)),
+            ["disk", one, fault] => self
+                .disks
+                .extend([(node(one)?, InjectedDiskFault::parse(fault)?)]),
             ["clock", one, "fine"] => drop(self.clock_ms.remove(&node(one)?)),
             ["clock", one, jump] => self
                 .clock_ms
@@ -102,6 +150,7 @@ impl LiveFaults {
         self.slow_clients.remove(&node);
         self.drop_reply.remove(&node);
         self.clock_ms.remove(&node);
+        self.disks.remove(&node);
     }
 
     fn partition(&mut self, groups: &[BTreeSet<NodeId>]) {
@@ -163,6 +212,9 @@ impl fmt::Display for LiveFaults {
             for (node, by) in delays {
                 writeln!(f, "{fault} {node} {}ms", by.as_micros().div_ceil(1000))?;
             }
+        }
+        for (node, fault) in &self.disks {
+            writeln!(f, "disk {node} {fault}")?;
         }
         for node in &self.drop_reply {
             writeln!(f, "dropreply {node}")?;

@@ -7,6 +7,7 @@ mod password;
 mod plan;
 mod recovery;
 
+pub(crate) use faults::InjectedDiskFault;
 pub use faults::{FAULT_WORDS, LiveFaults};
 pub use folder::ClusterFolder;
 pub(crate) use folder::{io_error, sync_folder};

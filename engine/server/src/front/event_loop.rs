@@ -55,7 +55,10 @@ pub(crate) fn serve<T: LiveTable>(
     id: NodeId,
 ) -> Result<()> {
     let mut event_loop = NodeEventLoop::<T>::open(folder, plan, id)?;
-    let ended = event_loop.run().and_then(|()| {
+    let ran = event_loop.run();
+    // Nothing rereads the faults from here on, so an injected hang would never end.
+    event_loop.node.front.disk.set_fault(None);
+    let ended = ran.and_then(|()| {
         drop(event_loop.sockets);
         event_loop.node.table.close()
     });
@@ -121,6 +124,7 @@ impl<T: LiveTable> NodeEventLoop<T> {
             files,
             links: SharedLinks::new(&plan, id, T::WIRE_VERSION, registry),
             waker: Arc::new(Waker::new(poll.registry(), WAKER).map_err(event_loop_error)?),
+            disk: Arc::default(),
             plan: plan.clone(),
             started: Instant::now(),
             faults: RefCell::default(),
@@ -149,7 +153,7 @@ impl<T: LiveTable> NodeEventLoop<T> {
         let input_ended = watch_stdin_close(Arc::clone(&front.waker)).map_err(event_loop_error)?;
         let mut events = Events::with_capacity(EVENTS_PER_TURN);
         front.reload_faults(&front.folder.plan()?)?;
-        self.run_once(&events)?;
+        watchdog.run_monitored(|| self.run_once(&events))?;
         front.folder.write_pid_file(front.id)?;
         while !input_ended.load(Ordering::Relaxed) {
             self.wait_for_events(&mut events)?;

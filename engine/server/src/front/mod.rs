@@ -39,6 +39,7 @@ use self::report::ClientMetrics;
 pub(crate) use self::report::{NodeMetric, info_field, replica_info_fields};
 pub(crate) use self::watchdog::BusyNotice;
 use crate::cluster::{ClusterFolder, LiveFaults, LivePlan};
+use crate::disk::DiskMonitor;
 use crate::driver::FileBudget;
 
 /// One kind of table: the Raft table, or a leaderless one.
@@ -95,6 +96,7 @@ pub(crate) struct FrontEnd {
     pub(crate) folder: ClusterFolder,
     pub(crate) files: FileBudget,
     pub(crate) links: SharedLinks,
+    pub(crate) disk: Arc<DiskMonitor>,
     /// Lets another thread start a turn.
     pub(crate) waker: Arc<Waker>,
     /// The plan when the node started. Only the members can change after that.
@@ -118,6 +120,7 @@ impl FrontEnd {
     pub(crate) fn reload_faults(&self, plan: &LivePlan) -> Result<()> {
         let faults = self.folder.faults(plan)?;
         self.links.lock().faults.clone_from(&faults);
+        self.disk.set_fault(faults.disks.get(&self.id).copied());
         self.faults.replace(faults);
         Ok(())
     }

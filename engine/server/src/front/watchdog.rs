@@ -1,7 +1,8 @@
 //! The thread that tells the peers that this node is alive while one long turn keeps it from sending heartbeats.
 //!
-//! A stopped or crashed process has no watchdog either, so its peers still replace it quickly. A node that hangs within
-//! a turn is replaced after [`BUSY_TURN_MAX`].
+//! A stopped or crashed process has no watchdog either, so its peers still replace it quickly. The watchdog also
+//! reports a stalled disk, and peers with healthy disks then stop waiting. A node that hangs for any other reason is
+//! replaced after [`BUSY_TURN_MAX`].
 
 use core::sync::atomic::{AtomicU64, Ordering};
 use core::time::Duration;
@@ -9,15 +10,20 @@ use std::io;
 use std::sync::Arc;
 use std::time::Instant;
 
+use kvorum::NodeId;
+use kvorum_keyspace::internal::DiskTrouble;
+
 use super::links::SharedLinks;
 use super::{FrameKind, FrontEnd};
 use crate::cluster::ClusterFolder;
+use crate::disk::DiskMonitor;
 use crate::limits::BUSY_TURN_MAX;
 
 /// An encoded message for every peer, and how often to send it during a long turn.
 #[derive(Debug)]
 pub(crate) struct BusyNotice {
     pub(crate) body: Vec<u8>,
+    pub(crate) encode_disk_trouble: fn(DiskTrouble, &mut Vec<u8>),
     pub(crate) every: Duration,
 }
 
@@ -27,19 +33,24 @@ pub(super) struct TurnWatchdog(Arc<AtomicU64>);
 
 impl TurnWatchdog {
     pub(super) fn start(&self, front: &FrontEnd, notice: BusyNotice) -> io::Result<()> {
-        let (count, links, folder) = (
-            Arc::downgrade(&self.0),
-            front.links.clone(),
-            front.folder.clone(),
-        );
+        let count = Arc::downgrade(&self.0);
+        let node = WatchedNode {
+            id: front.id,
+            links: front.links.clone(),
+            folder: front.folder.clone(),
+            disk: Arc::clone(&front.disk),
+        };
         let watch = move || {
             let mut seen = SeenTurn {
                 count: 0,
                 since: Instant::now(),
             };
             while let Some(count) = count.upgrade().map(|count| count.load(Ordering::Relaxed)) {
-                if seen.update_and_check_busy(count, Instant::now()) {
-                    send_busy_notices(&links, &folder, &notice.body);
+                let is_long = count == seen.count && count % 2 == 1;
+                let is_busy = seen.update_and_check_busy(count, Instant::now());
+                if is_long {
+                    node.reload_faults();
+                    node.send_notices(&notice, is_busy);
                 }
                 std::thread::sleep(notice.every);
             }
@@ -76,17 +87,43 @@ impl SeenTurn {
     }
 }
 
-fn send_busy_notices(links: &SharedLinks, folder: &ClusterFolder, body: &[u8]) {
-    // The event loop can't notice a network partition that is injected during its turn.
-    let faults = folder.plan().and_then(|plan| folder.faults(&plan));
-    let mut links = links.lock();
-    if let Ok(faults) = faults {
-        links.faults = faults;
+/// What the watchdog shares with the event loop.
+struct WatchedNode {
+    id: NodeId,
+    links: SharedLinks,
+    folder: ClusterFolder,
+    disk: Arc<DiskMonitor>,
+}
+
+impl WatchedNode {
+    /// The event loop can't notice a fault that begins or ends during its turn.
+    fn reload_faults(&self) {
+        if let Ok(faults) = self
+            .folder
+            .plan()
+            .and_then(|plan| self.folder.faults(&plan))
+        {
+            self.disk.set_fault(faults.disks.get(&self.id).copied());
+            self.links.lock().faults = faults;
+        }
     }
-    for peer in links.peers() {
-        links.queue_frame(peer, FrameKind::Protocol, |out| out.extend_from_slice(body));
+
+    fn send_notices(&self, notice: &BusyNotice, is_busy: bool) {
+        let (trouble, mut links) = (self.disk.trouble(), self.links.lock());
+        for peer in links.peers() {
+            if let Some(trouble) = trouble {
+                links.queue_frame(peer, FrameKind::Protocol, |out| {
+                    (notice.encode_disk_trouble)(trouble, out)
+                });
+            }
+            if is_busy {
+                links.queue_frame(peer, FrameKind::Protocol, |out| {
+                    out.extend_from_slice(&notice.body)
+                });
+            }
+        }
+        links.flush();
     }
-    links.flush();
 }
 
 #[cfg(test)]

@@ -10,7 +10,6 @@ use std::rc::Rc;
 use std::time::Instant;
 
 use kvorum::base::codec::{Reader, put_varint};
-use kvorum::live::{self, LiveStore};
 use kvorum::replication::ReplicaId;
 use kvorum::storage::{Durability, REPAIRED_FILE, Store, WriteBatch};
 use kvorum::{Error, NodeId, Result};
@@ -20,9 +19,9 @@ use kvorum_keyspace::shard::{check_shards, create_shards};
 use super::admin::RaftAdmin;
 use super::scrubber::summarize_damage;
 use crate::cluster::{ClusterFolder, HighWaterFile, HighWaterMark, LivePlan, SyncWhen};
+use crate::disk::MonitoredStore;
 use crate::driver::{
-    EMPTY, FileBudget, OLD_COPY, REPAIRED, add_recovery_advice, foreign_store_error, log,
-    store_options,
+    EMPTY, OLD_COPY, REPAIRED, add_recovery_advice, foreign_store_error, log, store_options,
 };
 use crate::front::FrontEnd;
 
@@ -37,7 +36,7 @@ const DIVERGED: &str = "has a Raft log that contradicts the leader's";
 
 /// Everything that the event loop needs to run a node.
 pub(super) struct BootedNode {
-    pub store: LiveStore,
+    pub store: MonitoredStore,
     pub options: HostOptions,
     pub admin: RaftAdmin,
 }
@@ -87,9 +86,9 @@ impl StoredNode {
 }
 
 pub(super) fn boot(front: &Rc<FrontEnd>, plan: LivePlan) -> Result<BootedNode> {
-    let (folder, id, files) = (&front.folder, front.id, front.files);
+    let (folder, id) = (&front.folder, front.id);
     let recovery = folder.recovery_files(id);
-    let (mut store, mut stored, was_damaged) = open_or_replace_store(folder, &plan, id, files)?;
+    let (mut store, mut stored, was_damaged) = open_or_replace_store(front, &plan)?;
     let last = folder.read_last_incarnation(id)?;
     let incarnation = last
         .max(stored.map_or(0, |node| node.incarnation))
@@ -112,7 +111,7 @@ pub(super) fn boot(front: &Rc<FrontEnd>, plan: LivePlan) -> Result<BootedNode> {
                 " The previous contents are in {}, which you can remove after the refill.",
                 aside.display()
             );
-            (store, stored, _) = open_or_replace_store(folder, &plan, id, files)?;
+            (store, stored, _) = open_or_replace_store(front, &plan)?;
         }
         let text = recovery
             .damage_notice()
@@ -152,7 +151,8 @@ pub(super) fn boot(front: &Rc<FrontEnd>, plan: LivePlan) -> Result<BootedNode> {
         kept_log_percent: 100,
         seed: RandomState::new().hash_one(id),
     };
-    let admin = RaftAdmin::new(front, &plan, store.store(), mark, incarnation)?;
+    front.disk.start(id, &folder.store(id))?;
+    let admin = RaftAdmin::new(front, &plan, &store, mark, incarnation)?;
     Ok(BootedNode {
         store,
         options,
@@ -196,17 +196,16 @@ fn initial_members(plan: &LivePlan) -> Vec<ReplicaId> {
 /// Opens the store. If it is too damaged for that and the other nodes can refill it, this sets it aside and opens an
 /// empty one. The flag in the result says whether a damaged store was set aside.
 fn open_or_replace_store(
-    folder: &ClusterFolder,
+    front: &FrontEnd,
     plan: &LivePlan,
-    id: NodeId,
-    files: FileBudget,
-) -> Result<(LiveStore, Option<StoredNode>, bool)> {
+) -> Result<(MonitoredStore, Option<StoredNode>, bool)> {
+    let (folder, id) = (&front.folder, front.id);
     let (recovery, explain) = (folder.recovery_files(id), |error| {
         add_recovery_advice(error, None, folder, plan, id)
     });
     let damage = match recovery.pending_damage()? {
         Some(damage) => damage,
-        None => match open_store(folder, plan, id, files)? {
+        None => match open_store(front, plan)? {
             Ok((store, stored)) => return Ok((store, stored, false)),
             Err(Error::Corruption { detail }) if wait_for_other_majority(folder, plan, id) => {
                 format!(
@@ -218,7 +217,7 @@ fn open_or_replace_store(
         },
     };
     recovery.set_damaged_store_aside(&damage)?;
-    let (store, stored) = open_store(folder, plan, id, files)?.map_err(explain)?;
+    let (store, stored) = open_store(front, plan)?.map_err(explain)?;
     Ok((store, stored, true))
 }
 
@@ -243,11 +242,10 @@ fn wait_for_other_majority(folder: &ClusterFolder, plan: &LivePlan, id: NodeId) 
 
 /// The outer error means that the store isn't this node's, and the inner one that it can't be read.
 fn open_store(
-    folder: &ClusterFolder,
+    front: &FrontEnd,
     plan: &LivePlan,
-    id: NodeId,
-    files: FileBudget,
-) -> Result<Result<(LiveStore, Option<StoredNode>)>> {
+) -> Result<Result<(MonitoredStore, Option<StoredNode>)>> {
+    let (folder, id) = (&front.folder, front.id);
     folder
         .recovery_files(id)
         .check_identity(plan)
@@ -256,11 +254,12 @@ fn open_store(
             other => add_recovery_advice(other, None, folder, plan, id),
         })?;
     let path = folder.store(id);
-    Ok(live::open(&path, store_options(files)).and_then(|store| {
+    let opened = MonitoredStore::open(&path, store_options(front.files), &front.disk);
+    Ok(opened.and_then(|store| {
         // A repaired store may have gaps, and is about to be set aside anyway.
         let checked = match path.join(REPAIRED_FILE).exists() {
             true => Ok(()),
-            false => check_shards(store.store(), plan.shards()),
+            false => check_shards(&store, plan.shards()),
         };
         let stored = checked.and_then(|()| StoredNode::read(&store));
         let stored =

@@ -16,6 +16,8 @@ use crate::limits::SCRUB_BYTES_PER_SECOND_MAX;
 const STEP_BYTES: u64 = 256 << 10;
 /// The pause between two passes. The first pass begins when the node starts.
 const PASS_INTERVAL: Duration = Duration::from_secs(300);
+/// The size of a replayed WAL at which it is flushed, so that the next start doesn't replay it again.
+const FLUSH_AT_OPEN_BYTES: u64 = 4 << 20;
 
 #[derive(Debug, Default)]
 struct ScrubProgress {
@@ -76,6 +78,10 @@ struct ScrubWorker {
 
 impl ScrubWorker {
     fn run(&self, requested: &Receiver<()>) {
+        if self.store.stats().memtable_bytes >= FLUSH_AT_OPEN_BYTES {
+            // A full disk can still serve reads, and the next write reports the problem.
+            drop(self.store.flush());
+        }
         // The first pass skips the WAL and the manifest, which the store has just read.
         loop {
             self.scrub_tables();

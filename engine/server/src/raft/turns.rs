@@ -6,15 +6,16 @@ use std::sync::{Arc, LazyLock};
 use std::time::{Instant, SystemTime};
 
 use kvorum::base::time::Mono;
-use kvorum::live::LiveStore;
 use kvorum::{Error, NodeId, Result};
 use kvorum_keyspace::host::{HOST_WIRE_VERSION, HealthReport, HostMessage, ShardHost};
+use kvorum_keyspace::internal::disk_notice;
 use kvorum_keyspace::session::{ClientSessions, SessionStats};
 
 use super::admin::RaftAdmin;
 use super::boot::{BootedNode, boot};
 use super::syncer::{FinishedSync, StoreSyncer, SyncReason};
 use crate::cluster::LivePlan;
+use crate::disk::MonitoredStore;
 use crate::driver::log;
 use crate::front::{
     BusyNotice, FrameKind, FrontEnd, LiveTable, NodeMetric, PeerInput, reschedule_if_due,
@@ -29,7 +30,7 @@ pub(crate) struct RaftTable {
     host: ShardHost,
     admin: RaftAdmin,
     syncer: StoreSyncer,
-    store: LiveStore,
+    store: MonitoredStore,
     /// When the store was ready. The host's time starts there.
     opened_at: Mono,
     refresh_at: Mono,
@@ -48,13 +49,13 @@ impl LiveTable for RaftTable {
             options,
             admin,
         } = boot(front, plan)?;
-        let mut host = ShardHost::open(store.store(), options, Mono(0))?;
+        let mut host = ShardHost::open(&store, options, Mono(0))?;
         host.set_script_clock(|| {
             static ORIGIN: LazyLock<Instant> = LazyLock::new(Instant::now);
             ORIGIN.elapsed()
         });
         let syncer = StoreSyncer::start(
-            Arc::clone(store.store()),
+            Arc::clone(&store),
             Arc::clone(&front.waker),
             options.fsyncs_entries,
         );
@@ -82,6 +83,7 @@ impl LiveTable for RaftTable {
         ShardHost::busy_notice().encode(&mut body);
         Some(BusyNotice {
             body,
+            encode_disk_trouble: |trouble, out| disk_notice(trouble).encode(out),
             every: self.host.options().heartbeat,
         })
     }

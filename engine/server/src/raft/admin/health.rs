@@ -1,14 +1,17 @@
-//! Tells the operator about a damaged store or a wrong clock, and stops the node when its store is to be replaced.
+//! Tells the operator about a damaged store, a stalled disk or a wrong clock, and stops the node when its store is to be
+//! replaced.
 
 use core::time::Duration;
 
 use kvorum::base::time::Pretty;
-use kvorum::{Error, Result};
+use kvorum::{Error, NodeId, Result};
 use kvorum_keyspace::host::ShardHost;
+use kvorum_keyspace::internal::{DiskTrouble, set_disk_trouble, troubled_disks};
 use kvorum_keyspace::limits::CLOCK_OFFSET_MS_MAX;
 
 use super::RaftAdmin;
 use crate::driver::log;
+use crate::internal::disk_warning_field;
 
 /// What the node's log last said about its health.
 #[derive(Debug, Default)]
@@ -36,6 +39,10 @@ impl RaftAdmin {
     }
 
     pub(super) fn refresh_health(&mut self, host: &mut ShardHost) {
+        set_disk_trouble(host, self.front.disk.trouble());
+        self.front
+            .disk
+            .set_trouble_reported(troubled_disks(host).next().is_some());
         if let Some(detail) = self.scrubber.detected_damage() {
             host.set_damaged(detail);
         }
@@ -61,19 +68,35 @@ impl RaftAdmin {
     }
 
     /// Returns the fields of `INFO` that `kvorum top` prints below its table.
-    pub(super) fn warning_info_fields(
-        &self,
-        host: &ShardHost,
-    ) -> [(&'static str, Option<String>); 3] {
-        [
+    pub(super) fn warning_info_fields(&self, host: &ShardHost) -> Vec<(String, String)> {
+        let own = [
             ("warning_damage", damage_warning(host)),
             (
                 "warning_replaced_store",
                 self.folder.recovery_files(self.id).damage_notice(),
             ),
             ("warning_clock", clock_warning(host)),
-        ]
+        ];
+        let own = own
+            .into_iter()
+            .filter_map(|(name, warning)| Some((name.to_owned(), warning?)));
+        // A node whose event loop is blocked can't answer `INFO`, so its peers warn about its disk too.
+        let disks = stalled_disks(host).map(|node| (disk_warning_field(node), disk_warning(node)));
+        own.chain(disks).collect()
     }
+}
+
+/// Returns the nodes that report a stalled disk, including this one.
+pub(super) fn stalled_disks(host: &ShardHost) -> impl Iterator<Item = NodeId> {
+    troubled_disks(host)
+        .filter_map(|(node, trouble)| (trouble == DiskTrouble::Stalled).then_some(node))
+}
+
+fn disk_warning(node: NodeId) -> String {
+    format!(
+        "Warning: the disk of {node} has stalled. Until it recovers, {node} leads only if the other nodes have no healthy \
+         majority. Its log names the operation that is slow or has failed."
+    )
 }
 
 fn damage_warning(host: &ShardHost) -> Option<String> {

@@ -120,9 +120,7 @@ impl RaftAdmin {
             }),
         );
         for (name, warning) in self.warning_info_fields(host) {
-            text.extend(
-                warning.map(|warning| info_field(name, warning.replace(['\r', '\n'], " "))),
-            );
+            text += &info_field(name, warning.replace(['\r', '\n'], " "));
         }
         text
     }

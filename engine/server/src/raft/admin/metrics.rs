@@ -10,6 +10,7 @@ use kvorum_keyspace::limits::DATABASES;
 use kvorum_keyspace::session::SessionStats;
 use kvorum_keyspace::shard::ShardReplica;
 
+use super::health::stalled_disks;
 use super::topology::replica_lag;
 use super::{RaftAdmin, is_voter_in_all_shards};
 use crate::driver::free_disk_bytes;
@@ -37,7 +38,9 @@ impl RaftAdmin {
             ("shards_led", leaders().filter(|node| *node == Some(self.id)).count() as u64, "Shards that this node leads."),
             ("shards_without_leader", leaders().filter(Option::is_none).count() as u64, "Shards whose leader this node doesn't know or can't reach."),
             ("shards_with_problem", problems.count() as u64, "Shards that are stalled by a full disk or too large to copy. The node's log has details."),
-            ("damaged", host.damage_description().is_some().into(), "1 if a checksum in this node's store has failed."),
+            ("damaged", host.damage_description().is_some().into(), "1 if a checksum in this node's store has failed, or an SSTable can't be read."),
+            ("disk_stalled", stalled_disks(host).any(|node| node == self.id).into(), "1 if an operation on this node's disk has recently failed or taken too long."),
+            ("members_disk_stalled", stalled_disks(host).count() as u64, "Nodes that report a stalled disk, including this node and those that can't serve their own metrics."),
             ("clock_error_ms", host.clock_error_ms().unsigned_abs(), "How far this node's wall clock is from the cluster's time, or 0 if they agree."),
             ("rebuilding", (!is_voter_in_all_shards(host)).into(), "1 if this node isn't a voter of every shard, because it is joining or being refilled."),
             ("possible_data_loss", self.folder.describe_lost_majority(&self.plan).is_some().into(), "1 if so many nodes have lost their stores that no majority is left."),

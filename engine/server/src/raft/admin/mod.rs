@@ -28,6 +28,7 @@ use self::backup::OpenBackups;
 use self::health::LoggedHealth;
 use super::scrubber::StoreScrubber;
 use crate::cluster::{ClusterFolder, HighWaterFile, LivePlan, format_nodes};
+use crate::disk::DiskOperation;
 use crate::driver::{LOW_DISK_BYTES, free_disk_bytes, log};
 use crate::front::FrontEnd;
 
@@ -139,7 +140,16 @@ impl RaftAdmin {
     /// store is replaced by an older copy. Call this before acknowledging those writes. A failure only weakens the
     /// detection.
     pub(super) fn record_synced(&mut self, sequence: u64) {
-        let result = self.mark.record_sequence(sequence);
+        let record = || {
+            self.mark
+                .record_sequence(sequence)
+                .map_err(|why| Error::io(why.to_string()))
+        };
+        let result = self.front.disk.run(
+            DiskOperation::Bookkeeping,
+            &"the high-water mark".into(),
+            record,
+        );
         if let Err(why) = &result
             && !self.is_mark_failing
         {

@@ -1,0 +1,3 @@
+//! What the live server and the simulation need beyond the released API. It can change in any release.
+
+pub use crate::host::disk_health::{DiskTrouble, disk_notice, set_disk_trouble, troubled_disks};

@@ -1,0 +1,26 @@
+//! A Raft node's disk. Every file operation of the store passes through here, on whichever thread it runs.
+//!
+//! | File | Purpose |
+//! |---|---|
+//! | `health.rs` | Decides from the operations in progress whether the disk is slow or has stalled |
+//! | `monitor.rs` | Tracks the operations, injects faults, and probes a disk that is under suspicion |
+//! | `files.rs` | The file system that reports to the monitor |
+//! | `store.rs` | Opens a store on that file system |
+
+mod files;
+mod health;
+mod monitor;
+mod store;
+
+use kvorum::{Error, Result};
+
+pub(crate) use self::health::DiskOperation;
+pub(crate) use self::monitor::DiskMonitor;
+pub(crate) use self::store::MonitoredStore;
+
+fn spawn_thread(name: &str, run: impl FnOnce() + Send + 'static) -> Result<()> {
+    let started = std::thread::Builder::new().name(name.to_owned()).spawn(run);
+    started
+        .map(drop)
+        .map_err(|why| Error::io(format!("cannot start the {name} thread: {why}")))
+}

@@ -1,0 +1,56 @@
+"""One bad disk doesn't stop a Raft cluster. The simulated tests of kvorum-keyspace check how long that takes."""
+
+from pathlib import Path
+
+import pytest
+from servers import eventually, figure, raft_group, scrub, serve
+from test_lost_state import logs
+from test_raft_health import wait_for_new_store
+from test_raft_operations import fails, http, leader, succeeds
+
+# This value fills a block of its own, which no other read brings into the cache.
+CART = "milk" * 5000
+
+
+def test_a_leader_with_a_hung_disk_is_replaced_and_reported(tmp_path: Path) -> None:
+    with serve(tmp_path, "--faults") as cluster:
+        assert cluster.node(1)("incr n") == ":1"
+        first = leader(cluster)
+        other = first % 3 + 1
+        cluster.fault(f"disk n{first} hang")
+        assert cluster.node(other)("incr n") == ":2"
+        eventually(lambda: raft_group(cluster, other)[0] not in (first, None))
+        eventually(lambda: "kvorum_members_disk_stalled 1" in http(cluster, other, "/metrics"))
+        eventually(lambda: f"n{first} stalled" in succeeds(tmp_path, "top --once"))
+        assert f"the disk of n{first} has stalled: " in logs(tmp_path)
+        cluster.fault(f"disk n{first} fine")
+        eventually(lambda: f"the disk of n{first} has recovered" in logs(tmp_path))
+        assert cluster.node(first)("incr n") == ":3"
+
+
+def test_a_leader_with_an_unreadable_sstable_is_refilled(tmp_path: Path) -> None:
+    with serve(tmp_path, "--faults") as cluster:
+        assert cluster.node(1)("set cart", CART) == "+OK"
+        first = leader(cluster)
+        scrub(cluster, first)
+        cluster.fault(f"disk n{first} failread")
+        assert cluster.node(first % 3 + 1)("get cart") == f"${CART}"
+        # On a busy machine, another node may have become the leader before the read.
+        eventually(lambda: figure(cluster, first, "generation") > 0 or cluster.node(first)("kvorum scrub") == "+OK")
+        wait_for_new_store(cluster, first)
+
+
+def test_a_single_node_reports_failed_reads_and_exits_after_a_failed_fsync(tmp_path: Path) -> None:
+    with serve(tmp_path, "--faults --nodes 1") as cluster:
+        assert "slow=1s, hang" in fails(tmp_path, "fault disk n1 melt")
+        assert "maximum delay" in fails(tmp_path, "fault disk n1 slow=2h")
+        assert cluster.node(1)("set cart", CART) == "+OK"
+        scrub(cluster, 1)
+        cluster.fault("disk n1 failread")
+        assert "the store of n1 is damaged" in cluster.node(1)("get cart")
+        eventually(lambda: figure(cluster, 1, "damaged") == 1)
+        cluster.fault("disk n1 failsync")
+        with pytest.raises(ConnectionError):
+            cluster.node(1)("publish news unsynced")
+        cluster.fault("disk n1 fine")
+        eventually(lambda: cluster.node(1)("get cart") == f"${CART}")
