@@ -2,7 +2,7 @@
 
 use crate::cluster::Sim;
 
-/// Makes a node report a slow disk from now on, and a stalled one a little later.
+/// Makes a node report a slow disk from now on, and a stalled one a little later. Its cache misses park their commands.
 pub fn degrade_disk(sim: &mut Sim, node: u32) {
     sim.degraded_since_ms.entry(node).or_insert(sim.now_ms);
 }

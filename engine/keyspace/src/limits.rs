@@ -99,3 +99,6 @@ pub const CLOCK_OFFSET_MS_MAX: u64 = 1000;
 /// The maximum memory that all clients of a node hold together, in bytes. It covers unfinished and running requests, open
 /// transactions, watched keys, subscriptions and unread replies. Above it, the node disconnects the largest clients.
 pub const CLIENT_MEMORY_BYTES_MAX: usize = 512 << 20;
+/// The maximum number of times that one command is parked for a cache miss. It starts over each time, so after that it
+/// waits for the disk instead.
+pub(crate) const PARKS_PER_COMMAND_MAX: usize = 16;

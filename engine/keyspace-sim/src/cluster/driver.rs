@@ -46,6 +46,9 @@ impl Sim {
         if machine.is_paused {
             return;
         }
+        process
+            .loader
+            .advance_to(self.now_ms, self.degraded_since_ms.contains_key(&node));
         let messages = self.links.receive(self.now_ms, node);
         if self.sleeps_when_idle && messages.is_empty() && !process.has_work_due(self.now_ms) {
             return;
@@ -89,6 +92,7 @@ impl Sim {
             sync_ends_ms,
             room_ends_ms,
             has_input,
+            ..
         } = machine.process.as_mut().expect(RUNNING);
         *has_input = false;
         loop {

@@ -4,6 +4,7 @@
 mod connections;
 mod driver;
 mod links;
+mod loader;
 
 use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,11 +19,13 @@ use kvorum::storage::{Options, ScrubCursor, Store};
 use kvorum::vfs::{MemoryDisk, Vfs as _};
 use kvorum::{Error, NodeId};
 use kvorum_keyspace::host::{HostOptions, ShardHost};
+use kvorum_keyspace::internal::set_key_loader;
 use kvorum_keyspace::session::ClientSessions;
 use kvorum_keyspace::shard::create_shards;
 
 pub use self::connections::{Connection, format_reply};
 use self::links::OrderedLinks;
+use self::loader::SimLoader;
 
 const RUNNING: &str = "the node must be running";
 const HEALTHY_DISK: &str = "the disk must be healthy";
@@ -36,6 +39,7 @@ pub struct Process {
     sync_ends_ms: Option<u64>,
     room_ends_ms: Option<u64>,
     has_input: bool,
+    loader: Arc<SimLoader>,
 }
 
 #[derive(Default)]
@@ -187,10 +191,12 @@ impl Sim {
                     store,
                 ))
             });
-        let (host, store) = match opened {
+        let (mut host, store) = match opened {
             Err(Error::Corruption { .. }) => return self.replace_corrupt_store(node),
             opened => opened.expect("an undamaged store must open"),
         };
+        let loader = Arc::new(SimLoader::new(&store));
+        set_key_loader(&mut host, loader.clone());
         let sessions = ClientSessions::new(self.password.clone());
         self.machine_mut(node).process = Some(Process {
             host,
@@ -199,6 +205,7 @@ impl Sim {
             sync_ends_ms: None,
             room_ends_ms: None,
             has_input: false,
+            loader,
         });
         self.links.discard_unread_where(|_, to| to == node);
         for other in self.machines.keys().copied().collect::<Vec<_>>() {

@@ -20,6 +20,7 @@ mod elements;
 mod events;
 mod header;
 mod keys;
+pub(crate) mod loader;
 mod overlay;
 mod record;
 mod region;
@@ -43,6 +44,7 @@ pub use self::header::KeyCounts;
 pub(crate) use self::header::ShardHeader;
 use self::header::{DatabaseHeader, HEADER_KEY};
 pub use self::keys::{CURSOR_BYTES, cursor_of};
+use self::loader::KeyLoader;
 pub use self::overlay::ScanOrder;
 use self::overlay::{ChangeOverlay, OverlaySavepoint};
 pub use self::record::{KeyRecord, ValueType};
@@ -127,6 +129,7 @@ pub struct CommandContext<'a> {
     /// Whether `now_ms` can be used. It can't until a node that has just started has compared clocks with its peers.
     pub(crate) is_time_known: bool,
     pub(crate) node: NodeId,
+    pub(crate) loader: Option<&'a dyn KeyLoader>,
     /// A real clock, if a command that takes too long must be stopped.
     pub(crate) clock: Option<ScriptClock>,
     /// The number of operations that the node's clients have used since it was last polled.
@@ -211,6 +214,11 @@ pub struct Keyspace<'a> {
     pub(crate) wait: Option<KeyWait>,
     /// The error for the client, if a read has hit a damaged part of the store.
     pub(crate) damage: Option<Resp>,
+    /// Set if the command can be parked. It has the stored keys that were already loaded for the command. If one of them
+    /// misses the cache again, the command waits for the disk, so that it always finishes.
+    pub(crate) loaded_keys: Option<&'a [DataKey]>,
+    /// The stored key that must be loaded before the command runs again. The command has been undone.
+    pub(crate) missed_key: Option<DataKey>,
 }
 
 impl<'a> Keyspace<'a> {
@@ -234,6 +242,8 @@ impl<'a> Keyspace<'a> {
             read_uncommitted: false,
             wait: None,
             damage: None,
+            loaded_keys: None,
+            missed_key: None,
         }
     }
 
@@ -358,6 +368,7 @@ impl<'a> Keyspace<'a> {
         // because of a fault that the other replicas don't have.
         match self.damage.clone() {
             Some(error) => undo(self, error),
+            None if self.missed_key.is_some() => undo(self, cache_miss_error()),
             None => reply,
         }
     }
@@ -432,16 +443,26 @@ impl<'a> Keyspace<'a> {
             self.operations += extra_operations_for_size(value.as_deref());
             return Ok(value.clone());
         }
-        let value = self
-            .region
-            .get(key)
-            .map_err(|error| self.on_read_error(error))?;
+        let value = self.read_from_store(key)?;
         self.operations += extra_operations_for_size(value.as_deref());
         if let Some(value) = &value {
             self.data.cache.insert(key, value);
         }
         self.last_read = Some((DataKey::from_slice(key), value.clone()));
         Ok(value)
+    }
+
+    fn read_from_store(&mut self, key: &[u8]) -> Fallible<Option<Bytes>> {
+        let key = self.region.prefixed_key(key);
+        let read = match (self.context.loader, self.loaded_keys) {
+            (Some(loader), Some(loaded)) if !loaded.contains(&key) => loader.try_get(&key),
+            _ => Some(self.region.store.get(&key)),
+        };
+        let Some(read) = read else {
+            self.missed_key.get_or_insert(key);
+            return Err(cache_miss_error());
+        };
+        read.map_err(|error| self.on_read_error(error))
     }
 
     fn write_raw(&mut self, key: DataKey, value: Option<Bytes>) -> Fallible<()> {
@@ -511,6 +532,11 @@ fn extra_operations_for_size(value: Option<&[u8]>) -> u64 {
 
 fn script_key(digest: &[u8]) -> DataKey {
     b"s".iter().chain(digest).copied().collect()
+}
+
+/// Ends a command that will be parked. No client sees this error.
+fn cache_miss_error() -> Resp {
+    Resp::err("the key isn't in memory")
 }
 
 fn write_limit_error() -> Resp {

@@ -41,6 +41,7 @@ use self::requests::{ClientRequest, ForwardedWork, RequestTarget};
 pub use self::subscriptions::{ClusterSubscriptions, SubscriptionKey};
 use crate::commands::{LuaScripts, ScriptClock};
 use crate::data::CommandContext;
+use crate::data::loader::KeyLoader;
 use crate::limits::{DEFERRED_FORWARDS_MAX, WORK_OPERATIONS_MAX};
 use crate::shard::{
     ClientWork, ReplicaSettings, ShardOutput, ShardReplica, TransferMessage, WantedMembers,
@@ -120,6 +121,7 @@ struct HostServices {
     clock: MajorityClock,
     subscriptions: ClusterSubscriptions,
     scripts: LuaScripts,
+    loader: Option<Arc<dyn KeyLoader>>,
     turn_operations: Cell<u64>,
 }
 
@@ -138,6 +140,7 @@ impl HostServices {
                 now_ms: self.clock.corrected_time_ms(),
                 is_time_known: self.clock.is_known(),
                 node: self.node,
+                loader: self.loader.as_deref(),
                 slots: None,
                 subscribers,
                 scripts: &self.scripts,
@@ -261,6 +264,7 @@ impl ShardHost {
                 clock: MajorityClock::new(options.seed),
                 subscriptions: ClusterSubscriptions::default(),
                 scripts: LuaScripts::default(),
+                loader: None,
                 turn_operations: Cell::new(0),
             },
             replicas: (0..options.shards).map(&mut open).collect::<Result<_>>()?,

@@ -15,6 +15,7 @@ use kvorum::replication::{Raft, Replicator as _};
 use kvorum::{NodeId, Result};
 
 use super::blocked::{BlockedCommand, BlockedTable};
+use super::parked::{ParkedTable, ParkedWork};
 use super::replies::{FinishedRequests, ReplyTable, RequestHistory};
 use super::watches::WatchTable;
 use super::work::{
@@ -23,11 +24,11 @@ use super::work::{
 use super::{ReplicaSettings, WorkOrigin, WorkResults};
 use crate::commands::KeyspaceCall;
 use crate::data::{
-    CommandContext, Fallible, Keyspace, LeaderData, ShardHeader, StoreRegion, ValueType,
+    CommandContext, DataKey, Fallible, Keyspace, LeaderData, ShardHeader, StoreRegion, ValueType,
 };
 use crate::limits::{
-    BATCH_BYTES_MAX, BATCHES_IN_FLIGHT_MAX, HELD_REPLY_BYTES_MAX, REPLY_BYTES_MAX,
-    ROW_CACHE_BYTES_MAX, WORK_REPLY_BYTES_MAX,
+    BATCH_BYTES_MAX, BATCHES_IN_FLIGHT_MAX, HELD_REPLY_BYTES_MAX, PARKS_PER_COMMAND_MAX,
+    REPLY_BYTES_MAX, ROW_CACHE_BYTES_MAX, WORK_OPERATIONS_MAX, WORK_REPLY_BYTES_MAX,
 };
 use crate::resp::{Protocol, Resp};
 
@@ -73,6 +74,7 @@ pub(super) struct ShardLeader {
     step: u64,
     watches: WatchTable,
     blocked: BlockedTable,
+    parked: ParkedTable,
     replies: ReplyTable,
     /// The keys that have been written, and whose blocked commands haven't been retried yet.
     ready_keys: VecDeque<(usize, Bytes)>,
@@ -122,6 +124,7 @@ impl ShardLeader {
             step: 0,
             watches: WatchTable::default(),
             blocked: BlockedTable::default(),
+            parked: ParkedTable::default(),
             replies: match settings.raft.mutant {
                 Some(Mutant::IgnoreToken) => ReplyTable::default(),
                 _ => ReplyTable::load(region)?,
@@ -176,6 +179,7 @@ impl ShardLeader {
     /// Returns whether the leader could do more right now, without any new input.
     pub(super) fn has_background_work(&self) -> bool {
         (self.sweep_due || !self.ready_keys.is_empty()) && self.can_accept_writes()
+            || self.parked.has_ready_work()
     }
 
     fn proposed_batch_count(&self) -> u64 {
@@ -207,6 +211,8 @@ impl ShardLeader {
     }
 
     pub(super) fn forget_finished_requests(&mut self, node: NodeId, finished: &FinishedRequests) {
+        self.parked
+            .discard_if(|it| it.node == node && finished.contains(it.request_number()));
         self.blocked.remove_if(|it| {
             it.origin.node == node && finished.contains(it.origin.request_number())
         });
@@ -219,18 +225,20 @@ impl ShardLeader {
     }
 
     /// Runs the first steps of `work`. `waited` is how long its first step has already been blocked on other leaders.
+    /// `loaded` has the stored keys for which that step has been parked.
     pub(super) fn run_work(
         &mut self,
         view: LeaderView<'_>,
         origin: WorkOrigin,
         work: &ClientWork,
         waited: Duration,
+        loaded: &[DataKey],
         results: &mut WorkResults,
     ) {
         if !origin.is_for_term(self.term) {
             return results.push((origin, WorkResult::Retry));
         }
-        if self.handle_if_duplicate(origin, results) {
+        if self.parked.contains(origin) || self.handle_if_duplicate(origin, results) {
             return;
         }
         let writes = work.writes();
@@ -254,6 +262,7 @@ impl ShardLeader {
                 }));
             }
             let reply_start = replies.len();
+            keyspace.loaded_keys = Some(loaded).filter(|keys| keys.len() < PARKS_PER_COMMAND_MAX);
             match step {
                 WorkStep::Command(call) => {
                     let reply =
@@ -320,14 +329,29 @@ impl ShardLeader {
                     }
                 }
             }
-            if keyspace.damage.is_some() && view.has_healthy_peer {
-                // The step was undone, and runs again on the next leader.
+            let missed = keyspace.missed_key.take();
+            if missed.is_some() || keyspace.damage.is_some() && view.has_healthy_peer {
+                // The step was undone. It runs again once its key is loaded, or on the next leader.
+                view.context
+                    .turn_operations
+                    .update(|used| used + keyspace.operations());
                 replies.truncate(reply_start);
                 self.notify_key_changes(view);
-                match steps {
-                    0 => return results.push((origin, WorkResult::Retry)),
-                    _ => break,
+                if steps > 0 {
+                    break;
                 }
+                let parked = missed.and_then(|key| {
+                    Some(ParkedWork {
+                        loaded: view.context.loader?.start_load(&key)?,
+                        keys: [loaded, &[key]].concat(),
+                        work: work.clone(),
+                        waited,
+                    })
+                });
+                return match parked {
+                    Some(parked) => self.parked.insert(origin, parked),
+                    None => results.push((origin, WorkResult::Retry)),
+                };
             }
             (db, steps) = (keyspace.db, steps + 1);
             operations += keyspace.operations();
@@ -339,7 +363,7 @@ impl ShardLeader {
                 || !self.can_accept_writes()
                     && (writes || self.data.overlay.open_batch_bytes() > before)
                 || replies.len() >= WORK_REPLY_BYTES_MAX
-                || operations >= crate::limits::WORK_OPERATIONS_MAX
+                || operations >= WORK_OPERATIONS_MAX
             {
                 break;
             }
@@ -362,6 +386,21 @@ impl ShardLeader {
         }
         self.hold_reply(origin, done, changed && writes, changed || read_uncommitted);
         self.serve_blocked(view);
+    }
+
+    /// Runs the parked work whose keys have been loaded.
+    pub(super) fn resume_parked(&mut self, view: LeaderView<'_>, results: &mut WorkResults) {
+        while view.context.turn_operations.get() < WORK_OPERATIONS_MAX
+            && let Some((origin, parked)) = self.parked.take_ready_work()
+        {
+            let ParkedWork {
+                work, waited, keys, ..
+            } = parked;
+            match self.can_accept(&work) {
+                true => self.run_work(view, origin, &work, waited, &keys, results),
+                false => results.push((origin, WorkResult::Retry)),
+            }
+        }
     }
 
     fn shard_position(&self, view: LeaderView<'_>) -> ShardMark {
@@ -497,6 +536,7 @@ impl ShardLeader {
     }
 
     pub(super) fn cancel_blocked(&mut self, origin: WorkOrigin) {
+        self.parked.discard_if(|parked| parked == origin);
         if let Some(step) = self.blocked.find_step_by_origin(origin) {
             self.blocked.remove(step);
         }
@@ -505,6 +545,8 @@ impl ShardLeader {
     /// Removes the blocked commands that came from `node`, and tells the node to retry them. If the node has crashed,
     /// its clients are gone, so their commands must not pop any elements.
     pub(super) fn requeue_blocked(&mut self, node: NodeId, results: &mut WorkResults) {
+        self.parked
+            .requeue_if(|origin| origin.node == node, results);
         let returned = self
             .blocked
             .remove_if(|command| command.origin.node == node);
@@ -525,6 +567,8 @@ impl ShardLeader {
         results: &mut WorkResults,
     ) {
         self.sweep_due = true;
+        self.parked
+            .requeue_if(|origin| !is_reachable(origin.node), results);
         for command in self
             .blocked
             .remove_if(|command| !is_reachable(command.origin.node))
@@ -627,7 +671,8 @@ impl ShardLeader {
     }
 
     /// Gives up all unfinished work, because this replica is no longer the leader.
-    pub(super) fn step_down(self, results: &mut WorkResults) {
+    pub(super) fn step_down(mut self, results: &mut WorkResults) {
+        self.parked.requeue_if(|_| true, results);
         let proposed = self.proposed_batch_count();
         results.extend(
             self.blocked
@@ -659,6 +704,8 @@ fn are_watched_keys_unchanged(
     watched: &[WatchedKey],
 ) -> bool {
     let selected = keyspace.db;
+    // These reads can delete expired keys, and nothing would undo half of that, so they wait for the disk.
+    let loaded_keys = keyspace.loaded_keys.take();
     // An abort can reveal a change that isn't committed yet.
     keyspace.read_uncommitted |= !watched.is_empty();
     let is_unchanged = watched.iter().all(|WatchedKey { db, key, since }| {
@@ -672,7 +719,7 @@ fn are_watched_keys_unchanged(
                     .is_ok_and(|record| record.is_some() == state.existed)
         })
     });
-    keyspace.db = selected;
+    (keyspace.db, keyspace.loaded_keys) = (selected, loaded_keys);
     is_unchanged
 }
 

@@ -5,6 +5,7 @@ mod disk;
 mod export;
 mod leader;
 mod members;
+mod parked;
 mod parts;
 mod replies;
 mod salvage;
@@ -343,7 +344,7 @@ impl ShardReplica {
         let accepts_work = self.can_accept(work);
         match self.leader_and_view(now, context) {
             Some((leader, view)) if accepts_work => {
-                leader.run_work(view, origin, work, waited, results)
+                leader.run_work(view, origin, work, waited, &[], results)
             }
             _ => results.push((origin, WorkResult::Retry)),
         }
@@ -552,6 +553,7 @@ impl ShardReplica {
     ) -> Result<()> {
         if let Some((leader, view)) = self.leader_and_view(now, context) {
             leader.run_background_work(view);
+            leader.resume_parked(view, &mut out.results);
         }
         match self.drive_raft(now, context.is_time_known, out) {
             Err(why) if matches!(why, Error::DiskFull { .. }) || self.is_sstable_damage(&why) => {

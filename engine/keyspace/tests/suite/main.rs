@@ -10,6 +10,7 @@ mod disk_health;
 mod failover;
 mod faults;
 mod memory;
+mod parking;
 mod pubsub;
 mod reconnects;
 mod scripts;

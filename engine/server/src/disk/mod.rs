@@ -6,15 +6,18 @@
 //! | `monitor.rs` | Tracks the operations, injects faults, and probes a disk that is under suspicion |
 //! | `files.rs` | The file system that reports to the monitor |
 //! | `store.rs` | Opens a store on that file system |
+//! | `loader.rs` | The threads that read from a slow disk for parked commands |
 
 mod files;
 mod health;
+mod loader;
 mod monitor;
 mod store;
 
 use kvorum::{Error, Result};
 
 pub(crate) use self::health::DiskOperation;
+pub(crate) use self::loader::LoaderPool;
 pub(crate) use self::monitor::DiskMonitor;
 pub(crate) use self::store::MonitoredStore;
 

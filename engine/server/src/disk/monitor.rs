@@ -1,5 +1,7 @@
 //! The disk's state that all of a node's threads share, and the two threads that keep it current.
 
+use core::cell::Cell;
+use core::sync::atomic::{AtomicBool, Ordering};
 use core::time::Duration;
 use std::path::Path;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard};
@@ -21,6 +23,16 @@ const PROBE_FILE: &str = "disk-probe";
 const PROBE_BYTES: usize = 512;
 const NOT_POISONED: &str = "a panic aborts the process, so no lock is poisoned";
 
+thread_local!(static MAY_USE_DISK: Cell<bool> = const { Cell::new(true) });
+
+/// Runs `read`, and fails each of its file operations with [`Error::Overloaded`].
+pub(super) fn without_disk_access<T>(read: impl FnOnce() -> T) -> T {
+    MAY_USE_DISK.set(false);
+    let result = read();
+    MAY_USE_DISK.set(true);
+    result
+}
+
 #[derive(Debug, Default)]
 struct MonitorState {
     health: DiskHealth,
@@ -33,6 +45,8 @@ pub(crate) struct DiskMonitor {
     /// No thread holds this lock while it waits for the disk.
     state: Mutex<MonitorState>,
     fault_changed: Condvar,
+    /// A copy from the last sample, which commands can check without the lock.
+    has_slow_reads: AtomicBool,
 }
 
 impl DiskMonitor {
@@ -46,6 +60,10 @@ impl DiskMonitor {
         self.repeat_on_thread("disk-monitor", SAMPLE_EVERY, move |monitor| {
             let previous = core::mem::replace(&mut sampled_at, Instant::now());
             monitor.lock().health.sample(sampled_at - previous);
+            let has_slow_reads = monitor.lock().health.has_slow_reads();
+            monitor
+                .has_slow_reads
+                .store(has_slow_reads, Ordering::Relaxed);
             let cause = monitor.lock().health.stall_cause.clone();
             match (core::mem::replace(&mut was_stalled, cause.is_some()), cause) {
                 (false, Some(cause)) => {
@@ -88,6 +106,10 @@ impl DiskMonitor {
         self.lock().health.trouble()
     }
 
+    pub(super) fn has_slow_reads(&self) -> bool {
+        self.has_slow_reads.load(Ordering::Relaxed)
+    }
+
     /// Sets whether any node reports trouble. This disk is then probed too, because an idle disk always looks healthy.
     pub(crate) fn set_trouble_reported(&self, is_reported: bool) {
         self.lock().is_trouble_reported = is_reported;
@@ -107,6 +129,11 @@ impl DiskMonitor {
         file: &Arc<str>,
         operation: impl FnOnce() -> Result<T>,
     ) -> Result<T> {
+        if !MAY_USE_DISK.get() {
+            return Err(Error::Overloaded {
+                detail: format!("{file} is on a slow disk"),
+            });
+        }
         let mut state = self.lock();
         let slot = state.health.begin_operation(kind, file);
         let result = self

@@ -8,14 +8,14 @@ use std::time::{Instant, SystemTime};
 use kvorum::base::time::Mono;
 use kvorum::{Error, NodeId, Result};
 use kvorum_keyspace::host::{HOST_WIRE_VERSION, HealthReport, HostMessage, ShardHost};
-use kvorum_keyspace::internal::disk_notice;
+use kvorum_keyspace::internal::{disk_notice, set_key_loader};
 use kvorum_keyspace::session::{ClientSessions, SessionStats};
 
 use super::admin::RaftAdmin;
 use super::boot::{BootedNode, boot};
 use super::syncer::{FinishedSync, StoreSyncer, SyncReason};
 use crate::cluster::LivePlan;
-use crate::disk::MonitoredStore;
+use crate::disk::{LoaderPool, MonitoredStore};
 use crate::driver::log;
 use crate::front::{
     BusyNotice, FrameKind, FrontEnd, LiveTable, NodeMetric, PeerInput, reschedule_if_due,
@@ -54,6 +54,8 @@ impl LiveTable for RaftTable {
             static ORIGIN: LazyLock<Instant> = LazyLock::new(Instant::now);
             ORIGIN.elapsed()
         });
+        let loader = LoaderPool::start(&store, &front.disk, &front.waker)?;
+        set_key_loader(&mut host, Arc::new(loader));
         let syncer = StoreSyncer::start(
             Arc::clone(&store),
             Arc::clone(&front.waker),
