@@ -7,7 +7,7 @@ use kvorum::NodeId;
 use kvorum::base::time::Pretty;
 use kvorum_server::cluster::{LivePlan, MembershipChange};
 
-use super::access::{NodeReadings, RunningCluster, shard_leader_reading};
+use super::access::{NodeReadings, RunningCluster, has_stalled_disk, shard_leader_reading};
 use super::{format_data_option, to_cli_error};
 use crate::args::{MemberAction, MemberArgs};
 use crate::console::numbers::count_with_noun;
@@ -20,6 +20,8 @@ pub use crate::compat::aliases::live::change;
 const TIMEOUT: Duration = Duration::from_secs(2);
 /// How long a running node gets to find a new leader before it counts as failed.
 const SETTLE_TIME: Duration = Duration::from_secs(2);
+/// How long a stalled disk gets to recover before its node counts as failed.
+const DISK_SETTLE_TIME: Duration = Duration::from_secs(6);
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 
 /// Makes the requested change.
@@ -46,7 +48,11 @@ pub fn change_membership(args: &MemberArgs, terminal: &mut Terminal) -> Result<E
         change.remove(node).map_err(to_cli_error)?;
     }
     if added.is_some() || removed.is_some() {
-        require_responsive_majority(&cluster, change.plan())?;
+        let readings = cluster.query_all_nodes(TIMEOUT);
+        require_responsive_majority(&cluster, change.plan(), &readings)?;
+        if removed.is_some() {
+            reject_majority_of_wrong_clocks(change.plan(), &readings)?;
+        }
         change.start().map_err(to_cli_error)?;
     }
     if let Some(node) = added {
@@ -112,11 +118,18 @@ pub fn change_membership(args: &MemberArgs, terminal: &mut Terminal) -> Result<E
 
 /// Says how many more nodes can fail, and which ones already have.
 fn describe_fault_tolerance(cluster: &RunningCluster) -> String {
-    let (members, deadline) = (cluster.plan.members(), Instant::now() + SETTLE_TIME);
+    let (members, started) = (cluster.plan.members(), Instant::now());
     let (healthy, problems) = loop {
         let readings = cluster.query_all_nodes(TIMEOUT);
         let (healthy, problems) = healthy_count_and_problems(cluster, &readings);
-        if healthy == readings.len() || Instant::now() >= deadline {
+        let limit = match readings
+            .keys()
+            .any(|node| has_stalled_disk(&readings, *node))
+        {
+            true => DISK_SETTLE_TIME,
+            false => SETTLE_TIME,
+        };
+        if healthy == readings.len() || started.elapsed() >= limit {
             break (healthy, problems);
         }
         std::thread::sleep(LOOK_EVERY);
@@ -162,6 +175,7 @@ fn healthy_count_and_problems(
     };
     let mut problems = Vec::from_iter(plan.members().iter().filter_map(|node| {
         let problem = match readings.get(node) {
+            _ if has_stalled_disk(readings, *node) => "has a stalled disk",
             None => "doesn't respond",
             Some(reading) if reading.numeric_field("damaged") > 0 => "has a damaged store",
             Some(reading) if reading.numeric_field("shards_with_problem") > 0 => "is stalled",
@@ -189,11 +203,14 @@ fn healthy_count_and_problems(
 }
 
 /// Rejects a change that the cluster couldn't carry out, because too few of its current or future nodes respond.
-fn require_responsive_majority(cluster: &RunningCluster, after: &LivePlan) -> Result<(), Stop> {
-    let readings = cluster.query_all_nodes(TIMEOUT);
+fn require_responsive_majority(
+    cluster: &RunningCluster,
+    after: &LivePlan,
+    readings: &NodeReadings,
+) -> Result<(), Stop> {
     let is_down = |node: &NodeId| cluster.plan.has(*node) && !readings.contains_key(node);
     // A node that was added but never became a voter doesn't count, so that it can always be removed again.
-    let voters = shard_leader_reading(&readings, 0)
+    let voters = shard_leader_reading(readings, 0)
         .map_or(cluster.plan.members().clone(), |shard| shard.voters());
     for (nodes, what) in [
         (&voters, "The cluster has no majority"),
@@ -209,6 +226,24 @@ fn require_responsive_majority(cluster: &RunningCluster, after: &LivePlan) -> Re
         }
     }
     Ok(())
+}
+
+/// Rejects a change after which the clocks that are now outvoted could set the cluster's time.
+fn reject_majority_of_wrong_clocks(after: &LivePlan, readings: &NodeReadings) -> Result<(), Stop> {
+    let is_wrong = |node: &NodeId| {
+        readings
+            .get(node)
+            .is_some_and(|reading| reading.numeric_field("clock_error_ms") > 0)
+    };
+    let wrong = Vec::from_iter(after.members().iter().copied().filter(is_wrong));
+    if 2 * wrong.len() <= after.members().len() {
+        return Ok(());
+    }
+    Err(Stop::Environment(format!(
+        "the clock is wrong on {}. The remaining nodes couldn't outvote it, and keys could expire early or late, so \
+         nothing was changed. Correct the clock first, or add a node",
+        format_node_list(wrong)
+    )))
 }
 
 /// Says what has to happen next, or returns `None` if the voters of every shard are exactly the members.

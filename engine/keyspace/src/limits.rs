@@ -52,8 +52,9 @@ pub const SAVED_REPLY_BYTES_MAX: usize = 20 << 20;
 pub const SAVED_REPLIES_BYTES_MAX: usize = 256 << 20;
 /// The size of the data in one piece of a snapshot, in bytes. The leader serves clients between two pieces.
 pub const SNAPSHOT_PIECE_BYTES: usize = 64 << 10;
-/// The maximum number of pieces of a snapshot that have been sent and not yet stored.
-pub const SNAPSHOT_PIECES_IN_FLIGHT_MAX: usize = 2;
+/// The maximum number of pieces of a snapshot that have been sent and not yet stored. The shards share this
+/// number, but each can always send two pieces.
+pub const SNAPSHOT_PIECES_IN_FLIGHT_MAX: usize = 64;
 /// The size of the row caches of all leaders on one node, in bytes.
 pub const ROW_CACHE_BYTES_MAX: usize = 32 << 20;
 /// The number of watched keys that a leader is sure to remember. If it has forgotten one, `EXEC` aborts.
@@ -98,3 +99,6 @@ pub const CLOCK_OFFSET_MS_MAX: u64 = 1000;
 /// The maximum memory that all clients of a node hold together, in bytes. It covers unfinished and running requests, open
 /// transactions, watched keys, subscriptions and unread replies. Above it, the node disconnects the largest clients.
 pub const CLIENT_MEMORY_BYTES_MAX: usize = 512 << 20;
+/// The maximum number of times that one command is parked for a cache miss. It starts over each time, so after that it
+/// waits for the disk instead.
+pub(crate) const PARKS_PER_COMMAND_MAX: usize = 16;

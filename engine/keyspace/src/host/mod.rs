@@ -10,6 +10,7 @@
 //! One turn of this loop can take seconds. During such a turn, another thread should send [`ShardHost::busy_notice`].
 
 mod clock;
+pub(crate) mod disk_health;
 mod health;
 mod message;
 mod notice;
@@ -40,6 +41,7 @@ use self::requests::{ClientRequest, ForwardedWork, RequestTarget};
 pub use self::subscriptions::{ClusterSubscriptions, SubscriptionKey};
 use crate::commands::{LuaScripts, ScriptClock};
 use crate::data::CommandContext;
+use crate::data::loader::KeyLoader;
 use crate::limits::{DEFERRED_FORWARDS_MAX, WORK_OPERATIONS_MAX};
 use crate::shard::{
     ClientWork, ReplicaSettings, ShardOutput, ShardReplica, TransferMessage, WantedMembers,
@@ -119,6 +121,7 @@ struct HostServices {
     clock: MajorityClock,
     subscriptions: ClusterSubscriptions,
     scripts: LuaScripts,
+    loader: Option<Arc<dyn KeyLoader>>,
     turn_operations: Cell<u64>,
 }
 
@@ -137,6 +140,7 @@ impl HostServices {
                 now_ms: self.clock.corrected_time_ms(),
                 is_time_known: self.clock.is_known(),
                 node: self.node,
+                loader: self.loader.as_deref(),
                 slots: None,
                 subscribers,
                 scripts: &self.scripts,
@@ -260,6 +264,7 @@ impl ShardHost {
                 clock: MajorityClock::new(options.seed),
                 subscriptions: ClusterSubscriptions::default(),
                 scripts: LuaScripts::default(),
+                loader: None,
                 turn_operations: Cell::new(0),
             },
             replicas: (0..options.shards).map(&mut open).collect::<Result<_>>()?,
@@ -370,7 +375,7 @@ impl ShardHost {
     #[must_use]
     pub fn wake_at(&self) -> Mono {
         let is_due = |(request, at): &(ClientRequest, Mono)| {
-            *at <= self.now() && self.target_node(request.shard).is_some()
+            *at <= self.now() && self.target_node(request).is_some()
         };
         match self.replicas.iter().any(ShardReplica::has_background_work)
             || self.waiting.iter().any(is_due)
@@ -420,8 +425,14 @@ impl ShardHost {
     /// Handles a message from another node.
     pub fn receive(&mut self, from: NodeId, mut message: HostMessage) {
         let now = self.now();
-        self.heard_at.insert(from, now);
-        match Notice::take_from(&mut message) {
+        let notice = Notice::take_from(&mut message);
+        match notice {
+            Some(Ok(Notice::Busy)) if self.is_sidelined(from) => return,
+            // A node whose event loop is blocked sends this too, so it doesn't make the node reachable.
+            Some(Ok(Notice::Disk(_))) => {}
+            _ => _ = self.heard_at.insert(from, now),
+        }
+        match notice {
             Some(Ok(notice)) => return self.on_notice(from, notice),
             // Every notice is repeated, so a malformed one can be treated as lost.
             Some(Err(_)) => return,
@@ -497,7 +508,7 @@ impl ShardHost {
 
     /// Returns the message that tells a peer that this node is alive but busy. While one turn takes longer than the
     /// heartbeat interval, the driver should send it to every peer at that interval. The peers then start no election, and
-    /// their requests keep waiting.
+    /// their requests keep waiting, unless this node's disk has stalled.
     #[must_use]
     pub fn busy_notice() -> HostMessage {
         Notice::Busy.to_message()
@@ -515,6 +526,7 @@ impl ShardHost {
                         .for_each(|replica| replica.on_peer_busy(now, from));
                 }
             }
+            Notice::Disk(trouble) => _ = self.members.troubled_disks.insert(from, (trouble, now)),
             Notice::Finished(finished) => {
                 self.replicas
                     .iter_mut()
@@ -688,6 +700,7 @@ impl ShardHost {
         }
         self.heard_at.retain(|_, at| now.since(*at) < election);
         self.tick_health();
+        self.tick_disk_health();
         let is_reachable = |node| node == id.node || self.heard_at.contains_key(&node);
         self.services.subscriptions.retain_nodes(is_reachable);
         // A leader repeats `WorkResult::Blocked` for each blocked request several times per request timeout. Each of

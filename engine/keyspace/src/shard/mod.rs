@@ -5,6 +5,7 @@ mod disk;
 mod export;
 mod leader;
 mod members;
+mod parked;
 mod parts;
 mod replies;
 mod salvage;
@@ -48,6 +49,8 @@ use crate::limits::{DATABASES, KEPT_LOG_BYTES_MAX, KEPT_LOG_ENTRIES_MAX};
 
 /// How long a leader waits before it starts again on a snapshot that it was unable to read.
 const SNAPSHOT_RETRY: Duration = Duration::from_secs(30);
+/// How often the wait before an attempt to rebalance can double. Each failed attempt pauses the shard.
+const REBALANCE_DOUBLINGS_MAX: u32 = 4;
 
 /// Returns the shard that owns a hash slot. Each of the `shards` shards owns one range of slots.
 #[must_use]
@@ -126,6 +129,8 @@ pub struct ShardReplica {
     receiver: SnapshotReceiver,
     problem: Option<Error>,
     has_healthy_peer: bool,
+    /// Whether a stalled disk keeps this replica from leading.
+    is_sidelined: bool,
     /// Until when this damaged replica relies on the leader's word that the group has removed it.
     released_until: Mono,
 }
@@ -168,10 +173,11 @@ impl ShardReplica {
             kept_bytes,
             compact_after: 0,
             incomplete_batch: Vec::new(),
-            sender: SnapshotSender::new(settings.kept_log_percent),
+            sender: SnapshotSender::new(settings.kept_log_percent, settings.shards),
             receiver: SnapshotReceiver::default(),
             problem: None,
             has_healthy_peer: false,
+            is_sidelined: false,
             released_until: Mono(0),
         })
     }
@@ -287,12 +293,12 @@ impl ShardReplica {
         )
     }
 
-    pub(crate) fn can_accept_work(&self) -> bool {
+    pub(crate) fn can_accept(&self, work: &ClientWork) -> bool {
         !self.is_write_stalled()
             && self
                 .leader
                 .as_ref()
-                .is_some_and(ShardLeader::can_accept_work)
+                .is_some_and(|leader| leader.can_accept(work))
     }
 
     pub(crate) fn has_background_work(&self) -> bool {
@@ -335,10 +341,10 @@ impl ShardReplica {
         waited: Duration,
         results: &mut WorkResults,
     ) {
-        let accepts_work = self.can_accept_work();
+        let accepts_work = self.can_accept(work);
         match self.leader_and_view(now, context) {
             Some((leader, view)) if accepts_work => {
-                leader.run_work(view, origin, work, waited, results)
+                leader.run_work(view, origin, work, waited, &[], results)
             }
             _ => results.push((origin, WorkResult::Retry)),
         }
@@ -370,7 +376,9 @@ impl ShardReplica {
             message,
             GroupMessage::Raft(RaftMessage::InstallSnapshot { .. })
         );
-        if !self.is_write_stalled() && !is_snapshot {
+        let is_declined = self.is_sidelined
+            && matches!(message, GroupMessage::Raft(RaftMessage::TimeoutNow { .. }));
+        if !self.is_write_stalled() && !is_snapshot && !is_declined {
             self.raft.step(now, from, message);
             self.step_down_if_deposed(results);
         }
@@ -464,6 +472,12 @@ impl ShardReplica {
         if self.is_write_stalled() {
             return;
         }
+        let here = self.settings.id;
+        self.is_sidelined = wanted.is_sidelined(here.node, here, &self.raft.config().0.voters);
+        if self.is_sidelined {
+            // Without ticks, a follower starts no election, and a leader whose handover fails is replaced like a dead one.
+            return self.hand_over_at_once(now, wanted);
+        }
         self.raft.tick(now);
         self.step_down_if_deposed(results);
         let voters = &self.raft.config().0.voters;
@@ -492,6 +506,7 @@ impl ShardReplica {
         {
             // The handover failed. Serve the clients for a while before the next attempt.
             leader.since = now;
+            leader.failed_handovers += 1;
         }
         let is_settled = now.since(leader.since)
             >= if is_damaged {
@@ -499,7 +514,9 @@ impl ShardReplica {
             } else {
                 2 * election
             };
-        let preferred = Some(self.shard).filter(|_| self.settings.shards > 1 && is_settled);
+        let backoff = election * (2 << leader.failed_handovers.min(REBALANCE_DOUBLINGS_MAX));
+        let preferred = Some(self.shard)
+            .filter(|_| self.settings.shards > 1 && now.since(leader.since) >= backoff);
         match next_membership_change(&self.raft, now, self.settings.id, wanted, preferred) {
             _ if leader.successor.is_some() || leader.has_partly_proposed_batch() => {}
             // If Raft is busy, the next tick proposes the change again.
@@ -511,6 +528,23 @@ impl ShardReplica {
         }
     }
 
+    /// If this replica leads, transfers the shard without waiting for the writes in progress, which the disk may never
+    /// finish. Their clients' nodes send them to the next leader.
+    fn hand_over_at_once(&mut self, now: Mono, wanted: &WantedMembers) {
+        let voters = self.raft.config().0.voters.iter().copied();
+        let fit = voters.filter(|voter| wanted.is_fit_to_lead(*voter, self.settings.id));
+        let Some(successor) =
+            fit.max_by_key(|voter| self.raft.progress(now, *voter).map(|it| it.matched))
+        else {
+            return;
+        };
+        // Raft rejects this on a follower, or during another transfer.
+        _ = self.raft.transfer(now, successor);
+        if let Some(leader) = &mut self.leader {
+            leader.successor = Some((successor.node, now));
+        }
+    }
+
     /// Does all the work that is possible without further input.
     pub(crate) fn process_pending_work(
         &mut self,
@@ -519,6 +553,7 @@ impl ShardReplica {
     ) -> Result<()> {
         if let Some((leader, view)) = self.leader_and_view(now, context) {
             leader.run_background_work(view);
+            leader.resume_parked(view, &mut out.results);
         }
         match self.drive_raft(now, context.is_time_known, out) {
             Err(why) if matches!(why, Error::DiskFull { .. }) || self.is_sstable_damage(&why) => {
