@@ -373,7 +373,8 @@ impl ShardLeader {
             .update(|used| used + operations);
         let changed = self.data.overlay.open_batch_bytes() > before;
         if !writes {
-            self.bytes_written_by_reads += self.data.overlay.open_batch_bytes() - before;
+            self.bytes_written_by_reads +=
+                self.data.overlay.open_batch_bytes().saturating_sub(before);
         }
         let done = WorkDone {
             steps,
