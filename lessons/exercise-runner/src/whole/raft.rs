@@ -258,15 +258,17 @@ impl RaftObserver {
         let lost = committed
             .find(|(at, commit)| commit.term < term && leader.log.get(*at) != Some(&commit.entry));
         lost.map_or(Ok(()), |(at, commit)| {
+            let has_entry = |node: &NodeId| self.nodes[node].log.get(at) == Some(&commit.entry);
+            let holders = Vec::from_iter(self.nodes.keys().copied().filter(has_entry));
             Err(format!(
                 "Leader Completeness is violated. In term {}, {} applied {} at index {}. {id} has now won term {term} \
-                 with votes from {}, but its log doesn't have that entry. Either the entry was committed too early, \
-                 or a node lost it after acknowledging it.",
+                 with votes from {}, but its log doesn't have that entry. The entry is now saved on {}.",
                 commit.term,
                 commit.node,
                 commit.entry,
                 at + 1,
-                format_node_list(voters)
+                format_node_list(voters),
+                format_node_list(&holders)
             ))
         })
     }

@@ -2,6 +2,7 @@
 //!
 //! Every run starts all nodes before its actions, and ends with [`ScenarioAction::Verify`].
 
+mod compaction;
 mod leases;
 mod replicated;
 mod sharded;

@@ -1,5 +1,6 @@
 //! The scenarios of stages 3 to 6, which have one Raft group.
 
+use super::compaction::add_compaction_scenarios;
 use super::leases::add_lease_scenarios;
 use super::{ScenarioWriter, cas, delete, get, put};
 use crate::sim::NetworkQuality::{Duplicating, Faulty};
@@ -75,6 +76,17 @@ pub(super) fn add_election_scenarios(s: &mut ScenarioWriter) {
             Run(900),
         ]);
     }
+
+    s.begin_scenario("A follower stops hearing from a healthy leader", 3);
+    s.add_actions([
+        Elect(0),
+        Run(30),
+        Hold(0, 2),
+        Hold(1, 2),
+        AwaitCandidate(2),
+        Run(30),
+        Redeliver,
+    ]);
 
     s.add_random_scenario(&[], 6);
 }
@@ -316,6 +328,24 @@ pub(super) fn add_read_and_retry_scenarios(s: &mut ScenarioWriter) {
     ]);
     s.add_traffic(3, KEYS, 10);
 
+    s.begin_scenario(
+        "A retry reaches a new leader that has its uncommitted entry",
+        3,
+    );
+    s.add_actions([
+        Elect(0),
+        Run(30),
+        Hold(1, 0),
+        Hold(2, 0),
+        Start(0, put("a", "x")),
+        Run(120),
+        Crash(0..1),
+        DropHeld,
+        AwaitWinner(1),
+        Hold(2, 1),
+        Run(700),
+    ]);
+
     add_lease_scenarios(s);
     s.add_random_scenario(KEYS, 6);
 }
@@ -401,6 +431,10 @@ pub(super) fn add_snapshot_scenarios(s: &mut ScenarioWriter) {
     s.add_actions([Elect(1)]);
     s.add_puts(1, "a", 11);
     s.add_actions([Arm(0..1, Snapshot), Partition(0..0), Run(500)]);
+    // This write needs the follower, so it can't wait for a later snapshot that covers its whole log.
+    s.add_actions([Heal, Elect(1), Crash(2..3), Call(1, put("a", "y"))]);
+
+    add_compaction_scenarios(s);
 
     s.begin_scenario("Compaction frees disk space", 3);
     s.add_actions([ExpectBoundedDisk]);

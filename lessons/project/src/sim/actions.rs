@@ -49,6 +49,8 @@ pub(crate) enum ScenarioAction {
     AwaitHeld,
     /// Delivers the held messages, even across a partition, and stops holding.
     Release,
+    /// Loses the held messages, and stops holding.
+    DropHeld,
     /// Keeps delivering the first node's latest message to the second, so that a vote is cast as early as possible.
     RepeatUntilElected(usize, usize),
     Network(NetworkQuality),
@@ -62,6 +64,8 @@ pub(crate) enum ScenarioAction {
     Start(usize, StoreRequest),
     /// Like `Start`, but the client ignores replies, and retries only in `Verify`. Each request needs its own key.
     StartOnce(usize, StoreRequest),
+    /// Sends puts to a slot, one after another, until its node compacts its log or should have done so.
+    WriteUntilSnapshot(usize),
     /// Starts a get at every node that reports itself as a leader.
     ReadAtLeaders(String),
     /// Like `Call`, but the result is lost, and the client retries only in `Verify`.
@@ -130,6 +134,7 @@ impl ProjectSim<'_> {
                 self.run_until(ELECTION_WAIT_MS, |sim| !sim.links.held.is_empty())?;
             }
             A::Release => self.release_messages(),
+            A::DropHeld => self.drop_held_messages(),
             A::RepeatUntilElected(from, to) => {
                 self.repeat_until_elected(self.slots[from], self.slots[to])?
             }
@@ -156,6 +161,7 @@ impl ProjectSim<'_> {
             A::StartOnce(slot, request) => {
                 self.start_request_without_retries(self.slots[slot], request)?
             }
+            A::WriteUntilSnapshot(slot) => self.write_until_snapshot(self.slots[slot])?,
             A::ReadAtLeaders(key) => {
                 for node in 0..self.nodes.len() {
                     if self.reported_state(node).role == Role::Leader {
@@ -182,6 +188,18 @@ impl ProjectSim<'_> {
             at_ms: self.now_ms,
             text,
         });
+    }
+
+    fn write_until_snapshot(&mut self, node: usize) -> RuleResult {
+        let before = self.reported_state(node).snapshot_index;
+        for number in 0..=self.layout.log_entries_max {
+            if self.reported_state(node).snapshot_index > before {
+                break;
+            }
+            let put = StoreRequest::Put("filler".to_owned(), number.to_string());
+            self.send_and_expect_result(node, &put, false)?;
+        }
+        Ok(())
     }
 
     fn move_to_slot(&mut self, slot: usize, node: Option<usize>) {

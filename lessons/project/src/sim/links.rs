@@ -71,6 +71,13 @@ impl ProjectSim<'_> {
         }
     }
 
+    pub(super) fn drop_held_messages(&mut self) {
+        if !core::mem::take(&mut self.links.holding).is_empty() {
+            self.add_to_trace_and_timeline("The delayed messages are lost".to_owned());
+        }
+        self.links.held.clear();
+    }
+
     fn latest_message(&self, from: usize, to: usize) -> Option<InFlightMessage> {
         let (src, receiver) = (node_name(from), node_name(to));
         self.records

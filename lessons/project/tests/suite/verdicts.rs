@@ -2,6 +2,8 @@
 
 use core::ops::RangeInclusive;
 
+use kvorum::NodeId;
+use kvorum_exercise_runner::RaftSafetyCheck;
 use kvorum_project::check::Failure;
 use kvorum_project::internal::{node_to_replay, skip_determinism_check, summary_lines};
 use kvorum_project::protocol::Effect;
@@ -234,6 +236,26 @@ fn the_node_that_fell_behind_is_the_one_to_replay() {
         failure.message
     );
     assert!(failure.message.contains(&format!("{node}: follower")));
+}
+
+#[test]
+fn a_leader_without_a_committed_entry_is_reported_with_the_nodes_that_have_it() {
+    let [n1, n2, n3] = [1, 2, 3].map(NodeId);
+    let mut check = RaftSafetyCheck::new([n1, n2, n3].into_iter());
+    let log = [(1, "x".to_owned())];
+    for node in [n1, n2] {
+        check
+            .on_save(node, 1, Some(n1.to_string()), Some(&log))
+            .unwrap();
+    }
+    check.on_elected(n1, 1).unwrap();
+    check.on_commit(n1, 1, "x").unwrap();
+    // The commit was right and nothing was lost. The mistake is the vote of n2.
+    for node in [n2, n3] {
+        check.on_save(node, 2, Some(n3.to_string()), None).unwrap();
+    }
+    let report = check.on_elected(n3, 2).unwrap_err();
+    assert!(report.ends_with("is now saved on n1 and n2."), "{report}");
 }
 
 #[test]
