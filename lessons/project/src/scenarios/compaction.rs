@@ -65,6 +65,7 @@ pub(super) fn add_compaction_scenarios(s: &mut ScenarioWriter) {
         Partition(0..0),
         Call(0, put("a", "y")),
         Crash(0..1),
+        Run(20),
         Restart(1..2),
         Elect(2),
         Call(2, get("b")),
