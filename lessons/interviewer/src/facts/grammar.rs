@@ -265,6 +265,41 @@ pub(super) fn is_question(words: &[String]) -> bool {
         || matches!(words, [_, _, .., comma, tag] if comma == "," && list_contains("right correct yes yeah ok okay", tag))
 }
 
+/// Returns whether dictated words, which have no punctuation, ask something without starting like a question. They may put
+/// a verb before its subject, as in "and at night do we still need that", or end in a tag, as in "so it's small right".
+pub(super) fn is_dictated_question(words: &[String]) -> bool {
+    let is_inverted = words.array_windows().any(|[before, verb, subject, next]| {
+        // In "if we can we should", the verb belongs to the word before it.
+        !list_contains("i we you they it", before)
+            && (list_contains("do are am can could should would", verb)
+                && list_contains("i we you they", subject)
+                || verb == "does"
+                    && list_contains("it that this", subject)
+                    && list_contains("need have mean matter", next))
+    });
+    let asks_after_failure = starts_with_condition(words)
+        && words.array_windows().any(|[before, verb, subject]| {
+            list_contains("down fails dies crashes", before)
+                && list_contains("is are do does", verb)
+                && list_contains("the that it our", subject)
+        });
+    let asks_who = words.array_windows().any(|[before, who, verb]| {
+        !list_contains("decide decides know knows on about of", before)
+            && who == "who"
+            && list_contains("wins goes should does", verb)
+    });
+    let asks_opinion = find_phrase(words, "what matters") == Some(0)
+        && !words.iter().any(|word| list_contains("is are", word));
+    // In "let me get this right", the last word isn't a tag.
+    is_inverted
+        || asks_after_failure
+        || asks_who
+        || asks_opinion
+        || matches!(words, [_, _, .., before, tag] if tag == "right"
+            && !list_contains("this that it is are be all the you not sounds seems looks", before)
+            && !words.iter().any(|word| list_contains("get got getting", word)))
+}
+
 /// Returns whether a sentence is a statement that starts like a question, such as "Any two quorums overlap." Only a
 /// final period or a greater length distinguishes it from a terse question such as "any latency targets".
 pub(super) fn is_statement_with_question_opener(words: &[String], has_period: bool) -> bool {
@@ -280,6 +315,12 @@ pub(super) fn is_statement_with_question_opener(words: &[String], has_period: bo
         && !words
             .iter()
             .any(|word| list_contains("please question", word))
+}
+
+/// Returns whether a remark turns to another question, and not to the next phase.
+pub(super) fn turns_to_another_question(words: &[String]) -> bool {
+    let has = |phrase: &str| find_phrase(words, phrase).is_some();
+    (has("next question") || has("come back to")) && !has("move on") && !has("please")
 }
 
 /// Returns whether the words are a short fragment without a verb, such as "read write ratio".

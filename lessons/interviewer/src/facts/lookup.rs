@@ -241,7 +241,16 @@ impl FactSheet {
             (rest.first()).is_some_and(|second| second.ranking_key() == first.ranking_key());
         let is_explained =
             first.unexplained.count_ones() <= score_and_unexplained_word_limits(first.strength).1;
-        (is_explained && !is_tied).then_some(first.topic)
+        // Words that many topics share, such as "second" and "minute", are too little evidence without a pattern.
+        let is_distinctive = |stem: &String| {
+            let users = self
+                .topics
+                .iter()
+                .filter(|topic| topic.is_fact() && topic.related.contains(stem));
+            first.topic.related.contains(stem) && !self.neutral.contains(stem) && users.count() == 1
+        };
+        let is_named = first.strength.is_some() || stems.iter().any(is_distinctive);
+        (is_explained && is_named && !is_tied).then_some(first.topic)
     }
 
     /// Returns the fact that a wordy question names more clearly than any other, or two facts that it names equally

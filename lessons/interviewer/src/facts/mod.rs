@@ -192,6 +192,7 @@ impl FactSheet {
         if let Some(topic) = self
             .topic_by_name(text)
             .or_else(|| self.find_selected_topic(text, asked_in))
+            .or_else(|| self.find_invitation_to_ask(text, asked_in.phase))
         {
             clarified.push_answer(text.trim(), topic, asked_in);
             return clarified;
@@ -343,7 +344,12 @@ impl FactSheet {
                 .collect();
             let is_answer = !is_clarifying
                 && grammar::is_statement_with_question_opener(&words, text.ends_with('.'));
-            let asks = text.ends_with(['?', '？']) || grammar::is_question(&words) && !is_answer;
+            let asks = text.ends_with(['?', '？'])
+                || grammar::is_question(&words) && !is_answer
+                || is_clarifying
+                    && !text.ends_with(['.', '!', ':', ';'])
+                    && (grammar::is_dictated_question(&words)
+                        || is_brief_assumption(&words) && self.mentions_fact(&words));
             CandidateSentence { text, words, asks }
         };
         let mut sentences: Vec<_> = grammar::split_sentences(text)

@@ -11,8 +11,12 @@ pub(super) type WordSet = u128;
 pub(super) const QUESTION_WORDS_MAX: usize = WordSet::BITS as usize;
 /// The most words that `..` skips.
 const GAP_WORDS_MAX: usize = 3;
-/// The words that may come between any two words of a phrase.
-const ARTICLES: [&str; 8] = ["a", "an", "the", "our", "your", "my", "any", "their"];
+/// The articles and spoken fillers that may come between any two words of a phrase.
+#[rustfmt::skip]
+const SKIPPABLE_WORDS: &[&str] = &[
+    "a", "an", "the", "our", "your", "my", "any", "their",
+    "actually", "really", "basically", "usually", "typically", "roughly", "um", "uh",
+];
 
 /// Alternative phrases, each a sequence of stems.
 pub(super) type Synonyms = Arc<Vec<Vec<String>>>;
@@ -107,15 +111,15 @@ fn longest_phrase_match_at(terms: &[PatternTerm], stems: &[String], at: usize) -
     let PatternTerm::AnyOf(any) = first else {
         return (at..=at + GAP_WORDS_MAX).find_map(|at| longest_phrase_match_at(rest, stems, at));
     };
-    let is_article = |at: usize| {
+    let is_skippable = |at: usize| {
         stems
             .get(at)
-            .is_some_and(|stem| ARTICLES.contains(&&**stem))
+            .is_some_and(|stem| SKIPPABLE_WORDS.contains(&&**stem))
     };
     let matched = |phrase: &Vec<String>| {
         let (mut words, mut next): (WordSet, usize) = (0, at);
         for stem in phrase {
-            if next > at && is_article(next) && stems[next] != *stem {
+            if next > at && is_skippable(next) && stems[next] != *stem {
                 next += 1;
             }
             if stems.get(next) != Some(stem) {
@@ -124,9 +128,9 @@ fn longest_phrase_match_at(terms: &[PatternTerm], stems: &[String], at: usize) -
             words |= 1 << next;
             next += 1;
         }
-        let after_article =
-            || is_article(next).then(|| longest_phrase_match_at(rest, stems, next + 1))?;
-        Some(words | longest_phrase_match_at(rest, stems, next).or_else(after_article)?)
+        let after_skip =
+            || is_skippable(next).then(|| longest_phrase_match_at(rest, stems, next + 1))?;
+        Some(words | longest_phrase_match_at(rest, stems, next).or_else(after_skip)?)
     };
     let phrases = any.iter().flat_map(|class| class.iter());
     phrases

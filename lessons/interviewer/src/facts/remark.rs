@@ -3,6 +3,7 @@
 use super::lookup::word_stems;
 use super::sheet::{FactSheet, SheetTopic, TopicRole};
 use super::{grammar, words};
+use crate::phase::Phase;
 
 impl FactSheet {
     /// Returns the first topic that has a `remark` phrase in these words.
@@ -22,6 +23,17 @@ impl FactSheet {
         let words = words::split_words(last);
         let role = self.find_remark_topic(&words).map(|topic| topic.role);
         role == Some(TopicRole::MoveOn) && self.is_remark_with_filler(&words)
+    }
+
+    /// In the requirements phase, the candidate asks the questions, so "next question" announces one of theirs. Returns
+    /// the topic that invites it.
+    pub(super) fn find_invitation_to_ask(&self, text: &str, phase: Phase) -> Option<&SheetTopic> {
+        let announces = phase == Phase::Requirements
+            && grammar::turns_to_another_question(&words::split_words(text))
+            && self.is_remark_only_message(text);
+        self.topics
+            .iter()
+            .find(|topic| announces && topic.role == TopicRole::Invite)
     }
 
     /// Returns whether the words are a remark with little but filler around it.

@@ -8,6 +8,20 @@ const TYPO_LETTERS_MIN: usize = 5;
 const WRONG_LETTER_LETTERS_MIN: usize = 7;
 /// The word that stands for any number.
 const NUMBER: &str = "#";
+/// The words before which `'s` means "is", as in "the limiter's down", and isn't a possessive.
+const PREDICATES: &[&str] = &[
+    "a",
+    "an",
+    "the",
+    "no",
+    "not",
+    "down",
+    "over",
+    "still",
+    "already",
+    "gone",
+    "unreachable",
+];
 
 /// Returns the lowercase words of `text`. Commas are words, contractions are expanded, and numbers become `#`.
 pub(super) fn split_words(text: &str) -> Vec<String> {
@@ -29,7 +43,8 @@ pub(super) fn split_words(text: &str) -> Vec<String> {
         }
     }
     let mut words = Vec::new();
-    for word in spaced.split_whitespace() {
+    let mut typed = spaced.split_whitespace().peekable();
+    while let Some(word) = typed.next() {
         let word = word.trim_matches('\'');
         let unit = word.trim_start_matches(|letter: char| letter.is_ascii_digit());
         let parts = match word {
@@ -50,6 +65,9 @@ pub(super) fn split_words(text: &str) -> Vec<String> {
                 Some((verb, "t")) => [verb.strip_suffix('n').unwrap_or(verb), "not"],
                 Some((pronoun @ ("what" | "how" | "who" | "where" | "it" | "that"), "s")) => {
                     [pronoun, "is"]
+                }
+                Some((noun, "s")) if typed.peek().is_some_and(|next| PREDICATES.contains(next)) => {
+                    [noun, "is"]
                 }
                 Some((first, _)) => [first, ""],
                 None => [word, ""],
@@ -72,6 +90,9 @@ pub(super) fn stem(word: &str) -> String {
     // Without their endings, these would be "CAS", "NIC" and "not".
     if let whole @ ("case" | "nice" | "note" | "noted") = word.trim_end_matches('s') {
         return whole.to_owned();
+    }
+    if matches!(word, "goes" | "going") {
+        return "go".to_owned();
     }
     if let Some(rest) = strip_suffix(word, "ies").or_else(|| strip_suffix(word, "ied")) {
         return format!("{rest}y");
