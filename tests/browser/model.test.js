@@ -102,7 +102,7 @@ for (const [mode, home, device] of /** @type {const} */ ([
     assert.equal(mock.requests.length, 0);
 
     mock.responses = [
-      { status: 429, headers: { "Retry-After": "0" } },
+      { status: 429, headers: { "Retry-After": new Date(0).toUTCString() } },
       { status: 400 },
       reply({ facts: ["latency"] }),
       reply({ question: "What does a <i>timeout</i> mean?" }),

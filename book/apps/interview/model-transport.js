@@ -40,6 +40,17 @@
     return outcome;
   };
 
+  /**
+   * Returns `Retry-After`, with a date converted to seconds. They count from the server's `Date` if CORS exposes it.
+   * @param {Headers} headers
+   */
+  const retryAfterInSeconds = (headers) => {
+    const value = headers.get("Retry-After");
+    if (!value?.endsWith("GMT")) return value;
+    const nowMs = Date.parse(headers.get("Date") ?? "") || Date.now();
+    return String(Math.max(0, Date.parse(value) - nowMs) / 1000);
+  };
+
   /** A browser doesn't say why a request failed, so this lists the usual causes. @param {string} url */
   const unreachable = (url) =>
     [
@@ -101,7 +112,7 @@
     }
     // The browser hides a redirect's status code.
     const status = response.type === "opaqueredirect" ? 300 : response.status;
-    return app.call("model-read", { status, retry_after: response.headers.get("Retry-After"), body: text, key });
+    return app.call("model-read", { status, retry_after: retryAfterInSeconds(response.headers), body: text, key });
   };
 
   app.model = /** @type {InterviewModel} */ ({ key: "", failures: 0, accepted: {}, send });

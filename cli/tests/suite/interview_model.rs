@@ -170,6 +170,19 @@ fn every_failure_falls_back_and_loses_nothing() {
             Some(2),
         ),
         (
+            response("429 Slow\r\nRetry-After: Wed, 01 Jan 2020 00:00:00 GMT", ""),
+            "limiting your requests (HTTP 429)",
+            Some(2),
+        ),
+        (
+            response(
+                "429 Slow\r\nDate: Wed, 01 Jan 2020 00:00:00 GMT\r\nRetry-After: Wed, 01 Jan 2020 01:00:00 GMT",
+                "",
+            ),
+            "limiting your requests (HTTP 429)",
+            Some(1),
+        ),
+        (
             response("429 Slow\r\nRetry-After: 3600", ""),
             "limiting your requests (HTTP 429)",
             Some(1),

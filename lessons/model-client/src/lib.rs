@@ -7,7 +7,7 @@ use std::io::{ErrorKind, Read as _};
 use std::ops::ControlFlow;
 use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 use std::{env, thread};
 
 use kvorum::live::read_text;
@@ -15,6 +15,7 @@ use kvorum_interviewer::model::chat::{
     ApiKey, ChatAttempt, ChatOutcome, ChatProgress, ChatRequest, ChatResponse, KEY_BYTES_MAX,
     ModelEndpoint, ModelFailure, REPLY_TOKENS_DEFAULT,
 };
+use ureq::http::HeaderMap;
 use ureq::tls::{PemItem, RootCerts, TlsConfig, parse_pem};
 use ureq::{Agent, Proxy};
 
@@ -73,6 +74,23 @@ fn trusted_root_certificates() -> Result<RootCerts, String> {
         )),
         false => Ok(RootCerts::new_with_certs(&certificates)),
     }
+}
+
+/// Returns the `Retry-After` header, with a date converted to seconds. They count from the response's `Date` if it has
+/// one, because the server's clock may differ from ours.
+fn retry_after_in_seconds(headers: &HeaderMap) -> Option<String> {
+    let text = |name: &str| headers.get(name)?.to_str().ok();
+    let date = |name: &str| httpdate::parse_http_date(text(name)?).ok();
+    let Some(retry_at) = date("Retry-After") else {
+        return text("Retry-After").map(str::to_owned);
+    };
+    #[allow(
+        clippy::disallowed_methods,
+        reason = "an HTTP date is a wall-clock time"
+    )]
+    let now = date("Date").unwrap_or_else(SystemTime::now);
+    let wait = retry_at.duration_since(now).unwrap_or_default();
+    Some(wait.as_secs_f64().to_string())
 }
 
 /// A client for one model at one endpoint.
@@ -240,8 +258,11 @@ impl ModelClient {
                 break;
             }
         }
-        let retry_after = head.headers.get("Retry-After");
-        let retry_after = retry_after.and_then(|value| value.to_str().ok());
-        Ok(response.into_outcome(head.status.as_u16(), retry_after, self.key.as_ref()))
+        let retry_after = retry_after_in_seconds(&head.headers);
+        Ok(response.into_outcome(
+            head.status.as_u16(),
+            retry_after.as_deref(),
+            self.key.as_ref(),
+        ))
     }
 }
