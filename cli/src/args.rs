@@ -311,10 +311,10 @@ mod tests {
   interview ",
             "Experiment:
 ",
-            "Run a cluster:
+            "Run a live cluster:
   serve ",
             "Manage data:
-  store ",
+  backup ",
             "Other:
 ",
             "--db",

@@ -13,7 +13,7 @@
 //! | 130 | interrupted |
 //!
 //! Each subcommand has its own module. The folders follow the groups of `kvorum --help`: `study`, `experiment`, `live`
-//! ("Run a cluster"), `store` ("Manage data") and `other`. The `console` folder has the input and output that they
+//! (a live cluster and its backups), `store` and `other`. The `console` folder has the input and output that they
 //! share. All commands print through [`terminal`] and access files through [`files`].
 
 pub mod args;

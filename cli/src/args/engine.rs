@@ -88,6 +88,9 @@ character. For example:
 To compare architectures, run the same script with --mode leaderless, --mode
 raft and --mode primary. A fault such as `kill owner(cart)` works in all three.
 
+A failure of `kvorum torture --server` runs with `kvorum torture --replay`, and
+a failure of your solution to an exercise with `kvorum exercise run`.
+
 To see all commands and settings, run `kvorum cluster` and type `help`. You can
 also run `kvorum learn` and open the page \"The scenario language\".
 
@@ -127,16 +130,16 @@ pub struct ClusterArgs {
     /// The replication factor [default: 3, or the number of nodes if there are fewer than 3]
     #[arg(long, value_name = "N", value_parser = parse_integer::<usize>)]
     pub replication: Option<usize>,
-    /// The number of replicas that must respond to a read [default: a majority of N]
+    /// The number of replicas that must respond to a read (`levels.get` in a design) [default: a majority of N]
     #[arg(long, value_name = "R", value_parser = parse_integer::<usize>)]
     pub read: Option<usize>,
-    /// The number of replicas that must acknowledge a write [default: a majority of N]
+    /// The number of replicas that must acknowledge a write (`levels.put` in a design) [default: a majority of N]
     #[arg(long, value_name = "W", value_parser = parse_integer::<usize>)]
     pub write: Option<usize>,
     /// The random seed for the simulation
     #[arg(long, default_value_t = 7, value_parser = parse_integer::<u64>)]
     pub seed: u64,
-    /// The replication mode
+    /// The replication mode (`architecture` in a design)
     #[arg(long, default_value = "leaderless", value_parser = replication_mode_parser())]
     pub mode: ReplicationMode,
 }
@@ -397,7 +400,7 @@ pub struct TortureArgs {
 pub(crate) struct TortureOptions {
     #[command(flatten)]
     pub(crate) runs: TortureArgs,
-    /// Simulate the default table of `kvorum serve`, with Redis commands
+    /// Simulate the Raft mode of `kvorum serve`, with Redis commands
     #[arg(long, conflicts_with_all = ["mode", "services"])]
     pub(crate) server: bool,
     /// Run a scenario that --server printed, from a file or from standard input (-)

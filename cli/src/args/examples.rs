@@ -72,7 +72,7 @@ pub(super) const EXAMPLES: &[(&str, &str, &str)] = &[
     ("estimate", "Store five replicas of 10 billion items on NVMe disks", "kvorum estimate --items 10b --item 1KB --replication 5 --hardware nvme"),
     ("design", "Run a design, and save its charts", "kvorum design cart.toml --svg charts.svg"),
     ("torture", "Test Raft with 100 seeds", "kvorum torture --mode raft --seeds 100"),
-    ("torture", "Test the live server's default table", "kvorum torture --server --seeds 10"),
+    ("torture", "Test the live server's Raft mode", "kvorum torture --server --seeds 10"),
     ("torture", "Find a script that exposes a missing fsync", "kvorum torture --mutant skip-fsync"),
     ("serve", "Start five Raft nodes that accept faults", "kvorum serve --nodes 5 --faults"),
     ("serve", "Start a leaderless cluster in which the last write wins", "kvorum serve --mode leaderless --table lww write=1 --data lww-data"),

@@ -9,8 +9,8 @@ use super::STYLES;
 const GROUPS: [(&str, &str); 5] = [
     ("Study", "learn"),
     ("Experiment", "tour"),
-    ("Run a cluster", "serve"),
-    ("Manage data", "store"),
+    ("Run a live cluster", "serve"),
+    ("Manage data", "backup"),
     ("Other", "book"),
 ];
 

@@ -297,13 +297,13 @@ pub struct EstimateArgs {
     /// The ratio of peak traffic to average traffic
     #[arg(long, value_name = "FACTOR")]
     pub peak: Option<String>,
-    /// The fraction of requests that are writes, such as 20% or 0.2
+    /// The fraction of requests that are writes, such as 20% or 0.2 (the rest are `workload.reads` in a design)
     #[arg(long, value_name = "SHARE")]
     pub writes: Option<String>,
-    /// The number of stored items [default: one per user]
+    /// The number of stored items (`workload.keys` in a design) [default: one per user]
     #[arg(long, value_name = "COUNT")]
     pub items: Option<String>,
-    /// The size of one item, including its key
+    /// The size of one item, including its key (`workload.size` in a design)
     #[arg(long, value_name = "BYTES")]
     pub item: Option<String>,
     /// The replication factor

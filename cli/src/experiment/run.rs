@@ -3,6 +3,7 @@
 use std::io::Write as _;
 
 use kvorum::script::{self, ModeOverride, Report, RunOptions, ScriptError, Step};
+use kvorum_keyspace_sim::TableScenario;
 use serde_json::{Value, json};
 
 use crate::args::RunArgs;
@@ -35,7 +36,10 @@ pub fn run(args: &RunArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     });
     let report = match ran {
         Ok(report) => report,
-        Err(error) => {
+        Err(mut error) => {
+            if text.parse::<TableScenario>().is_ok() {
+                error.message = "this scenario is for the live server's code: run it with `kvorum torture --replay FILE`".to_owned();
+            }
             if args.json {
                 print_json(terminal, &error_json(&file, args, &error))?;
             }

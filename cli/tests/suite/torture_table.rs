@@ -16,6 +16,13 @@ fn report(ran: &Ran) -> Value {
 }
 
 #[test]
+fn run_names_the_command_that_replays_a_server_scenario() {
+    let script = torture("--seed 3 --steps 2 --script").ends_with(0).out;
+    let ran = Place::new().feed(&["run", "-"], script).ends_with(2);
+    ran.complains("kvorum torture --replay");
+}
+
+#[test]
 fn a_seed_and_its_script_give_the_same_run() {
     let first = report(&torture("--seed 3 --steps 2 --json").ends_with(0));
     let script = torture("--seed 3 --steps 2 --script").ends_with(0).out;
