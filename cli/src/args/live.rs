@@ -46,7 +46,8 @@ pub struct ServeArgs {
     /// The cluster's data folder.
     #[command(flatten)]
     pub folder: DataArgs,
-    /// How a leaderless cluster handles concurrent writes. With `cas`, each key's replicas agree on each write. With
+    /// How a leaderless cluster handles concurrent writes, like `conflict=` in a script.
+    /// With `cas`, each key's replicas agree on each write. With
     /// `lww`, the last write wins. With `siblings`, all versions are kept. Implies --mode leaderless [default: cas]
     #[arg(long, value_parser = choice(["cas".into(), "lww".into(), "siblings".into(), PossibleValue::new("raft").hide(true)]))]
     pub table: Option<String>,
