@@ -61,6 +61,8 @@ says() { # CODE TEXT ARGUMENT ...
 says 0 'java -jar kvorum.jar exercise watch' exercise start 2.1
 says 1 'java -jar kvorum.jar exercise hint 2.1' exercise check
 says 2 'Usage: java -jar kvorum.jar run' run
+says 0 'StoreNode.java' project start --dir store
+[[ -f store/pom.xml ]] || fail "'project start' wrote no pom.xml"
 printf 'put cart milk\nget cart -> milk\n' >größe.kv
 says 0 'milk' run größe.kv
 

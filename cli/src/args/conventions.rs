@@ -209,6 +209,10 @@ fn old_spellings_still_work_but_no_help_page_shows_them() {
             "plan-topology --join n6 --replication 2",
         ),
         ("record check", "progress check"),
+        (
+            "exercise start 2.1 --language java",
+            "exercise start 2.1 --lang java",
+        ),
         ("record rebuild --db a", "progress rebuild --db a"),
     ] {
         assert_eq!(

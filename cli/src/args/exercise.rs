@@ -27,7 +27,7 @@ pub(crate) enum ExerciseOperation {
         exercise: String,
         /// The programming language. The default is the language that you used last. The first time, it is Python, or
         /// Java if you run Kvorum from the JAR
-        #[arg(long, value_parser = language_parser())]
+        #[arg(long, alias = "language", value_parser = language_parser())]
         lang: Option<Language>,
     },
     /// Test your solution and show the first failure
@@ -89,7 +89,7 @@ pub(crate) enum ExerciseOperation {
         /// Check only this exercise
         exercise: Option<String>,
         /// Check only this language
-        #[arg(long, value_parser = language_parser())]
+        #[arg(long, alias = "language", value_parser = language_parser())]
         lang: Option<Language>,
         /// Use the exercises in this lessons folder instead of the built-in exercises
         #[arg(long, value_name = "FOLDER", value_hint = ValueHint::DirPath)]
@@ -111,7 +111,7 @@ pub struct ExerciseRunArgs {
     #[arg(value_hint = ValueHint::FilePath)]
     pub script: Option<PathBuf>,
     /// The programming language [default: the one you used last]
-    #[arg(long, value_parser = language_parser())]
+    #[arg(long, alias = "language", value_parser = language_parser())]
     pub lang: Option<Language>,
     /// Open the run in your browser, where you can step through its messages
     #[arg(long)]
@@ -146,7 +146,7 @@ pub struct Which {
     /// The number or name of the exercise [default: the exercise in the current folder, or the one you started last]
     pub exercise: Option<String>,
     /// The programming language [default: the one you used last]
-    #[arg(long, value_parser = language_parser())]
+    #[arg(long, alias = "language", value_parser = language_parser())]
     pub lang: Option<Language>,
 }
 

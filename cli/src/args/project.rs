@@ -19,12 +19,17 @@ pub(crate) struct ProjectArgs {
     pub(crate) command: ProjectCommand,
 }
 
+/// Someone who runs the command from the JAR may have no other language installed.
+fn default_language() -> &'static str {
+    std::env::var_os("KVORUM_JAR").map_or("python", |_| "java")
+}
+
 #[derive(Clone, Debug, Subcommand)]
 pub(crate) enum ProjectCommand {
     /// Create a starter program
     Start {
         /// The programming language
-        #[arg(long, alias = "lang", default_value = "python", value_parser = choice(languages()))]
+        #[arg(long, alias = "lang", default_value = default_language(), value_parser = choice(languages()))]
         language: String,
         /// The folder to create it in
         #[arg(long, default_value = DEFAULT_FOLDER, value_name = "FOLDER", value_hint = ValueHint::DirPath)]
