@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterator
 from datetime import timedelta
 from pathlib import Path
 from typing import Any, Literal
+from uuid import UUID
 
 import kvorum
 import pytest
@@ -195,6 +196,10 @@ def test_only_the_stream_delivers_a_write_that_the_target_missed(
         (
             lambda it: it.transactions.write([Item.incr("a")], token=3, timeout=2),
             "transact incr a 1 token=3 timeout=2s",
+        ),
+        (
+            lambda it: it.transactions.write([Item.incr("a")], token=UUID(int=7)),
+            "transact incr a 1 token=3879606111517518181",
         ),
         (lambda it: it.transactions.read(["a"], timeout=2), "transact get a timeout=2s"),
         (lambda it: it.transactions.configure(takeover=2), "coordinator recovery=on takeover=2s"),

@@ -8,7 +8,9 @@ Get a handle from ``cluster.transactions``, ``cluster.stream``, ``cluster.indexe
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from datetime import timedelta
+from hashlib import sha256
 from typing import Any, Literal, Self, TypedDict, Unpack
+from uuid import UUID
 
 from kvorum._conditions import warn_if_unconditional
 from kvorum._native import Pending
@@ -149,7 +151,7 @@ class TransactionsHandle(_Service):
     """Runs transactions across partitions with two-phase commit. ``cluster.transactions`` returns it."""
 
     def write(
-        self, items: Iterable[TransactionItem], *, token: int | None = None, timeout: _Duration | None = None
+        self, items: Iterable[TransactionItem], *, token: int | UUID | None = None, timeout: _Duration | None = None
     ) -> list[VersionedValue]:
         """Applies all items or none, and returns a result for each. The limits are 100 distinct keys and 4 MiB.
 
@@ -162,9 +164,12 @@ class TransactionsHandle(_Service):
         return self.start_write(items, token=token, timeout=timeout).result()
 
     def start_write(
-        self, items: Iterable[TransactionItem], *, token: int | None = None, timeout: _Duration | None = None
+        self, items: Iterable[TransactionItem], *, token: int | UUID | None = None, timeout: _Duration | None = None
     ) -> Pending[list[VersionedValue]]:
         """Starts a write() and returns immediately."""
+        if isinstance(token, UUID):
+            # The engine's keys are integers. Java derives the same 63 bits.
+            token = int.from_bytes(sha256(token.bytes).digest()[:8]) >> 1
         return self._start("transact", items=items, token=token, timeout=timeout)
 
     def read(self, keys: Iterable[bytes | str], *, timeout: _Duration | None = None) -> list[VersionedValue]:

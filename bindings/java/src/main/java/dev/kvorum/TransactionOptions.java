@@ -1,9 +1,13 @@
 package dev.kvorum;
 
 import dev.kvorum.internal.Request;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * The options of a write transaction. Begin with {@link #none}.
@@ -30,6 +34,23 @@ public record TransactionOptions(Optional<Long> token, Optional<Duration> timeou
      */
     public TransactionOptions withToken(long token) {
         return new TransactionOptions(Optional.of(token), timeout);
+    }
+
+    /**
+     * Sets the idempotency key to a 63-bit hash of a UUID.
+     *
+     * @param token the new value
+     * @return the changed settings
+     */
+    public TransactionOptions withToken(UUID token) {
+        ByteBuffer bytes = ByteBuffer.allocate(2 * Long.BYTES);
+        bytes.putLong(token.getMostSignificantBits()).putLong(token.getLeastSignificantBits());
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(bytes.array());
+            return withToken(ByteBuffer.wrap(hash).getLong() >>> 1);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM has SHA-256", e);
+        }
     }
 
     /**

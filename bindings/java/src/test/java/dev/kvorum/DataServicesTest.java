@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -303,6 +304,7 @@ class DataServicesTest {
                 "transact delete a token=1 timeout=2s", it -> it.transactions().write(List.of(delete("a")), options));
         assertSameCommand(
                 "coordinator recovery=on takeover=2s", it -> it.transactions().enableRecovery(ofSeconds(2)));
+        assertEquals(ONCE.withToken(3879606111517518181L), ONCE.withToken(new UUID(0, 7)));
         assertSameCommand("coordinator kill", it -> it.transactions().kill());
         assertSameCommand("stream retention=2s", it -> it.stream().configure(ofSeconds(2)));
         ConsumerSettings consumer =
