@@ -32,6 +32,7 @@ pub mod internal {
     pub const OVERVIEW: &str = include_str!("../text/five-minutes.md");
 
     pub use crate::builder::build_with_progress;
+    pub use crate::player::design::design_page;
     pub use crate::progress::{BuildStep, Progress};
     pub use crate::serve::serve_with_progress;
 }

@@ -1,5 +1,6 @@
 //! Generates the simulation player as a single HTML file with the engine embedded.
 
+pub(crate) mod design;
 mod exercise;
 mod project;
 

@@ -26,11 +26,17 @@ const FILES: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/files.rs"));
 
 /// Returns the contents of an embedded text file from `book/theme`.
 pub(crate) fn theme_file(name: &str) -> &'static str {
-    let found = FILES
-        .iter()
-        .find(|(path, _)| path.strip_prefix("theme/") == Some(name));
-    let (_, bytes) = found.expect("every file of the theme is embedded");
-    str::from_utf8(bytes).expect("the theme's scripts and styles are UTF-8")
+    embedded_text(&format!("theme/{name}"))
+}
+
+/// Returns the contents of an embedded text file, given its path in `book`.
+pub(crate) fn embedded_text(path: &str) -> &'static str {
+    str::from_utf8(embedded_file(path)).expect("the scripts and styles are UTF-8")
+}
+
+pub(crate) fn embedded_file(path: &str) -> &'static [u8] {
+    let found = FILES.iter().find(|it| it.0 == path);
+    found.expect("every file of the pages is embedded").1
 }
 
 /// The book's sources on disk. They exist for at least as long as this value.

@@ -178,6 +178,9 @@ pub(crate) enum CliCommand {
     /// Run one node of a live cluster (called by `kvorum serve`)
     #[command(hide = true)]
     ServeNode(ServeNodeArgs),
+    /// Answer requests about designs (called by the Java library)
+    #[command(hide = true)]
+    DesignCalls,
 }
 
 impl CliCommand {

@@ -5,7 +5,7 @@ use std::path::Path;
 use crate::args::{CliCommand, QuizCommand};
 use crate::console::terminal::Terminal;
 use crate::exit::{Exit, Stop};
-use crate::experiment::{design, estimate, repl, ring, run, topology, torture, tour};
+use crate::experiment::{design, design_api, estimate, repl, ring, run, topology, torture, tour};
 use crate::other::{completions, man};
 use crate::study::{
     challenge, cheatsheet, exercise, hunt, interview, learn, maintenance, plan, progress, project,
@@ -41,6 +41,7 @@ pub(crate) fn run_command(
         CliCommand::Store(store) => store::run_store(store, terminal),
         CliCommand::Serve(args) => live::serve::serve(&live::mode::apply_mode(args)?, terminal),
         CliCommand::ServeNode(args) => live::serve::serve_node(args),
+        CliCommand::DesignCalls => design_api::serve_design_calls(),
         CliCommand::Top { args, .. } => live::top::top(args, terminal),
         CliCommand::Fault { args, .. } => live::fault::fault(args, terminal),
         CliCommand::Node(args) => live::members::change_membership(args, terminal),

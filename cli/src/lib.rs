@@ -48,6 +48,12 @@ use crate::exit::{Exit, Stop};
 
 pub use crate::compat::aliases::root::upkeep;
 
+/// Items for Kvorum's own crates. They can change in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::experiment::design_api::answer_design_call;
+}
+
 /// Runs the command with `args` and returns the exit code. The first argument is the text that the user types to start
 /// the program, such as `kvorum` or `java -jar kvorum.jar`.
 ///

@@ -64,4 +64,12 @@ def describe(statements: list[ast.stmt], parent: str) -> Iterator[str]:
 def list_api(package: Path) -> set[str]:
     """Lists the API of the package in a folder."""
     files = [*package.glob("[!_]*.py"), *package.glob("__init__.py"), *package.glob("*.pyi")]
-    return {line for file in files for line in describe(ast.parse(file.read_bytes()).body, file.stem)}
+    modules = {file: file.stem for file in files} | {file: file.parent.name for file in package.glob("*/[!_]*.py")}
+    lines = {line for file, name in modules.items() for line in describe(ast.parse(file.read_bytes()).body, name)}
+    # A subpackage defines its exports in private modules.
+    for init in package.glob("*/__init__.py"):
+        name = init.parent.name
+        lines.update(describe(ast.parse(init.read_bytes()).body, name))
+        statements = [it for file in init.parent.glob("_*.py") for it in ast.parse(file.read_bytes()).body]
+        lines.update(describe([it for it in statements if f"export {name}.{getattr(it, 'name', '')}" in lines], name))
+    return lines

@@ -17,6 +17,7 @@ mod caught;
 mod cli;
 mod cluster;
 mod convert;
+mod design;
 mod errors;
 mod fork;
 mod lease;
@@ -44,6 +45,8 @@ mod _native {
     use crate::cli::cli_main;
     #[pymodule_export]
     use crate::cluster::{Cluster, Pending};
+    #[pymodule_export]
+    use crate::design::_design_call;
     #[pymodule_export]
     use crate::fork::_after_fork;
     #[pymodule_export]

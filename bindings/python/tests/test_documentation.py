@@ -51,11 +51,12 @@ def test_the_examples_of_the_package_run(tmp_path: Path, monkeypatch: pytest.Mon
         (1, "b'milk'\ndown leader\n['no-op', 'put cart milk', 'no-op']\n"),
         (2, "None\n1\n"),
         (3, "[b'alice']\n"),
+        (4, "True\nFalse\n"),
     ],
 )
 def test_the_example_of_the_readme_runs_and_prints_what_it_says(place: int, expected: str) -> None:
     blocks = re.findall(r"```python\n(.*?)```", README.read_text(encoding="utf-8"), re.DOTALL)
-    assert len(blocks) == 4
+    assert len(blocks) == 5
     printed = io.StringIO()
     with contextlib.redirect_stdout(printed):
         exec(compile(blocks[place], str(README), "exec"), {})

@@ -285,8 +285,9 @@ pub struct CheatsheetArgs {
 }
 
 /// `kvorum estimate`
-#[derive(Clone, Debug, clap::Args)]
+#[derive(Clone, Debug, clap::Args, serde::Deserialize)]
 #[command(after_help = ESTIMATE_HELP)]
+#[serde(deny_unknown_fields)]
 pub struct EstimateArgs {
     /// The number of daily active users
     #[arg(long, value_name = "COUNT")]
@@ -308,6 +309,7 @@ pub struct EstimateArgs {
     pub item: Option<String>,
     /// The replication factor
     #[arg(long = "replication", alias = "copies", value_name = "N")]
+    #[serde(rename = "replication")]
     pub copies: Option<String>,
     /// The number of replicas that each read queries
     #[arg(long, value_name = "R")]

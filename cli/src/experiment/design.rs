@@ -146,7 +146,9 @@ pub(crate) fn run_design_command(args: &DesignArgs, terminal: &mut Terminal) -> 
 }
 
 /// Calls `test` with each index from 0 until it returns `None`, on all cores, and returns the findings in order.
-fn test_in_parallel(test: &(dyn Fn(usize) -> Option<ClaimFinding> + Sync)) -> Vec<ClaimFinding> {
+pub(super) fn test_in_parallel(
+    test: &(dyn Fn(usize) -> Option<ClaimFinding> + Sync),
+) -> Vec<ClaimFinding> {
     let next = AtomicUsize::new(0);
     let work = || {
         let indexes = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));

@@ -40,17 +40,10 @@ pub(crate) fn run_estimate(
     }
     let own_catalog = options.catalog.as_deref().map(read_catalog).transpose()?;
     let catalog = own_catalog.as_ref().unwrap_or(Catalog::built_in());
-    let hardware = match &options.hardware {
-        Some(name) => catalog.find_hardware(name).map_err(Stop::Usage)?,
-        None => catalog.default_hardware(HardwareRole::Store),
-    };
-    validate_hardware_role(args, hardware)?;
-    let assumed = inputs_from_args(args, hardware)?;
-    let inputs = match args.miss {
-        Some(_) => assumed,
-        None => fit_miss_rate_to_memory(assumed, hardware, SKEW).map_err(Stop::Usage)?,
-    };
-    if inputs.miss_rate > assumed.miss_rate {
+    let spell_flag = |name: &str| format!("--{name}");
+    let (inputs, hardware) = prepare_inputs(args, options.hardware.as_deref(), catalog, spell_flag)
+        .map_err(Stop::Usage)?;
+    if args.miss.is_none() && inputs.miss_rate > Inputs::default().miss_rate {
         terminal.note(&format!(
             "The working set doesn't fit in memory, so the estimate sends {:.0}% of the reads to disk. Use --miss to set that.",
             100.0 * inputs.miss_rate
@@ -105,6 +98,26 @@ pub(crate) fn run_estimate(
     Ok(Exit::Done)
 }
 
+/// Chooses the hardware, and fills in the inputs that weren't given. `spell` writes an option's name for an error message.
+pub(super) fn prepare_inputs<'a>(
+    args: &EstimateArgs,
+    hardware: Option<&str>,
+    catalog: &'a Catalog,
+    spell: fn(&str) -> String,
+) -> Result<(Inputs, &'a Hardware), String> {
+    let hardware = match hardware {
+        Some(name) => catalog.find_hardware(name)?,
+        None => catalog.default_hardware(HardwareRole::Store),
+    };
+    validate_hardware_role(args, hardware, spell)?;
+    let assumed = inputs_from_args(args, hardware, spell)?;
+    let inputs = match args.miss {
+        Some(_) => assumed,
+        None => fit_miss_rate_to_memory(assumed, hardware, SKEW)?,
+    };
+    Ok((inputs, hardware))
+}
+
 fn read_catalog(path: &Path) -> Result<Catalog, Stop> {
     let text = read_text(path, CATALOG_BYTES_MAX).map_err(|error| error.to_string());
     text.and_then(|text| Catalog::parse(&text)).map_err(|why| {
@@ -116,19 +129,24 @@ fn read_catalog(path: &Path) -> Result<Catalog, Stop> {
 }
 
 /// Rejects a profile that stores no data, and options that the profile would ignore.
-fn validate_hardware_role(args: &EstimateArgs, hardware: &Hardware) -> Result<(), Stop> {
+fn validate_hardware_role(
+    args: &EstimateArgs,
+    hardware: &Hardware,
+    spell: fn(&str) -> String,
+) -> Result<(), String> {
     let sets_disk_io = args.write_amp.is_some() || args.miss.is_some() || args.disk_rate.is_some();
     let problem = match hardware.role {
-        HardwareRole::App => "stores no data; choose a store or cache profile",
+        HardwareRole::App => "stores no data; choose a store or cache profile".to_owned(),
         HardwareRole::Cache if sets_disk_io => {
-            "does no disk I/O; leave out --write-amp, --miss and --disk-rate"
+            let [write_amp, miss, disk_rate] = ["write-amp", "miss", "disk-rate"].map(spell);
+            format!("does no disk I/O; leave out {write_amp}, {miss} and {disk_rate}")
         }
         _ => return Ok(()),
     };
-    Err(Stop::Usage(format!(
+    Err(format!(
         "the hardware profile '{}' {problem}",
         hardware.name
-    )))
+    ))
 }
 
 fn describe_node(inputs: &Inputs, hardware: &Hardware) -> String {
@@ -149,7 +167,11 @@ fn describe_node(inputs: &Inputs, hardware: &Hardware) -> String {
     )
 }
 
-fn inputs_from_args(args: &EstimateArgs, hardware: &Hardware) -> Result<Inputs, Stop> {
+fn inputs_from_args(
+    args: &EstimateArgs,
+    hardware: &Hardware,
+    spell: fn(&str) -> String,
+) -> Result<Inputs, String> {
     let mut inputs = Inputs::default().with_hardware(hardware);
     let bytes = |text: &str| typed::parse_size(text).map(|size| size.bytes);
     let rate = |text: &str| typed::parse_data_rate(text).map(|size| size.bytes);
@@ -200,12 +222,12 @@ fn inputs_from_args(args: &EstimateArgs, hardware: &Hardware) -> Result<Inputs, 
     ];
     for (name, text, read, value) in given {
         if let Some(text) = text {
-            *value = read(text).map_err(|why| Stop::Usage(format!("--{name}: {why}")))?;
+            *value = read(text).map_err(|why| format!("{}: {why}", spell(name)))?;
         }
     }
     inputs.items = match &args.items {
         Some(text) => {
-            typed::parse_count(text).map_err(|why| Stop::Usage(format!("--items: {why}")))?
+            typed::parse_count(text).map_err(|why| format!("{}: {why}", spell("items")))?
         }
         None => inputs.users,
     };

@@ -1,6 +1,7 @@
 //! The commands under "Experiment" in the help, which run the simulator and the capacity models.
 
 pub(crate) mod design;
+pub(crate) mod design_api;
 mod design_input;
 pub mod estimate;
 pub(crate) mod play;

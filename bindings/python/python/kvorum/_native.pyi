@@ -41,6 +41,7 @@ __all__ = [
     "VersionVector",
     "__version__",
     "_after_fork",
+    "_design_call",
     "_panic_for_test",
     "_read",
     "cli_main",
@@ -1506,6 +1507,9 @@ def error_codes() -> list[tuple[str, str, bool]]:
 
 def _after_fork() -> None:
     """Called by Python in the child after a fork."""
+
+def _design_call(request: str) -> str:
+    """Answers a JSON request from ``kvorum.design``."""
 
 def _panic_for_test(cluster: Cluster | None = None) -> None:
     """Panics inside a call on `cluster`, or on a worker thread if no cluster is given, so that tests can check panic

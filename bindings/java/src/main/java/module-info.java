@@ -4,6 +4,7 @@ module dev.kvorum {
     requires static org.junit.jupiter.api;
 
     exports dev.kvorum;
+    exports dev.kvorum.design;
     exports dev.kvorum.junit;
     exports dev.kvorum.parts;
 }

@@ -1,0 +1,349 @@
+package dev.kvorum.design;
+
+import dev.kvorum.internal.DesignProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * A system design: boxes, the arrows between them, a workload and some claims.
+ *
+ * <pre>{@code
+ * Design design = Design.example("cache-aside").withSetting("db", "nodes", 6);
+ * System.out.println(design.runLoad().cost().totalUsd());
+ * design.check("durable").assertPassed();
+ * }</pre>
+ *
+ * <p>A design is immutable, so each {@code with} method returns a new one, and threads can share it. Kinds and settings
+ * are those of a design file. A value is text such as {@code "50k"}, a number, a boolean or a {@code Duration}, and null
+ * restores the default. An unfinished design is allowed, so a wrong setting causes an {@link
+ * dev.kvorum.InvalidArgumentException} only when the design runs. Interrupting the thread stops any call.
+ */
+public final class Design {
+
+    private final DesignContents contents;
+
+    /** The text of the catalog, or null for the built-in one. */
+    private final String catalog;
+
+    private Design(Object contents, String catalog) {
+        this.contents = new DesignContents(contents);
+        this.catalog = catalog;
+    }
+
+    /**
+     * Returns a design without any boxes.
+     *
+     * @return the design
+     */
+    public static Design empty() {
+        return parse("");
+    }
+
+    /**
+     * Parses a design.
+     *
+     * @param text a design file, a Mermaid flowchart or an Excalidraw drawing
+     * @return the design
+     */
+    public static Design parse(String text) {
+        return new Design(DesignProcess.call(Map.of("call", "parse", "text", text)), null);
+    }
+
+    /**
+     * Reads a file in any format that {@link #parse} accepts.
+     *
+     * @param file the file
+     * @return the design
+     * @throws IOException if the file can't be read
+     */
+    public static Design load(Path file) throws IOException {
+        return parse(Files.readString(file));
+    }
+
+    /**
+     * Returns one of the whiteboard's examples. The error for a wrong name lists them.
+     *
+     * @param name a name such as {@code cache-aside}
+     * @return the design
+     */
+    public static Design example(String name) {
+        return new Design(DesignProcess.call(Map.of("call", "example", "name", name)), null);
+    }
+
+    /**
+     * Returns the boxes, arrows, claims and settings.
+     *
+     * @return the contents
+     */
+    public DesignContents contents() {
+        return contents;
+    }
+
+    /**
+     * Adds a box, or changes its kind.
+     *
+     * @param id the box's ID
+     * @param kind a kind such as {@code cache} or {@code raft}
+     * @return the changed design
+     */
+    public Design withBox(String id, String kind) {
+        return withBox(id, kind, Map.of());
+    }
+
+    /**
+     * Adds or changes a box.
+     *
+     * @param id the box's ID
+     * @param kind a kind such as {@code cache} or {@code raft}
+     * @param settings the settings to change
+     * @return the changed design
+     */
+    public Design withBox(String id, String kind, Map<String, ?> settings) {
+        Map<String, String> texts = SettingText.format(settings);
+        texts.put("kind", Objects.requireNonNull(kind, "kind"));
+        return edit(Map.of("edit", "box", "id", id, "settings", texts));
+    }
+
+    /**
+     * Changes one setting of an existing box.
+     *
+     * @param id the box's ID
+     * @param name a setting such as {@code nodes}
+     * @param value the new value, or null for the default
+     * @return the changed design
+     */
+    public Design withSetting(String id, String name, Object value) {
+        Map<String, String> texts = SettingText.format(Collections.singletonMap(name, value));
+        return edit(Map.of("edit", "box", "id", id, "settings", texts));
+    }
+
+    /**
+     * Removes a box and its arrows.
+     *
+     * @param id the box's ID
+     * @return the changed design
+     */
+    public Design withoutBox(String id) {
+        return edit(Map.of("edit", "remove_box", "id", id));
+    }
+
+    /**
+     * Adds an arrow from each box to the next, unless there is one already.
+     *
+     * @param path the IDs of two or more boxes
+     * @return the changed design
+     */
+    public Design withArrows(String... path) {
+        return withArrows(List.of(path), Map.of());
+    }
+
+    /**
+     * Adds or changes the arrow from each box to the next.
+     *
+     * @param path the IDs of two or more boxes
+     * @param settings the settings to change, such as {@code retries} or {@code async}
+     * @return the changed design
+     */
+    public Design withArrows(List<String> path, Map<String, ?> settings) {
+        return edit(Map.of("edit", "arrows", "path", path, "settings", SettingText.format(settings)));
+    }
+
+    /**
+     * Removes every arrow from one box to another.
+     *
+     * @param source the ID of the box where the arrow starts
+     * @param target the ID of the box that it points to
+     * @return the changed design
+     */
+    public Design withoutArrow(String source, String target) {
+        return edit(Map.of("edit", "remove_arrow", "source", source, "target", target));
+    }
+
+    /**
+     * Adds or changes an operation. Your operations replace {@code get} and {@code put}.
+     *
+     * @param name the operation's name
+     * @param settings the settings to change, such as {@code kind}
+     * @return the changed design
+     */
+    public Design withOperation(String name, Map<String, ?> settings) {
+        return edit(Map.of("edit", "operation", "name", name, "settings", SettingText.format(settings)));
+    }
+
+    /**
+     * Changes the traffic.
+     *
+     * @param settings the settings to change, such as {@code rate} or {@code reads}
+     * @return the changed design
+     */
+    public Design withWorkload(Map<String, ?> settings) {
+        return edit(Map.of("edit", "workload", "settings", SettingText.format(settings)));
+    }
+
+    /**
+     * Changes the regions.
+     *
+     * @param settings the settings to change, such as {@code count}
+     * @return the changed design
+     */
+    public Design withRegions(Map<String, ?> settings) {
+        return edit(Map.of("edit", "regions", "settings", SettingText.format(settings)));
+    }
+
+    /**
+     * Replaces the faults and spikes of the load run.
+     *
+     * @param events events such as {@code 10s..20s: fail zone 1}
+     * @return the changed design
+     */
+    public Design withEvents(String... events) {
+        return edit(Map.of("edit", "events", "events", List.of(events)));
+    }
+
+    /**
+     * Replaces the claims.
+     *
+     * @param claims claims such as {@code durable} or {@code p99 get under 10ms}
+     * @return the changed design
+     */
+    public Design withClaims(String... claims) {
+        return edit(Map.of("edit", "claims", "claims", List.of(claims)));
+    }
+
+    /**
+     * Makes the design an answer to an interview scenario, which has its own requirements.
+     *
+     * @param scenario an ID such as {@code kv}
+     * @return the changed design
+     */
+    public Design withScenario(String scenario) {
+        return edit(Map.of("edit", "scenario", "id", scenario));
+    }
+
+    /**
+     * Applies the fix that a check of this design found.
+     *
+     * @param result a result that has a fix
+     * @return the changed design
+     */
+    public Design withFix(ClaimResult result) {
+        Map<String, Object> edit = new HashMap<>(Map.of("edit", "fix"));
+        result.fix().ifPresent(fix -> edit.put("fix", fix.toMap()));
+        return edit(edit);
+    }
+
+    /**
+     * Uses your own hardware and prices.
+     *
+     * @param text a catalog in the format of {@code kvorum estimate --print-catalog}
+     * @return the changed design
+     */
+    public Design withCatalog(String text) {
+        return new Design(contents.toMap(), Objects.requireNonNull(text, "text"));
+    }
+
+    /**
+     * Runs the workload and its events through the load model.
+     *
+     * @return the latency, errors and cost
+     */
+    public LoadRun runLoad() {
+        return new LoadRun(call("run_load", Map.of()));
+    }
+
+    /**
+     * Searches for a counterexample to each claim. A failed claim throws nothing, so a test must call {@link
+     * CheckReport#assertPassed}.
+     *
+     * @param claims the claims to check, or none for the design's own
+     * @return the results
+     */
+    public CheckReport check(String... claims) {
+        Design design = claims.length == 0 ? this : withClaims(claims);
+        return new CheckReport(design, design.call("check_claims", Map.of()));
+    }
+
+    /**
+     * Checks the scenario's requirements, with its load and the built-in prices.
+     *
+     * @return the results
+     */
+    public CheckReport checkRequirements() {
+        return checkRequirements(0);
+    }
+
+    /**
+     * Checks the scenario's requirements after the interviewer has changed them.
+     *
+     * @param twists the number of the scenario's twists to apply
+     * @return the results
+     */
+    public CheckReport checkRequirements(int twists) {
+        return new CheckReport(this, call("check_requirements", Map.of("twists", twists)));
+    }
+
+    /**
+     * Returns the design file. A design that has been changed no longer has its file's comments.
+     *
+     * @return the text
+     */
+    public String toToml() {
+        return contents.text();
+    }
+
+    /**
+     * Returns a Mermaid flowchart that imports as the same design.
+     *
+     * @return the text
+     */
+    public String toMermaid() {
+        return (String) call("mermaid", Map.of());
+    }
+
+    /**
+     * Returns the drawing as a page that works offline.
+     *
+     * @return the HTML
+     */
+    public String toHtml() {
+        return renderPage(List.of());
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Design that && toToml().equals(that.toToml()) && Objects.equals(catalog, that.catalog);
+    }
+
+    @Override
+    public int hashCode() {
+        return toToml().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return toToml();
+    }
+
+    String renderPage(List<ClaimResult> results) {
+        List<?> fields = results.stream().map(ClaimResult::toMap).toList();
+        return (String) call("page", Map.of("results", fields));
+    }
+
+    private Design edit(Map<String, ?> edit) {
+        return new Design(call("edit", edit), catalog);
+    }
+
+    private Object call(String name, Map<String, ?> arguments) {
+        Map<String, Object> request = new HashMap<>(arguments);
+        request.put("call", name);
+        request.put("text", toToml());
+        request.put("catalog", catalog);
+        return DesignProcess.call(request);
+    }
+}

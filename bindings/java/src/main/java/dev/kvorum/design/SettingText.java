@@ -1,0 +1,32 @@
+package dev.kvorum.design;
+
+import dev.kvorum.InvalidArgumentException;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Writes the values of settings as a design file does. */
+final class SettingText {
+
+    private SettingText() {}
+
+    static Map<String, String> format(Map<String, ?> settings) {
+        Map<String, String> texts = new HashMap<>();
+        settings.forEach((name, value) -> texts.put(name, format(name, value)));
+        return texts;
+    }
+
+    static String format(String name, Object value) {
+        if (value == null || value instanceof String) {
+            return (String) value;
+        } else if (value instanceof Boolean isOn) {
+            return isOn ? "on" : "off";
+        } else if (value instanceof Duration time) {
+            return format(name, BigDecimal.valueOf(time.getSeconds()).add(BigDecimal.valueOf(time.getNano(), 9))) + "s";
+        } else if (value instanceof Number number && Double.isFinite(number.doubleValue())) {
+            return new BigDecimal(number.toString()).stripTrailingZeros().toPlainString();
+        }
+        throw new InvalidArgumentException(name + " must be text, a number, a boolean or a Duration, not " + value);
+    }
+}

@@ -1,0 +1,151 @@
+"""The ``Design`` class."""
+
+import os
+from copy import copy
+from pathlib import Path
+from typing import Any, Self
+
+from kvorum.design import _html
+from kvorum.design._calls import Setting, call, decode, format_settings
+from kvorum.design._results import CheckReport, ClaimResult, LoadRun
+from kvorum.design.records import DesignContents
+
+_DRAWING_HEIGHT_PIXELS = 340
+
+
+class Design:
+    """A system design: boxes, the arrows between them, a workload and some claims. A notebook shows its drawing.
+
+    A design is immutable, so each ``with_`` method returns a new one. Kinds and settings are those of a design file.
+    A value is text such as "50k", a number, a bool or a timedelta, and None restores the default. An unfinished design
+    is allowed, so a wrong setting raises InvalidArgument only when the design runs.
+    """
+
+    def __init__(self, text: str = "") -> None:
+        """Parses a design file, a Mermaid flowchart or an Excalidraw drawing. By default, the design is empty."""
+        self._contents: dict[str, Any] = call("parse", text=text)
+        self._catalog: str | None = None
+
+    @classmethod
+    def load(cls, path: str | os.PathLike[str]) -> Self:
+        """Reads a file in any of those formats."""
+        return cls(Path(path).read_text(encoding="utf-8"))
+
+    @classmethod
+    def example(cls, name: str) -> Self:
+        """Returns one of the whiteboard's examples, such as "cache-aside". The error for a wrong name lists them."""
+        return cls(call("example", name=name)["text"])
+
+    @property
+    def contents(self) -> DesignContents:
+        """A copy of the boxes, arrows, claims and settings."""
+        return decode(DesignContents, self._contents)
+
+    def with_box(self, box: str, /, kind: str | None = None, **settings: Setting) -> Self:
+        """Adds or changes the box with this ID, as in ``with_box("db", "raft", nodes=9)``. A new box needs a kind."""
+        return self._edit("box", id=box, settings=format_settings({"kind": kind, **settings}))
+
+    def without_box(self, box: str) -> Self:
+        """Removes a box and its arrows."""
+        return self._edit("remove_box", id=box)
+
+    def with_arrows(self, *path: str, **settings: Setting) -> Self:
+        """Adds or changes the arrow from each box to the next, as in ``with_arrows("users", "api", "db", retries=2)``.
+
+        With ``async_=True``, the caller doesn't wait for the result.
+        """
+        return self._edit("arrows", path=path, settings=format_settings(settings))
+
+    def without_arrow(self, source: str, target: str) -> Self:
+        """Removes every arrow from one box to another."""
+        return self._edit("remove_arrow", source=source, target=target)
+
+    def with_operation(self, name: str, /, **settings: Setting) -> Self:
+        """Adds or changes an operation, as in ``with_operation("view", kind="count")``. Yours replace get and put."""
+        return self._edit("operation", name=name, settings=format_settings(settings))
+
+    def with_workload(self, **settings: Setting) -> Self:
+        """Changes the traffic, as in ``with_workload(rate="50k", reads="95%")``."""
+        return self._edit("workload", settings=format_settings(settings))
+
+    def with_regions(self, **settings: Setting) -> Self:
+        """Changes the regions, as in ``with_regions(count=2)``."""
+        return self._edit("regions", settings=format_settings(settings))
+
+    def with_events(self, *events: str) -> Self:
+        """Replaces the faults and spikes of the load run, as in ``with_events("10s..20s: fail zone 1")``."""
+        return self._edit("events", events=events)
+
+    def with_claims(self, *claims: str) -> Self:
+        """Replaces the claims, as in ``with_claims("durable", "p99 get under 10ms")``."""
+        return self._edit("claims", claims=claims)
+
+    def with_scenario(self, scenario: str) -> Self:
+        """Makes the design an answer to an interview scenario, such as "kv", which has its own requirements."""
+        return self._edit("scenario", id=scenario)
+
+    def with_fix(self, result: ClaimResult) -> Self:
+        """Applies the fix that a check of this design found. Raises InvalidArgument if the result has none."""
+        return self._edit("fix", fix=result.fix)
+
+    def with_catalog(self, text: str) -> Self:
+        """Uses your own hardware and prices, in the format of ``kvorum estimate --print-catalog``."""
+        changed = copy(self)
+        changed._catalog = text
+        return changed
+
+    def run_load(self) -> LoadRun:
+        """Runs the workload and its events through the load model."""
+        return decode(LoadRun, self._call("run_load"))
+
+    def check(self, *claims: str) -> CheckReport:
+        """Searches for a counterexample to each of these claims, or by default to each of the design's own.
+
+        A failed claim raises nothing, so a test must call ``assert_passed()`` on the report.
+        """
+        return (self.with_claims(*claims) if claims else self)._check("check_claims")
+
+    def check_requirements(self, twists: int = 0) -> CheckReport:
+        """Checks the scenario's requirements after this many twists, with its load and the built-in prices."""
+        return self._check("check_requirements", twists=twists)
+
+    def to_toml(self) -> str:
+        """Returns the design file. A design that has been changed no longer has its file's comments."""
+        return str(self._contents["text"])
+
+    def to_mermaid(self) -> str:
+        """Returns a Mermaid flowchart that imports as the same design."""
+        return str(self._call("mermaid"))
+
+    def to_html(self) -> str:
+        """Returns the drawing as a page that works offline."""
+        return self._render_page([])
+
+    def _call(self, action: str, **arguments: object) -> Any:
+        return call(action, text=self.to_toml(), catalog=self._catalog, **arguments)
+
+    def _edit(self, edit: str, **arguments: object) -> Self:
+        changed = copy(self)
+        changed._contents = call("edit", text=self.to_toml(), edit=edit, **arguments)
+        return changed
+
+    def _check(self, action: str, **arguments: object) -> CheckReport:
+        return CheckReport(decode(list[ClaimResult], self._call(action, **arguments)), self._render_page)
+
+    def _render_page(self, results: list[ClaimResult]) -> str:
+        return str(self._call("page", results=results))
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, Design) and (self.to_toml(), self._catalog) == (other.to_toml(), other._catalog)
+
+    def __hash__(self) -> int:
+        return hash(self.to_toml())
+
+    def __str__(self) -> str:
+        return self.to_toml()
+
+    def __repr__(self) -> str:
+        return f"<Design with the boxes {[box.id for box in self.contents.boxes]}>"
+
+    def _repr_html_(self) -> str:
+        return _html.frame(self.to_html(), _DRAWING_HEIGHT_PIXELS)

@@ -1,0 +1,421 @@
+# Generated from the Rust types by bindings/generate_records.py. Don't edit this file.
+"""The records of ``kvorum.design``. A later release can add fields."""
+
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import TypedDict
+
+
+@dataclass(frozen=True, kw_only=True)
+class DesignBox:
+    """One box of a design."""
+
+    id: str
+    """The name that arrows and events use."""
+    kind: str
+    """What the box models, such as `cache` or `raft`."""
+    settings: dict[str, str]
+    """The settings, such as `nodes`."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class DesignArrow:
+    """One arrow of a design."""
+
+    source: str
+    """The ID of the box where the arrow starts."""
+    target: str
+    """The ID of the box that it points to."""
+    settings: dict[str, str]
+    """The settings, such as `retries`."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class DesignContents:
+    """The contents of a design file. Settings are text, and those that the file leaves at their defaults are
+    missing."""
+
+    text: str
+    """The design file, in TOML."""
+    scenario: str | None
+    """The ID of the interview scenario that the design answers, if any."""
+    boxes: list[DesignBox]
+    """The boxes."""
+    arrows: list[DesignArrow]
+    """The arrows. A box writes to its targets in this order."""
+    claims: list[str]
+    """The guarantees that the design claims."""
+    workload: dict[str, str]
+    """The settings of the traffic."""
+    regions: dict[str, str]
+    """The settings of the regions."""
+    events: list[str]
+    """The faults and spikes of the load run."""
+    import_notes: list[str]
+    """What Kvorum guessed or left out, if it has just imported the design from Mermaid or Excalidraw."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class LoadMetrics:
+    """What clients experienced during some period. A latency includes all retries. Requests that timed out are
+    counted, and those that were rejected at once are not. It is `None` if that leaves no requests."""
+
+    end_seconds: float
+    """The end of the period, in seconds from the start of the run."""
+    offered: float
+    """New requests per second."""
+    throughput: float
+    """Successful requests per second."""
+    retries: float
+    """Retries per second."""
+    error_ratio: float
+    """The fraction of the finished requests that failed."""
+    limited_ratio: float
+    """The part of that fraction that a limiter rejected."""
+    read_error_ratio: float
+    """The fraction of the finished reads that failed."""
+    write_error_ratio: float
+    """The fraction of the finished writes that failed."""
+    mean_ms: float | None
+    """The mean latency, in milliseconds."""
+    p50_ms: float | None
+    """The median latency, in milliseconds."""
+    p99_ms: float | None
+    """The 99th percentile of the latency, in milliseconds."""
+    read_p99_ms: float | None
+    """The 99th percentile of the reads alone, in milliseconds."""
+    write_p99_ms: float | None
+    """The 99th percentile of the writes alone, in milliseconds."""
+    hit_ratio: float | None
+    """The fraction of reads that the cache served, if there is a cache."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class OperationLoad:
+    """What the clients of one operation experienced. An operation without any traffic still has latencies and
+    error ratios."""
+
+    name: str
+    """The operation's name."""
+    overall: LoadMetrics
+    """The figures of the whole run."""
+    settled: LoadMetrics
+    """The figures of the last sixth of the run."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class TimelineEvent:
+    """An event, for marking on a chart."""
+
+    text: str
+    """What happens, such as `fail zone 1`."""
+    start_seconds: float
+    """The time at which it starts."""
+    end_seconds: float
+    """The time at which it ends, or the end of the run."""
+
+
+class MachineTier(StrEnum):
+    """A set of machines with the same job."""
+
+    COORDINATOR = "coordinator"
+    """The stateless servers between the clients and the store."""
+    CACHE = "cache"
+    """The cache nodes."""
+    STORE = "store"
+    """The nodes that hold the replicas."""
+    SERVICE = "service"
+    """Stateless application servers."""
+    LIMITER = "limiter"
+    """The servers of a rate limiter."""
+    QUEUE = "queue"
+    """The brokers of a queue."""
+    WORKER = "worker"
+    """The servers that process messages."""
+    BALANCER = "balancer"
+    """A load balancer or a directory, which has no machines of its own."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class BoxLoad:
+    """The load on some machines, with one value per window. Utilization is demand over capacity, so it can exceed
+    1."""
+
+    id: str
+    """The box's ID."""
+    tier: MachineTier
+    """The machines' job."""
+    region: int
+    """The region, counted from 1."""
+    zone: int | None
+    """The zone, counted from 1, or `None` for the whole region."""
+    machines: int
+    """The number of machines when the run ends. It is 0 for a managed service or an in-process cache."""
+    throughput: list[float]
+    """The requests or messages that the box accepts per second."""
+    utilization: list[float]
+    """The utilization of the busiest machine's busiest resource."""
+    mean_utilization: list[float]
+    """The average of that figure over all the machines."""
+    queue: list[float]
+    """The number of requests in the longest queue, or of messages in the box's longest backlog."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class BacklogLoad:
+    """The messages that a queue, a change stream or a write-behind cache holds for one consumer."""
+
+    id: str
+    """The ID of the box that holds the messages."""
+    consumer: str
+    """The ID of the box that gets them."""
+    peak: float
+    """The most messages that waited."""
+    last: float
+    """The messages that wait when the run ends."""
+    is_growing: bool
+    """Whether the backlog grows during the last sixth of the run."""
+    drained_seconds: float | None
+    """The time by which the backlog is gone, if there was one and it drained."""
+    lost: float
+    """The acknowledged messages that will never be processed."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Bottleneck:
+    """The resource with the highest utilization at any time in a run."""
+
+    id: str
+    """The ID of the box that has the resource."""
+    tier: MachineTier
+    """The machines that have the resource."""
+    resource: str
+    """`CPU`, `disk`, `network`, `space`, or `key` for the throughput of one key."""
+    utilization: float
+    """Demand over capacity."""
+    sentence: str
+    """A description for the user."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class CostItem:
+    """One line of the bill."""
+
+    name: str
+    """What is paid for."""
+    id: str | None
+    """The ID of the box, or `None` for the traffic of all boxes."""
+    usd: float
+    """The price per month."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class MonthlyCost:
+    """Prices per month, in US dollars. They don't include staff, backups or discounts."""
+
+    items: list[CostItem]
+    """The parts of the design that cost something."""
+    total_usd: float
+    """The sum of the items."""
+    dynamodb_on_demand_usd: float
+    """The price with on-demand DynamoDB in place of each key-value store. It includes the other boxes and their
+    traffic."""
+    dynamodb_provisioned_usd: float
+    """The same, with capacity that is provisioned for the peak."""
+    prices: str
+    """The region and date of the prices."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class LoadRun:
+    """A design's latency, errors and cost under its workload. They come from a queueing model, not from a
+    measurement."""
+
+    overall: LoadMetrics
+    """The averages and percentiles of the whole run."""
+    settled: LoadMetrics
+    """The same figures for the last sixth of the run, which shows the state that the system settles in after its
+    events."""
+    timeline: list[LoadMetrics]
+    """The same figures for consecutive windows of equal length."""
+    operations: list[OperationLoad]
+    """The figures of each operation that some client can send."""
+    events: list[TimelineEvent]
+    """The faults and spikes."""
+    boxes: list[BoxLoad]
+    """The load on each box in each region, followed by that box's zones. Clients have no entry."""
+    backlogs: list[BacklogLoad]
+    """The messages that wait for each consumer."""
+    bottleneck: Bottleneck
+    """The resource that runs out first."""
+    recovery_seconds: float | None
+    """The time from the first event until the errors stop. It is 0 without errors, and `None` if they never stop."""
+    unreplicated_writes: float | None
+    """If a region with asynchronous replication failed, the acknowledged writes that no other region had received."""
+    messages_per_request: float
+    """The average number of messages to and from replicas, before any event."""
+    cost: MonthlyCost
+    """The monthly cost."""
+    notes: list[str]
+    """Further findings, and what the figures leave out."""
+    is_overloaded: bool
+    """Whether, in the last sixth of the run, a backlog grows or a box other than a cache can't keep up."""
+    description: str
+    """The main findings, one per line."""
+    svg: str
+    """The charts of the run, as an SVG document."""
+
+
+class ClaimVerdict(StrEnum):
+    """The outcome of a check."""
+
+    HOLDS = "holds"
+    """No run contradicted the claim. This is evidence, not proof."""
+    FAILS = "fails"
+    """A run contradicted the claim."""
+    UNKNOWN = "unknown"
+    """The runs couldn't test the claim. This never passes."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class CounterexampleStep:
+    """One step of a counterexample, on the design's own boxes."""
+
+    seconds: float
+    """The virtual time since the first step."""
+    kind: str
+    """`step`, `fault` or `violation`."""
+    boxes: list[str]
+    """The IDs of the boxes to highlight."""
+    arrow: bool
+    """Whether `boxes` are the two ends of an arrow."""
+    caption: str
+    """What happens."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class DesignCounterexample:
+    """A run that breaks a claim."""
+
+    description: str
+    """The fault, and what the clients observed."""
+    steps: list[CounterexampleStep]
+    """The steps, if this is a run of the whole design."""
+    script: str | None
+    """The scenario script, if this is a run of one store."""
+    svg: str | None
+    """The charts as an SVG document, if this is a load run."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class SettingEdit:
+    """One changed line of a design file."""
+
+    key: str
+    """The name of a setting, such as `zones` or `index.scope`, or `levels.` followed by the name of an operation."""
+    value: str | None
+    """The new value in script syntax, or `None` to remove the line."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class VerifiedCure:
+    """A fix for a failed claim: a design change with which the claim passed every planned simulator run."""
+
+    text: str
+    """A sentence that describes the change."""
+    changes: list[SettingEdit]
+    """The lines of the design file to change. This is empty if the only fix would break a requirement."""
+    breaks: str | None
+    """A claim that held before the change and fails after it, if there is one."""
+    runs: int
+    """The number of runs that tested the claim with the fix applied."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class ClaimResult:
+    """The result of checking one claim or requirement."""
+
+    claim: str
+    """The text of the claim or requirement."""
+    verdict: ClaimVerdict
+    """Whether it holds, fails or is unknown."""
+    runs: int
+    """The number of runs that were tried."""
+    summary: str
+    """The extent of the search, or the reason why the verdict is unknown."""
+    counterexample: DesignCounterexample | None
+    """The run that breaks the claim, if it fails."""
+    fix: VerifiedCure | None
+    """A change that makes a failed claim hold, if one was found."""
+    description: str
+    """The verdict, the counterexample and the fix, as text."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class EstimateStep:
+    """One step of a capacity estimate."""
+
+    name: str
+    """The name of the computed quantity."""
+    formula: str
+    """The formula, in terms of the inputs and earlier steps."""
+    value: float
+    """The computed value."""
+    unit: str
+    """The unit of the value: `/s`, `B`, `B/s`, `nodes`, `s`, or `x` for a factor."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class CapacityEstimate:
+    """The number of nodes that a workload needs, and the arithmetic behind it."""
+
+    nodes: int
+    """The number of nodes. With several zones, it leaves room for the loss of one."""
+    deciding_factor: str
+    """The name of the step that determines that number, or `N` for the replication factor."""
+    hardware: str
+    """The name of the hardware profile."""
+    miss_rate: float
+    """The fraction of the reads that go to disk. Unless you set it, it rises if the working set doesn't fit in
+    memory."""
+    steps: list[EstimateStep]
+    """The steps, in order."""
+    description: str
+    """The steps and the result, as text."""
+
+
+class CapacityInputs(TypedDict, total=False):
+    """The inputs of a capacity estimate. Each is a number, or text such as `200m`, `2KB` or `20%`."""
+
+    users: str | float
+    """The number of daily active users."""
+    requests: str | float
+    """The number of requests that each user makes per day."""
+    peak: str | float
+    """The ratio of peak traffic to average traffic."""
+    writes: str | float
+    """The fraction of requests that are writes, such as 20% or 0.2."""
+    items: str | float
+    """The number of stored items [default: one per user]."""
+    item: str | float
+    """The size of one item, including its key."""
+    replication: str | float
+    """The replication factor."""
+    read: str | float
+    """The number of replicas that each read queries."""
+    space_amp: str | float
+    """The space amplification (bytes on disk for each byte of live data)."""
+    write_amp: str | float
+    """The write amplification (bytes written to disk for each byte that a client writes)."""
+    miss: str | float
+    """The cache miss rate, such as 20% or 0.2. This is the fraction of a replica's reads that go to disk."""
+    disk: str | float
+    """The disk capacity of each node."""
+    disk_rate: str | float
+    """The disk throughput that each node can use, such as 250MB/s or 2Gbps."""
+    network_rate: str | float
+    """The network throughput that each node can use, such as 250MB/s or 2Gbps."""
+    rebuild_rate: str | float
+    """The rate at which a failed node is rebuilt, such as 250MB/s or 2Gbps."""
+    zones: str | float
+    """The number of availability zones."""

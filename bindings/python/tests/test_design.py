@@ -1,0 +1,129 @@
+"""Tests kvorum.design. tests/cross compares its figures with those of the command, Java and the browser."""
+
+import doctest
+import pickle
+import signal
+import threading
+import time
+from collections.abc import Callable
+from datetime import timedelta
+from pathlib import Path
+
+import kvorum.design
+import pytest
+from kvorum import InvalidArgument
+from kvorum.design import ClaimVerdict, Design, estimate_capacity
+from kvorum.design.records import DesignArrow
+
+CATALOG = Path(__file__).parents[3] / "lessons/estimator/catalog.toml"
+SMALL = (
+    Design()
+    .with_box("users", "client")
+    .with_box("db", "store", nodes=3)
+    .with_arrows("users", "db")
+    .with_workload(rate=1000, duration="5s")
+)
+
+
+def test_the_example_in_the_help_runs() -> None:
+    assert doctest.testmod(kvorum.design) == (0, 3)
+
+
+def test_an_edit_returns_a_new_design_and_can_be_undone() -> None:
+    changed = (
+        SMALL.with_box("cache", "redis", ttl=timedelta(milliseconds=1500), capacity=1e6, leases=True)
+        .with_arrows("users", "cache", async_=True)
+        .with_arrows("users", "cache", fanout=1e-5)
+        .with_regions(count=2)
+    )
+    assert changed.contents.boxes[2].settings == {"ttl": "1.5s", "capacity": "1000000", "leases": "on"}
+    arrow = DesignArrow(source="users", target="cache", settings={"async": "on", "fanout": "0.00001"})
+    assert changed.contents.arrows[1:] == [arrow]
+    assert changed.contents.regions == {"count": "2"}
+    assert changed.without_arrow("users", "cache").contents.arrows == SMALL.contents.arrows
+    assert changed != SMALL == changed.without_box("cache").with_regions(count=None)
+
+
+def test_every_format_can_be_read_and_changed() -> None:
+    assert Design(SMALL.to_mermaid()).contents.boxes == SMALL.contents.boxes
+    imported = Design("flowchart LR\n u[Users] --> db[(Orders)]")
+    assert imported.contents.import_notes[1].startswith("'db' has the kind 'store'")
+    sections = Design("nodes = 6\n[workload]\nduration = '5s'")
+    assert sections.with_claims("durable").run_load().cost == sections.run_load().cost
+
+
+def test_a_run_follows_the_operations_and_the_catalog() -> None:
+    design = SMALL.with_operation("view", kind="count").with_operation("total", kind="read")
+    design = design.with_box("db", hardware="mine")
+    with pytest.raises(InvalidArgument, match="mine"):
+        design.run_load()
+    run = design.with_catalog(CATALOG.read_text(encoding="utf-8").replace('"nvme"', '"mine"')).run_load()
+    assert [operation.name for operation in run.operations] == ["view", "total"]
+    assert run.to_row()["p99_ms"] == run.overall.p99_ms
+    assert pickle.loads(pickle.dumps((design, run))) == (design, run)
+
+
+def test_a_failure_lists_its_steps_and_its_fix_passes() -> None:
+    design = SMALL.with_box("db", read=1).with_claims("p99 under 1s", "read-your-writes, without failures")
+    report = design.check()
+    with pytest.raises(AssertionError, match=r"(?s)1 of 2 checks.\nFails: read-your-writes.* 1\. .*holds if"):
+        report.assert_passed()
+    design.with_fix(report.failures[0]).check().assert_passed()
+    with pytest.raises(InvalidArgument, match="no fix"):
+        design.with_fix(report.results[0])
+
+
+def test_an_unknown_result_never_passes() -> None:
+    design = SMALL.without_arrow("users", "db").with_box("magic", "box").with_arrows("users", "magic", "db")
+    report = design.check("p99 under 1s")
+    assert report.results[0].verdict is ClaimVerdict.UNKNOWN
+    assert not (report or report.passed or report.results[0])
+    with pytest.raises(AssertionError, match="Unknown: p99 under 1s"):
+        report.assert_passed()
+
+
+def test_a_claim_that_fails_under_load_shows_the_charts() -> None:
+    assert "<svg" in SMALL.with_workload(rate="1M").check("p99 under 5ms")._repr_html_()
+
+
+@pytest.mark.parametrize(
+    ("call", "message"),
+    [
+        (SMALL.check, "no claims to check"),
+        (SMALL.check_requirements, "come from a scenario"),
+        (lambda: SMALL.with_scenario("kv").check_requirements(-1), "twists must be from 0"),
+        (lambda: SMALL.check("fast"), "fast"),
+        (lambda: SMALL.with_box("bd", nodes=3), "no box 'bd'"),
+        (lambda: SMALL.with_box("db", node=3).run_load(), "nodes"),
+        (lambda: SMALL.with_arrows("users -> db"), "two boxes"),
+        (lambda: SMALL.without_arrow("db", "users"), "no arrow"),
+        (lambda: SMALL.with_workload(events="1s: fail db"), "method for events"),
+        (lambda: Design("arrows = ["), "line 1"),
+        (lambda: Design.example("cache"), "cache-aside"),
+        (lambda: estimate_capacity(disk_rate="fast"), "^disk_rate: "),
+        (lambda: estimate_capacity(user=5), "`users`"),  # type: ignore[call-arg]
+    ],
+)
+def test_a_mistake_says_what_is_wrong(call: Callable[[], object], message: str) -> None:
+    with pytest.raises(InvalidArgument, match=message):
+        call()
+
+
+def test_another_thread_runs_during_a_check_and_ctrl_c_stops_the_search() -> None:
+    design = Design.example("cache-aside").with_claims(*["durable"] * 500)
+    timer = threading.Timer(0.2, signal.raise_signal, [signal.SIGINT])
+    # A shell starts a background job with this signal ignored.
+    previous = signal.signal(signal.SIGINT, signal.default_int_handler)
+    start = time.process_time()
+    try:
+        with pytest.raises(KeyboardInterrupt):
+            timer.start()
+            design.check()
+    finally:
+        timer.cancel()
+        signal.signal(signal.SIGINT, previous)
+    used = 0.0
+    while time.process_time() - start > used + 0.005:
+        used = time.process_time() - start
+        assert used < 10, "the search is still running"
+        time.sleep(0.2)

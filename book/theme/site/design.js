@@ -1,0 +1,31 @@
+// Starts the page that `book/src/player/design.rs` writes: a read-only whiteboard whose calls have recorded replies.
+"use strict";
+
+(async (kvorum) => {
+  const THEME_POLL_MS = 500;
+  const { element, button } = kvorum;
+  const { view, outcomes, runs } = JSON.parse(document.getElementById("recorded-design")?.textContent ?? "");
+  Object.assign(kvorum, {
+    load: async () => {},
+    module: () => ({ exchange: async () => view }),
+    ask: async (_call, { script }) => runs[script],
+  });
+
+  // A notebook's theme can differ from the system's. Notebooks share no event for it, but light text means a dark theme.
+  const frame = window.frameElement;
+  if (frame) {
+    const followTheme = () => {
+      const [, green] = getComputedStyle(frame).color.match(/\d+/g) ?? [];
+      document.documentElement.style.colorScheme = Number(green) > 127 ? "dark" : "light";
+    };
+    followTheme();
+    setInterval(followTheme, THEME_POLL_MS);
+  }
+
+  // A playback takes the focus and scrolls into view, so it waits for a click.
+  const buttons = outcomes.map((it) => button(`Play the counterexample: ${it.claim}`, () => board.play(it)));
+  const problems = view.problems.slice(0, 1).map((it) => `This design can't run yet: ${it.message}`);
+  const parent = element("main", {});
+  document.body.append(element("nav", {}, ...buttons, ...problems), parent);
+  const board = await kvorum.whiteboard({ parent, text: view.text, readOnly: true, isExample: true });
+})(window.kvorum);

@@ -1,0 +1,115 @@
+//! Checks a design's claims or its scenario's requirements, as `kvorum design` does.
+
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+
+use kvorum_lessons::estimate::Catalog;
+use kvorum_lessons::interview::internal::{counterexample_steps, run_cancelable};
+use kvorum_lessons::interview::requirements::{LOAD_FAULT_PREFIX, Requirements, scenario_twists};
+use kvorum_lessons::interview::trial::{ClaimFinding, ClaimStatus, ExampleRun, cure_requirements};
+use kvorum_load_model::internal::run_or_reuse;
+
+use super::parse_runnable;
+use super::records::{ClaimResult, ClaimVerdict, DesignCounterexample};
+use crate::experiment::design::test_in_parallel;
+
+const CANCELED: &str = "the check was canceled";
+
+pub(super) fn check_claims(
+    text: &str,
+    catalog: &Catalog,
+    cancel: &Arc<AtomicBool>,
+) -> Result<Vec<ClaimResult>, String> {
+    let runnable = parse_runnable(text, catalog)?;
+    if runnable.claim_sentences().is_empty() {
+        return Err("the design has no claims to check; name one, such as \"durable\"".to_owned());
+    }
+    let findings = test_all(cancel, &|index| runnable.test_claim(index, &mut |_| {}))?;
+    Ok(Vec::from_iter(
+        findings.into_iter().map(|it| to_result(it, catalog)),
+    ))
+}
+
+pub(super) fn check_requirements(
+    text: &str,
+    catalog: &Catalog,
+    twists: i64,
+    cancel: &Arc<AtomicBool>,
+) -> Result<Vec<ClaimResult>, String> {
+    let runnable = parse_runnable(text, catalog)?;
+    let design = runnable.design().ok_or("requirements come from a scenario; give the design one, such as \"kv\", or check its own claims")?;
+    let count = scenario_twists(design.scenario).count();
+    let twists = (usize::try_from(twists).ok().filter(|it| *it <= count))
+        .ok_or_else(|| format!("twists must be from 0 to {count} in this scenario"))?;
+    let requirements = Requirements::new(design.scenario, twists);
+    let mut findings = test_all(cancel, &|index| {
+        Some(requirements.checks().get(index)?.run(design, &mut |_| {}))
+    })?;
+    run_cancelable(cancel, || {
+        cure_requirements(design, &requirements, &mut findings, &mut |_| {})
+    })
+    .ok_or(CANCELED)?;
+    Ok(Vec::from_iter(
+        findings
+            .into_iter()
+            .map(|it| to_result(it, Catalog::built_in())),
+    ))
+}
+
+/// A canceled check is an error, because the findings so far could look like a pass.
+fn test_all(
+    cancel: &Arc<AtomicBool>,
+    test: &(dyn Fn(usize) -> Option<ClaimFinding> + Sync),
+) -> Result<Vec<ClaimFinding>, &'static str> {
+    let test_on_any_thread = |index| run_cancelable(cancel, || test(index)).flatten();
+    run_cancelable(cancel, || test_in_parallel(&test_on_any_thread)).ok_or(CANCELED)
+}
+
+fn to_result(finding: ClaimFinding, catalog: &Catalog) -> ClaimResult {
+    let (verdict, word) = match finding.status {
+        ClaimStatus::Held => (ClaimVerdict::Holds, "Holds"),
+        ClaimStatus::Fell => (ClaimVerdict::Fails, "Fails"),
+        ClaimStatus::Untested => (ClaimVerdict::Unknown, "Unknown"),
+    };
+    let failed_run = finding
+        .example
+        .filter(|_| finding.status == ClaimStatus::Fell);
+    let counterexample = failed_run.map(|run| to_counterexample(run, catalog));
+    let mut lines = vec![format!("{word}: {}", finding.claim)];
+    match &counterexample {
+        Some(example) => {
+            lines.push(example.description.clone());
+            lines.extend(
+                (1..)
+                    .zip(&example.steps)
+                    .map(|(number, step)| format!("{number:2}. {}", step.caption)),
+            );
+        }
+        None => lines.push(finding.summary.clone()),
+    }
+    lines.extend(finding.cure.as_ref().map(|it| it.text.clone()));
+    ClaimResult {
+        claim: finding.claim,
+        verdict,
+        runs: finding.runs,
+        summary: finding.summary,
+        counterexample,
+        fix: finding.cure,
+        description: lines.join("\n  "),
+    }
+}
+
+fn to_counterexample(run: ExampleRun, catalog: &Catalog) -> DesignCounterexample {
+    let steps = counterexample_steps(&run.fault, &run.script);
+    let is_load_run = run.fault.starts_with(LOAD_FAULT_PREFIX);
+    let draw_charts = || {
+        let runnable = parse_runnable(&run.script, catalog).ok()?;
+        Some(run_or_reuse(runnable.graph(), catalog).ok()?.to_svg())
+    };
+    DesignCounterexample {
+        description: format!("{} {}", run.title, run.why),
+        svg: is_load_run.then(draw_charts).flatten(),
+        script: Some(run.script).filter(|it| !is_load_run && steps.is_none() && !it.is_empty()),
+        steps: steps.unwrap_or_default(),
+    }
+}

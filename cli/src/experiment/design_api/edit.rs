@@ -1,0 +1,239 @@
+//! Reads and changes a design. An unfinished design is valid here, so its settings aren't checked until it runs.
+
+use std::collections::BTreeMap;
+
+use kvorum_design::internal::{
+    DesignDocument, DesignDrawing, DrawingFormat, DrawnArrow, GALLERY, WrittenSettings,
+    import_drawing,
+};
+use kvorum_lessons::interview::design::board;
+use kvorum_lessons::interview::trial::VerifiedCure;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::records::{DesignArrow, DesignBox, DesignContents};
+use crate::experiment::design_input::FILE_BYTES_MAX;
+
+/// New values by the setting's name. `None` restores the default.
+type SettingUpdates = BTreeMap<String, Option<String>>;
+
+#[derive(Deserialize)]
+#[serde(tag = "edit", rename_all = "snake_case")]
+pub(super) enum DesignEdit {
+    Box {
+        id: String,
+        settings: SettingUpdates,
+    },
+    RemoveBox {
+        id: String,
+    },
+    Arrows {
+        path: Vec<String>,
+        settings: SettingUpdates,
+    },
+    RemoveArrow {
+        source: String,
+        target: String,
+    },
+    Operation {
+        name: String,
+        settings: SettingUpdates,
+    },
+    Workload {
+        settings: SettingUpdates,
+    },
+    Regions {
+        settings: SettingUpdates,
+    },
+    Events {
+        events: Vec<String>,
+    },
+    Claims {
+        claims: Vec<String>,
+    },
+    Scenario {
+        id: String,
+    },
+    Fix {
+        fix: Option<VerifiedCure>,
+    },
+}
+
+/// Reads a design file, a Mermaid flowchart or an Excalidraw drawing.
+pub(super) fn parse_any_format(text: &str) -> Result<DesignContents, String> {
+    let text = text.trim_start_matches('\u{feff}');
+    if text.trim().is_empty() {
+        return parse_contents(DesignDocument::default().to_toml());
+    }
+    if DrawingFormat::detect(text).is_none() {
+        return parse_contents(text.to_owned());
+    }
+    let imported = import_drawing(text).map_err(|error| error.message)?;
+    let guesses = (imported.guesses.iter()).map(|it| {
+        format!(
+            "'{}' has the kind '{}', because {}.",
+            it.id, it.kind, it.reason
+        )
+    });
+    Ok(DesignContents {
+        import_notes: guesses.chain(imported.remarks).collect(),
+        ..parse_contents(imported.document.to_toml())?
+    })
+}
+
+pub(super) fn find_example(name: &str) -> Result<DesignContents, String> {
+    let example = GALLERY.iter().find(|it| it.id == name).ok_or_else(|| {
+        let names = Vec::from_iter(GALLERY.iter().map(|it| it.id)).join(", ");
+        format!("there is no example '{name}'; choose one of {names}")
+    })?;
+    parse_contents(example.text.to_owned())
+}
+
+/// Parses a design file. One that describes a single store in sections becomes boxes and arrows, as on the whiteboard.
+pub(super) fn parse_document(text: &str) -> Result<DesignDocument, String> {
+    if text.len() > FILE_BYTES_MAX {
+        let limit = FILE_BYTES_MAX >> 20;
+        return Err(format!(
+            "the design is longer than the limit of {limit} MiB"
+        ));
+    }
+    if DesignDrawing::is_graph_file(text) {
+        return DesignDocument::parse(text).map_err(|error| error.message);
+    }
+    let view = board::call(&json!({ "action": "edit", "text": text }))?;
+    if view["sketch"].is_null() {
+        return Err(owned_text(&view["problems"][0]["message"]));
+    }
+    let converted =
+        board::call(&json!({ "action": "edit", "text": text, "sketch": view["sketch"] }))?;
+    DesignDocument::parse(&owned_text(&converted["text"])).map_err(|error| error.message)
+}
+
+fn owned_text(value: &Value) -> String {
+    value.as_str().unwrap_or_default().to_owned()
+}
+
+fn parse_contents(text: String) -> Result<DesignContents, String> {
+    let drawing = parse_document(&text)?.drawing;
+    let boxes = drawing.boxes.into_iter().map(|it| DesignBox {
+        id: it.id,
+        kind: it.kind,
+        settings: it.settings,
+    });
+    let arrows = drawing.arrows.into_iter().map(|it| DesignArrow {
+        source: it.from,
+        target: it.to,
+        settings: it.settings,
+    });
+    Ok(DesignContents {
+        text,
+        scenario: drawing.scenario,
+        boxes: boxes.collect(),
+        arrows: arrows.collect(),
+        claims: drawing.claims,
+        workload: drawing.workload,
+        regions: drawing.regions,
+        events: drawing.events,
+        import_notes: Vec::new(),
+    })
+}
+
+pub(super) fn apply_edit(text: &str, edit: DesignEdit) -> Result<DesignContents, String> {
+    let mut document = parse_document(text)?;
+    let drawing = &mut document.drawing;
+    match edit {
+        DesignEdit::Box { id, settings } => set_box(drawing, &id, settings)?,
+        DesignEdit::RemoveBox { id } => {
+            drawing.boxes.remove(find_box(drawing, &id)?);
+            drawing.arrows.retain(|it| it.from != id && it.to != id);
+            document.layout.remove(&id);
+        }
+        DesignEdit::Arrows { path, settings } => set_arrows(drawing, &path, &settings)?,
+        DesignEdit::RemoveArrow { source, target } => {
+            let is_named = |it: &DrawnArrow| it.from == source && it.to == target;
+            if !drawing.arrows.iter().any(is_named) {
+                return Err(format!(
+                    "the design has no arrow from '{source}' to '{target}'"
+                ));
+            }
+            drawing.arrows.retain(|it| !is_named(it));
+        }
+        DesignEdit::Operation { name, settings } => {
+            if drawing.operations.iter().all(|it| it.0 != name) {
+                drawing.add_operation(&name, &[]);
+            }
+            for (_, own) in drawing.operations.iter_mut().filter(|it| it.0 == name) {
+                update(own, &settings);
+            }
+        }
+        DesignEdit::Workload { settings } if settings.contains_key("events") => {
+            return Err("events aren't a setting; use the design's method for events".to_owned());
+        }
+        DesignEdit::Workload { settings } => update(&mut drawing.workload, &settings),
+        DesignEdit::Regions { settings } => update(&mut drawing.regions, &settings),
+        DesignEdit::Events { events } => drawing.events = events,
+        DesignEdit::Claims { claims } => drawing.claims = claims,
+        DesignEdit::Scenario { id } => drawing.scenario = Some(id),
+        DesignEdit::Fix { fix } => {
+            let fix = fix
+                .filter(|it| !it.changes.is_empty())
+                .ok_or("this result has no fix to apply")?;
+            let view = board::call(&json!({ "action": "edit", "text": text, "fix": fix.changes }))?;
+            return parse_contents(owned_text(&view["text"]));
+        }
+    }
+    parse_contents(document.to_toml())
+}
+
+fn find_box(drawing: &DesignDrawing, id: &str) -> Result<usize, String> {
+    drawing.box_index(id).ok_or_else(|| {
+        let ids = Vec::from_iter(drawing.boxes.iter().map(|it| it.id.as_str()));
+        format!("the design has no box '{id}'; add it with a kind, or choose one of {ids:?}")
+    })
+}
+
+fn set_box(
+    drawing: &mut DesignDrawing,
+    id: &str,
+    mut settings: SettingUpdates,
+) -> Result<(), String> {
+    if let Some(kind) = settings.remove("kind").flatten() {
+        match drawing.box_index(id) {
+            Some(index) => drawing.boxes[index].kind = kind,
+            None => drawing.add_box(id, &kind, &[]),
+        }
+    }
+    let index = find_box(drawing, id)?;
+    update(&mut drawing.boxes[index].settings, &settings);
+    Ok(())
+}
+
+fn set_arrows(
+    drawing: &mut DesignDrawing,
+    path: &[String],
+    settings: &SettingUpdates,
+) -> Result<(), String> {
+    if path.len() < 2 {
+        return Err("an arrow needs two boxes; pass each ID as a separate argument".to_owned());
+    }
+    for (source, target) in path.iter().zip(&path[1..]) {
+        find_box(drawing, source).and(find_box(drawing, target))?;
+        let is_named = |it: &DrawnArrow| it.from == *source && it.to == *target;
+        if !drawing.arrows.iter().any(is_named) {
+            drawing.add_arrow(source, target, &[]);
+        }
+        for arrow in drawing.arrows.iter_mut().filter(|it| is_named(it)) {
+            update(&mut arrow.settings, settings);
+        }
+    }
+    Ok(())
+}
+
+fn update(settings: &mut WrittenSettings, updates: &SettingUpdates) {
+    for (name, value) in updates {
+        match value {
+            Some(value) => settings.insert(name.clone(), value.clone()),
+            None => settings.remove(name),
+        };
+    }
+}

@@ -1,0 +1,28 @@
+// Prints a design's results as JSON for test_designs.py. It makes the whiteboard's calls to the browser's WebAssembly.
+import { readFileSync } from "node:fs";
+import { gunzipSync } from "node:zlib";
+
+const [file, ...claims] = process.argv.slice(2);
+const program = gunzipSync(readFileSync(new URL("../../book/wasm/study.wasm.gz", import.meta.url)));
+// A design needs only the clock among the module's imports.
+const exercise = new Proxy({}, { get: () => () => performance.now() });
+const { memory, stage_room, stage_call } = (await WebAssembly.instantiate(program, { exercise })).instance.exports;
+
+/** @param {number} length */
+function buffer(length) {
+  const address = stage_room(length) >>> 0;
+  return Buffer.from(memory.buffer, address, length);
+}
+
+/** @param {object} request */
+function call(request) {
+  const bytes = Buffer.from(JSON.stringify({ ...request, call: "interview/board" }));
+  buffer(bytes.length).set(bytes);
+  const reply = JSON.parse(buffer(stage_call()).toString());
+  if (reply.error) throw new Error(reply.error);
+  return reply;
+}
+
+const text = call({ action: "edit", text: readFileSync(file, "utf8") }).run_text;
+const findings = claims.map((claim) => call({ action: "check", text, claim }).finding);
+console.log(JSON.stringify({ load: call({ sandbox: "load", text }).load, claims: findings }));
