@@ -90,7 +90,12 @@ pub(crate) struct CommandLine {
 #[derive(Debug, Subcommand)]
 pub(crate) enum CliCommand {
     /// Open the course in your browser
-    Learn(LearnArgs),
+    Learn {
+        #[command(flatten)]
+        args: LearnArgs,
+        #[command(flatten)]
+        own: interview::ScenarioFolderArgs,
+    },
     /// Read a lesson in the terminal
     Read(ReadArgs),
     /// Show today's study plan

@@ -9,7 +9,7 @@ use crate::experiment::{design, estimate, repl, ring, run, topology, torture, to
 use crate::other::{completions, man};
 use crate::study::{
     challenge, cheatsheet, exercise, hunt, interview, learn, maintenance, plan, progress, project,
-    quiz, read, record, speak, welcome,
+    quiz, read, record, scenario_folder, speak, welcome,
 };
 use crate::{live, store};
 
@@ -28,6 +28,14 @@ pub(crate) fn run_command(
         return welcome::welcome(db, terminal);
     };
     terminal.set_json(command.wants_json());
+    scenario_folder::load_scenarios(match command {
+        CliCommand::Interview(args) if args.copy_scenario.is_none() => {
+            args.own.scenario_folder.as_deref()
+        }
+        CliCommand::Design(args) => args.own.scenario_folder.as_deref(),
+        CliCommand::Learn { own, .. } => own.scenario_folder.as_deref(),
+        _ => None,
+    })?;
     match command {
         CliCommand::Tour(tour) => tour::tour(tour, terminal),
         CliCommand::Run(run) => run::run(run, terminal),
@@ -53,7 +61,12 @@ pub(crate) fn run_command(
         },
         CliCommand::Challenge(args) => challenge::run_challenge(args, db, terminal),
         CliCommand::Speak(args) => speak::speak(args, db, terminal),
-        CliCommand::Interview(args) => interview::interview(args, db, terminal),
+        CliCommand::Interview(args) => match &args.copy_scenario {
+            Some(folder) => {
+                scenario_folder::copy_scenario(args.scenario.as_deref(), folder, terminal)
+            }
+            None => interview::interview(args, db, terminal),
+        },
         CliCommand::Exercise(args) => exercise::run_exercise(args, db, terminal),
         CliCommand::Project(args) => project::run(args, db, terminal),
         CliCommand::Design(args) => design::run_design_command(args, terminal),
@@ -68,7 +81,7 @@ pub(crate) fn run_command(
         CliCommand::Cheatsheet(sheet) => cheatsheet::print(sheet, terminal),
         CliCommand::Estimate(inputs) => estimate::run_estimate(inputs, terminal),
         CliCommand::Book(book) => learn::book(book, terminal),
-        CliCommand::Learn(learn) => learn::learn(learn, db.map(Path::to_path_buf), terminal),
+        CliCommand::Learn { args, .. } => learn::learn(args, db.map(Path::to_path_buf), terminal),
         CliCommand::Torture(torture) => torture::run_torture(torture, terminal),
         CliCommand::Completions(completions) => completions::completions(completions, terminal),
         CliCommand::Man(man) => man::man(man, terminal),

@@ -58,6 +58,7 @@ NOT_OURS = {
 }
 # These documents describe the files that every lesson, exercise or interview scenario has.
 DESCRIBED_FOLDERS = {
+    "book/text/writing-scenarios.md": {"lessons/*/interview/*"},
     "lessons/README.md": {"lessons/[0-9]*", "lessons/*/exercises/*"},
     "lessons/interviewer/README.md": {"lessons/*/interview/*"},
     "lessons/exercise-runner/README.md": {"lessons/[0-9]*"},

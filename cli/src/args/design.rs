@@ -27,6 +27,8 @@ pub(crate) struct DesignArgs {
     /// Instead of running the design, write it to a new .toml file, or as Mermaid to a .mmd or .md file
     #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath, conflicts_with_all = ["requirements", "json", "svg", "catalog"])]
     pub(crate) save: Option<PathBuf>,
+    #[command(flatten)]
+    pub(crate) own: super::interview::ScenarioFolderArgs,
 }
 
 const EXAMPLE: &str = "\

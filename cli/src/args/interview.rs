@@ -53,8 +53,21 @@ pub struct InterviewArgs {
     /// With --review or --open, print JSON
     #[arg(long)]
     pub(crate) json: bool,
+    /// Copy the files of a built-in --scenario to a new folder, as a start for your own
+    #[arg(long, value_name = "FOLDER", value_hint = ValueHint::DirPath, conflicts_with_all = ["minutes", "level", "phase", "design", "new", "review", "open", "partner", "export_prompt", "json", "test_model", "measure_model"])]
+    pub(crate) copy_scenario: Option<PathBuf>,
+    #[command(flatten)]
+    pub(crate) own: ScenarioFolderArgs,
     #[command(flatten)]
     pub(crate) language_model: LanguageModelArgs,
+}
+
+/// The option of every command that can use the user's own scenarios.
+#[derive(Clone, Debug, Default, clap::Args)]
+pub(crate) struct ScenarioFolderArgs {
+    /// Add your own interview scenario in this folder, or those in its subfolders
+    #[arg(long, env = "KVORUM_SCENARIO_FOLDER", hide_env_values = true, value_name = "FOLDER", value_hint = ValueHint::DirPath)]
+    pub(crate) scenario_folder: Option<PathBuf>,
 }
 
 /// The options for a language model.

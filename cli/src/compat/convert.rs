@@ -10,7 +10,10 @@ use crate::args::{
 impl From<&Command> for CliCommand {
     fn from(command: &Command) -> Self {
         match command {
-            Command::Learn(args) => Self::Learn(args.clone()),
+            Command::Learn(args) => Self::Learn {
+                args: args.clone(),
+                own: Default::default(),
+            },
             Command::Read(args) => Self::Read(args.clone()),
             Command::Plan(args) => Self::Plan(PlanOptions {
                 schedule: args.clone(),

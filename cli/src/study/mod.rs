@@ -14,5 +14,6 @@ pub(crate) mod project;
 pub mod quiz;
 pub mod read;
 pub mod record;
+pub(crate) mod scenario_folder;
 pub mod speak;
 pub mod welcome;

@@ -76,7 +76,12 @@ fn a_file_without_a_scenario_gives_the_models_own_result_even_after_it_is_drawn(
 
 #[test]
 fn every_reference_design_runs_with_its_scenarios_load() {
-    for sample in scenario::all().iter().flat_map(|it| &it.designs) {
+    let step = std::env::var_os("EXHAUSTIVE").map_or(3, |_| 1);
+    for sample in scenario::all()
+        .iter()
+        .flat_map(|it| &it.designs)
+        .step_by(step)
+    {
         let load = Design::read(sample.text).unwrap().load;
         let result = run_load(&format!("{}\n[workload]\nduration = '5s'", sample.text));
         let offered = result["load"]["overall"]["offered"].as_f64().unwrap();

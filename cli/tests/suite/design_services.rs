@@ -162,6 +162,7 @@ fn retries_are_safe_only_with_an_idempotency_key_that_the_store_remembers() {
 fn the_runs_for_every_part_are_valid_scripts_in_every_scenario() {
     let parts = "[balancer]\n[client]\nretries = 1\n[regions]\ncount = 3\ndesign = 'LAYOUT'";
     let samples = scenario::all().iter().flat_map(|it| &it.designs);
+    let samples = samples.filter(|it| !it.text.contains("[boxes]"));
     // Seven shares no factor with the number of layouts, so the short run still tries each one.
     let step = std::env::var_os("EXHAUSTIVE").map_or(7, |_| 1);
     for (index, sample) in samples.enumerate().step_by(step) {

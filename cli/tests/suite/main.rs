@@ -22,6 +22,7 @@ mod file_safety;
 mod hunt;
 mod interview;
 mod interview_model;
+mod interview_own_scenarios;
 mod jar_launcher;
 mod java_projects;
 mod json_reports;

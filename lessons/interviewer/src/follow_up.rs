@@ -4,7 +4,7 @@
 mod finding;
 
 use std::collections::BTreeMap;
-use std::sync::{LazyLock, OnceLock};
+use std::sync::LazyLock;
 
 use serde::Deserialize;
 
@@ -118,6 +118,7 @@ enum LatestRun {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct FollowUpFile {
+    #[serde(default)]
     ask: Vec<FollowUpQuestion>,
 }
 
@@ -164,7 +165,7 @@ pub(crate) fn possible_follow_ups(
 /// than a [`DesignSituation`].
 ///
 /// # Panics
-/// Panics if the scenario isn't embedded or a `follow-ups.toml` is invalid, which the tests rule out.
+/// Panics if a `follow-ups.toml` is invalid, which the tests rule out.
 pub fn all(scenario: &Scenario) -> impl Iterator<Item = &'static FollowUpQuestion> + use<> {
     embedded_follow_ups(scenario).filter(|ask| !ask.depends_on_session_state())
 }
@@ -173,18 +174,22 @@ pub fn all(scenario: &Scenario) -> impl Iterator<Item = &'static FollowUpQuestio
 pub(crate) fn embedded_follow_ups(
     scenario: &Scenario,
 ) -> impl Iterator<Item = &'static FollowUpQuestion> + use<> {
-    const FILES: &[&str] = &scenario::each_file!("follow-ups.toml");
-    static OWN: [OnceLock<Vec<FollowUpQuestion>>; FILES.len()] =
-        [const { OnceLock::new() }; FILES.len()];
+    static OWN: scenario::PerScenario<Vec<FollowUpQuestion>> = scenario::PerScenario::new();
     static SHARED: LazyLock<Vec<FollowUpQuestion>> = LazyLock::new(|| {
         parse_follow_ups(
             ".",
             include_str!("../../10-mock-interview/interview/follow-ups.toml"),
         )
     });
-    let index = scenario::scenario_index(scenario);
-    let own = OWN[index].get_or_init(|| parse_follow_ups(&scenario.id, FILES[index]));
+    let own = OWN.get_or_init(scenario, || {
+        parse_follow_ups(&scenario.id, scenario.file("follow-ups.toml"))
+    });
     own.iter().chain(SHARED.iter())
+}
+
+pub(crate) fn check_follow_ups(scenario: &Scenario) -> Result<(), String> {
+    let file = toml::from_str::<FollowUpFile>(scenario.file("follow-ups.toml"));
+    file.map(drop).map_err(|it| it.to_string())
 }
 
 fn parse_follow_ups(folder: &str, text: &str) -> Vec<FollowUpQuestion> {

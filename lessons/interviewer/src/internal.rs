@@ -8,6 +8,8 @@ pub use crate::cancel::run_cancelable;
 pub use crate::model::connection::{
     ModelProvider, connection_test_request, explain_connection_test, model_providers,
 };
+pub use crate::scenario::catalog::{built_in_scenario_files, set_user_scenarios};
+pub use crate::scenario::validate::check_name as check_scenario_name;
 use crate::transcript::Entry;
 use crate::transcript::version::RulesVersion;
 pub use crate::trial::story::{CounterexampleStep, counterexample_steps, finding_json};

@@ -1,11 +1,11 @@
 //! The model answer for each phase of each scenario, and the key points that candidates compare their own answer with.
 
-use std::sync::OnceLock;
+use std::collections::BTreeSet;
 
 use serde::Deserialize;
 
 use crate::phase::Phase;
-use crate::scenario::{self, Scenario};
+use crate::scenario::{PerScenario, Scenario};
 
 pub use crate::compat::aliases::model_answer::of;
 
@@ -69,20 +69,34 @@ const COMMUNICATION: [(u8, &str); 3] = [
 /// Returns the model answer for one phase of a scenario.
 ///
 /// # Panics
-/// Panics if the scenario isn't embedded or its `answers.toml` is invalid, which the tests rule out.
+/// Panics if `answers.toml` is invalid, which it isn't in any scenario that is on offer.
 #[must_use]
 pub fn for_phase(scenario: &Scenario, phase: Phase) -> &'static PhaseAnswer {
-    const FILES: &[&str] = &scenario::each_file!("answers.toml");
-    static ANSWERS: [OnceLock<Vec<PhaseAnswer>>; FILES.len()] =
-        [const { OnceLock::new() }; FILES.len()];
-    let (id, index) = (&scenario.id, scenario::scenario_index(scenario));
-    let answers = ANSWERS[index].get_or_init(|| {
-        let file: AnswersFile = toml::from_str(FILES[index])
-            .unwrap_or_else(|error| panic!("{id}/answers.toml: {error}"));
-        file.phase.into_iter().map(to_phase_answer).collect()
+    static ANSWERS: PerScenario<Vec<PhaseAnswer>> = PerScenario::new();
+    let answers = ANSWERS.get_or_init(scenario, || {
+        parse_answers(scenario)
+            .unwrap_or_else(|error| panic!("{}/answers.toml: {error}", scenario.id))
     });
     let found = answers.iter().find(|answer| answer.phase == phase);
-    found.unwrap_or_else(|| panic!("{id}/answers.toml has no phase '{}'", phase.name()))
+    found.expect("the parser has found every phase")
+}
+
+pub(crate) fn parse_answers(scenario: &Scenario) -> Result<Vec<PhaseAnswer>, String> {
+    let file: AnswersFile =
+        toml::from_str(scenario.file("answers.toml")).map_err(|it| it.to_string())?;
+    for phase in Phase::ALL {
+        let name = phase.name();
+        let [entry] = Vec::from_iter(file.phase.iter().filter(|it| it.id == phase))[..] else {
+            return Err(format!("exactly one [[phase]] must have id = {name:?}"));
+        };
+        let levels = BTreeSet::from_iter(entry.points.iter().map(|it| it.0));
+        if entry.answer.trim().is_empty() || levels != BTreeSet::from([2, 3, 4]) {
+            return Err(format!(
+                "the phase '{name}' needs an answer, and points at exactly the levels 2, 3 and 4"
+            ));
+        }
+    }
+    Ok(file.phase.into_iter().map(to_phase_answer).collect())
 }
 
 fn to_phase_answer(entry: AnswerEntry) -> PhaseAnswer {

@@ -1,162 +1,33 @@
-//! The catalog of interview scenarios. Each has a folder in `lessons/10-mock-interview/interview/`.
+//! An interview scenario, which is a folder of data files. `book/text/writing-scenarios.md` describes them.
+
+pub(crate) mod catalog;
+pub(crate) mod validate;
 
 use std::collections::BTreeMap;
-use std::sync::LazyLock;
 
 use serde::Deserialize;
 
+pub(crate) use catalog::PerScenario;
+pub use catalog::{all, find};
+
 use super::fault::InterviewFault;
 use super::requirements::RequirementFile;
-
-/// Expands to the scenario ids or, given a file name, to the contents of that file in each scenario's folder.
-macro_rules! each_file {
-    (@ [$($id:literal)*]) => { [$($id),*] };
-    (@ [$($id:literal)*] $file:literal) => {
-        [$(include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/../10-mock-interview/interview/", $id, "/", $file))),*]
-    };
-    ($($file:literal)?) => {
-        $crate::scenario::each_file!(
-            @ ["kv" "cache" "cart" "session" "locks" "likes" "flags" "limiter" "chat" "payments"] $($file)?
-        )
-    };
-}
-pub(crate) use each_file;
-
-/// The scenario ids, in the order in which they are offered. The first is the default.
-const IDS: &[&str] = &each_file!();
-
-/// Returns the position of an embedded scenario in the arrays that `each_file!` builds.
-pub(crate) fn scenario_index(scenario: &Scenario) -> usize {
-    let index = IDS.iter().position(|id| *id == scenario.id);
-    index.unwrap_or_else(|| panic!("the scenario '{}' isn't embedded", scenario.id))
-}
-
-macro_rules! texts {
-    ($($path:literal),* $(,)?) => {
-        &[$(($path, include_str!(concat!("../../10-mock-interview/interview/", $path)))),*]
-    };
-}
-
-/// The path and contents of every embedded scenario, design and fault file.
-const TEXTS: &[(&str, &str)] = texts![
-    "cache/designs/forever.toml",
-    "cache/designs/leader-reads.toml",
-    "cache/designs/leaderless.toml",
-    "cache/designs/primary.toml",
-    "cache/designs/single.toml",
-    "cache/requirements.toml",
-    "cache/scenario.toml",
-    "cart/burn.kv",
-    "cart/designs/alone.toml",
-    "cart/designs/latest.toml",
-    "cart/designs/quorum.toml",
-    "cart/designs/raft.toml",
-    "cart/designs/set.toml",
-    "cart/designs/siblings.toml",
-    "cart/designs/union.toml",
-    "cart/requirements.toml",
-    "cart/scenario.toml",
-    "chat/designs/aged.toml",
-    "chat/designs/hot-range.toml",
-    "chat/designs/list.toml",
-    "chat/designs/messages.toml",
-    "chat/designs/quick.toml",
-    "chat/designs/raft.toml",
-    "chat/designs/set.toml",
-    "chat/requirements.toml",
-    "chat/scenario.toml",
-    "faults/clock.kv",
-    "faults/cut.kv",
-    "faults/flap.kv",
-    "faults/join.kv",
-    "faults/power.kv",
-    "faults/quiet.kv",
-    "faults/slow-disk.kv",
-    "faults/two-weeks.kv",
-    "faults/zone.kv",
-    "flags/designs/agreed.toml",
-    "flags/designs/clocks.toml",
-    "flags/designs/copies.toml",
-    "flags/designs/leader-reads.toml",
-    "flags/designs/primary.toml",
-    "flags/designs/quorum.toml",
-    "flags/designs/raft.toml",
-    "flags/designs/three.toml",
-    "flags/requirements.toml",
-    "flags/scenario.toml",
-    "kv/designs/async.toml",
-    "kv/designs/followers.toml",
-    "kv/designs/one.toml",
-    "kv/designs/quorum.toml",
-    "kv/designs/raft.toml",
-    "kv/designs/ranges.toml",
-    "kv/designs/two-zones.toml",
-    "kv/designs/wait.toml",
-    "kv/requirements.toml",
-    "kv/scenario.toml",
-    "likes/designs/counter.toml",
-    "likes/designs/exact.toml",
-    "likes/designs/hot.toml",
-    "likes/designs/number.toml",
-    "likes/designs/primary.toml",
-    "likes/designs/retried.toml",
-    "likes/designs/users.toml",
-    "likes/requirements.toml",
-    "likes/scenario.toml",
-    "limiter/designs/agreed.toml",
-    "limiter/designs/counter.toml",
-    "limiter/designs/everybody.toml",
-    "limiter/designs/exact.toml",
-    "limiter/designs/number.toml",
-    "limiter/designs/primary.toml",
-    "limiter/designs/raft.toml",
-    "limiter/requirements.toml",
-    "limiter/scenario.toml",
-    "locks/designs/agreed.toml",
-    "locks/designs/five.toml",
-    "locks/designs/lease.toml",
-    "locks/designs/primary.toml",
-    "locks/designs/quorum.toml",
-    "locks/designs/raft.toml",
-    "locks/designs/two-zones.toml",
-    "locks/jump.kv",
-    "locks/requirements.toml",
-    "locks/scenario.toml",
-    "locks/stopped.kv",
-    "payments/designs/agreed.toml",
-    "payments/designs/five.toml",
-    "payments/designs/look.toml",
-    "payments/designs/memory.toml",
-    "payments/designs/primary.toml",
-    "payments/designs/raft.toml",
-    "payments/designs/short.toml",
-    "payments/late.kv",
-    "payments/requirements.toml",
-    "payments/scenario.toml",
-    "session/designs/confirmed.toml",
-    "session/designs/everywhere.toml",
-    "session/designs/fast.toml",
-    "session/designs/primary.toml",
-    "session/designs/pushed.toml",
-    "session/designs/raft.toml",
-    "session/designs/replica-reads.toml",
-    "session/designs/sharp.toml",
-    "session/late-clock.kv",
-    "session/requirements.toml",
-    "session/scenario.toml",
-];
 
 /// A system design problem for the mock interview.
 #[derive(Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Scenario {
     /// The scenario's name on the command line, which is also its folder name.
+    #[serde(default)]
     pub id: String,
+    /// The scenario's place in the menus. Those without one come last.
+    order: Option<u32>,
     /// The title shown to the learner.
     pub title: String,
     /// The interviewer's opening question.
     pub prompt: String,
     /// The interviewer's answers to clarifying questions.
+    #[serde(default)]
     pub answers: Vec<Answer>,
     /// The key requirement that drives the design, as a strong candidate would state it.
     pub deciding: String,
@@ -192,6 +63,9 @@ pub struct Scenario {
     /// The contents of `requirements.toml`, which is optional.
     #[serde(skip)]
     pub(crate) requirements: RequirementFile,
+    /// The text of each file, by its name. Most are parsed only when an interview needs them.
+    #[serde(skip)]
+    files: BTreeMap<&'static str, &'static str>,
 }
 
 /// A question and its answer, used for both clarifying questions and deep dive questions.
@@ -356,34 +230,16 @@ impl Scenario {
         self.operations.iter().position(|it| it.name == name)
     }
 
+    /// Returns the text of one of the scenario's files, which is empty if the file doesn't exist.
+    pub(crate) fn file(&self, name: &str) -> &'static str {
+        self.files.get(name).copied().unwrap_or_default()
+    }
+
     /// Finds a fault by id.
     #[must_use]
     pub fn fault(&self, id: &str) -> Option<&InterviewFault> {
         self.faults.iter().find(|fault| fault.id == id)
     }
-}
-
-/// Returns all embedded scenarios.
-///
-/// # Panics
-/// Panics if an embedded scenario is invalid, which the tests rule out.
-#[must_use]
-pub fn all() -> &'static [Scenario] {
-    static ALL: LazyLock<Vec<Scenario>> = LazyLock::new(|| {
-        let text = |path: &str| {
-            let found = TEXTS.iter().find(|(known, _)| *known == path);
-            found.map(|(_, text)| *text)
-        };
-        let read = |id: &&str| Scenario::read(id, &text).unwrap_or_else(|wrong| panic!("{wrong}"));
-        IDS.iter().map(read).collect()
-    });
-    &ALL
-}
-
-/// Finds a scenario by id.
-#[must_use]
-pub fn find(id: &str) -> Option<&'static Scenario> {
-    all().iter().find(|scenario| scenario.id == id)
 }
 
 impl Scenario {
@@ -397,6 +253,20 @@ impl Scenario {
         let path = format!("{id}/scenario.toml");
         let mut scenario: Self =
             toml::from_str(file(path.clone())?).map_err(|wrong| format!("{path}: {wrong}"))?;
+        if scenario.id.is_empty() {
+            id.clone_into(&mut scenario.id);
+        }
+        for name in [
+            "scenario.toml",
+            "requirements.toml",
+            "facts.toml",
+            "answers.toml",
+            "follow-ups.toml",
+        ] {
+            let built_in = || catalog::built_in_file(&format!("{}/{name}", scenario.id));
+            let found = text(&format!("{id}/{name}")).or_else(built_in);
+            scenario.files.extend(found.map(|it| (name, it)));
+        }
         for sample in &mut scenario.designs {
             sample.text = file(format!("{id}/designs/{}.toml", sample.id))?;
         }
@@ -405,7 +275,8 @@ impl Scenario {
             .chain(scenario.strikes.iter().map(String::as_str));
         let fault = |name: &str| {
             let own = text(&format!("{id}/{name}.kv"));
-            let text = own.map_or_else(|| file(format!("faults/{name}.kv")), Ok)?;
+            let text = own.or_else(|| text(&format!("faults/{name}.kv"))).ok_or_else(|| {
+ format!("{path}: faults: neither {id}/{name}.kv nor the shared faults/{name}.kv exists")})?;
             Ok(InterviewFault::parse(name, text))
         };
         scenario.faults = names.map(fault).collect::<Result<_, String>>()?;

@@ -5,7 +5,6 @@
 
 #![allow(deprecated, reason = "the released structs keep their keyword fields")]
 
-use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use serde::Deserialize;
@@ -100,12 +99,8 @@ pub fn shared() -> &'static Talk {
 /// Panics if an embedded file is invalid, which the tests rule out.
 #[must_use]
 pub fn for_scenario(scenario: &Scenario) -> &'static Talk {
-    static ALL: LazyLock<BTreeMap<&str, Talk>> = LazyLock::new(|| {
-        let all = scenario::all().iter();
-        all.map(|scenario| (scenario.id.as_str(), build_questions(scenario)))
-            .collect()
-    });
-    &ALL[scenario.id.as_str()]
+    static ALL: scenario::PerScenario<Talk> = scenario::PerScenario::new();
+    ALL.get_or_init(scenario, || build_questions(scenario))
 }
 
 /// Turns a scenario's prompt, deep dive questions and twists into questions.

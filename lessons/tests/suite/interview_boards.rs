@@ -128,7 +128,11 @@ fn a_new_board_is_empty_and_says_what_to_draw_first() {
 #[test]
 fn every_reference_design_survives_a_round_trip() {
     for scenario in scenario::all() {
-        let samples = scenario.designs.iter().map(|it| it.text.to_owned());
+        let samples = scenario
+            .designs
+            .iter()
+            .filter(|it| !crate::interview_sample_designs::is_graph(it))
+            .map(|it| it.text.to_owned());
         for text in samples.chain([template(scenario)]) {
             let design = Design::read(&text).unwrap();
             let first = view(&scenario.id, &text);

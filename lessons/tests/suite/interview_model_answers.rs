@@ -1,26 +1,31 @@
 //! Checks that each model answer describes its scenario's reference design, and that the trade-offs which it names are
 //! real. `interview_requirements` runs that design against the requirements.
 
+use std::collections::BTreeMap;
+
 use kvorum_lessons::interview::cost::Cost;
 use kvorum_lessons::interview::design::Design;
 use kvorum_lessons::interview::fault::InterviewFault;
-use kvorum_lessons::interview::requirements::reference_design;
+use kvorum_lessons::interview::requirements::{Requirements, reference_design};
 use kvorum_lessons::interview::scenario::{self, Scenario};
-use kvorum_lessons::interview::trial::{ClaimStatus, search_claim};
+use kvorum_lessons::interview::trial::{ClaimStatus, search_claim, test_claim_at_index};
 use serde::Deserialize;
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/10-mock-interview/interview");
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct ModelFile {
+pub(crate) struct ModelFile {
     /// The phrases of the model answer that describe the design.
     says: Vec<String>,
-    /// Whether clients answer reads from their own memory, so that the read rate doesn't size the store.
+    /// Whether other boxes absorb most requests, so that the request rate doesn't size the store.
     #[serde(default)]
-    reads_stay_in_clients: bool,
+    store_is_shielded: bool,
     #[serde(default)]
     trade_off: Vec<TradeOff>,
+    /// What changes in a sound sample design with each twist, if that differs from the reference design's changes.
+    #[serde(default)]
+    pub(crate) revisions: BTreeMap<String, Vec<toml::Table>>,
 }
 
 /// A fault under which two requirements conflict, so that no design can meet both.
@@ -34,7 +39,7 @@ struct TradeOff {
     gives_up: String,
 }
 
-fn read_file(path: &str) -> Option<&'static str> {
+pub(crate) fn read_file(path: &str) -> Option<&'static str> {
     Some(
         std::fs::read_to_string(format!("{FOLDER}/{path}"))
             .ok()?
@@ -42,7 +47,7 @@ fn read_file(path: &str) -> Option<&'static str> {
     )
 }
 
-fn read_model(id: &str) -> ModelFile {
+pub(crate) fn read_model(id: &str) -> ModelFile {
     toml::from_str(read_file(&format!("{id}/model.toml")).unwrap()).unwrap()
 }
 
@@ -106,12 +111,31 @@ fn violation(id: &str, design: &str, claim: &str, under: &[&str]) -> Option<Stri
 
 #[test]
 fn every_model_answer_serves_every_operation_with_a_node_or_zone_down() {
-    for Scenario { id, operations, .. } in scenario::all() {
+    for scenario @ Scenario { id, operations, .. } in scenario::all() {
+        let required = Requirements::new(scenario, 0);
         for operation in operations {
             let claim = format!("no {} is refused", operation.name);
+            // `interview_requirements` already runs the claims that are required.
+            if required
+                .checks()
+                .iter()
+                .any(|it| it.name().split(',').next() == Some(&claim))
+            {
+                continue;
+            }
             assert_eq!(
-                violation(id, &reference(id), &claim, &["node", "zone"]),
-                None
+                test_claim_at_index(
+                    &read_design(
+                        scenario,
+                        &reference(id),
+                        &format!("{claim}, even with a zone down")
+                    ),
+                    0
+                )
+                .unwrap()
+                .status,
+                ClaimStatus::Held,
+                "{id}: {claim}"
             );
         }
     }
@@ -159,7 +183,7 @@ fn every_model_answer_has_the_estimated_number_of_nodes() {
         let Cost { nodes, needed, .. } = Cost::for_design(&design);
         // An answer may have zones of unequal sizes, or one spare node per zone.
         let zones = design.number("zones");
-        let has_enough = nodes.next_multiple_of(zones) >= needed || model.reads_stay_in_clients;
+        let has_enough = nodes.next_multiple_of(zones) >= needed || model.store_is_shielded;
         assert!(
             has_enough && nodes <= needed + zones,
             "{} has {nodes} nodes and needs {needed}",

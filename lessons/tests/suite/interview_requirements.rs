@@ -1,5 +1,5 @@
 //! Checks the requirement checks themselves: a reference design passes them, and a design that theory rejects fails the
-//! right one. Set `SCENARIO=cart` to run one scenario. `FULL=1` also searches for counterexamples after each twist.
+//! right one. Set `SCENARIO=cart` to run one scenario. `EXHAUSTIVE=1` runs every sound design after every twist.
 
 use kvorum_lessons::interview::design::Design;
 use kvorum_lessons::interview::facts;
@@ -9,6 +9,8 @@ use kvorum_lessons::interview::requirements::{
 use kvorum_lessons::interview::scenario::{self, Scenario};
 use kvorum_lessons::interview::trial::{self, ClaimFinding, ClaimStatus};
 use serde::Deserialize;
+
+use crate::interview_model_answers::{read_file, read_model};
 
 /// Single changes to a reference design, each with the requirement that it breaks in theory.
 #[rustfmt::skip]
@@ -96,6 +98,14 @@ const MUTATIONS: &[(&str, &str, &str)] = &[
     ("session", "nodes = 18", "budget"),
 ];
 
+/// The sample design that has only the store of a reference design which is a whole system.
+const STORE_SAMPLES: [(&str, &str); 4] = [
+    ("cache", "primary"),
+    ("chat", "raft"),
+    ("flags", "raft"),
+    ("limiter", "counter"),
+];
+
 /// Designs whose author saw the requirements but not the checks.
 #[derive(Deserialize)]
 struct BlindDesigns {
@@ -121,7 +131,7 @@ struct BlindException {
     why: String,
 }
 
-fn scenarios() -> impl Iterator<Item = &'static Scenario> {
+pub(crate) fn scenarios() -> impl Iterator<Item = &'static Scenario> {
     let only = std::env::var("SCENARIO").ok();
     let all = scenario::all().iter();
     all.filter(move |it| only.as_ref().is_none_or(|only| *only == it.id))
@@ -157,9 +167,39 @@ fn deciding_finding(design: &Design, twists: usize, topic: &str) -> ClaimFinding
     deciding.unwrap_or_else(|| panic!("{} has no requirement '{topic}'", design.scenario.id))
 }
 
-/// Returns a scenario's reference design after some twists, with the settings in `change`.
+/// Returns a sound sample design, and then its revision for each twist that its architecture can meet.
+fn revised_samples(id: &str, sample: &str) -> Vec<String> {
+    let parse = |path: &str| -> toml::Table {
+        toml::from_str(read_file(&format!("{id}/{path}.toml")).unwrap()).unwrap()
+    };
+    let revisions = read_model(id).revisions.remove(sample).unwrap_or_else(|| {
+        let file = parse("requirements");
+        let twists = file["twist"].as_array().unwrap().iter();
+        twists
+            .map(|it| it["reference"].as_table().unwrap().clone())
+            .collect()
+    });
+    let mut design = parse(&format!("designs/{sample}"));
+    let mut texts = vec![design.to_string()];
+    for revision in revisions {
+        merge(&mut design, revision);
+        texts.push(design.to_string());
+    }
+    texts
+}
+
+pub(crate) fn is_exhaustive() -> bool {
+    ["EXHAUSTIVE", "FULL"]
+        .iter()
+        .any(|it| std::env::var_os(it).is_some())
+}
+
+/// Returns the store of a scenario's reference design after some twists, with the settings in `change`.
 pub(crate) fn changed_reference(id: &str, twists: usize, change: &str) -> Design {
-    let text = reference_design(scenario::find(id).unwrap(), twists);
+    let text = match STORE_SAMPLES.iter().find(|it| it.0 == id) {
+        Some((_, sample)) => revised_samples(id, sample).remove(twists),
+        None => reference_design(scenario::find(id).unwrap(), twists),
+    };
     let mut table: toml::Table = toml::from_str(&text).unwrap();
     merge(&mut table, toml::from_str(change).unwrap());
     read(&table.to_string())
@@ -192,11 +232,11 @@ pub(crate) fn assert_requirement(
     }
 }
 
-pub(crate) fn is_about_load(topic: &str) -> bool {
+fn is_about_load(topic: &str) -> bool {
     ["throughput", "budget", "latency", "write-latency"].contains(&topic)
 }
 
-fn merge(table: &mut toml::Table, changes: toml::Table) {
+pub(crate) fn merge(table: &mut toml::Table, changes: toml::Table) {
     for (key, value) in changes {
         match (table.get_mut(&key), value) {
             (Some(toml::Value::Table(inner)), toml::Value::Table(changes)) => merge(inner, changes),
@@ -205,32 +245,58 @@ fn merge(table: &mut toml::Table, changes: toml::Table) {
     }
 }
 
+/// Returns the ids of the requirements whose checks differ between two numbers of twists.
+fn changed_topics(scenario: &Scenario, before: usize, after: usize) -> Vec<String> {
+    let [old, new] = [before, after].map(|it| Requirements::new(scenario, it));
+    let changed = new
+        .checks()
+        .iter()
+        .filter(|check| old.checks().iter().all(|it| it.name() != check.name()));
+    changed.map(|it| it.requirement_id().to_owned()).collect()
+}
+
+/// Describes each selected check that doesn't hold.
+fn unmet(name: &str, text: &str, twists: usize, is_wanted: impl Fn(&str) -> bool) -> Vec<String> {
+    findings(&read(text), twists, is_wanted)
+        .filter(|it| it.status != ClaimStatus::Held)
+        .map(|it| {
+            format!(
+                "{name} after {twists} twists: {}: {}",
+                it.claim,
+                it.explanation()
+            )
+        })
+        .collect()
+}
+
 #[test]
 fn reference_designs_meet_every_requirement_before_and_after_each_twist() {
-    let is_full = std::env::var_os("FULL").is_some();
     let mut failures = Vec::new();
     for scenario in scenarios() {
-        // `interview_services` covers the third twist, which needs Raft.
-        let is_raft = read(&reference_design(scenario, 2)).setting("architecture") == "raft";
-        assert_eq!(
-            scenario_twists(scenario).count(),
-            2 + usize::from(is_raft),
-            "{}",
-            scenario.id
-        );
-        for twists in 0..=2 {
-            let design = read(&reference_design(scenario, twists));
-            for finding in findings(&design, twists, |topic| {
-                is_full || twists == 0 || is_about_load(topic)
-            }) {
-                // A check holds only if a run exercised it.
-                if finding.status != ClaimStatus::Held {
-                    let (id, claim) = (&scenario.id, &finding.claim);
-                    failures.push(format!(
-                        "{id} after {twists} twists: {claim}: {}",
-                        finding.explanation()
-                    ));
-                }
+        let last = scenario_twists(scenario).count();
+        assert!(last >= 2, "{}", scenario.id);
+        let changed = changed_topics(scenario, 0, last);
+        for twists in 0..=last {
+            let text = reference_design(scenario, twists);
+            failures.extend(unmet(&scenario.id, &text, twists, |topic| {
+                let is_affected = is_about_load(topic) || changed.iter().any(|it| it == topic);
+                is_exhaustive() || twists == 0 || topic == "budget" || twists == last && is_affected
+            }));
+        }
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+#[test]
+fn sound_samples_meet_every_requirement_before_and_after_each_twist() {
+    let mut failures = Vec::new();
+    for scenario in scenarios() {
+        for sample in scenario.designs.iter().filter(|it| it.falls.is_empty()) {
+            let name = format!("{}/{}", scenario.id, sample.id);
+            for (twists, text) in revised_samples(&scenario.id, &sample.id).iter().enumerate() {
+                failures.extend(unmet(&name, text, twists, |topic| {
+                    is_exhaustive() || twists == 0 && topic == "budget"
+                }));
             }
         }
     }
@@ -240,10 +306,11 @@ fn reference_designs_meet_every_requirement_before_and_after_each_twist() {
 #[test]
 fn every_twist_defeats_the_reference_design_before_it() {
     for scenario in scenarios() {
-        for twists in 1..=2 {
+        for twists in 1..=scenario_twists(scenario).count() {
             let design = read(&reference_design(scenario, twists - 1));
+            let changed = changed_topics(scenario, twists - 1, twists);
             let mut findings = findings(&design, twists, |topic| {
-                ["throughput", "budget"].contains(&topic)
+                !topic.ends_with("latency") && changed.iter().any(|it| it == topic)
             });
             assert!(
                 findings.any(|it| it.status == ClaimStatus::Fell),

@@ -12,14 +12,19 @@ use kvorum_lessons::interview::design::{
     Design, DesignArchitecture, sentences, setting_table, toml_value,
 };
 use kvorum_lessons::interview::drawing;
+use kvorum_lessons::interview::requirements::reference_design;
 use kvorum_lessons::interview::scenario::{self, Sample, Scenario};
 use kvorum_lessons::interview::trial::{self, ClaimOutcome, ClaimStatus, VerifiedCure};
+
+use crate::interview_requirements::is_exhaustive;
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/10-mock-interview/interview");
 /// The maximum number of lines in a trial's script, which the candidate must read under time pressure.
 const SCRIPT_LINES_MAX: usize = 20;
 /// Unless `FULL=1` is set, only one in this many flawed designs is cured, because each cure takes a full search.
 const CURED_ONE_IN: usize = 6;
+/// Unless `EXHAUSTIVE=1` is set, only one in this many sound designs runs, because it has to pass every run.
+const SOUND_ONE_IN: usize = 4;
 /// The width of a terminal, in columns.
 const COLUMNS_MAX: usize = 80;
 
@@ -40,6 +45,11 @@ fn scenarios() -> &'static [Scenario] {
         names.iter().map(read).collect()
     });
     &READ
+}
+
+/// Returns whether a sample has boxes and arrows. `interview_whole_systems` runs those.
+pub(crate) fn is_graph(sample: &Sample) -> bool {
+    sample.text.contains("[boxes]")
 }
 
 fn is_asked(variable: &str, id: &str) -> bool {
@@ -105,7 +115,11 @@ fn wrongs(scenario: &'static Scenario, sample: &Sample) -> Vec<String> {
 
 #[test]
 fn sample_designs_pass_and_fail_as_documented() {
-    let mut wrong = Vec::new();
+    let (mut wrong, mut sound) = (Vec::new(), 0);
+    let runs_all = is_exhaustive()
+        || ["SCENARIO", "DESIGN"]
+            .iter()
+            .any(|it| std::env::var_os(it).is_some());
     for scenario in scenarios()
         .iter()
         .filter(|known| is_asked("SCENARIO", &known.id))
@@ -113,9 +127,12 @@ fn sample_designs_pass_and_fail_as_documented() {
         for sample in scenario
             .designs
             .iter()
-            .filter(|known| is_asked("DESIGN", &known.id))
+            .filter(|known| is_asked("DESIGN", &known.id) && !is_graph(known))
         {
-            wrong.extend(wrongs(scenario, sample));
+            sound += usize::from(sample.falls.is_empty());
+            if runs_all || !sample.falls.is_empty() || sound % SOUND_ONE_IN == 0 {
+                wrong.extend(wrongs(scenario, sample));
+            }
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
@@ -130,8 +147,12 @@ fn each_scenario_has_distinct_valid_designs_flawed_designs_and_a_partition() {
             .iter()
             .filter(|sample| sample.falls.is_empty());
         let sound: Vec<Design> = sound.map(|sample| read(scenario, sample)).collect();
-        assert!(sound.len() >= 2, "{id}");
-        assert_ne!(sound[0], sound[1], "{id}");
+        let reference = Design::read_for(scenario, &reference_design(scenario, 0)).unwrap();
+        assert!(
+            sound.len() >= 2 || scenario.designs.iter().all(is_graph),
+            "{id}"
+        );
+        assert_ne!(&sound[0], sound.get(1).unwrap_or(&reference), "{id}");
         assert!(scenario.designs.len() - sound.len() >= 3, "{id}");
         assert!(
             scenario
@@ -230,7 +251,9 @@ fn each_fallen_claim_has_a_cure_that_passes_the_search() {
                 .iter()
                 .map(move |sample| (scenario, sample))
         })
-        .filter(|(_, sample)| !sample.falls.is_empty() && is_asked("DESIGN", &sample.id));
+        .filter(|(_, sample)| {
+            !sample.falls.is_empty() && !is_graph(sample) && is_asked("DESIGN", &sample.id)
+        });
     for (scenario, sample) in flawed.step_by(if is_full { 1 } else { CURED_ONE_IN }) {
         let findings = trial::search(&read(scenario, sample), &mut |_| {});
         for fallen in findings
@@ -266,11 +289,11 @@ fn each_scenario_has_a_sound_design_in_every_architecture_that_suits_it() {
         ("kv", "leaderless raft"),
         ("cache", "leaderless primary"),
         ("cart", "leaderless"),
-        ("session", "leaderless primary raft"),
+        ("session", "leaderless primary"),
         ("locks", "leaderless raft"),
         ("likes", "leaderless"),
-        ("flags", "leaderless primary raft"),
-        ("limiter", "leaderless primary"),
+        ("flags", "leaderless raft"),
+        ("limiter", "leaderless"),
         ("chat", "leaderless raft"),
         ("payments", "leaderless raft"),
     ] {

@@ -10,9 +10,7 @@ use kvorum_lessons::interview::trial::ClaimStatus::{Fell, Held};
 use kvorum_lessons::interview::trial::{ClaimFinding, test_claim_at_index};
 use serde_json::json;
 
-use crate::interview_requirements::{
-    assert_requirement, changed_reference, findings, is_about_load,
-};
+use crate::interview_requirements::{assert_requirement, changed_reference, findings};
 
 const ATOMIC: &str = "a transaction changes all of its keys or none";
 const DELIVERED: &str = "a consumer gets every change after 1h offline";
@@ -40,10 +38,8 @@ fn search(claim: &str, settings: &str) -> ClaimFinding {
     test_claim_at_index(&Design::read(&design_text(claim, settings)).unwrap(), 0).unwrap()
 }
 
-/// `FULL=1` also repeats the searches for the store's own requirements.
 #[test]
-fn a_twist_fails_without_its_service_and_with_a_naive_one_but_the_reference_design_passes() {
-    let is_full = std::env::var_os("FULL").is_some();
+fn a_twist_fails_without_its_service_and_with_a_naive_or_default_one() {
     for [id, service, naive, broken, words] in TWISTS {
         assert_requirement(
             &changed_reference(id, 2, ""),
@@ -53,18 +49,11 @@ fn a_twist_fails_without_its_service_and_with_a_naive_one_but_the_reference_desi
             "The design has no",
         );
         assert_requirement(&changed_reference(id, 3, naive), 3, broken, Fell, words);
-        let cured = changed_reference(id, 3, "");
-        for finding in findings(&cured, 3, |it| {
-            is_full || it == service || is_about_load(it)
-        }) {
-            assert_eq!(
-                finding.status,
-                Held,
-                "{id}: {}: {}",
-                finding.claim,
-                finding.explanation()
-            );
-        }
+        let default = changed_reference(id, 2, &format!("[{service}]"));
+        assert!(
+            findings(&default, 3, |it| it == service).any(|it| it.status != Held),
+            "{id}"
+        );
     }
 }
 

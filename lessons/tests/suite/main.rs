@@ -13,6 +13,7 @@ mod interview_model_answers;
 mod interview_requirements;
 mod interview_sample_designs;
 mod interview_services;
+mod interview_whole_systems;
 mod interviews_are_scored;
 mod learners_tests_run;
 mod object_arguments;

@@ -172,6 +172,7 @@ fn reopen_interview(root: &Path, id: &str) -> Result<(Journal, Session), Stop> {
         .find(|(journal, _)| journal.id() == id);
     if let Some((_, entries)) = &found {
         check_journal_version(id, entries).map_err(Stop::Environment)?;
+        super::scenario_folder::check_scenario_is_loaded(id, entries)?;
     }
     let found =
         found.and_then(|(journal, entries)| Some((journal, Session::from_entries(entries)?)));

@@ -21,6 +21,13 @@ pub(super) const SERVICE_WORKLOAD: [&str; 8] = [
     "blobs.downloads",
     "migration.rate",
 ];
+/// The choice that decides whether each service works. A stream's retention isn't one, because no value suits every claim.
+pub(super) const DECIDING_SETTINGS: [&str; 4] = [
+    "transactions.recovery",
+    "index.scope",
+    "blobs.manifest",
+    "migration.method",
+];
 /// The settings that a cure can change.
 const CURE_SETTINGS: [&str; 11] = [
     "cache.leases",
@@ -126,6 +133,16 @@ impl fmt::Display for ServiceClaim {
 impl Design {
     pub(crate) fn has_section(&self, name: &str) -> bool {
         self.sections.contains_key(name)
+    }
+
+    /// Returns the deciding setting of a claim's service, if the design has the service but leaves the setting out.
+    pub(crate) fn undecided_setting(&self, claim: ServiceClaim) -> Option<&'static str> {
+        let written = self.sections.get(claim.service_section())?;
+        DECIDING_SETTINGS.into_iter().find(|name| {
+            name.split_once('.').is_some_and(|(section, key)| {
+                section == claim.service_section() && written.get(key).is_none()
+            })
+        })
     }
 
     /// Checks that the store supports the services. The error holds the offending section and a message.

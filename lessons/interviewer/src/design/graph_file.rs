@@ -1,6 +1,7 @@
 //! Reads a graph file that names a scenario, and describes each of its stores as the targeted schedules need it.
 
 use core::time::Duration;
+use std::collections::BTreeSet;
 
 use kvorum_design::internal::{
     BehaviorKind, DesignDrawing, DesignGraph, DrawingError, DrawnBox, FlowStep, ReplicaLevel,
@@ -10,7 +11,7 @@ use kvorum_estimator::Catalog;
 use kvorum_load_model::SERVICE_SECTIONS;
 
 use super::graph::{free_form_boxes, reached_boxes};
-use super::{Claim, Design, format_duration, setting};
+use super::{Claim, Design, ServiceClaim, format_duration, setting};
 use crate::scenario::OperationKind;
 
 /// The settings of a store that describe how a scenario's clients use it. Only the targeted schedules run them.
@@ -255,9 +256,8 @@ impl Design {
     ) {
         self.levels.clear();
         for (index, operation) in graph.operations.iter().enumerate() {
-            let arrows = graph
-                .arrows_used(index, &graph.boxes_of_kind(BehaviorKind::Client))
-                .into_iter();
+            let senders = Vec::from_iter(operation.clients.iter().map(|it| it.0));
+            let arrows = graph.arrows_used(index, &senders).into_iter();
             let levels = arrows
                 .filter(|&it| graph.arrows[it].to == store)
                 .filter_map(|it| graph.level(it, index));
@@ -316,6 +316,89 @@ impl Design {
         if let Some(ttl) = ttl.filter(|_| reached.contains(&index)) {
             self.set_in_section("cache.ttl", format_seconds(ttl).as_deref().unwrap_or("off"));
         }
+    }
+
+    /// Returns the stores that provide a service. Large values can have their own store, such as an object store, but the
+    /// other services are about the data in the main one.
+    pub(crate) fn stores_for_service(&self, claim: ServiceClaim) -> Vec<Self> {
+        let mut stores = Vec::new();
+        if claim == ServiceClaim::NeverTorn
+            && self.is_graph_file()
+            && let Ok(graph) = &self.to_graph(Catalog::built_in())
+        {
+            let writes = (0..graph.operations.len()).filter(|&it| !graph.operations[it].is_read());
+            let written = BTreeSet::from_iter(writes.flat_map(|it| reached_boxes(graph, it)));
+            let holders = written
+                .into_iter()
+                .filter(|&it| graph.boxes[it].as_store().is_some_and(|it| it.has_blobs));
+            stores.extend(holders.map(|it| Self {
+                free_form: self.free_form.clone(),
+                ..self.project_store(graph, it)
+            }));
+        }
+        if stores.is_empty() {
+            vec![self.clone()]
+        } else {
+            stores
+        }
+    }
+
+    /// If several client boxes read, returns the name of each with a design in which the others only write. It leaves out a
+    /// client that shares a cache with another reader, because that reader could fill it with a stale value.
+    pub(crate) fn with_each_reader_alone(&self) -> Vec<(String, Self)> {
+        let Some(graph) = self
+            .graph_file
+            .as_ref()
+            .and_then(|_| self.to_graph(Catalog::built_in()).ok())
+        else {
+            return Vec::new();
+        };
+        let reads = || {
+            graph
+                .operations
+                .iter()
+                .enumerate()
+                .filter(|it| it.1.is_read())
+        };
+        let readers = BTreeSet::from_iter(reads().flat_map(|it| &it.1.clients).map(|it| it.0));
+        let caches = |client: usize| {
+            let arrows = reads().flat_map(|it| graph.arrows_used(it.0, &[client]));
+            BTreeSet::from_iter(
+                arrows
+                    .map(|it| graph.arrows[it].to)
+                    .filter(|&it| graph.boxes[it].as_cache().is_some()),
+            )
+        };
+        let alone = |&reader: &usize| {
+            let mut drawing = graph.drawing.clone();
+            for &other in readers.iter().filter(|&&it| it != reader) {
+                caches(reader).is_disjoint(&caches(other)).then_some(())?;
+                let id = &graph.boxes[other].id;
+                let sent = graph
+                    .operations
+                    .iter()
+                    .filter(|it| !it.is_read() && it.clients.iter().any(|it| it.0 == other));
+                let (writes, index) = (
+                    Vec::from_iter(sent.map(|it| it.name.as_str())),
+                    drawing.box_index(id)?,
+                );
+                if writes.is_empty() {
+                    drawing.boxes.remove(index);
+                    drawing.arrows.retain(|it| it.from != *id && it.to != *id);
+                } else {
+                    drawing.boxes[index]
+                        .settings
+                        .insert("operations".to_owned(), writes.join(","));
+                }
+            }
+            let design = self.with_graph_changes(&graph, &drawing.read().ok()?)?;
+            Some((graph.boxes[reader].name().to_owned(), design))
+        };
+        readers
+            .iter()
+            .filter(|_| readers.len() > 1)
+            .filter_map(alone)
+            .collect()
     }
 
     /// Returns the stores for which a counterexample to `claim` is also one for the whole design.

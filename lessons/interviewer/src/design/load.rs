@@ -44,11 +44,33 @@ pub(super) fn set_workload_input(load: &mut Inputs, name: &str, text: &str) -> R
     Ok(())
 }
 
+/// Checks that a scenario's `[load]` is complete, and that every number is valid and above zero.
+pub(crate) fn check_workload(scenario: &Scenario) -> Result<(), String> {
+    let mut load = Inputs::default();
+    for (name, text) in &scenario.load {
+        set_workload_input(&mut load, name, text).map_err(|it| format!("{name}: {it}"))?;
+    }
+    let values = [
+        load.users,
+        load.requests_a_day,
+        load.peak,
+        load.write_share,
+        load.items,
+        load.item_bytes,
+    ];
+    for ((name, about), value) in INPUTS.iter().zip(values) {
+        if !scenario.load.contains_key(*name) || value <= 0.0 {
+            return Err(format!("needs {name} ({about}), with a value above zero"));
+        }
+    }
+    Ok(())
+}
+
 /// Returns the workload that a scenario specifies.
 pub(crate) fn scenario_workload(scenario: &Scenario) -> Inputs {
     let mut load = Inputs::default();
     for (name, text) in &scenario.load {
-        // This can't fail, because the tests parse every scenario.
+        // This can't fail, because every scenario on offer passes `check_workload`.
         let set = set_workload_input(&mut load, name, text);
         assert_eq!(set, Ok(()), "{}: {name}", scenario.id);
     }

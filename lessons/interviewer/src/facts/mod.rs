@@ -12,8 +12,6 @@ mod sheet;
 mod twists;
 mod words;
 
-use std::sync::OnceLock;
-
 use grammar::AskingClause;
 pub use sheet::FactSheet;
 use sheet::SheetTopic;
@@ -23,7 +21,7 @@ pub(crate) use twists::answer_after_twists;
 use crate::phase::Phase;
 use crate::scenario::{self, Scenario};
 
-const TOPICS: &str = include_str!("../../../10-mock-interview/interview/topics.toml");
+pub(crate) const TOPICS: &str = include_str!("../../../10-mock-interview/interview/topics.toml");
 /// The most questions of one message that get a reply.
 const QUESTIONS_MAX: usize = 25;
 /// After the requirements phase, a question that is followed by more words than this is taken to be rhetorical.
@@ -163,11 +161,10 @@ pub(crate) fn word_stems(text: &str) -> Vec<String> {
 }
 
 fn embedded_sheet(scenario: &Scenario) -> &'static FactSheet {
-    const FILES: &[&str] = &scenario::each_file!("facts.toml");
-    static SHEETS: [OnceLock<FactSheet>; FILES.len()] = [const { OnceLock::new() }; FILES.len()];
-    let index = scenario::scenario_index(scenario);
-    SHEETS[index].get_or_init(|| {
-        FactSheet::read(scenario, TOPICS, FILES[index]).unwrap_or_else(|error| panic!("{error}"))
+    static SHEETS: scenario::PerScenario<FactSheet> = scenario::PerScenario::new();
+    SHEETS.get_or_init(scenario, || {
+        FactSheet::read(scenario, TOPICS, scenario.file("facts.toml"))
+            .unwrap_or_else(|error| panic!("{error}"))
     })
 }
 

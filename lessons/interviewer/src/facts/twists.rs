@@ -1,7 +1,7 @@
 //! Updates a fact after the requirements have changed, as `twist-facts.toml` describes.
 
 use std::collections::BTreeMap;
-use std::sync::{LazyLock, OnceLock};
+use std::sync::LazyLock;
 
 use serde::Deserialize;
 
@@ -9,7 +9,7 @@ use super::SheetFact;
 use super::figures::format_count;
 use crate::design::{Claim, DesignClaim};
 use crate::requirements::{RequirementTest, Requirements, scenario_twists};
-use crate::scenario::{self, Scenario};
+use crate::scenario::Scenario;
 
 /// What one kind of twist does to the fact sheet.
 #[derive(Default, Deserialize)]
@@ -24,24 +24,6 @@ static EFFECTS: LazyLock<BTreeMap<String, TwistEffect>> = LazyLock::new(|| {
     toml::from_str(text).unwrap_or_else(|error| panic!("twist-facts.toml: {error}"))
 });
 
-/// Returns the effect of each of a scenario's twists, in order.
-fn twist_effects(scenario: &Scenario) -> &'static [&'static TwistEffect] {
-    const FILES: &[&str] = &scenario::each_file!("requirements.toml");
-    static ALL: [OnceLock<Vec<&TwistEffect>>; FILES.len()] =
-        [const { OnceLock::new() }; FILES.len()];
-    let index = scenario::scenario_index(scenario);
-    ALL[index].get_or_init(|| {
-        let file: toml::Table = toml::from_str(FILES[index]).unwrap_or_default();
-        let twists = file.get("twist").and_then(toml::Value::as_array);
-        let effect = |twist: &toml::Value| match &twist["change"] {
-            toml::Value::Table(change) => EFFECTS.get(change.keys().next()?),
-            change => EFFECTS.get(change.as_str()?),
-        };
-        let effects: Option<_> = twists.into_iter().flatten().map(effect).collect();
-        effects.expect("twist-facts.toml has a table for every kind of twist")
-    })
-}
-
 /// Returns what the interviewer says about a fact after the scenario's first `twists` twists.
 pub(crate) fn answer_after_twists(scenario: &Scenario, fact: &SheetFact, twists: usize) -> String {
     let required = || Requirements::new(scenario, twists);
@@ -49,12 +31,11 @@ pub(crate) fn answer_after_twists(scenario: &Scenario, fact: &SheetFact, twists:
         return describe_budget(&required()).unwrap_or_else(|| fact.say.clone());
     }
     let (mut say, mut news) = (fact.say.clone(), String::new());
-    for (index, effect) in twist_effects(scenario).iter().enumerate().take(twists) {
+    for (words, twist) in scenario_twists(scenario).take(twists) {
+        let effect = &EFFECTS[twist.kind()];
         if let Some(text) = effect.say.get(&fact.id) {
             say = text.replace("{latency}", &describe_latency(&required()));
-        } else if effect.outdates.contains(&fact.id)
-            && let Some((words, _)) = scenario_twists(scenario).nth(index)
-        {
+        } else if effect.outdates.contains(&fact.id) || twist.outdates.contains(&fact.id) {
             // A later twist may have changed the budget again.
             let sentences = words.split_inclusive(". ");
             news.extend(sentences.filter(|it| !it.contains(['$', '?'])));

@@ -1,15 +1,17 @@
-//! Parses a scenario's `requirements.toml`. `lessons/interviewer/README.md` describes the format.
+//! Parses a scenario's `requirements.toml`. `book/text/writing-scenarios.md` describes the format.
 
 use core::time::Duration;
 
 use serde::Deserialize;
 
 use super::twists::RequirementTwist;
-use crate::design::Claim;
+use crate::design::{Claim, DesignClaim};
 use crate::fault;
 use crate::scenario::Scenario;
 use crate::trial::FaultScope;
 
+/// The most twists that an interview has time for.
+const TWISTS_MAX: usize = 3;
 /// The units in which a sentence states a time, largest first. Two days are still "48 hours".
 const SPOKEN_UNITS: [(Duration, u32, &str); 5] = [
     (Duration::from_secs(86_400), 3, "day"),
@@ -24,6 +26,8 @@ const SPOKEN_UNITS: [(Duration, u32, &str); 5] = [
 pub(crate) struct RequirementFile {
     /// The most that a design may cost per month, in US dollars.
     pub(super) budget: Option<f64>,
+    /// Whether the stateless servers already exist, so that the budget leaves them out.
+    pub(super) existing_servers: bool,
     /// The requests per second that reach the store, if that is less than the scenario's peak.
     pub(crate) store_rate: Option<f64>,
     /// The requests per second for the hottest key.
@@ -48,17 +52,80 @@ pub(super) struct RequirementEntry {
     pub(super) scope: FaultScope,
     /// How long a value must last, or `forever`.
     keeps: Option<String>,
+    /// An operation whose work a worker must do, after the caller has its reply.
+    pub(super) background: Option<String>,
+    /// Whether it is enough that the claims hold for the reads of one client box.
+    #[serde(default)]
+    pub(super) some_callers: bool,
 }
 
 impl RequirementFile {
+    /// Checks that the file has everything that an interview needs.
+    pub(crate) fn check_complete(&self) -> Result<(), String> {
+        let reference: toml::Table =
+            toml::from_str(&self.reference).map_err(|it| format!("reference: {it}"))?;
+        let of_twists = self.twist.iter().flat_map(RequirementTwist::amounts);
+        let mut amounts = [self.budget, self.store_rate, self.hot_key]
+            .into_iter()
+            .chain(of_twists)
+            .flatten();
+        Err(
+            if reference.is_empty()
+                || reference.contains_key("scenario")
+                || reference.contains_key("claims")
+            {
+                "reference must be a design that meets the requirements, without its scenario and claims".to_owned()
+            } else if self.budget.is_none() || self.requirement.is_empty() {
+                "a budget and at least one [[requirement]] are needed".to_owned()
+            } else if amounts.any(|it| !it.is_finite() || it < 1.0) {
+                "every budget, rate and number of hours must be at least 1".to_owned()
+            } else if let Some(entry) = self.requirement.iter().find(|it| it.say.trim().is_empty())
+            {
+                format!("the requirement '{}' needs a sentence to say", entry.id)
+            } else if self.twist.len() > TWISTS_MAX {
+                format!("an interview has at most {TWISTS_MAX} twists; remove the others")
+            } else if self.twist.iter().any(RequirementTwist::changes_nothing) {
+                "a new-requirement twist needs a [[twist.requirement]]".to_owned()
+            } else {
+                return Ok(());
+            },
+        )
+    }
+
+    /// Returns the requirements after some twists. A twist's requirement replaces an earlier one with the same id.
+    pub(super) fn entries(&self, twists: usize) -> Vec<&RequirementEntry> {
+        let mut entries = Vec::from_iter(&self.requirement);
+        for new in self
+            .twist
+            .iter()
+            .take(twists)
+            .flat_map(|it| &it.requirement)
+        {
+            entries.retain(|it| it.id != new.id);
+            entries.push(new);
+        }
+        entries
+    }
+
     /// Returns the first mistake in the file.
     pub(crate) fn validate(&self, scenario: &Scenario) -> Result<(), String> {
-        for entry in &self.requirement {
+        for entry in self
+            .requirement
+            .iter()
+            .chain(self.twist.iter().flat_map(|it| &it.requirement))
+        {
             let claims = entry.claims.iter();
             let mut problem = claims
-                .filter_map(|it| Claim::read(scenario, it).err())
+                .filter_map(|it| entry.parse_claim(scenario, it).err())
                 .next();
-            if entry.claims.is_empty() && entry.keeps.is_none() {
+            if let Some(name) = entry
+                .background
+                .as_ref()
+                .filter(|it| scenario.operation(it).is_none())
+            {
+                problem = Some(format!("background: there is no operation '{name}'"));
+            } else if entry.claims.is_empty() && entry.keeps.is_none() && entry.background.is_none()
+            {
                 problem = Some("it has nothing to check; add claims or keeps".to_owned());
             } else if entry
                 .keeps
@@ -85,10 +152,18 @@ impl RequirementFile {
 }
 
 impl RequirementEntry {
-    pub(super) fn claims(&self, scenario: &Scenario) -> Vec<Claim> {
+    fn parse_claim(&self, scenario: &Scenario, text: &str) -> Result<DesignClaim, String> {
+        let mut claim = DesignClaim::parse(scenario, text)?;
+        if let DesignClaim::System(_, claim) = &mut claim {
+            claim.scope = claim.scope.min(self.scope.into());
+        }
+        Ok(claim)
+    }
+
+    pub(super) fn claims(&self, scenario: &Scenario) -> Vec<DesignClaim> {
         let claims = self.claims.iter();
         claims
-            .filter_map(|it| Claim::read(scenario, it).ok())
+            .filter_map(|it| self.parse_claim(scenario, it).ok())
             .collect()
     }
 
@@ -102,9 +177,9 @@ impl RequirementEntry {
             .claims(scenario)
             .into_iter()
             .filter_map(|claim| match claim {
-                Claim::Fast(_, time) | Claim::Ends(time) | Claim::Shows { within: time, .. } => {
-                    Some(time)
-                }
+                DesignClaim::Store(
+                    Claim::Fast(_, time) | Claim::Ends(time) | Claim::Shows { within: time, .. },
+                ) => Some(time),
                 _ => None,
             });
         let times = times

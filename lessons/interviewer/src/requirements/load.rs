@@ -4,7 +4,7 @@
 
 use core::time::Duration;
 
-use kvorum_design::internal::{BehaviorKind, DesignGraph, DrawingError};
+use kvorum_design::internal::{BehaviorKind, BoxBehavior, DesignGraph, DrawingError, FlowStep};
 use kvorum_design_search::internal::{SystemClaim, SystemGuarantee};
 use kvorum_estimator::{Catalog, HardwareRole, format_quantity};
 use kvorum_load_model::internal::run_or_reuse;
@@ -449,10 +449,101 @@ fn judge_latency(name: &str, metrics: &LoadMetrics, when: &str, limit: Duration)
     }
 }
 
+/// Returns whether every request that takes `steps` reaches a worker that its caller doesn't wait for.
+fn reaches_worker(
+    graph: &DesignGraph,
+    flows: &[Vec<FlowStep>],
+    steps: &[FlowStep],
+    is_async: bool,
+) -> bool {
+    let follow = |arrow: usize, is_async: bool| {
+        let arrow = &graph.arrows[arrow];
+        is_async && graph.boxes[arrow.to].kind() == BehaviorKind::Worker
+            || reaches_worker(graph, flows, &flows[arrow.to], is_async)
+    };
+    let carries_all = |arrow: usize| graph.arrows[arrow].options.fan_out >= 1.0;
+    steps.iter().any(|step| match step {
+        FlowStep::Call(arrow) => carries_all(*arrow) && follow(*arrow, is_async),
+        FlowStep::Send(arrow) => carries_all(*arrow) && follow(*arrow, true),
+        FlowStep::Choose(arrows) => arrows.iter().all(|&it| follow(it, is_async)),
+        FlowStep::Parallel(steps) => reaches_worker(graph, flows, steps, is_async),
+        FlowStep::Deliver(step) => reaches_worker(graph, flows, core::slice::from_ref(step), true),
+        _ => false,
+    })
+}
+
+/// Checks that workers get every request of an operation, and keep up with them at the peak.
+pub(super) fn test_background_work(
+    design: &Design,
+    target: LoadTarget,
+    name: &str,
+) -> ClaimFinding {
+    let has_workers = design.graph_at_scenario_load().is_ok_and(|graph| {
+        let operation = graph.operations.iter().find(|it| it.name == name);
+        operation.is_some_and(|it| {
+            it.clients
+                .iter()
+                .all(|client| reaches_worker(&graph, &it.flows, &it.flows[client.0], false))
+        })
+    });
+    run_load_case(design, target, LoadCase::Peak, &|result| match result
+        .backlogs
+        .iter()
+        .find(|it| it.is_growing)
+    {
+        _ if !has_workers => (
+            false,
+            format!(
+                "Nothing does the work of a {name} after the caller has its reply. Draw a worker, and what feeds it."
+            ),
+        ),
+        Some(it) => (
+            false,
+            format!(
+                "The backlog from '{}' to '{}' keeps growing.",
+                it.id, it.consumer
+            ),
+        ),
+        None => (
+            true,
+            format!("Every {name} reaches a worker, and no backlog grows."),
+        ),
+    })
+}
+
 pub(super) fn test_budget(design: &Design, target: LoadTarget, budget: f64) -> ClaimFinding {
+    let graph = design
+        .scenario
+        .requirements
+        .existing_servers
+        .then(|| design.graph_at_scenario_load().ok())
+        .flatten();
+    let is_existing = |id: &String| {
+        graph.iter().flat_map(|it| &it.boxes).any(|each| {
+            each.id == *id
+                && match &each.behavior {
+                    // A coordinator does part of the store's work.
+                    BoxBehavior::Service(service) => !service.coordinates,
+                    _ => matches!(each.kind(), BehaviorKind::Balancer | BehaviorKind::Worker),
+                }
+        })
+    };
     run_load_case(design, target, LoadCase::Peak, &|result| {
-        let cost = result.cost.total_usd;
-        (cost <= budget, describe_cost(cost, budget))
+        let existing = result
+            .cost
+            .items
+            .iter()
+            .filter(|it| it.id.as_ref().is_some_and(is_existing));
+        let excluded: f64 = existing.map(|it| it.usd).sum();
+        let cost = result.cost.total_usd - excluded;
+        let mut why = describe_cost(cost, budget);
+        if excluded > 0.0 {
+            why += &format!(
+                " That leaves out {} for the stateless servers and balancers, which already exist.",
+                format_dollars(excluded)
+            );
+        }
+        (cost <= budget, why)
     })
 }
 

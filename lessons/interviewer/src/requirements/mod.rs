@@ -5,8 +5,10 @@
 //! |---|---|
 //! | `file` | parses `requirements.toml` |
 //! | `twists` | changes a requirement late in an interview |
+//! | `choices` | runs the checks that depend on a choice by the callers or the candidate |
 //! | `load` | runs the checks that need the load model |
 
+mod choices;
 mod file;
 mod load;
 mod twists;
@@ -36,6 +38,7 @@ pub struct RequirementCheck {
     topic: String,
     pub(crate) test: RequirementTest,
     terms: twists::RequirementTargets,
+    is_for_some_callers: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -44,6 +47,8 @@ pub(crate) enum RequirementTest {
     /// A value must last this long, or forever if it's `None`.
     Retention(Option<Duration>),
     Load(LoadCase),
+    /// A worker must do the work of the operation with this name.
+    Background(String),
     /// The most that the design may cost per month, in US dollars.
     Budget(f64),
 }
@@ -59,17 +64,20 @@ impl Requirements {
             .take(twists)
             .for_each(|it| it.apply(&mut terms));
         let mut tests = Vec::new();
-        for entry in &file.requirement {
+        let entries = file.entries(twists);
+        for entry in &entries {
             let claims = entry.claims(scenario).into_iter().map(|claim| match claim {
-                Claim::Fast(name, limit) => Claim::Fast(name, limit + terms.extra_latency),
+                DesignClaim::Store(Claim::Fast(name, limit)) => {
+                    DesignClaim::Store(Claim::Fast(name, limit + terms.extra_latency))
+                }
                 claim => claim,
             });
-            let claims =
-                claims.map(|claim| RequirementTest::Claim(DesignClaim::Store(claim), entry.scope));
+            let claims = claims.map(|claim| RequirementTest::Claim(claim, entry.scope));
             let retention = entry.retention().map(RequirementTest::Retention);
             tests.extend(
                 claims
                     .chain(retention)
+                    .chain(entry.background.clone().map(RequirementTest::Background))
                     .map(|test| (entry.id.as_str(), test)),
             );
         }
@@ -99,6 +107,7 @@ impl Requirements {
             topic: topic.to_owned(),
             test,
             terms,
+            is_for_some_callers: entries.iter().any(|it| it.id == topic && it.some_callers),
         };
         Self {
             checks: tests.into_iter().map(check).collect(),
@@ -120,6 +129,7 @@ impl RequirementTest {
                 format!("a value is kept for {}", format_duration(*time))
             }
             Self::Retention(None) => "a value is kept until it is deleted".to_owned(),
+            Self::Background(name) => format!("a worker handles each {name} in the background"),
             Self::Load(case) => case.name(target),
             Self::Budget(dollars) => {
                 format!("costs at most {} per month", load::format_dollars(*dollars))
@@ -183,6 +193,12 @@ impl RequirementCheck {
                         trial::search_whole_design(design, &claim.into(), *scope, None, progress)
                     })
             }
+            RequirementTest::Claim(DesignClaim::Service(claim), _) => {
+                choices::test_decided_service(design, *claim, progress)
+            }
+            RequirementTest::Background(name) => {
+                load::test_background_work(design, self.terms.target, name)
+            }
             RequirementTest::Claim(claim, _) => trial::search_any_claim(design, claim, progress),
             RequirementTest::Retention(time) => trial::test_retention(design, *time),
             RequirementTest::Load(case) => load::test_throughput(design, self.terms.target, *case),
@@ -190,6 +206,14 @@ impl RequirementCheck {
                 load::test_budget(design, self.terms.target, *dollars)
             }
         };
+        if self.is_for_some_callers
+            && finding.status == ClaimStatus::Fell
+            && let RequirementTest::Claim(claim @ DesignClaim::Store(Claim::Shows { .. }), scope) =
+                &self.test
+        {
+            finding =
+                choices::test_for_some_callers(design, claim, *scope, progress).unwrap_or(finding);
+        }
         finding.claim.clone_from(&self.name);
         finding
     }
@@ -219,13 +243,16 @@ impl RequirementCheck {
 /// Returns each requirement's placeholder in a fact sheet, such as `{durability}`, with the sentence that replaces it.
 pub(crate) fn placeholder_sentences(scenario: &Scenario) -> Vec<(String, String)> {
     let terms = twists::RequirementTargets::new(scenario);
-    let budget = match terms.budget {
+    let mut budget = match terms.budget {
         Some(dollars) => format!(
             "The budget for machines and traffic is {} per month.",
             load::format_dollars(dollars)
         ),
         None => "There's no fixed budget.".to_owned(),
     };
+    if scenario.requirements.existing_servers {
+        budget += " Stateless servers and balancers already exist, so they don't count.";
+    }
     let mut sentences = vec![
         (
             "throughput",

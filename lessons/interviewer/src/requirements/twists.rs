@@ -5,7 +5,7 @@ use core::time::Duration;
 use kvorum_load_model::SystemDesign;
 use serde::Deserialize;
 
-use super::file::format_spoken_duration;
+use super::file::{RequirementEntry, format_spoken_duration};
 use super::load::{LoadCase, LoadTarget, format_dollars, format_request_rate};
 use crate::design::{Design, ServiceClaim, scenario_workload};
 use crate::scenario::Scenario;
@@ -30,6 +30,8 @@ enum TwistChange {
     LookupByAttribute,
     LargeValues,
     LiveMigration,
+    /// Only the twist's own requirements change.
+    NewRequirement,
 }
 
 /// A change to the requirements.
@@ -46,6 +48,12 @@ pub struct RequirementTwist {
     /// The settings that change in the reference design, so that it meets the new requirements.
     #[serde(default)]
     reference: toml::Table,
+    /// The requirements that the twist adds or replaces.
+    #[serde(default)]
+    pub(super) requirement: Vec<RequirementEntry>,
+    /// The topics of the fact sheet that the twist outdates, besides those in `twist-facts.toml`.
+    #[serde(default)]
+    pub(crate) outdates: Vec<String>,
 }
 
 /// The figures that twists can change.
@@ -98,6 +106,35 @@ impl RequirementTargets {
 }
 
 impl RequirementTwist {
+    /// Returns the name of the twist's table in `twist-facts.toml`.
+    pub(crate) fn kind(&self) -> &'static str {
+        match self.change {
+            TwistChange::TenTimesTheLoad => "ten-times-the-load",
+            TwistChange::LoseARegion => "lose-a-region",
+            TwistChange::CelebrityKey(_) => "celebrity-key",
+            TwistChange::HalfTheBudget => "half-the-budget",
+            TwistChange::AtomicUpdate => "atomic-update",
+            TwistChange::DownstreamFeed(_) => "downstream-feed",
+            TwistChange::LookupByAttribute => "lookup-by-attribute",
+            TwistChange::LargeValues => "large-values",
+            TwistChange::LiveMigration => "live-migration",
+            TwistChange::NewRequirement => "new-requirement",
+        }
+    }
+
+    pub(super) fn amounts(&self) -> [Option<f64>; 2] {
+        let own = match self.change {
+            TwistChange::CelebrityKey(rate) => Some(rate),
+            TwistChange::DownstreamFeed(hours) => Some(hours.into()),
+            _ => None,
+        };
+        [self.budget, own]
+    }
+
+    pub(super) fn changes_nothing(&self) -> bool {
+        self.change == TwistChange::NewRequirement && self.requirement.is_empty()
+    }
+
     pub(super) fn apply(&self, terms: &mut RequirementTargets) {
         match self.change {
             TwistChange::TenTimesTheLoad => terms.target.rate *= LOAD_FACTOR,
@@ -155,6 +192,7 @@ pub fn scenario_twists(scenario: &Scenario) -> impl Iterator<Item = (String, &Re
                 format_request_rate(rate)
             ),
             TwistChange::HalfTheBudget => format!("Finance has cut the budget in half, to {budget} per month."),
+            TwistChange::NewRequirement => format!("The budget is {budget} per month."),
             TwistChange::AtomicUpdate => format!(
                 "{} of the writes now belong to updates of {} keys, which must change together or not at all, whatever \
                  crashes. The budget is now {budget} per month.",
@@ -184,7 +222,8 @@ pub fn scenario_twists(scenario: &Scenario) -> impl Iterator<Item = (String, &Re
                  must get every acknowledged write. The budget for both clusters is {budget} per month."
             ),
         };
-        let reason = twist.reason.as_ref().map_or_else(String::new, |it| format!("{it} "));
+        let added = twist.requirement.iter().map(|it| it.describe(scenario));
+        let reason = String::from_iter(twist.reason.iter().cloned().chain(added).map(|it| it + " "));
         (format!("{reason}{words} What do you change?"), twist)
     })
 }
@@ -195,12 +234,23 @@ pub fn reference_design(scenario: &Scenario, twists: usize) -> String {
     let file = &scenario.requirements;
     let mut design: toml::Table = toml::from_str(&file.reference).unwrap_or_default();
     for twist in file.twist.iter().take(twists) {
-        design.extend(twist.reference.clone());
+        merge_tables(&mut design, &twist.reference);
     }
     format!(
         "scenario = {:?}\nclaims = {:?}\n{design}",
         scenario.id, scenario.must
     )
+}
+
+fn merge_tables(table: &mut toml::Table, changes: &toml::Table) {
+    for (key, value) in changes {
+        match (table.get_mut(key), value) {
+            (Some(toml::Value::Table(inner)), toml::Value::Table(changes)) => {
+                merge_tables(inner, changes)
+            }
+            _ => drop(table.insert(key.clone(), value.clone())),
+        }
+    }
 }
 
 impl Design {

@@ -355,9 +355,11 @@ impl<'a> FixSearch<'a> {
         let mut tested = Vec::new();
         self.execute_planned_runs(variant, &plan[..likely], &mut tested, progress)?;
         for &goal in goals {
-            let finding = match self.goals[goal].service_claim() {
-                Some(claim) => Some(search_service_claim(variant, claim, &mut |_| {})),
-                None => self.goals[goal]
+            let finding = match self.goals[goal].claim {
+                Some((claim @ (DesignClaim::Service(_) | DesignClaim::System(..)), _)) => {
+                    Some(super::search_any_claim(variant, claim, &mut |_| {}))
+                }
+                _ => self.goals[goal]
                     .requirement
                     .and_then(|it| it.run_under_load(variant)),
             };

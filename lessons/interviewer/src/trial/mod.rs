@@ -53,6 +53,7 @@ pub use fix_search::find_cure;
 pub(super) use fixture::{Client, DesignFixture};
 pub(crate) use retention::test_retention;
 pub(crate) use run_spec::{ContactNodeChoice, FaultTiming, RunSpec, victim_count};
+pub(crate) use search::rehearse_fault;
 pub use search::{script_error, search_claim};
 pub(crate) use setup::RunNeeds;
 pub(crate) use system::test_loss_of_only_region;

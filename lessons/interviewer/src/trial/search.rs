@@ -4,8 +4,10 @@ use kvorum::script::ScriptError;
 
 use super::checks::{FaultScope, RunResult, covered_faults, plan_runs, test_claim};
 use super::finding::{ClaimFinding, ClaimStatus, ExampleRun, FaultTally, SearchProgress};
-use super::{search_any_claim, system};
+use super::{RunSpec, search_any_claim, system};
 use crate::design::{Claim, Design};
+use crate::fault::InterviewFault;
+use crate::scenario::OperationKind;
 
 /// Tries every planned run of a claim, one fault after another, and stops at the first counterexample. It calls
 /// `progress` after each run, and doesn't look for a cure.
@@ -136,6 +138,23 @@ pub fn script_error(design: &Design, claim: &Claim) -> Option<ScriptError> {
     store_runs.chain(part_runs).find_map(|result| match result {
         RunResult::Broken(error) => Some(error),
         _ => None,
+    })
+}
+
+/// Sends each operation once under a fault, and returns any error in the script.
+pub(crate) fn rehearse_fault(design: &Design, fault: &InterviewFault) -> Option<ScriptError> {
+    let store = design.with_store_only();
+    design.scenario.operations.iter().find_map(|operation| {
+        let name = operation.name.clone();
+        // Only a run that looks for a lost write goes on to end the fault.
+        let claim = match operation.kind {
+            OperationKind::Read => Claim::Answered(name),
+            _ => Claim::Kept(name),
+        };
+        match test_claim(&store, &claim, fault, RunSpec::PLAIN) {
+            RunResult::Broken(error) => Some(error),
+            _ => None,
+        }
     })
 }
 

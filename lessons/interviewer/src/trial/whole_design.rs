@@ -32,6 +32,16 @@ const OPTIONAL_FAULTS: [&str; 6] = [
 
 type Progress<'a> = &'a mut dyn FnMut(SearchProgress);
 
+impl From<FaultScope> for ClaimScope {
+    fn from(scope: FaultScope) -> Self {
+        match scope {
+            FaultScope::Always => Self::Always,
+            FaultScope::Outages => Self::Outages,
+            FaultScope::Healthy => Self::Healthy,
+        }
+    }
+}
+
 /// Searches a graph for a counterexample to the claim called `name`.
 pub(crate) fn search_graph(
     graph: &DesignGraph,
@@ -207,11 +217,7 @@ fn to_system_claim(
     }
     Some(SystemClaim {
         operations,
-        scope: match scope {
-            FaultScope::Always => ClaimScope::Always,
-            FaultScope::Outages => ClaimScope::Outages,
-            FaultScope::Healthy => ClaimScope::Healthy,
-        },
+        scope: scope.into(),
         waived: waived.into_iter().map(str::to_owned).collect(),
         ..SystemClaim::new(guarantee)
     })
@@ -317,7 +323,14 @@ pub(crate) fn search_whole_design(
         });
     };
     let (scope, needs_graph) = match claim {
-        DesignClaim::Service(claim) => return search_service_claim(design, *claim, progress),
+        DesignClaim::Service(claim) => {
+            for store in design.stores_for_service(*claim) {
+                ClaimFinding::add_part(&mut finding, &mut || {
+                    Some(search_service_claim(&store, *claim, progress))
+                });
+            }
+            return finding.expect("some store is tested for every service");
+        }
         DesignClaim::System(_, claim) => match claim.scope {
             ClaimScope::Always => (FaultScope::Always, true),
             ClaimScope::Outages => (FaultScope::Outages, true),

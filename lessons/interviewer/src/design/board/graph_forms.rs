@@ -12,6 +12,7 @@ use serde_json::{Map, Value, json};
 use super::file::BoardFile;
 use super::graph::BoardGraph;
 use super::{form, system_form};
+use crate::design::data_services::DECIDING_SETTINGS;
 use crate::design::graph_file::SCENARIO_SETTINGS;
 use crate::scenario::Scenario;
 
@@ -180,6 +181,20 @@ pub(super) fn forms_json(
         forms.insert(form.to_owned(), json!(form_fields(form, tables, defaults)));
     }
     forms.into()
+}
+
+/// Makes each service's deciding setting start without a value, because an interview's twist needs the candidate's choice.
+pub(super) fn leave_services_undecided(forms: &mut Value) {
+    const UNDECIDED: &str = "undecided";
+    for field in forms["store"].as_array_mut().into_iter().flatten() {
+        if DECIDING_SETTINGS.iter().any(|it| field["name"] == *it)
+            && let Some(choices) = field["choices"].as_array_mut()
+        {
+            choices.sort_by_key(Value::to_string);
+            choices.insert(0, UNDECIDED.into());
+            field["default"] = UNDECIDED.into();
+        }
+    }
 }
 
 /// Describes each preset by its name, and by any other name that one of `boxes` uses.

@@ -57,6 +57,10 @@ fn describe_file(interview: Option<&Scenario>, text: &str) -> Result<Value, Boar
         .collect();
     let scenario = interview.or(file.scenario());
     let effective = graph.map_or(&document.drawing, |it| &it.drawing);
+    let mut forms = graph_forms::forms_json(effective, scenario.map(|it| (it, &file)));
+    if interview.is_some() {
+        graph_forms::leave_services_undecided(&mut forms);
+    }
     Ok(json!({
         "text": text,
         "run_text": if runs_unconverted { text.to_owned() } else { document.drawing.to_toml() },
@@ -70,7 +74,7 @@ fn describe_file(interview: Option<&Scenario>, text: &str) -> Result<Value, Boar
         "seconds": graph.map(|it| it.workload.duration),
         "claims": claim_choices_json(scenario, &graph_text, &file.claims()),
         "kinds": graph_forms::kinds_json(&document.drawing.boxes),
-        "forms": graph_forms::forms_json(effective, scenario.map(|it| (it, &file))),
+        "forms": forms,
         "given": scenario.map_or_else(|| json!({}), |it| json!(it.given)),
     }))
 }
