@@ -12,7 +12,7 @@ use kvorum_lessons::interview::design::{
     Design, DesignArchitecture, sentences, setting_table, toml_value,
 };
 use kvorum_lessons::interview::drawing;
-use kvorum_lessons::interview::requirements::reference_design;
+use kvorum_lessons::interview::requirements::{Requirements, reference_design};
 use kvorum_lessons::interview::scenario::{self, Sample, Scenario};
 use kvorum_lessons::interview::trial::{self, ClaimOutcome, ClaimStatus, VerifiedCure};
 
@@ -266,6 +266,15 @@ fn each_fallen_claim_has_a_cure_that_passes_the_search() {
                 .cure
                 .as_ref()
                 .unwrap_or_else(|| panic!("{name} has no cure"));
+            // A claim beyond the requirements can conflict with one of them, and then no change is offered.
+            if cure.changes.is_empty() {
+                let required = Requirements::new(scenario, 0);
+                let is_required =
+                    |claim: &str| required.checks().iter().any(|it| it.name() == claim);
+                assert!(!is_required(&fallen.claim), "{name}: {}", cure.text);
+                assert!(cure.breaks.as_deref().is_some_and(is_required), "{name}");
+                continue;
+            }
             let text = edited(sample.text, cure);
             let cured = Design::read_for(scenario, &text)
                 .unwrap_or_else(|wrong| panic!("{name}: {wrong:?}\n{text}"));
