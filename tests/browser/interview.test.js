@@ -588,6 +588,8 @@ onPage(
     await page.locator('.iv-answer-run [data-box="api"]', { hasText: /[89]\d%/ }).waitFor();
     await isAccessible(page);
     await end(page);
+    await page.getByText("Show the model answer's drawing").click();
+    await page.locator('details [data-box="store"]').waitFor();
     const fix = page.locator(".iv-fixes > li", { hasText: "Work out what saturates first" });
     await fix.getByRole("button", { name: /^See the moment/ }).click();
     assert.match(await page.locator(".iv-line:focus").innerText(), /Which box saturates first/);

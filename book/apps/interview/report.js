@@ -167,6 +167,13 @@
       );
     };
 
+    const reference = first.step.kind === "over" && first.step.report.reference;
+    const modelDesign = fold("Show the model answer's drawing");
+    if (reference)
+      modelDesign.addEventListener("toggle", () => app.drawing(modelDesign, first.scenario, reference, signal), {
+        once: true,
+      });
+
     const file = live && first.step.kind === "over" && first.step.file;
     root.replaceChildren(
       element(
@@ -177,6 +184,7 @@
         aside(`Interview report · ${sentence(first.level)} · ${first.length} · ${app.duration(first.spent_ms)} used`),
         summary,
         design,
+        reference ? modelDesign : "",
         heading("Transcript"),
         transcript,
         aside(

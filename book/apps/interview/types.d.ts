@@ -113,6 +113,8 @@ interface InterviewReport {
   ended_early: boolean;
   deciding: string;
   fixes: InterviewFix[];
+  /** The design that the model answer describes. */
+  reference?: string;
   scores: InterviewScore[];
   reviews: InterviewReview[];
   missed: { dimension: string; text: string }[];

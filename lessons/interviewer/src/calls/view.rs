@@ -210,6 +210,9 @@ fn final_step_json(session: &Session) -> Value {
         .map(|one| review_json(session, one))
         .collect();
     whole["fixes"] = json!(report::fixes::next_fixes(session));
+    if session.can_reveal_answer(Phase::HighLevel) {
+        whole["reference"] = crate::requirements::reference_design(session.scenario, 0).into();
+    }
     whole["hints"] = json!(report::hints_received(session));
     whole["replay"] = phase_json(report.replay);
     whole["markdown"] = report::markdown(session).into();
