@@ -60,7 +60,7 @@ pub struct SystemClaim {
 pub const CLAIM_WORDINGS: &[(SystemGuarantee, &str, &[&str])] = &[
     (
         Durable,
-        "After the faults end, some store has every acknowledged write.",
+        "After the faults end, some store has every acknowledged write, not counting copies from a change stream.",
         &[
             "durable",
             "durability",

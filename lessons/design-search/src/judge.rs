@@ -196,11 +196,28 @@ impl HistoryJudge<'_> {
                 |it: &&(BoxIndex, KeyValue)| self.subject.graph.boxes[it.0].as_store().is_some();
             let mut keepers = finals
                 .iter()
-                .filter(|it| is_store(it) || !finals.iter().any(|it| is_store(&it)));
+                .filter(|it| is_store(it) || !finals.iter().any(|it| is_store(&it)))
+                .filter(|it| !self.is_only_behind_a_store(it.0));
             let first = finals.iter().copied().find(lacks);
             (keepers.all(lacks) || needs_every_box && first.is_some())
                 .then_some(ClaimViolation::Lost(write.0, first))
         })
+    }
+
+    /// Returns whether a box gets the writes only from some store's change stream. Its copy can't make up for that
+    /// store's loss, because the stream is asynchronous and can be lost too.
+    fn is_only_behind_a_store(&self, target: BoxIndex) -> bool {
+        let (graph, operation) = (&self.subject.graph, self.subject.source.operation);
+        let mut direct = Vec::from_iter(graph.operations[operation].clients.iter().map(|it| it.0));
+        // The arrows come in the order in which a request follows them.
+        for arrow in graph.arrows_used(operation, &direct) {
+            if direct.contains(&graph.arrows[arrow].from)
+                && graph.source(arrow).as_store().is_none()
+            {
+                direct.push(graph.arrows[arrow].to);
+            }
+        }
+        !direct.contains(&target)
     }
 
     fn find_repeated_write(&self) -> Option<ClaimViolation> {

@@ -116,3 +116,21 @@ fn flaws_that_need_their_own_plan_are_found() {
     assert!(fails("write = 'all', conflict = 'lww-wall'", "ordered"));
     assert!(!fails("write = 3, sloppy = true", "no put is refused"));
 }
+
+#[test]
+fn a_copy_behind_the_change_stream_adds_no_durability() {
+    for store in [
+        "architecture = 'primary'",
+        "write = 1",
+        "durability = 'memory'",
+    ] {
+        let graph = design(
+            "users -> db -> worker -> raft",
+            &format!("db = {{ {store} }}"),
+        );
+        assert!(
+            matches!(search(&graph, "durable").verdict, SystemVerdict::Fails(_)),
+            "{store}"
+        );
+    }
+}

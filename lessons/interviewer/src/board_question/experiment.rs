@@ -223,33 +223,40 @@ fn find_failing_requests(
     drawing.events = events;
     let graph = drawing.read().ok()?;
     let load = run_load(&graph)?;
-    let ratios = [
-        load.settled.read_error_ratio,
-        load.settled.write_error_ratio,
-    ];
-    let has_both = graph.workload.reads > 0.0 && graph.workload.reads < 1.0;
-    let [reads, writes] = ratios.map(|it| usize::from(it >= UNCLEAR_ERROR_RATIOS.end));
-    let [read_share, write_share] = ratios.map(|it| match it {
-        _ if it < UNCLEAR_ERROR_RATIOS.start => "none".to_owned(),
-        ..0.1 => format!("{:.1}%", 100.0 * it),
-        _ => format!("{:.0}%", 100.0 * it),
-    });
-    let backlog = match load.backlogs.iter().find(|it| it.is_growing) {
-        Some(it) => format!(" The backlog in \"{}\" keeps growing.", it.id),
-        None => String::new(),
-    };
+    let (mut fails, mut findings) = ([false; 2], Vec::new());
+    for each in &load.operations {
+        let ratio = each.settled.error_ratio;
+        if UNCLEAR_ERROR_RATIOS.contains(&ratio) {
+            return None;
+        }
+        if ratio >= UNCLEAR_ERROR_RATIOS.end {
+            let operation = graph.operations.iter().find(|it| it.name == each.name)?;
+            fails[usize::from(!operation.is_read())] = true;
+            findings.push(format!(
+                "{:.1}% of the {} requests fail",
+                100.0 * ratio,
+                each.name
+            ));
+        }
+    }
+    if findings.is_empty() {
+        findings.push("every request succeeds".to_owned());
+    }
+    if let Some(backlog) = load.backlogs.iter().find(|it| it.is_growing) {
+        let holder = graph.boxes[graph.find_box(&backlog.id)?].name();
+        findings.push(format!("the backlog in \"{holder}\" keeps growing"));
+    }
     let options = [
-        "No requests",
-        "Only reads, some or all",
-        "Only writes, some or all",
-        "Both reads and writes",
+        ("No requests", [false, false]),
+        ("Only reads, some or all", [true, false]),
+        ("Only writes, some or all", [false, true]),
+        ("Both reads and writes", [true, true]),
     ];
-    (has_both && !ratios.iter().any(|it| UNCLEAR_ERROR_RATIOS.contains(it))).then(|| BoardQuestion {
-        options: Vec::from_iter((0..).zip(options).map(|(at, it)| option(it, at == reads + 2 * writes))),
-        why: match reads + writes {
-0 => format!("At the end of the run, every request succeeds.{backlog}"),
-_ => format!("At the end of the run, {read_share} of the reads and {write_share} of the writes fail.{backlog}"),
-},
+    Some(BoardQuestion {
+        options: options
+            .map(|(text, failing)| option(text, failing == fails))
+            .into(),
+        why: format!("At the end of the run, {}.", findings.join(", and ")),
         run: Some(subject.load_run(&graph)),
         ..BoardQuestion::default()
     })

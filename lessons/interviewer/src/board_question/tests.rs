@@ -218,7 +218,10 @@ impl CopyingCandidate {
                 }
                 (Step::Ask(say), _) if say == PREPARING => {
                     session.ask_board_question(0, &mut |subject, template, index| {
-                        let known = self.questions.entry((template.id.clone(), index));
+                        let known = self.questions.entry((
+                            template.id.clone(),
+                            if template.when.is_empty() { 0 } else { index },
+                        ));
                         known
                             .or_insert_with(|| build_question(subject, template, index))
                             .clone()
