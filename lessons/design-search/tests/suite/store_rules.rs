@@ -134,3 +134,42 @@ fn a_copy_behind_the_change_stream_adds_no_durability() {
         );
     }
 }
+
+/// None of these boxes waits for another copy or reads elsewhere, so none can hide a store's flaw.
+#[test]
+fn a_flaw_stays_when_boxes_are_added_around_the_store() {
+    let surroundings = [
+        "users -> balancer -> api -> db",
+        "users -> limiter -> api -> db",
+        "users -> api -> db; api -> cache",
+        "users -> cache -> db",
+        "users -> db -> queue -> worker",
+        "users -> api -> db; api -> queue -> worker",
+        "users -> db -> worker -> cache; users -> cache",
+    ];
+    let flaws = [
+        ("architecture = 'primary'", "durable"),
+        ("architecture = 'raft', durability = 'memory'", "durable"),
+        ("architecture = 'raft', zones = 1", "durable"),
+        ("architecture = 'raft', zones = 2", "highly available"),
+        (
+            "architecture = 'raft', read = 'replica'",
+            "read-your-writes",
+        ),
+        (
+            "write = 1, read = 2",
+            "strongly consistent without failures",
+        ),
+        ("write = 'all', conflict = 'lww-wall'", "ordered"),
+        ("write = 1", "at least once"),
+    ];
+    let stride = std::env::var_os("FULL").map_or(STRIDE, |_| 1);
+    let pairs = surroundings
+        .iter()
+        .flat_map(|arrows| flaws.map(|flaw| (arrows, flaw)));
+    let missed = Vec::from_iter(pairs.step_by(stride).filter(|(arrows, (store, claim))| {
+        let graph = design(arrows, &format!("db = {{ {store} }}"));
+        !matches!(search(&graph, claim).verdict, SystemVerdict::Fails(_))
+    }));
+    assert!(missed.is_empty(), "{missed:#?}");
+}
