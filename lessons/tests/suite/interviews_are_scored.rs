@@ -104,12 +104,14 @@ impl InterviewPageState {
         let mut given = BTreeMap::new();
         for event in events {
             match event {
-                Event::Posed { predictions } => given.extend(predictions.iter().map(|one| {
-                    (
-                        one.open.id.clone(),
-                        (one.actual + usize::from(!is_right)) % one.open.options.len(),
-                    )
-                })),
+                Event::Posed { predictions } => {
+                    given = BTreeMap::from_iter(predictions.iter().map(|one| {
+                        (
+                            one.open.id.clone(),
+                            (one.actual + usize::from(!is_right)) % one.open.options.len(),
+                        )
+                    }))
+                }
                 Event::Predicted { .. } => given.clear(),
                 _ => {}
             }

@@ -222,11 +222,11 @@ fn an_interview_is_never_resumed_and_the_others_still_open() {
         &place,
         "interviews/locks-1/answers.jsonl",
         r#""mark":3"#,
-        r#""mark":4"#,
+        r#""mark":99"#,
     );
     assert_rejected(
         &place,
-        "version 4",
+        "version 99",
         &[
             "interview --open locks-1",
             "interview --export-prompt locks-1",
@@ -248,7 +248,7 @@ fn an_interview_is_never_resumed_and_the_others_still_open() {
     run(&place, "interview --review")
         .ends_with(0)
         .says("cart-1")
-        .says("'locks-1' has version 4");
+        .says("'locks-1' has version 99");
     run(&place, "interview --scenario locks --phase high-level").ends_with(0);
     assert!(place.path("interviews/locks-2").is_dir());
     assert!(contents(&place.path("interviews/locks-1")) == before);
