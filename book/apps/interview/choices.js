@@ -74,9 +74,11 @@
       board = undefined;
     };
     signal.addEventListener("abort", () => inTurn(async () => stop()));
-    return ({ design, claim, steps }) =>
+    return (run) =>
       inTurn(async () => {
         stop();
+        if (!run) return;
+        const { design, claim, steps } = run;
         const isStill = matchMedia("(prefers-reduced-motion: reduce)").matches;
         board = await app.whiteboard({
           parent,

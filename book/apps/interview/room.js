@@ -388,14 +388,18 @@
       showSaved();
 
       const runs = app.runs(interview).length;
-      [switcher.hidden, resultsTab.hidden] = [runs === 0 && answerTab.hidden, runs === 0];
       for (const line of said.slice(lineCount)) {
-        if (line?.who === "phase" && !answerView.hidden) room.showView("board");
+        if (line?.who === "phase" && !answerTab.hidden) {
+          answerTab.hidden = true;
+          playAnswer();
+          room.showView("board");
+        }
         if (line?.who !== "interviewer" || line.credit === undefined) continue;
         // A phone has no room for both, so there the run waits for its button.
         if (line.run && !jump.offsetParent) watch(line.run);
         else room.showView("board");
       }
+      [switcher.hidden, resultsTab.hidden] = [runs === 0 && answerTab.hidden, runs === 0];
       if (runs > runCount) showRun(runs - 1);
       else if (runs > 0 && !resultsView.hidden) showRun(shownRun);
       runCount = runs;

@@ -302,7 +302,8 @@ interface InterviewApp {
     desk: HTMLElement,
     submit: () => unknown,
   ): { box: HTMLElement; answer(): string; show(question?: InterviewBoardQuestion): void };
-  questionRun(parent: HTMLElement, signal: AbortSignal): (run: InterviewQuestionRun) => Promise<unknown>;
+  /** The returned function shows a run, or without one closes the last. */
+  questionRun(parent: HTMLElement, signal: AbortSignal): (run?: InterviewQuestionRun) => Promise<unknown>;
   composer(
     room: InterviewRoom,
     desk: HTMLElement,
