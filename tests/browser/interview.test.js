@@ -16,12 +16,15 @@ const DESKTOP = { viewport: { width: 1440, height: 900 } };
 const PHONE = { viewport: { width: 360, height: 780 }, hasTouch: true, isMobile: true, colorScheme: "dark" };
 const STATIC = `${site.home}interview.html`;
 const SERVED = "interview.html";
+/** The page allows a run this long. On a busy machine, one that searches for a fix takes over a minute. */
+const STEP_MS_MAX = 300_000;
 const FRESH = "get shows every acknowledged put";
 
 const control = (page, role, name) => page.getByRole(role, { name, exact: true });
 const field = (page) => control(page, "textbox", "Your answer");
 /** Waits until the page is ready for the next action, and returns its step. */
-const step = (page) => page.locator('[data-app="interview"][data-busy="false"]').getAttribute("data-step");
+const step = (page) =>
+  page.locator('[data-app="interview"][data-busy="false"]').getAttribute("data-step", { timeout: STEP_MS_MAX });
 const press = async (page, name) => {
   await control(page, "button", name).click();
   return step(page);
