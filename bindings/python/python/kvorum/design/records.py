@@ -394,11 +394,11 @@ class CapacityInputs(TypedDict, total=False):
     peak: str | float
     """The ratio of peak traffic to average traffic."""
     writes: str | float
-    """The fraction of requests that are writes, such as 20% or 0.2."""
+    """The fraction of requests that are writes, such as 20% or 0.2 (the rest are `workload.reads` in a design)."""
     items: str | float
-    """The number of stored items [default: one per user]."""
+    """The number of stored items (`workload.keys` in a design) [default: one per user]."""
     item: str | float
-    """The size of one item, including its key."""
+    """The size of one item, including its key (`workload.size` in a design)."""
     replication: str | float
     """The replication factor."""
     read: str | float

@@ -80,7 +80,8 @@ public final class CapacityInputs extends DesignRecord {
     }
 
     /**
-     * The fraction of requests that are writes, such as 20% or 0.2.
+     * The fraction of requests that are writes, such as 20% or 0.2 (the rest are {@code workload.reads} in a
+     * design).
      *
      * @param value the new value
      * @return the changed inputs
@@ -90,7 +91,8 @@ public final class CapacityInputs extends DesignRecord {
     }
 
     /**
-     * The fraction of requests that are writes, such as 20% or 0.2.
+     * The fraction of requests that are writes, such as 20% or 0.2 (the rest are {@code workload.reads} in a
+     * design).
      *
      * @param value the new value
      * @return the changed inputs
@@ -100,7 +102,7 @@ public final class CapacityInputs extends DesignRecord {
     }
 
     /**
-     * The number of stored items [default: one per user].
+     * The number of stored items ({@code workload.keys} in a design) [default: one per user].
      *
      * @param value the new value
      * @return the changed inputs
@@ -110,7 +112,7 @@ public final class CapacityInputs extends DesignRecord {
     }
 
     /**
-     * The number of stored items [default: one per user].
+     * The number of stored items ({@code workload.keys} in a design) [default: one per user].
      *
      * @param value the new value
      * @return the changed inputs
@@ -120,7 +122,7 @@ public final class CapacityInputs extends DesignRecord {
     }
 
     /**
-     * The size of one item, including its key.
+     * The size of one item, including its key ({@code workload.size} in a design).
      *
      * @param value the new value
      * @return the changed inputs
@@ -130,7 +132,7 @@ public final class CapacityInputs extends DesignRecord {
     }
 
     /**
-     * The size of one item, including its key.
+     * The size of one item, including its key ({@code workload.size} in a design).
      *
      * @param value the new value
      * @return the changed inputs
