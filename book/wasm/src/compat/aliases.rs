@@ -9,7 +9,7 @@ mod examiner {
 
     impl Examiner {
         /// The old name of [`Self::handle_call`].
-        #[deprecated(since = "0.2.0", note = "renamed to `handle_call`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `handle_call`")]
         pub fn examine(
             &self,
             call: &str,
@@ -27,7 +27,7 @@ mod guesses {
 
     impl LabGuesses {
         /// The old name of [`Self::sorted_choices`].
-        #[deprecated(since = "0.2.0", note = "renamed to `sorted_choices`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `sorted_choices`")]
         #[must_use]
         pub fn offered(&self) -> Vec<&str> {
             self.sorted_choices()
@@ -37,22 +37,22 @@ mod guesses {
 
 pub(crate) mod html {
     /// The old name of `text_to_html`.
-    #[deprecated(since = "0.2.0", note = "renamed to `text_to_html`")]
+    #[deprecated(since = "0.3.0", note = "renamed to `text_to_html`")]
     pub use crate::html::text_to_html as prose;
 }
 
 pub(crate) mod recorded {
     /// The old name of `run_json_from_cluster`.
-    #[deprecated(since = "0.2.0", note = "renamed to `run_json_from_cluster`")]
+    #[deprecated(since = "0.3.0", note = "renamed to `run_json_from_cluster`")]
     pub use crate::recorded::run_json_from_cluster as of_cluster;
 
     /// The old name of `run_json_from_trace`.
-    #[deprecated(since = "0.2.0", note = "renamed to `run_json_from_trace`")]
+    #[deprecated(since = "0.3.0", note = "renamed to `run_json_from_trace`")]
     pub use crate::recorded::run_json_from_trace as of_trace;
 }
 
 pub(crate) mod root {
     /// The old name of `handle_stateless_call`.
-    #[deprecated(since = "0.2.0", note = "renamed to `handle_stateless_call`")]
+    #[deprecated(since = "0.3.0", note = "renamed to `handle_stateless_call`")]
     pub use crate::handle_stateless_call as perform;
 }

@@ -24,7 +24,7 @@ pub(crate) mod limits {
 
 pub(crate) mod shrink {
     /// The old name of `shrink_list`.
-    #[deprecated(since = "0.2.0", note = "renamed to `shrink_list`")]
+    #[deprecated(since = "0.3.0", note = "renamed to `shrink_list`")]
     pub use crate::shrink::shrink_list as leave_out;
 }
 
@@ -34,14 +34,14 @@ mod stop {
 
     impl Stop {
         /// The old name of [`Self::with_watcher`].
-        #[deprecated(since = "0.2.0", note = "renamed to `with_watcher`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `with_watcher`")]
         #[must_use]
         pub fn watched(watcher: impl Fn() -> Result<()> + Send + Sync + 'static) -> Self {
             Self::with_watcher(watcher)
         }
 
         /// The old name of [`Self::abort_operation`].
-        #[deprecated(since = "0.2.0", note = "renamed to `abort_operation`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `abort_operation`")]
         pub fn break_off(&self, error: Error) {
             self.abort_operation(error)
         }
@@ -50,20 +50,20 @@ mod stop {
 
 pub(crate) mod text {
     /// The old name of `normalize_text`.
-    #[deprecated(since = "0.2.0", note = "renamed to `normalize_text`")]
+    #[deprecated(since = "0.3.0", note = "renamed to `normalize_text`")]
     pub use crate::text::normalize_text as plain;
 
     #[doc(hidden)]
-    #[deprecated(since = "0.2.0", note = "renamed to `format_on_one_line`")]
+    #[deprecated(since = "0.3.0", note = "renamed to `format_on_one_line`")]
     pub use crate::text::format_on_one_line as one_line;
 
     #[doc(hidden)]
-    #[deprecated(since = "0.2.0", note = "renamed to `format_script_word`")]
+    #[deprecated(since = "0.3.0", note = "renamed to `format_script_word`")]
     pub use crate::text::format_script_word as script_word;
 }
 
 pub(crate) mod time {
     /// The old name of `format_instant`.
-    #[deprecated(since = "0.2.0", note = "renamed to `format_instant`")]
+    #[deprecated(since = "0.3.0", note = "renamed to `format_instant`")]
     pub use crate::time::format_instant as clock;
 }

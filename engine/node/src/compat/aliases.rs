@@ -6,32 +6,32 @@ pub(crate) mod causal {
     use crate::causal::{Actor, Cell, Dot, Stamp, Version, VersionVector};
 
     #[doc(hidden)]
-    #[deprecated(since = "0.2.0", note = "renamed to `reject_stamp_too_far_ahead`")]
+    #[deprecated(since = "0.3.0", note = "renamed to `reject_stamp_too_far_ahead`")]
     pub use crate::causal::reject_stamp_too_far_ahead as refuse_far_ahead;
 
     impl Cell {
         /// The old name of [`Self::values_ignoring_expiry`].
-        #[deprecated(since = "0.2.0", note = "renamed to `values_ignoring_expiry`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `values_ignoring_expiry`")]
         #[must_use]
         pub fn shown_values(&self) -> Vec<Bytes> {
             self.values_ignoring_expiry()
         }
 
         /// The old name of [`Self::latest_token_stamp`].
-        #[deprecated(since = "0.2.0", note = "renamed to `latest_token_stamp`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `latest_token_stamp`")]
         #[must_use]
         pub fn latest_token(&self) -> Option<Stamp> {
             self.latest_token_stamp()
         }
 
         /// The old name of [`Self::deduplicated_versions`].
-        #[deprecated(since = "0.2.0", note = "renamed to `deduplicated_versions`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `deduplicated_versions`")]
         pub fn shown(&self) -> impl Iterator<Item = (Dot, &Version)> {
             self.deduplicated_versions()
         }
 
         /// The old name of [`Self::local_actor`].
-        #[deprecated(since = "0.2.0", note = "renamed to `local_actor`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `local_actor`")]
         #[must_use]
         pub fn own(&self) -> Option<Actor> {
             self.local_actor()
@@ -49,7 +49,7 @@ pub(crate) mod causal {
 
     impl VersionVector {
         /// The old name of [`Self::dots_after_gaps`].
-        #[deprecated(since = "0.2.0", note = "renamed to `dots_after_gaps`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `dots_after_gaps`")]
         pub fn beyond(&self) -> impl Iterator<Item = Dot> + '_ {
             self.dots_after_gaps()
         }
@@ -60,12 +60,12 @@ pub(crate) mod crdt {
     use crate::crdt::Kind;
 
     /// The old name of `merged_state`.
-    #[deprecated(since = "0.2.0", note = "renamed to `merged_state`")]
+    #[deprecated(since = "0.3.0", note = "renamed to `merged_state`")]
     pub use crate::crdt::merged_state as held;
 
     impl Kind {
         /// The old name of [`Self::is_counter`].
-        #[deprecated(since = "0.2.0", note = "renamed to `is_counter`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `is_counter`")]
         #[must_use]
         pub fn counts(self) -> bool {
             self.is_counter()
@@ -78,14 +78,14 @@ mod dispatcher {
 
     impl Node {
         /// The old name of [`Self::has_custom_logic`].
-        #[deprecated(since = "0.2.0", note = "renamed to `has_custom_logic`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `has_custom_logic`")]
         #[must_use]
         pub fn is_own(&self) -> bool {
             self.has_custom_logic()
         }
 
         /// The old name of [`Self::queue_sizes_and_limits`].
-        #[deprecated(since = "0.2.0", note = "renamed to `queue_sizes_and_limits`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `queue_sizes_and_limits`")]
         #[must_use]
         pub fn bounds(&self) -> [(&'static str, usize, usize); 3] {
             self.queue_sizes_and_limits()
@@ -101,7 +101,7 @@ mod membership {
 
     impl Incarnation {
         /// The old name of [`Self::successor`].
-        #[deprecated(since = "0.2.0", note = "renamed to `successor`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `successor`")]
         #[must_use]
         pub fn above(self) -> Self {
             self.successor()
@@ -110,7 +110,7 @@ mod membership {
 
     impl<S: Suspicion> PhiAccrual<S> {
         /// The old name of [`Self::with_suspicion`].
-        #[deprecated(since = "0.2.0", note = "renamed to `with_suspicion`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `with_suspicion`")]
         #[must_use]
         pub fn suspecting(
             me: NodeId,
@@ -129,12 +129,12 @@ pub(crate) mod messages {
     use crate::messages::Message;
 
     #[doc(hidden)]
-    #[deprecated(since = "0.2.0", note = "renamed to `display_bytes`")]
+    #[deprecated(since = "0.3.0", note = "renamed to `display_bytes`")]
     pub use crate::messages::contents::display_bytes as shown;
 
     impl Message {
         /// The old name of [`Self::is_valid_in_any_epoch`].
-        #[deprecated(since = "0.2.0", note = "renamed to `is_valid_in_any_epoch`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `is_valid_in_any_epoch`")]
         #[must_use]
         pub fn is_of_every_epoch(&self) -> bool {
             self.is_valid_in_any_epoch()
@@ -148,7 +148,7 @@ mod protocols {
 
     impl Streams {
         /// The old name of [`Self::unfinished_peers`].
-        #[deprecated(since = "0.2.0", note = "renamed to `unfinished_peers`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `unfinished_peers`")]
         pub fn left(&self) -> impl Iterator<Item = NodeId> + '_ {
             self.unfinished_peers()
         }
@@ -161,7 +161,7 @@ mod replica {
 
     impl Keyspace {
         /// The old name of [`Self::validate_key`].
-        #[deprecated(since = "0.2.0", note = "renamed to `validate_key`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `validate_key`")]
         pub fn check(&self, key: &[u8]) -> Result<()> {
             self.validate_key(key)
         }
@@ -174,7 +174,7 @@ pub(crate) mod ring {
     use crate::{NodeId, Result};
 
     /// The old name of `derive_placement`.
-    #[deprecated(since = "0.2.0", note = "renamed to `derive_placement`")]
+    #[deprecated(since = "0.3.0", note = "renamed to `derive_placement`")]
     pub use crate::ring::topology::derive_placement as placed;
 
     /// The old name of `super::TopologyChange`.
@@ -187,7 +187,7 @@ pub(crate) mod ring {
 
     impl NodeNames {
         /// The old name of [`Self::substitute_names`].
-        #[deprecated(since = "0.2.0", note = "renamed to `substitute_names`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `substitute_names`")]
         #[must_use]
         pub fn told(&self, picture: String, escape: fn(&str) -> String) -> String {
             self.substitute_names(picture, escape)
@@ -196,7 +196,7 @@ pub(crate) mod ring {
 
     impl Placed {
         /// The old name of [`Self::measure_balance_and_movement`].
-        #[deprecated(since = "0.2.0", note = "renamed to `measure_balance_and_movement`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `measure_balance_and_movement`")]
         pub fn figures<K: Iterator<Item = Vec<u8>>>(
             &self,
             joiner: Member,
@@ -209,7 +209,7 @@ pub(crate) mod ring {
 
     impl Token {
         /// The old name of [`Self::ring_fraction`].
-        #[deprecated(since = "0.2.0", note = "renamed to `ring_fraction`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `ring_fraction`")]
         #[must_use]
         pub fn turn(self) -> f64 {
             self.ring_fraction()
@@ -218,21 +218,21 @@ pub(crate) mod ring {
 
     impl Topology {
         /// The old name of [`Self::accepts_messages_from`].
-        #[deprecated(since = "0.2.0", note = "renamed to `accepts_messages_from`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `accepts_messages_from`")]
         #[must_use]
         pub fn hears(&self, node: NodeId) -> bool {
             self.accepts_messages_from(node)
         }
 
         /// The old name of [`Self::is_current_or_pending_member`].
-        #[deprecated(since = "0.2.0", note = "renamed to `is_current_or_pending_member`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `is_current_or_pending_member`")]
         #[must_use]
         pub fn knows(&self, node: NodeId) -> bool {
             self.is_current_or_pending_member(node)
         }
 
         /// The old name of [`Self::current_and_joining_members`].
-        #[deprecated(since = "0.2.0", note = "renamed to `current_and_joining_members`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `current_and_joining_members`")]
         pub fn everybody(&self) -> impl Iterator<Item = Member> + '_ {
             self.current_and_joining_members()
         }
@@ -293,13 +293,13 @@ pub(crate) mod root {
 
     impl Message {
         #[doc(hidden)]
-        #[deprecated(since = "0.2.0", note = "renamed to `trace_contents`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `trace_contents`")]
         pub fn contents(&self) -> MessageContents<'_> {
             self.trace_contents()
         }
 
         #[doc(hidden)]
-        #[deprecated(since = "0.2.0", note = "renamed to `is_routine_traffic`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `is_routine_traffic`")]
         pub fn is_routine(&self) -> bool {
             self.is_routine_traffic()
         }
@@ -378,7 +378,7 @@ pub(crate) mod types {
 
     impl RegisterState {
         /// The old name of [`Self::to_tombstone`].
-        #[deprecated(since = "0.2.0", note = "renamed to `to_tombstone`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `to_tombstone`")]
         #[must_use]
         pub fn buried(self) -> Self {
             self.to_tombstone()
@@ -387,7 +387,7 @@ pub(crate) mod types {
 
     impl LowWaterMark {
         /// The old name of [`Self::after_erasing`].
-        #[deprecated(since = "0.2.0", note = "renamed to `after_erasing`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `after_erasing`")]
         #[must_use]
         pub fn under(promised: Ballot, state: &RegisterState) -> Self {
             Self::after_erasing(promised, state)
@@ -396,14 +396,14 @@ pub(crate) mod types {
 
     impl Settings {
         /// The old name of [`Self::uses_fallback_nodes`].
-        #[deprecated(since = "0.2.0", note = "renamed to `uses_fallback_nodes`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `uses_fallback_nodes`")]
         #[must_use]
         pub fn stands_in(&self) -> bool {
             self.uses_fallback_nodes()
         }
 
         /// The old name of [`Self::hints_satisfy_level`].
-        #[deprecated(since = "0.2.0", note = "renamed to `hints_satisfy_level`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `hints_satisfy_level`")]
         #[must_use]
         pub fn stands_in_at(&self, level: Level) -> bool {
             self.hints_satisfy_level(level)
@@ -412,35 +412,35 @@ pub(crate) mod types {
 
     impl Tables {
         /// The old name of [`Self::with_causality`].
-        #[deprecated(since = "0.2.0", note = "renamed to `with_causality`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `with_causality`")]
         #[must_use]
         pub fn told_by(self, causality: Arc<dyn Causality>) -> Self {
             self.with_causality(causality)
         }
 
         /// The old name of [`Self::with_value_merger`].
-        #[deprecated(since = "0.2.0", note = "renamed to `with_value_merger`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `with_value_merger`")]
         #[must_use]
         pub fn merged_by(self, merge: Arc<dyn MergeValues>) -> Self {
             self.with_value_merger(merge)
         }
 
         /// The old name of [`Self::with_leader_settings`].
-        #[deprecated(since = "0.2.0", note = "renamed to `with_leader_settings`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `with_leader_settings`")]
         #[must_use]
         pub fn led_by(self, leaders: LeaderSettings, seed: u64) -> Self {
             self.with_leader_settings(leaders, seed)
         }
 
         /// The old name of [`Self::with_default_levels`].
-        #[deprecated(since = "0.2.0", note = "renamed to `with_default_levels`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `with_default_levels`")]
         #[must_use]
         pub fn asked_at(self, read: Level, write: Level) -> Self {
             self.with_default_levels(read, write)
         }
 
         /// The old name of [`Self::table_for_key`].
-        #[deprecated(since = "0.2.0", note = "renamed to `table_for_key`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `table_for_key`")]
         #[must_use]
         pub fn of(&self, key: &[u8]) -> &Table {
             self.table_for_key(key)
@@ -449,7 +449,7 @@ pub(crate) mod types {
 
     impl Table {
         /// The old name of [`Self::visible_values`].
-        #[deprecated(since = "0.2.0", note = "renamed to `visible_values`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `visible_values`")]
         pub fn shown(&self, cell: &Cell, now: Wall) -> Result<Vec<Bytes>> {
             self.visible_values(cell, now)
         }
@@ -457,7 +457,7 @@ pub(crate) mod types {
 
     impl TopologyView {
         /// The old name of [`Self::for_topology`].
-        #[deprecated(since = "0.2.0", note = "renamed to `for_topology`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `for_topology`")]
         pub fn of(&self, topology: Topology) -> Result<Self> {
             self.for_topology(topology)
         }

@@ -23,7 +23,7 @@ mod verbs {
 
     impl Verb {
         /// The old name of [`Self::required_argument_count`].
-        #[deprecated(since = "0.2.0", note = "renamed to `required_argument_count`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `required_argument_count`")]
         #[must_use]
         pub fn needed(&self) -> usize {
             self.required_argument_count()

@@ -7,7 +7,7 @@ mod cluster {
 
     impl LiveFaults {
         /// The old name of [`Self::apply_command`].
-        #[deprecated(since = "0.2.0", note = "renamed to `apply_command`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `apply_command`")]
         pub fn strike(&mut self, line: &str, plan: &LivePlan) -> Result<()> {
             self.apply_command(line, plan)
         }
@@ -16,6 +16,6 @@ mod cluster {
 
 pub(crate) mod driver {
     /// The old name of `parse_greeting`.
-    #[deprecated(since = "0.2.0", note = "renamed to `parse_greeting`")]
+    #[deprecated(since = "0.3.0", note = "renamed to `parse_greeting`")]
     pub use crate::driver::frame::parse_greeting as greeted_by;
 }

@@ -13,7 +13,7 @@ pub(crate) mod blocking {
     use crate::{NodeId, Result, Zone};
 
     #[doc(hidden)]
-    #[deprecated(since = "0.2.0", note = "renamed to `format_skipped_note`")]
+    #[deprecated(since = "0.3.0", note = "renamed to `format_skipped_note`")]
     pub use crate::blocking::format_skipped_note as skipped_note;
 
     /// The old name of `super::JournalEntry`.
@@ -22,7 +22,7 @@ pub(crate) mod blocking {
 
     impl Cluster {
         /// The old name of [`Self::record_as_line`].
-        #[deprecated(since = "0.2.0", note = "renamed to `record_as_line`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `record_as_line`")]
         pub fn as_line<T>(
             &mut self,
             line: impl FnOnce() -> String,
@@ -32,19 +32,19 @@ pub(crate) mod blocking {
         }
 
         #[doc(hidden)]
-        #[deprecated(since = "0.2.0", note = "renamed to `check_run_duration`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `check_run_duration`")]
         pub fn check_run(span: Duration) -> Result<()> {
             Self::check_run_duration(span)
         }
 
         #[doc(hidden)]
-        #[deprecated(since = "0.2.0", note = "renamed to `abandon_request`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `abandon_request`")]
         pub fn give_up(&mut self, ticket: Ticket) {
             self.abandon_request(ticket);
         }
 
         #[doc(hidden)]
-        #[deprecated(since = "0.2.0", note = "renamed to `schedule_action_at`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `schedule_action_at`")]
         pub fn plan_at(
             &mut self,
             at: Mono,
@@ -54,7 +54,7 @@ pub(crate) mod blocking {
         }
 
         #[doc(hidden)]
-        #[deprecated(since = "0.2.0", note = "renamed to `describe_skipped_down_nodes`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `describe_skipped_down_nodes`")]
         pub fn skipped_down(&self, what: &str) -> Vec<String> {
             self.describe_skipped_down_nodes(what)
         }
@@ -77,7 +77,7 @@ pub(crate) mod blocking {
         }
 
         /// The old name of [`Self::estimate_data_movement`].
-        #[deprecated(since = "0.2.0", note = "renamed to `estimate_data_movement`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `estimate_data_movement`")]
         pub fn weigh(
             &self,
             change: &TopologyChange,
@@ -88,7 +88,7 @@ pub(crate) mod blocking {
         }
 
         /// The old name of [`Self::prepare_join`].
-        #[deprecated(since = "0.2.0", note = "renamed to `prepare_join`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `prepare_join`")]
         pub fn joining(
             &mut self,
             node: NodeId,
@@ -99,13 +99,13 @@ pub(crate) mod blocking {
         }
 
         /// The old name of [`Self::prepare_replacement`].
-        #[deprecated(since = "0.2.0", note = "renamed to `prepare_replacement`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `prepare_replacement`")]
         pub fn replacing(&mut self, old: NodeId, new: NodeId) -> Result<TopologyChange> {
             self.prepare_replacement(old, new)
         }
 
         /// The old name of [`Self::prepare_member_update`].
-        #[deprecated(since = "0.2.0", note = "renamed to `prepare_member_update`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `prepare_member_update`")]
         pub fn changing(
             &self,
             node: NodeId,
@@ -127,7 +127,7 @@ pub(crate) mod blocking {
 
     impl LoadPlan {
         #[doc(hidden)]
-        #[deprecated(since = "0.2.0", note = "renamed to `validate`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `validate`")]
         pub fn check(&self) -> Result<()> {
             self.validate()
         }
@@ -135,7 +135,7 @@ pub(crate) mod blocking {
 
     impl PutOptions {
         #[doc(hidden)]
-        #[deprecated(since = "0.2.0", note = "renamed to `to_read_options`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `to_read_options`")]
         pub fn for_read(&self) -> GetOptions {
             self.to_read_options()
         }
@@ -143,7 +143,7 @@ pub(crate) mod blocking {
 
     impl FailedCheck {
         /// The old name of [`Self::from_violation`].
-        #[deprecated(since = "0.2.0", note = "renamed to `from_violation`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `from_violation`")]
         #[must_use]
         pub fn of(cluster: &Cluster, violation: &Violation) -> Self {
             Self::from_violation(cluster, violation)
@@ -155,28 +155,28 @@ pub(crate) mod check {
     use crate::check::{History, Operation, Survivors, Violation};
 
     /// The old name of `check_no_ambiguous_writes`.
-    #[deprecated(since = "0.2.0", note = "renamed to `check_no_ambiguous_writes`")]
+    #[deprecated(since = "0.3.0", note = "renamed to `check_no_ambiguous_writes`")]
     pub use crate::check::check_no_ambiguous_writes as unambiguous;
 
     /// The old name of `count_stale_replicas`.
-    #[deprecated(since = "0.2.0", note = "renamed to `count_stale_replicas`")]
+    #[deprecated(since = "0.3.0", note = "renamed to `count_stale_replicas`")]
     pub use crate::check::count_stale_replicas as behind;
 
     /// The old name of `check_scan_rows`.
-    #[deprecated(since = "0.2.0", note = "renamed to `check_scan_rows`")]
+    #[deprecated(since = "0.3.0", note = "renamed to `check_scan_rows`")]
     pub use crate::check::check_scan_rows as scanned;
 
     /// The old name of `check_session_guarantees`.
-    #[deprecated(since = "0.2.0", note = "renamed to `check_session_guarantees`")]
+    #[deprecated(since = "0.3.0", note = "renamed to `check_session_guarantees`")]
     pub use crate::check::check_session_guarantees as sessions;
 
     /// The old name of `describe_cas`.
-    #[deprecated(since = "0.2.0", note = "renamed to `describe_cas`")]
+    #[deprecated(since = "0.3.0", note = "renamed to `describe_cas`")]
     pub use crate::check::describe_cas as cas_told;
 
     impl Violation {
         /// The old name of [`Self::with_evidence`].
-        #[deprecated(since = "0.2.0", note = "renamed to `with_evidence`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `with_evidence`")]
         #[must_use]
         pub fn shown_by(self, history: &History, places: impl IntoIterator<Item = usize>) -> Self {
             self.with_evidence(history, places)
@@ -185,14 +185,14 @@ pub(crate) mod check {
 
     impl Survivors {
         /// The old name of [`Self::guaranteed_replica_count`].
-        #[deprecated(since = "0.2.0", note = "renamed to `guaranteed_replica_count`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `guaranteed_replica_count`")]
         #[must_use]
         pub fn met_by(&self, write: &Operation) -> usize {
             self.guaranteed_replica_count(write)
         }
 
         /// The old name of [`Self::write_must_survive`].
-        #[deprecated(since = "0.2.0", note = "renamed to `write_must_survive`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `write_must_survive`")]
         #[must_use]
         pub fn promised(&self, write: &Operation, replication: usize) -> bool {
             self.write_must_survive(write, replication)
@@ -206,7 +206,7 @@ mod clock {
 
     impl MachineClock {
         /// The old name of [`Self::apply_fault`].
-        #[deprecated(since = "0.2.0", note = "renamed to `apply_fault`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `apply_fault`")]
         pub fn strike(&mut self, now: Mono, fault: ClockFault) {
             self.apply_fault(now, fault)
         }
@@ -218,7 +218,7 @@ mod counts {
 
     impl FaultCounts {
         /// The old name of [`Self::count`].
-        #[deprecated(since = "0.2.0", note = "renamed to `count`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `count`")]
         #[must_use]
         pub fn of(&self, kind: FaultKind) -> u64 {
             self.count(kind)
@@ -231,14 +231,14 @@ mod epochs {
 
     impl World {
         /// The old name of [`Self::completed_and_canceled_changes`].
-        #[deprecated(since = "0.2.0", note = "renamed to `completed_and_canceled_changes`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `completed_and_canceled_changes`")]
         #[must_use]
         pub fn moves(&self) -> (u64, u64) {
             self.completed_and_canceled_changes()
         }
 
         /// The old name of [`Self::topology_conflict`].
-        #[deprecated(since = "0.2.0", note = "renamed to `topology_conflict`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `topology_conflict`")]
         #[must_use]
         pub fn split_epoch(&self) -> Option<&str> {
             self.topology_conflict()
@@ -253,7 +253,7 @@ mod groups {
 
     impl World {
         /// The old name of [`Self::applied_key_state`].
-        #[deprecated(since = "0.2.0", note = "renamed to `applied_key_state`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `applied_key_state`")]
         pub fn partition_key(&self, node: NodeId, key: &[u8]) -> Result<Option<RegisterState>> {
             self.applied_key_state(node, key)
         }
@@ -265,21 +265,21 @@ mod parts {
 
     impl PartValue {
         /// The old name of [`Self::as_u64`].
-        #[deprecated(since = "0.2.0", note = "renamed to `as_u64`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `as_u64`")]
         #[must_use]
         pub fn whole(&self) -> Option<u64> {
             self.as_u64()
         }
 
         /// The old name of [`Self::as_bool`].
-        #[deprecated(since = "0.2.0", note = "renamed to `as_bool`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `as_bool`")]
         #[must_use]
         pub fn truth(&self) -> Option<bool> {
             self.as_bool()
         }
 
         /// The old name of [`Self::map_items`].
-        #[deprecated(since = "0.2.0", note = "renamed to `map_items`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `map_items`")]
         #[must_use]
         pub fn each<T>(&self, read: impl FnMut(&Self) -> Option<T>) -> Option<Vec<T>> {
             self.map_items(read)
@@ -294,13 +294,13 @@ mod post {
 
     impl<M: Clone> Post<M> {
         /// The old name of [`Self::schedule_local_message`].
-        #[deprecated(since = "0.2.0", note = "renamed to `schedule_local_message`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `schedule_local_message`")]
         pub fn remind(&mut self, at: Mono, node: NodeId, body: M) {
             self.schedule_local_message(at, node, body)
         }
 
         /// The old name of [`Self::pop_next_message`].
-        #[deprecated(since = "0.2.0", note = "renamed to `pop_next_message`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `pop_next_message`")]
         pub fn arrive(&mut self) -> Option<(Mono, Posted<M>)> {
             self.pop_next_message()
         }
@@ -331,13 +331,13 @@ pub(crate) mod root {
 
     impl World {
         #[doc(hidden)]
-        #[deprecated(since = "0.2.0", note = "renamed to `begin_recording_segment`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `begin_recording_segment`")]
         pub fn begin_take(&mut self, number: usize, keys_max: usize) {
             self.begin_recording_segment(number, keys_max);
         }
 
         #[doc(hidden)]
-        #[deprecated(since = "0.2.0", note = "renamed to `end_recording_segment`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `end_recording_segment`")]
         pub fn end_take(&mut self) {
             self.end_recording_segment();
         }
@@ -357,28 +357,28 @@ mod trace {
 
     impl Trace {
         /// The old name of [`Self::with_rewritten_notes`].
-        #[deprecated(since = "0.2.0", note = "renamed to `with_rewritten_notes`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `with_rewritten_notes`")]
         #[must_use]
         pub fn retold(&self, retell: impl FnMut(&str) -> Option<String>) -> Self {
             self.with_rewritten_notes(retell)
         }
 
         /// The old name of [`Self::will_keep_next_event`].
-        #[deprecated(since = "0.2.0", note = "renamed to `will_keep_next_event`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `will_keep_next_event`")]
         #[must_use]
         pub fn keeps(&self) -> bool {
             self.will_keep_next_event()
         }
 
         /// The old name of [`Self::format_last_events`].
-        #[deprecated(since = "0.2.0", note = "renamed to `format_last_events`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `format_last_events`")]
         #[must_use]
         pub fn last(&self, count: usize) -> Vec<String> {
             self.format_last_events(count)
         }
 
         /// The old name of [`Self::start_time_of_last_events`].
-        #[deprecated(since = "0.2.0", note = "renamed to `start_time_of_last_events`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `start_time_of_last_events`")]
         #[must_use]
         pub fn since_last(&self, count: usize) -> Option<Mono> {
             self.start_time_of_last_events(count)
@@ -387,7 +387,7 @@ mod trace {
 
     impl Recording {
         /// The old name of [`Self::message_contents`].
-        #[deprecated(since = "0.2.0", note = "renamed to `message_contents`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `message_contents`")]
         #[must_use]
         pub fn cargo(&self, message: MessageId) -> Option<&Cargo> {
             self.message_contents(message)
@@ -401,14 +401,14 @@ mod world {
 
     impl World {
         /// The old name of [`Self::storage_operation_count`].
-        #[deprecated(since = "0.2.0", note = "renamed to `storage_operation_count`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `storage_operation_count`")]
         #[must_use]
         pub fn operations(&self, node: NodeId) -> u64 {
             self.storage_operation_count(node)
         }
 
         /// The old name of [`Self::check_not_stopped`].
-        #[deprecated(since = "0.2.0", note = "renamed to `check_not_stopped`")]
+        #[deprecated(since = "0.3.0", note = "renamed to `check_not_stopped`")]
         pub fn running(&self) -> Result<()> {
             self.check_not_stopped()
         }
