@@ -17,6 +17,8 @@
 //! ```
 
 mod clock;
+#[doc(hidden)]
+pub mod internal;
 mod pool;
 pub mod text;
 
@@ -60,24 +62,7 @@ pub fn open(path: &Path, options: Options) -> Result<LiveStore> {
 /// # Errors
 /// Same as [`open`].
 pub fn open_with(path: &Path, options: Options, pool: PoolOptions) -> Result<LiveStore> {
-    let disk = OsDisk::open(path)?;
-    let options = Options {
-        clock: Arc::new(SystemClock),
-        ..options
-    };
-    let store = Arc::new(Store::open(Arc::new(disk), options)?);
-    if store.stats().memtable_bytes >= FLUSH_AT_OPEN_BYTES {
-        // Ignore errors: a full or failing disk can still serve reads, and the next write reports the problem.
-        let _ = match pool.threads {
-            0 => store.flush(),
-            _ => store.seal_memtable(),
-        };
-    }
-    let pool = Pool::start(&store, pool)?;
-    Ok(LiveStore {
-        pool: Some(pool),
-        store,
-    })
+    internal::open_on(Arc::new(OsDisk::open(path)?), options, pool)
 }
 
 impl LiveStore {

@@ -197,6 +197,7 @@ impl TableHandle {
 
     #[cold]
     fn get_or_open_reader(&self) -> Result<ReaderGuard> {
+        self.cache.vfs.check_may_wait()?;
         let _opening = lock(&self.opening);
         let reader = self.reader.load();
         if reader.is_some() {

@@ -122,6 +122,15 @@ pub trait Vfs: Debug + Send + Sync {
     /// # Errors
     /// Returns an error if the fsync fails. It is then unknown which changes are durable, and retrying doesn't help.
     fn sync_dir(&self) -> Result<()>;
+
+    /// A read calls this before it takes a lock that another thread may hold during a file operation.
+    ///
+    /// # Errors
+    /// Fails if the calling thread must not wait for the disk.
+    #[doc(hidden)]
+    fn check_may_wait(&self) -> Result<()> {
+        Ok(())
+    }
 }
 
 /// A guard for a directory lock. Dropping it releases the lock.
@@ -168,6 +177,12 @@ pub trait File: Debug + Send + Sync {
     /// # Errors
     /// Returns an error if the read fails.
     fn read_at(&self, offset: u64, buffer: &mut [u8]) -> Result<usize>;
+
+    /// Fills `buffer` from the OS page cache, without waiting for the disk. Returns `false` if that isn't possible.
+    #[doc(hidden)]
+    fn read_cached_at(&self, _offset: u64, _buffer: &mut [u8]) -> bool {
+        false
+    }
 
     /// Returns the length of the file, in bytes.
     ///

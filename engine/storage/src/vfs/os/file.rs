@@ -130,6 +130,11 @@ impl File for OsFile {
         super::advice::advise(&self.opened.file, advice);
     }
 
+    #[cfg(target_os = "linux")]
+    fn read_cached_at(&self, offset: u64, buffer: &mut [u8]) -> bool {
+        super::advice::read_cached_at(&self.opened.file, offset, buffer)
+    }
+
     fn try_clone(&self) -> Result<Box<dyn File>> {
         Ok(Box::new(Self {
             opened: Arc::clone(&self.opened),
