@@ -1,6 +1,7 @@
 """Tests transactions, the change stream, indexes, large values and migrations."""
 
 import itertools
+import json
 import random
 from collections.abc import Callable, Iterator
 from datetime import timedelta
@@ -129,6 +130,29 @@ def test_a_global_index_lags_and_a_local_one_reads_every_partition(cluster: Clus
         cluster.check_indexes()
     indexes.restart("global")
     cluster.check_indexes(within=5)
+
+
+@pytest.mark.parametrize("scope", ["local", "global"])
+def test_an_index_reads_json_however_it_is_formatted(cluster: Cluster, scope: Literal["local", "global"]) -> None:
+    city = 'Zürich, "old": {town}\\\n\U0001f600'
+    person = {"home": {"city": "Rome"}, "tags": ["]", {"a": 1}], "note": "x,city:Rome,", "city": city}
+    cluster.put("ann", json.dumps(person))
+    cluster.put("bob", json.dumps(person, indent=2, ensure_ascii=False, sort_keys=True))
+    cluster.put("cat", '{"city":42}')
+    for number, value in enumerate(['{"city": null}', '{"city": "Rome', '{"city": "\\u12"}', '{"a": ]}', '{"\\']):
+        cluster.put(f"other{number}", value)
+    cluster.indexes.create("cities", scope=scope, field="city")
+    cluster.check_indexes(within=5)
+    found = [cluster.indexes.query("cities", it) for it in (city, "42", "Rome", "null")]
+    assert found == [[b"ann", b"bob"], [b"cat"], [], []]
+
+
+@pytest.mark.parametrize("key", ["it's 100%41 + Zürich ".encode() * 9, b"\x00\xff\n"])
+def test_a_conflict_has_the_key_whose_condition_failed(cluster: Cluster, key: bytes) -> None:
+    with pytest.raises(Conflict) as raised:
+        cluster.transactions.write([Item.put("bob", "1"), Item.check(key, if_exists=True)])
+    assert raised.value.key == key
+    assert Conflict("conflict: there are siblings").key is None
 
 
 def test_a_crashed_upload_tears_a_value_only_with_the_manifest_first(cluster: Cluster) -> None:

@@ -155,8 +155,9 @@ class TransactionsHandle(_Service):
     ) -> list[VersionedValue]:
         """Applies all items or none, and returns a result for each. The limits are 100 distinct keys and 4 MiB.
 
-        Raises Conflict if a condition fails, and Unavailable if a key is locked or unreachable. Nothing has changed
-        then. Raises Ambiguous if the coordinator crashes or the timeout passes, because it may still commit.
+        Raises Conflict, with its ``key``, if a condition fails, and Unavailable if a key is locked or unreachable.
+        Nothing has changed then. Raises Ambiguous if the coordinator crashes or the timeout passes, because it may
+        still commit.
 
         token    the idempotency key; for ten minutes, a retry with the same one doesn't apply the items again
         timeout  how long to wait, 5 seconds by default
@@ -259,7 +260,7 @@ class IndexesHandle(_Service):
         """Adds an index. A global index is backfilled in the background.
 
         scope  a 'global' index follows the stream, so it lags; a 'local' one doesn't, but a query reads every partition
-        field  the field to index in values such as "name:Ann,city:Oslo"; by default, the whole value
+        field  the field to index in JSON objects or values such as "name:Ann,city:Oslo"; by default, the whole value
         poll   the pause between a global index's polls of the stream, 0.25 seconds by default
         rate   the most keys per second that a global index backfills, 1,000 by default
         """

@@ -4,7 +4,9 @@ Catch :class:`KvorumError` for all of them. ``code`` is a stable name to match o
 scenario script writes after ``-> error``; ``retryable`` says whether the same call may succeed later.
 """
 
+import re
 from typing import ClassVar
+from urllib.parse import unquote_to_bytes
 
 from kvorum._advice import translate_advice
 
@@ -52,6 +54,12 @@ class Conflict(KvorumError):
     """There is another version, or more than one. Nothing was changed; read again and decide."""
 
     code = "conflict"
+
+    @property
+    def key(self) -> bytes | None:
+        """The first key whose condition failed in a transaction, or None if the request wasn't a transaction."""
+        found = re.match(r"conflict: the transaction changed nothing, because of the key '([^']*)'", str(self))
+        return unquote_to_bytes(found[1]) if found else None
 
 
 class TooLarge(KvorumError):

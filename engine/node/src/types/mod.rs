@@ -2,6 +2,7 @@
 
 mod assignment;
 mod command;
+mod json_field;
 pub mod level;
 mod partition;
 mod region;

@@ -154,8 +154,18 @@ pub fn key_for_partition_point(point: PartitionId) -> Bytes {
     [&[PARTITION_CALLS][..], &point.to_bytes()].concat().into()
 }
 
-/// Returns what an index stores for a value: all of it if `field` is empty, or one field of `name:Ann,city:Oslo`. Spaces
-/// may follow a comma.
+/// Returns what an index stores for a value, which is a JSON object or text for [`extract_indexed_field`].
+#[doc(hidden)]
+#[must_use]
+pub fn indexed_term(value: &Bytes, field: &[u8]) -> Option<Bytes> {
+    let members = value.trim_ascii_start().strip_prefix(b"{");
+    if !field.is_empty() && members.is_some_and(|it| it.trim_ascii_start().starts_with(b"\"")) {
+        return super::json_field::read_json_field(value, field).map(Bytes::from);
+    }
+    extract_indexed_field(value, field).map(|it| value.slice_ref(it))
+}
+
+/// Returns one field of text such as `name:Ann,city:Oslo`, or all of it if `field` is empty. Spaces may follow a comma.
 #[must_use]
 pub fn extract_indexed_field<'a>(value: &'a [u8], field: &[u8]) -> Option<&'a [u8]> {
     if field.is_empty() {

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use kvorum_base::{Error, Result};
 use kvorum_node::node::contents::display_bytes;
 use kvorum_node::node::service_call::{
-    KeyChange, ServiceQuery, ServiceWrite, extract_indexed_field, index_list_name,
+    KeyChange, ServiceQuery, ServiceWrite, index_list_name, indexed_term,
 };
 use kvorum_node::node::{PartitionId, full_key};
 
@@ -52,8 +52,9 @@ pub(super) async fn apply_changes_to_index(
 ) -> Result<()> {
     let mut writes = Vec::new();
     for change in changes {
-        let [old, new] = [change.old_value(), change.new_value()]
-            .map(|it| extract_indexed_field(it?, &settings.field));
+        let [old, new] =
+            [change.old_value(), change.new_value()].map(|it| indexed_term(it?, &settings.field));
+        let (old, new) = (old.as_deref(), new.as_deref());
         for (term, is_live) in [(old.filter(|_| old != new), false), (new, true)] {
             let Some(term) = term else { continue };
             let ((list, point), key) = (locate_index_list(io, index, term), change.key.clone());

@@ -84,7 +84,8 @@ impl Default for ConsumerSettings {
 pub struct IndexSettings {
     /// Whether each partition indexes its own keys. By default, the index is global.
     pub is_local: bool,
-    /// The field to index in values such as `name:Ann,city:Oslo`. If this is empty, the whole value is indexed.
+    /// The field to index in JSON objects and in values such as `name:Ann,city:Oslo`. If this is empty, the whole value
+    /// is indexed.
     pub field: Bytes,
     /// The pause between two polls of the stream, for a global index. The default is 250 milliseconds.
     pub poll: Duration,

@@ -24,7 +24,6 @@ use kvorum_base::id::RequestId;
 use kvorum_base::limits::IDEMPOTENCY_WINDOW_MS;
 use kvorum_base::mutant::Mutant;
 use kvorum_base::{Error, Result};
-use kvorum_node::node::contents::display_bytes;
 use kvorum_node::node::service_call::{
     KEY_CALLS, KeyChange, ServiceWrite, read_length_prefixed_bytes,
 };
@@ -261,7 +260,7 @@ pub(super) async fn run_write_transaction(
             Ok(answer) => *result = answer.into(),
             Err(error) => {
                 rejection = rejection.or(Some(to_abort_error(
-                    &format!("the key '{}'", display_bytes(key)),
+                    &format!("the key '{}'", escape_key(key)),
                     error,
                 )))
             }
@@ -368,6 +367,18 @@ async fn begin_transaction(
     }
     Err(Error::Ambiguous { detail: "this attempt could not start, and another one may have committed; try again with the same token".to_owned(),
     })
+}
+
+/// Percent-encodes what a quoted key can't show. [`Error::Conflict`] can't gain a field, so the bindings decode this.
+fn escape_key(key: &[u8]) -> String {
+    let (is_text, mut escaped) = (str::from_utf8(key).is_ok(), Vec::new());
+    for &byte in key {
+        match byte.is_ascii_control() || b"%'".contains(&byte) || !(is_text || byte.is_ascii()) {
+            true => escaped.extend_from_slice(format!("%{byte:02x}").as_bytes()),
+            false => escaped.push(byte),
+        }
+    }
+    String::from_utf8_lossy(&escaped).into_owned()
 }
 
 /// Explains an abort. A timeout isn't ambiguous here, because the coordinator's decision settles it.

@@ -13,7 +13,7 @@ use crate::base::time::ExactMicros;
 use crate::check::verdict::{allow_empty, combine_verdicts, require_coverage};
 use crate::check::{NOT_DECIDED, SkippedKeys, Verdict, Violation};
 use crate::node::contents::display_bytes;
-use crate::node::service_call::extract_indexed_field;
+use crate::node::service_call::indexed_term;
 use crate::{Error, Result};
 
 /// How much virtual time passes between two attempts of a check that may wait.
@@ -165,7 +165,7 @@ impl ServicesHandle<'_> {
             if key.first() == Some(&0)
                 && state
                     .value
-                    .is_some_and(|it| extract_indexed_field(&it, field).is_none())
+                    .is_some_and(|it| indexed_term(&it, field).is_none())
             {
                 keys.add(format!("values that lack the field of index {name}"), &key);
             }
@@ -175,8 +175,7 @@ impl ServicesHandle<'_> {
 
     /// Returns the keys that an index must list for each value that the table has or had.
     fn expected_index_entries(&mut self, field: &[u8]) -> Result<BTreeMap<Bytes, Vec<Bytes>>> {
-        let term =
-            |value: &Bytes| extract_indexed_field(value, field).map(|it| value.slice_ref(it));
+        let term = |value: &Bytes| indexed_term(value, field);
         let mut entries = BTreeMap::new();
         entries.extend(
             self.get_or_create_host()?

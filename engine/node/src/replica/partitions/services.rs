@@ -22,7 +22,7 @@ use crate::base::time::Wall;
 use crate::storage::Store;
 use crate::types::service_call::{
     AppliedEvent, KeyChange, PARTITION_CALLS, POINT_KEY_BYTES, PartitionStatus, ServiceQuery,
-    ServiceWrite, extract_indexed_field, index_list_name, key_revision,
+    ServiceWrite, index_list_name, indexed_term, key_revision,
 };
 use crate::types::{
     Answer, Condition, Edit, KeyWrite, OperationId, Page, PartitionId, RegisterState, client_key,
@@ -349,7 +349,7 @@ impl PartitionMachine<'_> {
         key: &[u8],
         state: Option<&RegisterState>,
     ) -> Option<Vec<u8>> {
-        let list = index_list_name(field, extract_indexed_field(state?.value.as_ref()?, field)?);
+        let list = index_list_name(field, &indexed_term(state?.value.as_ref()?, field)?);
         Some(self.stored_key(&[&index_list_prefix(&[&[LOCAL_ENTRY]], &list), key]))
     }
 

@@ -36,7 +36,7 @@ public record IndexSettings(boolean local, String field, Duration poll, int rate
     }
 
     /**
-     * Sets the field to index in values such as {@code name:Ann,city:Oslo}.
+     * Sets the field to index in JSON objects, or in values such as {@code name:Ann,city:Oslo}.
      *
      * @param field the new value
      * @return the changed settings

@@ -352,6 +352,16 @@ class DataServicesTest {
     }
 
     @Test
+    void aConflictHasTheKeyWhoseConditionFailed() {
+        for (byte[] key : List.of(encode("it's 100%41 + Z\u00fcrich ".repeat(9)), new byte[] {0, -1, '\n'})) {
+            List<TransactionItem> items = List.of(put("bob", "1"), check(key, Condition.exists()));
+            ConflictException conflict = assertThrows(ConflictException.class, () -> transactions.write(items));
+            assertArrayEquals(key, conflict.key().orElseThrow());
+        }
+        assertEquals(Optional.empty(), new ConflictException("conflict: there are siblings").key());
+    }
+
+    @Test
     void aRequestHasTheSameOutcomeEveryTime() {
         Pending<?> upload = blobs.startPut("doc", new byte[1]);
         Pending<?> swap = cluster.begin().cas("a", "1", PutOptions.none(), Condition.exists());
