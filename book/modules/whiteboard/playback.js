@@ -9,7 +9,7 @@ import { pill } from "./shapes.js";
 
 /** How long a step's messages move, and how long the step is shown: a base, and more for each character of its caption. */
 const [MOVE_MS, STEP_MS, CHARACTER_MS] = [800, 1200, 28];
-const [LABEL_PIXELS_MAX, REST_PART] = [90, 0.6];
+const [LABEL_PIXELS_MAX, STORE_PIXELS_MAX, REST_PART] = [90, 130, 0.6];
 const SPEEDS = [0.5, 1, 2, 4];
 
 /** Draws a message and its trail. @param {import("./board.js").BoardParts} board @param {BoardTrip} trip @param {BoardRect[]} seats */
@@ -78,7 +78,9 @@ export function createPlayback(board, outcome, run) {
     caption.textContent = frame.caption;
     clock.textContent = `Step ${index + 1} of ${run.length} · ${frame.time}`;
     position.value = `${index}`;
-    [link.hidden, link.href] = [!frame.href, frame.href ?? "play.html"];
+    // A notebook's frame has no address, so it can't link to another page.
+    [link.hidden, link.href] = [!frame.href || location.protocol === "about:", frame.href ?? "play.html"];
+    link.textContent = frame.store ? `Look inside ${wrap(frame.store, STORE_PIXELS_MAX, 1)[0]}` : "Open in the player";
     toggle.ariaLabel = toggle.title = isPlaying ? "Pause" : "Play";
     toggle.replaceChildren(icon(isPlaying ? "pause" : "play"));
     // The last caption can already say what went wrong, which leaves only the cause to add.
@@ -128,7 +130,7 @@ export function createPlayback(board, outcome, run) {
   const [caption, clock] = [element("p", { className: "wb-caption" }), element("small")];
   const verdict = element("p", { className: "wb-verdict", role: "status" });
   verdict.dataset.tone = outcome.held ? "good" : "bad";
-  const link = element("a", { target: "_blank" }, "Open in the player");
+  const link = element("a", { target: "_blank" });
   const fix = createFix(board, outcome);
   const title = element(
     "h2",

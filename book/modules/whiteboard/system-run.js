@@ -24,7 +24,7 @@ export function systemRun({ shapes, links }, steps) {
   return {
     length: steps.length,
     frameAt(index) {
-      const { seconds, kind, boxes, arrow, caption } = steps[index];
+      const { seconds, kind, boxes, arrow, caption, inside } = steps[index];
       /** @type {BoardMark} */
       const mark =
         kind === "step"
@@ -34,7 +34,9 @@ export function systemRun({ shapes, links }, steps) {
             : { state: arrow ? "troubled" : "down", tone: "bad", badge: arrow ? "" : "failure" };
       const marks = new Map(boxes.flatMap(shapesOf).map(({ key }) => [key, mark]));
       const trips = (arrow ? pathsOf(boxes) : []).map((path) => ({ path, label: `${index + 1}`, tone: TONES[kind] }));
-      return { caption, marks, trips, scenery: [], time: `${Number(seconds.toFixed(3))} s` };
+      const script = steps.find((it) => it.inside?.store === inside?.store)?.inside?.script;
+      const href = script ? `play.html#${new URLSearchParams({ script, line: `${inside?.line}` })}` : undefined;
+      return { caption, marks, trips, scenery: [], time: `${Number(seconds.toFixed(3))} s`, href, store: inside?.store };
     },
   };
 }

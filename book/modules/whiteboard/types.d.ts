@@ -165,6 +165,7 @@ type SystemStep = {
   boxes: string[];
   arrow: boolean;
   caption: string;
+  inside?: { store: string; line: number; script: string | null } | null;
 };
 
 /** A run to play: the steps of the whole design, or a script for one store. */
@@ -220,6 +221,7 @@ interface BoardFrame {
   scenery: SVGElement[];
   /** The address of this moment in the node-level player. */
   href?: string;
+  store?: string;
 }
 
 interface BoardRun {

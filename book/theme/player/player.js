@@ -140,7 +140,8 @@
       // A script that only counts keys has nothing to play.
       box.hidden = !ran.scenes.some((it) => it.end > 0 || it.frames.some((frame) => frame.node));
       if (box.hidden) return;
-      const wanted = link ? Number(link.get("scene")) : failed ? holding(failed.line) : scenes.selectedIndex;
+      const line = link ? Number(link.get("line")) : failed?.line;
+      const wanted = line ? holding(line) : link ? Number(link.get("scene")) : scenes.selectedIndex;
       scenes.replaceChildren(...ran.scenes.map((_, at) => new Option(`Cluster ${at + 1} of ${ran.scenes.length}`)));
       [scenes.selectedIndex, scenes.hidden] = [wanted in ran.scenes ? wanted : 0, ran.scenes.length < 2];
       if (link) routine.checked = link.has("heartbeats");
@@ -149,7 +150,8 @@
         shown.frames.find(({ kind }) => kind === "failure") ?? shown.frames.find((frame) => frame.mark === "failed");
       if (link) {
         await apply(link.getAll("change").map((it) => ({ at: Number.parseFloat(it), line: it.replace(/^\S* /, "") })));
-        showing.seek(Number(link.get("place")) || 0);
+        const start = line && shown.frames.find((frame) => frame.line === line)?.place;
+        showing.seek(start || Number(link.get("place")) || 0);
       } else if (mark) {
         showing.seek(mark.place);
         showing.choose({ mark });

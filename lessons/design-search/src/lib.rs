@@ -32,6 +32,7 @@ mod plans;
 mod regions;
 mod run;
 mod search;
+mod store_scripts;
 mod stores;
 mod story;
 mod subject;
@@ -42,5 +43,6 @@ pub mod internal {
     pub use crate::claim::{CLAIM_WORDINGS, ClaimScope, SystemClaim, SystemGuarantee};
     pub use crate::cure::{SystemCure, find_system_cure};
     pub use crate::search::{SystemCounterexample, SystemFinding, SystemVerdict, search_system};
+    pub use crate::store_scripts::StorePosition;
     pub use crate::story::{StoryKind, StoryStep};
 }

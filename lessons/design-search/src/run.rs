@@ -14,6 +14,7 @@ use crate::faults::{ActiveFaults, FAILOVER_MAX};
 use crate::interpreter::{CallResult, FlowCall, KeyValue, KeyWrite};
 use crate::network::{BoxServer, MessageSite};
 use crate::plans::{PlanAction, RunPlan};
+use crate::store_scripts::StoreScript;
 use crate::stores::StoreCluster;
 use crate::story::RunEvent;
 use crate::subject::{RequestRoute, SearchSubject};
@@ -54,6 +55,7 @@ pub(crate) struct SystemHistory {
     pub(crate) expired_at: Option<Millis>,
     pub(crate) events: Vec<(Millis, Option<FlowCall>, RunEvent)>,
     pub(crate) sites: Vec<MessageSite>,
+    pub(crate) scripts: Vec<StoreScript>,
 }
 
 impl SystemHistory {
@@ -70,6 +72,8 @@ impl SystemHistory {
 pub(crate) struct SystemRun {
     pub(crate) subject: Rc<SearchSubject>,
     pub(crate) plan: RunPlan,
+    /// Whether the stores keep their commands, for the player.
+    pub(crate) is_recorded: bool,
     pub(crate) executor: TaskExecutor,
     pub(crate) faults: RefCell<ActiveFaults>,
     pub(crate) stores: RefCell<Vec<StoreCluster>>,
@@ -91,6 +95,7 @@ pub(crate) struct SystemRun {
 pub(crate) fn run_plan(
     subject: &Rc<SearchSubject>,
     plan: &RunPlan,
+    is_recorded: bool,
 ) -> Result<SystemHistory, String> {
     let firsts = subject.machines().filter(|it| it.slot == 0);
     let stores = firsts.filter_map(|it| {
@@ -98,11 +103,13 @@ pub(crate) fn run_plan(
             subject,
             it,
             subject.graph.boxes[it.index].as_store()?,
+            is_recorded,
         ))
     });
     let run = Rc::new(SystemRun {
         subject: Rc::clone(subject),
         plan: plan.clone(),
+        is_recorded,
         stores: RefCell::new(
             stores
                 .collect::<Result<_, _>>()
@@ -143,6 +150,8 @@ pub(crate) fn run_plan(
         run.publish_changes();
     }
     run.executor.stop();
+    let scripts = run.stores.take().into_iter().map(StoreCluster::into_script);
+    run.history.borrow_mut().scripts = scripts.collect();
     match run.error.take() {
         None if run.is_finished.get() => Ok(SystemHistory { sites: run.sites.take(), ..run.history.take() }),
         error => Err(error.unwrap_or_else(|| format!("it needed more than {MESSAGES_MAX} messages or {TICKS_MAX} steps; use fewer layers of retries"))),

@@ -211,7 +211,7 @@ impl<'a> ClaimSearch<'a> {
         if !(self.progress)(self.runs) {
             return Err(SearchEnd::Unknown("The search was canceled.".to_owned()));
         }
-        let history = run_plan(subject, plan).unwrap_or_else(|error| {
+        let history = run_plan(subject, plan, false).unwrap_or_else(|error| {
             self.doubt.get_or_insert(format!(
                 "A run with the fault '{}' couldn't finish: {error}.",
                 plan.fault
@@ -234,7 +234,7 @@ fn find_violation(
     subject: &Rc<SearchSubject>,
     plan: &RunPlan,
 ) -> Option<(Box<ClaimViolation>, SystemHistory)> {
-    let history = run_plan(subject, plan).ok()?;
+    let history = run_plan(subject, plan, true).ok()?;
     Some((judge(subject, &history).err()?, history))
 }
 

@@ -27,6 +27,7 @@ use crate::interpreter::{
 };
 use crate::network::BoxServer;
 use crate::run::SystemRun;
+use crate::store_scripts::{StoreScript, mark_time};
 use crate::story::RunEvent;
 use crate::subject::SearchSubject;
 
@@ -65,6 +66,8 @@ pub(crate) struct StoreCluster {
     contexts: [Option<Context>; 2],
     /// The highest timestamp so far. Between regions, the last write wins.
     pub(crate) timestamp: Millis,
+    /// The commands of the engines that this one has replaced.
+    script: StoreScript,
 }
 
 fn node_id(server: BoxServer) -> NodeId {
@@ -125,6 +128,7 @@ impl StoreCluster {
         subject: &SearchSubject,
         first: BoxServer,
         store: &StoreOptions,
+        is_recorded: bool,
     ) -> kvorum::Result<Self> {
         let (graph, servers) = (&subject.graph, Vec::from_iter(subject.peers(first)));
         let inputs = || {
@@ -181,6 +185,9 @@ impl StoreCluster {
             slow_timers(&mut config, millis(seconds));
         }
         let mut engine = Cluster::simulated(config)?;
+        if is_recorded {
+            engine.keep_journal();
+        }
         if inputs().any(|it| {
             graph.operations[subject.source.operation].flows[graph.arrows[it].from]
                 .contains(&FlowStep::Count(it))
@@ -220,6 +227,7 @@ impl StoreCluster {
             submitted: Vec::new(),
             seen: vec![vec![0]; servers.len()],
             timestamp: 0,
+            script: StoreScript::default(),
             parts,
             contexts: Default::default(),
             servers,
@@ -248,7 +256,15 @@ impl StoreCluster {
         starts.try_for_each(|start| {
             self.engine
                 .run_for(Duration::from_millis((time - start).min(TIMER_MAX)))
-        })
+        })?;
+        mark_time(&mut self.engine, now + time);
+        Ok(())
+    }
+
+    pub(crate) fn into_script(mut self) -> StoreScript {
+        self.script.append(&self.engine);
+        self.script.servers = self.servers;
+        self.script
     }
 
     /// Returns the writes that a replica has applied since the last call, as the store's change stream would list them.
@@ -343,12 +359,15 @@ impl SystemRun {
         {
             return Ok(());
         }
-        let mut empty = StoreCluster::start(&self.subject, cluster.servers[0], store)?;
+        let mut empty =
+            StoreCluster::start(&self.subject, cluster.servers[0], store, self.is_recorded)?;
         empty
             .servers
             .iter()
             .try_for_each(|&it| empty.engine.kill(node_id(it)))?;
-        (cluster.engine, cluster.contexts) = (empty.engine, empty.contexts);
+        let replaced = core::mem::replace(&mut cluster.engine, empty.engine);
+        cluster.script.append(&replaced);
+        cluster.contexts = empty.contexts;
         Ok(())
     }
 

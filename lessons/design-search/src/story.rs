@@ -1,5 +1,7 @@
 //! Turns the typed events of a counterexample into steps on the design's own boxes and arrows.
 
+use std::collections::BTreeSet;
+
 use kvorum_design::internal::{ArrowIndex, BehaviorKind, BoxIndex};
 
 use crate::executor::Millis;
@@ -11,6 +13,7 @@ use crate::interpreter::{
 use crate::judge::ClaimViolation;
 use crate::network::BoxServer;
 use crate::run::{SeenRequest, SystemHistory};
+use crate::store_scripts::StorePosition;
 use crate::subject::SearchSubject;
 
 #[derive(Clone, Debug)]
@@ -58,6 +61,8 @@ pub struct StoryStep {
     /// Whether `boxes` are the two ends of an arrow, in the direction of the request.
     pub is_arrow: bool,
     pub caption: String,
+    /// The same moment inside the nearest store, unless the run has none.
+    pub inside: Option<StorePosition>,
 }
 
 enum StoryPlace {
@@ -92,7 +97,8 @@ pub(crate) fn tell_story(
         .skip_while(|it| !matches!(it.2, RunEvent::Began))
         .filter(|it| it.0 <= end)
         .collect();
-    let step = |time: Millis, kind, place, caption| {
+    let mut store = 0;
+    let mut step = |time: Millis, kind, place, caption, event: Option<&RunEvent>| {
         let (is_arrow, boxes) = match place {
             StoryPlace::Arrow(arrow) => (
                 true,
@@ -104,7 +110,9 @@ pub(crate) fn tell_story(
             StoryPlace::Boxes(boxes) => (false, boxes),
         };
         let seconds = time.saturating_sub(events.first().map_or(0, |it| it.0)) as f64 / 1e3;
+        store = teller.store_of_step(event, &boxes, store);
         StoryStep {
+            inside: teller.position_in(store, time, end),
             seconds,
             kind,
             boxes: boxes
@@ -137,6 +145,7 @@ pub(crate) fn tell_story(
                 },
                 place,
                 caption,
+                Some(event),
             )
         }));
     }
@@ -148,8 +157,19 @@ pub(crate) fn tell_story(
         StoryKind::Violation,
         StoryPlace::Boxes(boxes),
         conclusion,
+        None,
     ));
+    let mut sent = BTreeSet::new();
+    for inside in steps.iter_mut().filter_map(|it| it.inside.as_mut()) {
+        inside
+            .script
+            .take_if(|_| !sent.insert(inside.store.clone()));
+    }
     steps
+}
+
+fn total_count(value: KeyValue) -> u64 {
+    value.to_le_bytes().map(u64::from).iter().sum()
 }
 
 fn format_time(time: Millis) -> String {
@@ -163,6 +183,46 @@ fn format_time(time: Millis) -> String {
 impl Storyteller<'_> {
     fn name(&self, index: BoxIndex) -> &str {
         self.subject.graph.boxes[index].name()
+    }
+
+    /// Returns the cluster that a step is about. A step that is about none stays with the `previous` one.
+    fn store_of_step(
+        &self,
+        event: Option<&RunEvent>,
+        boxes: &[BoxIndex],
+        previous: usize,
+    ) -> usize {
+        let is_involved = |server: &BoxServer| match event {
+            Some(RunEvent::Stored(_, at, _) | RunEvent::Replicated(at)) => at == server,
+            _ => boxes.contains(&server.index),
+        };
+        let scripts = &self.history.scripts;
+        (previous..scripts.len())
+            .chain(0..previous)
+            .find(|&it| scripts[it].servers.iter().any(is_involved))
+            .unwrap_or(previous)
+    }
+
+    fn position_in(&self, store: usize, time: Millis, end: Millis) -> Option<StorePosition> {
+        let script = self.history.scripts.get(store)?;
+        let BoxServer { index, region, .. } = script.servers[0];
+        let (boxes, name) = (&self.subject.graph.boxes, self.name(index));
+        let name = match boxes.iter().filter(|it| it.name() == name).count() {
+            1 => name,
+            _ => &boxes[index].id,
+        };
+        let show = |value| match self.subject.counts {
+            true => total_count(value).to_string(),
+            false => format!("v{}", self.rank(value)),
+        };
+        Some(StorePosition {
+            store: match script.servers.len() < self.subject.servers[index].len() {
+                true => format!("{name} in region {}", region + 1),
+                false => name.to_owned(),
+            },
+            line: script.line_at(time, end),
+            script: Some(script.text(end, &show)),
+        })
     }
 
     fn server(&self, server: BoxServer) -> String {
@@ -191,10 +251,7 @@ impl Storyteller<'_> {
 
     fn value(&self, value: KeyValue) -> String {
         match value {
-            _ if self.subject.counts => format!(
-                "a count of {}",
-                value.to_le_bytes().map(u64::from).iter().sum::<u64>()
-            ),
+            _ if self.subject.counts => format!("a count of {}", total_count(value)),
             0 => "no value".to_owned(),
             _ => format!("v{}", self.rank(value)),
         }

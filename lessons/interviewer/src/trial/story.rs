@@ -22,6 +22,19 @@ pub struct CounterexampleStep {
     pub arrow: bool,
     /// What happens.
     pub caption: String,
+    /// The same moment inside the nearest store, unless the run has no store.
+    pub inside: Option<StoreMoment>,
+}
+
+/// A place in the scenario script that replays what a store's nodes did in a counterexample.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct StoreMoment {
+    /// The store's name, with its region if each region has its own cluster.
+    pub store: String,
+    /// The line's number, from 1.
+    pub line: usize,
+    /// The script. Only the first of the steps that are in one store has it.
+    pub script: Option<String>,
 }
 
 pub(super) fn to_example_run(found: SystemCounterexample) -> ExampleRun {
@@ -37,6 +50,11 @@ pub(super) fn to_example_run(found: SystemCounterexample) -> ExampleRun {
             boxes: it.boxes,
             arrow: it.is_arrow,
             caption: it.caption,
+            inside: it.inside.map(|it| StoreMoment {
+                store: it.store,
+                line: it.line,
+                script: it.script,
+            }),
         }
     }));
     ExampleRun {

@@ -278,6 +278,18 @@ class ClaimVerdict(StrEnum):
 
 
 @dataclass(frozen=True, kw_only=True)
+class StoreMoment:
+    """A place in the scenario script that replays what a store's nodes did in a counterexample."""
+
+    store: str
+    """The store's name, with its region if each region has its own cluster."""
+    line: int
+    """The line's number, from 1."""
+    script: str | None
+    """The script. Only the first of the steps that are in one store has it."""
+
+
+@dataclass(frozen=True, kw_only=True)
 class CounterexampleStep:
     """One step of a counterexample, on the design's own boxes."""
 
@@ -291,6 +303,8 @@ class CounterexampleStep:
     """Whether `boxes` are the two ends of an arrow."""
     caption: str
     """What happens."""
+    inside: StoreMoment | None
+    """The same moment inside the nearest store, unless the run has no store."""
 
 
 @dataclass(frozen=True, kw_only=True)
