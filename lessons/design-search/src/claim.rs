@@ -212,8 +212,13 @@ impl SystemClaim {
             ],
         );
         let typed = words(&lowercase);
+        // Every edit parses every claim, so this rules out most wordings before their variants are tried.
+        let is_plausible = |wording: &&&str| {
+            let mut parts = wording.split([' ', '-']);
+            parts.all(|it| it.starts_with(char::is_uppercase) || lowercase.contains(it))
+        };
         for (guarantee, _, wordings) in CLAIM_WORDINGS {
-            for wording in *wordings {
+            for wording in wordings.iter().filter(is_plausible) {
                 for (subject, (suffix, scope)) in ["", "OP is", "OP are"]
                     .into_iter()
                     .flat_map(|it| scopes.map(|scope| (it, scope)))
