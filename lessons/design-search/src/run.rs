@@ -21,6 +21,8 @@ use crate::subject::{RequestRoute, SearchSubject};
 
 /// The time that background work gets to finish after the faults. It exceeds the longest lag between regions.
 const DRAIN_MAX: Millis = 2 * 3_600_000;
+/// How long a plan waits for a write to reach a store in the background.
+const ARRIVAL_MAX: Millis = 10_000;
 /// The most times that a run may advance its clock, and the most messages that it may send.
 const TICKS_MAX: usize = 100_000;
 const MESSAGES_MAX: usize = 20_000;
@@ -226,6 +228,16 @@ impl SystemRun {
                         .wait(FAILOVER_MAX, &|| self.holds_messages(*index))
                         .await;
                     // The box before this one gets its acknowledgment.
+                    self.executor.sleep(ASYNC_LAG * 3 / 4).await;
+                }
+                PlanAction::Arrive(index) => {
+                    let has_arrived = || {
+                        let history = self.history.borrow();
+                        let last = history.requests.iter().rev().find_map(|it| it.call.write);
+                        last.is_none_or(|it| history.stored.contains(&(*index, it)))
+                    };
+                    self.executor.wait(ARRIVAL_MAX, &has_arrived).await;
+                    // The acknowledgment gets back to the box that has kept the write.
                     self.executor.sleep(ASYNC_LAG * 3 / 4).await;
                 }
                 PlanAction::AfterWrite(time) => {

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use kvorum_design::internal::DesignGraph;
 
-use crate::claim::SystemClaim;
+use crate::claim::{ClaimScope, SystemClaim, SystemGuarantee};
 use crate::judge::{ClaimViolation, judge};
 use crate::network::MessageSite;
 use crate::plans::{PlanAction, RunPlan, RunPlanner};
@@ -69,11 +69,17 @@ pub fn search_system(
     let mut search = ClaimSearch::new(progress);
     let result = search.test_claim(graph, claim);
     let ClaimSearch { runs, faults, .. } = search;
+    let assumption = match (claim.guarantee, claim.scope) {
+        (SystemGuarantee::Limited(_), ClaimScope::Outages | ClaimScope::Always) => {
+            " This doesn't cover the window in which a failure happens. If that loses the count, the window admits more."
+        }
+        _ => "",
+    };
     let (verdict, summary) = match result {
         Ok(()) => (
             SystemVerdict::Holds,
             format!(
-                "No counterexample in {runs} runs of the whole design{}.",
+                "No counterexample in {runs} runs of the whole design{}.{assumption}",
                 describe_faults(&faults)
             ),
         ),

@@ -587,7 +587,7 @@ impl SystemRun {
     ) -> CallResult {
         let level = self.subject.graph.level(arrow, call.operation);
         let result = match call.write {
-            _ if message == BoxMessage::Count => return self.count_in_store(at).await,
+            _ if message == BoxMessage::Count => return self.count_in_store(arrow, at).await,
             None => self
                 .read_value(at, level)
                 .await
@@ -621,20 +621,17 @@ impl SystemRun {
         result
     }
 
-    async fn count_in_store(&self, at: BoxServer) -> CallResult {
+    async fn count_in_store(&self, arrow: ArrowIndex, at: BoxServer) -> CallResult {
         let store = self.subject.graph.boxes[at.index].as_store();
+        let drawn = &self.subject.graph.arrows[arrow].options;
         let [read, write] = [true, false].map(|is_read| {
-            store.and_then(|it| {
-                it.parse_level(
-                    if is_read {
-                        &it.read_level
-                    } else {
-                        &it.write_level
-                    },
-                    is_read,
-                )
+            let (own, usual) = match is_read {
+                true => (&drawn.read_level, &store?.read_level),
+                false => (&drawn.write_level, &store?.write_level),
+            };
+            store?
+                .parse_level(if own == "default" { usual } else { own }, is_read)
                 .ok()
-            })
         });
         let options = PutOptions {
             via: Some(node_id(at)),

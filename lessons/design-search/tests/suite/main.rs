@@ -1,19 +1,32 @@
 //! Tests of the search, on whole designs.
 
+mod box_rules;
 mod claims;
 mod mistakes;
 mod predictions;
 mod reference;
 mod store_rules;
+mod store_scripts;
 
 use kvorum_design::internal::{DesignDrawing, DesignGraph};
 use kvorum_design_search::internal::{SystemClaim, SystemFinding, search_system};
 
 /// Builds a design from arrows that are separated by semicolons. A box without an entry has its ID as its kind.
 fn design(arrows: &str, boxes: &str) -> DesignGraph {
+    design_with(arrows, boxes, "")
+}
+
+fn design_with(arrows: &str, boxes: &str, other_lines: &str) -> DesignGraph {
+    let quote = |it: &str| {
+        if it.contains('{') {
+            it.to_owned()
+        } else {
+            format!("{it:?}")
+        }
+    };
     let text = format!(
-        "arrows = {:?}\nboxes = {{ {boxes} }}",
-        Vec::from_iter(arrows.split(';'))
+        "arrows = [{}]\nboxes = {{ {boxes} }}\n{other_lines}",
+        Vec::from_iter(arrows.split(';').map(quote)).join(", ")
     );
     let mut drawing = DesignDrawing::parse(&text).expect("the text must be TOML");
     for id in drawing
@@ -26,7 +39,7 @@ fn design(arrows: &str, boxes: &str) -> DesignGraph {
             drawing.add_box(&id, &id, &[]);
         }
     }
-    drawing.read().expect("the design must be valid")
+    drawing.read().expect(&text)
 }
 
 fn search(graph: &DesignGraph, claim: &str) -> SystemFinding {

@@ -10,6 +10,7 @@ fn assert_predictions(expected: &str) {
         .filter(|it| it.starts_with(expected))
         .collect();
     assert!(designs.len() >= 25);
+    let mut replayed = 0;
     let find_mismatch = |text: &&str| {
         let graph = DesignDrawing::parse(text)
             .and_then(|it| it.read())
@@ -17,13 +18,20 @@ fn assert_predictions(expected: &str) {
         let finding = crate::search(&graph, &graph.drawing.claims[0]);
         let (actual, why) = match finding.verdict {
             SystemVerdict::Holds => ("# holds", finding.summary),
-            SystemVerdict::Fails(run) => ("# fails", format!("{} {}", run.title, run.why)),
+            SystemVerdict::Fails(run) => {
+                replayed += crate::store_scripts::check_store_scripts(&run);
+                ("# fails", format!("{} {}", run.title, run.why))
+            }
             SystemVerdict::Unknown => ("# unknown", finding.summary),
         };
         (actual != expected).then(|| format!("{text}\n{actual}: {why}"))
     };
     let mismatches: Vec<String> = designs.iter().filter_map(find_mismatch).collect();
     assert!(mismatches.is_empty(), "{}", mismatches.join("\n\n"));
+    assert!(
+        expected == "# holds" || replayed >= 30,
+        "only {replayed} requests were replayed"
+    );
 }
 
 #[test]

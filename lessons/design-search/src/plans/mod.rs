@@ -1,7 +1,9 @@
 //! Derives the runs of a search from the graph: which requests to send, and which faults to inject between them.
 
+mod background;
+
 use kvorum_design::internal::{
-    BehaviorKind, BoxBehavior, BoxIndex, FlowStep, ReplicaLevel, StoreArchitecture,
+    BehaviorKind, BoxBehavior, BoxIndex, ReplicaLevel, StoreArchitecture,
 };
 
 use crate::claim::{ClaimScope, SystemGuarantee};
@@ -31,6 +33,8 @@ pub(crate) enum PlanAction {
     Evict(usize),
     /// Waits until this box has accepted a write, and has yet to pass it on.
     Reach(BoxIndex),
+    /// Waits until this store has acknowledged the last write, if it does so soon.
+    Arrive(BoxIndex),
     /// Waits until this long after the last write.
     AfterWrite(Millis),
     /// Waits until the caches' TTLs have passed.
@@ -253,6 +257,7 @@ impl<'a> RunPlanner<'a> {
                 plans.push(written().wait_out_bound().read_inner_layers().finish());
             }
             plans.extend(self.handoff_plans());
+plans.extend(self.delivered_plans());
         }
         for (id, fault) in self.lasting_faults() {
             let sides = match &fault {
@@ -306,45 +311,6 @@ impl<'a> RunPlanner<'a> {
                         .read_inner_layers()
                         .recover(),
                 ),
-            }
-        }
-        plans
-    }
-
-    /// Returns the plans in which a box fails after it has accepted a write, and before it passes the write on.
-    fn handoff_plans(self) -> Vec<RunPlan> {
-        let (subject, mut plans) = (self.subject, Vec::new());
-        let delivers = |it: &BoxServer| {
-            matches!(
-                subject.graph.operations[subject.source.operation].flows[it.index][..],
-                [FlowStep::Deliver(_), ..]
-            )
-        };
-        for server in subject
-            .servers
-            .iter()
-            .filter_map(|it| it.first().copied())
-            .filter(delivers)
-        {
-            let mut faults = vec![
-                ("node", Crash(Servers(vec![server]))),
-                ("power", Crash(Everything)),
-                ("zone-destroyed", Destroy(Zone(server.zone))),
-            ];
-            faults.extend(
-                (subject.graph.regions.count > 1)
-                    .then_some(("region-loss", Destroy(Region(server.region)))),
-            );
-            for (id, fault) in faults {
-                let plan = self
-                    .plan(id)
-                    .read_everywhere()
-                    .write(self.senders(subject.source)[0]);
-                plans.push(
-                    plan.then(PlanAction::Reach(server.index))
-                        .inject(&fault)
-                        .observe(),
-                );
             }
         }
         plans
