@@ -384,6 +384,19 @@ onPage("the cache's stale-fill race plays on the drawing", linkTo(RACY), DESKTOP
   assert.match(await playToTheEnd(page), /reads v1, although v2 was acknowledged/);
   await press(page, "Previous step");
   assert.equal(await box(page, "cache").getAttribute("data-state"), "active");
+
+  await page.getByRole("slider", { name: "Position" }).fill("0");
+  while (!/acknowledges v2/.test(await page.locator(".wb-caption").innerText())) await press(page, "Next step");
+  const [player] = await Promise.all([
+    page.context().waitForEvent("page"),
+    page.getByRole("link", { name: /^Look inside/ }).click(),
+  ]);
+  await player.locator(".player:not([hidden])").waitFor();
+  const line = Number(new URLSearchParams(new URL(player.url()).hash.slice(1)).get("line"));
+  assert.match((await player.locator(".try textarea").inputValue()).split("\n")[line - 1], /put key v2/);
+  await player.waitForFunction(() =>
+    [...document.querySelectorAll("input")].some((it) => it.type === "range" && it.valueAsNumber > 0),
+  );
 });
 
 const STANDBY =

@@ -1,5 +1,5 @@
 // Runs the design after each edit: first under load, and then each claim. A newer edit or Cancel stops the work.
-import { BOARD_PATH, callRunner } from "./calls.js";
+import { BOARD_PATH, callRunner, inLanes } from "./calls.js";
 
 /** How long the board waits for a further edit before it starts a run. */
 const PAUSE_MS = 200;
@@ -56,10 +56,15 @@ export function createRuns({ judge, onVerdict }, onUpdate) {
         if (!result.load) await runLoad();
       } else {
         await runLoad();
-        for (const { label } of result.checks) {
-          const reply = await run(BOARD_PATH, { action: "check", text: view.run_text, claim: label });
+        await inLanes(result.checks, async ({ label }, lane) => {
+          const reply = await callRunner(
+            BOARD_PATH,
+            { action: "check", text: view.run_text, claim: label },
+            signal,
+            lane,
+          );
           report({ checks: result.checks.map((it) => (it.label === label ? toCheck(label, reply) : it)) });
-        }
+        });
       }
       report({ status: "done" });
       if (!signal.aborted) onVerdict?.({ ...result, text: view.text });

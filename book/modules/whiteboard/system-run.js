@@ -36,7 +36,15 @@ export function systemRun({ shapes, links }, steps) {
       const trips = (arrow ? pathsOf(boxes) : []).map((path) => ({ path, label: `${index + 1}`, tone: TONES[kind] }));
       const script = steps.find((it) => it.inside?.store === inside?.store)?.inside?.script;
       const href = script ? `play.html#${new URLSearchParams({ script, line: `${inside?.line}` })}` : undefined;
-      return { caption, marks, trips, scenery: [], time: `${Number(seconds.toFixed(3))} s`, href, store: inside?.store };
+      return {
+        caption,
+        marks,
+        trips,
+        scenery: [],
+        time: `${Number(seconds.toFixed(3))} s`,
+        href,
+        store: inside?.store,
+      };
     },
   };
 }
