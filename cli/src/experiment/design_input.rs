@@ -66,6 +66,7 @@ impl DesignInput {
         let text = read_file_or_stdin(path, IMPORT_BYTES_MAX)?;
         if DrawingFormat::detect(&text).is_some()
             || has_extension(path, &["mmd", "mermaid", "excalidraw"])
+            || has_extension(path, &["json"]) && text.trim().is_empty()
         {
             let imported =
                 import_drawing(&text).map_err(|it| invalid_file_error(path, &[it.message]))?;

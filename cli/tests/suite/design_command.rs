@@ -44,6 +44,7 @@ fn requirements_are_checked_only_on_request() {
         .feed(&["design", "-", "--requirements=1"], text)
         .ends_with(1);
     ran.says("fails       a value is kept for 30m")
+        .says("The claim passes with ttl = \"30m\".")
         .says("fails       costs at most $3,500");
     place
         .feed(&["design", "-", "--requirements=3"], text)
