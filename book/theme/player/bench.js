@@ -109,5 +109,9 @@
     return link.has("script") ? open(link.get("script") ?? "", link) : undefined;
   };
   addEventListener("hashchange", follow);
-  showWhenReady(follow() ?? open(own));
+  const opened = follow() ?? open(own);
+  showWhenReady(opened);
+  // A link from a counterexample is about one moment, so it skips the introduction and the settings.
+  if (new URLSearchParams(location.hash.slice(1)).has("line"))
+    opened.then(() => requestAnimationFrame(() => box.querySelector(".player")?.scrollIntoView()));
 })(window.kvorum);

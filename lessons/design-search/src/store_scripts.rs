@@ -36,6 +36,13 @@ pub(crate) fn mark_time(engine: &mut Cluster, now: Millis) {
     journal.end_line();
 }
 
+fn format_run(span: Duration) -> String {
+    match span.subsec_micros() % 1000 {
+        0 => format!("run {}ms", span.as_millis()),
+        _ => format!("run {}", ExactMicros(span)),
+    }
+}
+
 impl StoreScript {
     /// Adds a cluster's journal, if it kept one, with consecutive waits joined.
     pub(crate) fn append(&mut self, engine: &Cluster) {
@@ -55,8 +62,7 @@ impl StoreScript {
                 let joins = !waited.is_zero() && (waited + span).as_secs() < RUN_SECONDS_MAX;
                 let start = self.lines.pop_if(|_| joins).map_or(now, |it| it.0);
                 waited = if joins { waited + span } else { span };
-                self.lines
-                    .push((start, format!("run {}", ExactMicros(waited))));
+                self.lines.push((start, format_run(waited)));
             } else {
                 waited = Duration::ZERO;
                 self.lines.push((now, line.to_owned()));
