@@ -64,11 +64,12 @@ for (const isStatic of [false, true])
     test("only the settings taught so far are offered, and a wrong fix fails", async () => {
       await openSettings(page, "db");
       const offered = await page.$$eval("[data-setting]", (all) => all.map((it) => it.dataset.setting).sort());
-      assert.deepEqual(offered, ["disk", "durability", "hardware"]);
+      assert.deepEqual(offered, ["disk", "durability", "hardware", "nodes", "replication", "zones"]);
+      await isInView(page.locator('[data-setting="durability"]'));
       await choose("db", "hardware", "nvme");
       await press(page, "Run my design");
       await reaches("failed");
-      assert.match(await panel(), /2 of 3 goals not met/);
+      assert.match(await panel(), /1 of 3 goals not met/);
       assert.equal((await statuses())["power-failure"], "begun");
     });
 

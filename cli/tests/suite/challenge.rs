@@ -79,7 +79,7 @@ fn bad_input_gets_advice_and_is_not_an_attempt() {
     place.run(&["challenge", "start"]).ends_with(0);
     let start = place.read(FIRST);
     place.write(FIRST, start.replace("nodes = 1", "nodes = 3"));
-    check().complains("Set it to 1");
+    check().complains("Use one of: 1, 2");
     place.write(FIRST, "arrows = [");
     check().complains(FIRST);
     assert_eq!(first_status(&place), "new");

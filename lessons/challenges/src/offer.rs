@@ -29,7 +29,7 @@ pub struct ChallengeOffer {
 pub(crate) struct OfferChange {
     #[serde(default)]
     kinds: Vec<String>,
-    /// The settings to withdraw, such as `store.architecture`.
+    /// The settings to withdraw, such as `store.architecture`, and the kinds to withdraw with all their settings.
     #[serde(default)]
     fixed: Vec<String>,
     #[serde(flatten)]
@@ -44,6 +44,11 @@ impl ChallengeOffer {
             offer.kinds.push(preset.name.clone());
         }
         for path in &change.fixed {
+            if let Some(preset) = find_preset(path).filter(|it| offer.kinds.contains(&it.name)) {
+                offer.kinds.retain(|it| *it != preset.name);
+                offer.settings.remove(preset.behavior.word());
+                continue;
+            }
             path.split_once('.')
                 .and_then(|(owner, name)| offer.settings.get_mut(owner)?.remove(name))
                 .ok_or_else(|| format!("'{path}' is fixed already"))?;

@@ -99,7 +99,6 @@ fn every_challenge_is_complete_and_each_review_has_other_numbers() {
     for each in all_rounds() {
         let (id, first) = (&each.outline.id, load(&each.outline.id));
         assert!(each.hints.len() >= 2 && !each.mistakes.is_empty(), "{id}");
-        assert_ne!(each.solutions[0].drawing, each.solutions[1].drawing, "{id}");
         assert!(
             !format!("{each:?}").contains("{{"),
             "{id} has no such number"
@@ -110,6 +109,30 @@ fn every_challenge_is_complete_and_each_review_has_other_numbers() {
         );
         let numbers = |it: &DesignChallenge| (it.opening_design(None).text, it.story.clone());
         assert_eq!(each.round == 0, numbers(&each) == numbers(&first), "{id}");
+    }
+}
+
+/// Returns what a solution changes in the starting design, without the amounts.
+fn approach(start: &DesignDrawing, solution: &DesignDrawing) -> Vec<String> {
+    let arrows = solution.arrows.iter();
+    let mut changes = Vec::from_iter(arrows.map(|it| format!("{} -> {}", it.from, it.to)));
+    for each in &solution.boxes {
+        let before = start.boxes.iter().find(|it| it.id == each.id);
+        for (name, value) in &each.settings {
+            let is_size = ["nodes", "disk"].contains(&name.as_str());
+            if !is_size && before.and_then(|it| it.settings.get(name)) != Some(value) {
+                changes.push(format!("{name} = {}", value.replace(char::is_numeric, "")));
+            }
+        }
+    }
+    changes
+}
+
+#[test]
+fn the_first_two_solutions_differ_in_more_than_size() {
+    for each in all_rounds() {
+        let [one, other] = [0, 1].map(|it| approach(&each.start, &each.solutions[it].drawing));
+        assert_ne!(one, other, "{}", each.outline.id);
     }
 }
 
@@ -214,7 +237,8 @@ fn a_design_cannot_edit_the_challenge_away() {
         ("retry-storm", "[boxes]", "[boxes]\ncache = \"cache\"", "the kind 'cache'"),
         ("retry-storm", "[boxes]", "[boxes]\ndecoy = \"store\"", "another store"),
         ("retry-storm", "[boxes]", "[regions]\ncount = 3\n[boxes]", "count"),
-        ("uneven-ring", "vnodes = 1", "vnodes = \"auto\"", "Use one of"),
+        ("clock-skew", "lww-wall", "auto", "Use one of"),
+        ("dead-disk", "[boxes]", "[boxes]\ncache = \"cache\"", "the kind 'cache'"),
         ("zone-outage", "kind = \"store\"", "kind = \"store\", zone = 2", "zone"),
         ("zone-outage", "kind = \"store\"", "kind = \"store\", label = \"Zone 1\"", "Rename"),
         ("hot-product", "[boxes]", "[boxes]\nredis = \"cache\"", "'redis' has no arrows"),
