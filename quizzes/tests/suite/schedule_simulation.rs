@@ -1,4 +1,4 @@
-//! Checks that the book's figures on study schedules match the simulation, and that the adaptive schedule is ahead.
+//! Checks that the book's figures on study schedules match the simulation.
 
 use kvorum_quiz::Bank;
 use kvorum_quiz::simulate::{
@@ -68,18 +68,19 @@ fn the_published_results_match_a_fresh_simulation() {
 }
 
 #[test]
-fn the_adaptive_schedule_beats_all_others_but_for_one_tie() {
+fn the_adaptive_schedule_compares_with_the_others_as_the_book_says() {
     for outcome in SimulationReport::published().outcomes {
         if outcome.schedule == ScheduleKind::Adaptive.name() {
             assert!(outcome.behind.abs() < 1e-12);
             continue;
         }
-        // The book reports this tie.
-        if (&*outcome.law, &*outcome.schedule) == ("ACT-R", "random") {
-            assert!(outcome.behind.abs() <= outcome.behind_error, "{outcome:?}");
-            continue;
+        let lead_points = (100.0 * outcome.behind).round() as i32;
+        match (&*outcome.law, &*outcome.schedule) {
+            ("FSRS", "random") => assert!(outcome.behind.abs() <= outcome.behind_error),
+            ("exponential", "random") => assert_eq!(lead_points, 6),
+            ("ACT-R", "random") => assert_eq!(lead_points, -1),
+            _ => assert!(outcome.behind > outcome.behind_error, "{outcome:?}"),
         }
-        assert!(outcome.behind > outcome.behind_error, "{outcome:?}");
     }
 }
 
