@@ -122,6 +122,7 @@ impl DailyPlan {
         let carried = records.carried_start();
         let mut course = CourseState::new(&history.morning, &history, bank, level, now_ms);
         course.restore_exercises_and_mocks(&history, offers, now_ms, planned_ms);
+        course.challenges.record_offers(plans.tasks_before(date));
         course.spent = carried.unwrap_or_default().spent;
         let mut today = saved.cloned().unwrap_or_else(|| {
             let choices = (records.inputs, &settings);

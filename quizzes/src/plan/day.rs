@@ -170,6 +170,7 @@ impl DayPlanner<'_, '_> {
         if self.settings.minutes >= LONG_DAY_MINUTES {
             self.schedule_spoken_answer();
         }
+        self.catch_up_on_challenges();
         let has_exercise =
             self.course.next_exercise().is_some() || read == 0 && !self.course.offers.is_empty();
         if has_exercise && self.pace.exercise_minutes.min(self.left) >= EXERCISE_MINUTES_MIN {
@@ -417,6 +418,15 @@ impl DayPlanner<'_, '_> {
             if self.days > 0 && (is_review || self.course.has_studied(challenge.lesson)) {
                 self.add(block);
             }
+        }
+    }
+
+    /// Puts the waiting challenges ahead of the next lesson, unless that would cost a lesson or stall a learner who
+    /// skips them.
+    fn catch_up_on_challenges(&mut self) {
+        let has_next_lesson = self.course.unread_lessons().next().is_some();
+        if has_next_lesson && !self.pace.is_short_on_time && !self.course.challenges.has_skipped() {
+            while self.schedule_new_challenge() {}
         }
     }
 

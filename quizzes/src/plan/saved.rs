@@ -115,6 +115,12 @@ impl SavedPlans {
         plans.max_by_key(|plan| plan.at_ms)
     }
 
+    /// Returns the tasks of all days before `day`.
+    pub(super) fn tasks_before(&self, day: i64) -> impl Iterator<Item = &StudyBlock> {
+        let plans = self.0.iter().filter(move |plan| plan.day_number() < day);
+        plans.flat_map(|plan| &plan.tasks)
+    }
+
     /// Returns the learner's date at `at_ms`, in the time zone where they were at that time.
     pub(crate) fn local_day(&self, at_ms: i64) -> i64 {
         let day_in = |plan: &SavedPlan| day_number_at_offset(at_ms, plan.utc_offset_seconds);

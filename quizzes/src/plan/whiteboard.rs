@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use super::activity::Activity;
+use super::block::StudyBlock;
 use crate::design_challenges::{ChallengeOutline, ChallengeTrack, challenge_outlines};
 use crate::internal::challenges::ChallengeState;
 use crate::learner::memory::DAY_MS;
@@ -21,6 +23,8 @@ struct Entry {
     review: Option<Review>,
     /// Whether an interview's report recommended the challenge.
     is_assigned: bool,
+    /// Whether an earlier day's plan had the challenge.
+    was_offered: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -45,6 +49,7 @@ impl ChallengeSchedule {
                 outline,
                 review,
                 is_assigned: assigned.contains(&outline.id.as_str()),
+                was_offered: false,
             }
         });
         Self(entries.collect())
@@ -86,6 +91,23 @@ impl ChallengeSchedule {
         assigned
             .map(|entry| (entry.outline, entry.review.is_some()))
             .collect()
+    }
+
+    /// Notes the challenges among the tasks of earlier days.
+    pub(super) fn record_offers<'t>(&mut self, tasks: impl Iterator<Item = &'t StudyBlock>) {
+        for activity in tasks.map(Activity::for_block) {
+            if let Activity::Challenge(id) = activity
+                && let Some(entry) = self.0.iter_mut().find(|entry| entry.outline.id == id)
+            {
+                entry.was_offered = true;
+            }
+        }
+    }
+
+    /// Returns whether a challenge from an earlier day's plan still hasn't been passed.
+    pub(super) fn has_skipped(&self) -> bool {
+        let mut entries = self.0.iter();
+        entries.any(|entry| entry.was_offered && entry.review.is_none())
     }
 
     pub(super) fn record_pass(&mut self, id: &str) {

@@ -343,6 +343,24 @@ fn the_default_plan_has_every_lesson_with_its_challenges() {
 }
 
 #[test]
+fn with_time_to_spare_the_challenges_of_a_lesson_come_before_the_next_lesson() {
+    let (course, mut late) = (course(), Vec::new());
+    for horizon in [(21, 30), (21, 45), (14, 60), (30, 30)] {
+        let mut latest = None;
+        for task in follow(&course, horizon, PlanLevel::Senior, false).tasks {
+            match Activity::for_block(&task) {
+                Activity::Essentials(lesson) => latest = Some(lesson),
+                Activity::Challenge(id) if task.lesson != latest => {
+                    late.push((horizon, id.to_owned()));
+                }
+                _ => {}
+            }
+        }
+    }
+    assert!(late.is_empty(), "{late:?}");
+}
+
+#[test]
 fn a_staff_plan_has_staff_deep_dives_and_reviews_its_challenges() {
     let course = course();
     let follower = follow(&course, (14, 120), PlanLevel::Staff, false);

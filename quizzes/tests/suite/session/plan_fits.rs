@@ -2,7 +2,9 @@
 //! current progress, and ends with review.
 
 use kvorum_quiz::choose::{Depth, placement_question};
+use kvorum_quiz::design_challenges::challenge_outlines;
 use kvorum_quiz::internal::Activity;
+use kvorum_quiz::internal::challenges::{self, ChallengeAttempt};
 use kvorum_quiz::interview::{Mark, save_score};
 use kvorum_quiz::learner::ability::Challenge;
 use kvorum_quiz::learner::memory::DAY_MS;
@@ -34,6 +36,18 @@ impl Desk {
         let practice = questions.iter().filter(|question| !question.is_exam);
         for (at, question) in practice.take(count).enumerate() {
             self.answers(question, at % 2 == 0, at_ms + at as i64 * 1000);
+        }
+    }
+
+    fn passes_challenges(&self, lesson: u8, at_ms: i64) {
+        for outline in challenge_outlines().iter().filter(|it| it.lesson == lesson) {
+            let pass = ChallengeAttempt {
+                id: outline.id.clone(),
+                lesson,
+                passed: true,
+                ..ChallengeAttempt::default()
+            };
+            challenges::record(&self.record, &pass, at_ms).unwrap();
         }
     }
 
@@ -186,6 +200,7 @@ fn a_learner_starts_after_the_lessons_passed_in_the_placement_test() {
 fn the_daily_plan_stays_stable_as_its_tasks_are_completed() {
     let desk = Desk::new();
     desk.practises(1, 3, NOW_MS - DAY_MS);
+    desk.passes_challenges(1, NOW_MS - DAY_MS);
     let before = desk.plans(21, 30, NOW_MS);
     let lesson = reads(&before).unwrap();
     assert!(before.today.iter().all(|block| !block.is_done));
@@ -297,6 +312,7 @@ fn a_reading_is_never_planned_shorter_than_its_text() {
     let desk = Desk::new();
     let earlier_ms = NOW_MS - 2 * DAY_MS;
     desk.practises(1, 12, earlier_ms);
+    desk.passes_challenges(1, earlier_ms);
     ShortReading::Overview
         .mark_read(&desk.record, earlier_ms)
         .unwrap();
