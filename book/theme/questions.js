@@ -198,6 +198,7 @@
             error.message.replace(/^./, (first) => first.toUpperCase()),
           ),
         );
+        refusal.scrollIntoView({ block: "nearest" });
       }
       form.ariaBusy = "false";
     };

@@ -2,6 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use kvorum::base::internal::units::names::is_counted_noun;
+
 use crate::bank::{Body, PrintReading, Scale};
 use crate::drawn::DrawnQuestion;
 use crate::template::format_number;
@@ -201,6 +203,7 @@ pub(crate) fn is_dont_know(line: &str) -> bool {
 fn describe_with_unit(what: &str, scale: &Scale) -> String {
     match scale.unit.as_str() {
         "" => what.to_owned(),
+        unit if is_counted_noun(unit) => format!("{what} of {unit}"),
         unit => format!("{what} in {unit}"),
     }
 }

@@ -144,6 +144,22 @@ onPage("the main button skips a question, or checks it and then moves on", LESSO
   assert.equal(await position(page), start + 1);
 });
 
+onPage("an incomplete answer gets its advice in view", "01-single-node.html", PHONE, async (page) => {
+  await page.setViewportSize({ width: 390, height: 664 });
+  const step = page.locator('.lesson-step:has(.question[data-kind="ordering"])').first();
+  await page.goto(`${server.home}01-single-node.html#${await step.locator(".question-title").getAttribute("id")}`);
+  await step.locator("fieldset li").first().click();
+  await press(page, "Check");
+  const advice = await step.locator(".refused").boundingBox();
+  const bar = await page.locator(".step-buttons").boundingBox();
+  assert.ok(advice.y + advice.height <= bar.y, `the advice is at ${advice.y} px`);
+});
+
+onPage("the overview can be checked off after its labs", "five-minutes.html?task=overview", PHONE, async (page) => {
+  await page.locator("#optional-labs ~ p").getByRole("button", { name: "Mark as read" }).click();
+  await page.waitForURL(/01-single-node/);
+});
+
 onPage("the single-page view shows every step, and is remembered", LESSON, LAPTOP, async (page) => {
   const count = await page.locator(".lesson-step").count();
   await page.locator(".lesson-outline summary").click();

@@ -474,6 +474,7 @@ describe("a whole day's plan on a phone, without a menu", () => {
     await press("Make my plan");
     assert.deepEqual(await followPlan(), ["overview", "essentials", "questions", "challenge"]);
     assert.match(await page.locator(".study-completion .gain").textContent(), /^\+\d today$/);
+    assert.match(await page.locator(".study-next").textContent(), /Tomorrow: .*challenge/);
   });
 
   test("an assigned model answer is checked off in a lesson that was finished earlier", async () => {
@@ -504,6 +505,10 @@ describe("a whole day's plan on a phone, without a menu", () => {
     const onward = await page.locator(".task-notice a").getAttribute("href");
     const { blocks, next } = await summary();
     assert.deepEqual([blocks.find((block) => block.href === href).is_done, onward], [true, next.href]);
+    await page.keyboard.press("ArrowRight");
+    await page.locator(".task-notice").waitFor({ state: "hidden" });
+    await page.keyboard.press("ArrowLeft");
+    await page.locator(".task-notice").waitFor();
   });
 
   test("the day of the interview has the cheat sheet, and the next day asks about another interview", async () => {

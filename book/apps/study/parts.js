@@ -144,7 +144,7 @@
       );
     },
 
-    nextStep({ next, blocks, is_day_done, past_interview }, ...more) {
+    nextStep({ next, blocks, is_day_done, past_interview, ahead }, ...more) {
       const isToday = document.querySelector('[data-app="home"]') !== null;
       const today = isToday ? "" : parts.link("Back to Today", "index.html", `kv-button${is_day_done ? "" : " plain"}`);
       if (past_interview) return parts.row(today, ...more);
@@ -154,6 +154,7 @@
           "div",
           { className: "study-next is-finished" },
           element("p", { className: "what" }, "You finished today's plan"),
+          ahead[0]?.work.length ? parts.aside(`Tomorrow: ${ahead[0].work.join(", ")}.`) : "",
           parts.aside("If you have more time: ", parts.link(title, next.href), ` (${next.minutes} min)`),
           isToday ? "" : parts.row(today, ...more),
         );

@@ -28,23 +28,25 @@ function showPageEnd(task) {
       location.assign(is_day_done ? "index.html" : next.href);
     } catch (error) {
       status.replaceChildren(element("span", { className: "refused" }, `Not saved: ${error.message}`));
+      box.scrollIntoView({ block: "nearest" });
     }
     box.ariaBusy = "false";
   };
-  const done = button("Mark as read", finish, { className: "kv-button" });
-  const box = element("div", { className: "lesson-end" }, element("h2", {}, PAGE_QUESTIONS[task]), status, done);
+  const done = () => button("Mark as read", finish, { className: "kv-button" });
+  const box = element("div", { className: "lesson-end" }, element("h2", {}, PAGE_QUESTIONS[task]), status, done());
   const main = document.querySelector("main");
   main?.insertBefore(box, main.querySelector(":scope > :is(#optional-labs, .pager, .ledger)"));
+  // A reader who goes on to the optional labs has left the box far behind.
+  if (document.getElementById("optional-labs"))
+    main?.insertBefore(element("p", {}, done()), main.querySelector(":scope > :is(.pager, .ledger)"));
 }
 
 /** Checks off a part of a lesson when the reader goes past its last step. */
 function followLessonParts() {
   const notice = element("p", { className: "resume-notice task-notice", role: "status" });
-  addEventListener("hashchange", () => notice.remove());
   document.addEventListener("lesson-advance", async (event) => {
     /** @type {{ lesson: number, from: HTMLElement, to: HTMLElement }} */
     const { lesson, from, to } = /** @type {CustomEvent} */ (event).detail;
-    notice.remove();
     const part = LESSON_PARTS[from.dataset.part ?? ""];
     // The lesson's last step has a box that checks off the task by itself.
     if (!part || from.dataset.part === to.dataset.part || to.querySelector(".lesson-end")) return;
@@ -66,7 +68,7 @@ function followLessonParts() {
     } catch (error) {
       notice.replaceChildren(element("span", { className: "refused" }, `Not saved: ${error.message}`));
     }
-    if (!to.hidden) to.before(notice);
+    to.before(notice);
   });
 }
 
