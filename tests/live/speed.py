@@ -17,6 +17,7 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import AbstractContextManager, ExitStack, contextmanager
 from functools import partial
+from itertools import pairwise, product
 from pathlib import Path
 from typing import NamedTuple
 
@@ -26,10 +27,16 @@ VALUE = "x" * 100
 # Command, connections, pipeline.
 LOADS = [("set", 1, 1), ("set", 50, 1), ("set", 50, 16), ("get", 1, 1), ("get", 50, 1), ("get", 50, 16)]
 PROBE_REQUESTS = 1600
-TOOLS = ["redis-server", "redis-benchmark", "valkey-server", "kvrocks", "etcd", "go"]
+# The programs that a part needs in addition to Go.
+TOOLS = {
+    "servers": ["redis-server", "redis-benchmark", "valkey-server", "kvrocks", "etcd"],
+    "writes": ["redis-server", "redis-benchmark", "etcd"],
+}
 GENERATOR = Path(KVORUM).with_name("speed-load")
 # The size of the values that cause compactions and fill the snapshot.
 BULK_BYTES = 8192
+# The total sizes of the input at which the written bytes are counted.
+AMPLIFICATION_MIB = [100, 400]
 PHASE_SECONDS_MAX = 600
 
 Load = tuple[str, int, int]
@@ -208,6 +215,43 @@ def compare_servers(args: argparse.Namespace) -> None:
     print("\n".join(cpu_lines), flush=True)
 
 
+def compare_writes(args: argparse.Namespace) -> None:
+    """Compares writes from 50 connections with only the first server of each group."""
+    print(f"{'':24}{'1000/s':>16}{'CPU us/request':>24}\n{'':24}   other  Kvorum   ratio   other  Kvorum")
+    for durability, starts in SERVERS.items():
+        print(durability, flush=True)
+        other = next(iter(starts))
+        with scratch() as one, scratch() as two, starts[other](Path(one)) as peer, starts["Kvorum"](Path(two)) as own:
+            if not peer.is_etcd:
+                peer.fill(args.keys)
+                own.fill(args.keys)
+            for command, depth in [("set", 1)] if peer.is_etcd else product(["set", "incr"], [1, 16]):
+                theirs, ours = column([peer, own], (command, 50, depth), args)
+                rates = f"{theirs.rate / 1000:8.1f}{ours.rate / 1000:8.1f}{ours.rate / theirs.rate:7.2f}x"
+                name = f"{command.upper()} 50x{depth} vs. {other}"
+                print(f"  {name:22}{rates}{theirs.cpu_us:8.1f}{ours.cpu_us:8.1f}", flush=True)
+
+
+def settled_written_bytes(pid: int) -> int:
+    """Returns how much a process has written to the disk, once its flushes and compactions have ended."""
+    counts: list[int] = []
+    while len(counts) < 3 or counts[-1] - counts[-3] > 1 << 20:
+        time.sleep(1)
+        counts.append(int(Path(f"/proc/{pid}/io").read_text().split("write_bytes:")[1].split()[0]))
+    return counts[-1]
+
+
+def write_amplification(folder: Path) -> None:
+    print(f"\n{'Leader of 3 nodes':20}{'MiB written':>14}{'per byte of input':>20}")
+    with serve(folder) as cluster:
+        leader = find_leader(cluster)
+        server, pid = Server(cluster.host, PORT + leader - 1, []), figure(cluster, leader, "process_id")
+        for before, mib in pairwise([0, *AMPLIFICATION_MIB]):
+            server.fill((mib - before << 20) // BULK_BYTES, f"-prefix {mib} -bytes {BULK_BYTES}")
+            written = settled_written_bytes(pid) / (1 << 20)
+            print(f"{mib:5} MiB of input  {written:14.0f}{written / mib:20.2f}", flush=True)
+
+
 @contextmanager
 def paced(server: Server, options: str) -> Iterator[list[Sample]]:
     """Sends a request every millisecond during the block. The list is filled afterward."""
@@ -311,20 +355,27 @@ def main() -> None:
     parser.add_argument("--keys", type=int, default=100_000, help="the number of keys")
     parser.add_argument("--tail-seconds", type=float, default=30, help="the length of the quiet and compaction phases")
     parser.add_argument("--snapshot-mib", type=int, default=512, help="the size of the data that a follower copies")
-    parser.add_argument("--only", choices=["servers", "tail", "failover"], help="run only this part")
+    parts = ["servers", "bytes", "tail", "failover"]
+    parser.add_argument("--only", nargs="+", choices=[*parts, "writes"], default=parts, help="run only these parts")
     args = parser.parse_args()
-    if missing := [tool for tool in (TOOLS if args.only in (None, "servers") else ["go"]) if not shutil.which(tool)]:
+    tools = {"go"}.union(*(TOOLS.get(part, []) for part in args.only))
+    if missing := [tool for tool in sorted(tools) if not shutil.which(tool)]:
         packages = "redis-server valkey-server kvrocks etcd go"
         sys.exit(f"cannot find {', '.join(missing)}; to install them: micromamba install -c conda-forge {packages}")
     if not shutil.which(KVORUM):
         sys.exit("build first: cargo build --release")
     output(["go", "build", "-buildvcs=false", "-o", str(GENERATOR), "./load"], Path(__file__).parent / "clients")
-    if args.only in (None, "servers"):
+    if "servers" in args.only:
         compare_servers(args)
-    if args.only in (None, "tail"):
+    if "writes" in args.only:
+        compare_writes(args)
+    if "bytes" in args.only:
+        with scratch() as folder:
+            write_amplification(Path(folder))
+    if "tail" in args.only:
         with scratch() as folder:
             tail_latency(Path(folder), args)
-    if args.only in (None, "failover"):
+    if "failover" in args.only:
         with scratch() as folder:
             under_kill(Path(folder))
 

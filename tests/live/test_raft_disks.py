@@ -3,7 +3,7 @@
 from pathlib import Path
 
 import pytest
-from servers import eventually, figure, raft_group, scrub, serve
+from servers import eventually, figure, raft_group, request, scrub, serve
 from test_lost_state import logs
 from test_raft_health import wait_for_new_store
 from test_raft_operations import fails, http, leader, succeeds
@@ -54,3 +54,37 @@ def test_a_single_node_reports_failed_reads_and_exits_after_a_failed_fsync(tmp_p
             cluster.node(1)("publish news unsynced")
         cluster.fault("disk n1 fine")
         eventually(lambda: cluster.node(1)("get cart") == f"${CART}")
+
+
+def test_the_request_thread_never_waits_for_the_store(tmp_path: Path) -> None:
+    with serve(tmp_path, "--faults") as cluster:
+        node, names = cluster.node(1), [f"k{number}" for number in range(40)]
+        pairs = [word for name in names for word in (name, CART)]
+        assert [node("mset", *pairs), node("hset hash", *pairs), node("rpush list", *pairs)] == ["+OK", ":40", ":80"]
+        for number in (1, 2, 3):
+            scrub(cluster, number)
+            # With a fault, no read is answered from the page cache.
+            cluster.fault(f"disk n{number} slow=1ms")
+        assert node("mget", *names[:30]) == ["*", *[f"${CART}"] * 30]
+        assert [node("set k30 new"), node("pexpire k31 1"), node("rpop list")] == ["+OK", ":1", f"${CART}"]
+        assert node("hvals hash") == ["*", *[f"${CART}"] * 40]
+        eventually(lambda: figure(cluster, 1, "keys") == 41)
+        assert len(node("keys *")[1:]) == 41
+        succeeds(tmp_path, "backup cluster.backup")
+        succeeds(tmp_path, "node add")
+        assert [figure(cluster, number, "blocking_disk_operations") for number in (1, 2, 3, 4)] == [0] * 4
+
+
+def test_a_node_whose_disk_hangs_still_answers_from_memory(tmp_path: Path) -> None:
+    with serve(tmp_path, "--faults --nodes 1") as cluster:
+        reader, writer, scanner = (cluster.node(1) for _ in range(3))
+        assert writer("set cart", CART) == "+OK"
+        scrub(cluster, 1)
+        assert writer("mset hot 1 large 1") == "+OK"
+        cluster.fault("disk n1 hang")
+        writer.socket.sendall(request(["set", "large", CART * 10]))
+        scanner.socket.sendall(request(["keys", "c*"]))
+        eventually(lambda: reader.figure("queued_write_bytes") > len(CART))
+        assert reader("get hot") == "$1"
+        cluster.fault("disk n1 fine")
+        assert (writer.reply(), scanner.reply()) == ("+OK", ["*", "$cart"])

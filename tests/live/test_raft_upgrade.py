@@ -18,10 +18,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from servers import PORT, Served, eventually, serve
+from servers import PORT, ROOT, Served, eventually, serve
 from test_lost_state import kill_everything, said
 from test_raft_operations import fails, succeeds
 from test_upgrade import BINARY, YEAR_2100_MS
+from test_upgrade import RELEASES as LEADERLESS_RELEASES
 
 FIXTURES = Path(__file__).parent / "fixtures"
 RELEASES = ["f963d352", "3c2402d7"]
@@ -133,6 +134,14 @@ def test_a_released_raft_cluster_has_all_data(tmp_path: Path, release: str, shar
         assert delivered == [entry for entry in reversed(stored) if entry[1] != "$70-1"]
         if release != "f963d352":
             continue_edited_keys(cluster, released)
+
+
+def test_every_release_with_a_server_has_fixtures() -> None:
+    releases = {folder.name for folder in (ROOT / "tests/api/released").iterdir()}
+    # The first release had no server, and the second had no Raft table and no backups.
+    assert set(RELEASES) == releases - {"686e8a1", "53f1c7c"}
+    # No leaderless folder of f963d352 was archived. The releases before and after it are covered.
+    assert set(LEADERLESS_RELEASES) == releases - {"686e8a1", "f963d352"}
 
 
 def test_no_node_starts_until_the_upgrade_is_written(tmp_path: Path) -> None:

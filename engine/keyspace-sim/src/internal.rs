@@ -11,3 +11,9 @@ pub fn degrade_disk(sim: &mut Sim, node: u32) {
 pub fn restore_disk(sim: &mut Sim, node: u32) {
     sim.degraded_since_ms.remove(&node);
 }
+
+/// Makes the nodes that start from now on read and write their stores themselves, as with a driver that uses only the
+/// released API.
+pub fn disable_background_io(sim: &mut Sim) {
+    sim.has_background_io = false;
+}

@@ -62,3 +62,6 @@ pub const BACKUP_IDLE_MAX: Duration = Duration::from_secs(120);
 pub const LOG_BYTES_MAX: u64 = 8 << 20;
 /// The rate at which a Raft node reads its store to verify the checksums, in bytes per second.
 pub const SCRUB_BYTES_PER_SECOND_MAX: u64 = 4 << 20;
+/// The rate at which a Raft node flushes and compacts in the background, in bytes of input per second. Only compactions
+/// are held back, and if they fall too far behind, the storage thread helps with them.
+pub(crate) const COMPACTION_BYTES_PER_SECOND_MAX: u64 = 64 << 20;

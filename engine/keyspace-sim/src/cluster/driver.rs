@@ -13,7 +13,6 @@ use super::connections::NoAdmin;
 use super::{MILLISECOND, Process, RUNNING, START_WALL_MS, Sim};
 
 const VALID_MESSAGE: &str = "a node must be able to decode its peer's message";
-const SYNC_RETRY_MS: u64 = 1000;
 /// How long a degraded disk counts as slow before it counts as stalled.
 const STALL_AFTER_MS: u64 = 1000;
 
@@ -40,15 +39,14 @@ impl Sim {
 
     pub(super) fn run_node(&mut self, node: u32) {
         let machine = &self.machines[&node];
-        let Some(process) = &machine.process else {
+        if machine.process.is_none() {
             return self.links.discard_unread_where(|_, to| to == node);
-        };
+        }
         if machine.is_paused {
             return;
         }
-        process
-            .loader
-            .advance_to(self.now_ms, self.degraded_since_ms.contains_key(&node));
+        self.run_background_io(node);
+        let process = self.machines[&node].process.as_ref().expect(RUNNING);
         let messages = self.links.receive(self.now_ms, node);
         if self.sleeps_when_idle && messages.is_empty() && !process.has_work_due(self.now_ms) {
             return;
@@ -83,38 +81,41 @@ impl Sim {
         self.process_mut(to).host.receive(NodeId(from), message);
     }
 
+    /// Lets a node's other threads work, and returns whether they have woken it.
+    fn run_background_io(&mut self, node: u32) -> bool {
+        let machine = self.machines.get_mut(&node).expect(RUNNING);
+        let process = machine.process.as_mut().expect(RUNNING);
+        let is_degraded = self.degraded_since_ms.contains_key(&node);
+        let skips_fsync = self.mutant == Some(Mutant::SkipFsync);
+        process.has_input |=
+            process
+                .storage
+                .advance_to(self.now_ms, machine.sync_ms, skips_fsync, &mut self.rng);
+        process.has_input |= process
+            .loader
+            .advance_to(self.now_ms, is_degraded, &process.store);
+        process.has_input
+    }
+
     fn poll_node(&mut self, node: u32) {
-        let (now_ms, machine) = (self.now_ms, self.machines.get_mut(&node).expect(RUNNING));
-        let Process {
-            host,
-            store,
-            sessions,
-            sync_ends_ms,
-            room_ends_ms,
-            has_input,
-            ..
-        } = machine.process.as_mut().expect(RUNNING);
-        *has_input = false;
+        let (now_ms, has_background_io) = (self.now_ms, self.has_background_io);
         loop {
-            if sync_ends_ms.take_if(|at| *at <= now_ms).is_some() {
-                if self.mutant != Some(Mutant::SkipFsync)
-                    && let Err(full) = store.sync()
-                {
-                    host.sync_is_delayed(full);
-                    *sync_ends_ms = Some(now_ms + SYNC_RETRY_MS);
-                } else {
-                    host.synced();
-                }
-            }
-            if room_ends_ms.take_if(|at| *at <= now_ms).is_some() {
-                host.made_room(store.make_room().is_ok());
+            let Process {
+                host,
+                store,
+                sessions,
+                storage,
+                has_input,
+                ..
+            } = self.process_mut(node);
+            let sequence = store.visible_sequence();
+            match storage.synced.take() {
+                Some(Ok(())) => host.synced(),
+                Some(Err(why)) => host.sync_is_delayed(why),
+                None => {}
             }
             if let Err(error) = host.poll() {
                 panic!("n{node} stopped: {error}");
-            }
-            if take(&mut host.output.wants_room) {
-                // Making room takes several fsyncs.
-                *room_ends_ms = Some(now_ms + self.rng.below(3 * machine.sync_ms + 1));
             }
             assert!(
                 host.replicas()
@@ -123,13 +124,19 @@ impl Sim {
                 "the log of n{node} has diverged from the leader's"
             );
             if take(&mut host.output.wants_sync) {
-                *sync_ends_ms = Some(now_ms + self.rng.below(machine.sync_ms + 1));
+                storage.sync_at_ms = Some(now_ms);
             }
             sessions.deliver(host, &mut NoAdmin, &mut Vec::new());
-            if self.has_slow_turns
-                || !sessions.take_submitted()
-                    && ![*sync_ends_ms, *room_ends_ms].contains(&Some(now_ms))
-            {
+            assert!(
+                !has_background_io || store.visible_sequence() == sequence,
+                "n{node} has written to its store during a turn"
+            );
+            *has_input = sessions.take_submitted();
+            if take(&mut host.output.wants_room) {
+                host.made_room(store.make_room().is_ok());
+                *has_input = true;
+            }
+            if !self.run_background_io(node) || self.has_slow_turns {
                 return;
             }
         }
@@ -157,9 +164,6 @@ impl Sim {
 
 impl Process {
     fn has_work_due(&self, now_ms: u64) -> bool {
-        self.has_input
-            || self.sync_ends_ms.is_some_and(|at| at <= now_ms)
-            || self.room_ends_ms.is_some_and(|at| at <= now_ms)
-            || self.host.wake_at().0 <= now_ms * MILLISECOND
+        self.has_input || self.host.wake_at().0 <= now_ms * MILLISECOND
     }
 }

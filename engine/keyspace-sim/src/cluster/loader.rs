@@ -1,63 +1,52 @@
-//! Cache misses on a degraded disk. Every read that the leader's row cache can't answer is a miss.
+//! The counterpart of the live server's reader threads. On a degraded disk, every read of the store misses the cache.
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::{Mutex, MutexGuard, Weak};
 
-use bytes::Bytes;
-use kvorum::Result;
 use kvorum::storage::Store;
-use kvorum_keyspace::internal::{KeyLoader, LoadSignal};
+use kvorum_keyspace::internal::{ReadJob, StoreLoader};
 
-const LOAD_MS: u64 = 30;
-const LOADS_MAX: usize = 8;
+const DEGRADED_READ_MS: u64 = 30;
 
 #[derive(Debug, Default)]
 struct LoaderState {
     now_ms: u64,
     is_degraded: bool,
-    /// The loads in progress, each with the time at which it ends.
-    loads: VecDeque<(u64, LoadSignal)>,
+    /// The jobs, each with the time at which it runs.
+    jobs: VecDeque<(u64, Weak<dyn ReadJob>)>,
 }
 
-#[derive(Debug)]
-pub(super) struct SimLoader {
-    store: Arc<Store>,
-    state: Mutex<LoaderState>,
-}
+#[derive(Debug, Default)]
+pub(super) struct SimLoader(Mutex<LoaderState>);
 
 impl SimLoader {
-    pub(super) fn new(store: &Arc<Store>) -> Self {
-        Self {
-            store: Arc::clone(store),
-            state: Mutex::default(),
-        }
-    }
-
     fn lock(&self) -> MutexGuard<'_, LoaderState> {
-        self.state.lock().expect("a panic ends the simulation")
+        self.0.lock().expect("a panic ends the simulation")
     }
 
-    /// Ends the loads that are due.
-    pub(super) fn advance_to(&self, now_ms: u64, is_degraded: bool) {
+    /// Runs the jobs that are due, and returns whether there were any.
+    pub(super) fn advance_to(&self, now_ms: u64, is_degraded: bool, store: &Store) -> bool {
         let mut state = self.lock();
         (state.now_ms, state.is_degraded) = (now_ms, is_degraded);
-        while let Some((_, signal)) = state.loads.pop_front_if(|(at, _)| *at <= now_ms) {
-            _ = signal.set(());
+        let count = state.jobs.len();
+        while let Some((_, job)) = state.jobs.pop_front_if(|(at, _)| *at <= now_ms) {
+            if let Some(job) = job.upgrade() {
+                job.run(store);
+            }
         }
+        state.jobs.len() < count
     }
 }
 
-impl KeyLoader for SimLoader {
-    fn try_get(&self, key: &[u8]) -> Option<Result<Option<Bytes>>> {
-        (!self.lock().is_degraded).then(|| self.store.get(key))
+impl StoreLoader for SimLoader {
+    fn try_read(&self, read: &mut dyn FnMut()) -> bool {
+        read();
+        !self.lock().is_degraded
     }
 
-    fn start_load(&self, _: &[u8]) -> Option<LoadSignal> {
+    fn start(&self, job: Weak<dyn ReadJob>) {
         let mut state = self.lock();
-        (state.loads.len() < LOADS_MAX).then(|| {
-            let (ends_ms, signal) = (state.now_ms + LOAD_MS, LoadSignal::default());
-            state.loads.push_back((ends_ms, Arc::clone(&signal)));
-            signal
-        })
+        let at_ms = state.now_ms + u64::from(state.is_degraded) * DEGRADED_READ_MS;
+        state.jobs.push_back((at_ms, job));
     }
 }

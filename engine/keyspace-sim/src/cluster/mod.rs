@@ -5,6 +5,7 @@ mod connections;
 mod driver;
 mod links;
 mod loader;
+mod storage;
 
 use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,13 +20,14 @@ use kvorum::storage::{Options, ScrubCursor, Store};
 use kvorum::vfs::{MemoryDisk, Vfs as _};
 use kvorum::{Error, NodeId};
 use kvorum_keyspace::host::{HostOptions, ShardHost};
-use kvorum_keyspace::internal::set_key_loader;
+use kvorum_keyspace::internal::use_background_io;
 use kvorum_keyspace::session::ClientSessions;
 use kvorum_keyspace::shard::create_shards;
 
 pub use self::connections::{Connection, format_reply};
 use self::links::OrderedLinks;
 use self::loader::SimLoader;
+use self::storage::SimStorage;
 
 const RUNNING: &str = "the node must be running";
 const HEALTHY_DISK: &str = "the disk must be healthy";
@@ -36,8 +38,7 @@ pub struct Process {
     pub host: ShardHost,
     pub store: Arc<Store>,
     pub sessions: ClientSessions,
-    sync_ends_ms: Option<u64>,
-    room_ends_ms: Option<u64>,
+    storage: SimStorage,
     has_input: bool,
     loader: Arc<SimLoader>,
 }
@@ -74,6 +75,7 @@ pub struct Sim {
     /// Whether a node without input sleeps until `ShardHost::wake_at`, as on the live server. Otherwise it takes a turn
     /// every millisecond, so that a test can change its host directly.
     pub(crate) sleeps_when_idle: bool,
+    pub(crate) has_background_io: bool,
     /// The bug that nodes get when they start.
     pub(crate) mutant: Option<Mutant>,
     pub(crate) links: OrderedLinks,
@@ -128,6 +130,7 @@ impl Sim {
             shards,
             store_options,
             sleeps_when_idle: false,
+            has_background_io: true,
             mutant: None,
             links: OrderedLinks::new(Rng::from_seed(seed).fork()),
             snapshot_pieces: 0,
@@ -195,15 +198,16 @@ impl Sim {
             Err(Error::Corruption { .. }) => return self.replace_corrupt_store(node),
             opened => opened.expect("an undamaged store must open"),
         };
-        let loader = Arc::new(SimLoader::new(&store));
-        set_key_loader(&mut host, loader.clone());
+        let (storage, loader) = (SimStorage::new(&store), Arc::new(SimLoader::default()));
+        if self.has_background_io {
+            use_background_io(&mut host, &storage.writes, loader.clone());
+        }
         let sessions = ClientSessions::new(self.password.clone());
         self.machine_mut(node).process = Some(Process {
             host,
             store,
             sessions,
-            sync_ends_ms: None,
-            room_ends_ms: None,
+            storage,
             has_input: false,
             loader,
         });

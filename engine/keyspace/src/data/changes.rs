@@ -29,10 +29,12 @@ const PUBLISH: u8 = 3;
 /// An upper bound on the size of a change's tag and length fields, in bytes.
 pub(super) const CHANGE_OVERHEAD_BYTES: usize = 8;
 
+/// The new value of each key, or `None` if the key was deleted.
+pub(super) type KeyWrites = BTreeMap<DataKey, Option<Bytes>>;
+
 #[derive(Debug, Default)]
 pub(crate) struct ChangeBatch {
-    /// The new value of each key, or `None` if the key was deleted.
-    pub(super) writes: BTreeMap<DataKey, Option<Bytes>>,
+    pub(super) writes: KeyWrites,
     /// The prefixes of deleted collections and databases. Their ids are never reused, so reads don't check this list.
     pub(super) dropped: Vec<DataKey>,
     /// The published messages, each with its channel.
@@ -109,12 +111,34 @@ impl ChangeBatch {
     }
 }
 
-/// Decodes a log entry. Its writes are added to `batch`, and its messages to `published`.
+pub(crate) enum Change<'a> {
+    Put(&'a [u8], &'a [u8]),
+    Delete(&'a [u8]),
+    DeletePrefix(&'a [u8]),
+    /// A channel and a message.
+    Publish([&'a [u8]; 2]),
+}
+
+/// Adds the writes of a log entry to `batch`.
 pub(crate) fn decode_changes(
-    entry: &Bytes,
+    entry: &[u8],
     region: StoreRegion<'_>,
     batch: &mut WriteBatch,
-    published: &mut Vec<[Bytes; 2]>,
+) -> Result<()> {
+    for_each_change(entry, |change| match change {
+        Change::Put(key, value) => _ = batch.put(region.prefixed_key(key), value),
+        Change::Delete(key) => _ = batch.delete(region.prefixed_key(key)),
+        Change::DeletePrefix(prefix) => {
+            let prefix = region.prefixed_key(prefix);
+            batch.delete_range(&prefix, prefix_end(&prefix));
+        }
+        Change::Publish(_) => {}
+    })
+}
+
+pub(crate) fn for_each_change<'a>(
+    entry: &'a [u8],
+    mut visit: impl FnMut(Change<'a>),
 ) -> Result<()> {
     let mut reader = Reader::new(entry);
     match reader.byte()? {
@@ -129,16 +153,10 @@ pub(crate) fn decode_changes(
     while !reader.rest().is_empty() {
         let (tag, first) = (reader.byte()?, reader.slice(ENTRY_BYTES_MAX)?);
         match tag {
-            PUT => _ = batch.put(region.prefixed_key(first), reader.slice(ENTRY_BYTES_MAX)?),
-            DELETE => _ = batch.delete(region.prefixed_key(first)),
-            DELETE_PREFIX => {
-                let prefix = region.prefixed_key(first);
-                batch.delete_range(&prefix, prefix_end(&prefix));
-            }
-            PUBLISH => {
-                let message = reader.slice(ENTRY_BYTES_MAX)?;
-                published.push([entry.slice_ref(first), entry.slice_ref(message)]);
-            }
+            PUT => visit(Change::Put(first, reader.slice(ENTRY_BYTES_MAX)?)),
+            DELETE => visit(Change::Delete(first)),
+            DELETE_PREFIX => visit(Change::DeletePrefix(first)),
+            PUBLISH => visit(Change::Publish([first, reader.slice(ENTRY_BYTES_MAX)?])),
             _ => {
                 return Err(Error::corruption(format!(
                     "a log entry has a change of unknown type {tag}"

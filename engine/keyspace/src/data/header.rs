@@ -8,7 +8,7 @@ use super::events::EventFlags;
 use super::region::{DataKey, StoreRegion};
 use crate::limits::DATABASES;
 
-pub(super) const HEADER_KEY: &[u8] = b"h";
+pub(crate) const HEADER_KEY: &[u8] = b"h";
 
 /// The number of keys in one database of one shard. Expired keys count until the leader deletes them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -63,7 +63,7 @@ impl ShardHeader {
     }
 
     /// Decodes a stored header. A shard that was never written has none.
-    pub(super) fn decode(stored: Option<&[u8]>) -> Result<Self> {
+    pub(crate) fn decode(stored: Option<&[u8]>) -> Result<Self> {
         let mut header = Self {
             events: EventFlags::default(),
             next_id: DATABASES as u64,

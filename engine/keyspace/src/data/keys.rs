@@ -41,6 +41,16 @@ impl Keyspace<'_> {
             .prefetch(keys.map(|key| self.record_key(key)));
     }
 
+    /// After a cache miss, adds keys to the load, so that the command isn't parked once for each of them.
+    pub(crate) fn load_too<'k>(&mut self, keys: impl IntoIterator<Item = &'k Bytes>) {
+        if self.has_missed() {
+            for key in keys {
+                self.reads
+                    .record_miss(super::CacheMiss::Key(self.record_key(key)));
+            }
+        }
+    }
+
     /// Like [`get`](Self::get), but fails with `WRONGTYPE` if the key has another type.
     pub fn get_as(&mut self, key: &Bytes, kind: ValueType) -> Fallible<Option<KeyRecord>> {
         match self.get(key)? {
@@ -212,12 +222,13 @@ impl Keyspace<'_> {
                 true
             })?;
             budget -= due.len();
-            for (deadline_ms, key) in due {
+            for &(deadline_ms, ref key) in &due {
                 if self.data.overlay.open_batch_bytes() >= batch_bytes {
-                    stopped_at = Some((deadline_ms, self.deadline_key(deadline_ms, &key)));
+                    stopped_at = Some((deadline_ms, self.deadline_key(deadline_ms, key)));
                     break;
                 }
-                self.replace_record(&key, None, true)?;
+                self.replace_record(key, None, true)
+                    .inspect_err(|_| self.load_too(due.iter().map(|(_, key)| key)))?;
             }
             self.data.header.databases[db].earliest_ms =
                 stopped_at.as_ref().map_or(now_ms, |(ms, _)| *ms);

@@ -21,6 +21,7 @@ mod events;
 mod header;
 mod keys;
 pub(crate) mod loader;
+mod misses;
 mod overlay;
 mod record;
 mod region;
@@ -36,15 +37,17 @@ use bytes::Bytes;
 use kvorum::base::rng::Rng;
 use kvorum::{Error, NodeId};
 
-pub(crate) use self::changes::{BatchPart, decode_changes};
+pub(crate) use self::changes::{BatchPart, Change, decode_changes, for_each_change};
 pub(crate) use self::channel::ChannelKind;
 pub use self::events::EventClass;
 pub(crate) use self::events::{EVENTS_SETTING, EventFlags, EventSetting};
+use self::header::DatabaseHeader;
 pub use self::header::KeyCounts;
-pub(crate) use self::header::ShardHeader;
-use self::header::{DatabaseHeader, HEADER_KEY};
+pub(crate) use self::header::{HEADER_KEY, ShardHeader};
 pub use self::keys::{CURSOR_BYTES, cursor_of};
-use self::loader::KeyLoader;
+use self::loader::StoreLoader;
+pub(crate) use self::misses::CommandLoads;
+use self::misses::{CacheMiss, CommandReads, MissedAttempt};
 pub use self::overlay::ScanOrder;
 use self::overlay::{ChangeOverlay, OverlaySavepoint};
 pub use self::record::{KeyRecord, ValueType};
@@ -98,10 +101,12 @@ impl LeaderData {
         }
     }
 
-    /// Drops the oldest batch, after it was applied to the store.
-    pub(crate) fn on_batch_applied(&mut self) {
-        for (key, value) in self.overlay.take_oldest_batch().writes {
-            self.cache.update_if_cached(&key, value.as_deref());
+    /// Drops the batches up to the log index `written`, which the store now has.
+    pub(crate) fn drop_written_batches(&mut self, written: u64) {
+        while let Some(writes) = self.overlay.take_written_batch(written) {
+            for (key, value) in writes {
+                self.cache.update_if_cached(&key, value.as_deref());
+            }
         }
     }
 
@@ -129,7 +134,7 @@ pub struct CommandContext<'a> {
     /// Whether `now_ms` can be used. It can't until a node that has just started has compared clocks with its peers.
     pub(crate) is_time_known: bool,
     pub(crate) node: NodeId,
-    pub(crate) loader: Option<&'a dyn KeyLoader>,
+    pub(crate) loader: Option<&'a dyn StoreLoader>,
     /// A real clock, if a command that takes too long must be stopped.
     pub(crate) clock: Option<ScriptClock>,
     /// The number of operations that the node's clients have used since it was last polled.
@@ -214,11 +219,7 @@ pub struct Keyspace<'a> {
     pub(crate) wait: Option<KeyWait>,
     /// The error for the client, if a read has hit a damaged part of the store.
     pub(crate) damage: Option<Resp>,
-    /// Set if the command can be parked. It has the stored keys that were already loaded for the command. If one of them
-    /// misses the cache again, the command waits for the disk, so that it always finishes.
-    pub(crate) loaded_keys: Option<&'a [DataKey]>,
-    /// The stored key that must be loaded before the command runs again. The command has been undone.
-    pub(crate) missed_key: Option<DataKey>,
+    reads: CommandReads<'a>,
 }
 
 impl<'a> Keyspace<'a> {
@@ -242,9 +243,26 @@ impl<'a> Keyspace<'a> {
             read_uncommitted: false,
             wait: None,
             damage: None,
-            loaded_keys: None,
-            missed_key: None,
+            reads: CommandReads::default(),
         }
+    }
+
+    /// Makes a cache miss fail and undo its command, instead of waiting for the disk. All reads must then be made in
+    /// [`run_atomically`](Self::run_atomically).
+    pub(crate) fn parkable(mut self, loads: &'a CommandLoads) -> Self {
+        self.reads = CommandReads::parkable(self.context.loader, loads);
+        self
+    }
+
+    pub(crate) fn has_missed(&self) -> bool {
+        !self.reads.misses.is_empty()
+    }
+
+    pub(crate) fn into_missed_attempt(self) -> Option<MissedAttempt> {
+        self.has_missed().then_some(MissedAttempt {
+            misses: self.reads.misses,
+            operations: self.operations,
+        })
     }
 
     /// Returns the leader's random number generator.
@@ -368,7 +386,7 @@ impl<'a> Keyspace<'a> {
         // because of a fault that the other replicas don't have.
         match self.damage.clone() {
             Some(error) => undo(self, error),
-            None if self.missed_key.is_some() => undo(self, cache_miss_error()),
+            None if self.has_missed() => undo(self, cache_miss_error()),
             None => reply,
         }
     }
@@ -428,8 +446,9 @@ impl<'a> Keyspace<'a> {
     fn read_raw(&mut self, key: &DataKey) -> Fallible<Option<Bytes>> {
         self.operations += 1;
         self.check_time()?;
-        if let Some(changed) = self.data.overlay.latest_change(key) {
-            self.read_uncommitted = true;
+        let uncommitted = self.data.overlay.latest_change(key);
+        if let Some(changed) = uncommitted.or_else(|| self.data.overlay.unwritten_change(key)) {
+            self.read_uncommitted |= uncommitted.is_some();
             self.operations += extra_operations_for_size(changed.as_deref());
             return Ok(changed.clone());
         }
@@ -443,26 +462,16 @@ impl<'a> Keyspace<'a> {
             self.operations += extra_operations_for_size(value.as_deref());
             return Ok(value.clone());
         }
-        let value = self.read_from_store(key)?;
+        let value = self
+            .reads
+            .get(self.region, key)
+            .map_err(|error| self.on_read_error(error))?;
         self.operations += extra_operations_for_size(value.as_deref());
         if let Some(value) = &value {
             self.data.cache.insert(key, value);
         }
         self.last_read = Some((DataKey::from_slice(key), value.clone()));
         Ok(value)
-    }
-
-    fn read_from_store(&mut self, key: &[u8]) -> Fallible<Option<Bytes>> {
-        let key = self.region.prefixed_key(key);
-        let read = match (self.context.loader, self.loaded_keys) {
-            (Some(loader), Some(loaded)) if !loaded.contains(&key) => loader.try_get(&key),
-            _ => Some(self.region.store.get(&key)),
-        };
-        let Some(read) = read else {
-            self.missed_key.get_or_insert(key);
-            return Err(cache_miss_error());
-        };
-        read.map_err(|error| self.on_read_error(error))
     }
 
     fn write_raw(&mut self, key: DataKey, value: Option<Bytes>) -> Fallible<()> {
@@ -496,7 +505,7 @@ impl<'a> Keyspace<'a> {
         };
         self.data
             .overlay
-            .scan(self.region, range, order, &mut counted)
+            .scan(self.reads.scan(self.region, range, order), &mut counted)
             .map_err(|error| self.on_read_error(error))?;
         self.check_time()
     }

@@ -1,4 +1,4 @@
-//! The changes that a leader has made and not yet applied to its store. Reads see them on top of the stored data.
+//! The changes that a leader has made and its store may still lack. Reads see them on top of the stored data.
 
 use core::cmp::Ordering;
 use core::ops::Bound;
@@ -8,12 +8,16 @@ use bytes::Bytes;
 use kvorum::Result;
 use smallvec::SmallVec;
 
-use super::changes::{CHANGE_OVERHEAD_BYTES, ChangeBatch};
-use super::region::{DataKey, StoreRegion};
+use super::changes::{CHANGE_OVERHEAD_BYTES, ChangeBatch, KeyWrites};
+use super::misses::StoreScan;
+use super::region::DataKey;
 use crate::limits::BATCHES_IN_FLIGHT_MAX;
 
 /// The capacity that the undo log keeps after a large command.
 const UNDO_ENTRIES_KEPT: usize = 1 << 12;
+
+/// The number of applied batches above which they are merged, so that a slow disk doesn't make lookups slower.
+const UNWRITTEN_BATCHES_MAX: usize = 3;
 
 /// The direction of a scan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,6 +59,8 @@ pub(crate) struct ChangeOverlay {
     open: ChangeBatch,
     /// The batches that are in the Raft log and not yet applied, oldest first.
     sealed: VecDeque<ChangeBatch>,
+    /// The applied batches that wait for the storage thread, oldest first, each with its last log index.
+    unwritten: VecDeque<(u64, KeyWrites)>,
     /// The keys that the current command has written, each with its previous state in the open batch.
     undo: Vec<(DataKey, Option<Option<Bytes>>)>,
 }
@@ -65,6 +71,7 @@ impl ChangeOverlay {
         self.open.bytes
     }
 
+    /// Returns whether every change has been applied.
     pub(crate) fn is_empty(&self) -> bool {
         self.open.bytes == 0 && self.sealed.is_empty()
     }
@@ -79,15 +86,39 @@ impl ChangeOverlay {
         self.sealed.push_back(core::mem::take(&mut self.open));
     }
 
-    pub(super) fn take_oldest_batch(&mut self) -> ChangeBatch {
-        self.sealed.pop_front().unwrap_or_default()
+    /// Records that the oldest sealed batch, which ends at the log index `index`, has been applied.
+    pub(crate) fn mark_applied(&mut self, index: u64) {
+        let writes = self.sealed.pop_front().unwrap_or_default().writes;
+        match self.unwritten.get_mut(UNWRITTEN_BATCHES_MAX - 1) {
+            Some((last, merged)) => {
+                *last = index;
+                merged.extend(writes);
+            }
+            None => self.unwritten.push_back((index, writes)),
+        }
+    }
+
+    /// Removes the oldest applied batch, if it ends at or before the log index `written`.
+    pub(super) fn take_written_batch(&mut self, written: u64) -> Option<KeyWrites> {
+        let (_, writes) = self.unwritten.pop_front_if(|(last, _)| *last <= written)?;
+        Some(writes)
+    }
+
+    fn unwritten_newest_first(&self) -> impl Iterator<Item = &KeyWrites> {
+        self.unwritten.iter().rev().map(|(_, writes)| writes)
+    }
+
+    /// Like [`latest_change`](Self::latest_change), but for the applied batches.
+    pub(super) fn unwritten_change(&self, key: &[u8]) -> Option<&Option<Bytes>> {
+        self.unwritten_newest_first()
+            .find_map(|writes| writes.get(key))
     }
 
     fn batches_newest_first(&self) -> impl Iterator<Item = &ChangeBatch> {
         [&self.open].into_iter().chain(self.sealed.iter().rev())
     }
 
-    /// Returns `None` if no batch has changed the key, and `Some(None)` if the key was deleted.
+    /// Returns `None` if no unapplied batch has changed the key, and `Some(None)` if the key was deleted.
     pub(super) fn latest_change(&self, key: &[u8]) -> Option<&Option<Bytes>> {
         self.batches_newest_first()
             .find_map(|batch| batch.writes.get(key))
@@ -136,30 +167,26 @@ impl ChangeOverlay {
         self.undo.shrink_to(UNDO_ENTRIES_KEPT);
     }
 
-    /// Merges the overlay with the store, and calls `visit` for each key in `from..to` until it returns `false`.
+    /// Merges the overlay with the store, and calls `visit` for each key in the scan's bounds until it returns `false`.
     pub(super) fn scan(
         &self,
-        region: StoreRegion<'_>,
-        (from, to): (&[u8], &[u8]),
-        order: ScanOrder,
+        mut store: StoreScan<'_, '_>,
         visit: &mut dyn FnMut(&[u8], &[u8]) -> bool,
     ) -> Result<()> {
+        let ((from, to), order) = (store.bounds, store.order);
         if from >= to {
             return Ok(());
         }
         let bounds = (Bound::Included(from), Bound::Excluded(to));
-        let mut batches: SmallVec<[_; BATCHES_IN_FLIGHT_MAX + 1]> = self
+        let mut batches: SmallVec<[_; 1 + BATCHES_IN_FLIGHT_MAX + UNWRITTEN_BATCHES_MAX]> = self
             .batches_newest_first()
-            .map(|batch| batch.writes.range::<[u8], _>(bounds))
+            .map(|batch| &batch.writes)
+            .chain(self.unwritten_newest_first())
+            .map(|writes| writes.range::<[u8], _>(bounds))
             .map(|mut rest| (order.next_in_order(&mut rest), rest))
             .collect();
-        let mut store = region.range(from, to)?;
         loop {
-            let stored = match order {
-                ScanOrder::Ascending => store.next()?,
-                ScanOrder::Descending => store.prev()?,
-            };
-            let stored = stored.map(|(key, value)| (&key[region.prefix.len()..], value));
+            let stored = store.next_pair()?;
             let mut is_replaced = false;
             // Among equal keys, `min_by` returns the first, which comes from the newest batch.
             while let Some((key, value)) = batches

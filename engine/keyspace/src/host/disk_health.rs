@@ -9,13 +9,10 @@
 //!
 //! The rule only withholds messages and starts ordinary leadership transfers, so a wrong report can't make Raft unsafe.
 
-use std::sync::Arc;
-
 use kvorum::NodeId;
 
 use super::notice::Notice;
 use super::{HostMessage, ShardHost};
-use crate::data::loader::KeyLoader;
 
 /// What is wrong with a node's disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,11 +31,6 @@ pub fn set_disk_trouble(host: &mut ShardHost, trouble: Option<DiskTrouble>) {
         Some(trouble) => host.members.troubled_disks.insert(here, (trouble, now)),
         None => host.members.troubled_disks.remove(&here),
     };
-}
-
-/// Lets the node's leaders park a command that would wait for a slow disk.
-pub fn set_key_loader(host: &mut ShardHost, loader: Arc<dyn KeyLoader>) {
-    host.services.loader = Some(loader);
 }
 
 /// Returns the nodes that currently report trouble, including this one.

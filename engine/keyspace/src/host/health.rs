@@ -118,6 +118,10 @@ impl ShardHost {
         self.members
             .damaged
             .retain(|node, _| *node == here || self.heard_at.contains_key(node));
+        self.check_store_for_damage();
+    }
+
+    pub(super) fn check_store_for_damage(&mut self) {
         if let Some(detail) = self.store.first_corruption().map(str::to_owned) {
             self.set_damaged(&detail);
         }

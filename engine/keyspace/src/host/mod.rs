@@ -9,6 +9,7 @@
 //!
 //! One turn of this loop can take seconds. During such a turn, another thread should send [`ShardHost::busy_notice`].
 
+pub(crate) mod background;
 mod clock;
 pub(crate) mod disk_health;
 mod health;
@@ -41,7 +42,7 @@ use self::requests::{ClientRequest, ForwardedWork, RequestTarget};
 pub use self::subscriptions::{ClusterSubscriptions, SubscriptionKey};
 use crate::commands::{LuaScripts, ScriptClock};
 use crate::data::CommandContext;
-use crate::data::loader::KeyLoader;
+use crate::data::loader::StoreLoader;
 use crate::limits::{DEFERRED_FORWARDS_MAX, WORK_OPERATIONS_MAX};
 use crate::shard::{
     ClientWork, ReplicaSettings, ShardOutput, ShardReplica, TransferMessage, WantedMembers,
@@ -121,7 +122,7 @@ struct HostServices {
     clock: MajorityClock,
     subscriptions: ClusterSubscriptions,
     scripts: LuaScripts,
-    loader: Option<Arc<dyn KeyLoader>>,
+    loader: Option<Arc<dyn StoreLoader>>,
     turn_operations: Cell<u64>,
 }
 
@@ -194,6 +195,7 @@ pub struct ShardHost {
     request_numbers: Range<u64>,
     /// Whether a slow command has held up requests since the last tick.
     was_held_up: bool,
+    pub(crate) is_backup_postponed: bool,
 }
 
 impl ShardHost {
@@ -287,6 +289,7 @@ impl ShardHost {
             deferred_goes_first: false,
             request_numbers: first_request..first_request,
             was_held_up: false,
+            is_backup_postponed: false,
         })
     }
 
@@ -587,11 +590,7 @@ impl ShardHost {
         self.sync_problem = None;
         self.synced = self.syncing.take().unwrap_or(self.synced);
         for replica in &mut self.replicas {
-            replica.on_synced(
-                self.services.now,
-                self.synced,
-                &mut self.from_replicas.results,
-            );
+            replica.on_synced(self.services.now, self.synced, &mut self.from_replicas);
         }
     }
 

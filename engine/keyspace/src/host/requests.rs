@@ -181,6 +181,7 @@ impl ShardHost {
     }
 
     fn fail_request(&mut self, request: ClientRequest, why: &str) {
+        self.check_store_for_damage();
         let damage = self.members.damaged.values().next();
         self.output
             .answers

@@ -205,6 +205,9 @@ impl SessionContext<'_> {
         } else {
             return self.shared.catching_up.push(self.client.id);
         };
+        if core::mem::take(&mut self.host.is_backup_postponed) {
+            return self.shared.catching_up.push(self.client.id);
+        }
         self.client.awaited = SessionWait::Nothing;
         self.client.queue_reply(&reply);
     }

@@ -9,7 +9,11 @@
 //! The store's WAL keeps all writes in order. An entry is therefore durable before its effects are, and applying it needs
 //! no fsync. Only one data region is in use. A snapshot is written to the other one, and then one small write switches
 //! to it, so a crash in between loses nothing.
+//!
+//! The store keeps far fewer applied entries than Raft does in memory. Most entries are thus deleted while they are still
+//! in the memtable, and never reach an SSTable.
 
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -17,11 +21,17 @@ use kvorum::base::codec::{Reader, put_varint};
 use kvorum::replication::{
     DurableState, GroupConfig, HardState, LogEntry, LogPosition, LogWrite, Payload, ReplicaId,
 };
+use kvorum::storage::wal::BatchOperation;
 use kvorum::storage::{Durability, Store, WriteBatch};
 use kvorum::{Error, Result};
 
 use super::export::import_pairs;
-use crate::data::{StoreRegion, decode_changes, prefix_end};
+use super::writes::{StoreWrite, WriteQueue};
+use crate::data::{
+    Change, HEADER_KEY, KeyCounts, ShardHeader, StoreRegion, decode_changes, for_each_change,
+    prefix_end,
+};
+use crate::limits::{DATABASES, STORED_LOG_BYTES_MIN};
 
 const VERSION: u8 = 1;
 const STATE: u8 = b's';
@@ -86,7 +96,8 @@ pub fn create_shards(store: &Store, shards: usize, voters: &[ReplicaId]) -> Resu
     };
     let mut batch = WriteBatch::new();
     (0..shards as u8).for_each(|shard| state.add_to_batch(shard, &mut batch));
-    store.write(&batch, Durability::Fsync).map(drop)
+    store.write(&batch, Durability::Os)?;
+    store.sync()
 }
 
 /// Adds a chunk from [`ShardExport`](super::ShardExport) to the initial data of a new cluster. Every founding member must
@@ -101,6 +112,7 @@ pub fn import_chunk(store: &Store, shard: usize, chunk: &[u8]) -> Result<()> {
             prefix: [shard as u8, FIRST_REGION],
         },
         chunk,
+        |batch| store.write(&batch, Durability::Memory).map(drop),
     )
 }
 
@@ -109,11 +121,25 @@ pub fn import_chunk(store: &Store, shard: usize, chunk: &[u8]) -> Result<()> {
 #[derive(Debug)]
 pub(super) struct ShardDisk {
     pub(super) store: Arc<Store>,
+    /// Without a queue, each write goes straight to the store.
+    pub(super) queue: Option<Arc<WriteQueue>>,
     shard: u8,
+    /// The state after all queued writes.
     pub(super) state: StoredReplica,
     /// The index of the last stored entry.
     last: u64,
-    batch: WriteBatch,
+    /// The number of this replica's latest write in the queue.
+    pub(super) last_write: u64,
+    /// The queued writes that apply entries, each with its number and the applied index after it.
+    applying: VecDeque<(u64, u64)>,
+    /// An index up to which the store is known to have the entries' changes.
+    pub(super) written_index: u64,
+    /// A copy of the stored header, so that counting the keys needs no read.
+    header: Result<Option<Bytes>>,
+    spare_header: Option<Bytes>,
+    /// The entry up to which the stored log is deleted next, and the size of the entries applied since, in bytes.
+    next_base: (LogPosition, usize),
+    pub(super) stored_log_bytes_min: usize,
 }
 
 impl ShardDisk {
@@ -137,13 +163,26 @@ impl ShardDisk {
             applied: state.applied,
             config: state.config.clone(),
         };
+        let region = StoreRegion {
+            store: &store,
+            prefix: [shard, FIRST_REGION + state.region],
+        };
         Ok((
             Self {
+                header: region
+                    .get(HEADER_KEY)
+                    .map(|it| it.as_deref().map(Bytes::copy_from_slice)),
+                spare_header: None,
+                queue: None,
+                last_write: 0,
+                applying: VecDeque::new(),
+                written_index: state.applied,
+                next_base: (state.base, 0),
+                stored_log_bytes_min: STORED_LOG_BYTES_MIN,
                 store,
                 shard,
                 state,
                 last,
-                batch: WriteBatch::new(),
             },
             durable,
         ))
@@ -156,6 +195,51 @@ impl ShardDisk {
         }
     }
 
+    pub(super) fn key_counts(&self) -> Result<[KeyCounts; DATABASES]> {
+        Ok(ShardHeader::decode(self.header.clone()?.as_deref())?.key_counts())
+    }
+
+    fn write(&mut self, mut write: StoreWrite) -> Result<()> {
+        match &self.queue {
+            Some(queue) => self.last_write = queue.push(write),
+            None => write.run(&self.store)?,
+        }
+        Ok(())
+    }
+
+    /// Adopts the state that the latest write stores.
+    fn set_state(&mut self, state: StoredReplica) {
+        if state.applied != self.state.applied {
+            self.applying.push_back((self.last_write, state.applied));
+        }
+        self.state = state;
+        self.update_written_index();
+    }
+
+    pub(super) fn is_written(&self, write: u64) -> bool {
+        self.queue.as_ref().is_none_or(|it| it.is_written(write))
+    }
+
+    pub(super) fn update_written_index(&mut self) {
+        while let Some(&(write, index)) = self.applying.front()
+            && self.is_written(write)
+        {
+            self.applying.pop_front();
+            self.written_index = index;
+        }
+    }
+
+    pub(super) fn has_written_all_entries(&self) -> bool {
+        self.applying.is_empty()
+    }
+
+    /// Asks the driver to poll the host once the writes so far have been made.
+    pub(super) fn request_writes(&self) {
+        if let Some(queue) = &self.queue {
+            queue.request_writes();
+        }
+    }
+
     fn log_key(&self, index: u64) -> [u8; 10] {
         let mut key = [self.shard, LOG, 0, 0, 0, 0, 0, 0, 0, 0];
         key[2..].copy_from_slice(&index.to_be_bytes());
@@ -163,11 +247,11 @@ impl ShardDisk {
     }
 
     pub(super) fn append_to_log(&mut self, write: &LogWrite, durability: Durability) -> Result<()> {
-        self.batch.clear();
+        let mut batch = WriteBatch::new();
         let (mut state, mut last) = (self.state.clone(), self.last);
         if let Some(snapshot) = &write.snapshot {
             for prefix in [self.region().prefix, [self.shard, LOG]] {
-                self.batch.delete_range(prefix, prefix_end(&prefix));
+                batch.delete_range(prefix, prefix_end(&prefix));
             }
             state.region ^= 1;
             (state.base, state.applied, last) =
@@ -176,23 +260,27 @@ impl ShardDisk {
         }
         if write.snapshot.is_some() || write.hard != state.hard {
             state.hard = write.hard;
-            state.add_to_batch(self.shard, &mut self.batch);
+            state.add_to_batch(self.shard, &mut batch);
         }
         let mut encoded = Vec::new();
         for entry in &write.entries {
             encoded.clear();
             encoded.reserve(entry.command_bytes() + 32);
             entry.encode(&mut encoded);
-            self.batch.put(self.log_key(entry.position.index), &encoded);
+            batch.put(self.log_key(entry.position.index), &encoded);
         }
         if let Some(entry) = write.entries.last() {
             for replaced in entry.position.index + 1..=last {
-                self.batch.delete(self.log_key(replaced));
+                batch.delete(self.log_key(replaced));
             }
             last = entry.position.index;
         }
-        self.store.write(&self.batch, durability)?;
-        (self.state, self.last) = (state, last);
+        self.write(StoreWrite::Batch(batch, durability))?;
+        self.set_state(state);
+        self.last = last;
+        if write.snapshot.is_some() {
+            self.header = Ok(self.spare_header.take());
+        }
         Ok(())
     }
 
@@ -212,53 +300,63 @@ impl ShardDisk {
     }
 
     /// Deletes whatever an interrupted snapshot transfer has left.
-    pub(super) fn clear_spare_region(&self) -> Result<()> {
+    pub(super) fn clear_spare_region(&mut self) -> Result<()> {
         let (prefix, mut batch) = (self.spare_region().prefix, WriteBatch::new());
         batch.delete_range(prefix, prefix_end(&prefix));
-        self.store.write(&batch, Durability::Memory).map(drop)
+        self.write(StoreWrite::Batch(batch, Durability::Memory))?;
+        self.spare_header = None;
+        Ok(())
     }
 
     /// Stores a piece of a snapshot: first the commands of log entries, and then exported data.
-    pub(super) fn write_spare_region(&self, changes: &[Bytes], pairs: &[u8]) -> Result<()> {
+    pub(super) fn write_spare_region(&mut self, changes: &[Bytes], pairs: &[u8]) -> Result<()> {
         let mut batch = WriteBatch::new();
         for command in changes {
-            decode_changes(command, self.spare_region(), &mut batch, &mut Vec::new())?;
+            decode_changes(command, self.spare_region(), &mut batch)?;
         }
-        if !changes.is_empty() {
-            self.store.write(&batch, Durability::Memory)?;
+        let mut batches = vec![batch];
+        import_pairs(self.spare_region(), pairs, |batch| {
+            batches.push(batch);
+            Ok(())
+        })?;
+        let header_key = self.spare_region().prefixed_key(HEADER_KEY);
+        for batch in batches.into_iter().filter(|batch| !batch.is_empty()) {
+            for operation in batch.operations() {
+                if let BatchOperation::Put { key, value, .. } = operation
+                    && *key == *header_key
+                {
+                    self.spare_header = Some(Bytes::copy_from_slice(value));
+                }
+            }
+            self.write(StoreWrite::Batch(batch, Durability::Memory))?;
         }
-        import_pairs(self.spare_region(), pairs)
+        Ok(())
     }
 
     /// Marks the next `count` entries as applied, without applying them.
     pub(super) fn skip_entries(&mut self, count: usize) -> Result<()> {
-        let applied = self.state.applied + count as u64;
-        let state = StoredReplica {
-            applied,
-            ..self.state.clone()
-        };
-        self.batch.clear();
-        state.add_to_batch(self.shard, &mut self.batch);
-        self.store.write(&self.batch, Durability::Memory)?;
-        self.state = state;
-        Ok(())
+        let mut state = self.state.clone();
+        state.applied += count as u64;
+        self.write_changes(state, &[], Durability::Memory).map(drop)
     }
 
     /// Applies committed entries atomically, and returns the messages that they publish.
     pub(super) fn apply_entries(&mut self, entries: &[LogEntry]) -> Result<Vec<[Bytes; 2]>> {
-        self.batch.clear();
-        self.write_changes(self.state.clone(), entries, Durability::Memory)
+        let (mut state, (mut next_base, mut bytes)) = (self.state.clone(), self.next_base);
+        for entry in entries {
+            bytes += entry.command_bytes();
+            if bytes >= self.stored_log_bytes_min {
+                state.base = state.base.max(next_base);
+                (next_base, bytes) = (entry.position, 0);
+            }
+        }
+        let published = self.write_changes(state, entries, Durability::Memory)?;
+        self.next_base = (next_base, bytes);
+        Ok(published)
     }
 
     /// Applies the entry after the last one without storing it, and leaves the stored log empty.
     pub(super) fn apply_unlogged(&mut self, entry: &LogEntry) -> Result<Vec<[Bytes; 2]>> {
-        self.batch.clear();
-        if self.last > self.state.base.index {
-            self.batch.delete_range(
-                self.log_key(self.state.base.index),
-                self.log_key(self.last + 1),
-            );
-        }
         let state = StoredReplica {
             base: entry.position,
             ..self.state.clone()
@@ -268,47 +366,54 @@ impl ShardDisk {
         Ok(published)
     }
 
-    fn write_changes(
-        &mut self,
-        mut state: StoredReplica,
-        entries: &[LogEntry],
-        durability: Durability,
-    ) -> Result<Vec<[Bytes; 2]>> {
-        let mut published = Vec::new();
-        let region = StoreRegion {
-            store: &self.store,
-            prefix: self.region().prefix,
-        };
-        for entry in entries {
-            match &entry.payload {
-                Payload::Noop => {}
-                Payload::Command(changes) => {
-                    decode_changes(changes, region, &mut self.batch, &mut published)?
-                }
-                Payload::Config(config) => state.config = (**config).clone(),
-            }
-            state.applied = entry.position.index;
-        }
-        state.add_to_batch(self.shard, &mut self.batch);
-        self.store.write(&self.batch, durability)?;
-        self.state = state;
-        Ok(published)
-    }
-
     /// Deletes the entries up to and including `base`.
     pub(super) fn compact_log(&mut self, base: LogPosition) -> Result<()> {
         let state = StoredReplica {
             base,
             ..self.state.clone()
         };
-        self.batch.clear();
-        self.batch.delete_range(
-            self.log_key(self.state.base.index),
-            self.log_key(base.index + 1),
-        );
-        state.add_to_batch(self.shard, &mut self.batch);
-        self.store.write(&self.batch, Durability::Memory)?;
-        self.state = state;
-        Ok(())
+        self.write_changes(state, &[], Durability::Memory).map(drop)
+    }
+
+    /// Stores `state`, deletes the log up to its base, and applies `entries`, all in one write.
+    fn write_changes(
+        &mut self,
+        mut state: StoredReplica,
+        entries: &[LogEntry],
+        durability: Durability,
+    ) -> Result<Vec<[Bytes; 2]>> {
+        let (mut published, mut commands, mut header) = (Vec::new(), Vec::new(), None);
+        for entry in entries {
+            match &entry.payload {
+                Payload::Noop => {}
+                Payload::Command(command) => {
+                    for_each_change(command, |change| match change {
+                        Change::Put(HEADER_KEY, value) => header = Some(value),
+                        Change::Publish(strings) => {
+                            published.push(strings.map(|it| command.slice_ref(it)))
+                        }
+                        _ => {}
+                    })?;
+                    commands.push(command.clone());
+                }
+                Payload::Config(config) => state.config = (**config).clone(),
+            }
+            state.applied = entry.position.index;
+        }
+        let mut batch = WriteBatch::new();
+        let [from, to] = [self.state.base.index, state.base.index.min(self.last)];
+        batch.delete_range(self.log_key(from + 1), self.log_key(to + 1));
+        state.add_to_batch(self.shard, &mut batch);
+        self.write(StoreWrite::Apply {
+            batch,
+            commands,
+            prefix: self.region().prefix,
+            durability,
+        })?;
+        self.set_state(state);
+        if let Some(header) = header {
+            self.header = Ok(Some(Bytes::copy_from_slice(header)));
+        }
+        Ok(published)
     }
 }

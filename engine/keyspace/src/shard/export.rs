@@ -9,9 +9,11 @@ use std::sync::Arc;
 use kvorum::Result;
 use kvorum::base::codec::{Reader, put_slice};
 use kvorum::replication::ENTRY_BYTES_MAX;
-use kvorum::storage::{Durability, Range, Snapshot, Store, WriteBatch};
+use kvorum::storage::{Range, Store, WriteBatch};
 
+use super::disk::ShardDisk;
 use super::replies::RECORD_TAG;
+use super::writes::{SnapshotSlot, StoreWrite, WriteQueue};
 use crate::data::{DataKey, StoreRegion, prefix_end};
 
 /// The size at which a chunk ends, in bytes. Its last value can make it larger.
@@ -21,18 +23,28 @@ const CHUNK_BYTES: usize = 1 << 20;
 #[derive(Debug)]
 pub struct ShardExport {
     store: Arc<Store>,
-    snapshot: Snapshot,
+    snapshot: SnapshotSlot,
+    /// The queue that fills `snapshot`, if the replica has one.
+    writes: Option<Arc<WriteQueue>>,
     prefix: [u8; 2],
     /// The key at which the next chunk starts, or `None` after the last chunk.
     next: Option<DataKey>,
 }
 
 impl ShardExport {
-    pub(super) fn new(store: Arc<Store>, prefix: [u8; 2]) -> Result<Self> {
+    pub(super) fn new(disk: &ShardDisk) -> Result<Self> {
+        let snapshot = SnapshotSlot::default();
+        match &disk.queue {
+            Some(queue) if !disk.has_written_all_entries() => {
+                _ = queue.push(StoreWrite::Snapshot(Arc::clone(&snapshot)))
+            }
+            _ => _ = snapshot.set(Ok(disk.store.snapshot()?)),
+        }
         Ok(Self {
-            snapshot: store.snapshot()?,
-            store,
-            prefix,
+            store: Arc::clone(&disk.store),
+            snapshot,
+            writes: disk.queue.clone(),
+            prefix: disk.region().prefix,
             next: Some(DataKey::new()),
         })
     }
@@ -45,9 +57,16 @@ impl ShardExport {
         let Some(from) = &self.next else {
             return Ok(false);
         };
+        if let (None, Some(writes)) = (self.snapshot.get(), &self.writes) {
+            writes.write_all()?;
+        }
+        let snapshot = self
+            .snapshot
+            .get()
+            .expect("the queue must have taken the snapshot");
         let (from, end) = ([&self.prefix, &from[..]].concat(), prefix_end(&self.prefix));
         let range = self.store.range_at(
-            &self.snapshot,
+            snapshot.as_ref().map_err(Clone::clone)?,
             Bound::Included(&from),
             Bound::Excluded(&end),
         )?;
@@ -78,8 +97,12 @@ pub(super) fn export_pairs(
     Ok(None)
 }
 
-/// Writes exported data to a region, without an fsync.
-pub(super) fn import_pairs(region: StoreRegion<'_>, data: &[u8]) -> Result<()> {
+/// Passes the batches that put exported data into a region to `write`.
+pub(super) fn import_pairs(
+    region: StoreRegion<'_>,
+    data: &[u8],
+    mut write: impl FnMut(WriteBatch) -> Result<()>,
+) -> Result<()> {
     let (mut reader, mut batch) = (Reader::new(data), WriteBatch::new());
     while !reader.rest().is_empty() {
         batch.put(
@@ -87,8 +110,7 @@ pub(super) fn import_pairs(region: StoreRegion<'_>, data: &[u8]) -> Result<()> {
             reader.slice(ENTRY_BYTES_MAX)?,
         );
         if batch.record_bytes() >= CHUNK_BYTES || reader.rest().is_empty() {
-            region.store.write(&batch, Durability::Memory)?;
-            batch.clear();
+            write(core::mem::take(&mut batch))?;
         }
     }
     Ok(())

@@ -24,11 +24,12 @@ use super::work::{
 use super::{ReplicaSettings, WorkOrigin, WorkResults};
 use crate::commands::KeyspaceCall;
 use crate::data::{
-    CommandContext, DataKey, Fallible, Keyspace, LeaderData, ShardHeader, StoreRegion, ValueType,
+    CommandContext, CommandLoads, Fallible, Keyspace, LeaderData, ShardHeader, StoreRegion,
+    ValueType,
 };
 use crate::limits::{
-    BATCH_BYTES_MAX, BATCHES_IN_FLIGHT_MAX, HELD_REPLY_BYTES_MAX, PARKS_PER_COMMAND_MAX,
-    REPLY_BYTES_MAX, ROW_CACHE_BYTES_MAX, WORK_OPERATIONS_MAX, WORK_REPLY_BYTES_MAX,
+    BATCH_BYTES_MAX, BATCHES_IN_FLIGHT_MAX, HELD_REPLY_BYTES_MAX, REPLY_BYTES_MAX,
+    ROW_CACHE_BYTES_MAX, WORK_OPERATIONS_MAX, WORK_REPLY_BYTES_MAX,
 };
 use crate::resp::{Protocol, Resp};
 
@@ -37,6 +38,8 @@ use crate::resp::{Protocol, Resp};
 const SWEEP_KEYS: usize = 256;
 /// The maximum number of extra keys in one sweep, so that a sweep never delays the clients for long.
 const SWEEP_KEYS_MAX: usize = 1 << 14;
+/// The number of cache misses after which each further one halves a sweep. Every collection can cause a miss of its own.
+const SWEEP_FULL_LOADS: usize = 3;
 /// The number of pipelined commands whose first keys are prefetched together.
 const PREFETCHED_STEPS: usize = 32;
 /// The capacity to reserve for each step's reply, in bytes.
@@ -51,6 +54,25 @@ pub(super) struct LeaderView<'a> {
     pub(super) applied: u64,
     /// Whether another voter could take over if this replica's store is damaged.
     pub(super) has_healthy_peer: bool,
+}
+
+/// What a new leader reads from the store before it runs a command.
+#[derive(Debug)]
+pub(super) struct StoredLeaderState {
+    header: ShardHeader,
+    replies: ReplyTable,
+}
+
+impl StoredLeaderState {
+    pub(super) fn load(region: StoreRegion<'_>, mutant: Option<Mutant>) -> Result<Self> {
+        Ok(Self {
+            header: ShardHeader::load(region)?,
+            replies: match mutant {
+                Some(Mutant::IgnoreToken) => ReplyTable::default(),
+                _ => ReplyTable::load(region)?,
+            },
+        })
+    }
 }
 
 #[derive(Debug)]
@@ -78,6 +100,8 @@ pub(super) struct ShardLeader {
     replies: ReplyTable,
     /// The keys that have been written, and whose blocked commands haven't been retried yet.
     ready_keys: VecDeque<(usize, Bytes)>,
+    /// The loads for the blocked command that is next in line.
+    blocked_loads: CommandLoads,
 
     /// The last log index of each batch that is proposed and not yet applied.
     proposed: VecDeque<u64>,
@@ -99,6 +123,7 @@ pub(super) struct ShardLeader {
     /// Whether expired keys may be waiting to be deleted.
     pub(super) sweep_due: bool,
     swept_at_step: u64,
+    sweep_loads: CommandLoads,
     /// The node that will take over once the held replies are sent, and when this leader stops waiting for that.
     pub(super) successor: Option<(NodeId, Mono)>,
     pub(super) failed_handovers: u32,
@@ -108,27 +133,21 @@ impl ShardLeader {
     pub(super) fn new(
         term: u64,
         now: Mono,
-        region: StoreRegion<'_>,
+        stored: StoredLeaderState,
         settings: ReplicaSettings,
-    ) -> Result<Self> {
+    ) -> Self {
         let cache_bytes =
             ROW_CACHE_BYTES_MAX / settings.shards / 100 * settings.kept_log_percent.clamp(1, 100);
-        Ok(Self {
+        Self {
             term,
             since: now,
-            data: LeaderData::new(
-                ShardHeader::load(region)?,
-                settings.raft.seed ^ term,
-                cache_bytes,
-            ),
+            data: LeaderData::new(stored.header, settings.raft.seed ^ term, cache_bytes),
             step: 0,
             watches: WatchTable::default(),
             blocked: BlockedTable::default(),
             parked: ParkedTable::default(),
-            replies: match settings.raft.mutant {
-                Some(Mutant::IgnoreToken) => ReplyTable::default(),
-                _ => ReplyTable::load(region)?,
-            },
+            replies: stored.replies,
+            blocked_loads: CommandLoads::default(),
             ready_keys: VecDeque::new(),
             proposed: VecDeque::new(),
             unproposed: VecDeque::new(),
@@ -142,9 +161,10 @@ impl ShardLeader {
             bytes_written_by_reads: 0,
             sweep_due: true,
             swept_at_step: 0,
+            sweep_loads: CommandLoads::default(),
             successor: None,
             failed_handovers: 0,
-        })
+        }
     }
 
     pub(super) fn row_cache_hits(&self) -> u64 {
@@ -178,8 +198,16 @@ impl ShardLeader {
 
     /// Returns whether the leader could do more right now, without any new input.
     pub(super) fn has_background_work(&self) -> bool {
-        (self.sweep_due || !self.ready_keys.is_empty()) && self.can_accept_writes()
+        (self.can_sweep() || self.can_serve_blocked()) && self.can_accept_writes()
             || self.parked.has_ready_work()
+    }
+
+    fn can_sweep(&self) -> bool {
+        self.sweep_due && !self.sweep_loads.is_loading()
+    }
+
+    fn can_serve_blocked(&self) -> bool {
+        !self.ready_keys.is_empty() && !self.blocked_loads.is_loading()
     }
 
     fn proposed_batch_count(&self) -> u64 {
@@ -225,14 +253,14 @@ impl ShardLeader {
     }
 
     /// Runs the first steps of `work`. `waited` is how long its first step has already been blocked on other leaders.
-    /// `loaded` has the stored keys for which that step has been parked.
+    /// `loads` has the reads for which that step has been parked.
     pub(super) fn run_work(
         &mut self,
         view: LeaderView<'_>,
         origin: WorkOrigin,
         work: &ClientWork,
         waited: Duration,
-        loaded: &[DataKey],
+        mut loads: CommandLoads,
         results: &mut WorkResults,
     ) {
         if !origin.is_for_term(self.term) {
@@ -252,7 +280,8 @@ impl ShardLeader {
         let mut operations = 0;
         for step in &work.steps {
             self.step += 1;
-            let mut keyspace = Keyspace::new(&mut self.data, view.region, view.context);
+            let mut keyspace =
+                Keyspace::new(&mut self.data, view.region, view.context).parkable(&loads);
             (keyspace.db, keyspace.protocol) = (db, work.protocol);
             if work.steps.len() > 1 && steps % PREFETCHED_STEPS == 0 {
                 let next = work.steps[steps..].iter().take(PREFETCHED_STEPS);
@@ -262,7 +291,6 @@ impl ShardLeader {
                 }));
             }
             let reply_start = replies.len();
-            keyspace.loaded_keys = Some(loaded).filter(|keys| keys.len() < PARKS_PER_COMMAND_MAX);
             match step {
                 WorkStep::Command(call) => {
                     let reply =
@@ -329,29 +357,36 @@ impl ShardLeader {
                     }
                 }
             }
-            let missed = keyspace.missed_key.take();
-            if missed.is_some() || keyspace.damage.is_some() && view.has_healthy_peer {
-                // The step was undone. It runs again once its key is loaded, or on the next leader.
+            if keyspace.has_missed() || keyspace.damage.is_some() && view.has_healthy_peer {
+                // The step was undone. It runs again once its data is loaded, or on the next leader.
                 view.context
                     .turn_operations
                     .update(|used| used + keyspace.operations());
                 replies.truncate(reply_start);
+                match step {
+                    WorkStep::Command(call) => keyspace.load_too(call.keys()),
+                    WorkStep::Watch(keys) => keyspace.load_too(keys),
+                    // A transaction continues after a miss, so each of its commands has reported its own.
+                    WorkStep::Transaction(..) => {}
+                }
+                let missed = keyspace.into_missed_attempt();
                 self.notify_key_changes(view);
                 if steps > 0 {
                     break;
                 }
-                let parked = missed.and_then(|key| {
-                    Some(ParkedWork {
-                        loaded: view.context.loader?.start_load(&key)?,
-                        keys: [loaded, &[key]].concat(),
-                        work: work.clone(),
-                        waited,
-                    })
-                });
-                return match parked {
-                    Some(parked) => self.parked.insert(origin, parked),
-                    None => results.push((origin, WorkResult::Retry)),
+                let Some(missed) = missed else {
+                    return results.push((origin, WorkResult::Retry));
                 };
+                loads.start(view.context.loader, view.region, missed);
+                let work = work.clone();
+                return self.parked.insert(
+                    origin,
+                    ParkedWork {
+                        work,
+                        waited,
+                        loads,
+                    },
+                );
             }
             (db, steps) = (keyspace.db, steps + 1);
             operations += keyspace.operations();
@@ -359,7 +394,7 @@ impl ShardLeader {
             self.notify_key_changes(view);
             // As in Redis, a blocked client gets a pushed element before any later command can take it.
             if matches!(step, WorkStep::Watch(_))
-                || !self.ready_keys.is_empty()
+                || self.can_serve_blocked()
                 || !self.can_accept_writes()
                     && (writes || self.data.overlay.open_batch_bytes() > before)
                 || replies.len() >= WORK_REPLY_BYTES_MAX
@@ -395,10 +430,12 @@ impl ShardLeader {
             && let Some((origin, parked)) = self.parked.take_ready_work()
         {
             let ParkedWork {
-                work, waited, keys, ..
+                work,
+                waited,
+                loads,
             } = parked;
             match self.can_accept(&work) {
-                true => self.run_work(view, origin, &work, waited, &keys, results),
+                true => self.run_work(view, origin, &work, waited, loads, results),
                 false => results.push((origin, WorkResult::Retry)),
             }
         }
@@ -470,7 +507,9 @@ impl ShardLeader {
 
     /// Retries the blocked commands whose keys have been written.
     fn serve_blocked(&mut self, view: LeaderView<'_>) {
-        while let Some(key) = self.ready_keys.pop_front() {
+        while self.can_serve_blocked()
+            && let Some(key) = self.ready_keys.pop_front()
+        {
             let (mut from, mut drained) = (0, BTreeSet::new());
             while let Some(arrived) = self.blocked.next_waiter_step(&key, from, &drained) {
                 if !self.can_accept_writes() {
@@ -479,35 +518,42 @@ impl ShardLeader {
                 from = arrived + 1;
                 self.step += 1;
                 let command = self.blocked.get(arrived);
-                let mut keyspace = Keyspace::new(&mut self.data, view.region, view.context);
+                let mut keyspace = Keyspace::new(&mut self.data, view.region, view.context)
+                    .parkable(&self.blocked_loads);
                 (keyspace.db, keyspace.protocol) = (command.db, command.protocol);
                 let entry = command.call.command();
-                match keyspace.get(&key.1) {
-                    Ok(Some(record)) if entry.waits_for == Some(record.kind) => {}
-                    Ok(_) if entry.needs_key_while_blocked() => {}
+                let (mut has_run, mut can_serve_others) = (false, false);
+                let reply = keyspace.run_atomically(|keyspace| {
+                    let kind = keyspace.get(&key.1)?.map(|record| record.kind);
                     // A client that waits for a list keeps waiting if the key becomes a sorted set, and the other way around.
-                    Ok(Some(_)) => continue,
-                    Ok(None) if entry.waits_for == Some(ValueType::Stream) => {
-                        // A later waiter may belong to a consumer group.
-                        self.notify_key_changes(view);
-                        continue;
+                    has_run = kind.is_some() && kind == entry.waits_for
+                        || entry.needs_key_while_blocked();
+                    // If a stream is gone, a later waiter may belong to one of its consumer groups.
+                    can_serve_others =
+                        has_run || kind.is_some() || entry.waits_for == Some(ValueType::Stream);
+                    match has_run {
+                        true => check_reply_size(command.call.run(keyspace)),
+                        false => Ok(Resp::Nil),
                     }
-                    _ => {
-                        self.notify_key_changes(view);
-                        break;
-                    }
-                }
-                let reply = keyspace
-                    .run_atomically(|keyspace| check_reply_size(command.call.run(keyspace)));
+                });
                 let waits_for_successor = keyspace.damage.is_some() && view.has_healthy_peer;
-                let is_served = keyspace.wait.is_none() && !waits_for_successor;
+                let is_served = has_run && keyspace.wait.is_none() && !waits_for_successor;
                 drained.extend(keyspace.wait.take().and_then(|wait| wait.group));
+                if let Some(missed) = keyspace.into_missed_attempt() {
+                    self.blocked_loads
+                        .start(view.context.loader, view.region, missed);
+                    return self.ready_keys.push_front(key);
+                }
                 self.notify_key_changes(view);
                 if is_served {
+                    self.blocked_loads = CommandLoads::default();
                     let command = self.blocked.remove(arrived);
                     self.answer_blocked(view, &command, &reply, command.call.command().writes);
+                } else if !can_serve_others {
+                    break;
                 }
             }
+            self.blocked_loads = CommandLoads::default();
         }
     }
 
@@ -595,17 +641,26 @@ impl ShardLeader {
 
     /// Deletes expired keys, and serves the blocked commands that had to wait for room in a batch.
     pub(super) fn run_background_work(&mut self, view: LeaderView<'_>) {
-        if self.sweep_due && self.can_accept_writes() {
+        if self.can_sweep() && self.can_accept_writes() {
             let steps = (self.step - self.swept_at_step).min(SWEEP_KEYS_MAX as u64) as usize;
+            let halvings = self.sweep_loads.count.saturating_sub(SWEEP_FULL_LOADS);
+            let keys = (SWEEP_KEYS + steps).unbounded_shr(halvings as u32);
             self.step += 1;
-            self.swept_at_step = self.step;
-            let mut keyspace = Keyspace::new(&mut self.data, view.region, view.context);
+            let mut keyspace = Keyspace::new(&mut self.data, view.region, view.context)
+                .parkable(&self.sweep_loads);
             self.sweep_due = false;
             // If the store can't be read, the clients get that error too, and the next tick tries again.
             keyspace.run_atomically(|keyspace| {
-                self.sweep_due = keyspace.delete_expired(SWEEP_KEYS + steps, BATCH_BYTES_MAX)?;
+                self.sweep_due = keyspace.delete_expired(keys.max(1), BATCH_BYTES_MAX)?;
                 Ok(Resp::OK)
             });
+            if let Some(missed) = keyspace.into_missed_attempt() {
+                self.sweep_due = true;
+                self.sweep_loads
+                    .start(view.context.loader, view.region, missed);
+            } else {
+                (self.swept_at_step, self.sweep_loads) = (self.step, CommandLoads::default());
+            }
             self.notify_key_changes(view);
         }
         self.serve_blocked(view);
@@ -650,14 +705,17 @@ impl ShardLeader {
         self.wants_round = true;
     }
 
-    /// Sends the replies that no longer wait for anything.
-    pub(super) fn send_ready_replies(&mut self, applied: u64, results: &mut WorkResults) {
-        while self
-            .proposed
-            .pop_front_if(|index| *index <= applied)
-            .is_some()
-        {
-            self.data.on_batch_applied();
+    /// Sends the replies that no longer wait for anything. The store has the changes up to the log index `written`.
+    pub(super) fn send_ready_replies(
+        &mut self,
+        applied: u64,
+        written: u64,
+        results: &mut WorkResults,
+    ) {
+        self.data.drop_written_batches(written);
+        while let Some(index) = self.proposed.pop_front_if(|index| *index <= applied) {
+            self.data.overlay.mark_applied(index);
+            self.data.drop_written_batches(written);
             self.applied_batches += 1;
         }
         let (batch, round) = (self.applied_batches, self.confirmed_round);
@@ -705,23 +763,24 @@ fn are_watched_keys_unchanged(
     watched: &[WatchedKey],
 ) -> bool {
     let selected = keyspace.db;
-    // These reads can delete expired keys, and nothing would undo half of that, so they wait for the disk.
-    let loaded_keys = keyspace.loaded_keys.take();
     // An abort can reveal a change that isn't committed yet.
     keyspace.read_uncommitted |= !watched.is_empty();
-    let is_unchanged = watched.iter().all(|WatchedKey { db, key, since }| {
-        keyspace.db = *db;
-        let state = watches.get_mut(&(*db, key.clone()));
-        state.is_some_and(|state| {
-            since.term == term
-                && state.changed_in <= since.step
-                && keyspace
-                    .get(key)
-                    .is_ok_and(|record| record.is_some() == state.existed)
-        })
+    let outcome = keyspace.run_atomically(|keyspace| {
+        for WatchedKey { db, key, since } in watched {
+            keyspace.db = *db;
+            match watches.get_mut(&(*db, key.clone())) {
+                Some(state)
+                    if since.term == term
+                        && state.changed_in <= since.step
+                        && keyspace.get(key)?.is_some() == state.existed => {}
+                _ => return Ok(Resp::NilArray),
+            }
+        }
+        Ok(Resp::OK)
     });
-    (keyspace.db, keyspace.loaded_keys) = (selected, loaded_keys);
-    is_unchanged
+    keyspace.db = selected;
+    keyspace.load_too(watched.iter().map(|watched| &watched.key));
+    outcome == Resp::OK
 }
 
 fn run_transaction(keyspace: &mut Keyspace<'_>, queued: &[QueuedCommand], replies: &mut Vec<u8>) {

@@ -12,6 +12,7 @@ mod salvage;
 mod transfer;
 mod watches;
 mod work;
+pub(crate) mod writes;
 
 use core::ops::Range;
 use core::time::Duration;
@@ -32,7 +33,7 @@ use kvorum::{Error, NodeId, Result};
 use self::disk::ShardDisk;
 pub use self::disk::{create_shards, import_chunk};
 pub use self::export::ShardExport;
-use self::leader::{LeaderView, ShardLeader};
+use self::leader::{LeaderView, ShardLeader, StoredLeaderState};
 pub(crate) use self::members::WantedMembers;
 use self::members::{MemberChange, next_membership_change};
 use self::parts::{ApplyAction, batch_part, is_batch_continuation, next_apply_action};
@@ -44,8 +45,10 @@ pub(crate) use self::work::WorkOrigin;
 pub use self::work::{
     ClientWork, QueuedCommand, ShardMark, WatchedKey, WorkDone, WorkResult, WorkStep,
 };
-use crate::data::{CommandContext, KeyCounts, ShardHeader};
-use crate::limits::{DATABASES, KEPT_LOG_BYTES_MAX, KEPT_LOG_ENTRIES_MAX};
+use self::writes::WriteQueue;
+use crate::data::loader::{BackgroundRead, StoreLoader};
+use crate::data::{CommandContext, CommandLoads, KeyCounts, StoreRegion};
+use crate::limits::{DATABASES, KEPT_LOG_BYTES_MAX, KEPT_LOG_ENTRIES_MAX, STORED_LOG_BYTES_MIN};
 
 /// How long a leader waits before it starts again on a snapshot that it was unable to read.
 const SNAPSHOT_RETRY: Duration = Duration::from_secs(30);
@@ -102,6 +105,16 @@ fn has_store_work(ready: &Ready) -> bool {
     ready.write.is_some() || !ready.committed.is_empty()
 }
 
+/// A log write that needs no fsync, and waits for the storage thread.
+#[derive(Debug)]
+struct QueuedLogWrite {
+    /// Its number in the node's queue.
+    number: u64,
+    raft_id: u64,
+    /// The messages of an entry that this write both commits and applies.
+    published: Vec<[Bytes; 2]>,
+}
+
 /// One replica of a shard.
 #[derive(Debug)]
 pub struct ShardReplica {
@@ -117,6 +130,10 @@ pub struct ShardReplica {
     deferred: VecDeque<Ready>,
     /// Set once this replica is the leader and has applied all entries of earlier terms.
     leader: Option<ShardLeader>,
+    /// The read that this replica needs before it can lead, and the last entry that the read reflects.
+    leader_read: Option<(LogPosition, BackgroundRead<Result<StoredLeaderState>>)>,
+    /// These writes are older than those in `unsynced`.
+    unwritten: VecDeque<QueuedLogWrite>,
     /// The log writes that wait for an fsync. Each has its node-wide sequence number and its Raft write id.
     unsynced: VecDeque<(u64, u64)>,
     /// The size of the applied entries that are still in the log, in bytes.
@@ -142,7 +159,8 @@ impl ShardReplica {
         settings: ReplicaSettings,
         now: Mono,
     ) -> Result<Self> {
-        let (disk, durable) = ShardDisk::open(store, shard as u8)?;
+        let (mut disk, durable) = ShardDisk::open(store, shard as u8)?;
+        disk.stored_log_bytes_min = STORED_LOG_BYTES_MIN / 100 * settings.kept_log_percent;
         if disk.has_spare_data().unwrap_or(false) {
             // This only frees space, so a full or damaged disk needn't keep the node from starting.
             drop(disk.clear_spare_region());
@@ -169,6 +187,8 @@ impl ShardReplica {
             ready: Ready::default(),
             deferred: VecDeque::new(),
             leader: None,
+            leader_read: None,
+            unwritten: VecDeque::new(),
             unsynced: VecDeque::new(),
             kept_bytes,
             compact_after: 0,
@@ -182,6 +202,10 @@ impl ShardReplica {
         })
     }
 
+    pub(crate) fn set_write_queue(&mut self, queue: &Arc<WriteQueue>) {
+        self.disk.queue = Some(Arc::clone(queue));
+    }
+
     /// Returns the replica's role, term, leader and commit index. If it has diverged, the node must discard its store.
     #[must_use]
     pub fn status(&self) -> GroupStatus {
@@ -191,7 +215,8 @@ impl ShardReplica {
     /// Returns the index of the last entry that this replica has applied.
     #[must_use]
     pub fn applied(&self) -> u64 {
-        self.disk.state.applied
+        // The only member queues an entry's changes before the entry is committed.
+        self.disk.state.applied.min(self.raft.status().commit)
     }
 
     /// Returns how many reads the row cache has answered in this term, or 0 on a follower.
@@ -237,7 +262,7 @@ impl ShardReplica {
     /// # Errors
     /// Fails if the store can't be read.
     pub fn counts(&self) -> Result<[KeyCounts; DATABASES]> {
-        Ok(ShardHeader::load(self.disk.region())?.key_counts())
+        self.disk.key_counts()
     }
 
     /// Starts reading the shard's data as of the last applied entry.
@@ -258,7 +283,7 @@ impl ShardReplica {
             );
             return Err(Error::Unavailable { detail });
         }
-        ShardExport::new(Arc::clone(&self.disk.store), self.disk.region().prefix)
+        ShardExport::new(&self.disk)
     }
 
     /// Returns the end of the log, if this replica leads a group whose committed members don't include `node`.
@@ -303,7 +328,7 @@ impl ShardReplica {
 
     pub(crate) fn has_background_work(&self) -> bool {
         !self.is_write_stalled()
-            && (self.sender.can_send()
+            && (self.sender.can_send(&self.disk)
                 || self
                     .leader
                     .as_ref()
@@ -344,7 +369,7 @@ impl ShardReplica {
         let accepts_work = self.can_accept(work);
         match self.leader_and_view(now, context) {
             Some((leader, view)) if accepts_work => {
-                leader.run_work(view, origin, work, waited, &[], results)
+                leader.run_work(view, origin, work, waited, CommandLoads::default(), results)
             }
             _ => results.push((origin, WorkResult::Retry)),
         }
@@ -443,11 +468,25 @@ impl ShardReplica {
         self.members().members().nth(1).is_none()
     }
 
-    pub(crate) fn on_synced(&mut self, now: Mono, writes: u64, results: &mut WorkResults) {
+    pub(crate) fn on_synced(&mut self, now: Mono, writes: u64, out: &mut ShardOutput) {
+        self.report_written_entries(now, out);
         while let Some((_, id)) = self.unsynced.pop_front_if(|(write, _)| *write <= writes) {
             self.raft.persisted(now, id);
         }
-        self.step_down_if_deposed(results);
+        self.step_down_if_deposed(&mut out.results);
+    }
+
+    /// Tells Raft about the finished log writes that need no fsync, and returns whether there were any.
+    fn report_written_entries(&mut self, now: Mono, out: &mut ShardOutput) -> bool {
+        let count = self.unwritten.len();
+        while let Some(write) = self
+            .unwritten
+            .pop_front_if(|write| self.disk.is_written(write.number))
+        {
+            self.raft.persisted(now, write.raft_id);
+            out.published.extend(write.published);
+        }
+        self.unwritten.len() < count
     }
 
     /// Must follow every call that can depose the leader, so that a former leader never runs a command.
@@ -555,7 +594,11 @@ impl ShardReplica {
             leader.run_background_work(view);
             leader.resume_parked(view, &mut out.results);
         }
-        match self.drive_raft(now, context.is_time_known, out) {
+        let failed_write = self.disk.queue.as_ref().and_then(|it| it.problem());
+        match self
+            .drive_raft(now, context, out)
+            .and(failed_write.map_or(Ok(()), Err))
+        {
             Err(why) if matches!(why, Error::DiskFull { .. }) || self.is_sstable_damage(&why) => {
                 self.problem = Some(why);
                 Ok(())
@@ -572,10 +615,16 @@ impl ShardReplica {
         }
     }
 
-    fn drive_raft(&mut self, now: Mono, is_time_known: bool, out: &mut ShardOutput) -> Result<()> {
+    fn drive_raft(
+        &mut self,
+        now: Mono,
+        context: CommandContext<'_>,
+        out: &mut ShardOutput,
+    ) -> Result<()> {
+        self.disk.update_written_index();
         match self
             .sender
-            .send_next_pieces(now, &self.raft, &self.disk, out)
+            .send_next_pieces(now, &self.raft, &self.disk, context.loader, out)
         {
             Err(why) if self.is_sstable_damage(&why) => {
                 self.sender.abort_and_pause_until(now.after(SNAPSHOT_RETRY))
@@ -584,10 +633,12 @@ impl ShardReplica {
         }
         loop {
             self.collect_raft_output(now, out);
-            let progressed = self.persist_raft_write(now, out)? | self.apply_committed(now, out)?;
+            self.persist_raft_write(out)?;
+            let progressed =
+                self.report_written_entries(now, out) | self.apply_committed(now, out)?;
             self.step_down_if_deposed(&mut out.results);
-            if is_time_known
-                && let Err(why) = self.start_leading_if_ready(now)
+            if context.is_time_known
+                && let Err(why) = self.start_leading_if_ready(now, context.loader)
                 && !self.is_sstable_damage(&why)
             {
                 return Err(why);
@@ -597,8 +648,9 @@ impl ShardReplica {
                     leader.confirmed_round = leader.confirmed_round.max(round);
                 }
             }
+            let applied = self.applied();
             if let Some(leader) = &mut self.leader {
-                leader.send_ready_replies(self.disk.state.applied, &mut out.results);
+                leader.send_ready_replies(applied, self.disk.written_index, &mut out.results);
             }
             if has_store_work(&self.ready) {
                 return Ok(());
@@ -610,7 +662,7 @@ impl ShardReplica {
                 return self.compact_log(now, out);
             }
             self.receiver
-                .store_next_piece(now, &mut self.raft, &self.disk, out)?;
+                .store_next_piece(now, &mut self.raft, &mut self.disk, out)?;
             self.step_down_if_deposed(&mut out.results);
         }
     }
@@ -656,29 +708,32 @@ impl ShardReplica {
         }
     }
 
-    /// Returns whether the store can accept a write without stalling. If not, asks the driver to call
-    /// `Store::make_room`.
+    /// Returns whether a write can be made without waiting. If not, asks the driver to make room.
     fn check_write_capacity(&self, out: &mut ShardOutput) -> bool {
+        if let Some(queue) = &self.disk.queue {
+            return queue.check_capacity();
+        }
         let needs_room = !out.ignores_room && self.disk.store.needs_room();
         out.wants_room |= needs_room;
         !needs_room
     }
 
-    /// Stores Raft's pending write, and returns whether Raft can go on without waiting for an fsync.
-    fn persist_raft_write(&mut self, now: Mono, out: &mut ShardOutput) -> Result<bool> {
+    /// Stores Raft's pending write.
+    fn persist_raft_write(&mut self, out: &mut ShardOutput) -> Result<()> {
         let Some(write) = self
             .ready
             .write
             .as_ref()
             .filter(|_| self.check_write_capacity(out))
         else {
-            return Ok(false);
+            return Ok(());
         };
         // Terms, votes and snapshots always wait for an fsync, because forgetting them could elect two leaders.
         let needs_fsync = self.settings.fsyncs_entries
             || write.hard != self.disk.state.hard
             || write.snapshot.is_some()
             || !self.unsynced.is_empty();
+        let mut published = Vec::new();
         // The only member commits an entry by storing it. Writing just the effects does the same with half the bytes.
         if let [
             entry @ LogEntry {
@@ -689,25 +744,17 @@ impl ShardReplica {
             && !needs_fsync
             && self.leader.is_some()
             && self.is_only_member()
-            && [self.applied() + 1, self.last_index()] == [entry.position.index; 2]
+            && [self.disk.state.applied + 1, self.last_index()] == [entry.position.index; 2]
             && batch_part(entry).is_none()
         {
-            out.published.extend(self.disk.apply_unlogged(entry)?);
+            published = self.disk.apply_unlogged(entry)?;
             self.kept_bytes += entry.command_bytes();
-            self.raft.persisted(now, write.id);
-            self.ready.write = None;
-            return Ok(true);
+        } else if needs_fsync {
+            // The fsync flushes the store's buffer, which saves a `write` system call.
+            self.disk.append_to_log(write, Durability::Memory)?;
+        } else {
+            self.disk.append_to_log(write, Durability::Os)?;
         }
-        // If an fsync follows, leave the write in the store's buffer. The fsync flushes that buffer, which saves this
-        // thread a `write` system call.
-        self.disk.append_to_log(
-            write,
-            if needs_fsync {
-                Durability::Memory
-            } else {
-                Durability::Os
-            },
-        )?;
         if write.snapshot.is_some() {
             self.kept_bytes = 0;
             self.incomplete_batch.clear();
@@ -717,10 +764,15 @@ impl ShardReplica {
             out.writes += 1;
             self.unsynced.push_back((out.writes, write.id));
         } else {
-            self.raft.persisted(now, write.id);
+            self.disk.request_writes();
+            self.unwritten.push_back(QueuedLogWrite {
+                number: self.disk.last_write,
+                raft_id: write.id,
+                published,
+            });
         }
         self.ready.write = None;
-        Ok(!needs_fsync)
+        Ok(())
     }
 
     /// Applies the committed entries, and returns whether there were any.
@@ -777,17 +829,35 @@ impl ShardReplica {
     }
 
     /// Starts running commands once this replica has won an election and its store reflects its whole log.
-    fn start_leading_if_ready(&mut self, now: Mono) -> Result<()> {
-        if self.leader.is_none() && self.applied() == self.last_index() {
-            let status = self.raft.status();
-            if status.role == GroupRole::Leader {
-                self.leader = Some(ShardLeader::new(
-                    status.hard.term,
-                    now,
-                    self.disk.region(),
-                    self.settings,
-                )?);
-            }
+    fn start_leading_if_ready(
+        &mut self,
+        now: Mono,
+        loader: Option<&dyn StoreLoader>,
+    ) -> Result<()> {
+        let (status, last) = (self.raft.status(), self.raft.log().last());
+        self.leader_read.take_if(|(position, _)| *position != last);
+        if self.leader.is_some() || status.role != GroupRole::Leader || self.applied() != last.index
+        {
+            return Ok(());
+        }
+        if !self.disk.has_written_all_entries() {
+            self.disk.request_writes();
+            return Ok(());
+        }
+        let (prefix, mutant) = (self.disk.region().prefix, self.settings.raft.mutant);
+        let load =
+            move |store: &Store| StoredLeaderState::load(StoreRegion { store, prefix }, mutant);
+        let (_, read) = self
+            .leader_read
+            .get_or_insert_with(|| (last, BackgroundRead::start(loader, &self.disk.store, load)));
+        if let Some(stored) = read.take_result() {
+            self.leader_read = None;
+            self.leader = Some(ShardLeader::new(
+                status.hard.term,
+                now,
+                stored?,
+                self.settings,
+            ));
         }
         Ok(())
     }

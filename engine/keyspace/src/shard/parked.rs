@@ -1,4 +1,4 @@
-//! The work that waits on the leader while a key is read from a slow disk.
+//! The work that waits on the leader while its data is read from the disk.
 //!
 //! Its first step has been undone, and runs again from the start. To the rest of the system, parked work is therefore
 //! just a request that the network has delayed.
@@ -7,21 +7,18 @@ use core::time::Duration;
 use std::collections::BTreeMap;
 
 use super::{ClientWork, WorkOrigin, WorkResult, WorkResults};
-use crate::data::DataKey;
-use crate::data::loader::LoadSignal;
+use crate::data::CommandLoads;
 
 #[derive(Debug)]
 pub(super) struct ParkedWork {
     pub(super) work: ClientWork,
     pub(super) waited: Duration,
-    /// The stored keys that the first step has missed so far. The last one is being loaded.
-    pub(super) keys: Vec<DataKey>,
-    pub(super) loaded: LoadSignal,
+    pub(super) loads: CommandLoads,
 }
 
 impl ParkedWork {
     fn is_ready(&self) -> bool {
-        self.loaded.get().is_some()
+        !self.loads.is_loading()
     }
 }
 

@@ -82,8 +82,5 @@ pub fn salvage_shard(store: &Arc<Store>, shard: usize) -> Result<(ShardExport, u
         .iter()
         .map(|counts| counts.keys)
         .sum();
-    Ok((
-        ShardExport::new(Arc::clone(store), disk.region().prefix)?,
-        keys,
-    ))
+    Ok((ShardExport::new(&disk)?, keys))
 }

@@ -1,9 +1,9 @@
 //! Streams a shard to a replica that the log can't bring up to date, while both nodes keep serving clients.
 //!
-//! The leader reads its data in key order, one piece per turn, and the receiver writes each piece to its spare region.
+//! The leader reads its data in key order, one piece at a time, and the receiver writes each piece to its spare region.
 //! The data keeps changing in the meantime, so each piece also has the entries that were applied since the last one.
 //! Entries are plain puts and deletes, which give the same result on a key that isn't copied yet. ZooKeeper's fuzzy
-//! snapshots rely on the same property.
+//! snapshots rely on the same property. The keys of a piece may be newer than its entries, but never older.
 //!
 //! The last piece therefore leaves the receiver at the leader's current index, however long the transfer took. Neither
 //! node holds more than a window of pieces in memory, and the leader can keep compacting its log and its store.
@@ -20,7 +20,8 @@ use kvorum::replication::{GroupConfig, LogPosition, Payload, Raft, ReplicaId, Re
 use super::ShardOutput;
 use super::disk::ShardDisk;
 use super::export::export_pairs;
-use crate::data::DataKey;
+use crate::data::loader::{BackgroundRead, StoreLoader};
+use crate::data::{DataKey, StoreRegion};
 use crate::limits::{BATCH_BYTES_MAX, SNAPSHOT_PIECE_BYTES, SNAPSHOT_PIECES_IN_FLIGHT_MAX};
 
 /// How long a sender first waits for a receipt before it repeats its pieces. The wait doubles with each repetition.
@@ -115,11 +116,22 @@ impl TransferMessage {
     }
 }
 
+/// What a transfer does for its next piece.
+#[derive(Debug)]
+enum TransferStage {
+    /// Reads the keys from this one on.
+    Keys(DataKey),
+    /// Waits for the piece, and for the stage after it.
+    Reading(BackgroundRead<Result<(SnapshotPiece, Self)>>),
+    /// Sends the entries that were applied while the last keys were read.
+    LastEntries,
+    Done,
+}
+
 #[derive(Debug)]
 struct OutgoingTransfer {
     id: TransferId,
-    /// The key at which the next piece starts, or `None` after the last piece.
-    next_key: Option<DataKey>,
+    stage: TransferStage,
     next_sequence: u64,
     /// The last log index that the pieces so far include.
     index: u64,
@@ -134,8 +146,14 @@ struct OutgoingTransfer {
 }
 
 impl OutgoingTransfer {
-    fn can_send(&self) -> bool {
-        self.next_key.is_some()
+    fn can_send(&self, disk: &ShardDisk) -> bool {
+        let is_ready = match &self.stage {
+            TransferStage::Keys(_) => self.index <= disk.written_index,
+            TransferStage::Reading(read) => read.is_finished(),
+            TransferStage::LastEntries => true,
+            TransferStage::Done => false,
+        };
+        is_ready
             && self.in_flight.len() < self.window_pieces
             && self
                 .in_flight
@@ -145,15 +163,11 @@ impl OutgoingTransfer {
                 < 2 * BATCH_BYTES_MAX
     }
 
-    fn read_piece(
-        &mut self,
-        raft: &Raft,
-        disk: &ShardDisk,
-        piece_bytes: usize,
-    ) -> Result<SnapshotPiece> {
-        let (mut changes, mut bytes, mut pairs) = (Vec::new(), 0, Vec::new());
+    /// Starts a piece with the entries up to `last`, or with as many as fit.
+    fn start_piece(&mut self, raft: &Raft, last: u64) -> SnapshotPiece {
+        let (mut changes, mut bytes) = (Vec::new(), 0);
         for entry in raft.log().after(self.index) {
-            if self.index == disk.state.applied || bytes >= BATCH_BYTES_MAX {
+            if self.index == last || bytes >= BATCH_BYTES_MAX {
                 break;
             }
             if let Payload::Command(command) = &entry.payload {
@@ -162,36 +176,59 @@ impl OutgoingTransfer {
             }
             self.index += 1;
         }
-        if let Some(from) = self
-            .next_key
-            .as_ref()
-            .filter(|_| self.index == disk.state.applied)
-        {
-            // The copy must advance faster than clients can add data ahead of it.
-            let bytes = piece_bytes.max(2 * bytes).min(2 * BATCH_BYTES_MAX);
-            let range = disk.region().range(from, &[u8::MAX])?;
-            self.next_key = export_pairs(range, bytes, |_| true, &mut pairs)?;
-        }
-        let term = raft
-            .log()
-            .term_at(self.index)
-            .filter(|_| self.next_key.is_none());
         self.next_sequence += 1;
-        Ok(SnapshotPiece {
+        SnapshotPiece {
             transfer: self.id,
             sequence: self.next_sequence - 1,
             changes,
-            pairs: pairs.into(),
-            end: term.map(|term| {
-                (
-                    LogPosition {
-                        term,
-                        index: self.index,
-                    },
-                    disk.state.config.clone(),
-                )
-            }),
-        })
+            pairs: Bytes::new(),
+            end: None,
+        }
+    }
+
+    /// Returns the next piece, or `None` while it's being read.
+    fn next_piece(
+        &mut self,
+        raft: &Raft,
+        disk: &ShardDisk,
+        loader: Option<&dyn StoreLoader>,
+        piece_bytes: usize,
+    ) -> Result<Option<SnapshotPiece>> {
+        if let TransferStage::Keys(from) = &self.stage {
+            let (from, prefix) = (from.clone(), disk.region().prefix);
+            let mut piece = self.start_piece(raft, disk.written_index);
+            if self.index < disk.written_index {
+                return Ok(Some(piece));
+            }
+            // The copy must advance faster than clients can add data ahead of it.
+            let bytes = piece_bytes
+                .max(2 * piece.size_bytes())
+                .min(2 * BATCH_BYTES_MAX);
+            self.stage =
+                TransferStage::Reading(BackgroundRead::start(loader, &disk.store, move |store| {
+                    let range = StoreRegion { store, prefix }.range(&from, &[u8::MAX])?;
+                    let mut pairs = Vec::new();
+                    let next = export_pairs(range, bytes, |_| true, &mut pairs)?;
+                    piece.pairs = pairs.into();
+                    Ok((
+                        piece,
+                        next.map_or(TransferStage::LastEntries, TransferStage::Keys),
+                    ))
+                }));
+        }
+        if let TransferStage::Reading(read) = &self.stage {
+            return Ok(read.take_result().transpose()?.map(|(piece, stage)| {
+                self.stage = stage;
+                piece
+            }));
+        }
+        let index = disk.state.applied;
+        let mut piece = self.start_piece(raft, index);
+        if let Some(term) = raft.log().term_at(index).filter(|_| self.index == index) {
+            piece.end = Some((LogPosition { term, index }, disk.state.config.clone()));
+            self.stage = TransferStage::Done;
+        }
+        Ok(Some(piece))
     }
 }
 
@@ -217,8 +254,8 @@ impl SnapshotSender {
         }
     }
 
-    pub(super) fn can_send(&self) -> bool {
-        self.transfers.values().any(OutgoingTransfer::can_send)
+    pub(super) fn can_send(&self, disk: &ShardDisk) -> bool {
+        self.transfers.values().any(|it| it.can_send(disk))
     }
 
     /// Returns, for each transfer, the index after which it still needs the log.
@@ -238,6 +275,7 @@ impl SnapshotSender {
         now: Mono,
         raft: &Raft,
         disk: &ShardDisk,
+        loader: Option<&dyn StoreLoader>,
         out: &mut ShardOutput,
     ) -> Result<()> {
         let term = raft.status().hard.term;
@@ -261,9 +299,10 @@ impl SnapshotSender {
             }
             let transfer = self.transfers.entry(member).or_insert_with(|| {
                 self.started += 1;
+                disk.request_writes();
                 OutgoingTransfer {
                     id: [term, self.started],
-                    next_key: Some(DataKey::new()),
+                    stage: TransferStage::Keys(DataKey::new()),
                     next_sequence: 0,
                     index: disk.state.applied,
                     in_flight: VecDeque::new(),
@@ -279,9 +318,9 @@ impl SnapshotSender {
                 transfer.backoff = RESEND_AFTER_MAX.min(2 * transfer.backoff);
                 (transfer.resend_at, sent) = (now.after(transfer.backoff), 0);
             }
-            if transfer.can_send() {
-                let piece = transfer.read_piece(raft, disk, self.piece_bytes)?;
-                transfer.in_flight.push_back(piece);
+            if transfer.can_send(disk) {
+                let piece = transfer.next_piece(raft, disk, loader, self.piece_bytes)?;
+                transfer.in_flight.extend(piece);
             }
             let pieces = transfer.in_flight.range(sent..).cloned();
             out.transfers
@@ -376,7 +415,7 @@ impl SnapshotReceiver {
         &mut self,
         now: Mono,
         raft: &mut Raft,
-        disk: &ShardDisk,
+        disk: &mut ShardDisk,
         out: &mut ShardOutput,
     ) -> Result<()> {
         let Some(transfer) = &mut self.0 else {

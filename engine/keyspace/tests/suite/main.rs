@@ -19,3 +19,4 @@ mod snapshots;
 mod stalls;
 mod streams;
 mod strings;
+mod write_queue;

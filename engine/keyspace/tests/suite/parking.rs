@@ -8,6 +8,7 @@ use crate::cluster::{Sim, format_reply};
 fn with_slow_disks() -> Sim {
     let mut sim = Sim::three_nodes(1);
     sim.run_command(&["MSET", "hot", "1", "cold", "5"]);
+    sim.advance_one_ms();
     sim.run_command(&["GET", "hot"]);
     (1..=3).for_each(|node| degrade_disk(&mut sim, node));
     sim.advance_one_ms();
@@ -62,4 +63,62 @@ fn a_parked_pop_takes_nothing_after_its_client_has_left() {
     sim.disconnect(gone);
     sim.run_ms(500);
     assert_eq!(sim.run_pipeline(other, "LLEN jobs"), "1");
+}
+
+#[test]
+fn a_range_read_is_parked_and_then_sees_the_writes_that_passed_it() {
+    let mut sim = with_slow_disks();
+    let [parked, other] = [1; 2].map(|node| sim.connect(node));
+    sim.send_commands(parked, "KEYS *");
+    assert_eq!(sim.run_pipeline(other, "DEL hot"), "1");
+    assert_eq!(sim.poll_reply(parked), None);
+    assert_eq!(format_reply(&sim.wait_for_reply(parked)), "[cold]");
+}
+
+#[test]
+fn all_keys_of_a_command_are_loaded_together() {
+    let mut sim = with_slow_disks();
+    let (client, started_ms) = (sim.connect(1), sim.now_ms);
+    assert_eq!(sim.run_pipeline(client, "EXISTS a b c d e cold"), "1");
+    assert!((30..60).contains(&(sim.now_ms - started_ms)));
+}
+
+#[test]
+fn a_blocked_command_that_misses_the_cache_keeps_its_place_in_line() {
+    let mut sim = with_slow_disks();
+    let waiting = ["BRPOPLPUSH jobs taken 0", "BRPOP jobs 0"].map(|command| {
+        let client = sim.connect(1);
+        sim.send_commands(client, command);
+        sim.run_ms(200);
+        client
+    });
+    sim.run_command(&["LPUSH", "jobs", "a", "b"]);
+    assert_eq!(sim.poll_reply(waiting[0]), None);
+    assert_eq!(
+        waiting.map(|client| format_reply(&sim.wait_for_reply(client))),
+        ["a", "[jobs b]"]
+    );
+}
+
+#[test]
+fn a_sweep_that_misses_the_cache_deletes_every_expired_key() {
+    let mut sim = Sim::single_node();
+    let client = sim.connect(1);
+    for key in 0..40 {
+        sim.run_pipeline(
+            client,
+            &format!(
+                "SELECT {};SET s{key} 1 PX 100;HSET h{key} f 1;PEXPIRE h{key} 100",
+                key % 2
+            ),
+        );
+    }
+    degrade_disk(&mut sim, 1);
+    sim.run_until(|sim| {
+        sim.host(1).replicas()[0]
+            .counts()
+            .unwrap()
+            .iter()
+            .all(|db| db.keys == 0)
+    });
 }

@@ -6,7 +6,7 @@ use crate::cluster::Sim;
 
 const KEYS: u64 = 2000;
 
-fn contents(sim: &Sim, node: u32) -> Vec<u8> {
+pub(crate) fn contents(sim: &Sim, node: u32) -> Vec<u8> {
     let (mut export, mut data) = (sim.host(node).replicas()[0].export().unwrap(), Vec::new());
     while export.read_chunk(&mut data).unwrap() {}
     data
@@ -42,6 +42,10 @@ fn refill(interrupt: fn(&mut Sim)) -> usize {
     assert!(writes >= 100);
     sim.run_ms(1000);
     assert!(contents(&sim, 2) == contents(&sim, 3));
+    assert_eq!(
+        sim.host(2).replicas()[0].counts(),
+        sim.host(3).replicas()[0].counts()
+    );
     writes
 }
 

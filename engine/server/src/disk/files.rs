@@ -3,13 +3,16 @@
 use std::sync::Arc;
 
 use kvorum::storage::table::table_file_id;
+use kvorum::storage::wal::log_file_id;
 use kvorum::vfs::{File, FileAdvice, Lock, Vfs};
 use kvorum::{Error, Result};
 
+use super::monitor::{check_may_wait, may_wait};
 use super::{DiskMonitor, DiskOperation};
 
 /// The name of the folder itself in messages.
 const FOLDER: &str = "the store's folder";
+const PAGE_BYTES: u64 = 4096;
 
 #[derive(Debug)]
 pub(super) struct MonitoredDisk {
@@ -33,8 +36,14 @@ impl MonitoredDisk {
 
 impl Vfs for MonitoredDisk {
     fn open(&self, name: &str) -> Result<Box<dyn File>> {
+        let file = self.access(name, || self.disk.open(name))?;
+        let stale_end = match log_file_id(name) {
+            Some(_) => self.access(name, || file.len())?,
+            None => 0,
+        };
         Ok(Box::new(MonitoredFile {
-            file: self.access(name, || self.disk.open(name))?,
+            file,
+            stale: 0..stale_end,
             name: name.into(),
             monitor: Arc::clone(&self.monitor),
         }))
@@ -69,6 +78,10 @@ impl Vfs for MonitoredDisk {
         self.access(FOLDER, || self.disk.lock())
     }
 
+    fn check_may_wait(&self) -> Result<()> {
+        check_may_wait()
+    }
+
     fn sync_dir(&self) -> Result<()> {
         self.monitor
             .run(DiskOperation::Sync, &FOLDER.into(), || self.disk.sync_dir())
@@ -78,6 +91,8 @@ impl Vfs for MonitoredDisk {
 #[derive(Debug)]
 struct MonitoredFile {
     file: Box<dyn File>,
+    /// The part of a recycled WAL segment that no write has reached yet.
+    stale: core::ops::Range<u64>,
     name: Arc<str>,
     monitor: Arc<DiskMonitor>,
 }
@@ -88,15 +103,30 @@ impl File for MonitoredFile {
             .run(DiskOperation::Write, &self.name, || self.file.append(bytes))
     }
 
+    /// The first write to each page of a recycled WAL segment fills the rest of that page with zeros. Otherwise the kernel
+    /// would have to read the page if it isn't cached. The WAL is written in order, so only stale bytes are lost.
     fn write_at(&mut self, offset: u64, bytes: &[u8]) -> Result<()> {
+        let page_end = (offset + bytes.len() as u64).next_multiple_of(PAGE_BYTES);
+        let mut bytes = std::borrow::Cow::Borrowed(bytes);
+        if self.stale.start < page_end && page_end <= self.stale.end {
+            self.stale.start = page_end;
+            let padding = (page_end - offset) as usize - bytes.len();
+            bytes = [&bytes[..], &[0; PAGE_BYTES as usize][..padding]]
+                .concat()
+                .into();
+        }
         self.monitor.run(DiskOperation::Write, &self.name, || {
-            self.file.write_at(offset, bytes)
+            self.file.write_at(offset, &bytes)
         })
     }
 
     /// A part of an SSTable that fails to read twice is as lost as one with a wrong checksum. Reporting it as corruption
     /// gets the store replaced from the other replicas.
     fn read_at(&self, offset: u64, buffer: &mut [u8]) -> Result<usize> {
+        // An injected fault applies to cached pages too, or a small store would never notice it.
+        if !may_wait() && !self.monitor.has_fault() && self.file.read_cached_at(offset, buffer) {
+            return Ok(buffer.len());
+        }
         let mut read = || {
             self.monitor.run(DiskOperation::Read, &self.name, || {
                 self.file.read_at(offset, buffer)
@@ -128,12 +158,44 @@ impl File for MonitoredFile {
     fn try_clone(&self) -> Result<Box<dyn File>> {
         Ok(Box::new(Self {
             file: self.file.try_clone()?,
+            stale: 0..0,
             name: Arc::clone(&self.name),
             monitor: Arc::clone(&self.monitor),
         }))
     }
 
     fn advise(&self, advice: FileAdvice) {
-        self.file.advise(advice);
+        if may_wait() {
+            self.file.advise(advice);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use kvorum::storage::wal::log_file_name;
+    use kvorum::vfs::MemoryDisk;
+
+    use super::*;
+
+    #[test]
+    fn a_recycled_wal_segment_is_overwritten_in_whole_pages() {
+        let disk = MonitoredDisk::new(Arc::new(MemoryDisk::new()), &Arc::default());
+        for (name, padding) in [(log_file_name(1), 0), ("other".to_owned(), 9)] {
+            let mut expected = vec![9; 10_000];
+            disk.open(&name).unwrap().append(&expected).unwrap();
+            let mut file = disk.open(&name).unwrap();
+            for (from, to, padded_to) in [
+                (40, 100, 4096),
+                (100, 200, 200),
+                (200, 5000, 8192),
+                (5000, 9000, 9000),
+            ] {
+                expected[from..to].fill(1);
+                expected[to..padded_to].fill(padding);
+                file.write_at(from as u64, &expected[from..to]).unwrap();
+                assert!(file.read_all().unwrap() == expected, "{name} up to {to}");
+            }
+        }
     }
 }

@@ -61,8 +61,6 @@ pub(super) struct DiskHealth {
     counted_until: Duration,
     /// The time that the current series of slow reads and writes has taken.
     slow_time: Duration,
-    /// When a read last spanned two samples.
-    slow_read_at: Option<Duration>,
     pub(super) stall_cause: Option<String>,
 }
 
@@ -102,9 +100,6 @@ impl DiskHealth {
         for operation in self.slots.iter_mut().flatten() {
             let age = operation.age.map_or(Duration::ZERO, |age| age + step);
             operation.age = Some(age);
-            if operation.kind == DiskOperation::Read && !age.is_zero() {
-                self.slow_read_at = Some(self.now);
-            }
             if age < SLOW_AFTER {
                 continue;
             }
@@ -128,11 +123,6 @@ impl DiskHealth {
         if !self.was_troubled_within(STALL_ENDS_AFTER) {
             (self.stall_cause, self.slow_time) = (None, Duration::ZERO);
         }
-    }
-
-    pub(super) fn has_slow_reads(&self) -> bool {
-        self.slow_read_at
-            .is_some_and(|at| self.now < at + HEALTHY_AFTER)
     }
 
     fn was_troubled_within(&self, span: Duration) -> bool {

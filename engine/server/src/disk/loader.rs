@@ -1,136 +1,135 @@
-//! The threads that read keys for parked commands.
-//!
-//! A read from the page cache or a fast disk costs less than handing it to another thread and running its command twice.
-//! Commands are therefore parked only after the monitor has seen a slow read.
+//! The threads that read the store for parked commands, new leaders, snapshots and backups.
 
-use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
-use std::sync::{Arc, Mutex};
+use std::collections::VecDeque;
+use std::sync::{Arc, Condvar, Mutex, Weak};
 
-use bytes::Bytes;
+use kvorum::Result;
 use kvorum::storage::Store;
-use kvorum::{Error, Result};
-use kvorum_keyspace::internal::{KeyLoader, LoadSignal};
+use kvorum_keyspace::internal::{ReadJob, StoreLoader};
 use mio::Waker;
 
-use super::monitor::without_disk_access;
-use super::{DiskMonitor, spawn_thread};
+use super::monitor::try_without_waiting;
+use super::{NOT_POISONED, spawn_thread};
 
 const THREADS: usize = 4;
-/// The maximum number of loads that wait for a thread. Further commands are sent again later.
-const QUEUED_LOADS_MAX: usize = 1 << 10;
 
-type Load = (Vec<u8>, LoadSignal);
-
-/// A handle to the threads, which end when it is dropped.
-#[derive(Debug)]
+/// The jobs that wait for a thread. The threads last as long as the process.
+#[derive(Debug, Default)]
 pub(crate) struct LoaderPool {
-    store: Arc<Store>,
-    monitor: Arc<DiskMonitor>,
-    loads: SyncSender<Load>,
+    jobs: Mutex<VecDeque<Weak<dyn ReadJob>>>,
+    job_added: Condvar,
 }
 
 impl LoaderPool {
-    pub(crate) fn start(
-        store: &Arc<Store>,
-        monitor: &Arc<DiskMonitor>,
-        waker: &Arc<Waker>,
-    ) -> Result<Self> {
-        let (loads, queue) = sync_channel(QUEUED_LOADS_MAX);
-        let queue = Arc::new(Mutex::new(queue));
+    pub(crate) fn spawn(store: &Arc<Store>, waker: &Arc<Waker>) -> Result<Arc<Self>> {
+        let pool = Arc::new(Self::default());
         for _ in 0..THREADS {
-            let (queue, store, waker) = (Arc::clone(&queue), Arc::clone(store), Arc::clone(waker));
-            spawn_thread("loader", move || run_loads(&queue, &store, &waker))?;
+            let (pool, store, waker) =
+                (Arc::clone(&pool), Arc::downgrade(store), Arc::clone(waker));
+            spawn_thread("loader", move || {
+                while let (job, Some(store)) = (pool.wait_for_job(), store.upgrade()) {
+                    job.run(&store);
+                    // If the wakeup fails, the event loop sees the result on its next tick.
+                    drop(waker.wake());
+                }
+            })?;
         }
-        Ok(Self {
-            store: Arc::clone(store),
-            monitor: Arc::clone(monitor),
-            loads,
-        })
+        Ok(pool)
+    }
+
+    fn wait_for_job(&self) -> Arc<dyn ReadJob> {
+        let mut jobs = self.jobs.lock().expect(NOT_POISONED);
+        loop {
+            match jobs.pop_front().map(|job| job.upgrade()) {
+                Some(Some(job)) => return job,
+                Some(None) => {}
+                None => jobs = self.job_added.wait(jobs).expect(NOT_POISONED),
+            }
+        }
     }
 }
 
-fn run_loads(queue: &Mutex<Receiver<Load>>, store: &Store, waker: &Waker) {
-    let next = || queue.lock().ok()?.recv().ok();
-    while let Some((key, signal)) = next() {
-        // The command drops its reference if it times out or its client leaves.
-        if Arc::strong_count(&signal) > 1 {
-            // The command repeats the read, and handles any error.
-            drop(store.get(&key));
-            _ = signal.set(());
-            // If the wakeup fails, the event loop sees the signal on its next tick.
-            drop(waker.wake());
-        }
-    }
-}
-
-impl KeyLoader for LoaderPool {
-    fn try_get(&self, key: &[u8]) -> Option<Result<Option<Bytes>>> {
-        if !self.monitor.has_slow_reads() {
-            return Some(self.store.get(key));
-        }
-        match without_disk_access(|| self.store.get(key)) {
-            Err(Error::Overloaded { .. }) => None,
-            read => Some(read),
-        }
+impl StoreLoader for LoaderPool {
+    fn try_read(&self, read: &mut dyn FnMut()) -> bool {
+        try_without_waiting(read)
     }
 
-    fn start_load(&self, key: &[u8]) -> Option<LoadSignal> {
-        let signal = LoadSignal::default();
-        self.loads
-            .try_send((key.to_vec(), Arc::clone(&signal)))
-            .ok()?;
-        Some(signal)
+    fn start(&self, job: Weak<dyn ReadJob>) {
+        let mut jobs = self.jobs.lock().expect(NOT_POISONED);
+        // While the disk hangs, the jobs of commands that have timed out would pile up.
+        if jobs.len() == jobs.capacity() {
+            jobs.retain(|job| job.strong_count() > 0);
+        }
+        jobs.push_back(job);
+        drop(jobs);
+        self.job_added.notify_one();
     }
 }
 
 #[cfg(test)]
 mod tests {
     use core::time::Duration;
-    use std::time::Instant;
 
-    use kvorum::NodeId;
     use kvorum::storage::Options;
     use kvorum::vfs::MemoryDisk;
-    use mio::{Poll, Token};
+    use kvorum_keyspace::internal::BackgroundRead;
+    use mio::{Events, Poll, Token};
 
     use super::*;
     use crate::cluster::InjectedDiskFault;
+    use crate::disk::DiskMonitor;
     use crate::disk::files::MonitoredDisk;
 
-    #[track_caller]
-    fn wait_until(holds: impl Fn() -> bool) {
-        let started = Instant::now();
-        while !holds() {
-            assert!(started.elapsed() < Duration::from_secs(90));
-            std::thread::sleep(Duration::from_millis(5));
+    const KEYS: u8 = 8;
+
+    /// Returns a store that has each key in a block of its own.
+    fn flushed_store(monitor: &Arc<DiskMonitor>) -> Arc<Store> {
+        let disk = MonitoredDisk::new(Arc::new(MemoryDisk::new()), monitor);
+        let store = Store::open(Arc::new(disk), Options::default()).unwrap();
+        for key in 0..KEYS {
+            store.put(&[key], &[key; 20_000]).unwrap();
         }
+        store.flush().unwrap();
+        Arc::new(store)
     }
 
     #[test]
     fn a_hung_read_blocks_only_the_pool() {
-        let (folder, poll) = (tempfile::tempdir().unwrap(), Poll::new().unwrap());
-        let monitor = Arc::new(DiskMonitor::default());
-        monitor.start(NodeId(1), folder.path()).unwrap();
-        let disk = MonitoredDisk::new(Arc::new(MemoryDisk::new()), &monitor);
-        let store = Arc::new(Store::open(Arc::new(disk), Options::default()).unwrap());
-        let value = Bytes::from(vec![7; 20_000]);
-        store.put(b"cold", &value).unwrap();
-        store.put(b"hot", &value).unwrap();
-        store.flush().unwrap();
+        let (monitor, mut poll) = (Arc::default(), Poll::new().unwrap());
+        let store = flushed_store(&monitor);
         let waker = Arc::new(Waker::new(poll.registry(), Token(0)).unwrap());
-        let pool = LoaderPool::start(&store, &monitor, &waker).unwrap();
-        let is_cached = |key: &[u8]| {
-            pool.try_get(key)
-                .is_some_and(|read| read.unwrap().unwrap() == value)
-        };
-        store.get(b"hot").unwrap();
+        let pool = LoaderPool::spawn(&store, &waker).unwrap();
+        let is_cached = |key| pool.try_read(&mut || drop(store.get(&[key])));
+        // The first read hangs while it opens the SSTable, and the second in a block.
+        for key in 0..2 {
+            monitor.set_fault(Some(InjectedDiskFault::Slow(Duration::from_secs(90))));
+            let read = BackgroundRead::start(Some(&*pool), &store, move |store| store.get(&[key]));
+            std::thread::sleep(Duration::from_millis(20));
+            assert!((0..key).all(is_cached) && !is_cached(key) && read.take_result().is_none());
+            monitor.set_fault(None);
+            poll.poll(&mut Events::with_capacity(1), Some(Duration::from_secs(90)))
+                .unwrap();
+            assert_eq!(read.take_result().unwrap().unwrap().unwrap()[0], key);
+            assert!(is_cached(key) && store.first_corruption().is_none());
+        }
+    }
 
-        monitor.set_fault(Some(InjectedDiskFault::Slow(Duration::from_secs(90))));
-        let loaded = pool.start_load(b"cold").unwrap();
-        wait_until(|| monitor.has_slow_reads());
-        assert!(is_cached(b"hot") && !is_cached(b"cold") && loaded.get().is_none());
-        monitor.set_fault(None);
-        wait_until(|| loaded.get().is_some());
-        assert!(is_cached(b"cold") && store.first_corruption().is_none());
+    #[test]
+    fn a_scan_that_misses_the_cache_leaves_its_reused_cursor_intact() {
+        let store = flushed_store(&Arc::default());
+        for cached in 0..=KEYS {
+            let mut seen = Vec::new();
+            let is_complete = try_without_waiting(&mut || {
+                let mut range = store.prefix(b"").unwrap();
+                while let Ok(Some((_, value))) = range.next() {
+                    seen.push(value[0]);
+                }
+            });
+            assert_eq!(
+                (is_complete, seen),
+                (cached == KEYS, Vec::from_iter(0..cached))
+            );
+            store.get(&[cached]).unwrap();
+        }
     }
 }

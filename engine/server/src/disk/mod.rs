@@ -6,7 +6,7 @@
 //! | `monitor.rs` | Tracks the operations, injects faults, and probes a disk that is under suspicion |
 //! | `files.rs` | The file system that reports to the monitor |
 //! | `store.rs` | Opens a store on that file system |
-//! | `loader.rs` | The threads that read from a slow disk for parked commands |
+//! | `loader.rs` | The threads that make the reads that miss the cache |
 
 mod files;
 mod health;
@@ -18,12 +18,17 @@ use kvorum::{Error, Result};
 
 pub(crate) use self::health::DiskOperation;
 pub(crate) use self::loader::LoaderPool;
-pub(crate) use self::monitor::DiskMonitor;
-pub(crate) use self::store::MonitoredStore;
+pub(crate) use self::monitor::{DiskMonitor, disk_waits_of_this_thread};
+pub(crate) use self::store::open_monitored_store;
 
-fn spawn_thread(name: &str, run: impl FnOnce() + Send + 'static) -> Result<()> {
+pub(crate) const NOT_POISONED: &str = "a panic aborts the process, so no lock is poisoned";
+
+pub(crate) fn spawn_thread(
+    name: &str,
+    run: impl FnOnce() + Send + 'static,
+) -> Result<std::thread::Thread> {
     let started = std::thread::Builder::new().name(name.to_owned()).spawn(run);
     started
-        .map(drop)
+        .map(|handle| handle.thread().clone())
         .map_err(|why| Error::io(format!("cannot start the {name} thread: {why}")))
 }

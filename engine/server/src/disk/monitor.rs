@@ -1,7 +1,6 @@
 //! The disk's state that all of a node's threads share, and the two threads that keep it current.
 
 use core::cell::Cell;
-use core::sync::atomic::{AtomicBool, Ordering};
 use core::time::Duration;
 use std::path::Path;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard};
@@ -12,6 +11,7 @@ use kvorum::vfs::{OsDisk, Vfs};
 use kvorum::{Error, NodeId, Result};
 use kvorum_keyspace::internal::DiskTrouble;
 
+use super::NOT_POISONED;
 use super::files::MonitoredDisk;
 use super::health::{DiskHealth, DiskOperation, SAMPLE_EVERY};
 use crate::cluster::InjectedDiskFault;
@@ -21,16 +21,44 @@ const PROBE_EVERY: Duration = Duration::from_millis(200);
 /// The file in the store's folder that the probe writes.
 const PROBE_FILE: &str = "disk-probe";
 const PROBE_BYTES: usize = 512;
-const NOT_POISONED: &str = "a panic aborts the process, so no lock is poisoned";
 
-thread_local!(static MAY_USE_DISK: Cell<bool> = const { Cell::new(true) });
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum DiskAccess {
+    Allowed,
+    Forbidden,
+    /// An operation has failed because it was forbidden.
+    Rejected,
+}
 
-/// Runs `read`, and fails each of its file operations with [`Error::Overloaded`].
-pub(super) fn without_disk_access<T>(read: impl FnOnce() -> T) -> T {
-    MAY_USE_DISK.set(false);
-    let result = read();
-    MAY_USE_DISK.set(true);
-    result
+thread_local! {
+    static ACCESS: Cell<DiskAccess> = const { Cell::new(DiskAccess::Allowed) };
+    static WAITS: Cell<u64> = const { Cell::new(0) };
+}
+
+/// Runs `read`, and fails each file operation that the page cache can't answer. Returns whether there was none.
+pub(super) fn try_without_waiting(read: &mut dyn FnMut()) -> bool {
+    ACCESS.set(DiskAccess::Forbidden);
+    read();
+    ACCESS.replace(DiskAccess::Allowed) == DiskAccess::Forbidden
+}
+
+pub(super) fn may_wait() -> bool {
+    ACCESS.get() == DiskAccess::Allowed
+}
+
+pub(super) fn check_may_wait() -> Result<()> {
+    if may_wait() {
+        return Ok(());
+    }
+    ACCESS.set(DiskAccess::Rejected);
+    Err(Error::Overloaded {
+        detail: "this thread must not wait for the disk".to_owned(),
+    })
+}
+
+/// Returns the number of the calling thread's file operations that could have waited for the disk.
+pub(crate) fn disk_waits_of_this_thread() -> u64 {
+    WAITS.get()
 }
 
 #[derive(Debug, Default)]
@@ -45,8 +73,6 @@ pub(crate) struct DiskMonitor {
     /// No thread holds this lock while it waits for the disk.
     state: Mutex<MonitorState>,
     fault_changed: Condvar,
-    /// A copy from the last sample, which commands can check without the lock.
-    has_slow_reads: AtomicBool,
 }
 
 impl DiskMonitor {
@@ -60,10 +86,6 @@ impl DiskMonitor {
         self.repeat_on_thread("disk-monitor", SAMPLE_EVERY, move |monitor| {
             let previous = core::mem::replace(&mut sampled_at, Instant::now());
             monitor.lock().health.sample(sampled_at - previous);
-            let has_slow_reads = monitor.lock().health.has_slow_reads();
-            monitor
-                .has_slow_reads
-                .store(has_slow_reads, Ordering::Relaxed);
             let cause = monitor.lock().health.stall_cause.clone();
             match (core::mem::replace(&mut was_stalled, cause.is_some()), cause) {
                 (false, Some(cause)) => {
@@ -100,14 +122,15 @@ impl DiskMonitor {
                 std::thread::sleep(every);
             }
         })
+        .map(drop)
     }
 
     pub(crate) fn trouble(&self) -> Option<DiskTrouble> {
         self.lock().health.trouble()
     }
 
-    pub(super) fn has_slow_reads(&self) -> bool {
-        self.has_slow_reads.load(Ordering::Relaxed)
+    pub(super) fn has_fault(&self) -> bool {
+        self.lock().fault.is_some()
     }
 
     /// Sets whether any node reports trouble. This disk is then probed too, because an idle disk always looks healthy.
@@ -129,11 +152,8 @@ impl DiskMonitor {
         file: &Arc<str>,
         operation: impl FnOnce() -> Result<T>,
     ) -> Result<T> {
-        if !MAY_USE_DISK.get() {
-            return Err(Error::Overloaded {
-                detail: format!("{file} is on a slow disk"),
-            });
-        }
+        check_may_wait()?;
+        WAITS.set(WAITS.get() + 1);
         let mut state = self.lock();
         let slot = state.health.begin_operation(kind, file);
         let result = self

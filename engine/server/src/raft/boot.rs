@@ -7,9 +7,11 @@
 use core::time::Duration;
 use std::hash::{BuildHasher as _, RandomState};
 use std::rc::Rc;
+use std::sync::Arc;
 use std::time::Instant;
 
 use kvorum::base::codec::{Reader, put_varint};
+use kvorum::live::LiveStore;
 use kvorum::replication::ReplicaId;
 use kvorum::storage::{Durability, REPAIRED_FILE, Store, WriteBatch};
 use kvorum::{Error, NodeId, Result};
@@ -18,8 +20,9 @@ use kvorum_keyspace::shard::{check_shards, create_shards};
 
 use super::admin::RaftAdmin;
 use super::scrubber::summarize_damage;
+use super::storage::NodeStorage;
 use crate::cluster::{ClusterFolder, HighWaterFile, HighWaterMark, LivePlan, SyncWhen};
-use crate::disk::MonitoredStore;
+use crate::disk::{LoaderPool, open_monitored_store};
 use crate::driver::{
     EMPTY, OLD_COPY, REPAIRED, add_recovery_advice, foreign_store_error, log, store_options,
 };
@@ -36,7 +39,9 @@ const DIVERGED: &str = "has a Raft log that contradicts the leader's";
 
 /// Everything that the event loop needs to run a node.
 pub(super) struct BootedNode {
-    pub store: MonitoredStore,
+    pub store: LiveStore,
+    pub storage: Arc<NodeStorage>,
+    pub loader: Arc<LoaderPool>,
     pub options: HostOptions,
     pub admin: RaftAdmin,
 }
@@ -75,7 +80,9 @@ impl StoredNode {
         put_varint(&mut value, self.generation);
         put_varint(&mut value, self.incarnation.into());
         batch.put(NODE_KEY, value);
-        store.write(&batch, Durability::Fsync)?;
+        // `Durability::Fsync` would preallocate the WAL segment, which is for the storage thread to decide.
+        store.write(&batch, Durability::Os)?;
+        store.sync()?;
         folder.write_last_incarnation(id, self.incarnation)?;
         let mark = HighWaterMark {
             incarnation: self.incarnation,
@@ -152,9 +159,18 @@ pub(super) fn boot(front: &Rc<FrontEnd>, plan: LivePlan) -> Result<BootedNode> {
         seed: RandomState::new().hash_one(id),
     };
     front.disk.start(id, &folder.store(id))?;
-    let admin = RaftAdmin::new(front, &plan, &store, mark, incarnation)?;
+    let storage = Arc::new(NodeStorage::new(
+        store.store(),
+        &front.disk,
+        mark,
+        options.fsyncs_entries,
+    ));
+    let loader = LoaderPool::spawn(store.store(), &front.waker)?;
+    let admin = RaftAdmin::new(front, &plan, &storage, &loader, incarnation)?;
     Ok(BootedNode {
         store,
+        storage,
+        loader,
         options,
         admin,
     })
@@ -198,7 +214,7 @@ fn initial_members(plan: &LivePlan) -> Vec<ReplicaId> {
 fn open_or_replace_store(
     front: &FrontEnd,
     plan: &LivePlan,
-) -> Result<(MonitoredStore, Option<StoredNode>, bool)> {
+) -> Result<(LiveStore, Option<StoredNode>, bool)> {
     let (folder, id) = (&front.folder, front.id);
     let (recovery, explain) = (folder.recovery_files(id), |error| {
         add_recovery_advice(error, None, folder, plan, id)
@@ -244,7 +260,7 @@ fn wait_for_other_majority(folder: &ClusterFolder, plan: &LivePlan, id: NodeId) 
 fn open_store(
     front: &FrontEnd,
     plan: &LivePlan,
-) -> Result<Result<(MonitoredStore, Option<StoredNode>)>> {
+) -> Result<Result<(LiveStore, Option<StoredNode>)>> {
     let (folder, id) = (&front.folder, front.id);
     folder
         .recovery_files(id)
@@ -254,12 +270,12 @@ fn open_store(
             other => add_recovery_advice(other, None, folder, plan, id),
         })?;
     let path = folder.store(id);
-    let opened = MonitoredStore::open(&path, store_options(front.files), &front.disk);
+    let opened = open_monitored_store(&path, store_options(front.files), &front.disk);
     Ok(opened.and_then(|store| {
         // A repaired store may have gaps, and is about to be set aside anyway.
         let checked = match path.join(REPAIRED_FILE).exists() {
             true => Ok(()),
-            false => check_shards(&store, plan.shards()),
+            false => check_shards(store.store(), plan.shards()),
         };
         let stored = checked.and_then(|()| StoredNode::read(&store));
         let stored =

@@ -4,14 +4,14 @@
 //! |---|---|
 //! | `boot.rs` | Opens the store, and decides whether the node may still vote with it |
 //! | `turns.rs` | Connects the host to the front end |
-//! | `syncer.rs` | The thread that waits for the disk |
+//! | `storage.rs` | The thread that writes and fsyncs |
 //! | `scrubber.rs` | The thread that looks for damage in the store |
 //! | `admin/` | The commands that report on the node or operate it |
 
 mod admin;
 mod boot;
 mod scrubber;
-mod syncer;
+mod storage;
 mod turns;
 
 pub(crate) use self::boot::{initialize_restored_store, is_store_intact};

@@ -6,18 +6,17 @@ use std::path::Path;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, sync_channel};
 use std::sync::{Arc, OnceLock};
 
-use kvorum::storage::{ScrubCursor, Store, inspect};
+use kvorum::storage::{ScrubCursor, inspect};
 use kvorum::vfs::{OsDisk, Vfs};
 use kvorum::{Error, Result};
 
+use super::storage::NodeStorage;
 use crate::driver::log;
 use crate::limits::SCRUB_BYTES_PER_SECOND_MAX;
 
 const STEP_BYTES: u64 = 256 << 10;
 /// The pause between two passes. The first pass begins when the node starts.
 const PASS_INTERVAL: Duration = Duration::from_secs(300);
-/// The size of a replayed WAL at which it is flushed, so that the next start doesn't replay it again.
-const FLUSH_AT_OPEN_BYTES: u64 = 4 << 20;
 
 #[derive(Debug, Default)]
 struct ScrubProgress {
@@ -35,10 +34,10 @@ pub(super) struct StoreScrubber {
 }
 
 impl StoreScrubber {
-    pub(super) fn start(store: &Arc<Store>, path: &Path) -> Result<Self> {
+    pub(super) fn start(storage: &Arc<NodeStorage>, path: &Path) -> Result<Self> {
         let ((requests, requested), progress) = (sync_channel(1), Arc::default());
         let worker = ScrubWorker {
-            store: Arc::clone(store),
+            storage: Arc::clone(storage),
             disk: Arc::new(OsDisk::read_only(path)?),
             progress: Arc::clone(&progress),
         };
@@ -71,17 +70,13 @@ impl Drop for StoreScrubber {
 }
 
 struct ScrubWorker {
-    store: Arc<Store>,
+    storage: Arc<NodeStorage>,
     disk: Arc<dyn Vfs>,
     progress: Arc<ScrubProgress>,
 }
 
 impl ScrubWorker {
     fn run(&self, requested: &Receiver<()>) {
-        if self.store.stats().memtable_bytes >= FLUSH_AT_OPEN_BYTES {
-            // A full disk can still serve reads, and the next write reports the problem.
-            drop(self.store.flush());
-        }
         // The first pass skips the WAL and the manifest, which the store has just read.
         loop {
             self.scrub_tables();
@@ -96,7 +91,7 @@ impl ScrubWorker {
     fn scrub_tables(&self) {
         let mut cursor = ScrubCursor::default();
         while !self.progress.is_stopped.load(Ordering::Relaxed) {
-            let bytes = match self.store.scrub_step(&mut cursor, STEP_BYTES) {
+            let bytes = match self.storage.store.scrub_step(&mut cursor, STEP_BYTES) {
                 Ok(None) => return,
                 Ok(Some(bytes)) => bytes,
                 Err(why) => {
@@ -114,7 +109,11 @@ impl ScrubWorker {
     fn scrub_logs(&self, always_flushes: bool) {
         let found = self.find_log_damage();
         if (always_flushes || found.is_some())
-            && let Err(why) = self.store.flush()
+            && let Err(why) = self
+                .storage
+                .writes
+                .write_all()
+                .and_then(|()| self.storage.store.flush())
         {
             log(format_args!("scrub: cannot flush the memtable: {why}"));
         }

@@ -6,38 +6,33 @@ use std::sync::{Arc, LazyLock};
 use std::time::{Instant, SystemTime};
 
 use kvorum::base::time::Mono;
-use kvorum::{Error, NodeId, Result};
+use kvorum::live::LiveStore;
+use kvorum::{NodeId, Result};
 use kvorum_keyspace::host::{HOST_WIRE_VERSION, HealthReport, HostMessage, ShardHost};
-use kvorum_keyspace::internal::{disk_notice, set_key_loader};
+use kvorum_keyspace::internal::{disk_notice, use_background_io};
 use kvorum_keyspace::session::{ClientSessions, SessionStats};
 
 use super::admin::RaftAdmin;
 use super::boot::{BootedNode, boot};
-use super::syncer::{FinishedSync, StoreSyncer, SyncReason};
+use super::storage::StorageThread;
 use crate::cluster::LivePlan;
-use crate::disk::{LoaderPool, MonitoredStore};
+use crate::disk::disk_waits_of_this_thread;
 use crate::driver::log;
 use crate::front::{
     BusyNotice, FrameKind, FrontEnd, LiveTable, NodeMetric, PeerInput, reschedule_if_due,
 };
 
 const REFRESH_EVERY: Duration = Duration::from_millis(50);
-/// The interval between fsyncs with `--sync second`, and between attempts while the disk is full.
-const SYNC_EVERY: Duration = Duration::from_secs(1);
 
 pub(crate) struct RaftTable {
     front: Rc<FrontEnd>,
     host: ShardHost,
     admin: RaftAdmin,
-    syncer: StoreSyncer,
-    store: MonitoredStore,
+    writer: StorageThread,
+    store: LiveStore,
     /// When the store was ready. The host's time starts there.
     opened_at: Mono,
     refresh_at: Mono,
-    /// The time of the next periodic fsync, or `None` while one is running or if there are none.
-    sync_at: Option<Mono>,
-    /// When to repeat the host's fsync, which couldn't start because the disk was full.
-    retry_sync_at: Option<Mono>,
 }
 
 impl LiveTable for RaftTable {
@@ -46,21 +41,18 @@ impl LiveTable for RaftTable {
     fn open(front: &Rc<FrontEnd>, plan: LivePlan) -> Result<Self> {
         let BootedNode {
             store,
+            storage,
+            loader,
             options,
-            admin,
+            mut admin,
         } = boot(front, plan)?;
-        let mut host = ShardHost::open(&store, options, Mono(0))?;
+        let mut host = ShardHost::open(store.store(), options, Mono(0))?;
         host.set_script_clock(|| {
             static ORIGIN: LazyLock<Instant> = LazyLock::new(Instant::now);
             ORIGIN.elapsed()
         });
-        let loader = LoaderPool::start(&store, &front.disk, &front.waker)?;
-        set_key_loader(&mut host, Arc::new(loader));
-        let syncer = StoreSyncer::start(
-            Arc::clone(&store),
-            Arc::clone(&front.waker),
-            options.fsyncs_entries,
-        );
+        use_background_io(&mut host, &storage.writes, loader);
+        admin.disk_waits_at_start = disk_waits_of_this_thread();
         log(format_args!(
             "{} serves on {}, generation {}",
             front.id,
@@ -71,12 +63,10 @@ impl LiveTable for RaftTable {
             front: Rc::clone(front),
             host,
             admin,
-            syncer: syncer.map_err(|why| Error::io(format!("cannot start a thread: {why}")))?,
+            writer: StorageThread::start(storage, Arc::clone(&front.waker))?,
             store,
             opened_at: front.now(),
             refresh_at: Mono(0),
-            sync_at: Some(Mono(0)).filter(|_| !options.fsyncs_entries),
-            retry_sync_at: None,
         })
     }
 
@@ -108,9 +98,7 @@ impl LiveTable for RaftTable {
             now,
             wall_ms.saturating_add_signed(self.front.clock_skew_ms()),
         );
-        while let Some(finished) = self.syncer.take_finished() {
-            self.on_synced(now, finished)?;
-        }
+        self.writer.report_to(&mut self.host)?;
         if reschedule_if_due(&mut self.refresh_at, now, REFRESH_EVERY)
             || self.admin.should_refresh()
         {
@@ -144,7 +132,13 @@ impl LiveTable for RaftTable {
         self.host.poll()?;
         // The followers and the disk get their work first, because the clients wait for both.
         self.send_to_peers();
-        self.start_disk_work(self.host.now())?;
+        // A node with peers never waits for the disk here, because one slow fsync would cause an election.
+        let is_alone = self.front.links.lock().is_empty();
+        if self.writer.start_work(&mut self.host, is_alone) {
+            self.writer.report_to(&mut self.host)?;
+            self.host.poll()?;
+            self.writer.start_work(&mut self.host, false);
+        }
         sessions.deliver(&mut self.host, &mut self.admin, changed);
         Ok(())
     }
@@ -153,10 +147,9 @@ impl LiveTable for RaftTable {
         self.admin.metrics(&self.host, stats)
     }
 
-    fn close(mut self) -> Result<()> {
-        self.store.sync()?;
-        self.admin.record_synced(self.store.visible_sequence());
-        drop((self.host, self.admin, self.syncer));
+    fn close(self) -> Result<()> {
+        self.writer.storage.write_and_sync()?;
+        drop((self.host, self.admin, self.writer));
         self.store.close()
     }
 }
@@ -175,56 +168,5 @@ impl RaftTable {
             links.queue_frame(to, kind, |out| message.encode(out));
         }
         links.flush();
-    }
-
-    fn start_disk_work(&mut self, now: Mono) -> Result<()> {
-        // A node with peers never waits for the disk here, because one slow fsync would cause an election.
-        if self.host.output.wants_sync
-            && self.front.links.lock().is_empty()
-            && let Some(finished) = self.syncer.sync_inline_if_fast()
-        {
-            self.host.output.wants_sync = false;
-            self.on_synced(now, finished)?;
-            self.host.poll()?;
-        }
-        let output = &mut self.host.output;
-        if core::mem::take(&mut output.wants_sync)
-            || self.retry_sync_at.take_if(|at| *at <= now).is_some()
-        {
-            self.syncer.request(SyncReason::Host)?;
-        }
-        if core::mem::take(&mut output.wants_room) {
-            self.syncer.request(SyncReason::Room)?;
-        }
-        if self.sync_at.take_if(|at| *at <= now).is_some() {
-            self.syncer.request(SyncReason::Timer)?;
-        }
-        Ok(())
-    }
-
-    fn on_synced(&mut self, now: Mono, finished: FinishedSync) -> Result<()> {
-        let Self { host, admin, .. } = self;
-        match (finished.reason, finished.result) {
-            // After a failure, the next write reports the reason.
-            (SyncReason::Room, result) => host.made_room(result.is_ok()),
-            (SyncReason::Host, Ok(sequence)) => {
-                admin.record_synced(sequence);
-                host.synced();
-            }
-            (SyncReason::Timer, Ok(sequence)) => {
-                admin.record_synced(sequence);
-                self.sync_at = Some(now.after(SYNC_EVERY));
-            }
-            // The store couldn't write its buffer and never reached the fsync, so it is safe to try again.
-            (SyncReason::Host, Err(full @ Error::DiskFull { .. })) => {
-                host.sync_is_delayed(full);
-                self.retry_sync_at = Some(now.after(SYNC_EVERY));
-            }
-            (SyncReason::Timer, Err(Error::DiskFull { .. })) => {
-                self.sync_at = Some(now.after(SYNC_EVERY))
-            }
-            (_, Err(why)) => return Err(why),
-        }
-        Ok(())
     }
 }

@@ -35,7 +35,7 @@ impl RaftAdmin {
     }
 
     fn memory_section(&self) -> String {
-        let bytes = memory_bytes(&self.store.stats());
+        let bytes = memory_bytes(&self.storage.store.stats());
         [
             info_field("used_memory", bytes),
             info_field(
@@ -52,7 +52,7 @@ impl RaftAdmin {
     fn persistence_section(&self) -> String {
         [
             info_field("rdb_bgsave_in_progress", 0),
-            info_field("rdb_last_save_time", self.last_sync_unix_seconds()),
+            info_field("rdb_last_save_time", self.storage.last_sync_unix_seconds()),
             info_field("aof_enabled", 1),
             info_field("aof_rewrite_in_progress", 0),
         ]

@@ -13,13 +13,14 @@ use kvorum_keyspace::shard::ShardReplica;
 use super::health::stalled_disks;
 use super::topology::replica_lag;
 use super::{RaftAdmin, is_voter_in_all_shards};
+use crate::disk::disk_waits_of_this_thread;
 use crate::driver::free_disk_bytes;
 use crate::front::NodeMetric;
 
 impl RaftAdmin {
     #[rustfmt::skip]
     pub(in crate::raft) fn metrics(&self, host: &ShardHost, stats: &SessionStats) -> Result<Vec<NodeMetric>> {
-        let (store, counts, path) = (self.store.stats(), database_key_counts_or_zero(host)?, self.folder.store(self.id));
+        let (store, counts, path) = (self.storage.store.stats(), database_key_counts_or_zero(host)?, self.folder.store(self.id));
         let leaders = || (0..host.replicas().len()).map(|shard| host.leader(shard));
         let files = fs::read_dir(&path).into_iter().flatten().flatten();
         let disk_bytes = files.filter_map(|file| file.metadata().ok()).map(|file| file.len()).sum();
@@ -53,6 +54,8 @@ impl RaftAdmin {
             ("syncs_total", store.log_syncs, "Fsyncs of the write-ahead log."),
             ("flushes_total", store.flushes, "Memtables flushed to SSTables."),
             ("compactions_total", store.compactions, "Completed compactions."),
+            ("queued_write_bytes", self.storage.writes.size_bytes() as u64, "Size of the writes that wait for the storage thread."),
+            ("blocking_disk_operations_total", disk_waits_of_this_thread() - self.disk_waits_at_start, "Operations on the store's files that made all clients wait."),
             ("write_stalls_total", store.stalls_slow + store.stalls_stop, "Writes that had to wait for a flush or a compaction."),
         ];
         metrics.extend(free_disk_bytes(&path).map(|free| ("disk_free_bytes", free, "Free space on the disk that holds the store.")));

@@ -11,12 +11,10 @@ mod topology;
 use std::net::SocketAddr;
 use std::rc::Rc;
 use std::sync::Arc;
-use std::time::SystemTime;
 
 use bytes::Bytes;
 use kvorum::replication::GroupConfig;
 use kvorum::ring::slot;
-use kvorum::storage::Store;
 use kvorum::{Error, NodeId, Result};
 use kvorum_keyspace::host::ShardHost;
 use kvorum_keyspace::resp::Resp;
@@ -27,8 +25,9 @@ use kvorum_keyspace::shard::shard_of_slot;
 use self::backup::OpenBackups;
 use self::health::LoggedHealth;
 use super::scrubber::StoreScrubber;
-use crate::cluster::{ClusterFolder, HighWaterFile, LivePlan, format_nodes};
-use crate::disk::DiskOperation;
+use super::storage::NodeStorage;
+use crate::cluster::{ClusterFolder, LivePlan, format_nodes};
+use crate::disk::LoaderPool;
 use crate::driver::{LOW_DISK_BYTES, free_disk_bytes, log};
 use crate::front::FrontEnd;
 
@@ -45,13 +44,12 @@ pub(super) struct RaftAdmin {
     folder: ClusterFolder,
     plan: LivePlan,
     id: NodeId,
-    store: Arc<Store>,
+    storage: Arc<NodeStorage>,
     incarnation: u32,
     front: Rc<FrontEnd>,
     wants_refresh: bool,
-    mark: HighWaterFile,
-    is_mark_failing: bool,
-    synced_at: SystemTime,
+    /// The file operations with which the event loop's thread opened the store.
+    pub(super) disk_waits_at_start: u64,
     /// Whether the node has lost its store and isn't a voter of every shard again yet.
     is_refilling: bool,
     logged: Vec<LoggedShard>,
@@ -65,8 +63,8 @@ impl RaftAdmin {
     pub(super) fn new(
         front: &Rc<FrontEnd>,
         plan: &LivePlan,
-        store: &Arc<Store>,
-        mark: HighWaterFile,
+        storage: &Arc<NodeStorage>,
+        loader: &Arc<LoaderPool>,
         incarnation: u32,
     ) -> Result<Self> {
         let (folder, id) = (&front.folder, front.id);
@@ -74,18 +72,16 @@ impl RaftAdmin {
             folder: folder.clone(),
             plan: plan.clone(),
             id,
-            store: Arc::clone(store),
+            storage: Arc::clone(storage),
             incarnation,
             front: Rc::clone(front),
             wants_refresh: true,
-            mark,
-            is_mark_failing: false,
-            synced_at: SystemTime::now(),
+            disk_waits_at_start: 0,
             is_refilling: folder.recovery_files(id).is_refilling(),
             logged: vec![LoggedShard::default(); plan.shards()],
             leader_changes: 0,
-            backups: OpenBackups::default(),
-            scrubber: StoreScrubber::start(store, &folder.store(id))?,
+            backups: OpenBackups::new(&storage.store, loader),
+            scrubber: StoreScrubber::start(storage, &folder.store(id))?,
             logged_health: LoggedHealth::default(),
         })
     }
@@ -134,28 +130,6 @@ impl RaftAdmin {
     /// Returns whether [`refresh_cluster_state`](Self::refresh_cluster_state) should run now, because `kvorum fault` has changed the faults.
     pub(super) fn should_refresh(&self) -> bool {
         self.wants_refresh
-    }
-
-    /// Records, outside the store, that the writes up to `sequence` are durable, so that the node can detect if its
-    /// store is replaced by an older copy. Call this before acknowledging those writes. A failure only weakens the
-    /// detection.
-    pub(super) fn record_synced(&mut self, sequence: u64) {
-        let record = || {
-            self.mark
-                .record_sequence(sequence)
-                .map_err(|why| Error::io(why.to_string()))
-        };
-        let result = self.front.disk.run(
-            DiskOperation::Bookkeeping,
-            &"the high-water mark".into(),
-            record,
-        );
-        if let Err(why) = &result
-            && !self.is_mark_failing
-        {
-            log(format_args!("cannot update the high-water mark: {why}"));
-        }
-        (self.is_mark_failing, self.synced_at) = (result.is_err(), SystemTime::now());
     }
 
     fn reload_plan_and_faults(&mut self) -> Result<()> {
@@ -222,11 +196,6 @@ impl RaftAdmin {
             )),
         }
     }
-
-    fn last_sync_unix_seconds(&self) -> u64 {
-        let since_1970 = self.synced_at.duration_since(SystemTime::UNIX_EPOCH);
-        since_1970.unwrap_or_default().as_secs()
-    }
 }
 
 impl NodeCommands for RaftAdmin {
@@ -242,7 +211,7 @@ impl NodeCommands for RaftAdmin {
             "config" => self.config_command(words),
             "cluster" => self.cluster_command(host, words),
             "role" => Ok(self.role_command(host)),
-            "lastsave" => Ok(Resp::Integer(self.last_sync_unix_seconds() as i64)),
+            "lastsave" => Ok(Resp::Integer(self.storage.last_sync_unix_seconds() as i64)),
             "backup" => self.backups.run_subcommand(host, client, words),
             "kvorum" => self.kvorum_command(host, words),
             _ => Err(Resp::err(format_args!(
@@ -250,13 +219,15 @@ impl NodeCommands for RaftAdmin {
                 display_argument(&words[0])
             ))),
         };
-        reply.unwrap_or_else(|error| match (&error, self.store.first_corruption()) {
-            (Resp::Error(text), Some(detail)) if text.starts_with("ERR corruption") => {
-                host.set_damaged(detail);
-                Resp::err(host.damage_description().unwrap_or(detail))
-            }
-            _ => error,
-        })
+        reply.unwrap_or_else(
+            |error| match (&error, self.storage.store.first_corruption()) {
+                (Resp::Error(text), Some(detail)) if text.starts_with("ERR corruption") => {
+                    host.set_damaged(detail);
+                    Resp::err(host.damage_description().unwrap_or(detail))
+                }
+                _ => error,
+            },
+        )
     }
 
     fn disconnected(&mut self, client: u64) {
