@@ -99,8 +99,9 @@ pub const CLOCK_OFFSET_MS_MAX: u64 = 1000;
 /// The maximum memory that all clients of a node hold together, in bytes. It covers unfinished and running requests, open
 /// transactions, watched keys, subscriptions and unread replies. Above it, the node disconnects the largest clients.
 pub const CLIENT_MEMORY_BYTES_MAX: usize = 512 << 20;
-/// The maximum number of times that one command is parked for a cache miss. After that, it waits for the disk instead.
-pub(crate) const PARKS_PER_COMMAND_MAX: usize = 1 << 10;
+/// The maximum number of times that one command is parked without getting further than the time before. After that, it
+/// waits for the disk instead.
+pub(crate) const PARKS_PER_COMMAND_MAX: usize = 16;
 /// The same limit for the operations of all its attempts, because a parked command starts over each time.
 pub(crate) const PARKED_OPERATIONS_MAX: u64 = 500_000;
 /// The maximum number of keys and ranges that are loaded each time a command is parked.

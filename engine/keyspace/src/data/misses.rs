@@ -76,6 +76,8 @@ pub(crate) struct MissedAttempt {
 #[derive(Debug, Default)]
 pub(crate) struct CommandLoads {
     pub(crate) count: usize,
+    count_without_progress: usize,
+    latest_operations: u64,
     undone_operations: u64,
     /// The reads that have been loaded, each with its length in bytes if it's a scan. If one of them misses the cache
     /// again, the command waits for the disk, so that it always finishes.
@@ -95,6 +97,8 @@ impl CommandLoads {
         MissedAttempt { misses, operations }: MissedAttempt,
     ) {
         self.count += 1;
+        self.count_without_progress += usize::from(operations <= self.latest_operations);
+        self.latest_operations = operations;
         self.undone_operations += operations;
         self.loaded
             .extend(misses.iter().map(CacheMiss::start_and_bytes));
@@ -118,12 +122,16 @@ pub(crate) struct CommandReads<'a> {
 
 impl<'a> CommandReads<'a> {
     pub(super) fn parkable(loader: Option<&'a dyn StoreLoader>, loads: &'a CommandLoads) -> Self {
-        let may_park =
-            loads.count < PARKS_PER_COMMAND_MAX && loads.undone_operations < PARKED_OPERATIONS_MAX;
+        let may_park = loads.count_without_progress < PARKS_PER_COMMAND_MAX
+            && loads.undone_operations < PARKED_OPERATIONS_MAX;
         Self {
             parking: loader.zip(may_park.then_some(loads)),
             misses: Vec::new(),
         }
+    }
+
+    pub(super) fn stop_parking(&mut self) {
+        self.parking = None;
     }
 
     /// Returns the error that ends the attempt. No client sees it.

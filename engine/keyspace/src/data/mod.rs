@@ -75,7 +75,7 @@ pub(crate) struct LeaderData {
     /// The deadline and the index entry at which the last sweep for expired keys stopped. Many keys can share a
     /// deadline, so resuming from the deadline alone would scan the tombstones that earlier sweeps left.
     swept_to: Option<(u64, DataKey)>,
-    rng: Rng,
+    pub(crate) rng: Rng,
     /// Whether to fill `touched`. It is set only while a client watches a key or waits for one.
     pub(crate) tracks_keys: bool,
     /// The keys that were written, each with its database.
@@ -267,6 +267,8 @@ impl<'a> Keyspace<'a> {
 
     /// Returns the leader's random number generator.
     pub fn rng(&mut self) -> &mut Rng {
+        // Drawing again after a cache miss would favor the elements that are cached.
+        self.reads.stop_parking();
         &mut self.data.rng
     }
 
@@ -353,7 +355,7 @@ impl<'a> Keyspace<'a> {
         self.data.overlay.clear_undo_log();
         self.data.header_undo.clear();
         self.write_limit = self.data.overlay.open_batch_bytes() + WRITE_BYTES_MAX;
-        let (start, db) = (self.savepoint(), self.db);
+        let (start, db, next_id) = (self.savepoint(), self.db, self.data.header.next_id);
         let undo = |keyspace: &mut Self, error| {
             keyspace.roll_back(start);
             (keyspace.db, keyspace.wait) = (db, None);
@@ -386,7 +388,11 @@ impl<'a> Keyspace<'a> {
         // because of a fault that the other replicas don't have.
         match self.damage.clone() {
             Some(error) => undo(self, error),
-            None if self.has_missed() => undo(self, cache_miss_error()),
+            None if self.has_missed() => {
+                // With another id, a new collection would miss the cache again under other keys.
+                self.data.header.next_id = next_id;
+                undo(self, cache_miss_error())
+            }
             None => reply,
         }
     }

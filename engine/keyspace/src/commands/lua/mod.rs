@@ -251,7 +251,7 @@ impl LuaInterpreter {
         call: ScriptCall<'_>,
     ) -> Result<Resp> {
         let (lua, budget) = (&self.lua, Rc::clone(&self.budget));
-        lua.set_app_data(keyspace.rng().fork());
+        lua.set_app_data(keyspace.data.rng.fork());
         lua.set_memory_limit(lua.used_memory() + SCRIPT_MEMORY_BYTES_MAX)?;
         // Coroutines inherit a global hook.
         lua.set_global_hook(
