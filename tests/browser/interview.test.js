@@ -107,6 +107,7 @@ onPage(
     await isAccessible(page);
     await press(page, "Check my estimates");
     assert.match(await page.locator(".talk .checked li").first().innerText(), /^Off[\s\S]*You said 3/);
+    assert.match(await page.locator(".iv-feedback").innerText(), /Close estimates: 1 of 5/);
     await press(page, "Go back");
     await press(page, "Requirements");
     await answer(page, "Range scans are out of scope.");
@@ -138,7 +139,7 @@ onPage(
     await control(page, "button", "Run my design").click();
     assert.equal(await press(page, "Cancel"), "run");
     await control(page, "button", "Run my design").click();
-    await page.locator(".iv-progress", { hasText: "Testing each claim and requirement" }).waitFor();
+    await page.locator(".iv-progress", { has: page.locator('progress[value^="0."]') }).waitFor({ timeout: STEP_MS_MAX });
     assert.equal(await step(page), "ask");
 
     const fallen = page.locator(".iv-claim.is-fell").first();
@@ -406,6 +407,12 @@ onPage(
         assert.ok(y >= 0 && y + height <= size.height + 1, `${part} is in view at a width of ${size.width}`);
       }
     }
+    for (const kind of ["client", "store"]) await press(page, `Add ${kind}`);
+    await page.locator(".talk").waitFor({ state: "hidden" });
+    assert.ok((await page.locator(".whiteboard").boundingBox()).height > 480, "drawing takes the space of the read lines");
+    await control(page, "textbox", "Your message").fill("How big is a value?");
+    await press(page, "Say");
+    assert.ok(await page.locator(".talk").isVisible());
     await isAccessible(page);
   },
 );
@@ -577,6 +584,7 @@ onPage(
       `scenario = "cart"\narrows = ["users -> api -> db"]\nboxes = { users = {}, api = { nodes = 9 }, db = { nodes = 60 } }`,
     );
     await press(page, "Submit design");
+    assert.equal(await page.getByText("ready to submit").isVisible(), false);
     await page.locator('[data-box="db"]').click();
     await press(page, "Answer");
     assert.match(await page.locator(".iv-feedback [role=alert]").innerText(), /enter a rate/);

@@ -10,7 +10,7 @@
     return window.kvorum.whiteboard(options);
   };
 
-  app.board = (parent, room) => {
+  app.board = (parent, room, onEdit) => {
     const { drafts, signal } = room;
     const wanted = () => drafts.get(DRAFT) ?? room.interview.design ?? "";
     const isChanged = () => room.interview.design !== null && wanted() !== room.interview.design;
@@ -23,6 +23,7 @@
     const onChange = (state) => {
       if (loading > 0) return;
       text = state.text;
+      onEdit();
       drafts.set(DRAFT, text);
       showNotice();
     };

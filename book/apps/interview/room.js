@@ -33,11 +33,16 @@
     const [error, notice] = [element("p", { className: "refused", role: "alert" }), element("p", { role: "status" })];
     const box = element("div", { className: "iv-feedback" }, progress, error, notice);
     let timer = 0;
-    /** @param {string} text An empty text hides the progress bar. */
-    const status = (text) => {
+    /** @param {string} text An empty text hides the progress bar. @param {number} [done] From 0 to 1, if it is known. */
+    const status = (text, done) => {
+      [progress.hidden, message.textContent] = [!text, text];
+      if (done === undefined) bar.removeAttribute("value");
+      else bar.value = done;
+      // The seconds keep counting while the same work advances.
+      if (done) return;
       clearInterval(timer);
       const since = performance.now();
-      [progress.hidden, message.textContent, seconds.textContent] = [!text, text, ""];
+      seconds.textContent = "";
       const count = () =>
         Object.assign(seconds, { textContent: `${Math.round((performance.now() - since) / 1000)} s` });
       if (text) timer = window.setInterval(count, 1000);
@@ -195,12 +200,12 @@
       status: feedback.status,
       notice: (text) => void Object.assign(feedback.notice, { textContent: text }),
       fail: (error) => void Object.assign(feedback.error, { textContent: parts.sentence(error.message) }),
-      async callCancelable(name, body) {
+      async runCancelable(work) {
         const canceled = new AbortController();
         const cancel = button("Cancel", () => canceled.abort(), { className: "iv-link" });
         feedback.progress.after(cancel);
         try {
-          await room.call(name, body, canceled.signal);
+          await work(canceled.signal);
         } catch (error) {
           throw canceled.signal.aborted ? new Error("The run was canceled. You can start it again.") : error;
         } finally {
@@ -334,7 +339,8 @@
       element("div", { className: "iv-workspace" }, desk, actions),
     );
     root.replaceChildren(layout, dialog);
-    const board = app.board(boardPlace, room);
+    // On a phone, the lines that have been read make way for the drawing, until there is a new one.
+    const board = app.board(boardPlace, room, () => conversation.classList.add("is-read"));
     const results = app.results(resultsView, signal);
     room.showView("board");
 
@@ -408,7 +414,10 @@
       if (step.kind === "wait" && task) return;
       const nextTurn = turnOf(interview) + (hookedReview() ? "held" : "");
       const isNew = nextTurn !== turn;
-      if (isNew || said.length > lineCount) voice.speak(spoken(interview, lineCount));
+      if (isNew || said.length > lineCount) {
+        conversation.classList.remove("is-read");
+        voice.speak(spoken(interview, lineCount));
+      }
       [turn, lineCount] = [nextTurn, said.length];
       if (!isNew) return;
       if (["design", "run", "mend"].includes(step.kind)) room.showView("board");

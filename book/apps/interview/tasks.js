@@ -14,6 +14,10 @@
       if (inputs.every(({ value }) => !value.trim()))
         throw new Error("Enter at least one number, or skip the estimates.");
       await room.call("estimate", { values: values() });
+      // The next question scrolls the result out of view.
+      const checked = room.interview.said.flatMap((line) => (line?.who === "estimates" ? line.estimates : []));
+      const close = checked.filter(({ right }) => right).length;
+      room.notice(`Close estimates: ${close} of ${checked.length}. Scroll up for the calculations.`);
     };
     const inputs = fields.map(({ id }) => {
       const input = element("input", {
@@ -67,8 +71,17 @@
 
   /** @param {InterviewRoom} room @param {Record<string, number>} predictions */
   const run = async (room, predictions) => {
-    room.status("Testing each claim and requirement, under failures and under load.");
-    await room.callCancelable("run", { predictions });
+    /** @type {string[]} */
+    const checks = (await room.call("run", { predictions, prepare: true })).step.checks;
+    await room.runCancelable(async (canceled) => {
+      const total = checks.length + 1;
+      for (const [check, name] of checks.entries()) {
+        room.status(`Check ${check + 1} of ${checks.length}: ${name}`, check / total);
+        await room.call("run", { check }, canceled);
+      }
+      room.status("Testing any other claims and possible changes.", checks.length / total);
+      await room.call("run", {}, canceled);
+    });
     const claims =
       app
         .runs(room.interview)

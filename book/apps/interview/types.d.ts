@@ -194,8 +194,8 @@ interface InterviewContext {
   readonly interview: InterviewState;
   /** Sends a call for this interview. A reply that is an interview is also drawn. */
   call(name: string, body?: object, canceled?: AbortSignal): Promise<any>;
-  /** Shows a line of progress. An empty text removes it. */
-  status(text: string): void;
+  /** Shows a line of progress. An empty text removes it. `done` fills the bar, from 0 to 1. */
+  status(text: string, done?: number): void;
   /** Shows a message until the candidate's next action. */
   notice(text: string): void;
   signal: AbortSignal;
@@ -237,7 +237,7 @@ interface InterviewRoom extends InterviewContext {
   /** Runs an action of the candidate and shows its errors. It does nothing while another action runs. */
   act(work: () => Promise<unknown>): Promise<void>;
   speak(call: "say" | "ask", text: string, onRecorded: () => void): Promise<void>;
-  callCancelable(name: string, body: object): Promise<void>;
+  runCancelable(work: (canceled: AbortSignal) => Promise<void>): Promise<void>;
   fail(error: Error): void;
   showView(view: "board" | "results" | "answer"): void;
   play(claim: InterviewClaim): Promise<void>;
@@ -295,7 +295,7 @@ interface InterviewApp {
     play(claim: InterviewClaim): Promise<void>;
     stop(): Promise<void>;
   };
-  board(parent: HTMLElement, room: InterviewRoom): InterviewBoard;
+  board(parent: HTMLElement, room: InterviewRoom, onEdit: () => void): InterviewBoard;
   /** `answer` returns the chosen option as the start of a message, or an empty text. */
   choices(
     room: InterviewRoom,

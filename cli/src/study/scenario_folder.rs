@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use kvorum::live::read_text;
 use kvorum_lessons::interview::internal::{
-    built_in_scenario_files, check_scenario_name, set_user_scenarios,
+    built_in_scenario_files, check_identifier, set_user_scenarios,
 };
 use kvorum_lessons::interview::scenario;
 use kvorum_lessons::interview::transcript::{Entry, Event};
@@ -121,7 +121,7 @@ pub(crate) fn copy_scenario(
     if folder.exists() {
         return Err(invalid(folder, "already exists; choose a new folder"));
     }
-    check_scenario_name(&name).map_err(|it| invalid(folder, it))?;
+    check_identifier(&name).map_err(|it| invalid(folder, it))?;
     fs::create_dir_all(folder.join("designs")).map_err(|it| unwritable_file_error(folder, &it))?;
     for (path, text) in built_in_scenario_files(id) {
         // Without an order, the copy is offered after the built-in scenarios.

@@ -12,10 +12,12 @@ use super::design::Design;
 use super::facts::{self, SheetFact};
 use super::measure::{self, OpenPrediction, PosedPrediction};
 use super::phase::Phase;
+use super::requirements::reference_design;
 use super::rubric::{Dimension, MARKS};
 use super::score::{self, ScoreSource};
 use super::session::{Session, Step};
 use super::transcript::Event;
+use super::transcript::line_role::LineRole;
 use super::transcript::version::RulesVersion;
 use super::trial::SearchProgress;
 use super::{closing, estimates, probe, review};
@@ -29,6 +31,8 @@ const MODEL_NAME_BYTES_MAX: usize = 200;
 const QUOTE_WORDS_MIN: usize = 3;
 /// The longest idle time that counts against the clock, in milliseconds. A longer gap is treated as an absence.
 const IDLE_MS_MAX: i64 = 30 * 60_000;
+const DRILL_DESIGN: &str =
+    "I've drawn a design for this drill. Look it over, and defend it as your own.";
 
 /// The reason that an action wasn't carried out.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -116,6 +120,17 @@ impl Session {
                 }
                 Step::Begin(_) if !self.is_reviewing() => Event::Reviewing,
                 Step::Begin(phase) => Event::Phase { phase },
+                Step::Ask(_)
+                    if self.starts_with_design()
+                        && self.has_rules_since(5)
+                        && self.transcript.design().is_none() =>
+                {
+                    let say = DRILL_DESIGN.to_owned();
+                    self.record_event(now_ms, Event::Told { say });
+                    Event::Designed {
+                        text: reference_design(self.scenario, 0),
+                    }
+                }
                 Step::Ask(say) if say == PREPARING && self.unanswered_question().is_none() => {
                     self.ask_about_board(now_ms);
                     continue;
@@ -484,7 +499,7 @@ impl Session {
         Ok(())
     }
 
-    fn require_run_due(&self, now_ms: i64) -> Result<(), InterviewRefusal> {
+    pub(crate) fn require_run_due(&self, now_ms: i64) -> Result<(), InterviewRefusal> {
         (self.step(now_ms) == Step::Run)
             .then_some(())
             .ok_or_else(no_design_to_run_error)
@@ -640,7 +655,7 @@ impl Session {
             !matches!(
                 event,
                 Event::Told { .. } | Event::ModelSaid { asks: false, .. }
-            )
+            ) && LineRole::decode(event).is_none()
         });
         let is_free = match self.step(now_ms) {
             Step::Ask(say) => {

@@ -19,7 +19,8 @@
 //! | `check` | a design's `text` | Replies with its `problems` or its `drawing`. |
 //! | `board` | see [`crate::design::board`] | Replies with the whiteboard's state. |
 //! | `design` | `text`, or empty to keep the design | |
-//! | `run` | `predictions`, as option indexes by id | |
+//! | `run` | `predictions`, as option indexes by id | With `prepare`, it only records the predictions. |
+//! | `run` | `check`, an index into the step's `checks` | Runs that check ahead of the run, so that the page can show progress. The reply is empty. |
 //! | `assess` | `dimension`, and the ids that were `covered` or `skip` | |
 //! | `mark` | `dimension`, `mark` | Gives a self-assessed score without the checklist. |
 //! | `limit` | whether the candidate `named` a limitation | |
@@ -310,6 +311,11 @@ fn apply_call(
             now_ms,
             optional_field::<String>(sent, "text", "a design file")?.as_deref(),
         )?,
+        "run" if let Some(index) = optional_field(sent, "check", "an index")? => {
+            session.require_run_due(now_ms)?;
+            session.run_check_early(index);
+            return unchanged(json!({}));
+        }
         "run" => {
             let given = optional_field(
                 sent,
@@ -317,7 +323,9 @@ fn apply_call(
                 "an object that maps each prediction's id to an option's index",
             )?;
             session.predict(now_ms, given.unwrap_or_default())?;
-            session.run_design(clock, &mut |_| {})?;
+            if !flag("prepare")? {
+                session.run_design(clock, &mut |_| {})?;
+            }
         }
         "assess" => {
             let covered = match flag("skip")? {

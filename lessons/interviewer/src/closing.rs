@@ -1,5 +1,6 @@
 //! Closes a phase. After the last question, the interviewer waits until the candidate wants to move on.
 
+use crate::conversation::REPEATED_WORDS_MIN;
 use crate::phase::Phase;
 use crate::session::Session;
 use crate::transcript::Event;
@@ -14,8 +15,6 @@ const DECLINING: &str = "no, nope, nah, not really, not right now, not for now, 
     nothing to add, I don't think so, I'm good, I'm fine, we're good, all good, that covers it, done, next, move on, \
     moving on, ready, I'm ready, let's go, let's continue";
 const PADDING: &str = "ok okay well thanks thank you please I think for now";
-/// The shortest message that has nothing new when it's repeated, in words. "Yes" can well be said twice.
-const REPEATED_WORDS_MIN: usize = 4;
 
 /// Returns whether a question only asks if the candidate has more to say.
 fn is_invitation(question: &str) -> bool {

@@ -14,8 +14,8 @@ use crate::{estimates, follow_up, hint, model_answer, scenario, talk};
 const MOVING_ON: &str = "That's okay. Let's leave that one.";
 const NOT_FOLLOWED: &str = "I didn't follow how that relates to the problem.";
 const REPEATED: &str = "That's the same thing that you said last time, so I'll move on.";
-/// The shortest message that has nothing new when it's repeated, in words.
-const REPEATED_WORDS_MIN: usize = 4;
+/// The shortest message that has nothing new when it's repeated, in words. "Yes" can well be said twice.
+pub(crate) const REPEATED_WORDS_MIN: usize = 4;
 const ANYTHING_TO_ADD: &str = "Is there anything to add, or shall we move on?";
 const LISTENING: &str = "Okay, keep going.";
 const WAITING_FOR_DESIGN: &str = "We'll move on as soon as you finish this step at the whiteboard.";

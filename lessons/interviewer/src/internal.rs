@@ -10,7 +10,7 @@ pub use crate::model::connection::{
 };
 pub use crate::report::fixes::{NextFix, next_fixes};
 pub use crate::scenario::catalog::{built_in_scenario_files, set_user_scenarios};
-pub use crate::scenario::validate::check_scenario_name;
+pub use crate::scenario::validate::check_identifier;
 use crate::transcript::Entry;
 use crate::transcript::version::RulesVersion;
 pub use crate::trial::story::{CounterexampleStep, counterexample_steps, finding_json};

@@ -66,6 +66,7 @@ pub mod rubric;
 pub mod scenario;
 pub mod score;
 pub mod session;
+mod stepwise_run;
 pub mod talk;
 pub mod transcript;
 pub mod trial;

@@ -10,6 +10,7 @@ use super::predict;
 use super::requirements::{LOAD_FAULT_PREFIX, Requirements};
 use super::scenario::Scenario;
 use super::session::Session;
+use super::stepwise_run::early_findings;
 use super::transcript::{Change, Claimed, Event};
 use super::trial::story::{CounterexampleStep, counterexample_steps};
 use super::trial::{self, ClaimFinding, ClaimStatus, FaultFootprint, SearchProgress};
@@ -317,10 +318,13 @@ pub(crate) fn test_latest_design(
     progress: &mut dyn FnMut(SearchProgress),
 ) -> Option<[Event; 2]> {
     let design = session.design()?;
-    let findings = match session.should_check_all_requirements() {
-        true => trial::search_with_requirements(&design, &session.requirements(), progress),
-        false => trial::search(&design, progress),
-    };
+    let findings = trial::test_claims_and_requirements(
+        &design,
+        &session.requirements(),
+        session.should_check_all_requirements(),
+        &early_findings(&design, session.twist_count()),
+        progress,
+    );
     let findings = findings.claims;
     let claims: Vec<Claimed> = findings.iter().map(to_claim_record).collect();
     let details = RunDetails {

@@ -6,19 +6,7 @@ use crate::facts;
 use crate::phase::Phase;
 use crate::session::Session;
 use crate::transcript::Event;
-
-const OPENING: &str = "Let's go back to \"";
-const CLOSING: &str = "Noted. Now back to where we were.";
-
-/// Returns the phase that a line of the interviewer goes back to.
-pub(crate) fn opened_phase(say: &str) -> Option<Phase> {
-    let (title, _) = say.strip_prefix(OPENING)?.split_once('"')?;
-    Phase::ALL.into_iter().find(|it| it.title() == title)
-}
-
-pub(crate) fn is_closing(say: &str) -> bool {
-    say.starts_with(CLOSING)
-}
+use crate::transcript::line_role::LineRole;
 
 /// The interface for the page and the terminal. It can change in any release.
 #[doc(hidden)]
@@ -52,15 +40,15 @@ impl Session {
             }));
         };
         let say = format!(
-            "{OPENING}{}\". What would you like to add or change?",
+            "Let's go back to \"{}\". What would you like to add or change?",
             phase.title()
         );
-        self.record_event(now_ms, Event::Told { say });
+        self.tell_with_role(now_ms, LineRole::OpensRevisit(*phase), say);
         Ok(())
     }
 
     pub(crate) fn revisited_phase(&self) -> Option<Phase> {
-        opened_phase(self.unanswered_question()?)
+        self.open_line()?.1
     }
 
     /// Returns whether the candidate went back for estimates that they have neither given nor been told.
@@ -83,12 +71,8 @@ impl Session {
         if let Some(event) = addition {
             self.record_event(now_ms, event);
         }
-        self.record_event(
-            now_ms,
-            Event::Told {
-                say: CLOSING.to_owned(),
-            },
-        );
+        let say = "Noted. Now back to where we were.".to_owned();
+        self.tell_with_role(now_ms, LineRole::ClosesRevisit, say);
         if let Some(say) = self.unanswered_question().map(str::to_owned) {
             self.record_event(now_ms, Event::Told { say });
         }

@@ -5,9 +5,10 @@ use super::phase::{Length, Level, Phase};
 use super::rubric::{Dimension, rubric};
 use super::scenario::{self, Scenario};
 use super::talk::{self, Talk};
+use super::transcript::line_role::LineRole;
 use super::transcript::version::RulesVersion;
 use super::transcript::{Claimed, Entry, Event, Transcript};
-use super::{board_question, closing, estimates, measure, probe, revisit, score};
+use super::{board_question, closing, estimates, measure, probe, score};
 
 /// The maximum number of simulation runs before any twist, counting the first run and one after each revision.
 const RUNS_MAX: usize = 3;
@@ -155,20 +156,26 @@ impl Session {
     /// Returns the question that is still unanswered. A clarifying question and its reply leave it open.
     #[must_use]
     pub fn unanswered_question(&self) -> Option<&str> {
+        self.open_line().map(|(say, _)| say)
+    }
+
+    /// Returns the unanswered question, with the earlier phase that it goes back to, if any.
+    pub(crate) fn open_line(&self) -> Option<(&str, Option<Phase>)> {
         let mut is_in_finished_revisit = false;
-        for entry in self.transcript.current_phase_entries().iter().rev() {
+        let entries = self.transcript.current_phase_entries().iter().rev();
+        for (entry, role) in entries.zip(self.transcript.line_roles().rev()) {
             match &entry.event {
-                Event::Told { say } if revisit::is_closing(say) => is_in_finished_revisit = true,
-                Event::Told { say } if revisit::opened_phase(say).is_some() => {
+                _ if role == Some(LineRole::ClosesRevisit) => is_in_finished_revisit = true,
+                Event::Told { say } if let Some(LineRole::OpensRevisit(phase)) = role => {
                     if !std::mem::take(&mut is_in_finished_revisit) {
-                        return Some(say);
+                        return Some((say, Some(phase)));
                     }
                 }
-                _ if is_in_finished_revisit => {}
+                event if is_in_finished_revisit || LineRole::decode(event).is_some() => {}
                 Event::Asked { say }
                 | Event::ModelSaid {
                     say, asks: true, ..
-                } => return Some(say),
+                } => return Some((say, None)),
                 Event::Paused
                 | Event::Resumed
                 | Event::Inquired { .. }
@@ -200,6 +207,13 @@ impl Session {
     #[must_use]
     pub fn is_drill(&self) -> bool {
         matches!(self.length, Length::Drill(_))
+    }
+
+    /// Returns whether this is a drill that asks about a design, but has no step for drawing one.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn starts_with_design(&self) -> bool {
+        matches!(self.length, Length::Drill(Phase::DeepDive | Phase::WrapUp))
     }
 
     /// Returns whether version 0.1.0 finished this interview, so that all of its scores rest on keyword matching.

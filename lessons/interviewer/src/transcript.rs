@@ -1,6 +1,7 @@
 //! The ordered log of an interview's events. All other state is derived from it, so an interrupted interview can resume
 //! where it stopped.
 
+pub(crate) mod line_role;
 pub(crate) mod version;
 
 use std::collections::BTreeMap;
@@ -10,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use super::estimates::CheckedEstimate;
 use super::measure::{PosedPrediction, RunDetails};
 use super::phase::{Length, Level, Phase};
-use super::revisit;
+use line_role::LineRole;
 
 #[allow(deprecated)]
 pub use crate::compat::sentence::{Sentence, sentences};
@@ -80,6 +81,7 @@ pub enum Event {
     },
     /// The candidate confirmed or changed a score that keyword matching had suggested. Only version 0.1.0 wrote such
     /// scores. Before the first phase, the dimension `rules` instead records the version of the interview's rules.
+    /// Other names that aren't in the rubric say what the interviewer's next line does.
     Marked {
         /// The id of the rubric dimension.
         dimension: String,
@@ -252,11 +254,11 @@ impl Transcript {
     pub fn answers(&self) -> Vec<Answer<'_>> {
         let (mut phase, mut ask) = (Phase::Requirements, "");
         let (mut answers, mut revisited) = (Vec::new(), None);
-        for (entry, at_ms) in self.timed_entries() {
+        for ((entry, at_ms), role) in self.timed_entries().zip(self.line_roles()) {
             match &entry.event {
                 Event::Phase { phase: next } => (phase, revisited) = (*next, None),
-                Event::Told { say } if revisit::is_closing(say) => revisited = None,
-                Event::Told { say } if let Some(earlier) = revisit::opened_phase(say) => {
+                _ if role == Some(LineRole::ClosesRevisit) => revisited = None,
+                Event::Told { say } if let Some(LineRole::OpensRevisit(earlier)) = role => {
                     revisited = Some((earlier, say.as_str()))
                 }
                 Event::Asked { say }

@@ -1,6 +1,7 @@
 //! The twists of an interview: which requirements have changed so far, and which change comes next.
 //!
 //! A twist is recorded as an ordinary question. It starts a new round, in which the design runs at least once more.
+//! If the design meets it without a decision by the candidate, a question about the design asks for one.
 
 use crate::design::Design;
 use crate::measure;
@@ -8,12 +9,21 @@ use crate::phase::Level;
 use crate::requirements::{self, Requirements};
 use crate::session::Session;
 use crate::transcript::{Entry, Event};
+use crate::trial::ClaimStatus;
 
 /// The start of the question that announces a twist, which identifies twists in the transcript.
 const PREFIX: &str = "Now a requirement changes. ";
 
 pub(crate) fn is_twist(event: &Event) -> bool {
     matches!(event, Event::Asked { say } if say.starts_with(PREFIX))
+}
+
+fn last_design<'t>(events: impl Iterator<Item = &'t Event>) -> Option<Design> {
+    let texts = events.filter_map(|event| match event {
+        Event::Designed { text } => Some(text),
+        _ => None,
+    });
+    Design::read(texts.last()?).ok()
 }
 
 impl Session {
@@ -60,19 +70,49 @@ impl Session {
 
     /// Returns the entries since the latest twist, or all of them if there was none.
     pub(crate) fn current_round_entries(&self) -> &[Entry] {
-        let entries = &self.transcript.entries;
-        let start = entries.iter().rposition(|it| is_twist(&it.event));
-        &entries[start.unwrap_or(0)..]
+        &self.transcript.entries[self.round_start()..]
+    }
+
+    /// Returns the index of the entry that announces the latest twist, or 0 if there was none.
+    pub(crate) fn round_start(&self) -> usize {
+        let mut entries = self.transcript.entries.iter();
+        entries.rposition(|it| is_twist(&it.event)).unwrap_or(0)
+    }
+
+    /// Returns whether the design has run since the latest twist, and met every requirement.
+    pub(crate) fn has_met_twist(&self) -> bool {
+        self.twist_count() > 0
+            && !self.has_untested_twist()
+            && measure::runs(self).last().is_some_and(|run| {
+                measure::requirement_outcomes(self, run)
+                    .iter()
+                    .all(|it| it.held)
+            })
+    }
+
+    /// Returns whether the candidate had to change the design for the latest twist, and did so before a run suggested a
+    /// fix. This runs the earlier design, because an edit such as a new label decides nothing.
+    pub(crate) fn twist_took_decision(&self) -> bool {
+        let mut round = self.current_round_entries().iter().map(|it| &it.event);
+        let was_helped = round.any(|it| matches!(it, Event::Tried { claims, .. } if claims.iter().any(|it| it.instead.is_some())));
+        let earlier = last_design(self.transcript.events().take(self.round_start()));
+        let old = Requirements::new(self.scenario, self.twist_count().saturating_sub(1));
+        !was_helped
+            && earlier.is_some_and(|design| {
+                let new = self.requirements();
+                // The last checks are the quickest.
+                let mut changed = new
+                    .checks()
+                    .iter()
+                    .rev()
+                    .filter(|check| old.checks().iter().all(|it| it.name() != check.name()));
+                changed.any(|it| it.run(&design, &mut |_| {}).status != ClaimStatus::Held)
+            })
     }
 
     /// Returns the last design that was submitted for the original requirements.
     pub(crate) fn design_before_twists(&self) -> Option<Design> {
-        let events = self.transcript.events().take_while(|it| !is_twist(it));
-        let texts = events.filter_map(|event| match event {
-            Event::Designed { text } => Some(text),
-            _ => None,
-        });
-        Design::read(texts.last()?).ok()
+        last_design(self.transcript.events().take_while(|it| !is_twist(it)))
     }
 
     /// Returns whether a requirement has changed since the latest run.

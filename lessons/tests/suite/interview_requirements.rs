@@ -167,7 +167,7 @@ fn deciding_finding(design: &Design, twists: usize, topic: &str) -> ClaimFinding
     deciding.unwrap_or_else(|| panic!("{} has no requirement '{topic}'", design.scenario.id))
 }
 
-/// Returns a sound sample design, and then its revision for each twist that its architecture can meet.
+/// Returns a sound sample design, and then its revision for each twist.
 fn revised_samples(id: &str, sample: &str) -> Vec<String> {
     let parse = |path: &str| -> toml::Table {
         toml::from_str(read_file(&format!("{id}/{path}.toml")).unwrap()).unwrap()
@@ -182,6 +182,10 @@ fn revised_samples(id: &str, sample: &str) -> Vec<String> {
     let mut design = parse(&format!("designs/{sample}"));
     let mut texts = vec![design.to_string()];
     for revision in revisions {
+        // A leaderless store's quorums and conflict policy don't carry over to another architecture.
+        if revision.contains_key("architecture") {
+            design.retain(|name, _| !["conflict", "levels"].contains(&name));
+        }
         merge(&mut design, revision);
         texts.push(design.to_string());
     }
@@ -293,7 +297,13 @@ fn sound_samples_meet_every_requirement_before_and_after_each_twist() {
     for scenario in scenarios() {
         for sample in scenario.designs.iter().filter(|it| it.falls.is_empty()) {
             let name = format!("{}/{}", scenario.id, sample.id);
-            for (twists, text) in revised_samples(&scenario.id, &sample.id).iter().enumerate() {
+            let texts = revised_samples(&scenario.id, &sample.id);
+            assert_eq!(
+                texts.len(),
+                1 + scenario_twists(scenario).count(),
+                "{name} stops early"
+            );
+            for (twists, text) in texts.iter().enumerate() {
                 failures.extend(unmet(&name, text, twists, |topic| {
                     is_exhaustive() || twists == 0 && topic == "budget"
                 }));

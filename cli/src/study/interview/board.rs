@@ -78,8 +78,10 @@ impl InterviewDialog<'_> {
         self.print_interviewer_line(
             "Write your design in this file. I'll test it against every requirement.",
         )?;
-        let required = self.session.requirement_titles().join("; ");
-        self.print_styled(ASIDE, &format!("The problem requires: {required}."))?;
+        self.print_styled(TITLE, "What I'll check")?;
+        for title in self.session.requirement_titles() {
+            self.print_with_hanging_indent("  - ", Style::new(), &title)?;
+        }
         self.watch_design_file()
     }
 
@@ -220,11 +222,22 @@ impl InterviewDialog<'_> {
         self.print_styled(TITLE, "Testing your design under failures")?;
         let from = self.session.transcript.entries.len();
         let (terminal, is_plain) = (&mut *self.terminal, self.is_plain);
-        let ran = self.session.run_design(&now_ms, &mut |progress| {
+        let mut show = |text: String| {
             if !is_plain {
                 // A closed terminal is reported by the next write.
-                let _ = terminal.write_footer(&format!("Run {}", progress.runs));
+                let _ = terminal.write_footer(&text);
             }
+        };
+        let count = self.session.stated_requirements().len();
+        for index in 0..count {
+            show(format!("Check {} of {count}", index + 1));
+            self.session.run_check_early(index);
+        }
+        let ran = self.session.run_design(&now_ms, &mut |progress| {
+            show(format!(
+                "Testing other claims and possible fixes: run {}",
+                progress.runs
+            ))
         });
         self.save_entries_since(from)?;
         self.terminal.write_footer("").map_err(terminal_error)?;

@@ -157,6 +157,11 @@ impl InterviewDialog<'_> {
                 ASIDE,
                 "Type a number to choose a topic, or go on with your answer.",
             ),
+            Event::Designed { text } if self.session.starts_with_design() => {
+                self.write("\n")?;
+                let mut lines = text.lines().filter(|it| !it.is_empty());
+                lines.try_for_each(|it| self.print_with_hanging_indent("  ", ASIDE, it))
+            }
             Event::Estimated { estimates } => self.print_estimates(estimates),
             _ => Ok(()),
         }

@@ -133,6 +133,12 @@ pub fn interview(
             columns,
         };
         dialog.print_welcome(is_new)?;
+        if let Some((_, text)) = &design
+            && is_new
+            && dialog.session.starts_with_design()
+        {
+            dialog.apply_action(|session, now_ms| session.submit_design(now_ms, Some(text)))?;
+        }
         dialog.run_interview()
     })?;
     Ok(exit_code_for(ending))

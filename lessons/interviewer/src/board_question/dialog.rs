@@ -7,7 +7,7 @@ use super::BoardQuestion;
 use super::answer::BoardAnswer;
 use super::experiment::build_question;
 use super::record::{
-    AskedQuestion, RESULT_PREFIX, asked_questions, encode_answer, encode_question,
+    AskedQuestion, asked_questions, encode_answer, encode_question, is_board_event,
 };
 use super::subject::QuestionSubject;
 use super::template::{QuestionTemplate, TEMPLATES};
@@ -15,6 +15,7 @@ use crate::phase::{Level, Phase};
 use crate::probe::UNANSWERED_MAX;
 use crate::session::Session;
 use crate::transcript::Event;
+use crate::transcript::line_role::LineRole;
 
 pub(crate) const QUESTIONS_PER_PHASE: usize = 3;
 /// The number of questions that are asked even if the phase's time is up. Drawing often takes all of it.
@@ -37,9 +38,12 @@ pub(crate) enum BoardTurn {
 }
 
 impl Session {
+    /// Returns this phase's questions since the latest twist.
     fn board_questions_in_phase(&self) -> Vec<AskedQuestion> {
         let mut asked = asked_questions(&self.transcript);
-        asked.retain(|it| Some(it.phase) == self.transcript.phase());
+        asked.retain(|it| {
+            Some(it.phase) == self.transcript.phase() && it.entry >= self.round_start()
+        });
         asked
     }
 
@@ -56,6 +60,14 @@ impl Session {
     }
 
     pub(crate) fn is_board_question_due(&self, phase: Phase, has_time: bool) -> bool {
+        if phase == Phase::Failures {
+            return self.has_rules_since(5)
+                && !self
+                    .current_round_entries()
+                    .iter()
+                    .any(|it| is_board_event(&it.event))
+                && self.has_met_twist();
+        }
         let is_possible = self.has_rules_since(4)
             && TEMPLATES
                 .question
@@ -99,6 +111,9 @@ impl Session {
     }
 
     fn find_board_question(&self, build: QuestionBuilder<'_>) -> Option<BoardQuestion> {
+        if self.transcript.phase() == Some(Phase::Failures) && self.twist_took_decision() {
+            return None;
+        }
         let (subject, asked) = (QuestionSubject::new(self)?, self.board_questions_in_phase());
         let wanted = match asked.last() {
             Some(last) if last.is_right() => last.question.difficulty.saturating_add(1),
@@ -121,7 +136,9 @@ impl Session {
         let targets = templates.into_iter().filter_map(|it| {
             Some((
                 it,
-                *boxes.iter().find(|&&index| subject.matches(index, it))?,
+                *boxes
+                    .iter()
+                    .find(|&&index| subject.matches(index, &it.when))?,
             ))
         });
         targets
@@ -193,10 +210,10 @@ impl Session {
         let result = last
             .question
             .describe_result(last.answer.unwrap_or_default());
-        let mut say = format!("{RESULT_PREFIX}{result} {}", last.question.why);
+        let mut say = format!("I ran it. {result} {}", last.question.why);
         if !last.is_right() {
             say += &format!("\n{}", last.question.hint);
         }
-        self.record_event(now_ms, Event::Told { say });
+        self.tell_with_role(now_ms, LineRole::BoardResult, say);
     }
 }

@@ -5,6 +5,7 @@ use kvorum_estimator::{Catalog, Inputs, format_quantity};
 use kvorum_load_model::internal::{choose_hardware, run_or_reuse};
 use kvorum_load_model::{LoadResult, format_latency};
 
+use super::saving::find_affordable_saving;
 use super::subject::QuestionSubject;
 use super::template::{
     ClaimOption, EffectTest, LoadFigure, Measurement, QuestionTemplate, TEMPLATES,
@@ -30,6 +31,23 @@ const TIE_FRACTION_MIN: f64 = 0.8;
 const UNCLEAR_ERROR_RATIOS: core::ops::Range<f64> = 0.0001..0.002;
 /// Between these factors, it isn't clear whether a figure got worse.
 const UNCLEAR_GROWTH: core::ops::Range<f64> = 1.03..1.15;
+/// A design that is fuller than this gets questions about less data, which fills it to the target.
+const FILL_MAX: f64 = 0.75;
+const FILL_TARGET: f64 = 0.4;
+
+/// Returns the subject with fewer keys if it is short of space. A full store rejects writes, which hides every other effect.
+fn with_data_that_fits(subject: &QuestionSubject) -> Option<QuestionSubject> {
+    let fill = Some(run_load(&subject.graph)?.mean_fill).filter(|&it| it > FILL_MAX)?;
+    let keys = subject.graph.workload.keys * FILL_TARGET / fill;
+    let mut lighter = subject.clone();
+    lighter
+        .graph
+        .drawing
+        .workload
+        .insert("keys".to_owned(), format!("{keys:.0}"));
+    lighter.graph = lighter.graph.drawing.read().ok()?;
+    Some(lighter)
+}
 
 /// Builds the question about one box.
 pub(super) fn build_question(
@@ -37,7 +55,18 @@ pub(super) fn build_question(
     template: &QuestionTemplate,
     index: BoxIndex,
 ) -> Option<BoardQuestion> {
-    let say = subject.fill(index, &template.say)?;
+    let mut say = subject.fill(index, &template.say)?;
+    let lighter = match template.measure {
+        Measurement::FirstThatHolds(_) | Measurement::AffordableSaving(_) => None,
+        _ => with_data_that_fits(subject),
+    };
+    if lighter.is_some() {
+        say.insert_str(
+            0,
+            "Your design is short of space, so suppose for now that it holds less data. ",
+        );
+    }
+    let subject = lighter.as_ref().unwrap_or(subject);
     let mut graph = subject.graph.clone();
     graph.drawing.workload.extend(template.workload.clone());
     let graph = at_rate(
@@ -53,6 +82,7 @@ pub(super) fn build_question(
             find_failing_requests(subject, graph, events.collect::<Option<_>>()?)?
         }
         Measurement::FirstThatHolds(options) => find_first_that_holds(subject, index, options)?,
+        Measurement::AffordableSaving(savings) => find_affordable_saving(subject, savings),
         Measurement::WhatWorsens {
             set,
             everywhere,
@@ -74,7 +104,7 @@ pub(super) fn build_question(
     })
 }
 
-fn option(text: &str, is_right: bool) -> BoardOption {
+pub(super) fn option(text: &str, is_right: bool) -> BoardOption {
     BoardOption {
         text: text.to_owned(),
         is_right,

@@ -9,6 +9,7 @@
 //! | `template` | reads `board-questions.toml` |
 //! | `subject` | finds the boxes that a template applies to, and changes their settings |
 //! | `experiment` | gets the options and the right answer from runs |
+//! | `saving` | does the same for the trade-off after a twist |
 //! | `answer` | reads and grades a typed answer |
 //! | `record` | stores questions and answers in the journal |
 //! | `dialog` | decides when to ask, and how hard the next question is |
@@ -17,6 +18,7 @@ mod answer;
 mod dialog;
 mod experiment;
 mod record;
+mod saving;
 mod subject;
 mod template;
 #[cfg(test)]

@@ -7,13 +7,12 @@ use super::BoardQuestion;
 use super::answer::BoardAnswer;
 use crate::measure::{OpenPrediction, PosedPrediction};
 use crate::phase::Phase;
+use crate::transcript::line_role::LineRole;
 use crate::transcript::{Event, Transcript};
 
 const CHOICE_ID: &str = "board";
 const RATE_ID: &str = "board-rate";
 const SKIPPED_ID: &str = "board-skipped";
-/// The start of the line that gives a question's result.
-pub(super) const RESULT_PREFIX: &str = "I ran it. ";
 
 /// A question in the transcript.
 pub(crate) struct AskedQuestion {
@@ -93,7 +92,7 @@ pub(crate) fn is_board_event(event: &Event) -> bool {
 
 pub(crate) fn asked_questions(transcript: &Transcript) -> Vec<AskedQuestion> {
     let (mut asked, mut current) = (Vec::<AskedQuestion>::new(), Phase::Requirements);
-    for (index, event) in transcript.events().enumerate() {
+    for (index, (event, role)) in transcript.events().zip(transcript.line_roles()).enumerate() {
         match (event, asked.last_mut()) {
             (Event::Phase { phase }, _) => current = *phase,
             (Event::Posed { predictions }, _) if is_board_event(event) => {
@@ -119,7 +118,7 @@ pub(crate) fn asked_questions(transcript: &Transcript) -> Vec<AskedQuestion> {
                     rate: given.get(RATE_ID).copied(),
                 });
             }
-            (Event::Told { say }, Some(last)) if say.starts_with(RESULT_PREFIX) => {
+            (_, Some(last)) if role == Some(LineRole::BoardResult) => {
                 last.result_entry = Some(index)
             }
             _ => {}

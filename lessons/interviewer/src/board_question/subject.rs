@@ -7,16 +7,19 @@ use kvorum_design::internal::{
     WrittenSettings,
 };
 use kvorum_design_search::internal::{SystemClaim, SystemGuarantee};
+use kvorum_estimator::Catalog;
 
 use super::QuestionRun;
-use super::template::QuestionTemplate;
+use super::template::SavingOption;
 use crate::design::{Design, DesignClaim, reached_boxes};
-use crate::requirements::format_request_rate;
+use crate::requirements::{Requirements, format_request_rate};
 use crate::session::Session;
 use crate::trial::{ClaimFinding, ClaimStatus, FaultScope, search_graph, system_test};
 
+#[derive(Clone)]
 pub(super) struct QuestionSubject {
     design: Design,
+    pub(super) requirements: Requirements,
     pub(super) graph: DesignGraph,
     /// The positions of the boxes, so that a run looks like the candidate's drawing.
     layout: BTreeMap<String, [i32; 2]>,
@@ -27,7 +30,8 @@ impl QuestionSubject {
     pub(super) fn new(session: &Session) -> Option<Self> {
         let design = session.design()?;
         let mut drawing = design.graph_at_scenario_load().ok()?.drawing;
-        let rate = session.requirements().peak_rate();
+        let requirements = session.requirements();
+        let rate = requirements.peak_rate();
         drawing
             .workload
             .insert("rate".to_owned(), format!("{rate:.0}"));
@@ -42,6 +46,7 @@ impl QuestionSubject {
                 graph: drawing.read().ok()?,
                 layout: document.unwrap_or_default().layout,
                 design,
+                requirements,
             })
     }
 
@@ -66,10 +71,9 @@ impl QuestionSubject {
         )
     }
 
-    /// Returns whether a template can be about a box.
-    pub(super) fn matches(&self, index: BoxIndex, template: &QuestionTemplate) -> bool {
-        let mut conditions = template.when.iter();
-        conditions.all(|(name, values)| {
+    /// Returns whether a box meets a template's conditions.
+    pub(super) fn matches(&self, index: BoxIndex, when: &BTreeMap<String, Vec<String>>) -> bool {
+        when.iter().all(|(name, values)| {
             self.property(index, name)
                 .is_some_and(|it| values.contains(&it))
         })
@@ -161,6 +165,16 @@ impl QuestionSubject {
                 "read" | "write" => self.graph.operations[self.usual_operation(name == "read")?]
                     .name
                     .clone(),
+                "half" => {
+                    let each = &self.graph.boxes[index];
+                    let least = each
+                        .as_store()
+                        .map_or(1, |it| it.replication)
+                        .max(each.zones().len());
+                    Some(each.machines.nodes / 2)
+                        .filter(|&it| it >= least)?
+                        .to_string()
+                }
                 "read-level" => self.property(index, "read")?,
                 _ => self.property(index, name)?,
             };
@@ -190,6 +204,29 @@ impl QuestionSubject {
             }
         }
         drawing.read().ok()
+    }
+
+    /// Returns the description of a saving and the design that results, if it applies and changes something.
+    pub(super) fn with_saving(&self, saving: &SavingOption) -> Option<(String, Design)> {
+        // The requirements bring their own load, so the change starts from the graph as it was drawn.
+        let drawn = Self {
+            graph: self.design.to_graph(Catalog::built_in()).ok()?,
+            ..self.clone()
+        };
+        let matching = drawn
+            .used_boxes()
+            .into_iter()
+            .filter(|&it| drawn.matches(it, &saving.when));
+        let index = matching.max_by_key(|&it| drawn.graph.boxes[it].machines.nodes)?;
+        let mut set = saving.set.clone();
+        for value in set.values_mut() {
+            *value = drawn.fill(index, value)?;
+        }
+        let changed = drawn.with_settings((!saving.when.is_empty()).then_some(index), &set)?;
+        let design = self.design.with_graph_changes(&drawn.graph, &changed)?;
+        drawn
+            .fill(index, &saving.say)
+            .zip((changed.drawing != drawn.graph.drawing).then_some(design))
     }
 
     /// Searches a variant of the graph for a counterexample. Returns `None` if the result is unknown.

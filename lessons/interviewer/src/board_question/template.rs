@@ -43,6 +43,7 @@ pub(super) enum Measurement {
     /// The kinds of request that keep failing after these events.
     FailingRequests(Vec<String>),
     FirstThatHolds(Vec<ClaimOption>),
+    AffordableSaving(Vec<SavingOption>),
     WhatWorsens {
         set: WrittenSettings,
         /// Whether the change applies to every box.
@@ -59,6 +60,16 @@ pub(super) struct ClaimOption {
     pub(super) say: String,
     pub(super) claim: Option<String>,
     #[serde(default)]
+    pub(super) set: WrittenSettings,
+}
+
+/// A cheaper setting for the largest box that matches `when`, or for every box if there is no condition.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct SavingOption {
+    pub(super) say: String,
+    #[serde(default)]
+    pub(super) when: BTreeMap<String, Vec<String>>,
     pub(super) set: WrittenSettings,
 }
 

@@ -8,9 +8,10 @@ use super::template::TEMPLATES;
 use super::{BoardQuestion, BoardTurn, EXPLAIN_CHOICE, PREPARING, asked_questions};
 use crate::phase::{Length, Level, Phase};
 use crate::report::fixes::next_fixes;
-use crate::requirements::reference_design;
+use crate::requirements::{reference_design, scenario_twists};
 use crate::session::{Session, Step};
-use crate::transcript::{Entry, Event};
+use crate::transcript::version::RulesVersion;
+use crate::transcript::{Claimed, Entry, Event};
 use crate::{measure, scenario};
 
 const QUEUED: &str = "scenario = 'cart'
@@ -110,7 +111,7 @@ fn the_runs_give_the_answers_that_theory_predicts() {
             TEMPLATES.question.iter().find(|it| it.id == id).unwrap(),
             subject.graph.find_box(target).unwrap(),
         );
-        assert!(subject.matches(index, template), "{id}");
+        assert!(subject.matches(index, &template.when), "{id}");
         let question = build_question(&subject, template, index).expect(id);
         assert!(
             question
@@ -165,6 +166,178 @@ fn the_result_follows_the_explanation_and_decides_the_next_difficulty() {
             session.transcript.entries[it.entry].event,
             Event::Asked { .. }
         )));
+    }
+}
+
+fn restore(scenario: &str, length: Length, version: RulesVersion) -> Session {
+    let began = Event::Began {
+        scenario: scenario.to_owned(),
+        level: Level::Staff,
+        length,
+    };
+    let entries = [began, version.encode()].map(|event| Entry { at_ms: 0, event });
+    let mut session = Session::from_entries(entries.into()).unwrap();
+    session.advance(0);
+    session
+}
+
+#[test]
+fn a_drill_without_a_drawing_step_asks_about_the_reference_design() {
+    for phase in [Phase::DeepDive, Phase::WrapUp] {
+        let mut session = restore("payments", Length::Drill(phase), RulesVersion::CURRENT);
+        say(&mut session, "The leader waits for a majority.");
+        assert_eq!(
+            Phase::for_dimension(&open_question(&session).dimension),
+            phase
+        );
+    }
+}
+
+/// With `FULL=1`, this covers every scenario and every phase that asks about the design.
+#[test]
+fn a_design_with_the_default_sizes_gets_checked_scores() {
+    let (is_full, mut unscored) = (std::env::var_os("FULL").is_some(), Vec::new());
+    for scenario::Scenario { id, .. } in scenario::all() {
+        let design = format!(
+            "scenario = '{id}'\narrows = ['users -> lb -> api -> db']\nboxes = {{ users = {{}}, lb = {{}}, api = {{}}, db = {{}} }}"
+        );
+        let phases = [Phase::HighLevel, Phase::DeepDive, Phase::WrapUp].into_iter();
+        for phase in phases.filter(|&it| is_full || id == "shortener" && it == Phase::HighLevel) {
+            let mut session = begin(id, &design, Length::Drill(phase), 0);
+            say(&mut session, "The servers call the store.");
+            while let Some(BoardTurn::Choice(it)) = session.board_turn() {
+                say(
+                    &mut session,
+                    &format!("{} because of the replicas", answer(&it, true)),
+                );
+            }
+            unscored.extend(
+                session
+                    .scores_by_dimension()
+                    .is_empty()
+                    .then_some((id, phase)),
+            );
+        }
+    }
+    assert_eq!(unscored, []);
+}
+
+#[test]
+fn only_version_4_depends_on_the_wording_of_results_and_revisits() {
+    for version in [RulesVersion(4), RulesVersion::CURRENT] {
+        let mut session = restore("cart", Length::Minutes45, version);
+        session.submit_design(0, Some(QUEUED)).unwrap();
+        session.record_event(
+            0,
+            Event::Phase {
+                phase: Phase::HighLevel,
+            },
+        );
+        session.ask_board_question(0, &mut |_, _, _| Some(BoardQuestion::default()));
+        session.go_back(0, "requirements").unwrap();
+        session.say(0, "Search is out of scope.").unwrap();
+        session.say(0, "").unwrap();
+        for entry in &mut session.transcript.entries {
+            if let (Event::Told { say }, RulesVersion::CURRENT) = (&mut entry.event, version) {
+                say.clear();
+            }
+        }
+        assert_eq!(session.transcript.answers()[0].phase, Phase::Requirements);
+        assert!(
+            asked_questions(&session.transcript)[0]
+                .result_entry
+                .is_some()
+        );
+        assert!(session.revisited_phase().is_none() && !session.is_reviewing());
+    }
+}
+
+/// Records a run in which every requirement holds, or in which each gets this fix. `interview_requirements` makes the
+/// real runs of the reference designs.
+fn record_run(session: &mut Session, fix: Option<&str>) {
+    let claims = session
+        .stated_requirements()
+        .into_iter()
+        .map(|claim| Claimed {
+            claim,
+            held: fix.is_none(),
+            why: String::new(),
+            script: String::new(),
+            instead: fix.map(str::to_owned),
+        });
+    session.record_event(
+        0,
+        Event::Tried {
+            claims: claims.collect(),
+            changes: Vec::new(),
+        },
+    );
+}
+
+/// Returns an interview in which the design `before` was changed to `after` for the twist with this number.
+fn meet_twist(id: &str, twist: usize, [before, after]: [&str; 2], fix: Option<&str>) -> Session {
+    let mut session = restore(id, Length::Drill(Phase::Failures), RulesVersion::CURRENT);
+    session.submit_design(0, Some(before)).unwrap();
+    let open = measure::OpenPrediction {
+        id: "zone".to_owned(),
+        question: String::new(),
+        options: Vec::new(),
+    };
+    let given = [(open.id.clone(), 0)].into();
+    let predictions = vec![measure::PosedPrediction {
+        open,
+        actual: 0,
+        why: String::new(),
+        script: String::new(),
+    }];
+    session.record_event(0, Event::Posed { predictions });
+    session.record_event(0, Event::Predicted { given });
+    for _ in 0..twist {
+        record_run(&mut session, None);
+        let say = session.next_twist().unwrap();
+        session.record_event(0, Event::Asked { say });
+        session.say(0, "").unwrap();
+    }
+    if fix.is_some() {
+        record_run(&mut session, fix);
+    }
+    session.submit_design(0, Some(after)).unwrap();
+    record_run(&mut session, None);
+    session
+}
+
+/// With `FULL=1`, this covers every twist of every scenario. `--nocapture` shows the results of the savings.
+#[test]
+fn every_twist_takes_a_change_or_a_graded_trade_off() {
+    let is_full = std::env::var_os("FULL").is_some();
+    for scenario @ scenario::Scenario { id, .. } in scenario::all() {
+        let twists = 1..=scenario_twists(scenario).count();
+        for twist in twists.filter(|&it| is_full || id == "cart" && it == 1) {
+            let [old, new] = [twist - 1, twist].map(|it| reference_design(scenario, it));
+            let mut changed = meet_twist(id, twist, [&old, &new], None);
+            changed.advance(0);
+            assert!(changed.board_turn().is_none(), "{id} {twist}");
+            assert!(!meet_twist(id, twist, [&old, &new], Some("Add nodes.")).twist_took_decision());
+
+            let mut overbuilt = meet_twist(id, twist, [&new, &format!("{new}# An edit.")], None);
+            overbuilt.advance(0);
+            let question = open_question(&overbuilt);
+            println!("{id} {twist}: {}", question.why);
+            assert_eq!(question.options.iter().filter(|it| it.is_right).count(), 1);
+            for (text, score) in [
+                (answer(&question, true), 4),
+                (answer(&question, false), 3),
+                (String::new(), 3),
+            ] {
+                let mut session = overbuilt.clone();
+                session.say(0, &text).unwrap();
+                assert_eq!(
+                    session.scores_by_dimension(),
+                    [("failures", score)],
+                    "{id} {twist}"
+                );
+            }
+        }
     }
 }
 

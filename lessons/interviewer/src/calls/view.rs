@@ -152,7 +152,7 @@ fn step_json(session: &Session, now_ms: i64) -> Value {
                 true => "Let's run your design.",
                 false => "Before I run your design, tell me what you expect it to do.",
             };
-            json!({ "kind": "run", "say": say, "predictions": predictions })
+            json!({ "kind": "run", "say": say, "predictions": predictions, "checks": session.stated_requirements() })
         }
         Step::Mark(dimension) => {
             json!({ "kind": "mark", "review": review::review_dimension(session, dimension).map(|one| review_json(session, &one)), "proposal": proposed_score_json(session, dimension) })

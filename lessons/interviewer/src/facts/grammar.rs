@@ -279,7 +279,7 @@ pub(super) fn is_dictated_question(words: &[String]) -> bool {
     });
     let asks_after_failure = starts_with_condition(words)
         && words.array_windows().any(|[before, verb, subject]| {
-            list_contains("down fails dies crashes", before)
+            list_contains("down fails dies crashes times twice again", before)
                 && list_contains("is are do does", verb)
                 && list_contains("the that it our", subject)
         });
@@ -359,7 +359,15 @@ pub(super) fn is_hypothetical(words: &[String]) -> bool {
 /// Returns whether the words state an assumption.
 pub(super) fn is_assumption(words: &[String]) -> bool {
     let verbs = "assume assuming assumed assumption guess guessing presume presuming suppose";
+    let phrases = [
+        "i take it",
+        "i imagine",
+        "i figure",
+        "i gather",
+        "presumably",
+    ];
     words.iter().any(|word| list_contains(verbs, word))
+        || phrases.iter().any(|it| find_phrase(words, it).is_some())
 }
 
 /// One question within a sentence.

@@ -15,7 +15,7 @@ const NAME_CHARACTERS_MAX: usize = 24;
 pub(super) fn validate_scenario(scenario: &'static Scenario) -> Result<(), String> {
     let id = &scenario.id;
     let at = |place: &str, problem: String| format!("{id}/{place}: {problem}");
-    check_scenario_name(id).map_err(|it| format!("{id}: {it}; rename the folder"))?;
+    check_identifier(id).map_err(|it| format!("{id}: {it}; rename the folder"))?;
     for name in ["requirements.toml", "facts.toml", "answers.toml"] {
         if scenario.file(name).trim().is_empty() {
             return Err(at(name, "this file is missing or empty".to_owned()));
@@ -84,7 +84,7 @@ pub(super) fn validate_scenario(scenario: &'static Scenario) -> Result<(), Strin
 ///
 /// # Errors
 /// Returns the rule that names follow.
-pub fn check_scenario_name(name: &str) -> Result<(), String> {
+pub fn check_identifier(name: &str) -> Result<(), String> {
     let is_allowed = |it: char| it.is_ascii_lowercase() || it.is_ascii_digit() || it == '-';
     match name.len() <= NAME_CHARACTERS_MAX
         && name.starts_with(char::is_alphabetic)
@@ -111,7 +111,7 @@ fn check_outline(scenario: &Scenario) -> Result<(), String> {
         ));
     }
     for (index, operation) in scenario.operations.iter().enumerate() {
-        check_scenario_name(&operation.name).map_err(|it| format!("operations: {it}"))?;
+        check_identifier(&operation.name).map_err(|it| format!("operations: {it}"))?;
         if scenario.operation_index(&operation.name) != Some(index) {
             return Err(format!("operations: '{}' is listed twice", operation.name));
         }

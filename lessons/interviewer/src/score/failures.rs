@@ -1,6 +1,7 @@
 //! Scores the failures dimension from the runs of the design and the candidate's predictions.
 
 use super::{DimensionScore, ScoreEvidence, ScoreSource};
+use crate::board_question::{AskedQuestion, asked_questions};
 use crate::design::Design;
 use crate::measure::{self, RecordedRun};
 use crate::rubric::Dimension;
@@ -91,6 +92,12 @@ pub(super) fn score_failure_handling(
             good: held == required,
         });
     }
+    let mut decisions = asked_questions(&session.transcript);
+    decisions.retain(|it| it.question.dimension == dimension.id);
+    evidence.extend(decisions.iter().map(|it| ScoreEvidence {
+        text: it.summary(),
+        good: it.is_right(),
+    }));
     let runs = measure::runs(session);
     let predictions: Vec<_> = runs.iter().flat_map(|run| &run.predictions).collect();
     evidence.extend(predictions.iter().map(|one| ScoreEvidence {
@@ -100,6 +107,7 @@ pub(super) fn score_failure_handling(
     let right = predictions.iter().filter(|one| one.right).count();
     let (held, required) = count_met_requirements(session, &run);
     let meets_twists = rounds.len() > session.twist_count()
+        && decisions.iter().all(AskedQuestion::is_right)
         && rounds
             .iter()
             .skip(1)

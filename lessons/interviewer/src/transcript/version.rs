@@ -1,8 +1,9 @@
 //! Encodes and decodes the version of a journal's rules.
 //!
 //! The version shares its stored form with the keyword scores of the first release, so that every release can parse
-//! the line. Only this module reads or writes that form, and it never reports a version as a score.
+//! the line. Only this module and `line_role` read or write that form, and neither use counts as a score.
 
+use super::line_role::LineRole;
 use super::{Entry, Event};
 
 /// The name in the stored line that marks it as a version.
@@ -15,7 +16,7 @@ pub(crate) struct RulesVersion(pub(crate) u8);
 impl RulesVersion {
     /// The version for new interviews. Raise it for a new kind of event too, because a release skips the lines that it
     /// can't parse.
-    pub(crate) const CURRENT: Self = Self(4);
+    pub(crate) const CURRENT: Self = Self(5);
 
     /// Returns a journal's version, which is 1 if it records none.
     pub(crate) fn decode(entries: &[Entry]) -> Self {
@@ -38,7 +39,9 @@ impl Event {
     /// Returns the rubric dimension and its score, if this is a score from keyword matching.
     pub(crate) fn keyword_score(&self) -> Option<(&str, u8)> {
         match self {
-            Self::Marked { dimension, mark } if dimension != VERSION_KEY => {
+            Self::Marked { dimension, mark }
+                if dimension != VERSION_KEY && LineRole::decode(self).is_none() =>
+            {
                 Some((dimension, *mark))
             }
             _ => None,

@@ -64,7 +64,7 @@ pub(crate) use whole_design::{
 use kvorum_estimator::Catalog;
 
 use super::design::{Claim, Design, DesignClaim};
-use super::requirements::Requirements;
+use super::requirements::{RequirementCheck, Requirements};
 use super::scenario::Scenario;
 
 pub use crate::compat::trial::{ClaimOutcome, Trial, run, try_claim};
@@ -76,6 +76,7 @@ pub fn search(design: &Design, progress: &mut dyn FnMut(SearchProgress)) -> Desi
         design,
         &Requirements::new(design.scenario, 0),
         false,
+        &[],
         progress,
     )
 }
@@ -86,7 +87,7 @@ pub fn search_with_requirements(
     requirements: &Requirements,
     progress: &mut dyn FnMut(SearchProgress),
 ) -> DesignFindings {
-    test_claims_and_requirements(design, requirements, true, progress)
+    test_claims_and_requirements(design, requirements, true, &[], progress)
 }
 
 /// Tests the claim with this index in [`Design::claim_sentences`], or returns `None` if there is no such claim.
@@ -145,10 +146,12 @@ pub fn cure_requirements(
     }
 }
 
-fn test_claims_and_requirements(
+/// `known` has the findings of the checks that have already run on this design.
+pub(crate) fn test_claims_and_requirements(
     design: &Design,
     requirements: &Requirements,
     reports_requirements: bool,
+    known: &[ClaimFinding],
     progress: &mut dyn FnMut(SearchProgress),
 ) -> DesignFindings {
     let mut runs = 0;
@@ -160,12 +163,18 @@ fn test_claims_and_requirements(
         .checks()
         .iter()
         .filter(|_| reports_requirements);
+    let test = |check: &RequirementCheck, progress: &mut dyn FnMut(SearchProgress)| {
+        let found = known.iter().find(|it| it.claim == check.name());
+        found
+            .cloned()
+            .unwrap_or_else(|| check.run(design, progress))
+    };
     let mut claims = Vec::new();
     let made: Vec<DesignClaim> = design.all_claims().collect();
     for claim in &made {
         claims.push(
             match checks.clone().find(|it| it.name() == claim.to_string()) {
-                Some(check) => check.run(design, &mut count),
+                Some(check) => test(check, &mut count),
                 None => search_any_claim(design, claim, &mut count),
             },
         );
@@ -185,7 +194,7 @@ fn test_claims_and_requirements(
         if claims.iter().any(|claim| claim.claim == check.name()) {
             continue;
         }
-        let mut finding = check.run(design, &mut count);
+        let mut finding = test(check, &mut count);
         if finding.status == ClaimStatus::Fell {
             finding.cure = cures.find_fix(index, &mut count);
         }
