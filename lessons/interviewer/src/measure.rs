@@ -166,9 +166,9 @@ impl<'t> RecordedRun<'t> {
     /// Returns whether the design made the claim or a stronger one, and it held.
     #[must_use]
     pub fn held(&self, scenario: &Scenario, claim: &str) -> bool {
-        self.claims
+        outcomes_for(scenario, self.claims, claim)
             .iter()
-            .any(|one| one.held && claim_implies(scenario, &one.claim, claim))
+            .any(|it| it.held)
     }
 }
 
@@ -236,15 +236,27 @@ fn claim_implies(scenario: &Scenario, made: &str, required: &str) -> bool {
     }
 }
 
-/// Returns whether `claim` counts as one of the scenario's required claims. A stronger form of a required claim counts,
-/// unless the design also makes the required claim itself.
+/// Returns the outcome of `required` itself, or else those of its stronger forms. Only the second case parses the
+/// outcomes' names, which is slow for a name that isn't a claim.
+fn outcomes_for<'t>(
+    scenario: &Scenario,
+    claims: &'t [Claimed],
+    required: &str,
+) -> Vec<&'t Claimed> {
+    match claims.iter().find(|it| it.claim == required) {
+        Some(own) => vec![own],
+        None => claims
+            .iter()
+            .filter(|it| claim_implies(scenario, &it.claim, required))
+            .collect(),
+    }
+}
+
+/// Returns whether `claim` counts as one of the scenario's required claims.
 fn is_required_claim(scenario: &Scenario, claims: &[Claimed], claim: &Claimed) -> bool {
-    required_claims(scenario).iter().any(|required| {
-        match claims.iter().any(|one| one.claim == *required) {
-            true => claim.claim == *required,
-            false => claim_implies(scenario, &claim.claim, required),
-        }
-    })
+    required_claims(scenario)
+        .iter()
+        .any(|it| outcomes_for(scenario, claims, it).contains(&claim))
 }
 
 /// Returns the claims that the design of a run makes, worded as in its outcomes.
@@ -289,11 +301,7 @@ pub fn requirement_outcomes<'t>(session: &Session, run: &RecordedRun<'t>) -> Vec
 #[must_use]
 pub fn unclaimed(scenario: &Scenario, claims: &[Claimed]) -> Vec<String> {
     let mut required = required_claims(scenario);
-    required.retain(|required| {
-        !claims
-            .iter()
-            .any(|one| claim_implies(scenario, &one.claim, required))
-    });
+    required.retain(|it| outcomes_for(scenario, claims, it).is_empty());
     required
 }
 

@@ -2,6 +2,7 @@
 
 use kvorum_estimator::Catalog;
 use kvorum_load_model::LoadResult;
+use kvorum_load_model::internal::run_or_reuse;
 use serde::Deserialize;
 
 use crate::design::board::RunnableDesign;
@@ -53,7 +54,8 @@ impl BoardFinding {
 
 fn run_load_model(text: &str) -> Option<LoadResult> {
     let runnable = RunnableDesign::parse(text, Catalog::built_in()).ok()?;
-    runnable.run_load_model().ok()
+    // Every look at the next step asks again.
+    run_or_reuse(runnable.graph(), Catalog::built_in()).ok()
 }
 
 /// Runs the load without each optional box, and describes the first one that isn't missed.
