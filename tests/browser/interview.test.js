@@ -139,7 +139,9 @@ onPage(
     await control(page, "button", "Run my design").click();
     assert.equal(await press(page, "Cancel"), "run");
     await control(page, "button", "Run my design").click();
-    await page.locator(".iv-progress", { has: page.locator('progress[value^="0."]') }).waitFor({ timeout: STEP_MS_MAX });
+    await page
+      .locator(".iv-progress", { has: page.locator('progress[value^="0."]') })
+      .waitFor({ timeout: STEP_MS_MAX });
     assert.equal(await step(page), "ask");
 
     const fallen = page.locator(".iv-claim.is-fell").first();
@@ -409,7 +411,10 @@ onPage(
     }
     for (const kind of ["client", "store"]) await press(page, `Add ${kind}`);
     await page.locator(".talk").waitFor({ state: "hidden" });
-    assert.ok((await page.locator(".whiteboard").boundingBox()).height > 480, "drawing takes the space of the read lines");
+    assert.ok(
+      (await page.locator(".whiteboard").boundingBox()).height > 480,
+      "drawing takes the space of the read lines",
+    );
     await control(page, "textbox", "Your message").fill("How big is a value?");
     await press(page, "Say");
     assert.ok(await page.locator(".talk").isVisible());

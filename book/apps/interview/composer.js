@@ -166,7 +166,10 @@
         else if (question) [label.textContent, field.placeholder] = ["Your answer", "Say why, or ask a question."];
         else if (isEstimate()) [label.textContent, field.placeholder] = ["Your question", ""];
         else if (room.interview.phase?.id === "high-level" && room.interview.design === null)
-          [label.textContent, field.placeholder] = ["Your answer", "Outline it in a sentence or two. You'll submit the drawing next."];
+          [label.textContent, field.placeholder] = [
+            "Your answer",
+            "Outline it in a sentence or two. You'll submit the drawing next.",
+          ];
         else
           [label.textContent, field.placeholder] = [
             "Your answer",
