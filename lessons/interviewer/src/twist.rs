@@ -6,7 +6,7 @@
 use crate::design::Design;
 use crate::measure;
 use crate::phase::Level;
-use crate::requirements::{self, Requirements};
+use crate::requirements::{self, RequirementCheck, Requirements};
 use crate::session::Session;
 use crate::transcript::{Entry, Event};
 use crate::trial::ClaimStatus;
@@ -63,7 +63,7 @@ impl Session {
         let requirements = self.requirements();
         let title = |name: String| {
             let check = requirements.checks().iter().find(|it| it.name() == name);
-            check.map_or(name, crate::requirements::RequirementCheck::title)
+            check.map_or(name, RequirementCheck::title)
         };
         self.stated_requirements().into_iter().map(title).collect()
     }
@@ -100,12 +100,18 @@ impl Session {
         !was_helped
             && earlier.is_some_and(|design| {
                 let new = self.requirements();
+                let renamed = new
+                    .checks()
+                    .iter()
+                    .filter(|check| old.checks().iter().all(|it| it.name() != check.name()));
+                // More traffic renames only one of the checks of the throughput, but changes them all.
+                let ids = Vec::from_iter(renamed.map(RequirementCheck::requirement_id));
                 // The last checks are the quickest.
                 let mut changed = new
                     .checks()
                     .iter()
                     .rev()
-                    .filter(|check| old.checks().iter().all(|it| it.name() != check.name()));
+                    .filter(|it| ids.contains(&it.requirement_id()));
                 changed.any(|it| it.run(&design, &mut |_| {}).status != ClaimStatus::Held)
             })
     }

@@ -224,9 +224,9 @@ impl QuestionSubject {
         }
         let changed = drawn.with_settings((!saving.when.is_empty()).then_some(index), &set)?;
         let design = self.design.with_graph_changes(&drawn.graph, &changed)?;
-        drawn
-            .fill(index, &saving.say)
-            .zip((changed.drawing != drawn.graph.drawing).then_some(design))
+        drawn.fill(index, &saving.say).zip(
+            (changed.drawing != drawn.graph.drawing && design != self.design).then_some(design),
+        )
     }
 
     /// Searches a variant of the graph for a counterexample. Returns `None` if the result is unknown.

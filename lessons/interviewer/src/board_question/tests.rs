@@ -306,13 +306,19 @@ fn meet_twist(id: &str, twist: usize, [before, after]: [&str; 2], fix: Option<&s
     session
 }
 
-/// With `FULL=1`, this covers every twist of every scenario. `--nocapture` shows the results of the savings.
+/// With `FULL=1`, this covers every twist of every scenario, and with `SCENARIO=cart,chat`, of those.
+/// `--nocapture` shows the results of the savings.
 #[test]
 fn every_twist_takes_a_change_or_a_graded_trade_off() {
+    let named = std::env::var("SCENARIO").unwrap_or_default();
     let is_full = std::env::var_os("FULL").is_some();
     for scenario @ scenario::Scenario { id, .. } in scenario::all() {
         let twists = 1..=scenario_twists(scenario).count();
-        for twist in twists.filter(|&it| is_full || id == "cart" && it == 1) {
+        for twist in twists.filter(|&it| {
+            is_full
+                || named.split(',').any(|it| it == id)
+                || named.is_empty() && id == "kv" && it == 1
+        }) {
             let [old, new] = [twist - 1, twist].map(|it| reference_design(scenario, it));
             let mut changed = meet_twist(id, twist, [&old, &new], None);
             changed.advance(0);
@@ -324,6 +330,14 @@ fn every_twist_takes_a_change_or_a_graded_trade_off() {
             let question = open_question(&overbuilt);
             println!("{id} {twist}: {}", question.why);
             assert_eq!(question.options.iter().filter(|it| it.is_right).count(), 1);
+            // Half of this store is the design that the twist has just defeated.
+            assert!(
+                id != "kv"
+                    || twist > 1
+                    || question
+                        .why
+                        .contains("to 57: \"keeps up while a zone is down\" fails")
+            );
             for (text, score) in [
                 (answer(&question, true), 4),
                 (answer(&question, false), 3),

@@ -28,7 +28,8 @@ impl Design {
         {
             other.levels.clear();
         }
-        other.with_node_count_if_valid(self.number("nodes"))
+        let nodes = other.number("nodes");
+        other.with_node_count_if_valid(nodes)
     }
 
     /// Returns a copy of the design with one operation's consistency level changed, or `None` if the result is invalid.
