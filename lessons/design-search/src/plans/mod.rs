@@ -257,7 +257,7 @@ impl<'a> RunPlanner<'a> {
                 plans.push(written().wait_out_bound().read_inner_layers().finish());
             }
             plans.extend(self.handoff_plans());
-plans.extend(self.delivered_plans());
+            plans.extend(self.delivered_plans());
         }
         for (id, fault) in self.lasting_faults() {
             let sides = match &fault {

@@ -2,7 +2,6 @@
 
 pub(crate) mod aliases;
 pub(crate) mod keywords;
-pub(crate) mod line_roles;
 pub mod run;
 pub(crate) mod sentence;
 pub(crate) mod trial;

@@ -5,7 +5,6 @@
 
 use super::version::RulesVersion;
 use super::{Event, Transcript};
-use crate::compat::line_roles::role_in_version_4;
 use crate::phase::Phase;
 use crate::session::Session;
 
@@ -74,4 +73,17 @@ impl Session {
         }
         self.record_event(now_ms, Event::Told { say });
     }
+}
+
+/// A journal of version 4 stores only the text of a line.
+fn role_in_version_4(say: &str) -> Option<LineRole> {
+    if say.starts_with("I ran it. ") {
+        return Some(LineRole::BoardResult);
+    }
+    if say == "Noted. Now back to where we were." {
+        return Some(LineRole::ClosesRevisit);
+    }
+    let (title, _) = say.strip_prefix("Let's go back to \"")?.split_once('"')?;
+    let phase = Phase::ALL.into_iter().find(|it| it.title() == title)?;
+    Some(LineRole::OpensRevisit(phase))
 }
