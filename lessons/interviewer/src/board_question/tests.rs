@@ -198,8 +198,9 @@ fn a_drill_without_a_drawing_step_asks_about_the_reference_design() {
 fn a_design_with_the_default_sizes_gets_checked_scores() {
     let (is_full, mut unscored) = (std::env::var_os("FULL").is_some(), Vec::new());
     for scenario::Scenario { id, .. } in scenario::all() {
+        let zones = if id == "flags" { 5 } else { 3 };
         let design = format!(
-            "scenario = '{id}'\narrows = ['users -> lb -> api -> db']\nboxes = {{ users = {{}}, lb = {{}}, api = {{}}, db = {{}} }}"
+            "scenario = '{id}'\narrows = ['users -> lb -> api -> db']\nboxes = {{ users = {{}}, lb = {{}}, api = {{}}, db = {{ zones = {zones} }} }}"
         );
         let phases = [Phase::HighLevel, Phase::DeepDive, Phase::WrapUp].into_iter();
         for phase in phases.filter(|&it| is_full || id == "shortener" && it == Phase::HighLevel) {
