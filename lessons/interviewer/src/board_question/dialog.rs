@@ -21,7 +21,7 @@ pub(crate) const QUESTIONS_PER_PHASE: usize = 3;
 /// The number of questions that are asked even if the phase's time is up. Drawing often takes all of it.
 const QUESTIONS_MIN: usize = 2;
 /// The most templates to run in search of one question.
-const TRIES_MAX: usize = 6;
+const TRIES_MAX: usize = 8;
 /// The number of messages without a choice after which the interviewer gives the answer.
 const REMINDERS_MAX: usize = 3;
 /// What [`Session::step`] asks until [`Session::advance`] has run the design and found a question.
