@@ -58,7 +58,13 @@ export function createLibrary(current, draft, { onUpdate, onError }) {
       await keep(pending);
     });
   };
-  document.addEventListener("visibilitychange", () => document.hidden && save().catch(onError));
+  document.addEventListener("visibilitychange", () => {
+    if (!document.hidden) return;
+    // Safari freezes a page that the user leaves, and its open transaction would block the next page's answers. A frozen
+    // page runs no timers, and its draft is already stored.
+    if (kvorum.live) save().catch(onError);
+    else setTimeout(() => save().catch(onError));
+  });
 
   return {
     current: () => current,
