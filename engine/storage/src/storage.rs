@@ -44,3 +44,10 @@ pub use crate::store::{
     ScrubReport, Snapshot, Step, Store, StoreStats, inspect, repair, scrub,
 };
 pub use crate::wal::{STORED_KEY_BYTES_MAX, WriteBatch};
+
+/// What Kvorum's other crates need beyond the released API. It can change in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::store::unlogged::write_unlogged;
+    pub use crate::vfs::pages::{prefer_huge_pages, prefetch};
+}

@@ -14,6 +14,9 @@ use super::node::{ENDS, GOES_ON, NodeLink, NodeShape};
 use super::record::Records;
 use super::sync::{AtomicU64, Ordering};
 
+/// The number of keys whose paths are prefetched together. A core can wait for about this many cache misses at once.
+pub const PREFETCHED_KEYS: usize = 16;
+
 /// An adaptive radix tree that orders the memtable's records by key.
 #[derive(Debug)]
 pub struct Radix {
@@ -104,6 +107,38 @@ impl Radix {
             (slot, link) = self.descend_to_depth(records, key, parting.at);
         }
         self.insert_branch(records, bump, (slot, link), leaf, parting);
+    }
+
+    /// Prefetches the nodes and records that inserting `keys` will read. The descents take turns, so that their cache
+    /// misses overlap.
+    pub fn prefetch_paths(&self, records: &Records, keys: &[&[u8]]) {
+        let arena = &records.arena;
+        let (mut links, mut has_moved) = ([self.root(); PREFETCHED_KEYS], true);
+        while core::mem::take(&mut has_moved) {
+            for (link, key) in links.iter_mut().zip(keys) {
+                let branch = |link: NodeLink| key.get(link.depth()).map_or(0, |it| u32::from(*it));
+                let child = match link.node_shape() {
+                    NodeShape::None | NodeShape::Leaf => continue,
+                    NodeShape::End => link.child(arena, GOES_ON),
+                    NodeShape::List(_) | NodeShape::Direct => link.child(arena, branch(*link)),
+                };
+                *link = match child == NodeLink::NONE {
+                    true => link
+                        .first_child_at_or_after(arena, 0)
+                        .map_or(child, |it| it.1),
+                    false => child,
+                };
+                match link.node_shape() {
+                    NodeShape::Direct => arena.prefetch(link.offset() + branch(*link), 1),
+                    _ => arena.prefetch(link.offset(), 2),
+                }
+                has_moved = true;
+            }
+        }
+        // An overwrite also reads the key's newest version.
+        for link in links.iter().filter(|it| it.node_shape() == NodeShape::Leaf) {
+            arena.prefetch(records.newest_version(link.offset()), 1);
+        }
     }
 
     /// Follows `key` from the root to the first leaf, or the first node whose depth is at least `depth`, and returns

@@ -6,7 +6,7 @@ use super::arena::{Bump, Offset};
 use super::cursor::MemtableCursor;
 use super::index::{HashIndex, IndexFill};
 use super::node::DEPTH_MAX;
-use super::radix::Radix;
+use super::radix::{PREFETCHED_KEYS, Radix};
 use super::ranges::Ranges;
 use super::record::{LARGE_VALUE_BYTES, NewVersion, Records};
 use super::sync::{AtomicU64, AtomicUsize, Mutex, MutexGuard, Ordering};
@@ -98,6 +98,25 @@ impl Memtable {
     #[inline]
     pub fn prefetch(&self, hash: u64) {
         self.index.prefetch(hash);
+    }
+
+    /// Speeds up the inserts of the first few `keys`, which come with their hashes. Returns how many it has taken.
+    pub(crate) fn prefetch_inserts<'k>(
+        &self,
+        keys: impl Iterator<Item = (&'k [u8], u64)>,
+    ) -> usize {
+        let (mut group, mut count) = ([&[][..]; PREFETCHED_KEYS], 0);
+        for (key, hash) in keys.take(PREFETCHED_KEYS) {
+            self.index.prefetch(hash);
+            group[count] = key;
+            count += 1;
+        }
+        // Keys that differ only at their ends share a path, which the first insert loads for the others.
+        let [first, last] = [group[0], group[count.saturating_sub(1)]];
+        if !last.starts_with(&first[..first.len().saturating_sub(3)]) {
+            self.tree.prefetch_paths(&self.records, &group[..count]);
+        }
+        count
     }
 
     #[inline]

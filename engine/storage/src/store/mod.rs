@@ -43,6 +43,7 @@ mod sync;
 mod table_options;
 #[cfg(test)]
 mod tests;
+pub(crate) mod unlogged;
 mod view;
 mod write;
 mod write_stall;

@@ -218,7 +218,7 @@ fn replay_wal(vfs: &dyn Vfs, state: &ManifestState, memtable_bytes: usize) -> Re
                 }),
             );
         }
-        insert_into_memtable(&active, first, batch.operations());
+        insert_into_memtable(&active, first, batch);
         Ok(())
     })?;
     Ok(ReplayedLog {

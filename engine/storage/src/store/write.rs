@@ -117,7 +117,7 @@ impl Store {
             if batch.is_empty() {
                 return Ok(self.visible_sequence());
             }
-            writer.append_batch(self, batch, durability)?
+            writer.append_batch(self, batch, batch.payload(), durability)?
         };
         self.await_durability_and_publish(&appended, durability)?;
         Ok(appended.last)
@@ -151,7 +151,7 @@ impl Store {
         Ok(())
     }
 
-    fn await_durability_and_publish(
+    pub(super) fn await_durability_and_publish(
         &self,
         appended: &LogPosition,
         durability: Durability,

@@ -12,10 +12,15 @@ use crate::memtable::Memtable;
 use crate::options::Durability;
 use crate::storage::WriteBatch;
 use crate::wal::{
-    self, AppendMode, BatchOperation, BatchOperations, Preallocation, Retired, SegmentOptions,
+    self, AppendMode, BatchOperation, BatchView, Preallocation, Retired, SegmentOptions,
     SegmentWriter, SyncHandle,
 };
 use crate::{Error, Result};
+
+/// The size of a memtable, in bytes, from which it no longer fits in a core's cache.
+const PREFETCH_MEMTABLE_BYTES_MIN: usize = 1 << 20;
+/// The number of operations in a batch from which prefetching pays for its extra pass.
+const PREFETCH_OPERATIONS_MIN: usize = 6;
 
 /// The state of the write path, protected by the store's write lock.
 #[derive(Debug)]
@@ -72,10 +77,12 @@ impl StoreWriter {
         self.segment.set_preallocation(store.env.options.log_ahead);
     }
 
+    /// Inserts `batch` into the memtable, after appending `payload` to the WAL. Both have the same number of operations.
     pub(super) fn append_batch(
         &mut self,
         store: &Store,
         batch: &WriteBatch,
+        payload: &[u8],
         durability: Durability,
     ) -> Result<LogPosition> {
         let env = &store.env;
@@ -100,7 +107,6 @@ impl StoreWriter {
         }
         let before = self.segment.bytes();
         let synced = store.commits.synced_sequence();
-        let payload = batch.payload();
         match self
             .segment
             .append(first, batch.len(), payload, synced, mode)
@@ -109,7 +115,7 @@ impl StoreWriter {
             Err(full @ Error::DiskFull { .. }) => return Err(full),
             Err(why) => return Err(env.poison(&why)),
         }
-        insert_into_memtable(&self.active, first, batch.operations());
+        insert_into_memtable(&self.active, first, batch.view());
         env.counters.writes.add(batch.len() as u64);
         env.counters.user_bytes.add(batch.user_bytes() as u64);
         self.next_sequence = last + 1;
@@ -217,14 +223,23 @@ impl StoreWriter {
     }
 }
 
-/// Inserts `operations` into `memtable` with consecutive sequence numbers, starting at `first`.
-pub(super) fn insert_into_memtable(
-    memtable: &Memtable,
-    first: Sequence,
-    operations: BatchOperations<'_>,
-) {
+/// Inserts `batch` into `memtable` with consecutive sequence numbers, starting at `first`.
+pub(super) fn insert_into_memtable(memtable: &Memtable, first: Sequence, batch: BatchView<'_>) {
     let mut writer = memtable.writer();
-    for (operation, sequence) in operations.zip(first..) {
+    // WebAssembly has no prefetch instruction.
+    let prefetches = !cfg!(target_family = "wasm")
+        && batch.len() >= PREFETCH_OPERATIONS_MIN
+        && memtable.bytes() >= PREFETCH_MEMTABLE_BYTES_MIN;
+    let mut upcoming = batch.operations().map(|operation| match operation {
+        BatchOperation::Put { key, .. }
+        | BatchOperation::Delete { key }
+        | BatchOperation::DeleteRange { from: key, .. } => (key, hash64(key)),
+    });
+    let mut prefetched_to = first;
+    for (operation, sequence) in batch.operations().zip(first..) {
+        if prefetches && sequence == prefetched_to {
+            prefetched_to += memtable.prefetch_inserts(&mut upcoming) as u64;
+        }
         match operation {
             BatchOperation::Put {
                 key,

@@ -52,7 +52,7 @@ impl Deref for ZeroedWords {
 }
 
 /// Asks the OS to back `memory` with huge pages. Call this before the memory is first touched.
-pub(crate) fn prefer_huge_pages<T>(memory: &[T]) {
+pub fn prefer_huge_pages<T>(memory: &[T]) {
     #[cfg(all(feature = "live", target_os = "linux"))]
     linux::prefer_huge_pages(memory);
     let _ = memory;
@@ -60,7 +60,7 @@ pub(crate) fn prefer_huge_pages<T>(memory: &[T]) {
 
 /// Prefetches `bytes` bytes at `start` into the CPU cache, without waiting. The address doesn't have to be valid.
 #[inline]
-pub(crate) fn prefetch<T>(start: *const T, bytes: usize) {
+pub fn prefetch<T>(start: *const T, bytes: usize) {
     for line in 0..bytes.div_ceil(LINE_BYTES) {
         let at = start
             .cast::<i8>()
