@@ -182,8 +182,11 @@ SERVERS: dict[str, dict[str, Callable[[Path], AbstractContextManager[Server]]]] 
 
 def column(servers: list[Server], load: Load, args: argparse.Namespace) -> list[Speed]:
     """Returns each server's median. The servers take turns, so that other load on the machine affects all alike."""
-    rates = [measure(server, load, args.keys, PROBE_REQUESTS).rate for server in servers]
-    counts = [max(PROBE_REQUESTS, int(rate * args.seconds)) for rate in rates]
+    counts = [PROBE_REQUESTS] * len(servers)
+    # The first probe is too short for a fast server, so a second one corrects it and warms the caches.
+    for _ in range(2):
+        rates = [measure(one, load, args.keys, count).rate for one, count in zip(servers, counts)]
+        counts = [max(PROBE_REQUESTS, int(rate * args.seconds)) for rate in rates]
     turns = [[measure(one, load, args.keys, count) for one, count in zip(servers, counts)] for _ in range(args.rounds)]
     return [sorted(speeds)[args.rounds // 2] for speeds in zip(*turns)]
 
@@ -296,20 +299,23 @@ def tail_latency(folder: Path, args: argparse.Namespace) -> None:
         server.fill(bulk_keys, bulk)
         with paced(server, f"-command set -keys {bulk_keys} {bulk}"), read() as busy:
             overlaps = watch_compactions(cluster, leader, args.tail_seconds)
-        cluster.fault(f"kill n{follower}")
-        shutil.rmtree(folder / f"kvorum-data/n{follower}")
-        time.sleep(args.tail_seconds / 10)
-        with read() as copying:
-            cluster.fault(f"restart n{follower}")
-            until = time.monotonic() + PHASE_SECONDS_MAX
-            while figure(cluster, follower, "rebuilding"):
-                assert time.monotonic() < until, "the follower was not refilled"
-                time.sleep(0.1)
+        copying: list[Sample] = []
+        while len(copying) < len(quiet):
+            cluster.fault(f"kill n{follower}")
+            shutil.rmtree(folder / f"kvorum-data/n{follower}")
+            time.sleep(1)
+            with read() as samples:
+                cluster.fault(f"restart n{follower}")
+                until = time.monotonic() + PHASE_SECONDS_MAX
+                while figure(cluster, follower, "rebuilding"):
+                    assert time.monotonic() < until, "the follower was not refilled"
+                    time.sleep(0.1)
+            copying += samples
     phases = {
         "quiet": quiet,
         "writes, between compactions": [sample for sample in busy if not overlaps(sample)],
         "writes, flush or compaction": list(filter(overlaps, busy)),
-        f"snapshot of {args.snapshot_mib} MiB": copying,
+        f"snapshots of {args.snapshot_mib} MiB": copying,
     }
     print(f"\n{'GET at the leader of 3 nodes':30}{'requests':>10}{'p50 ms':>10}{'p99.9 ms':>10}{'vs. quiet':>11}")
     for name, samples in phases.items():
@@ -353,7 +359,7 @@ def main() -> None:
     parser.add_argument("--seconds", type=float, default=1, help="about how long one measurement takes")
     parser.add_argument("--rounds", type=int, default=3, help="measurements of which the median is shown")
     parser.add_argument("--keys", type=int, default=100_000, help="the number of keys")
-    parser.add_argument("--tail-seconds", type=float, default=30, help="the length of the quiet and compaction phases")
+    parser.add_argument("--tail-seconds", type=float, default=30, help="the least length of each latency phase")
     parser.add_argument("--snapshot-mib", type=int, default=512, help="the size of the data that a follower copies")
     parts = ["servers", "bytes", "tail", "failover"]
     parser.add_argument("--only", nargs="+", choices=[*parts, "writes"], default=parts, help="run only these parts")

@@ -1,5 +1,8 @@
 """One bad disk doesn't stop a Raft cluster. The simulated tests of kvorum-keyspace check how long that takes."""
 
+import os
+import signal
+import time
 from pathlib import Path
 
 import pytest
@@ -88,3 +91,28 @@ def test_a_node_whose_disk_hangs_still_answers_from_memory(tmp_path: Path) -> No
         assert reader("get hot") == "$1"
         cluster.fault("disk n1 fine")
         assert (writer.reply(), scanner.reply()) == ("+OK", ["*", "$cart"])
+
+
+def test_a_node_keeps_serving_while_a_read_of_its_settings_blocks(tmp_path: Path) -> None:
+    with serve(tmp_path, "--faults --nodes 1") as cluster:
+        node, pipe, faults = cluster.node(1), tmp_path / "pipe", tmp_path / "kvorum-data/faults"
+        cluster.supervisor.send_signal(signal.SIGSTOP)
+        os.mkfifo(pipe)
+        with pipe.open("r+b", buffering=0):
+            pipe.replace(faults)
+            try:
+                time.sleep(0.5)
+                assert node("incr n") == ":1"
+            finally:
+                faults.unlink()
+
+
+def test_pipelines_that_fill_several_turns_are_all_answered_in_order(tmp_path: Path) -> None:
+    with serve(tmp_path, "--nodes 1") as cluster:
+        clients = [cluster.node(1) for _ in range(30)]
+        cluster.signal(1, signal.SIGSTOP)
+        for key, client in enumerate(clients):
+            client.socket.sendall(request(["incr", key]) * 100)
+        cluster.signal(1, signal.SIGCONT)
+        for client in clients:
+            assert [client.reply() for _ in range(100)] == [f":{count}" for count in range(1, 101)]

@@ -63,14 +63,16 @@ impl SimStorage {
             let wants_sync = self.sync_at_ms.is_some_and(|at| at <= now_ms);
             let (step, ends_ms) = match self.step {
                 Some(step) => step,
-                None if self.writes.size_bytes() == 0 => {
+                None if wants_sync && !self.writes.has_urgent_writes() => {
                     wakes |= take(&mut self.is_awaited);
+                    // Any entries are applied right after the fsync.
+                    self.write_at_ms = now_ms;
+                    (StorageStep::Sync, now_ms + rng.below(sync_ms + 1))
+                }
+                None if self.writes.size_bytes() == 0 => {
                     // An instant disk delays no write, so that a test can inspect the store.
                     self.write_at_ms = now_ms + sync_ms.min(1) * WRITE_EVERY_MS;
-                    if !wants_sync {
-                        return wakes;
-                    }
-                    (StorageStep::Sync, now_ms + rng.below(sync_ms + 1))
+                    return wakes | take(&mut self.is_awaited);
                 }
                 None if !wants_sync && !self.is_awaited && now_ms < self.write_at_ms => {
                     return wakes;

@@ -8,7 +8,7 @@
 //! The four kinds are a put, a delete, the deletion of all keys with a prefix, and a published message. Each string is
 //! preceded by its length as a varint.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use bytes::Bytes;
 use kvorum::base::codec::{Reader, put_slice};
@@ -16,6 +16,7 @@ use kvorum::replication::ENTRY_BYTES_MAX;
 use kvorum::storage::WriteBatch;
 use kvorum::{Error, Result};
 
+use super::key_writes::KeyWrites;
 use super::region::{DataKey, StoreRegion, prefix_end};
 use crate::limits::{BATCH_BYTES_MAX, UNSPLIT_BATCH_BYTES_MAX};
 
@@ -28,9 +29,6 @@ const DELETE_PREFIX: u8 = 2;
 const PUBLISH: u8 = 3;
 /// An upper bound on the size of a change's tag and length fields, in bytes.
 pub(super) const CHANGE_OVERHEAD_BYTES: usize = 8;
-
-/// The new value of each key, or `None` if the key was deleted.
-pub(super) type KeyWrites = BTreeMap<DataKey, Option<Bytes>>;
 
 #[derive(Debug, Default)]
 pub(crate) struct ChangeBatch {
@@ -85,7 +83,7 @@ impl ChangeBatch {
                 .iter()
                 .for_each(|string| put_slice(&mut out, string));
         };
-        for (key, value) in &self.writes {
+        for (key, value) in self.writes.sorted() {
             match value {
                 Some(value) => change(PUT, &[key, value]),
                 None => change(DELETE, &[key]),

@@ -2,8 +2,10 @@
 
 use bytes::{Buf as _, Bytes};
 use kvorum::base::hash::hash64;
+use smallvec::SmallVec;
 
 use super::header::DatabaseHeader;
+use super::region::INLINE_KEY_BYTES;
 use super::{
     DataKey, EventClass, Fallible, KeyCounts, KeyRecord, Keyspace, ScanOrder, ValueType, prefix_end,
 };
@@ -36,9 +38,8 @@ impl Keyspace<'_> {
 
     /// Speeds up the reads of keys that are about to be used.
     pub(crate) fn prefetch<'k>(&self, keys: impl Iterator<Item = &'k Bytes>) {
-        self.data
-            .cache
-            .prefetch(keys.map(|key| self.record_key(key)));
+        let hashes: SmallVec<[_; 32]> = keys.map(|key| hash64(&self.record_key(key))).collect();
+        self.data.cache.prefetch(&hashes);
     }
 
     /// After a cache miss, adds keys to the load, so that the command isn't parked once for each of them.
@@ -257,7 +258,10 @@ impl Keyspace<'_> {
         drops_elements: bool,
     ) -> Fallible<()> {
         let record_key = self.record_key(key);
-        let old = self.read_record(&record_key)?;
+        let old = self.read_raw_with(&record_key, |stored, _| {
+            KeyRecord::decode_without_body(stored)
+        })?;
+        let old = old.transpose()?.map(|(record, _)| record);
         if old.is_none() && new.is_none() {
             return Ok(());
         }
@@ -308,8 +312,19 @@ impl Keyspace<'_> {
     }
 
     fn record_key(&self, name: &[u8]) -> DataKey {
+        let cursor = &cursor_of(name).to_be_bytes()[8 - CURSOR_BYTES..];
+        // Every command comes through here. The usual key has a fixed layout, which is much faster to fill in.
+        if let id @ ..0x80 = self.selected_database_header().id
+            && let length @ ..=INLINE_KEY_BYTES = 3 + CURSOR_BYTES + name.len()
+        {
+            let mut key = [0; INLINE_KEY_BYTES];
+            key[..3].copy_from_slice(&[b'd', id as u8, RECORDS]);
+            key[3..][..CURSOR_BYTES].copy_from_slice(cursor);
+            key[3 + CURSOR_BYTES..length].copy_from_slice(name);
+            return DataKey::from_buf_and_len(key, length);
+        }
         let mut key = self.section_prefix(RECORDS);
-        key.extend_from_slice(&cursor_of(name).to_be_bytes()[8 - CURSOR_BYTES..]);
+        key.extend_from_slice(cursor);
         // A key longer than `KEY_BYTES_MAX` is never stored. Truncate it to one byte over the limit, which still
         // matches no stored key.
         key.extend_from_slice(&name[..name.len().min(KEY_BYTES_MAX + 1)]);

@@ -19,6 +19,7 @@ mod channel;
 mod elements;
 mod events;
 mod header;
+mod key_writes;
 mod keys;
 pub(crate) mod loader;
 mod misses;
@@ -34,6 +35,7 @@ use core::ops::Range;
 use std::collections::VecDeque;
 
 use bytes::Bytes;
+use kvorum::base::hash::hash64;
 use kvorum::base::rng::Rng;
 use kvorum::{Error, NodeId};
 
@@ -104,8 +106,10 @@ impl LeaderData {
     /// Drops the batches up to the log index `written`, which the store now has.
     pub(crate) fn drop_written_batches(&mut self, written: u64) {
         while let Some(writes) = self.overlay.take_written_batch(written) {
-            for (key, value) in writes {
-                self.cache.update_if_cached(&key, value.as_deref());
+            let hashes = Vec::from_iter(writes.sorted().keys().map(|key| hash64(key)));
+            self.cache.prefetch(&hashes);
+            for ((key, value), hash) in writes.sorted().iter().zip(hashes) {
+                self.cache.update_if_cached(key, hash, value.as_deref());
             }
         }
     }
@@ -450,23 +454,36 @@ impl<'a> Keyspace<'a> {
     }
 
     fn read_raw(&mut self, key: &DataKey) -> Fallible<Option<Bytes>> {
+        self.read_raw_with(key, |value, shared| {
+            shared.map_or_else(|| Bytes::copy_from_slice(value), Bytes::clone)
+        })
+    }
+
+    /// Passes a key's value to `read`. The second argument is the same value, if it can be kept without a copy.
+    fn read_raw_with<T>(
+        &mut self,
+        key: &DataKey,
+        read: impl FnOnce(&[u8], Option<&Bytes>) -> T,
+    ) -> Fallible<Option<T>> {
         self.operations += 1;
         self.check_time()?;
-        let uncommitted = self.data.overlay.latest_change(key);
-        if let Some(changed) = uncommitted.or_else(|| self.data.overlay.unwritten_change(key)) {
+        let hash = hash64(key);
+        let uncommitted = self.data.overlay.latest_change(key, hash);
+        if let Some(changed) = uncommitted.or_else(|| self.data.overlay.unwritten_change(key, hash))
+        {
             self.read_uncommitted |= uncommitted.is_some();
             self.operations += extra_operations_for_size(changed.as_deref());
-            return Ok(changed.clone());
+            return Ok(changed.as_ref().map(|it| read(it, Some(it))));
         }
-        if let Some(value) = self.data.cache.get(key) {
+        if let Some(value) = self.data.cache.get(key, hash) {
             self.data.row_cache_hits += 1;
-            return Ok(Some(Bytes::copy_from_slice(value)));
+            return Ok(Some(read(value, None)));
         }
         if let Some((last, value)) = &self.last_read
             && last == key
         {
             self.operations += extra_operations_for_size(value.as_deref());
-            return Ok(value.clone());
+            return Ok(value.as_ref().map(|it| read(it, Some(it))));
         }
         let value = self
             .reads
@@ -474,10 +491,10 @@ impl<'a> Keyspace<'a> {
             .map_err(|error| self.on_read_error(error))?;
         self.operations += extra_operations_for_size(value.as_deref());
         if let Some(value) = &value {
-            self.data.cache.insert(key, value);
+            self.data.cache.insert(key, hash, value);
         }
-        self.last_read = Some((DataKey::from_slice(key), value.clone()));
-        Ok(value)
+        let (_, value) = self.last_read.insert((DataKey::from_slice(key), value));
+        Ok(value.as_ref().map(|it| read(it, Some(it))))
     }
 
     fn write_raw(&mut self, key: DataKey, value: Option<Bytes>) -> Fallible<()> {

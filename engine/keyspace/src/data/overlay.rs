@@ -8,7 +8,8 @@ use bytes::Bytes;
 use kvorum::Result;
 use smallvec::SmallVec;
 
-use super::changes::{CHANGE_OVERHEAD_BYTES, ChangeBatch, KeyWrites};
+use super::changes::{CHANGE_OVERHEAD_BYTES, ChangeBatch};
+use super::key_writes::KeyWrites;
 use super::misses::StoreScan;
 use super::region::DataKey;
 use crate::limits::BATCHES_IN_FLIGHT_MAX;
@@ -109,9 +110,9 @@ impl ChangeOverlay {
     }
 
     /// Like [`latest_change`](Self::latest_change), but for the applied batches.
-    pub(super) fn unwritten_change(&self, key: &[u8]) -> Option<&Option<Bytes>> {
+    pub(super) fn unwritten_change(&self, key: &[u8], hash: u64) -> Option<&Option<Bytes>> {
         self.unwritten_newest_first()
-            .find_map(|writes| writes.get(key))
+            .find_map(|writes| writes.get(key, hash))
     }
 
     fn batches_newest_first(&self) -> impl Iterator<Item = &ChangeBatch> {
@@ -119,9 +120,9 @@ impl ChangeOverlay {
     }
 
     /// Returns `None` if no unapplied batch has changed the key, and `Some(None)` if the key was deleted.
-    pub(super) fn latest_change(&self, key: &[u8]) -> Option<&Option<Bytes>> {
+    pub(super) fn latest_change(&self, key: &[u8], hash: u64) -> Option<&Option<Bytes>> {
         self.batches_newest_first()
-            .find_map(|batch| batch.writes.get(key))
+            .find_map(|batch| batch.writes.get(key, hash))
     }
 
     pub(crate) fn write(&mut self, key: DataKey, value: Option<Bytes>) {
@@ -182,7 +183,7 @@ impl ChangeOverlay {
             .batches_newest_first()
             .map(|batch| &batch.writes)
             .chain(self.unwritten_newest_first())
-            .map(|writes| writes.range::<[u8], _>(bounds))
+            .map(|writes| writes.sorted().range::<[u8], _>(bounds))
             .map(|mut rest| (order.next_in_order(&mut rest), rest))
             .collect();
         loop {

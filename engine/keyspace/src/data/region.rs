@@ -8,7 +8,8 @@ use kvorum::storage::{Range, Store};
 use smallvec::SmallVec;
 
 /// A key in the store. Most keys are short enough to need no allocation.
-pub(crate) type DataKey = SmallVec<[u8; 48]>;
+pub(crate) type DataKey = SmallVec<[u8; INLINE_KEY_BYTES]>;
+pub(super) const INLINE_KEY_BYTES: usize = 48;
 
 /// The keys of a store that start with one prefix.
 #[derive(Clone, Copy, Debug)]

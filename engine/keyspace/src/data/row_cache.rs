@@ -6,8 +6,7 @@
 //! row = key length:2  capacity:2  value length:2  key  value
 //! ```
 
-use kvorum::base::hash::hash64;
-use smallvec::SmallVec;
+use kvorum::storage::internal::{prefer_huge_pages, prefetch};
 
 /// The maximum size of a cached key and value together, in bytes.
 const ROW_BYTES_MAX: usize = 1 << 10;
@@ -19,6 +18,7 @@ const UNIT_BYTES: usize = 8;
 /// The least memory that a row counts for, in bytes. It keeps the slots at most half full.
 const ROW_BYTES_MIN: usize = 128;
 const PROBES_MAX: usize = 16;
+const PREFETCHED_ROW_BYTES: usize = 192;
 
 #[derive(Debug)]
 pub(super) struct RowCache {
@@ -29,10 +29,13 @@ pub(super) struct RowCache {
     capacity_bytes: usize,
 }
 
-/// Returns the bits that a slot keeps, and the first slot to probe.
-fn fingerprint_and_first_slot(key: &[u8]) -> (u8, usize) {
-    let hash = hash64(key);
-    ((hash as u8).max(1), (hash >> 33) as usize)
+/// Returns the bits of a key's hash that its slot keeps.
+fn fingerprint(hash: u64) -> u8 {
+    (hash as u8).max(1)
+}
+
+fn first_slot(hash: u64) -> usize {
+    (hash >> 33) as usize
 }
 
 impl RowCache {
@@ -41,9 +44,11 @@ impl RowCache {
             capacity_bytes <= UNIT_BYTES << 24,
             "a row's offset must fit in a slot"
         );
+        let mut rows = Vec::with_capacity(capacity_bytes);
+        prefer_huge_pages(rows.spare_capacity_mut());
         Self {
             slots: vec![0; (2 * capacity_bytes / ROW_BYTES_MIN).next_power_of_two()],
-            rows: Vec::with_capacity(capacity_bytes),
+            rows,
             used_bytes: 0,
             capacity_bytes,
         }
@@ -54,49 +59,51 @@ impl RowCache {
         [0, 2, 4].map(|at| u16::from_le_bytes([header[at], header[at + 1]]).into())
     }
 
-    /// Returns the key's slot, the hash bits for that slot, and the offset of the key's row if it has one.
-    fn find_slot_and_row(&self, key: &[u8]) -> Option<(usize, u8, Option<usize>)> {
-        let (tag, home) = fingerprint_and_first_slot(key);
-        (home..home + PROBES_MAX).find_map(|slot| {
+    /// Returns the slot for a key, and the offset of the key's row if it has one.
+    fn find_slot(
+        &self,
+        hash: u64,
+        is_key: impl Fn(usize) -> bool,
+    ) -> Option<(usize, Option<usize>)> {
+        (first_slot(hash)..first_slot(hash) + PROBES_MAX).find_map(|slot| {
             let slot = slot & (self.slots.len() - 1);
             let row = (self.slots[slot] >> 8) as usize * UNIT_BYTES;
             match self.slots[slot] as u8 {
-                0 => Some((slot, tag, None)),
-                found
-                    if found == tag
-                        && self.rows[row + HEADER_BYTES..][..self.read_row_header(row)[0]]
-                            == *key =>
-                {
-                    Some((slot, tag, Some(row)))
-                }
+                0 => Some((slot, None)),
+                found if found == fingerprint(hash) && is_key(row) => Some((slot, Some(row))),
                 _ => None,
             }
         })
     }
 
-    /// Loads the rows of some keys into the processor's cache. The loads of a tight loop overlap, while separate lookups
-    /// would each wait for memory twice.
-    pub(super) fn prefetch(&self, keys: impl Iterator<Item: AsRef<[u8]>>) {
-        let mut places: SmallVec<[usize; 32]> = keys
-            .map(|key| fingerprint_and_first_slot(key.as_ref()).1)
-            .collect();
-        for place in &mut places {
-            *place = (self.slots[*place & (self.slots.len() - 1)] >> 8) as usize * UNIT_BYTES;
+    fn find_slot_and_row(&self, key: &[u8], hash: u64) -> Option<(usize, Option<usize>)> {
+        self.find_slot(hash, |row| {
+            self.rows[row + HEADER_BYTES..][..self.read_row_header(row)[0]] == *key
+        })
+    }
+
+    /// Loads the rows for some hashes into the processor's cache. These loads overlap, while separate lookups would each
+    /// wait for memory twice.
+    pub(super) fn prefetch(&self, hashes: &[u64]) {
+        for hash in hashes {
+            prefetch(&self.slots[first_slot(*hash) & (self.slots.len() - 1)], 1);
         }
-        for row in places {
-            core::hint::black_box([0, 64, 128].map(|line| self.rows.get(row + line).copied()));
+        for hash in hashes {
+            if let Some((_, Some(row))) = self.find_slot(*hash, |_| true) {
+                prefetch(&self.rows[row], PREFETCHED_ROW_BYTES);
+            }
         }
     }
 
-    pub(super) fn get(&self, key: &[u8]) -> Option<&[u8]> {
-        let row = self.find_slot_and_row(key)?.2?;
+    pub(super) fn get(&self, key: &[u8], hash: u64) -> Option<&[u8]> {
+        let row = self.find_slot_and_row(key, hash)?.1?;
         let [_, _, length] = self.read_row_header(row);
         (length != usize::from(STALE))
             .then(|| &self.rows[row + HEADER_BYTES + key.len()..][..length])
     }
 
     /// Adds a value that was just read from the store.
-    pub(super) fn insert(&mut self, key: &[u8], value: &[u8]) {
+    pub(super) fn insert(&mut self, key: &[u8], hash: u64, value: &[u8]) {
         let bytes = (HEADER_BYTES + key.len() + value.len()).next_multiple_of(UNIT_BYTES);
         if bytes > ROW_BYTES_MAX {
             return;
@@ -106,11 +113,11 @@ impl RowCache {
             self.rows.clear();
             self.used_bytes = 0;
         }
-        let Some((slot, tag, _)) = self.find_slot_and_row(key) else {
+        let Some((slot, _)) = self.find_slot_and_row(key, hash) else {
             return;
         };
         let row = self.rows.len();
-        self.slots[slot] = ((row / UNIT_BYTES) as u32) << 8 | u32::from(tag);
+        self.slots[slot] = ((row / UNIT_BYTES) as u32) << 8 | u32::from(fingerprint(hash));
         let header = [key.len(), bytes - HEADER_BYTES - key.len(), value.len()];
         for part in [
             header.map(|it| (it as u16).to_le_bytes()).as_flattened(),
@@ -124,8 +131,8 @@ impl RowCache {
     }
 
     /// Follows a write to the store, if the key is cached.
-    pub(super) fn update_if_cached(&mut self, key: &[u8], value: Option<&[u8]>) {
-        let Some((_, _, Some(row))) = self.find_slot_and_row(key) else {
+    pub(super) fn update_if_cached(&mut self, key: &[u8], hash: u64, value: Option<&[u8]>) {
+        let Some((_, Some(row))) = self.find_slot_and_row(key, hash) else {
             return;
         };
         let [_, capacity, _] = self.read_row_header(row);

@@ -4,6 +4,7 @@
 //! |---|---|
 //! | shard `s` | format version, data region, term and vote, log base, applied index, members |
 //! | shard `l` index | a log entry |
+//! | shard `r` index | a [redo record](super::redo) |
 //! | shard `0`, shard `1` | the two data regions |
 //!
 //! The store's WAL keeps all writes in order. An entry is therefore durable before its effects are, and applying it needs
@@ -26,6 +27,7 @@ use kvorum::storage::{Durability, Store, WriteBatch};
 use kvorum::{Error, Result};
 
 use super::export::import_pairs;
+use super::redo::{LostChanges, add_redo_record};
 use super::writes::{StoreWrite, WriteQueue};
 use crate::data::{
     Change, HEADER_KEY, KeyCounts, ShardHeader, StoreRegion, decode_changes, for_each_change,
@@ -33,10 +35,18 @@ use crate::data::{
 };
 use crate::limits::{DATABASES, STORED_LOG_BYTES_MIN};
 
-const VERSION: u8 = 1;
+/// Version 1 had no redo records, and is otherwise the same.
+const VERSION: u8 = 2;
 const STATE: u8 = b's';
-const LOG: u8 = b'l';
+pub(super) const LOG: u8 = b'l';
+pub(super) const REDO: u8 = b'r';
 const FIRST_REGION: u8 = b'0';
+
+pub(super) fn indexed_key(shard: u8, tag: u8, index: u64) -> [u8; 10] {
+    let mut key = [shard, tag, 0, 0, 0, 0, 0, 0, 0, 0];
+    key[2..].copy_from_slice(&index.to_be_bytes());
+    key
+}
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct StoredReplica {
@@ -62,7 +72,7 @@ impl StoredReplica {
 
     fn decode(stored: &[u8]) -> Result<Self> {
         let mut reader = Reader::new(stored);
-        if reader.byte()? != VERSION {
+        if !(1..=VERSION).contains(&reader.byte()?) {
             return Err(Error::invalid(
                 "this store was written by a later release; use that release",
             ));
@@ -75,6 +85,53 @@ impl StoredReplica {
             config: GroupConfig::decode(&mut reader)?,
         };
         reader.end().map(|()| state)
+    }
+}
+
+/// Everything that a store has about a replica, except for the data.
+#[derive(Debug)]
+pub(super) struct StoredShard {
+    shard: u8,
+    pub(super) state: StoredReplica,
+    /// The entries after the log's base.
+    pub(super) entries: Vec<LogEntry>,
+    lost: LostChanges,
+}
+
+impl StoredShard {
+    pub(super) fn read(store: &Store, shard: u8) -> Result<Self> {
+        let state = store
+            .get(&[shard, STATE])?
+            .map(|stored| StoredReplica::decode(&stored));
+        let state = state.transpose()?.unwrap_or_default();
+        let (mut entries, mut log) = (Vec::new(), store.prefix(&[shard, LOG])?);
+        while let Some((_, entry)) = log.next()? {
+            entries.push(LogEntry::decode(&mut Reader::new(entry))?);
+        }
+        let lost = LostChanges::find(store, shard, &entries, state.base.index)?;
+        entries.retain(|entry| entry.position.index > state.base.index);
+        Ok(Self {
+            shard,
+            state,
+            entries,
+            lost,
+        })
+    }
+
+    /// Like [`read`](Self::read), but fails unless all of the data can be restored.
+    pub(super) fn read_complete(store: &Store, shard: u8) -> Result<Self> {
+        match Self::read(store, shard)? {
+            stored if stored.lost.has_gaps => Err(Error::corruption(format!(
+                "the log of shard {shard} lacks entries whose changes are in no SSTable"
+            ))),
+            stored => Ok(stored),
+        }
+    }
+
+    pub(super) fn last_position(&self) -> LogPosition {
+        self.entries
+            .last()
+            .map_or(self.state.base, |entry| entry.position)
     }
 }
 
@@ -143,19 +200,15 @@ pub(super) struct ShardDisk {
 }
 
 impl ShardDisk {
-    pub(super) fn open(store: Arc<Store>, shard: u8) -> Result<(Self, DurableState)> {
-        let state = store
-            .get(&[shard, STATE])?
-            .map(|stored| StoredReplica::decode(&stored));
-        let state = state.transpose()?.unwrap_or_default();
-        let (mut entries, mut log) = (Vec::new(), store.prefix(&[shard, LOG])?);
-        while let Some((_, entry)) = log.next()? {
-            entries.push(LogEntry::decode(&mut Reader::new(entry))?);
-        }
-        let last = entries
-            .last()
-            .map_or(state.base, |entry| entry.position)
-            .index;
+    /// Restores the data as of the last applied entry, and returns what Raft starts from.
+    pub(super) fn open(store: Arc<Store>, stored: StoredShard) -> Result<(Self, DurableState)> {
+        let last = stored.last_position().index;
+        let StoredShard {
+            shard,
+            state,
+            entries,
+            lost,
+        } = stored;
         let durable = DurableState {
             hard: state.hard,
             base: state.base,
@@ -167,6 +220,7 @@ impl ShardDisk {
             store: &store,
             prefix: [shard, FIRST_REGION + state.region],
         };
+        lost.redo(region)?;
         Ok((
             Self {
                 header: region
@@ -241,16 +295,14 @@ impl ShardDisk {
     }
 
     fn log_key(&self, index: u64) -> [u8; 10] {
-        let mut key = [self.shard, LOG, 0, 0, 0, 0, 0, 0, 0, 0];
-        key[2..].copy_from_slice(&index.to_be_bytes());
-        key
+        indexed_key(self.shard, LOG, index)
     }
 
     pub(super) fn append_to_log(&mut self, write: &LogWrite, durability: Durability) -> Result<()> {
         let mut batch = WriteBatch::new();
         let (mut state, mut last) = (self.state.clone(), self.last);
         if let Some(snapshot) = &write.snapshot {
-            for prefix in [self.region().prefix, [self.shard, LOG]] {
+            for prefix in [self.region().prefix, [self.shard, LOG], [self.shard, REDO]] {
                 batch.delete_range(prefix, prefix_end(&prefix));
             }
             state.region ^= 1;
@@ -337,7 +389,7 @@ impl ShardDisk {
     pub(super) fn skip_entries(&mut self, count: usize) -> Result<()> {
         let mut state = self.state.clone();
         state.applied += count as u64;
-        self.write_changes(state, &[], Durability::Memory).map(drop)
+        self.write_changes(state, &[]).map(drop)
     }
 
     /// Applies committed entries atomically, and returns the messages that they publish.
@@ -350,19 +402,8 @@ impl ShardDisk {
                 (next_base, bytes) = (entry.position, 0);
             }
         }
-        let published = self.write_changes(state, entries, Durability::Memory)?;
+        let published = self.write_changes(state, entries)?;
         self.next_base = (next_base, bytes);
-        Ok(published)
-    }
-
-    /// Applies the entry after the last one without storing it, and leaves the stored log empty.
-    pub(super) fn apply_unlogged(&mut self, entry: &LogEntry) -> Result<Vec<[Bytes; 2]>> {
-        let state = StoredReplica {
-            base: entry.position,
-            ..self.state.clone()
-        };
-        let published = self.write_changes(state, core::slice::from_ref(entry), Durability::Os)?;
-        self.last = entry.position.index;
         Ok(published)
     }
 
@@ -372,7 +413,7 @@ impl ShardDisk {
             base,
             ..self.state.clone()
         };
-        self.write_changes(state, &[], Durability::Memory).map(drop)
+        self.write_changes(state, &[]).map(drop)
     }
 
     /// Stores `state`, deletes the log up to its base, and applies `entries`, all in one write.
@@ -380,19 +421,21 @@ impl ShardDisk {
         &mut self,
         mut state: StoredReplica,
         entries: &[LogEntry],
-        durability: Durability,
     ) -> Result<Vec<[Bytes; 2]>> {
         let (mut published, mut commands, mut header) = (Vec::new(), Vec::new(), None);
+        let mut changes_data = false;
         for entry in entries {
             match &entry.payload {
                 Payload::Noop => {}
                 Payload::Command(command) => {
                     for_each_change(command, |change| match change {
-                        Change::Put(HEADER_KEY, value) => header = Some(value),
+                        Change::Put(HEADER_KEY, value) => {
+                            (header, changes_data) = (Some(value), true)
+                        }
                         Change::Publish(strings) => {
                             published.push(strings.map(|it| command.slice_ref(it)))
                         }
-                        _ => {}
+                        _ => changes_data = true,
                     })?;
                     commands.push(command.clone());
                 }
@@ -401,14 +444,18 @@ impl ShardDisk {
             state.applied = entry.position.index;
         }
         let mut batch = WriteBatch::new();
+        state.add_to_batch(self.shard, &mut batch);
+        let mut logged = batch.clone();
+        if changes_data {
+            add_redo_record(self.shard, entries, &mut logged);
+        }
         let [from, to] = [self.state.base.index, state.base.index.min(self.last)];
         batch.delete_range(self.log_key(from + 1), self.log_key(to + 1));
-        state.add_to_batch(self.shard, &mut batch);
         self.write(StoreWrite::Apply {
             batch,
             commands,
             prefix: self.region().prefix,
-            durability,
+            logged,
         })?;
         self.set_state(state);
         if let Some(header) = header {

@@ -44,6 +44,7 @@ const SWEEP_FULL_LOADS: usize = 3;
 const PREFETCHED_STEPS: usize = 32;
 /// The capacity to reserve for each step's reply, in bytes.
 const REPLY_BYTES_RESERVED: usize = 128;
+const WRITE_REPLY_BYTES_RESERVED: usize = 16;
 
 /// The replica's state that commands need.
 #[derive(Clone, Copy, Debug)]
@@ -275,7 +276,11 @@ impl ShardLeader {
             return results.push((origin, WorkResult::Retry));
         }
         let before = self.data.overlay.open_batch_bytes();
-        let mut replies = Vec::with_capacity(REPLY_BYTES_RESERVED * work.steps.len());
+        let reserved = match writes {
+            true => WRITE_REPLY_BYTES_RESERVED,
+            false => REPLY_BYTES_RESERVED,
+        };
+        let mut replies = Vec::with_capacity(reserved * work.steps.len());
         let (mut steps, mut db, mut read_uncommitted) = (0, work.db, false);
         let mut operations = 0;
         for step in &work.steps {

@@ -7,7 +7,7 @@ use kvorum::replication::{GroupConfig, LogPosition, Payload};
 use kvorum::storage::Store;
 
 use super::ShardExport;
-use super::disk::ShardDisk;
+use super::disk::{ShardDisk, StoredShard};
 use super::parts::{ApplyAction, next_apply_action};
 use crate::data::ShardHeader;
 
@@ -16,7 +16,7 @@ use crate::data::ShardHeader;
 /// # Errors
 /// Fails if the store is damaged or can't be read.
 pub fn check_shards(store: &Arc<Store>, shards: usize) -> Result<()> {
-    (0..shards).try_for_each(|shard| last_log_position(store, shard).map(drop))
+    (0..shards).try_for_each(|shard| StoredShard::read_complete(store, shard as u8).map(drop))
 }
 
 /// Returns the position of the last entry in a replica's log. Its index is 0 if the replica has no data. Among a majority
@@ -25,11 +25,7 @@ pub fn check_shards(store: &Arc<Store>, shards: usize) -> Result<()> {
 /// # Errors
 /// Fails if the store is damaged or can't be read.
 pub fn last_log_position(store: &Arc<Store>, shard: usize) -> Result<LogPosition> {
-    let (_, durable) = ShardDisk::open(Arc::clone(store), shard as u8)?;
-    Ok(durable
-        .entries
-        .last()
-        .map_or(durable.base, |entry| entry.position))
+    Ok(StoredShard::read(store, shard as u8)?.last_position())
 }
 
 /// Returns the members that a replica would count in an election: those of the last change in its log, even if that
@@ -38,8 +34,8 @@ pub fn last_log_position(store: &Arc<Store>, shard: usize) -> Result<LogPosition
 /// # Errors
 /// Fails if the store is damaged or can't be read.
 pub fn latest_members(store: &Arc<Store>, shard: usize) -> Result<GroupConfig> {
-    let (_, durable) = ShardDisk::open(Arc::clone(store), shard as u8)?;
-    let changed = durable
+    let stored = StoredShard::read(store, shard as u8)?;
+    let changed = stored
         .entries
         .iter()
         .rev()
@@ -47,7 +43,7 @@ pub fn latest_members(store: &Arc<Store>, shard: usize) -> Result<GroupConfig> {
             Payload::Config(config) => Some((**config).clone()),
             _ => None,
         });
-    Ok(changed.unwrap_or(durable.config))
+    Ok(changed.unwrap_or(stored.state.config))
 }
 
 /// Applies a replica's whole log, and returns an export of the result with its number of keys. The last entries may have
@@ -58,7 +54,8 @@ pub fn latest_members(store: &Arc<Store>, shard: usize) -> Result<GroupConfig> {
 /// # Errors
 /// Fails if the store can't be read or written.
 pub fn salvage_shard(store: &Arc<Store>, shard: usize) -> Result<(ShardExport, u64)> {
-    let (mut disk, durable) = ShardDisk::open(Arc::clone(store), shard as u8)?;
+    let (mut disk, durable) =
+        ShardDisk::open(Arc::clone(store), StoredShard::read(store, shard as u8)?)?;
     let first = disk.state.applied + 1;
     let unapplied = durable
         .entries

@@ -12,6 +12,7 @@ use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, OnceLock};
 
 use bytes::Bytes;
+use kvorum::storage::internal::write_unlogged;
 use kvorum::storage::{Durability, Snapshot, Store, WriteBatch};
 use kvorum::{Error, Result};
 
@@ -32,7 +33,8 @@ pub(super) enum StoreWrite {
         batch: WriteBatch,
         commands: Vec<Bytes>,
         prefix: [u8; 2],
-        durability: Durability,
+        /// What the WAL gets instead.
+        logged: WriteBatch,
     },
     /// Takes a snapshot that has exactly the earlier writes.
     Snapshot(SnapshotSlot),
@@ -58,14 +60,14 @@ impl StoreWrite {
                 batch,
                 commands,
                 prefix,
-                durability,
+                logged,
             } => {
                 let prefix = *prefix;
                 for command in &*commands {
                     decode_changes(command, StoreRegion { store, prefix }, batch)?;
                 }
                 commands.clear();
-                store.write(batch, *durability)?;
+                write_unlogged(store, batch, logged.clone())?;
             }
             Self::Snapshot(slot) => _ = slot.set(store.snapshot()),
         }
@@ -83,6 +85,8 @@ struct QueueState {
     pushed: u64,
     /// The highest number that a replica has waited for.
     awaited: u64,
+    /// The same, or the number of a later write that doesn't only apply entries.
+    urgent: u64,
     has_new_waiter: bool,
     /// Why the oldest write has failed.
     problem: Option<Error>,
@@ -114,9 +118,12 @@ impl WriteQueue {
     /// Adds a write, and returns its number.
     pub(super) fn push(&self, write: StoreWrite) -> u64 {
         let (bytes, mut state) = (write.size_bytes(), lock(&self.state));
-        state.writes.push_back((write, bytes));
         state.bytes += bytes;
         state.pushed += 1;
+        if !matches!(write, StoreWrite::Apply { .. }) {
+            state.urgent = state.pushed;
+        }
+        state.writes.push_back((write, bytes));
         state.pushed
     }
 
@@ -128,7 +135,7 @@ impl WriteQueue {
     pub(super) fn request_writes(&self) {
         let mut state = lock(&self.state);
         state.has_new_waiter |= state.awaited < state.pushed;
-        state.awaited = state.pushed;
+        (state.awaited, state.urgent) = (state.pushed, state.pushed);
     }
 
     /// Returns whether the queue takes another write. If not, the host is polled when it does.
@@ -183,6 +190,24 @@ impl WriteQueue {
     /// Same as [`write_next`](Self::write_next).
     pub fn write_all(&self) -> Result<()> {
         let last = lock(&self.state).pushed;
+        self.write_through(last)
+    }
+
+    /// Makes the writes that a replica waits for, or that the host's fsync must cover. Applying entries can come later.
+    ///
+    /// # Errors
+    /// Same as [`write_next`](Self::write_next).
+    pub fn write_urgent(&self) -> Result<()> {
+        let last = lock(&self.state).urgent;
+        self.write_through(last)
+    }
+
+    /// Returns whether [`write_urgent`](Self::write_urgent) has anything to do.
+    pub fn has_urgent_writes(&self) -> bool {
+        !self.is_written(lock(&self.state).urgent)
+    }
+
+    fn write_through(&self, last: u64) -> Result<()> {
         while !self.is_written(last) {
             self.write_next()?;
         }

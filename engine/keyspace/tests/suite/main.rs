@@ -13,6 +13,7 @@ mod memory;
 mod parking;
 mod pubsub;
 mod reconnects;
+mod redo;
 mod scripts;
 mod sessions;
 mod snapshots;

@@ -91,7 +91,7 @@ fn a_leader_that_needs_the_receiver_for_its_majority_can_still_refill_it() {
 }
 
 #[test]
-fn a_single_node_that_stores_no_log_restarts_and_refills_a_new_member() {
+fn a_single_node_without_fsyncs_restarts_and_refills_a_new_member() {
     let mut sim = Sim::single_node();
     sim.fsyncs_entries = false;
     for round in 0..3 {
@@ -104,15 +104,6 @@ fn a_single_node_that_stores_no_log_restarts_and_refills_a_new_member() {
                 Resp::Integer(20 * round + count)
             );
         }
-        assert!(
-            sim.process_mut(1)
-                .store
-                .prefix(b"\0l")
-                .unwrap()
-                .next()
-                .unwrap()
-                .is_none()
-        );
     }
     sim.members.insert(2);
     sim.start_node(2);

@@ -74,6 +74,11 @@ pub struct LivePlan {
 }
 
 impl LivePlan {
+    /// Compares the only part of a plan that changes while the cluster runs.
+    pub(crate) fn has_same_nodes(&self, other: &Self) -> bool {
+        self.members == other.members && self.leaving == other.leaving
+    }
+
     /// Builds the configuration of a new cluster, filling in defaults for missing settings.
     pub(super) fn for_new_cluster(mut words: BTreeMap<String, String>, id: u64) -> Result<Self> {
         words.insert("id".into(), id.to_string());

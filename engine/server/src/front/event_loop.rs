@@ -1,4 +1,4 @@
-//! The node's only thread for requests. Each turn reads every socket that has input, lets the table handle all of it with
+//! The node's only thread for requests. Each turn reads the sockets that have input, lets the table handle all of it with
 //! one fsync, and then writes to each socket once.
 
 use core::cell::RefCell;

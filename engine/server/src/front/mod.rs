@@ -125,6 +125,10 @@ impl FrontEnd {
         Ok(())
     }
 
+    pub(crate) fn has_faults(&self, faults: &LiveFaults) -> bool {
+        *self.faults.borrow() == *faults
+    }
+
     /// Returns the injected error of this node's wall clock.
     pub(crate) fn clock_skew_ms(&self) -> i64 {
         self.faults

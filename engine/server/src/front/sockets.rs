@@ -1,7 +1,7 @@
 //! The incoming connections. Peers and clients share one port, and a connection's first byte tells them apart.
 
 use core::time::Duration;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::io::{self, Read as _, Write as _};
 use std::net::{Shutdown, SocketAddr};
 use std::rc::Rc;
@@ -26,6 +26,9 @@ const TOO_MANY_CLIENTS: &[u8] = b"-ERR max number of clients reached\r\n";
 pub(super) const FIRST_SOCKET: usize = 1 << 20;
 /// The most that one connection can send in one turn of the event loop, in bytes.
 const READ_BYTES: usize = 256 << 10;
+/// The number of commands after which a turn reads no further socket. The disk, the peers and the clients can then work
+/// on these commands while the node runs the next ones.
+const TURN_COMMANDS_MAX: u64 = 256;
 /// The time allowed for a connection that exceeds the client limit to identify itself as a peer.
 const PEER_GREETING_WAIT: Duration = Duration::from_secs(1);
 /// How long to keep reading from a connection that is closing. Closing with unread input would reset the connection, and
@@ -84,7 +87,7 @@ pub(super) struct IncomingSockets {
     buffer: Vec<u8>,
     /// The sockets to read in this turn. Peers come first, so that a node that was paused hears from them before it
     /// decides that it is isolated.
-    to_read: [Vec<u64>; 2],
+    to_read: [VecDeque<u64>; 2],
     /// The clients whose sessions may have replies to send.
     pub(super) to_flush: Vec<u64>,
     /// The clients whose replies an injected delay holds back, each with its next release time.
@@ -168,24 +171,28 @@ impl IncomingSockets {
         if (event.is_readable() || socket.is_hung_up)
             && !core::mem::replace(&mut socket.is_readable, true)
         {
-            self.to_read[usize::from(!matches!(socket.role, SocketRole::Peer(..)))].push(id);
+            self.to_read[usize::from(!matches!(socket.role, SocketRole::Peer(..)))].push_back(id);
         }
         if socket.unread > 0 {
             self.to_flush.push(id);
         }
     }
 
-    /// Reads once from each socket that has input.
+    /// Reads once from each socket that has input, until the turn is full. The remaining sockets go first in the next turn.
     pub(super) fn read_ready_sockets(&mut self, node: &mut ServingNode<impl LiveTable>) {
+        let full_at = node.sessions.stats().commands + TURN_COMMANDS_MAX;
         for list in 0..self.to_read.len() {
-            let mut ids = core::mem::take(&mut self.to_read[list]);
-            ids.retain(|&id| {
-                self.read_socket(id, node).unwrap_or_else(|why| {
-                    self.close(id, node, Some(why));
-                    false
-                })
-            });
-            self.to_read[list] = ids;
+            for _ in 0..self.to_read[list].len() {
+                let has_room = node.sessions.stats().commands < full_at;
+                let Some(id) = self.to_read[list].pop_front_if(|_| has_room) else {
+                    break;
+                };
+                match self.read_socket(id, node) {
+                    Ok(true) => self.to_read[list].push_back(id),
+                    Ok(false) => {}
+                    Err(why) => self.close(id, node, Some(why)),
+                }
+            }
         }
     }
 
@@ -324,7 +331,7 @@ impl IncomingSockets {
         }
         drop(figures);
         if socket.is_readable && session.wants_input() && !self.to_read[1].contains(&id) {
-            self.to_read[1].push(id);
+            self.to_read[1].push_back(id);
         }
         node.sessions.stats().output_bytes += (waiting - unread) as u64;
         if resumes {
@@ -335,7 +342,7 @@ impl IncomingSockets {
             self.clients -= 1;
             socket.send_and_close(b"", node.now);
             socket.is_readable = true;
-            self.to_read[1].push(id);
+            self.to_read[1].push_back(id);
         }
         Ok(())
     }

@@ -23,6 +23,8 @@ const SYNC_EVERY: Duration = Duration::from_secs(1);
 /// The longest time for which a write that nobody waits for stays in the queue. It usually goes along with the next log
 /// entry, which saves waking the thread.
 const WRITE_EVERY: Duration = Duration::from_millis(50);
+/// The same limit for the size of those writes, in bytes.
+const DEFERRED_BYTES_MAX: usize = 128 << 10;
 /// The size of the queued writes, in bytes, at which making them takes longer than waking another thread.
 const HANDOFF_BYTES_MIN: usize = 16 << 10;
 /// The longest time that the last writes and fsync can have taken for the disk to count as fast.
@@ -104,10 +106,15 @@ impl NodeStorage {
 
     /// Makes the writes that have been queued so far durable.
     pub(super) fn write_and_sync(&self) -> Result<()> {
+        self.writes.write_all()?;
+        self.sync_urgent_writes()
+    }
+
+    fn sync_urgent_writes(&self) -> Result<()> {
         if self.writes.size_bytes() > SMALL_SYNC_BYTES_MAX {
             self.small_syncs.store(0, Ordering::Relaxed);
         }
-        self.writes.write_all()?;
+        self.writes.write_urgent()?;
         // The hint applies only to the current WAL segment.
         if self.syncs_often && self.small_syncs.fetch_add(1, Ordering::Relaxed) >= SMALL_SYNCS_MIN {
             self.store.expect_syncs();
@@ -150,9 +157,9 @@ impl NodeStorage {
         let started = Instant::now();
         if request & SYNC == 0 {
             // The host learns of an error from the queue.
-            drop(self.writes.write_all());
+            drop(self.writes.write_urgent());
         } else {
-            let result = self.write_and_sync();
+            let result = self.sync_urgent_writes();
             *self.synced.lock().expect(NOT_POISONED) = Some(result);
         }
         // Buffered writes, which nobody waits for, say nothing about the disk.
@@ -185,6 +192,8 @@ impl StorageThread {
                         // If the wakeup fails, the event loop sees the result on its next tick.
                         drop(waker.wake());
                     }
+                    // Entries are applied while the acknowledgments are on their way.
+                    drop(storage.writes.write_all());
                 } else {
                     drop(storage);
                     std::thread::park();
@@ -231,7 +240,7 @@ impl StorageThread {
             Some(WRITE | WAKE_HOST)
         } else {
             let is_due = bytes > 0 && now.since(self.requested_at) >= WRITE_EVERY;
-            (is_due || bytes >= HANDOFF_BYTES_MIN).then_some(WRITE)
+            (is_due || bytes >= DEFERRED_BYTES_MAX).then_some(WRITE)
         };
         if request.is_some() || bytes == 0 {
             self.requested_at = now;

@@ -14,16 +14,14 @@ use super::health::stalled_disks;
 use super::topology::replica_lag;
 use super::{RaftAdmin, is_voter_in_all_shards};
 use crate::disk::disk_waits_of_this_thread;
-use crate::driver::free_disk_bytes;
 use crate::front::NodeMetric;
 
 impl RaftAdmin {
     #[rustfmt::skip]
     pub(in crate::raft) fn metrics(&self, host: &ShardHost, stats: &SessionStats) -> Result<Vec<NodeMetric>> {
-        let (store, counts, path) = (self.storage.store.stats(), database_key_counts_or_zero(host)?, self.folder.store(self.id));
+        let (store, counts) = (self.storage.store.stats(), database_key_counts_or_zero(host)?);
         let leaders = || (0..host.replicas().len()).map(|shard| host.leader(shard));
-        let files = fs::read_dir(&path).into_iter().flatten().flatten();
-        let disk_bytes = files.filter_map(|file| file.metadata().ok()).map(|file| file.len()).sum();
+        let disk_bytes = self.watcher.state().store_bytes;
         let reachable = self.plan.nodes().filter(|node| host.is_reachable(*node));
         let problems = host.replicas().iter().filter_map(ShardReplica::problem);
         let mut metrics = vec![
@@ -58,7 +56,7 @@ impl RaftAdmin {
             ("blocking_disk_operations_total", disk_waits_of_this_thread() - self.disk_waits_at_start, "Operations on the store's files that made all clients wait."),
             ("write_stalls_total", store.stalls_slow + store.stalls_stop, "Writes that had to wait for a flush or a compaction."),
         ];
-        metrics.extend(free_disk_bytes(&path).map(|free| ("disk_free_bytes", free, "Free space on the disk that holds the store.")));
+        metrics.extend(self.watcher.state().free_bytes.map(|free| ("disk_free_bytes", free, "Free space on the disk that holds the store.")));
         Ok(metrics.into_iter().map(NodeMetric::new).chain(self.shard_metrics(host)).collect())
     }
 

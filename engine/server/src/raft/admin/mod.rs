@@ -7,6 +7,7 @@ mod health;
 mod info;
 mod metrics;
 mod topology;
+mod watcher;
 
 use std::net::SocketAddr;
 use std::rc::Rc;
@@ -24,11 +25,12 @@ use kvorum_keyspace::shard::shard_of_slot;
 
 use self::backup::OpenBackups;
 use self::health::LoggedHealth;
+use self::watcher::FolderWatcher;
 use super::scrubber::StoreScrubber;
 use super::storage::NodeStorage;
 use crate::cluster::{ClusterFolder, LivePlan, format_nodes};
 use crate::disk::LoaderPool;
-use crate::driver::{LOW_DISK_BYTES, free_disk_bytes, log};
+use crate::driver::{LOW_DISK_BYTES, log};
 use crate::front::FrontEnd;
 
 /// What the node's log last said about a shard.
@@ -56,6 +58,7 @@ pub(super) struct RaftAdmin {
     leader_changes: u64,
     backups: OpenBackups,
     scrubber: StoreScrubber,
+    watcher: FolderWatcher,
     logged_health: LoggedHealth,
 }
 
@@ -82,21 +85,32 @@ impl RaftAdmin {
             leader_changes: 0,
             backups: OpenBackups::new(&storage.store, loader),
             scrubber: StoreScrubber::start(storage, &folder.store(id))?,
+            watcher: FolderWatcher::start(folder.clone(), id)?,
             logged_health: LoggedHealth::default(),
         })
     }
 
-    /// Rereads the members and the faults, and logs what has changed in the shards.
+    /// Follows changes to the members and the faults, and logs what has changed in the shards.
     ///
     /// # Errors
     /// Fails if a replica has diverged. The node must then stop, and it discards its store when it restarts.
     pub(super) fn refresh_cluster_state(&mut self, host: &mut ShardHost) -> Result<()> {
         self.wants_refresh = false;
-        // If a file can't be read right now, its last contents still apply.
-        drop(self.reload_plan_and_faults());
+        let polled = self.watcher.state().settings.take();
+        if polled.is_some_and(|(plan, faults)| {
+            !plan.has_same_nodes(&self.plan) || !self.front.has_faults(&faults)
+        }) {
+            // The poll may be older than a reload that `kvorum fault` has asked for, so the files are read again. If that
+            // fails, their last contents still apply.
+            drop(self.reload_plan_and_faults());
+        }
         host.set_members(self.plan.members().iter().copied());
         // All nodes share this folder, so a request can fail because another node ran out of space first.
-        let is_low = free_disk_bytes(&self.folder.0).is_some_and(|free| free < LOW_DISK_BYTES);
+        let is_low = self
+            .watcher
+            .state()
+            .free_bytes
+            .is_some_and(|free| free < LOW_DISK_BYTES);
         host.likely_cause = is_low.then(|| {
             let folder = self.folder.0.display();
             format!("the disk that holds {folder} is full or almost full, so free some space")
