@@ -368,6 +368,8 @@ def main() -> None:
     if missing := [tool for tool in sorted(tools) if not shutil.which(tool)]:
         packages = "redis-server valkey-server kvrocks etcd go"
         sys.exit(f"cannot find {', '.join(missing)}; to install them: micromamba install -c conda-forge {packages}")
+    if "redis-server" in tools and not output(["redis-server", "--version"]).startswith("Redis"):
+        sys.exit("redis-server isn't Redis; Valkey installs a link with that name, so put Redis earlier in PATH")
     if not shutil.which(KVORUM):
         sys.exit("build first: cargo build --release")
     output(["go", "build", "-buildvcs=false", "-o", str(GENERATOR), "./load"], Path(__file__).parent / "clients")
