@@ -56,6 +56,34 @@ const attemptsAt = async (page, item) => {
   return attempts.filter((attempt) => attempt.item === item).map(({ right, hints }) => [right, hints]);
 };
 
+onPage("a hidden tab saves its draft in a timer, which a frozen page never runs", STATIC, async (page) => {
+  // The periodic save must not get there first.
+  await page.evaluate(() => void Object.assign(window, { setInterval: () => 0 }));
+  await page.getByRole("link", { name: /^2\.2/ }).click();
+  await write(page, "# Saved");
+  await page.evaluate(() => {
+    const held = [];
+    Object.assign(window, { held, setTimeout: (work) => held.push(work) });
+  });
+  await type(page, "# Not saved yet");
+  const counts = await page.evaluate(async () => {
+    const { held, kvorum } = /** @type {any} */ (window);
+    let saves = 0;
+    // This reports a failure, so the draft stays unsaved.
+    kvorum.exercises.backend.save = () => Promise.reject(new Error(`Save ${++saves}`));
+    const settle = async () => {
+      for (let turn = 0; turn < 20; turn += 1) await undefined;
+      return saves;
+    };
+    held.length = 0;
+    document.dispatchEvent(new Event("visibilitychange"));
+    const before = await settle();
+    for (const work of held.splice(0)) work();
+    return [before, await settle()];
+  });
+  assert.deepEqual(counts, [0, 1]);
+});
+
 for (const [mode, address] of [
   ["served", SERVED],
   ["static", STATIC],

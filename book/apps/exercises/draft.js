@@ -106,7 +106,9 @@
     };
     addEventListener("beforeunload", warn, { signal });
     // Phones discard a hidden tab without `beforeunload`.
-    document.addEventListener("visibilitychange", save, { signal });
+    // Safari freezes a page that the user leaves, and its open transaction would block the next page's drafts. A frozen
+    // page runs no timers, so the static site saves in one.
+    document.addEventListener("visibilitychange", () => (window.kvorum.live ? save() : setTimeout(save)), { signal });
     return {
       box,
       note,
