@@ -111,6 +111,8 @@ onPage(
     await press(page, "Go back");
     await press(page, "Requirements");
     await answer(page, "Range scans are out of scope.");
+    assert.match(await page.locator(".talk .interviewer").last().innerText(), /Add anything else/);
+    await answer(page, "Done.");
     assert.match(await page.locator(".talk .interviewer").last().innerText(), /What does the API look like/);
     await answer(page, "Get, put and delete, with versions.");
     await finishPhase("API and data model");
@@ -543,6 +545,26 @@ onPage(
     await page.emulateMedia({ media: "print" });
     assert.ok(await page.locator(".iv-transcript .you").first().isVisible());
     assert.equal(await page.locator("main button:visible").count(), 0);
+  },
+);
+
+onPage(
+  "on a small phone, a button leads from a result to the next question's choices",
+  `${SERVED}?scenario=cart&phase=wrap-up`,
+  { ...PHONE, viewport: { width: 390, height: 664 } },
+  async (page) => {
+    await start(page);
+    await answer(page, "I chose availability, and the cost is merging carts.");
+    await page.getByRole("radio").first().check();
+    await answer(page, "That follows from the replicas.");
+    await press(page, "Show the choices");
+    await control(page, "button", "Show the choices").waitFor({ state: "hidden" });
+    const talk = await page.locator(".talk").boundingBox();
+    for (const radio of await page.getByRole("radio").all()) {
+      const { y, height } = await radio.boundingBox();
+      assert.ok(y >= talk.y && y + height <= talk.y + talk.height);
+    }
+    await end(page);
   },
 );
 

@@ -20,8 +20,9 @@ SOLUTION_ONLY = re.compile(r"^ *(#|//) begin solution\n(?s:.*?) end solution\n|(
 
 def files(pattern: str) -> list[Path]:
     """What git knows of the lessons by a pattern."""
-    # The project's programs have several files each, so tests/run checks them as folders.
-    command = ["git", "ls-files", f":(glob)lessons/**/{pattern}", ":(exclude)lessons/project/languages"]
+    # The project's programs and the classifier's scripts have several files each, and are checked as folders.
+    folders = [":(exclude)lessons/project/languages", ":(exclude)lessons/interviewer/classifier"]
+    command = ["git", "ls-files", f":(glob)lessons/**/{pattern}", *folders]
     listed = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout
     return [Path(line) for line in listed.splitlines()]
 

@@ -1,7 +1,7 @@
 // A question about the candidate's own design: its options, pointing at a box, and the run that shows the answer.
 "use strict";
 
-(({ interview: app, element, parts }) => {
+(({ interview: app, element, button, parts }) => {
   const DRAFT = "choice";
   /** @param {number} at */
   const letterOf = (at) => String.fromCharCode("A".charCodeAt(0) + at);
@@ -63,6 +63,26 @@
         );
       },
     };
+  };
+
+  app.choicesCue = (choices, talk) => {
+    const show = () => {
+      choices.scrollIntoView({ block: "nearest" });
+      choices.focus({ preventScroll: true });
+    };
+    const cue = element(
+      "div",
+      { className: "iv-cue", hidden: true },
+      button("Show the choices", show, { className: "iv-chip" }),
+    );
+    const update = () => {
+      const last = [...choices.querySelectorAll("input")].at(-1);
+      cue.hidden = !last?.isConnected || last.getBoundingClientRect().bottom <= talk.getBoundingClientRect().bottom + 1;
+    };
+    talk.addEventListener("scroll", update);
+    new ResizeObserver(update).observe(talk);
+    new MutationObserver(update).observe(talk, { childList: true });
+    return cue;
   };
 
   app.questionRun = (parent, signal) => {

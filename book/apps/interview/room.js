@@ -318,7 +318,8 @@
       element("h1", {}, first.title),
       parts.aside(`${parts.sentence(first.level)} · ${first.length} · `, saved),
     );
-    const conversation = element("div", { className: "iv-conversation" }, talk.box, composer.box);
+    const cue = app.choicesCue(composer.choices, talk.box);
+    const conversation = element("div", { className: "iv-conversation" }, talk.box, cue, composer.box);
     const jump = makeJump(conversation, boardView, room);
     const end = button("End", () => dialog.showModal(), { className: "iv-quiet", ariaLabel: "End interview" });
     /** On a phone, the conversation and the whiteboard share the screen while a design is due. @param {boolean} isLarge */

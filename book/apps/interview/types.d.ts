@@ -302,6 +302,8 @@ interface InterviewApp {
     desk: HTMLElement,
     submit: () => unknown,
   ): { box: HTMLElement; answer(): string; show(question?: InterviewBoardQuestion): void };
+  /** Returns a button that scrolls to the choices. It appears while some of them are below the visible conversation. */
+  choicesCue(choices: HTMLElement, talk: HTMLElement): HTMLElement;
   /** The returned function shows a run, or without one closes the last. */
   questionRun(parent: HTMLElement, signal: AbortSignal): (run?: InterviewQuestionRun) => Promise<unknown>;
   composer(

@@ -135,7 +135,12 @@ impl Session {
                     self.ask_about_board(now_ms);
                     continue;
                 }
-                Step::Ask(say) if self.unanswered_question().is_none() => Event::Asked { say },
+                Step::Ask(say) if self.unanswered_question().is_none() => {
+                    if self.next_twist().as_ref() == Some(&say) {
+                        self.record_role(now_ms, LineRole::Twist);
+                    }
+                    Event::Asked { say }
+                }
                 Step::Mark(_) | Step::OwnLimit if !self.is_reviewing() => Event::Reviewing,
                 Step::Run
                     if self.can_accept_predictions() && self.prediction_questions().is_none() =>
@@ -213,11 +218,8 @@ impl Session {
             return Ok(());
         }
         let text = self.validate_message(text, false)?;
-        if self.revisited_phase().is_some() && !self.prepare_response(&text).waits {
-            self.close_revisit(
-                now_ms,
-                (!text.is_empty()).then_some(Event::Inquired { text }),
-            );
+        if self.revisited_phase().is_some() {
+            self.respond_in_revisit(now_ms, text);
             return Ok(());
         }
         if self.respond_at_board(now_ms, &text) {

@@ -53,9 +53,11 @@ pub(crate) fn next_invitation(session: &Session) -> Option<&'static str> {
 
 /// Returns whether the open question is an invitation to say more, and `text` declines it.
 pub(crate) fn declines_invitation(session: &Session, text: &str) -> bool {
-    if !session.unanswered_question().is_some_and(is_invitation) {
-        return false;
-    }
+    session.unanswered_question().is_some_and(is_invitation) && has_nothing_to_add(session, text)
+}
+
+/// Returns whether `text` says that the candidate has finished.
+pub(crate) fn has_nothing_to_add(session: &Session, text: &str) -> bool {
     let padding = facts::word_stems(PADDING);
     let clauses = |text: &str| -> Vec<Vec<String>> {
         let mut all = Vec::from_iter(text.split([',', '.', '!']).map(facts::word_stems));

@@ -9,6 +9,7 @@ use crate::facts::{
 use crate::phase::Phase;
 use crate::session::{Session, Step};
 use crate::transcript::Event;
+use crate::transcript::line_role::LineRole;
 use crate::{estimates, follow_up, hint, model_answer, scenario, talk};
 
 const MOVING_ON: &str = "That's okay. Let's leave that one.";
@@ -144,14 +145,17 @@ impl Session {
             .is_some_and(|it| it.text == text)
     }
 
+    /// Returns the phase that the candidate went back to, or else the current one.
+    pub(crate) fn discussed_phase(&self) -> Phase {
+        let phase = self.revisited_phase().or(self.transcript.phase());
+        phase.unwrap_or(Phase::Requirements)
+    }
+
     /// Looks up the replies to `text`. `recorded` is 1 if the transcript already has that message, and 0 otherwise.
     fn look_up_replies(&self, text: &str, recorded: usize) -> Clarified {
         let answers = self.transcript.answers();
         let asked_in = AskedIn {
-            phase: self
-                .revisited_phase()
-                .or(self.transcript.phase())
-                .unwrap_or(Phase::Requirements),
+            phase: self.discussed_phase(),
             prompt: self.unanswered_question().unwrap_or(&self.scenario.prompt),
             previous: answers.iter().rev().nth(recorded).map(|answer| answer.text),
         };
@@ -171,7 +175,11 @@ impl Session {
         asked_in: &AskedIn<'_>,
     ) -> Option<String> {
         if let ClarificationKind::Fact(fact) = reply.kind {
-            return Some(self.current_answer(fact));
+            return Some(facts::introduce_answer(
+                fact,
+                &reply.question,
+                &self.current_answer(fact),
+            ));
         }
         if reply.kind == ClarificationKind::Repeat {
             let stems = facts::word_stems(&reply.question);
@@ -192,7 +200,6 @@ impl Session {
             return Some(format!("{opening}{said}"));
         }
         Some(match (facts::reply_role(self.scenario, reply)?, asked_in.phase) {
-            (TopicRole::Hint, phase) => hint::next_hint(self, phase, asked_in.prompt),
             (TopicRole::MoveOn, _) if self.unanswered_question().is_none() => WAITING_FOR_DESIGN.to_owned(),
             (TopicRole::Time, _) => self.describe_time_left(),
             (TopicRole::CheckIn, Phase::Requirements) => {
@@ -214,6 +221,7 @@ impl Session {
         let events = self.transcript.events().rev();
         let says = events
             .take_while(|event| !is_question(event))
+            .filter(|event| LineRole::decode(event).is_none())
             .map(reply_text);
         let says =
             says.map(|say| say.filter(|say| !facts::is_small_talk_reply(self.scenario, say)));
@@ -251,7 +259,10 @@ impl Session {
                         self.current_answer(fact),
                     ]
                 };
-                ids.contains(&&*fact.id) && wordings().iter().any(|it| heard.contains(&it.as_str()))
+                ids.contains(&&*fact.id)
+                    && wordings()
+                        .iter()
+                        .any(|it| heard.iter().any(|say| say.ends_with(it)))
             })
         };
         let unasked = ESSENTIALS.iter().filter(|(_, ids)| !is_heard(ids));
@@ -270,10 +281,13 @@ impl Session {
     pub(crate) fn record_replies(&mut self, now_ms: i64, response: Clarified) {
         let mut topics = Vec::new();
         for reply in response.replies {
-            if let ClarificationKind::Unsure(closest) = reply.kind {
+            if let ClarificationKind::Unsure(closest) = &reply.kind {
                 topics = closest.iter().map(|fact| fact.id.clone()).collect();
             }
-            self.record_event(now_ms, Event::Told { say: reply.say });
+            match facts::reply_role(self.scenario, &reply) {
+                Some(TopicRole::Hint) => hint::give_next_hint(self, now_ms),
+                _ => _ = self.record_event(now_ms, Event::Told { say: reply.say }),
+            }
         }
         if !topics.is_empty() {
             self.record_event(now_ms, Event::Offered { topics });

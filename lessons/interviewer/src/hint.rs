@@ -10,10 +10,9 @@ use crate::design::Design;
 use crate::phase::Phase;
 use crate::session::Session;
 use crate::transcript::Event;
+use crate::transcript::line_role::LineRole;
 use crate::{facts, model_answer, probe, requirements};
 
-/// The start of every hint, by which the report finds hints in the transcript.
-const PREFIX: &str = "Hint ";
 const NO_MORE: &str =
     "That's all the hints I have for this question. Give it your best try, or skip it.";
 /// The number of words that the first hint picks from a strong answer.
@@ -57,7 +56,11 @@ pub struct GivenHint {
 pub fn hints_received(session: &Session) -> Vec<GivenHint> {
     let (mut title, mut question) = ("", "");
     let mut hints = Vec::new();
-    for event in session.transcript.events() {
+    for (event, role) in session
+        .transcript
+        .events()
+        .zip(session.transcript.line_roles())
+    {
         match event {
             Event::Phase { phase } => (title, question) = (phase.title(), DRAWING),
             Event::Asked { say }
@@ -65,7 +68,7 @@ pub fn hints_received(session: &Session) -> Vec<GivenHint> {
                 say, asks: true, ..
             } => question = say,
             Event::Said { .. } | Event::Passed | Event::Tried { .. } => question = DRAWING,
-            Event::Told { say } if say.starts_with(PREFIX) => hints.push(GivenHint {
+            Event::Told { say } if role == Some(LineRole::Hint) => hints.push(GivenHint {
                 phase: title,
                 question: question.to_owned(),
                 text: say.clone(),
@@ -76,8 +79,8 @@ pub fn hints_received(session: &Session) -> Vec<GivenHint> {
     hints
 }
 
-/// Returns the next hint for the open question, or for the design if no question is open.
-pub(crate) fn next_hint(session: &Session, phase: Phase, question: &str) -> String {
+/// Gives the next hint for the open question, or for the design if no question is open.
+pub(crate) fn give_next_hint(session: &mut Session, now_ms: i64) {
     let starts_task = |event: &Event| {
         matches!(
             event,
@@ -94,15 +97,20 @@ pub(crate) fn next_hint(session: &Session, phase: Phase, question: &str) -> Stri
         .rev()
         .take_while(|event| !starts_task(event));
     let given = task
-        .filter(|event| matches!(event, Event::Told { say } if say.starts_with(PREFIX)))
+        .zip(session.transcript.line_roles().rev())
+        .filter(|(_, role)| *role == Some(LineRole::Hint))
         .count();
     let steps = match session.unanswered_question() {
-        Some(_) => hints_for_question(session, phase, question),
+        Some(question) => hints_for_question(session, session.discussed_phase(), question),
         None => drawing_hints(session),
     };
-    steps.get(given).map_or(NO_MORE.to_owned(), |step| {
-        format!("{PREFIX}{} of {}: {step}", given + 1, steps.len())
-    })
+    if let Some(step) = steps.get(given) {
+        let say = format!("Hint {} of {}: {step}", given + 1, steps.len());
+        session.tell_with_role(now_ms, LineRole::Hint, say);
+    } else {
+        let say = NO_MORE.to_owned();
+        session.record_event(now_ms, Event::Told { say });
+    }
 }
 
 fn drawing_hints(session: &Session) -> Vec<String> {

@@ -278,9 +278,11 @@ pub fn requirement_outcomes<'t>(session: &Session, run: &RecordedRun<'t>) -> Vec
         let earlier = session
             .transcript
             .events()
-            .take_while(|it| !is_this_run(it));
-        let twists = earlier
-            .filter(|it| session.has_rules_since(3) && crate::twist::is_twist(it))
+            .take_while(|it| !is_this_run(it))
+            .count();
+        let twists = session
+            .twist_entries()
+            .filter(|&it| session.has_rules_since(3) && it < earlier)
             .count();
         let requirements = [0, twists].map(|count| Requirements::new(session.scenario, count));
         optional.retain(|claim| {

@@ -2,11 +2,13 @@
 //! the step that it interrupts comes back afterward.
 
 use crate::actions::InterviewRefusal;
-use crate::facts;
 use crate::phase::Phase;
 use crate::session::Session;
 use crate::transcript::Event;
 use crate::transcript::line_role::LineRole;
+use crate::{closing, facts};
+
+const ANYTHING_ELSE: &str = "Noted. Add anything else, or say \"done\" to return to where we were.";
 
 /// The interface for the page and the terminal. It can change in any release.
 #[doc(hidden)]
@@ -23,7 +25,7 @@ impl Session {
         )
     }
 
-    /// Goes back to the phase with this name, for one answer.
+    /// Goes back to the phase with this name, until the candidate has nothing to add.
     ///
     /// # Errors
     /// Fails if it isn't one of the [`Session::earlier_phases`].
@@ -57,13 +59,34 @@ impl Session {
             Event::Told { say } | Event::ModelSaid { say, .. } => {
                 let mut sheet = facts::sheet(self.scenario).iter();
                 sheet.any(|it| {
-                    it.say == *say && facts::answer_before_estimates(self.scenario, it) != *say
+                    say.ends_with(&it.say)
+                        && facts::answer_before_estimates(self.scenario, it) != it.say
                 })
             }
             _ => matches!(event, Event::Estimated { .. } | Event::Tried { .. }),
         };
         self.revisited_phase() == Some(Phase::Estimation)
             && !self.transcript.events().any(gives_numbers)
+    }
+
+    /// Records a message about the earlier phase. The visit lasts until the candidate has nothing to add.
+    pub(crate) fn respond_in_revisit(&mut self, now_ms: i64, text: String) {
+        let response = self.prepare_response(&text);
+        if closing::has_nothing_to_add(self, &text)
+            || !response.waits && self.repeats_last_message(&text)
+        {
+            self.close_revisit(
+                now_ms,
+                (!text.is_empty()).then_some(Event::Inquired { text }),
+            );
+            return;
+        }
+        self.record_event(now_ms, Event::Inquired { text });
+        if !response.waits {
+            self.record_replies(now_ms, response);
+            let say = ANYTHING_ELSE.to_owned();
+            self.record_event(now_ms, Event::Told { say });
+        }
     }
 
     /// Records the candidate's addition, and repeats the question that the visit interrupted.

@@ -1,6 +1,6 @@
 //! The twists of an interview: which requirements have changed so far, and which change comes next.
 //!
-//! A twist is recorded as an ordinary question. It starts a new round, in which the design runs at least once more.
+//! A twist is recorded as a question with a role. It starts a new round, in which the design runs at least once more.
 //! If the design meets it without a decision by the candidate, a question about the design asks for one.
 
 use crate::design::Design;
@@ -8,15 +8,9 @@ use crate::measure;
 use crate::phase::Level;
 use crate::requirements::{self, RequirementCheck, Requirements};
 use crate::session::Session;
+use crate::transcript::line_role::LineRole;
 use crate::transcript::{Entry, Event};
 use crate::trial::ClaimStatus;
-
-/// The start of the question that announces a twist, which identifies twists in the transcript.
-const PREFIX: &str = "Now a requirement changes. ";
-
-pub(crate) fn is_twist(event: &Event) -> bool {
-    matches!(event, Event::Asked { say } if say.starts_with(PREFIX))
-}
 
 fn last_design<'t>(events: impl Iterator<Item = &'t Event>) -> Option<Design> {
     let texts = events.filter_map(|event| match event {
@@ -32,9 +26,15 @@ impl Session {
         self.uses_checklists()
     }
 
+    /// Returns the indexes of the entries that announce a twist.
+    pub(crate) fn twist_entries(&self) -> impl Iterator<Item = usize> {
+        let roles = self.transcript.line_roles().enumerate();
+        roles.filter_map(|(index, role)| (role == Some(LineRole::Twist)).then_some(index))
+    }
+
     /// Returns the number of twists that the interviewer has announced.
     pub(crate) fn twist_count(&self) -> usize {
-        self.transcript.events().filter(|it| is_twist(it)).count()
+        self.twist_entries().count()
     }
 
     /// Returns the requirements as they stand now.
@@ -75,8 +75,7 @@ impl Session {
 
     /// Returns the index of the entry that announces the latest twist, or 0 if there was none.
     pub(crate) fn round_start(&self) -> usize {
-        let mut entries = self.transcript.entries.iter();
-        entries.rposition(|it| is_twist(&it.event)).unwrap_or(0)
+        self.twist_entries().last().unwrap_or(0)
     }
 
     /// Returns whether the design has run since the latest twist, and met every requirement.
@@ -118,7 +117,8 @@ impl Session {
 
     /// Returns the last design that was submitted for the original requirements.
     pub(crate) fn design_before_twists(&self) -> Option<Design> {
-        last_design(self.transcript.events().take_while(|it| !is_twist(it)))
+        let end = self.twist_entries().next().unwrap_or(usize::MAX);
+        last_design(self.transcript.events().take(end))
     }
 
     /// Returns whether a requirement has changed since the latest run.
@@ -140,14 +140,13 @@ impl Session {
         };
         let mut twists = requirements::scenario_twists(self.scenario).take(planned);
         let (words, _) = twists.nth(self.twist_count())?;
-        Some(format!("{PREFIX}{words}"))
+        Some(format!("Now a requirement changes. {words}"))
     }
 
     /// Returns a strong answer to `question` if it announces a twist.
     pub(crate) fn strong_answer_to_twist(&self, question: &str) -> Option<&'static str> {
-        let asked = question.strip_prefix(PREFIX)?;
-        let (_, twist) =
-            requirements::scenario_twists(self.scenario).find(|(words, _)| words == asked)?;
+        let (_, twist) = requirements::scenario_twists(self.scenario)
+            .find(|(words, _)| question.ends_with(words))?;
         Some(twist.strong_answer())
     }
 

@@ -125,6 +125,20 @@ impl BoardQuestion {
         match answer.choice.and_then(|it| self.options.get(it)) {
             None => format!("You didn't answer. The answer is {right}."),
             Some(_) if self.credit(answer) >= 1.0 => format!("You were right: {right}."),
+            Some(chosen) if chosen.is_right => {
+                let is_low = answer.rate.map(|it| it as f64) < self.rate;
+                format!(
+                    "\"{}\" is right, but your rate was too {}. It saturates{}, not{}.",
+                    chosen.text,
+                    if is_low { "low" } else { "high" },
+                    at(self.rate),
+                    at(answer.rate.map(|it| it as f64))
+                )
+            }
+            Some(chosen) if self.credit(answer) > 0.0 => format!(
+                "Your rate was close enough, but \"{}\" doesn't saturate first. The answer is {right}.",
+                chosen.text
+            ),
             Some(chosen) => format!(
                 "You said \"{}\"{}, but the answer is {right}.",
                 chosen.text,
@@ -137,6 +151,31 @@ impl BoardQuestion {
 #[cfg(test)]
 mod tests {
     use crate::board_question::{BoardOption, BoardQuestion};
+
+    #[test]
+    fn a_half_right_answer_says_which_half_was_right() {
+        let options = [("api", false), ("db", true)].map(|(text, is_right)| BoardOption {
+            text: text.to_owned(),
+            is_right,
+            ..BoardOption::default()
+        });
+        let question = BoardQuestion {
+            options: options.into(),
+            rate: Some(1e5),
+            ..BoardQuestion::default()
+        };
+        for (text, start) in [
+            ("db, 5k", "\"db\" is right, but your rate was too low."),
+            ("db, 900k", "\"db\" is right, but your rate was too high."),
+            (
+                "api, 90k",
+                "Your rate was close enough, but \"api\" doesn't",
+            ),
+        ] {
+            let result = question.describe_result(question.read_answer(text).unwrap().0);
+            assert!(result.starts_with(start), "{result}");
+        }
+    }
 
     #[test]
     fn only_a_complete_and_clear_answer_is_read() {

@@ -236,7 +236,10 @@ fn only_version_4_depends_on_the_wording_of_results_and_revisits() {
         );
         session.ask_board_question(0, &mut |_, _, _| Some(BoardQuestion::default()));
         session.go_back(0, "requirements").unwrap();
-        session.say(0, "Search is out of scope.").unwrap();
+        for text in ["Search is out of scope.", "So are wish lists.", "done"] {
+            assert_eq!(session.revisited_phase(), Some(Phase::Requirements));
+            session.say(0, text).unwrap();
+        }
         session.say(0, "").unwrap();
         for entry in &mut session.transcript.entries {
             if let (Event::Told { say }, RulesVersion::CURRENT) = (&mut entry.event, version) {
@@ -251,6 +254,60 @@ fn only_version_4_depends_on_the_wording_of_results_and_revisits() {
         );
         assert!(session.revisited_phase().is_none() && !session.is_reviewing());
     }
+}
+
+#[test]
+fn only_earlier_versions_depend_on_the_wording_of_twists_and_hints() {
+    for version in [RulesVersion(5), RulesVersion::CURRENT] {
+        let mut session = restore("kv", Length::Drill(Phase::Failures), version);
+        session
+            .submit_design(0, Some(&reference_design(session.scenario, 0)))
+            .unwrap();
+        record_run(&mut session, None);
+        // When the time is up, the twist is the only question left.
+        let late_ms = 3_600_000;
+        for text in ["hint", "hint"] {
+            session.advance(late_ms);
+            session.say(late_ms, text).unwrap();
+        }
+        session.advance(late_ms);
+        for entry in &mut session.transcript.entries {
+            if let (Event::Told { say } | Event::Asked { say }, RulesVersion::CURRENT) =
+                (&mut entry.event, version)
+            {
+                say.clear();
+            }
+        }
+        assert_eq!(session.twist_count(), 1);
+        assert_eq!(crate::hint::hints_received(&session).len(), 2);
+    }
+}
+
+#[test]
+fn a_double_charge_leads_to_the_lesson_on_concurrent_writes() {
+    let mut session = restore(
+        "payments",
+        Length::Drill(Phase::Failures),
+        RulesVersion::CURRENT,
+    );
+    let claims = vec![Claimed {
+        claim: "two clients cannot both charge".to_owned(),
+        held: false,
+        why: String::new(),
+        script: "cluster nodes=3".to_owned(),
+        instead: None,
+    }];
+    session.record_event(
+        0,
+        Event::Tried {
+            claims,
+            changes: Vec::new(),
+        },
+    );
+    assert_eq!(
+        crate::internal::next_fixes(&session)[0].read,
+        "07-conflicts.html#concurrent-writes"
+    );
 }
 
 /// Records a run in which every requirement holds, or in which each gets this fix. `interview_requirements` makes the

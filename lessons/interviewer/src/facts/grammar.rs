@@ -194,7 +194,11 @@ fn starts_question_after_condition(words: &[String], at: usize) -> bool {
         return false;
     }
     // In "if it fails what should we do", the question started a word earlier.
-    if list_contains("what how who which where", &words[at - 1]) {
+    if list_contains("what how who which where", &words[at - 1])
+        || ["how many", "how much"]
+            .iter()
+            .any(|it| find_phrase(condition, it).is_some())
+    {
         return false;
     }
     // A comma or a second subject means that the main clause has already begun.
@@ -349,25 +353,24 @@ pub(super) fn refers_to_earlier_text(words: &[String]) -> bool {
             .is_some_and(|word| list_contains("like or", word))
 }
 
-/// Returns whether a statement sets up a case to ask about, as in "Suppose a zone fails" or "Two clients write at once".
-pub(super) fn is_hypothetical(words: &[String]) -> bool {
-    let first = words.iter().find(|word| !list_contains(LEAD_INS, word));
-    first
-        .is_some_and(|word| list_contains("suppose say imagine if a an two someone somebody", word))
+/// Returns whether a question only suggests answers to the one before it, as in "like a day?" or "are we talking hours?".
+pub(super) fn suggests_answer(words: &[String]) -> bool {
+    let starts_with = |list| words.first().is_some_and(|it| list_contains(list, it));
+    starts_with("like or")
+        || find_phrase(words, "we talking").is_some()
+        || !is_question(words) && !starts_with("and also any")
 }
 
 /// Returns whether the words state an assumption.
 pub(super) fn is_assumption(words: &[String]) -> bool {
     let verbs = "assume assuming assumed assumption guess guessing presume presuming suppose";
-    let phrases = [
-        "i take it",
-        "i imagine",
-        "i figure",
-        "i gather",
-        "presumably",
-    ];
+    let phrases = "i take it, i imagine, i figure, i gather, i reckon, i bet, i expect, i picturing, i imagining, \
+        presumably, let say, lets say, let call it, i treat, i treating, to treat, unless you, \
+        going to say, i budget, i plan on, i reading that";
     words.iter().any(|word| list_contains(verbs, word))
-        || phrases.iter().any(|it| find_phrase(words, it).is_some())
+        || phrases
+            .split(", ")
+            .any(|it| find_phrase(words, it).is_some())
 }
 
 /// One question within a sentence.

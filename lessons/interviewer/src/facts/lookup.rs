@@ -1,53 +1,19 @@
-//! Finds the topics that a question is about. A wrong fact is worse than none, so the lookup gives up if two topics tie
-//! or if too many words are unexplained. A word is unexplained if it is neither filler, nor matched by a pattern, nor
-//! in the topic's vocabulary. A topic that has no rival tolerates more such words, because people ask in long sentences.
+//! Finds the fact sheet's patterns in a question. They are evidence for the classifier, and they decide alone for the
+//! topics of a user's scenario, which the classifier has never seen.
 
-use std::cmp::Reverse;
-
-use super::grammar::AskingClause;
 use super::pattern::{QUESTION_WORDS_MAX, WordSet};
-use super::sheet::{FactSheet, PatternStrength, SheetTopic, TopicRole};
+use super::sheet::{FactSheet, PatternStrength, SheetTopic};
+use super::weights;
 use super::words::{self, stem};
 
-/// The number of topics that the interviewer offers when a question is unclear.
-const OFFERED_TOPICS_MAX: usize = 3;
-/// The topics that are offered when no others are close.
-const USUAL_TOPICS: [&str; OFFERED_TOPICS_MAX] = ["requirements", "scale", "scope"];
-/// The longest item of a list that a vague pattern can match.
-const VAGUE_ITEM_WORDS_MAX: usize = 2;
-/// The most unexplained words around a single word that matches a shared topic's `sure` pattern.
-const LONE_WORD_UNEXPLAINED_MAX: u32 = 2;
-
 /// A pattern that matched.
-struct TopicMatch<'s> {
-    topic: &'s SheetTopic,
-    strength: PatternStrength,
-    words: WordSet,
+pub(super) struct TopicMatch<'s> {
+    pub(super) topic: &'s SheetTopic,
+    pub(super) strength: PatternStrength,
+    pub(super) words: WordSet,
     is_phrase: bool,
     /// Whether the pattern was written for this scenario.
-    is_own: bool,
-}
-
-/// How well a topic fits a question.
-struct TopicFit<'s> {
-    topic: &'s SheetTopic,
-    score: i32,
-    strength: Option<PatternStrength>,
-    is_own: bool,
-    matched: WordSet,
-    unexplained: WordSet,
-}
-
-impl TopicFit<'_> {
-    /// Returns the rank of this fit. At equal scores, a scenario's own topic beats its own pattern for a shared topic,
-    /// which beats a shared pattern.
-    fn ranking_key(&self) -> (i32, bool, bool) {
-        (
-            self.score,
-            self.is_own,
-            self.is_own && self.topic.is_specific,
-        )
-    }
+    pub(super) is_own: bool,
 }
 
 impl TopicMatch<'_> {
@@ -60,20 +26,6 @@ impl TopicMatch<'_> {
     }
 }
 
-/// The amount subtracted from a topic's score for each unexplained word.
-const UNEXPLAINED_WORD_PENALTY: i32 = 2;
-
-/// Returns the score of a topic's strongest match, and the most unexplained words that it tolerates with and without a
-/// rival.
-fn score_and_unexplained_word_limits(strength: Option<PatternStrength>) -> (i32, u32, u32) {
-    match strength {
-        None | Some(PatternStrength::Vague) => (0, 0, 0),
-        Some(PatternStrength::Fair) => (1, 0, 0),
-        Some(PatternStrength::Sure) => (2, 1, 3),
-        Some(PatternStrength::Exact) => (4, 2, 5),
-    }
-}
-
 pub(super) fn word_stems(words: &[String]) -> Vec<String> {
     words
         .iter()
@@ -83,14 +35,10 @@ pub(super) fn word_stems(words: &[String]) -> Vec<String> {
 }
 
 impl FactSheet {
-    /// Returns the topics that a clause asks about, or an empty list if the clause is unclear.
-    pub(super) fn look_up_topics(&self, clause: &AskingClause<'_>) -> Vec<&SheetTopic> {
-        let topics = self.look_up_list_items(&word_stems(clause.asking));
-        // In "I'm thinking about latency, what do we need there?", only the preamble names the topic.
-        match topics.is_empty() && self.is_only_filler(clause.asking) {
-            true => self.look_up_list_items(&word_stems(clause.whole)),
-            false => topics,
-        }
+    /// Returns the words of `text`, with typos corrected.
+    pub(super) fn corrected_words(&self, text: &str) -> Vec<String> {
+        let words = words::split_words(text);
+        words.iter().map(|it| self.known.correct_typo(it)).collect()
     }
 
     /// Returns the topic whose name is `text`.
@@ -120,48 +68,24 @@ impl FactSheet {
         matches.any(|one| one.topic.is_fact() && one.strength >= PatternStrength::Sure)
     }
 
-    /// Looks up each item of a list such as "latency and availability targets", or else the question as a whole.
-    fn look_up_list_items(&self, stems: &[String]) -> Vec<&SheetTopic> {
-        let matches = self.find_matches(stems);
-        let items = |separators: &[&str]| {
-            let is_spanned = |at: usize| {
-                let mut strong = matches
-                    .iter()
-                    .filter(|one| one.is_phrase || one.strength == PatternStrength::Exact);
-                strong.any(|one| one.words >> at != 0 && one.words & ((1 << at) - 1) != 0)
-            };
-            let splits =
-                (0..stems.len()).filter(|&at| separators.contains(&&*stems[at]) && !is_spanned(at));
-            let mut start = 0;
-            let mut topics = Vec::new();
-            for end in splits.chain([stems.len()]) {
-                let item = &stems[start..end];
-                // A condition, as in "during a partition, can we lose writes?", isn't an item.
-                if !super::grammar::starts_with_condition(item) {
-                    let mut matches = self.find_matches(item);
-                    // In "by ID, or also by user", the last word doesn't ask for the number of users.
-                    matches.retain(|one| {
-                        one.strength > PatternStrength::Vague || item.len() <= VAGUE_ITEM_WORDS_MAX
-                    });
-                    topics.extend(self.best_topic(item, &matches));
-                }
-                start = end + 1;
-            }
-            topics.retain(|topic| topic.is_fact());
-            topics
+    /// Splits the words at each comma and "and" that isn't inside a pattern.
+    pub(super) fn split_list<'w>(&self, words: &'w [String]) -> Vec<&'w [String]> {
+        let stems = word_stems(words);
+        let mut matches = self.find_matches(&stems);
+        matches.retain(|one| one.is_phrase || one.strength == PatternStrength::Exact);
+        let is_spanned = |at: usize| {
+            (matches.iter()).any(|one| one.words >> at != 0 && one.words & ((1 << at) - 1) != 0)
         };
-        let all = items(&[",", "and"]);
-        match (all.len(), self.best_topic(stems, &matches)) {
-            (2.., _) => all,
-            (_, Some(topic)) => vec![topic],
-            _ => Some(items(&[",", "and", "or"]))
-                .filter(|all| all.len() > 1)
-                .unwrap_or_else(|| self.most_clearly_named_topics(stems, &matches)),
-        }
+        let ends =
+            (0..stems.len()).filter(|&at| matches!(&*stems[at], "," | "and") && !is_spanned(at));
+        let mut start = 0;
+        ends.chain([stems.len()])
+            .map(|end| &words[std::mem::replace(&mut start, end + 1)..end])
+            .collect()
     }
 
     /// Returns the patterns that match, without those that a longer match covers.
-    fn find_matches(&self, stems: &[String]) -> Vec<TopicMatch<'_>> {
+    pub(super) fn find_matches(&self, stems: &[String]) -> Vec<TopicMatch<'_>> {
         let mut matches = Vec::new();
         for topic in &self.topics {
             for (index, (strength, pattern)) in topic.patterns.iter().enumerate() {
@@ -175,9 +99,7 @@ impl FactSheet {
             }
         }
         let is_covered = |one: &TopicMatch<'_>| {
-            let mut others = matches
-                .iter()
-                .filter(|other| !std::ptr::eq(other.topic, one.topic));
+            let mut others = matches.iter().filter(|other| other.topic != one.topic);
             others.any(|other| other.overrides(one))
         };
         let mut covered = matches
@@ -189,108 +111,48 @@ impl FactSheet {
         matches
     }
 
-    /// Returns the topics for which a question has any evidence, best first.
-    fn rank_topics<'s>(
-        &'s self,
+    /// Returns the topic of the strongest pattern, if the classifier wasn't trained with that pattern.
+    pub(super) fn find_unlearned_topic<'s>(
+        &self,
         stems: &[String],
-        matches: &[TopicMatch<'_>],
-    ) -> Vec<TopicFit<'s>> {
-        let content = || {
-            stems
-                .iter()
-                .enumerate()
-                .filter(|(_, stem)| !self.neutral.contains(*stem))
-        };
-        let fit = |topic: &'s SheetTopic| {
-            let own = || matches.iter().filter(|one| std::ptr::eq(one.topic, topic));
-            let strength = own().map(|one| one.strength).max();
-            let matched = own().fold(0, |all, one| all | one.words);
-            let unexplained: WordSet = content()
-                .filter(|(at, stem)| matched >> at & 1 == 0 && !topic.is_related_word(stem))
-                .fold(0, |all, (at, _)| all | 1 << at);
-            // If no pattern matched, the question needs at least two meaningful words, including one from the topic's
-            // `related` list.
-            let has_evidence = strength.is_some()
-                || topic.role == TopicRole::Fact
-                    && content().count() > 1
-                    && content().any(|(_, stem)| topic.related.contains(stem));
-            has_evidence.then(|| TopicFit {
-                topic,
-                score: score_and_unexplained_word_limits(strength).0
-                    - UNEXPLAINED_WORD_PENALTY * unexplained.count_ones() as i32,
-                strength,
-                is_own: own().any(|one| one.is_own && Some(one.strength) == strength),
-                matched,
-                unexplained,
-            })
-        };
-        let mut fits: Vec<_> = self.topics.iter().filter_map(fit).collect();
-        fits.sort_by_key(|fit| Reverse(fit.ranking_key()));
-        fits
-    }
-
-    /// Returns the only topic with the highest score, if it explains enough of the question.
-    fn best_topic<'s>(
-        &'s self,
-        stems: &[String],
-        matches: &[TopicMatch<'_>],
+        matches: &[TopicMatch<'s>],
     ) -> Option<&'s SheetTopic> {
-        let fits = self.rank_topics(stems, matches);
-        let (first, rest) = fits.split_first()?;
-        let is_tied =
-            (rest.first()).is_some_and(|second| second.ranking_key() == first.ranking_key());
-        let is_explained =
-            first.unexplained.count_ones() <= score_and_unexplained_word_limits(first.strength).1;
-        // Words that many topics share, such as "second" and "minute", are too little evidence without a pattern.
-        let is_distinctive = |stem: &String| {
-            let users = self
-                .topics
-                .iter()
-                .filter(|topic| topic.is_fact() && topic.related.contains(stem));
-            first.topic.related.contains(stem) && !self.neutral.contains(stem) && users.count() == 1
+        let rank = |it: &TopicMatch<'_>| {
+            (
+                it.strength,
+                it.is_own,
+                !it.topic.is_learned,
+                it.words.count_ones(),
+            )
         };
-        let is_named = first.strength.is_some() || stems.iter().any(is_distinctive);
-        (is_explained && is_named && !is_tied).then_some(first.topic)
+        let best = matches.iter().max_by_key(|it| rank(it))?;
+        let is_new =
+            !best.topic.is_learned || best.is_own && !weights::has_scenario(&self.scenario_id);
+        let is_tied = matches
+            .iter()
+            .any(|it| it.topic != best.topic && rank(it) == rank(best));
+        let unrelated_words_max = match best.strength {
+            PatternStrength::Exact => 5,
+            PatternStrength::Sure => 3,
+            PatternStrength::Fair | PatternStrength::Vague => 0,
+        };
+        let is_clear =
+            self.count_unrelated_words(best.topic, stems, best.words) <= unrelated_words_max;
+        (is_new && is_clear && !is_tied).then_some(best.topic)
     }
 
-    /// Returns the fact that a wordy question names more clearly than any other, or two facts that it names equally
-    /// clearly with different words.
-    fn most_clearly_named_topics<'s>(
-        &'s self,
+    /// Counts the words that are neither filler, nor `matched`, nor in the topic's vocabulary.
+    pub(super) fn count_unrelated_words(
+        &self,
+        topic: &SheetTopic,
         stems: &[String],
-        matches: &[TopicMatch<'_>],
-    ) -> Vec<&'s SheetTopic> {
-        let mut fits = self.rank_topics(stems, matches);
-        fits.retain(|fit| fit.topic.is_fact());
-        let strongest = fits.iter().filter_map(|fit| fit.strength).max();
-        let top_score = fits.first().map(|fit| fit.score);
-        fits.retain(|fit| fit.strength == strongest);
-        // A rival that leaves more of the question unexplained doesn't count.
-        let score = fits.first().map(|fit| fit.score);
-        if score == top_score {
-            fits.retain(|fit| Some(fit.score) == score);
-        }
-        let (_, with_rival, alone) = score_and_unexplained_word_limits(strongest);
-        let is_clear = match &fits[..] {
-            _ if strongest < Some(PatternStrength::Sure) => false,
-            [one]
-                if strongest == Some(PatternStrength::Sure)
-                    && !one.is_own
-                    && one.matched.count_ones() == 1 =>
-            {
-                one.unexplained.count_ones() <= LONE_WORD_UNEXPLAINED_MAX
-            }
-            [one] => one.unexplained.count_ones() <= alone,
-            [one, other] => {
-                one.matched & other.matched == 0
-                    && (one.unexplained & other.unexplained).count_ones() <= with_rival
-            }
-            _ => false,
-        };
-        fits.iter()
-            .filter(|_| is_clear)
-            .map(|fit| fit.topic)
-            .collect()
+        matched: WordSet,
+    ) -> usize {
+        let related = stems
+            .iter()
+            .enumerate()
+            .filter(|(_, stem)| topic.is_related_word(stem));
+        self.count_unexplained_words(stems, related.fold(matched, |all, (at, _)| all | 1 << at))
     }
 
     fn count_unexplained_words(&self, stems: &[String], explained: WordSet) -> usize {
@@ -298,42 +160,5 @@ impl FactSheet {
             explained >> at & 1 == 0 && !self.neutral.contains(*stem)
         };
         stems.iter().enumerate().filter(is_unexplained).count()
-    }
-
-    /// Returns the topics that are closest to an unclear question: those that match, and then those that share its
-    /// rarest words.
-    pub(super) fn closest_topics(&self, words: &[String]) -> Vec<&SheetTopic> {
-        /// The score of a word that only one topic uses. Topics that share a word divide this between them.
-        const WORD_SCORE: usize = 60;
-        let stems = word_stems(words);
-        let matches = self.find_matches(&stems);
-        let mut ranked: Vec<_> = self
-            .topics
-            .iter()
-            .filter(|topic| topic.is_fact())
-            .map(|topic| {
-                let own = matches.iter().filter(|one| std::ptr::eq(one.topic, topic));
-                (own.map(|one| one.strength).max(), 0, topic)
-            })
-            .collect();
-        for stem in stems.iter().filter(|stem| !self.neutral.contains(*stem)) {
-            let users: Vec<_> = ranked
-                .iter_mut()
-                .filter(|(_, _, topic)| topic.is_related_word(stem))
-                .collect();
-            let share = WORD_SCORE / users.len().max(1);
-            for (_, score, _) in users {
-                *score += share;
-            }
-        }
-        ranked.retain(|(strength, score, topic)| {
-            strength.is_some() || *score > 0 || USUAL_TOPICS.contains(&&*topic.fact.id)
-        });
-        ranked.sort_by_key(|(strength, score, _)| Reverse((*strength, *score)));
-        ranked
-            .into_iter()
-            .take(OFFERED_TOPICS_MAX)
-            .map(|(_, _, topic)| topic)
-            .collect()
     }
 }

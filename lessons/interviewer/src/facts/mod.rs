@@ -1,18 +1,21 @@
 //! Answers the candidate's clarifying questions from the scenario's fact sheet.
 //!
-//! A message is split into sentences, and each sentence that asks something is matched against the phrase patterns in
-//! `topics.toml`. If no single topic clearly matches, the interviewer offers the closest ones instead of guessing.
+//! A message is split into sentences, and each sentence that asks something or states an assumption goes to a
+//! classifier. If no single topic clearly leads, the interviewer offers the closest ones instead of guessing.
 
+mod classifier;
 pub(crate) mod figures;
 mod grammar;
 mod lookup;
+mod neighbors;
 mod pattern;
+mod question;
 mod remark;
 mod sheet;
 mod twists;
+mod weights;
 mod words;
 
-use grammar::AskingClause;
 pub use sheet::FactSheet;
 use sheet::SheetTopic;
 pub(crate) use sheet::TopicRole;
@@ -26,6 +29,8 @@ pub(crate) const TOPICS: &str = include_str!("../../../10-mock-interview/intervi
 const QUESTIONS_MAX: usize = 25;
 /// After the requirements phase, a question that is followed by more words than this is taken to be rhetorical.
 const AFTERTHOUGHT_WORDS_MAX: usize = 12;
+/// A message with more words than this is about several things, so it isn't classified as a whole.
+const BRIEF_MESSAGE_WORDS_MAX: usize = 45;
 
 /// One entry of a fact sheet.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -109,6 +114,16 @@ pub(crate) fn answer_before_estimates(scenario: &Scenario, fact: &SheetFact) -> 
     topic
         .map_or(&fact.say, |topic| &topic.say_before_estimates)
         .clone()
+}
+
+/// Puts the topic before a fact's answer, so that the candidate can tell how `question` was understood. The answer
+/// about a design choice already starts with its topic.
+pub(crate) fn introduce_answer(fact: &SheetFact, question: &str, answer: &str) -> String {
+    match grammar::is_assumption(&words::split_words(question)) {
+        _ if fact.open => answer.to_owned(),
+        true => format!("Here's what to assume about {}: {answer}", fact.topic),
+        false => format!("On {}: {answer}", fact.topic),
+    }
 }
 
 /// Returns whether a message's last sentence asks to move on.
@@ -201,7 +216,35 @@ impl FactSheet {
             one.asks |= self.is_remark_with_filler(&one.words)
                 && (is_only_remarks || self.find_remark_topic(&one.words).is_some_and(is_hint));
         }
-        let mut unclear = Vec::new();
+        let message = Vec::from_iter(sentences.iter().flat_map(|one| one.words.clone()));
+        let is_brief = (1..=BRIEF_MESSAGE_WORDS_MAX).contains(&message.len());
+        if sentences.iter().all(|one| !one.asks) {
+            if is_brief
+                && asked_in.previous != Some(text)
+                && !self.ends_with_request_to_move_on(text)
+            {
+                return self.respond_to_statement(text.trim(), &message, asked_in);
+            }
+            return clarified;
+        }
+        self.respond_to_questions(
+            &sentences,
+            is_brief.then_some(&message),
+            is_only_remarks,
+            asked_in,
+        )
+    }
+
+    /// Replies to the sentences that ask something. `message` has the words of all the sentences, if it's brief.
+    fn respond_to_questions(
+        &'static self,
+        sentences: &[CandidateSentence<'_>],
+        message: Option<&[String]>,
+        is_only_remarks: bool,
+        asked_in: &AskedIn<'_>,
+    ) -> Clarified {
+        let mut clarified = Clarified::default();
+        let (mut unclear, mut answered) = (Vec::new(), Vec::<&SheetTopic>::new());
         let questions = sentences.iter().enumerate().filter(|(_, one)| one.asks);
         let mut questions = questions.flat_map(|(at, one)| {
             let clauses = grammar::split_clauses(&one.words).into_iter();
@@ -217,11 +260,37 @@ impl FactSheet {
                     && [statement, clause.whole]
                         .into_iter()
                         .any(is_brief_assumption);
-            let topics = self.topics_for_clause(&clause, uses_context.then_some(statement));
+            if let Some(before) = before.filter(|_| uses_context && is_brief_assumption(statement))
+            {
+                for topic in self.stated_facts(statement) {
+                    clarified.push_answer(before.text, topic, asked_in);
+                }
+            }
+            let mut topics = self.topics_for_clause(&clause, uses_context.then_some(statement));
+            if answered
+                .last()
+                .is_some_and(|it| self.elaborates_on(clause.whole, it))
+                && topics.iter().all(|it| it.is_fact())
+            {
+                continue;
+            }
+            if topics.is_empty()
+                && answered.is_empty()
+                && uses_context
+                && let Some(message) = message.filter(|it| *it != clause.whole)
+            {
+                let closest = self.rank_topics(clause.whole).closest_facts();
+                topics.extend(
+                    self.rank_topics(message)
+                        .clear()
+                        .filter(|it| closest.contains(it)),
+                );
+            }
             if topics.is_empty() {
                 unclear.push((question, clause.whole));
             }
             for topic in topics {
+                answered.extend(topic.is_fact().then_some(topic));
                 clarified.push_answer(question, topic, asked_in);
             }
         }
@@ -232,7 +301,12 @@ impl FactSheet {
         });
         let is_answered = !clarified.replies.is_empty() || unclear.len() > 1;
         for (question, words) in unclear {
-            clarified.offer_topics(question, &self.closest_topics(words), is_answered);
+            let words = message.filter(|_| !is_answered).unwrap_or(words);
+            clarified.offer_topics(
+                question,
+                &self.rank_topics(words).closest_facts(),
+                is_answered,
+            );
         }
         // "Can I ask something? How many users are there?" needs only the fact.
         let is_go_ahead = |reply: &Clarification| {
@@ -267,86 +341,48 @@ impl FactSheet {
         clarified
     }
 
-    /// Returns the topics that one question gets a reply about. `statement` is the sentence before it, which may be
-    /// empty, or `None` if the question has to stand alone.
-    fn topics_for_clause(
-        &self,
-        clause: &AskingClause<'_>,
-        statement: Option<&[String]>,
-    ) -> Vec<&SheetTopic> {
-        let mut topics = self.look_up_topics(clause);
-        let remark = self
-            .find_remark_topic(clause.whole)
-            .filter(|remark| match remark.role {
-                TopicRole::Hint | TopicRole::Time => true,
-                TopicRole::Courtesy => self.is_remark_with_filler(clause.whole),
-                _ => {
-                    self.is_remark_with_filler(clause.whole) && !self.mentions_fact(clause.asking)
-                        || !topics.iter().any(|one| one.is_fact())
-                            && !self.mentions_fact(clause.asking)
-                }
-            });
-        topics = remark.map_or(topics, |remark| vec![remark]);
-        let checks_in = topics.iter().any(|one| one.role == TopicRole::CheckIn);
-        if !topics.is_empty() && !checks_in {
-            return topics;
+    /// Replies to a brief message that has no question. After the requirements phase, it's an answer, and only an
+    /// assumption gets a reply.
+    fn respond_to_statement(
+        &'static self,
+        text: &str,
+        words: &[String],
+        asked_in: &AskedIn<'_>,
+    ) -> Clarified {
+        let mut clarified = Clarified::default();
+        let is_clarifying = asked_in.phase == Phase::Requirements;
+        // A statement such as "if a zone fails, we reject writes" describes a design.
+        if (!is_clarifying || words[0] == "if") && !is_brief_assumption(words) {
+            return clarified;
         }
-        let facts = |words: &[String]| {
-            let mut found = self.look_up_topics(&AskingClause {
-                asking: words,
-                whole: words,
-            });
-            found.retain(|topic| topic.is_fact());
-            found
-        };
-        // In "I'll assume a million users. Is that right?", the statement names the topic.
-        let refers_back = checks_in
-            || self.is_only_filler(clause.asking)
-            || grammar::refers_to_earlier_text(clause.asking)
-            || statement.is_some_and(grammar::is_hypothetical);
-        let mut contexts = Vec::new();
-        if let Some(statement) = statement.filter(|_| refers_back) {
-            let preamble = clause.whole.strip_suffix(clause.asking).unwrap_or_default();
-            contexts.extend([preamble, clause.whole, statement]);
-        } else if !checks_in && !clause.whole.ends_with(clause.asking) {
-            contexts.push(clause.whole);
+        let ranking = self.rank_topics(words);
+        let wants_check = is_clarifying && grammar::is_assumption(words);
+        match ranking.clear() {
+            Some(topic) if !topic.is_fact() && is_clarifying => {
+                clarified.push_answer(text, topic, asked_in)
+            }
+            Some(topic) if topic.is_fact() && (wants_check || !topic.fact.open) => {
+                clarified.push_answer(text, topic, asked_in);
+                clarified.waits = wants_check;
+            }
+            None if wants_check => clarified.offer_topics(text, &ranking.closest_facts(), false),
+            _ => {}
         }
-        // In "What do we store, the response or a status?", the words before the comma are the question.
-        if !checks_in && !grammar::starts_with_condition(clause.asking) {
-            contexts.extend(clause.asking.split(|word| word == ",").next());
-        }
-        if let Some(found) = contexts
-            .iter()
-            .map(|words| facts(words))
-            .find(|it| !it.is_empty())
-        {
-            return found;
-        }
-        // An assumption that may contradict a fact is unclear, and must not get a nod.
-        let is_assumption =
-            |words: &[String]| grammar::is_assumption(words) && !self.is_only_filler(words);
-        if contexts.into_iter().any(is_assumption) {
-            topics.clear();
-        }
-        topics
+        clarified
     }
 
     /// Splits a message into sentences, and decides which of them ask something.
     fn split_sentences<'t>(&self, text: &'t str, phase: Phase) -> Vec<CandidateSentence<'t>> {
         let is_clarifying = phase == Phase::Requirements;
         let sentence = |text: &'t str| {
-            let words: Vec<String> = words::split_words(text)
-                .iter()
-                .map(|word| self.known.correct_typo(word))
-                .collect();
+            let words = self.corrected_words(text);
             let is_answer = !is_clarifying
                 && grammar::is_statement_with_question_opener(&words, text.ends_with('.'));
             let asks = text.ends_with(['?', '？'])
                 || grammar::is_question(&words) && !is_answer
                 || is_clarifying
                     && !text.ends_with(['.', '!', ':', ';'])
-                    && (grammar::is_dictated_question(&words)
-                        || is_brief_assumption(&words) && self.mentions_fact(&words));
+                    && grammar::is_dictated_question(&words);
             CandidateSentence { text, words, asks }
         };
         let mut sentences: Vec<_> = grammar::split_sentences(text)
@@ -354,10 +390,6 @@ impl FactSheet {
             .map(sentence)
             .collect();
         let is_terse = |one: &CandidateSentence<'_>| {
-            let clause = AskingClause {
-                asking: &one.words,
-                whole: &one.words,
-            };
             let is_fragment = grammar::is_verbless_fragment(&one.words);
             // Without a final period, the words read as a question even if some are unfamiliar.
             let is_unfinished = !one.text.ends_with(['.', '!']);
@@ -367,9 +399,9 @@ impl FactSheet {
                     || is_unfinished
                         && is_fragment
                         && self
-                            .look_up_topics(&clause)
-                            .iter()
-                            .any(|it| it.role == TopicRole::Fact))
+                            .rank_topics(&one.words)
+                            .clear()
+                            .is_some_and(|it| it.role == TopicRole::Fact))
         };
         // Fragments such as "read write ratio" count as questions only if the message contains no statement. Otherwise,
         // they're the candidate's notes.
@@ -466,10 +498,13 @@ impl Clarified {
             .collect();
         let opening = match is_one_of_several {
             true => "I'm not sure that I understood all of your questions.",
+            false if grammar::is_assumption(&words::split_words(question)) => {
+                "I can't confirm that yet."
+            }
             false => "I'm not sure what you're asking.",
         };
         let say = format!(
-            "{opening} The closest topics I have are {}. Pick one, ask another way, or tell me what you're assuming.",
+            "{opening} The closest topics I have are {}. Pick one, or put it another way.",
             names.join(", ")
         );
         self.waits = true;

@@ -54,10 +54,17 @@ impl FactSheet {
                 && !self.neutral.contains(*stem)
                 && !topic.related.contains(*stem)
         });
+        // In "I'm done with the easy questions", a stray word limits what the candidate is done with.
+        let is_limit = |at: usize| {
+            topic.role == TopicRole::MoveOn
+                && words[..at]
+                    .iter()
+                    .any(|it| matches!(it.as_str(), "with" | "for" | "about"))
+        };
         // One stray word doesn't make an answer, unless it's a technical one.
         others
             .next()
-            .is_none_or(|(at, _)| !self.known.contains(&words[at]))
+            .is_none_or(|(at, _)| !self.known.contains(&words[at]) && !is_limit(at))
             && others.next().is_none()
     }
 

@@ -6,7 +6,7 @@ use serde::Deserialize;
 
 use super::pattern::{self, TopicPattern};
 use super::words::{self, KnownWords};
-use super::{SheetFact, figures};
+use super::{SheetFact, figures, weights};
 use crate::scenario::Scenario;
 
 /// The word classes whose words don't count as unexplained, because they say nothing about the topic.
@@ -91,8 +91,8 @@ pub(super) struct SheetTopic {
     pub(super) say_before_estimates: String,
     pub(super) role: TopicRole,
     pub(super) patterns: Vec<(PatternStrength, TopicPattern)>,
-    /// Whether only this scenario has the topic.
-    pub(super) is_specific: bool,
+    /// Whether the classifier was trained on examples of the topic.
+    pub(super) is_learned: bool,
     /// The index of the first pattern that comes from the scenario's own file.
     pub(super) own_patterns_start: usize,
     /// The phrases that make a sentence this kind of remark, whatever other words it has.
@@ -100,7 +100,13 @@ pub(super) struct SheetTopic {
     /// The stems of words that suggest this topic without naming it.
     pub(super) related: BTreeSet<String>,
     /// The stems of the words in the topic's name and answer.
-    spoken: BTreeSet<String>,
+    pub(super) spoken: BTreeSet<String>,
+}
+
+impl PartialEq for SheetTopic {
+    fn eq(&self, other: &Self) -> bool {
+        self.fact.id == other.fact.id
+    }
 }
 
 /// Everything that the interviewer knows about one scenario, and the phrases that ask for it.
@@ -110,6 +116,9 @@ pub struct FactSheet {
     pub(super) facts: Vec<SheetFact>,
     pub(super) known: KnownWords,
     pub(super) neutral: BTreeSet<String>,
+    pub(super) scenario_id: String,
+    /// The classes that each word belongs to, such as `$item`.
+    pub(super) classes_by_stem: BTreeMap<String, Vec<String>>,
 }
 
 impl FactSheet {
@@ -194,10 +203,14 @@ impl FactSheet {
                 open: entry.role == TopicRole::Open,
             };
             topics.push(SheetTopic {
+                // A user's own topic may only share its id with a built-in one, so its patterns take precedence.
+                is_learned: weights::topic_column(&fact.id).is_some()
+                    && (index < shared_count
+                        || patterns.is_empty()
+                        || weights::has_scenario(&scenario.id)),
                 fact,
                 say_before_estimates: figures.iter().fold(withheld, fill),
                 role: entry.role,
-                is_specific: index >= shared_count,
                 own_patterns_start: if index < shared_count {
                     patterns.len()
                 } else {
@@ -221,8 +234,23 @@ impl FactSheet {
             facts,
             known,
             neutral,
+            scenario_id: scenario.id.clone(),
+            classes_by_stem: index_classes(&classes),
         })
     }
+}
+
+fn index_classes(classes: &BTreeMap<String, pattern::Synonyms>) -> BTreeMap<String, Vec<String>> {
+    let mut by_stem = BTreeMap::<_, Vec<_>>::new();
+    for (name, phrases) in classes.iter().filter(|(name, _)| *name != "filler") {
+        for phrase in phrases.iter().filter(|it| it.len() == 1) {
+            by_stem
+                .entry(phrase[0].clone())
+                .or_default()
+                .push(format!("${name}"));
+        }
+    }
+    by_stem
 }
 
 impl SheetTopic {

@@ -221,25 +221,25 @@ fn reply_with_selected_facts(
         return Err(ModelFailure::unusable_reply("it selected too many facts"));
     }
     // If the model finds no fact either, the scripted interviewer offers the closest topics.
-    let Some(response) = session
+    let Some(mut response) = session
         .pending_clarification_replies()
         .filter(|_| !selected.is_empty())
     else {
         return Ok(());
     };
     let at_ms = last_entry_time_ms(session);
-    let replies = response.replies.into_iter();
-    let clear = replies.filter(|one| !matches!(one.kind, ClarificationKind::Unsure(_)));
-    let clear: Vec<String> = clear.map(|one| one.say).collect();
+    let replies = &mut response.replies;
+    replies.retain(|one| !matches!(one.kind, ClarificationKind::Unsure(_)));
     for fact in selected {
-        let say = session.current_answer(fact);
-        if !clear.contains(&say) {
+        if replies
+            .iter()
+            .all(|one| one.kind != ClarificationKind::Fact(fact))
+        {
+            let say = session.current_answer(fact);
             session.record_model_message(at_ms, model, &say, false)?;
         }
     }
-    for say in clear {
-        session.record_event(at_ms, Event::Told { say });
-    }
+    session.record_replies(at_ms, response);
     Ok(())
 }
 

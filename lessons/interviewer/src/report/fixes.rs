@@ -7,9 +7,10 @@ use kvorum_quiz::design_challenges::challenge_outlines;
 use serde::{Deserialize, Serialize};
 
 use crate::board_question::asked_questions;
+use crate::design::{Claim, DesignClaim};
 use crate::measure::{self, RecordedRun};
 use crate::phase::Phase;
-use crate::requirements::Requirements;
+use crate::requirements::{RequirementTest, Requirements};
 use crate::session::Session;
 use crate::transcript::{Claimed, Event};
 
@@ -136,14 +137,17 @@ fn failure_subject(session: &Session, run: &RecordedRun<'_>, claim: &Claimed) ->
         .map(|it| it.1.to_owned());
     let by_requirement = |twists| {
         let requirements = Requirements::new(session.scenario, twists);
-        Some(
-            requirements
-                .checks()
-                .iter()
-                .find(|it| it.name() == claim.claim)?
-                .requirement_id()
-                .to_owned(),
-        )
+        let check = requirements
+            .checks()
+            .iter()
+            .find(|it| it.name() == claim.claim)?;
+        Some(match check.test {
+            // Two winners are a race, even if the scenario lists that under consistency.
+            RequirementTest::Claim(DesignClaim::Store(Claim::OneWins(_)), _) => {
+                "conflicts".to_owned()
+            }
+            _ => check.requirement_id().to_owned(),
+        })
     };
     by_fault
         .or_else(|| (0..=session.twist_count()).find_map(by_requirement))

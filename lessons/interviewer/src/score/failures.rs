@@ -7,14 +7,18 @@ use crate::measure::{self, RecordedRun};
 use crate::rubric::Dimension;
 use crate::session::Session;
 use crate::transcript::Event;
-use crate::twist::is_twist;
+use crate::transcript::line_role::LineRole;
 
 /// Returns the last run before any twist, followed by the last run after each twist.
 fn last_run_of_each_round(session: &Session) -> Vec<RecordedRun<'_>> {
     let mut runs = measure::runs(session).into_iter();
     let mut rounds = vec![None];
-    for event in session.transcript.events() {
-        if is_twist(event) {
+    for (event, role) in session
+        .transcript
+        .events()
+        .zip(session.transcript.line_roles())
+    {
+        if role == Some(LineRole::Twist) {
             rounds.push(None);
         } else if let (Event::Tried { .. }, Some(round)) = (event, rounds.last_mut()) {
             *round = runs.next();

@@ -11,14 +11,19 @@ use crate::session::Session;
 const RESULT_KEY: &str = "board-result";
 const OPENS_KEY: &str = "opens-revisit";
 const CLOSES_KEY: &str = "closes-revisit";
+const HINT_KEY: &str = "hint";
+const TWIST_KEY: &str = "twist";
 
-/// What an [`Event::Told`] does, besides speaking.
+/// What an [`Event::Told`] or an [`Event::Asked`] does, besides speaking.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum LineRole {
     /// It gives the result of the latest question about the design.
     BoardResult,
     OpensRevisit(Phase),
     ClosesRevisit,
+    Hint,
+    /// It announces that a requirement changes.
+    Twist,
 }
 
 impl LineRole {
@@ -27,6 +32,8 @@ impl LineRole {
             Self::BoardResult => (RESULT_KEY, 0),
             Self::OpensRevisit(phase) => (OPENS_KEY, phase as u8),
             Self::ClosesRevisit => (CLOSES_KEY, 0),
+            Self::Hint => (HINT_KEY, 0),
+            Self::Twist => (TWIST_KEY, 0),
         };
         Event::Marked {
             dimension: key.to_owned(),
@@ -46,6 +53,8 @@ impl LineRole {
                 .copied()
                 .map(Self::OpensRevisit),
             CLOSES_KEY => Some(Self::ClosesRevisit),
+            HINT_KEY => Some(Self::Hint),
+            TWIST_KEY => Some(Self::Twist),
             _ => None,
         }
     }
@@ -55,23 +64,45 @@ impl Transcript {
     /// Returns the role of each entry, oldest first.
     pub(crate) fn line_roles(&self) -> impl DoubleEndedIterator<Item = Option<LineRole>> {
         let version = RulesVersion::decode(&self.entries);
-        self.entries
-            .iter()
-            .enumerate()
-            .map(move |(index, entry)| match &entry.event {
-                Event::Told { say } if version == RulesVersion(4) => role_in_version_4(say),
-                Event::Told { .. } => LineRole::decode(&self.entries[index.checked_sub(1)?].event),
-                _ => None,
-            })
+        self.entries.iter().enumerate().map(move |(index, entry)| {
+            if !matches!(entry.event, Event::Told { .. } | Event::Asked { .. }) {
+                return None;
+            }
+            let stored = LineRole::decode(&self.entries[index.checked_sub(1)?].event);
+            stored.or_else(|| role_of_unmarked_line(&entry.event, version))
+        })
     }
 }
 
 impl Session {
-    pub(crate) fn tell_with_role(&mut self, now_ms: i64, role: LineRole, say: String) {
-        if self.has_rules_since(5) {
+    /// Gives the next line a role, if the journal's version can store it.
+    pub(crate) fn record_role(&mut self, now_ms: i64, role: LineRole) {
+        let first_version = match role {
+            LineRole::Hint | LineRole::Twist => 6,
+            _ => 5,
+        };
+        if self.has_rules_since(first_version) {
             self.record_event(now_ms, role.encode());
         }
+    }
+
+    pub(crate) fn tell_with_role(&mut self, now_ms: i64, role: LineRole, say: String) {
+        self.record_role(now_ms, role);
         self.record_event(now_ms, Event::Told { say });
+    }
+}
+
+/// Earlier journals store only the text of a line. So does a program that records the questions of [`Session::step`] itself.
+fn role_of_unmarked_line(event: &Event, version: RulesVersion) -> Option<LineRole> {
+    match event {
+        Event::Asked { say } if say.starts_with("Now a requirement changes. ") => {
+            Some(LineRole::Twist)
+        }
+        Event::Told { say } if version < RulesVersion(6) && say.starts_with("Hint ") => {
+            Some(LineRole::Hint)
+        }
+        Event::Told { say } if version == RulesVersion(4) => role_in_version_4(say),
+        _ => None,
     }
 }
 

@@ -16,7 +16,7 @@ pub(crate) struct RulesVersion(pub(crate) u8);
 impl RulesVersion {
     /// The version for new interviews. Raise it for a new kind of event too, because a release skips the lines that it
     /// can't parse.
-    pub(crate) const CURRENT: Self = Self(5);
+    pub(crate) const CURRENT: Self = Self(6);
 
     /// Returns a journal's version, which is 1 if it records none.
     pub(crate) fn decode(entries: &[Entry]) -> Self {

@@ -124,6 +124,19 @@ fn every_fact_is_filled_in_and_can_be_asked_for_by_name() {
 }
 
 #[test]
+fn a_new_topic_needs_only_a_pattern() {
+    let own = read("../10-mock-interview/interview/cart/facts.toml")
+        + "[[topic]]\nid = 'gifts'\nname = 'gifts'\nsay = 'No gifts.'\nexact = 'gift wrap|card'";
+    let shared = read("../10-mock-interview/interview/topics.toml");
+    let sheet = FactSheet::read(scenario::find("cart").unwrap(), &shared, &own).unwrap();
+    let text = "Do we offer gift wrapping? How long do we keep a cart?";
+    assert_eq!(
+        ids(&Box::leak(Box::new(sheet)).respond(text, &OPENING)),
+        ["gifts", "retention"]
+    );
+}
+
+#[test]
 fn numbers_come_from_the_load() {
     let say = |id, text| ask(id, text, &OPENING).replies[0].say.clone();
     assert!(say("cart", "What's the peak QPS?").contains("35,000 requests per second"));

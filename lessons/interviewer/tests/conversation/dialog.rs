@@ -198,6 +198,39 @@ fn an_assumption_is_confirmed_or_corrected_from_the_fact_sheet() {
 }
 
 #[test]
+fn a_reply_names_its_topic_and_a_bare_assumption_gets_one() {
+    for (text, start) in [
+        (
+            "How quick do reads have to be?",
+            "On latency targets: At p99",
+        ),
+        (
+            "I'll assume that keys expire after a day.",
+            "Here's what to assume about retention and expiration: A key stays",
+        ),
+        (
+            "I'll assume one region. What's the budget?",
+            "Here's what to assume about regions and zones:",
+        ),
+        (
+            "Let's say the peak is 500k QPS.",
+            "Here's what to assume about peak traffic:",
+        ),
+    ] {
+        let mut session = at("kv", Phase::Requirements);
+        let reply = say(&mut session, text);
+        assert!(
+            reply.starts_with(start) && !reply.contains("170,000"),
+            "{reply}"
+        );
+        assert_eq!(
+            session.unanswered_question(),
+            Some(session.scenario.prompt.as_str())
+        );
+    }
+}
+
+#[test]
 fn an_answer_is_not_mistaken_for_a_remark_or_for_nonsense() {
     for (text, reply) in [
         ("I'd use hinted handoff.", ""),
@@ -500,6 +533,7 @@ fn a_phase_ends_only_when_the_candidate_is_done() {
             ("I'm almost done.", false),
             ("Can we skip emoji?", false),
             ("that's it for reads", false),
+            ("ok I'm done with the easy questions", false),
             ("that's all, except one thing", false),
             ("ok good. next question", phase != Phase::Requirements),
             ("I'll come back to that", phase != Phase::Requirements),
