@@ -817,6 +817,8 @@ fn going_back_adds_to_an_earlier_phase_and_returns_to_the_same_step() {
         "say",
         json!({ "text": "Each add carries an idempotency key." }),
     );
+    assert_ne!(page.step(), drawing);
+    page.call("say", json!({ "text": "That's all." }));
     assert_eq!(page.step(), drawing);
     // The right numbers have been shown, so there is no second try.
     page.call("topic", json!({ "phase": "estimation" }));

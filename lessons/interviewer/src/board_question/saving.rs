@@ -28,14 +28,19 @@ pub(super) fn find_affordable_saving(
     let (mut question, mut results) = (BoardQuestion::default(), Vec::new());
     let mut has_affordable = false;
     for (text, design) in savings.iter().filter_map(|it| subject.with_saving(it)) {
+        let (verb, rest) = text.split_once(' ').unwrap_or((&text, ""));
+        let condition = format!("If you {} {rest}", verb.to_lowercase());
         match find_unmet_check(&design, &subject.requirements) {
             None if !has_affordable => {
                 has_affordable = true;
-                results.push(format!("{text}: every requirement still holds."));
+                results.push(format!("{condition}, every requirement still holds."));
                 question.options.push(option(&text, true));
             }
             Some(unmet) if unmet.status == ClaimStatus::Fell => {
-                results.push(format!("{text}: \"{}\" fails.", unmet.claim));
+                results.push(format!(
+                    "{condition}, the design fails \"{}\".",
+                    unmet.claim
+                ));
                 let run = unmet
                     .example
                     .filter(|it| it.fault.starts_with(LOAD_FAULT_PREFIX));
@@ -43,6 +48,9 @@ pub(super) fn find_affordable_saving(
                     design: it.script,
                     ..QuestionRun::default()
                 });
+                if question.run.is_none() && run.is_some() {
+                    results.push("The saved run shows that case.".to_owned());
+                }
                 question.run = question.run.or(run);
                 question.options.push(option(&text, false));
             }

@@ -2,7 +2,7 @@
 //!
 //! A topic's score adds up three kinds of evidence: learned weights for the text's words and pairs of words, signals from
 //! the fact sheet such as its patterns, and the similarity of the topic's closest example. A wrong fact is worse than none,
-//! so the best topic must either have the closest example too, or be far more likely than all the others.
+//! so the best topic must either have a second kind of support, or be far more likely than all the others.
 
 #[cfg(test)]
 mod tests;
@@ -19,7 +19,7 @@ use super::weights::{self, WordingScores};
 const STATEMENT: &str = "statement";
 /// The class of questions that no fact answers.
 const OTHER: &str = "other";
-/// The probability that a topic needs if it also has the closest example.
+/// The probability that a topic needs if it also has the closest example, or a pattern that explains the whole text.
 const CLEAR_PERCENT_MIN: i64 = 55;
 /// The probability that a topic needs otherwise.
 const CERTAIN_PERCENT_MIN: i64 = 88;
@@ -29,6 +29,8 @@ const CLOSE_PERCENT_MIN: i64 = 40;
 const RELATED_PERCENT_MIN: i64 = 25;
 /// How much the wording, the signals and a percent of similarity count, in tenths.
 const EVIDENCE_TENTHS: [i64; 3] = [7, 6, 32];
+/// The position of the signal that a pattern explains the whole text.
+const NAMED_SIGNAL: usize = 5;
 /// A word is distinctive if at most this many answers have it.
 const DISTINCTIVE_ANSWERS_MAX: usize = 2;
 /// Two words form a pair, in either order, up to this distance. Filler doesn't count.
@@ -41,6 +43,8 @@ struct RankedTopic<'s> {
     topic: Option<&'s SheetTopic>,
     score: i64,
     example: ClosestExample,
+    /// Whether one of its patterns matches, and no word is about anything else.
+    is_named: bool,
 }
 
 impl RankedTopic<'_> {
@@ -79,8 +83,9 @@ impl<'s> TopicRanking<'s> {
                 .0
                 .iter()
                 .all(|it| it.example.percent <= best.example.percent);
-        let is_supported =
-            is_closest || best.is_small_talk() && best.example.percent >= RELATED_PERCENT_MIN;
+        let is_supported = is_closest
+            || best.is_named
+            || best.is_small_talk() && best.example.percent >= RELATED_PERCENT_MIN;
         match is_supported && self.best_percent() >= CLEAR_PERCENT_MIN {
             true => best.topic,
             false => self.certain(),
@@ -114,6 +119,7 @@ impl FactSheet {
                 topic: Some(topic),
                 score: 0,
                 example: ClosestExample::IDENTICAL,
+                is_named: true,
             }]);
         }
         let wording = WordingScores::new(&self.wording_features(&stems));
@@ -131,6 +137,7 @@ impl FactSheet {
             RankedTopic {
                 topic,
                 score: tenths / 10,
+                is_named: signals.get(NAMED_SIGNAL) == Some(&1),
                 example,
             }
         };

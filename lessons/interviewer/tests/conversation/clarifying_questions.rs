@@ -124,6 +124,30 @@ fn every_fact_is_filled_in_and_can_be_asked_for_by_name() {
 }
 
 #[test]
+fn the_plainest_questions_work_in_every_scenario() {
+    for scenario in scenario::all() {
+        for (text, id) in [
+            ("How many users are there?", "users"),
+            ("What's the QPS?", "traffic"),
+            ("What's the read/write ratio?", "ratio"),
+            ("How much data is there?", "total"),
+            ("What's the latency target?", "latency"),
+            ("What availability do we need?", "availability"),
+            ("Can we lose data?", "durability"),
+            ("Do we need strong consistency?", "consistency"),
+            ("What's out of scope?", "scope"),
+        ] {
+            assert_eq!(
+                ids(&ask(&scenario.id, text, &OPENING)),
+                [id],
+                "{}: {text}",
+                scenario.id
+            );
+        }
+    }
+}
+
+#[test]
 fn a_new_topic_needs_only_a_pattern() {
     let own = read("../10-mock-interview/interview/cart/facts.toml")
         + "[[topic]]\nid = 'gifts'\nname = 'gifts'\nsay = 'No gifts.'\nexact = 'gift wrap|card'";
