@@ -394,7 +394,7 @@ fn every_twist_takes_a_change_or_a_graded_trade_off() {
                     || twist > 1
                     || question
                         .why
-                        .contains("to 57: \"keeps up while a zone is down\" fails")
+                        .contains("to 57, the design fails \"keeps up while a zone is down\"")
             );
             for (text, score) in [
                 (answer(&question, true), 4),

@@ -364,7 +364,7 @@ pub(super) fn suggests_answer(words: &[String]) -> bool {
 /// Returns whether the words state an assumption.
 pub(super) fn is_assumption(words: &[String]) -> bool {
     let verbs = "assume assuming assumed assumption guess guessing presume presuming suppose";
-    let phrases = "i take it, i imagine, i figure, i gather, i reckon, i bet, i expect, i picturing, i imagining, \
+    let phrases = "i take it, i imagine, i figure, i gather, i reckon, i bet, i picturing, i imagining, \
         presumably, let say, lets say, let call it, i treat, i treating, to treat, unless you, \
         going to say, i budget, i plan on, i reading that";
     words.iter().any(|word| list_contains(verbs, word))
