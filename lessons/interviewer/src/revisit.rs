@@ -75,10 +75,10 @@ impl Session {
         if closing::has_nothing_to_add(self, &text)
             || !response.waits && self.repeats_last_message(&text)
         {
-            self.close_revisit(
-                now_ms,
-                (!text.is_empty()).then_some(Event::Inquired { text }),
-            );
+            // A bare "done" isn't an answer, but one can come before "let's move on".
+            let has_answer = facts::ends_with_request_to_move_on(self.scenario, &text)
+                && !self.is_conversational_remark(&text);
+            self.close_revisit(now_ms, has_answer.then_some(Event::Inquired { text }));
             return;
         }
         self.record_event(now_ms, Event::Inquired { text });
