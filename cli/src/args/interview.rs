@@ -109,6 +109,8 @@ as you would say it, and finish it with an empty line. To answer aloud, press
 Enter first. You can ask clarifying questions to learn the requirements. You
 can also type these commands:
   /next    skip to the next phase
+  /back    return to an earlier phase, as in /back requirements
+  /hint    get a hint
   /topics  list the topics that you can ask about
   /pause   pause the timer until you press Enter
   /edit    write the answer in your editor (VISUAL or EDITOR)

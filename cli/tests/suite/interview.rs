@@ -249,12 +249,14 @@ fn a_command_at_the_design_prompt_does_not_submit_the_design() {
     let args = ["interview", "--phase", "failures", "--scenario", "cart"];
     let mut typist = Typist::start(place.command(&args), 80);
     typist.sees("The design is valid");
-    for unknown in ["/oops\r", "x"] {
+    for unknown in ["/oops\r", "x\r"] {
         typist.types(unknown);
         typist.sees("hasn't been submitted");
     }
     typist.types("/say How many users are there?\r");
     typist.sees("daily");
+    typist.types("how much downtime is acceptable?\r");
+    typist.sees("On availability");
     typist.types("/stop\r");
     let (code, shown) = typist.ends();
     assert_eq!(code, Some(0), "{shown}");
@@ -305,4 +307,26 @@ fn self_assessment_says_who_said_what() {
         "{ran:#?}"
     );
     assert!(ran.out.contains("  You said:\n    Two calls."), "{ran:#?}");
+}
+
+#[cfg(unix)]
+#[test]
+fn a_design_file_that_is_saved_during_a_question_replaces_the_design() {
+    let place = Place::new();
+    let args = ["interview", "--phase", "high-level", "--scenario", "cart"];
+    let mut typist = command::pty::Typist::start(place.command(&args), 80);
+    typist.sees(" > ");
+    typist.types("Each node knows the ring.\r\r");
+    typist.sees("The design is valid");
+    typist.types("\r");
+    typist.sees(" > ");
+    place.write("interviews/cart-1/design.toml", DESIGN);
+    typist.types("/stop\r");
+    typist.sees("use the new design");
+    assert_eq!(typist.ends().0, Some(0));
+    assert!(
+        place
+            .read("interviews/cart-1/answers.jsonl")
+            .contains("nodes = 9")
+    );
 }

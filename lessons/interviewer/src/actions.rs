@@ -222,6 +222,10 @@ impl Session {
             self.respond_in_revisit(now_ms, text);
             return Ok(());
         }
+        if let Some(phase) = self.find_requested_phase(&text) {
+            self.record_event(now_ms, Event::Inquired { text });
+            return self.go_back(now_ms, phase.name());
+        }
         if self.respond_at_board(now_ms, &text) {
             return Ok(());
         }
@@ -234,8 +238,14 @@ impl Session {
         if response.waits || self.would_end_phase_on_question(now_ms, &text, &response) {
             self.record_event(now_ms, Event::Inquired { text });
         } else {
+            let moves_on = self.asks_to_move_on(&response);
             self.record_event(now_ms, Event::Said { text });
             self.record_replies(now_ms, response);
+            if moves_on
+                && matches!(self.step(now_ms), Step::Ask(say) if closing::is_invitation(&say))
+            {
+                self.record_event(now_ms, Event::Passed);
+            }
         }
         Ok(())
     }

@@ -17,7 +17,7 @@ const DECLINING: &str = "no, nope, nah, not really, not right now, not for now, 
 const PADDING: &str = "ok okay well thanks thank you please I think for now";
 
 /// Returns whether a question only asks if the candidate has more to say.
-fn is_invitation(question: &str) -> bool {
+pub(crate) fn is_invitation(question: &str) -> bool {
     let mut shared = talk::shared().asks.iter();
     [FIRST_INVITATION, LATER_INVITATION].contains(&question)
         || shared.any(|ask| ask.phase == Some(Phase::Requirements) && ask.say == question)

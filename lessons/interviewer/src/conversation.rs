@@ -106,7 +106,7 @@ impl Session {
         !matches!(next, Step::Ask(_) | Step::Design | Step::Run | Step::Mend)
     }
 
-    fn asks_to_move_on(&self, response: &Clarified) -> bool {
+    pub(crate) fn asks_to_move_on(&self, response: &Clarified) -> bool {
         let mut replies = response.replies.iter();
         replies.any(|reply| facts::reply_role(self.scenario, reply) == Some(TopicRole::MoveOn))
     }

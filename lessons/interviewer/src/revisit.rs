@@ -9,6 +9,9 @@ use crate::transcript::line_role::LineRole;
 use crate::{closing, facts};
 
 const ANYTHING_ELSE: &str = "Noted. Add anything else, or say \"done\" to return to where we were.";
+const REQUEST_OPENINGS: [&str; 6] = ["can we", "can i", "could we", "could i", "let's", "like to"];
+/// A longer message only refers to an earlier phase as part of an answer.
+const REQUEST_WORDS_MAX: usize = 12;
 
 /// The interface for the page and the terminal. It can change in any release.
 #[doc(hidden)]
@@ -47,6 +50,20 @@ impl Session {
         );
         self.tell_with_role(now_ms, LineRole::OpensRevisit(*phase), say);
         Ok(())
+    }
+
+    /// Returns the earlier phase that a message such as "can we go back to the API?" asks for.
+    pub(crate) fn find_requested_phase(&self, text: &str) -> Option<Phase> {
+        let text = text.to_lowercase().replace('’', "'");
+        let (before, after) = text.split_once(" go back to ")?;
+        let asks = REQUEST_OPENINGS.iter().any(|it| before.ends_with(it))
+            && text.split_whitespace().count() <= REQUEST_WORDS_MAX;
+        let named = after
+            .trim_start_matches("the ")
+            .replace("estimates", "estimation")
+            .replace(' ', "-");
+        let mut earlier = self.earlier_phases().into_iter();
+        earlier.find(|it| asks && named.starts_with(it.name()))
     }
 
     pub(crate) fn revisited_phase(&self) -> Option<Phase> {

@@ -105,7 +105,7 @@ impl InterviewDialog<'_> {
         }
         self.print_styled(COMMAND, &path.display().to_string())?;
         if self.terminal.has_keys() {
-            let keys = "The file is checked each time you save it. Press e to open your editor, d to draw the design, h for a hint, or Enter to continue. To ask or explain something, type /say and your words.";
+            let keys = "The file is checked each time you save it. The page \"Design files\" in `kvorum learn` shows how to add caches and other boxes. You can type a question at any time, or e to open your editor, d to draw the design, or h for a hint, followed by Enter. Enter alone submits the design.";
             self.print_styled(ASIDE, keys)?;
         }
         let mut seen = None;
@@ -141,6 +141,11 @@ impl InterviewDialog<'_> {
                     (line, _) if line.starts_with("/say ") => {
                         self.talk_while_drawing(line.trim_start_matches("/say "))?
                     }
+                    (line, _)
+                        if line.contains([' ', '?']) && line != "?" && !line.starts_with('/') =>
+                    {
+                        self.talk_while_drawing(line)?
+                    }
                     ("q" | "/stop", _) => return Ok(Some(Ending::Stopped)),
                     ("/end", _) => return self.end_interview(),
                     ("/pause", _) => match self.pause_until_enter()? {
@@ -171,14 +176,37 @@ impl InterviewDialog<'_> {
         }
     }
 
-    /// Waits briefly for a key. A slash starts a command, so the rest of its line is read too.
+    pub(super) fn read_design_file(&self) -> Option<String> {
+        read_typed_file(&self.design_file_path(), DESIGN_BYTES_MAX).ok()
+    }
+
+    /// Replaces the submitted design if its file no longer has the text `before`, or says why it can't be replaced.
+    pub(super) fn follow_design_file(&mut self, before: Option<&str>) -> Result<(), Stop> {
+        let is_changed = |text: &String| before.is_some_and(|before| before != text);
+        let Some(text) = self.read_design_file().filter(is_changed) else {
+            return Ok(());
+        };
+        let from = self.session.transcript.entries.len();
+        let note = match self.session.submit_design(now_ms(), Some(&text)) {
+            Ok(()) => {
+                "Your design file has changed. The next questions use the new design.".to_owned()
+            }
+            Err(why) => {
+                format!("Your design file has changed, but the earlier design still applies: {why}")
+            }
+        };
+        self.save_entries_since(from)?;
+        self.print_styled(ASIDE, &note)
+    }
+
+    /// Waits briefly for a key. Any key but Enter starts a line, so that the letters of a sentence aren't shortcuts.
     fn poll_key_or_command(&mut self) -> Result<Option<Line>, Stop> {
         match self
             .terminal
             .read_key_within(LOOK)
             .map_err(terminal_error)?
         {
-            Some(Line::Text(key)) if key == "/" && self.terminal.has_keys() => {
+            Some(Line::Text(key)) if !key.is_empty() && self.terminal.has_keys() => {
                 self.read_rest_of_line(key).map(Some)
             }
             line => Ok(line),

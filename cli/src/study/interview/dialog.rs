@@ -299,6 +299,7 @@ impl InterviewDialog<'_> {
     ) -> Result<Option<Ending>, Stop> {
         let mut lines: Vec<String> = Vec::new();
         let (mut edited, mut ahead) = (String::new(), None);
+        let design_before = self.read_design_file();
         let after = loop {
             let label = if lines.is_empty() { "Your answer" } else { "" };
             let line = match self.read_indented_input(label, ahead.take()) {
@@ -358,6 +359,9 @@ impl InterviewDialog<'_> {
                 }
             }
         };
+        if after.is_ok() {
+            self.follow_design_file(design_before.as_deref())?;
+        }
         // Whatever was typed before a command or a terminal error is kept as the answer.
         let typed = lines.join("\n");
         let answer = format!("{typed}\n{edited}");

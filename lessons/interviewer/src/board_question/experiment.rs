@@ -226,7 +226,7 @@ fn find_saturation(subject: &QuestionSubject, graph: DesignGraph) -> Option<Boar
         options,
         rate: Some(workload.rate / bottleneck.utilization),
         why: format!(
-            "The run has {}. {}",
+            "I ran it at {}. {}",
             format_request_rate(workload.rate),
             bottleneck.sentence
         ),

@@ -149,6 +149,11 @@ impl RequirementCheck {
     /// Returns the check's name after its standard term, as in "durable (no acknowledged put is lost)".
     pub(crate) fn title(&self) -> String {
         let term = match &self.test {
+            // These faults include no network partition.
+            RequirementTest::Claim(
+                DesignClaim::Store(Claim::Answered(_)),
+                FaultScope::Outages | FaultScope::Healthy,
+            ) => Some("available"),
             RequirementTest::Claim(DesignClaim::Store(claim), _) => claim.standard_term(),
             _ => None,
         };

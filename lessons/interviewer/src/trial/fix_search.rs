@@ -83,7 +83,7 @@ type GoalResult = Option<u32>;
 /// It prefers a change with which the claims in `keep` pass too, and otherwise names a claim that the change breaks. It
 /// tries single settings first, then other architectures, and then the scenario's reference designs. It then drops
 /// every change that the cure doesn't need. If the claim passes only at the cost of a requirement, the result has no
-/// changes, and says that the two conflict. Returns `None` if no change works.
+/// changes, and names that requirement. Returns `None` if no change works.
 pub fn find_cure(
     design: &Design,
     claim: &Claim,
@@ -255,12 +255,13 @@ impl<'a> FixSearch<'a> {
         variants.iter().find_map(|variant| {
             let runs = self.test_variant(variant, &[target], progress).ok()?;
             let broken = self.test_variant(variant, &met, progress).err()?;
-            Some(build_verified_fix(
-                self.design,
-                [variant, variant],
-                runs,
-                Some(&self.goals[broken]),
-            ))
+let mut cure = build_verified_fix(self.design, [variant, variant], runs, Some(&self.goals[broken]));
+// The reference design meets all requirements, so only the candidate's own claim can conflict with one.
+cure.text += match target < self.required {
+true => " A design can meet both, but it needs other sizes or more boxes than I tried.",
+false => " I found no change that meets both, so they may conflict. Which one would you give up?",
+};
+Some(cure)
         })
     }
 
@@ -460,8 +461,7 @@ pub(super) fn build_verified_fix(
         Some(FixGoal { name, .. }) => {
             changes.clear();
             format!(
-                "The claim would pass with {listed}, but then the requirement \"{name}\" fails. I found no change that \
-                 meets both, so they conflict. Which one would you give up?"
+                "The claim would pass with {listed}, but then the requirement \"{name}\" fails."
             )
         }
     };

@@ -700,3 +700,35 @@ fn the_node_count_is_judged_on_the_designs_own_hardware() {
         );
     }
 }
+
+#[test]
+fn the_candidate_moves_on_and_goes_back_in_their_own_words() {
+    let mut session = at("shortener", Phase::Requirements);
+    say(&mut session, "How many users are there?");
+    say(&mut session, "let's move on");
+    assert_ne!(
+        session
+            .unanswered_question()
+            .map(|it| it.contains("anything else")),
+        Some(true)
+    );
+    let mut session = at("shortener", Phase::Api);
+    let reply = say(
+        &mut session,
+        "If we go back to the requirements, reads dominate.",
+    );
+    assert!(!reply.contains("Let's go back"), "{reply}");
+    let reply = say(
+        &mut session,
+        "Sorry, can we go back to requirements for a second?",
+    );
+    assert!(reply.starts_with("Let's go back"), "{reply}");
+}
+
+#[test]
+fn only_a_check_with_a_network_partition_is_named_after_one() {
+    for (scenario, has_partition) in [("shortener", false), ("cart", true)] {
+        let titles = at(scenario, Phase::Api).requirement_titles().concat();
+        assert_eq!(titles.contains("both sides"), has_partition, "{titles}");
+    }
+}
