@@ -313,7 +313,8 @@ impl Keyspace<'_> {
 
     fn record_key(&self, name: &[u8]) -> DataKey {
         let cursor = &cursor_of(name).to_be_bytes()[8 - CURSOR_BYTES..];
-        // Every command comes through here. The usual key has a fixed layout, which is much faster to fill in.
+        // This fast path handles a short key in a database whose id is a one-byte varint. It must produce the same
+        // bytes as the general path below.
         if let id @ ..0x80 = self.selected_database_header().id
             && let length @ ..=INLINE_KEY_BYTES = 3 + CURSOR_BYTES + name.len()
         {

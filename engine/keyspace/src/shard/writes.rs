@@ -33,7 +33,7 @@ pub(super) enum StoreWrite {
         batch: WriteBatch,
         commands: Vec<Bytes>,
         prefix: [u8; 2],
-        /// What the WAL gets instead.
+        /// The WAL stores this batch in place of the changes. It has the replica's state and any redo record.
         logged: WriteBatch,
     },
     /// Takes a snapshot that has exactly the earlier writes.
@@ -85,7 +85,7 @@ struct QueueState {
     pushed: u64,
     /// The highest number that a replica has waited for.
     awaited: u64,
-    /// The same, or the number of a later write that doesn't only apply entries.
+    /// The number of the last write that can't be postponed. Only an `Apply` that no replica waits for can be.
     urgent: u64,
     has_new_waiter: bool,
     /// Why the oldest write has failed.
@@ -190,7 +190,7 @@ impl WriteQueue {
     /// Same as [`write_next`](Self::write_next).
     pub fn write_all(&self) -> Result<()> {
         let last = lock(&self.state).pushed;
-        self.write_through(last)
+        self.write_up_to(last)
     }
 
     /// Makes the writes that a replica waits for, or that the host's fsync must cover. Applying entries can come later.
@@ -199,7 +199,7 @@ impl WriteQueue {
     /// Same as [`write_next`](Self::write_next).
     pub fn write_urgent(&self) -> Result<()> {
         let last = lock(&self.state).urgent;
-        self.write_through(last)
+        self.write_up_to(last)
     }
 
     /// Returns whether [`write_urgent`](Self::write_urgent) has anything to do.
@@ -207,7 +207,7 @@ impl WriteQueue {
         !self.is_written(lock(&self.state).urgent)
     }
 
-    fn write_through(&self, last: u64) -> Result<()> {
+    fn write_up_to(&self, last: u64) -> Result<()> {
         while !self.is_written(last) {
             self.write_next()?;
         }

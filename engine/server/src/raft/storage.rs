@@ -23,7 +23,7 @@ const SYNC_EVERY: Duration = Duration::from_secs(1);
 /// The longest time for which a write that nobody waits for stays in the queue. It usually goes along with the next log
 /// entry, which saves waking the thread.
 const WRITE_EVERY: Duration = Duration::from_millis(50);
-/// The same limit for the size of those writes, in bytes.
+/// The size of the queued writes, in bytes, at which the thread is woken even if nobody waits for them.
 const DEFERRED_BYTES_MAX: usize = 128 << 10;
 /// The size of the queued writes, in bytes, at which making them takes longer than waking another thread.
 const HANDOFF_BYTES_MIN: usize = 16 << 10;
