@@ -1060,7 +1060,7 @@ class Cluster:
         """
     def check_raft_safety(self) -> None:
         """Raises CheckFailed if any step of the run violated one of Raft's safety properties, such as election safety or
-        leader completeness. In the other modes, it passes and logs a warning that it was skipped.
+        leader completeness. In the other modes, it raises CheckFailed with `is_unknown` set.
         """
     def check_converged(self) -> None:
         """Raises CheckFailed unless all replicas of every key hold the same versions, no hints are pending, and every node

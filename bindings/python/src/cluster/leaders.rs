@@ -71,7 +71,7 @@ impl Cluster {
     }
 
     /// Raises CheckFailed if any step of the run violated one of Raft's safety properties, such as election safety or
-    /// leader completeness. In the other modes, it passes and logs a warning that it was skipped.
+    /// leader completeness. In the other modes, it raises CheckFailed with `is_unknown` set.
     fn check_raft_safety(&self, py: Python<'_>) -> PyResult<()> {
         self.run_check(py, "raft-safe", blocking::Cluster::raft_safety)
     }

@@ -664,7 +664,7 @@ public final class Cluster extends KeyOperations implements AutoCloseable {
 
     /**
      * Checks that no step of the run violated one of Raft's safety properties, such as election safety or leader
-     * completeness. In the other modes, this passes and logs a warning that it was skipped.
+     * completeness. In the other modes, the result is unknown, so this also throws.
      *
      * @throws CheckFailedException naming the property, the partition, the nodes and the time
      */
