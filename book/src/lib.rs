@@ -5,6 +5,7 @@
 //! doesn't need `mdbook` installed. [`serve`] builds the book and serves it on loopback, with editable labs.
 
 mod builder;
+mod compat;
 mod diagram;
 mod error;
 mod load_lab;

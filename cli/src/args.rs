@@ -61,6 +61,7 @@ pub use crate::compat::args::{
     Args, Command, ExerciseArgs, ExerciseCommand, ProgressArgs, RecordAction, RecordArgs,
     StoreAction, StoreArgs,
 };
+pub use crate::compat::first_release::args::Size;
 
 pub(crate) const STYLES: Styles = Styles::styled()
     .header(AnsiColor::Yellow.on_default().bold())

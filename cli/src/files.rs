@@ -13,6 +13,7 @@ use kvorum_lessons::WholeFile;
 use crate::exit::Stop;
 
 pub use crate::compat::aliases::files::{unwritable, write_whole};
+pub use crate::compat::first_release::files::STANDARD_INPUT;
 
 /// The file name that means standard input or standard output.
 pub const STANDARD: &str = "-";

@@ -4,3 +4,4 @@ pub(crate) mod aliases;
 pub(crate) mod args;
 pub(crate) mod commands;
 mod convert;
+pub(crate) mod first_release;

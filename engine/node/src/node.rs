@@ -84,3 +84,6 @@ pub use crate::types::{level, table};
 pub use crate::compat::aliases::root::{Deed, FORWARD_PATIENCE, Forest, read_floor};
 #[allow(deprecated)]
 pub use crate::compat::aliases::types::Shape;
+pub use crate::compat::first_release::node::{
+    Change, Command, Forwarded, Group, Held, Kind, Progress, RebuildState, State, Want,
+};

@@ -5,6 +5,8 @@ use bytes::Bytes;
 use crate::Result;
 use crate::entry::{Entry, Sequence};
 
+pub use crate::compat::first_release::cursor::Cursor;
+
 #[cfg(test)]
 pub(crate) mod tests;
 

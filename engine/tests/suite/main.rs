@@ -30,6 +30,7 @@ mod own_parts;
 mod promises;
 mod regions;
 mod registers_history;
+mod released_wrappers;
 mod removals;
 mod replica_speed;
 mod ring_allocation;

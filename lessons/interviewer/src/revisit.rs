@@ -13,7 +13,7 @@ const REQUEST_OPENINGS: [&str; 6] = ["can we", "can i", "could we", "could i", "
 /// A longer message only refers to an earlier phase as part of an answer.
 const REQUEST_WORDS_MAX: usize = 12;
 
-/// The interface for the page and the terminal. It can change in any release.
+/// The interface for the page and the terminal. It is hidden but released, so it must stay compatible.
 #[doc(hidden)]
 impl Session {
     /// Returns the phases that the candidate can go back to now.

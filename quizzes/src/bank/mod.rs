@@ -43,6 +43,8 @@ use table::QuestionTable;
 
 use crate::lesson::STAFF_CHAPTER;
 
+pub use crate::compat::first_release::bank::{Choice, Point, Reads, Side, Wrong};
+
 /// A TOML file of questions, misconceptions or polls.
 #[derive(Clone, Copy, Debug)]
 pub struct BankFile<'a> {

@@ -35,6 +35,7 @@ use crate::plan_options::lesson_filter;
 use crate::store::StudyStore;
 
 pub use crate::compat::aliases::choose::{gain, horizon, placing, worth};
+pub use crate::compat::first_release::choose::Purpose;
 
 /// The maximum number of consecutive questions from one lesson, as long as other lessons have questions left.
 const IN_A_ROW_MAX: usize = 2;

@@ -48,6 +48,7 @@ use crate::progress::NextStep;
 use crate::store::StudyStore;
 
 pub use crate::compat::aliases::plan::interview_on;
+pub use crate::compat::first_release::plan::{Block, Outlook};
 
 /// The daily study time of a learner who hasn't set one, in minutes.
 pub const MINUTES_USUAL: u32 = 30;

@@ -37,6 +37,9 @@ pub use home::default_path;
 
 use home::{DatabaseLocation, LockPurpose};
 
+#[allow(deprecated)]
+pub use crate::compat::first_release::record::{ForecastCount, ItemStanding, Kept, Plan};
+
 /// The timeout for acquiring a lock that another process holds. Saving an answer is one short transaction, so reaching
 /// this timeout means that something is stuck.
 const LOCK_WAIT: Duration = Duration::from_secs(5);

@@ -179,7 +179,7 @@ impl Record {
         Ok(counts.first().copied().unwrap_or(0))
     }
 
-    pub(super) fn query_rows<T>(
+    pub(crate) fn query_rows<T>(
         &self,
         sql: &str,
         parameters: &[(&str, &dyn rusqlite::ToSql)],

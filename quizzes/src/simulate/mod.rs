@@ -27,6 +27,7 @@ use crate::learner::memory::DAY_MS;
 use crate::learner::typical_answer_ms;
 
 pub use crate::compat::aliases::simulate::{examined, followed, one_learner};
+pub use crate::compat::first_release::simulate::{Kind, Outcome};
 
 /// The maximum number of learners, so that a mistyped number can't make the simulation run forever.
 pub const LEARNERS_MAX: u32 = 10_000;

@@ -3,3 +3,4 @@
 pub(crate) mod aliases;
 #[doc(hidden)]
 pub mod cold;
+mod first_release;

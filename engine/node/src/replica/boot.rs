@@ -2,7 +2,7 @@
 
 use core::ops::Bound;
 use std::collections::{BTreeMap, VecDeque};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
 
@@ -79,7 +79,7 @@ impl Replica {
             store,
             keys,
             trees,
-            diff: Box::new(PlaceByPlace),
+            diff: Mutex::new(Box::new(PlaceByPlace)),
             hints,
             metadata,
             partitions: PartitionStorage::default(),

@@ -40,7 +40,7 @@ pub(crate) mod tests;
 mod topology_change;
 
 use std::collections::{BTreeMap, VecDeque};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 
 use bytes::Bytes;
 
@@ -96,7 +96,8 @@ pub struct Replica {
     keys: Keyspace,
     trees: MerkleTrees,
     /// The comparison that finds the Merkle tree branches and leaves that differ from a peer's.
-    diff: Box<dyn DiffRows>,
+    /// The mutex is never locked. It only makes the replica `Sync`.
+    diff: Mutex<Box<dyn DiffRows>>,
     hints: HintIndex,
     metadata: Metadata,
     partitions: PartitionStorage,
@@ -302,7 +303,7 @@ impl Replica {
 
     fn run_merkle_tree_op(&mut self, op: TreeOp) -> Result<TreeResult> {
         let (store, keys, trees) = (&self.store, &self.keys, &mut self.trees);
-        let diff = &mut *self.diff;
+        let diff = &mut **self.diff.get_mut().unwrap_or_else(PoisonError::into_inner);
         Ok(match op {
             TreeOp::Roots {
                 peer,
@@ -353,7 +354,7 @@ impl Replica {
 
     /// Replaces the comparison that finds the Merkle tree branches and leaves that differ from a peer's.
     pub fn compare_by(&mut self, diff: Box<dyn DiffRows>) {
-        self.diff = diff;
+        self.diff = Mutex::new(diff);
     }
 
     /// Returns the number and size of the stored hints for each target.

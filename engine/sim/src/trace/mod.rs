@@ -33,6 +33,7 @@ pub use what::{EventKind, Lost, MessageId, MessagePurpose, TraceEvent};
 
 #[allow(deprecated)]
 pub use crate::compat::aliases::root::{Film, FilmFrame};
+pub use crate::compat::first_release::trace::{Purpose, What};
 
 /// The typed events that the player reads. They may change in any release.
 #[doc(hidden)]

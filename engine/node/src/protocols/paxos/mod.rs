@@ -61,6 +61,8 @@ pub(crate) use proposer::RegisterProposer;
 
 #[allow(deprecated)]
 pub use crate::compat::aliases::types::Floor;
+pub use crate::compat::first_release::node::State;
+pub use crate::compat::first_release::paxos::{Done, Operation, Verdict};
 
 impl RegisterProposer {
     /// Sends a Paxos message to a node, or handles it directly if the recipient is this node.

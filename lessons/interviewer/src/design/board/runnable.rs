@@ -263,7 +263,7 @@ impl<'a> RunnableDesign<'a> {
     }
 }
 
-/// The interface for the whiteboard and `kvorum design`. It can change in any release.
+/// The interface for the whiteboard and `kvorum design`. It is hidden but released, so it must stay compatible.
 #[doc(hidden)]
 impl RunnableDesign<'_> {
     /// Returns the graph that runs.

@@ -1,0 +1,3 @@
+//! Items that exist only for programs that were written against an earlier release.
+
+mod first_release;
