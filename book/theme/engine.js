@@ -107,7 +107,7 @@
 
   /** Returns a WebAssembly module whose worker starts with the first request. @param {"engine" | "study"} name */
   const makeModule = (name) => {
-    /** @type {{ thread: Worker, failure: Promise<object>, hasBank: boolean } | undefined} */
+    /** @type {{ thread: Worker, failure: Promise<object>, hasData: boolean, hasBank: boolean } | undefined} */
     let running;
     const start = async () => {
       if (running) return running;
@@ -120,7 +120,7 @@
       const failure = new Promise((resolve) => {
         thread.onerror = () => resolve({ startFailure: "the browser didn't start its worker" });
       });
-      running = { thread, failure, hasBank: false };
+      running = { thread, failure, hasData: false, hasBank: false };
       return running;
     };
 
@@ -160,7 +160,16 @@
     /** @type {KvorumModule["exchange"]} */
     const exchange = (request, { timeoutMs = WAIT_MS_MAX, bankCall, signal } = {}) =>
       inTurn(async () => {
-        const [started, bank] = await Promise.all([start(), bankCall && !running?.hasBank && loadBank()]);
+        const [started, dataFiles, bank] = await Promise.all([
+          start(),
+          // The challenges and the interview scenarios are in this file, so that editing them needs no new module.
+          name === "study" && file("data"),
+          bankCall && !running?.hasBank && loadBank(),
+        ]);
+        if (name === "study" && !started.hasData) {
+          await send(started, { call: "data/install", sent: dataFiles }, WAIT_MS_MAX);
+          started.hasData = true;
+        }
         if (bankCall && !started.hasBank) {
           await send(started, { call: bankCall, sent: bank }, WAIT_MS_MAX);
           started.hasBank = true;

@@ -13,8 +13,9 @@ fn main() -> io::Result<()> {
     for entry in fs::read_dir(env::current_dir()?.join("data"))? {
         let file = entry?.path();
         if file.extension().is_some_and(|it| it == "toml") {
-            let id = file.file_stem().unwrap_or_default();
-            entries.push(format!("({id:?}, include_str!({file:?})),\n"));
+            let name = file.file_name().unwrap_or_default().display();
+            let path = format!("lessons/challenges/data/{name}");
+            entries.push(format!("({path:?}, include_bytes!({file:?})),\n"));
         }
     }
     entries.sort();

@@ -1,4 +1,4 @@
-//! Lists the files of the built-in scenarios, which `src/scenario/catalog.rs` embeds.
+//! Lists the files that `src/data.rs` embeds.
 #![expect(
     clippy::disallowed_methods,
     reason = "a build script writes for the compiler"
@@ -7,22 +7,29 @@
 use std::path::Path;
 use std::{env, fs, io};
 
-const ROOT: &str = "../10-mock-interview/interview/";
+const ROOT: &str = "../../";
+const SCENARIOS: &str = "lessons/10-mock-interview/interview/";
+const OTHER_FILES: [&str; 3] = [
+    "lessons/10-mock-interview/rubric.toml",
+    "lessons/interviewer/providers.toml",
+    "lessons/interviewer/src/facts/weights.bin",
+];
 
 fn main() -> io::Result<()> {
-    println!("cargo::rerun-if-changed={ROOT}");
-    let mut paths = list_files("")?;
-    // The files at the top belong to no scenario, and only the tests read `model.toml`.
-    paths.retain(|it| it.contains('/') && !it.ends_with("/model.toml"));
+    println!("cargo::rerun-if-changed={ROOT}{SCENARIOS}");
+    let mut paths = list_files(SCENARIOS)?;
+    // Only the tests read `model.toml`.
+    paths.retain(|it| !it.ends_with("/model.toml"));
+    paths.extend(OTHER_FILES.map(String::from));
     paths.sort();
     let entries = paths.iter().map(|path| {
         format!(
-            "({path:?}, include_str!(concat!(env!(\"CARGO_MANIFEST_DIR\"), \"/{ROOT}\", {path:?})))"
+            "({path:?}, include_bytes!(concat!(env!(\"CARGO_MANIFEST_DIR\"), \"/{ROOT}\", {path:?})))"
         )
     });
-    let list = format!("[{}]", Vec::from_iter(entries).join(",\n"));
+    let list = format!("&[{}]", Vec::from_iter(entries).join(",\n"));
     let out = env::var_os("OUT_DIR").unwrap_or_default();
-    fs::write(Path::new(&out).join("scenario_files.rs"), list)
+    fs::write(Path::new(&out).join("files.rs"), list)
 }
 
 fn list_files(folder: &str) -> io::Result<Vec<String>> {

@@ -53,7 +53,8 @@ pub fn challenge_outlines() -> &'static [ChallengeOutline] {
         challenges: Vec<ChallengeOutline>,
     }
     static LIST: LazyLock<ChallengeList> = LazyLock::new(|| {
-        toml::from_str(include_str!("../challenges.toml")).expect("challenges.toml must be valid")
+        let text = crate::data_files::QUIZ_DATA.text("quizzes/challenges.toml");
+        toml::from_str(text).expect("challenges.toml must be valid")
     });
     &LIST.challenges
 }

@@ -73,7 +73,7 @@ pub mod bank;
 #[cfg(feature = "study")]
 pub mod choose;
 mod compat;
-/// The interface for Kvorum's other crates. It can change in any release.
+/// The interface for Kvorum's other crates. It is hidden but released, so it must stay compatible.
 #[doc(hidden)]
 pub mod design_challenges;
 #[cfg(feature = "study")]
@@ -105,6 +105,7 @@ mod attempt;
 mod challenge;
 #[cfg(feature = "record")]
 mod clock;
+mod data_files;
 mod drawn;
 mod error;
 mod finished;
@@ -188,6 +189,10 @@ pub use crate::compat::aliases::grade::agrees;
 pub use crate::compat::aliases::keep::{answer, concede, mark};
 pub use crate::compat::aliases::root::{Ledger, ListLedger, had_that, voted};
 pub use crate::compat::aliases::vote::predict;
+#[cfg(feature = "record")]
+pub use crate::compat::first_release::record::Calibration;
+#[allow(deprecated)]
+pub use crate::compat::first_release::root::{Asked, Choice, Verdict, When, grade};
 
 // The unit tests share a fixture with the integration tests, and it refers to this crate by name.
 #[cfg(test)]

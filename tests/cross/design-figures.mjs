@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
 
-const [file, ...claims] = process.argv.slice(2);
+const [site, file, ...claims] = process.argv.slice(2);
 const program = gunzipSync(readFileSync(new URL("../../book/wasm/study.wasm.gz", import.meta.url)));
 // A design needs only the clock among the module's imports.
 const exercise = new Proxy({}, { get: () => () => performance.now() });
@@ -16,13 +16,15 @@ function buffer(length) {
 
 /** @param {object} request */
 function call(request) {
-  const bytes = Buffer.from(JSON.stringify({ ...request, call: "interview/board" }));
+  const bytes = Buffer.from(JSON.stringify({ call: "interview/board", ...request }));
   buffer(bytes.length).set(bytes);
   const reply = JSON.parse(buffer(stage_call()).toString());
   if (reply.error) throw new Error(reply.error);
   return reply;
 }
 
+const script = readFileSync(`${site}/data.js`, "utf8");
+call({ call: "data/install", sent: JSON.parse(script.slice(script.indexOf("{"), script.lastIndexOf(";"))) });
 const text = call({ action: "edit", text: readFileSync(file, "utf8") }).run_text;
 const findings = claims.map((claim) => call({ action: "check", text, claim }).finding);
 console.log(JSON.stringify({ load: call({ sandbox: "load", text }).load, claims: findings }));

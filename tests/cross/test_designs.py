@@ -90,7 +90,7 @@ def test_java_has_the_figures_of_python(from_python, java):
 @pytest.mark.skipif(not shutil.which("node"), reason="Node.js runs the WebAssembly")
 def test_the_browser_has_the_figures_of_the_command(from_command):
     claims = [finding["claim"] for finding in from_command["claims"]]
-    figures = json.loads(output("node", HERE / "design-figures.mjs", DESIGN, *claims))
+    figures = json.loads(output("node", HERE / "design-figures.mjs", os.environ["SITE"], DESIGN, *claims))
     assert figures == {"load": from_command["load"], "claims": from_command["claims"]}
 
 

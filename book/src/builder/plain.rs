@@ -41,6 +41,11 @@ pub(super) fn add_static_site_files(
         "bank.js".into(),
         format!("kvorum.files.bank = {bank};\n").into(),
     );
+    let data = kvorum_study::internal::encode_data_files();
+    files.insert(
+        "data.js".into(),
+        format!("kvorum.files.data = {data};\n").into(),
+    );
     files.insert("engine.js".into(), engine_wasm_script().into());
     files.insert(
         "study.js".into(),

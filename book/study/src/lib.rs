@@ -6,6 +6,7 @@
 #[cfg(any(target_arch = "wasm32", test))]
 mod clock;
 mod compat;
+mod data;
 pub mod exercise;
 #[cfg(any(target_arch = "wasm32", test))]
 mod interview;
@@ -16,6 +17,8 @@ pub mod quiz;
 /// Items for Kvorum's other crates. They can change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::data::encode_data_files;
+
     /// The calls that [`crate::quiz::StudyCoach`] handles for the whiteboard.
     pub const WHITEBOARD_CALLS: [&str; 9] = [
         "challenge-list",

@@ -1,8 +1,9 @@
 //! The WebAssembly entry points. A request names its call as `GROUP/NAME`, such as `study/next`.
 #![expect(unsafe_code, reason = "JavaScript needs unmangled export names")]
 
+use kvorum_quiz::internal::DataFiles;
 use kvorum_stage::{Declined, buffer};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 #[unsafe(no_mangle)]
 extern "C" fn stage_room(bytes: usize) -> *mut u8 {
@@ -17,6 +18,7 @@ extern "C" fn stage_call() -> usize {
 fn handle_request(request: &Value) -> Result<Value, Declined> {
     let call = request["call"].as_str().unwrap_or_default();
     match call.split_once('/') {
+        Some(("data", "install")) => install_data(&request["sent"]),
         Some(("exercise", name)) => crate::exercise::handle_page_call(name, request),
         Some(("interview", name)) => crate::interview::handle_page_call(name, request),
         Some(("study", name)) => crate::quiz::handle_page_call(name, request),
@@ -24,5 +26,14 @@ fn handle_request(request: &Value) -> Result<Value, Declined> {
             Declined::UNKNOWN,
             format!("unknown call {call}"),
         )),
+    }
+}
+
+fn install_data(sent: &Value) -> Result<Value, Declined> {
+    let files = crate::data::decode_data_files(sent).map_err(Declined::impossible)?;
+    if DataFiles::install(files) {
+        Ok(json!({}))
+    } else {
+        Err(Declined::impossible("the module already has its data"))
     }
 }

@@ -5,14 +5,16 @@ use std::collections::BTreeMap;
 use kvorum::script::nearest;
 use kvorum_design::internal::DesignDrawing;
 use kvorum_quiz::design_challenges::{ChallengeOutline, challenge_outlines};
+use kvorum_quiz::internal::DataFiles;
 use serde::Deserialize;
 use toml::{Table, Value};
 
 use crate::goal::ChallengeGoal;
 use crate::offer::{ChallengeOffer, OfferChange};
 
-/// The ID and the text of each file.
-const FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/files.rs"));
+/// The files in `data`.
+pub const CHALLENGE_DATA: DataFiles =
+    DataFiles::new(include!(concat!(env!("OUT_DIR"), "/files.rs")));
 
 /// A challenge with the numbers of one round.
 #[derive(Clone, Debug)]
@@ -88,7 +90,9 @@ pub fn find_outline(id: &str) -> Result<&'static ChallengeOutline, String> {
 impl DesignChallenge {
     /// Loads a built-in challenge.
     pub fn load(id: &str, round: u32) -> Result<Self, String> {
-        Self::load_from(FILES, id, round)
+        let files = CHALLENGE_DATA.texts_in("lessons/challenges/data/");
+        let files = files.filter_map(|(name, text)| Some((name.strip_suffix(".toml")?, text)));
+        Self::load_from(&Vec::from_iter(files), id, round)
     }
 
     /// Loads a challenge from `files`, which has the ID and the text of it and of those that it continues.
@@ -179,6 +183,7 @@ impl DesignChallenge {
 /// Returns the part of a design that the learner owns.
 pub(crate) fn without_workload(design: &DesignDrawing) -> DesignDrawing {
     DesignDrawing {
+        version: design.version,
         boxes: design.boxes.clone(),
         arrows: design.arrows.clone(),
         regions: design.regions.clone(),

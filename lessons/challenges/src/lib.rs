@@ -32,7 +32,7 @@ mod rules;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::carry::{DesignOrigin, OpeningDesign};
-    pub use crate::challenge::{DesignChallenge, KnownDesign, find_outline};
+    pub use crate::challenge::{CHALLENGE_DATA, DesignChallenge, KnownDesign, find_outline};
     pub use crate::goal::{GoalResult, GoalStatus, format_dollars};
     pub use crate::judge::{ChallengeDebrief, ChallengeVerdict};
     pub use crate::offer::ChallengeOffer;

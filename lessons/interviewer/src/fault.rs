@@ -8,14 +8,8 @@ use kvorum_quiz::typed;
 /// A run that waits longer than this is simulated with slower timers.
 pub(crate) const LONG_WAIT: Duration = Duration::from_secs(120);
 
-macro_rules! shared {
-    ($($id:literal),* $(,)?) => {
-        &[$(($id, include_str!(concat!("../../10-mock-interview/interview/faults/", $id, ".kv")))),*]
-    };
-}
-
-/// The id and text of each fault that is available without being listed in a scenario.
-const BUILT_IN: &[(&str, &str)] = shared![
+/// The faults that are available without being listed in a scenario.
+const BUILT_IN: &[&str] = &[
     "quiet",
     "zone",
     "cut",
@@ -40,7 +34,9 @@ const BUILT_IN: &[(&str, &str)] = shared![
 /// Finds a fault that is available in every scenario.
 pub(crate) fn find_built_in(id: &str) -> Option<&'static InterviewFault> {
     static FAULTS: LazyLock<Vec<InterviewFault>> = LazyLock::new(|| {
-        let read = |(id, text): &(&str, &str)| InterviewFault::parse(id, text);
+        let read = |id: &&str| {
+            InterviewFault::parse(id, crate::data::shared_file(&format!("faults/{id}.kv")))
+        };
         BUILT_IN.iter().map(read).collect()
     });
     FAULTS.iter().find(|fault| fault.id == id)

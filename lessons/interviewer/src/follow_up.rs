@@ -177,12 +177,8 @@ pub(crate) fn embedded_follow_ups(
     scenario: &Scenario,
 ) -> impl Iterator<Item = &'static FollowUpQuestion> + use<> {
     static OWN: scenario::PerScenario<Vec<FollowUpQuestion>> = scenario::PerScenario::new();
-    static SHARED: LazyLock<Vec<FollowUpQuestion>> = LazyLock::new(|| {
-        parse_follow_ups(
-            ".",
-            include_str!("../../10-mock-interview/interview/follow-ups.toml"),
-        )
-    });
+    static SHARED: LazyLock<Vec<FollowUpQuestion>> =
+        LazyLock::new(|| parse_follow_ups(".", crate::data::shared_file("follow-ups.toml")));
     let own = OWN.get_or_init(scenario, || {
         parse_follow_ups(&scenario.id, scenario.file("follow-ups.toml"))
     });

@@ -1,18 +1,19 @@
 //! Items that Kvorum's other crates share. They aren't part of the public API.
 
-use kvorum_design::internal::DesignGraph;
 pub use kvorum_design::internal::IMPORT_BYTES_MAX;
+use kvorum_design::internal::{DesignGraph, check_graph_version};
 use kvorum_design_search::internal::SystemClaim;
 
 pub use crate::cancel::run_cancelable;
+pub use crate::data::INTERVIEW_DATA;
 pub use crate::model::connection::{
     ModelProvider, connection_test_request, explain_connection_test, model_providers,
 };
 pub use crate::report::fixes::{NextFix, next_fixes};
 pub use crate::scenario::catalog::{built_in_scenario_files, set_user_scenarios};
 pub use crate::scenario::validate::check_identifier;
-use crate::transcript::Entry;
 use crate::transcript::version::RulesVersion;
+use crate::transcript::{Entry, Event};
 pub use crate::trial::story::{CounterexampleStep, counterexample_steps, finding_json};
 use crate::trial::{ClaimFinding, search_graph};
 
@@ -25,7 +26,7 @@ pub fn search_claim(graph: &DesignGraph, claim: &SystemClaim, name: &str) -> Cla
 /// Checks that this release can open the interview `id`.
 ///
 /// # Errors
-/// Returns a message if its journal has a newer version.
+/// Returns a message if its journal, or a design in it, has a newer version.
 pub fn check_journal_version(id: &str, entries: &[Entry]) -> Result<(), String> {
     let RulesVersion(supported) = RulesVersion::CURRENT;
     match RulesVersion::decode(entries).0 {
@@ -33,8 +34,24 @@ pub fn check_journal_version(id: &str, entries: &[Entry]) -> Result<(), String> 
             "interview '{id}' has version {version}, but this Kvorum supports versions up to {supported}. \
              Nothing in it was changed. Use the newer Kvorum that wrote it, or start a new interview"
         )),
-        _ => Ok(()),
+        _ => entries.iter().try_for_each(|entry| match &entry.event {
+            Event::Designed { text } => {
+                check_graph_version(text).map_err(|newer| format!("interview '{id}': {newer}"))
+            }
+            _ => Ok(()),
+        }),
     }
+}
+
+/// Checks that this release may replace the design file in an interview's folder.
+///
+/// # Errors
+/// Returns a message if the file has a newer version.
+#[cfg(feature = "files")]
+pub fn check_design_file_version(journal: &crate::journal::Journal) -> Result<(), String> {
+    let path = journal.path(crate::journal::DESIGN);
+    let text = kvorum::live::text::read_text_leniently(&path, IMPORT_BYTES_MAX).unwrap_or_default();
+    check_graph_version(&text).map_err(|newer| format!("{}: {newer}", path.display()))
 }
 
 /// Returns the design file and the steps of the run behind a board question, if the entry at `index` gives its result.

@@ -40,6 +40,7 @@ mod closing;
 mod compat;
 mod conversation;
 pub mod cost;
+mod data;
 pub mod design;
 pub mod drawing;
 pub mod estimates;

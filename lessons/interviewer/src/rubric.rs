@@ -53,7 +53,7 @@ pub struct Rule {
 #[must_use]
 pub fn rubric() -> &'static Rubric {
     static RUBRIC: LazyLock<Rubric> = LazyLock::new(|| {
-        let text = include_str!("../../10-mock-interview/rubric.toml");
+        let text = crate::data::INTERVIEW_DATA.text("lessons/10-mock-interview/rubric.toml");
         toml::from_str(text).unwrap_or_else(|wrong| panic!("rubric.toml: {wrong}"))
     });
     &RUBRIC

@@ -15,8 +15,6 @@ use super::scenario::{self, Answer, Scenario};
 pub use crate::compat::aliases::talk::of;
 pub use crate::compat::keywords::{Evidence, Reply, Shown, Slip, Trigger};
 
-const SHARED: &str = include_str!("../../10-mock-interview/interview/talk.toml");
-
 /// The shared questions from `talk.toml`, or the questions of one scenario.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
@@ -88,7 +86,8 @@ pub struct Practise {
 #[must_use]
 pub fn shared() -> &'static Talk {
     static ONE: LazyLock<Talk> = LazyLock::new(|| {
-        toml::from_str(SHARED).unwrap_or_else(|wrong| panic!("talk.toml: {wrong}"))
+        toml::from_str(crate::data::shared_file("talk.toml"))
+            .unwrap_or_else(|wrong| panic!("talk.toml: {wrong}"))
     });
     &ONE
 }

@@ -4,6 +4,7 @@ pub mod challenges;
 pub mod designs;
 pub mod syllabus;
 
+pub use crate::data_files::{DataFile, DataFiles, QUIZ_DATA};
 pub use crate::plan::activity::{Activity, Purpose};
 pub use crate::plan_options::{PlanLevel, plan_level, set_plan_level};
 pub use crate::spoken::spoken_result;

@@ -98,6 +98,6 @@ pub(super) enum LoadFigure {
 }
 
 pub(super) static TEMPLATES: LazyLock<TemplateFile> = LazyLock::new(|| {
-    let text = include_str!("../../../10-mock-interview/interview/board-questions.toml");
+    let text = crate::data::shared_file("board-questions.toml");
     toml::from_str(text).unwrap_or_else(|error| panic!("board-questions.toml: {error}"))
 });

@@ -21,10 +21,10 @@ use sheet::SheetTopic;
 pub(crate) use sheet::TopicRole;
 pub(crate) use twists::answer_after_twists;
 
+use crate::data::shared_file;
 use crate::phase::Phase;
 use crate::scenario::{self, Scenario};
 
-pub(crate) const TOPICS: &str = include_str!("../../../10-mock-interview/interview/topics.toml");
 /// The most questions of one message that get a reply.
 const QUESTIONS_MAX: usize = 25;
 /// After the requirements phase, a question that is followed by more words than this is taken to be rhetorical.
@@ -178,8 +178,12 @@ pub(crate) fn word_stems(text: &str) -> Vec<String> {
 fn embedded_sheet(scenario: &Scenario) -> &'static FactSheet {
     static SHEETS: scenario::PerScenario<FactSheet> = scenario::PerScenario::new();
     SHEETS.get_or_init(scenario, || {
-        FactSheet::read(scenario, TOPICS, scenario.file("facts.toml"))
-            .unwrap_or_else(|error| panic!("{error}"))
+        FactSheet::read(
+            scenario,
+            shared_file("topics.toml"),
+            scenario.file("facts.toml"),
+        )
+        .unwrap_or_else(|error| panic!("{error}"))
     })
 }
 

@@ -20,7 +20,7 @@ struct TwistEffect {
 }
 
 static EFFECTS: LazyLock<BTreeMap<String, TwistEffect>> = LazyLock::new(|| {
-    let text = include_str!("../../../10-mock-interview/interview/twist-facts.toml");
+    let text = crate::data::shared_file("twist-facts.toml");
     toml::from_str(text).unwrap_or_else(|error| panic!("twist-facts.toml: {error}"))
 });
 

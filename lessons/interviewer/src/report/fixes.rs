@@ -32,9 +32,7 @@ static TOPICS: LazyLock<Vec<FixTopic>> = LazyLock::new(|| {
     struct FixFile {
         topic: Vec<FixTopic>,
     }
-    let file = toml::from_str::<FixFile>(include_str!(
-        "../../../10-mock-interview/interview/fixes.toml"
-    ));
+    let file = toml::from_str::<FixFile>(crate::data::shared_file("fixes.toml"));
     file.unwrap_or_else(|error| panic!("fixes.toml: {error}"))
         .topic
 });

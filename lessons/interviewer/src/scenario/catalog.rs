@@ -5,9 +5,11 @@ use std::sync::{LazyLock, Mutex, PoisonError, RwLock};
 
 use super::Scenario;
 use super::validate::validate_scenario;
+use crate::data::{INTERVIEW_DATA, SCENARIOS_FOLDER};
 
-/// The path and contents of every file of the built-in scenarios, and of the shared faults.
-static FILES: &[(&str, &str)] = &include!(concat!(env!("OUT_DIR"), "/scenario_files.rs"));
+/// The path and contents of every file of the built-in scenarios, and of those that they share.
+static FILES: LazyLock<Vec<(&str, &str)>> =
+    LazyLock::new(|| INTERVIEW_DATA.texts_in(SCENARIOS_FOLDER).collect());
 /// The whole catalog, once the user has added to it.
 static EXTENDED: RwLock<Option<&'static [Scenario]>> = RwLock::new(None);
 

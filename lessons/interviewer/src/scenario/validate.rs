@@ -51,7 +51,8 @@ pub(super) fn validate_scenario(scenario: &'static Scenario) -> Result<(), Strin
     }
     model_answer::parse_answers(scenario).map_err(|it| at("answers.toml", it))?;
     follow_up::check_follow_ups(scenario).map_err(|it| at("follow-ups.toml", it))?;
-    FactSheet::read(scenario, facts::TOPICS, scenario.file("facts.toml")).map_err(|it| {
+    let topics = crate::data::shared_file("topics.toml");
+    FactSheet::read(scenario, topics, scenario.file("facts.toml")).map_err(|it| {
         let problem = it.strip_prefix(&at("facts.toml", String::new()));
         at("facts.toml", problem.unwrap_or(&it).to_owned())
     })?;
