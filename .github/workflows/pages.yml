@@ -1,10 +1,9 @@
-# Publishes the course as a static site. First set Settings > Pages > Source to "GitHub Actions".
+# Publishes the course as a static site, after the tests of main pass.
+# First set Settings > Pages > Source to "GitHub Actions".
 name: Pages
 
 on:
-  push:
-    branches: [main]
-  workflow_dispatch:
+  workflow_call:
 
 permissions:
   contents: read

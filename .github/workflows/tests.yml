@@ -31,20 +31,26 @@ jobs:
           name: logs
           path: target/tests-run
 
-  # .ci/run needs Linux. The other systems test the crates listed below, then install and try every release file.
+  pages:
+    if: github.ref == 'refs/heads/main'
+    needs: linux
+    permissions:
+      contents: read
+      pages: write
+      id-token: write
+    uses: ./.github/workflows/pages.yml
+
+  # .ci/run needs Linux. The other systems test every crate, then install and try every release file.
   other-systems:
     strategy:
       fail-fast: false
       matrix:
         os: [macos-15, windows-2025]
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 90
+    timeout-minutes: 150
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/tools
-      - run: >-
-          cargo test --release --locked --no-fail-fast
-          -p kvorum -p kvorum-base -p kvorum-storage -p kvorum-replication -p kvorum-node -p kvorum-services -p kvorum-sim -p kvorum-script
-          -p kvorum-estimator -p kvorum-exercise-runner -p kvorum-interviewer
+      - run: cargo test --release --locked --no-fail-fast
       - if: ${{ !cancelled() }}
         run: python tests/release

@@ -4,6 +4,13 @@ runs:
   using: composite
   steps:
     - uses: ./.github/actions/rust
+    # The Rust cache deletes the files in `target` that Cargo didn't build. Caches are saved in reverse order, so this one
+    # is saved before that happens.
+    - uses: actions/cache@v5
+      if: runner.os == 'Linux'
+      with:
+        path: target/test-tools
+        key: test-tools-${{ github.job }}-${{ runner.arch }}-${{ hashFiles('tests/runner/tools.toml') }}
     - uses: actions/setup-python@v6
       with:
         python-version: "3.11"

@@ -158,7 +158,7 @@ fn no_command_prints_the_control_characters_of_a_file_name() {
         "torture --seed 1 --history NAME",
         "store verify NAME",
         "restore backup --nodes 1 --data NAME",
-        "serve --nodes 1 --bind 127.0.0.2 --port 0 --stop-on-eof --data NAME",
+        "serve --nodes 1 --port 0 --stop-on-eof --data NAME",
         "progress import NAME",
         "--db NAME quiz --lesson 2",
         "--db NAME quiz --exam",
