@@ -1,14 +1,16 @@
 """tests/run            test every crate, the wheel, the JAR and the book
-tests/run ci         add fmt, lint, clippy, api, sweeps, project, live, browser
-tests/run all        also add studies and set EXHAUSTIVE=1, which runs every
-                     exercise mutant, Firefox, WebKit and the long seed ranges
+tests/run ci         add fmt, text, lint, clippy, api, sweeps, browser,
+                     project-part and live-part
+tests/run all        add studies and all of project and live, and set
+                     EXHAUSTIVE=1, which runs every exercise mutant, Firefox,
+                     WebKit and the long seed ranges
 tests/run STAGE ...  run only these stages, and build what they need
 
 {stages}
 
 After you change the engine, run `engine torture`. For a lesson, run
 `lessons book`. For the question bank, run `quizzes`. For the book's JavaScript,
-run `lint browser`.
+run `lint browser`. For the live server, run `live studies`.
 
 You need Rust, a C compiler, Python and a JDK. Other tools are installed into
 .venv, node_modules and target/test-tools. Browsers and emulators are the
@@ -34,7 +36,7 @@ COLUMNS = 80
 def usage(plan: Plan) -> str:
     rows = {stage.name: stage.about for stage in plan.stages.values() if stage.about}
     rows |= {name: "run " + ", ".join(plan.groups[name]) for name in ("rust", "quick", "docs")}
-    return __doc__.format(stages="\n".join(f"  {name:<10} {about}" for name, about in rows.items()))
+    return __doc__.format(stages="\n".join(f"  {name:<12} {about}" for name, about in rows.items()))
 
 
 def count_torture_seeds(names: list[str]) -> int:
@@ -63,6 +65,8 @@ def set_environment(names: list[str], tools: dict[str, Tool]) -> None:
         PYTHON=str(ROOT / ".venv/bin/python"),
         KVORUM=str(ROOT / os.environ.get("CARGO_TARGET_DIR", "target") / "release/kvorum"),
         KVORUM_CACHE_DIR=str(ROOT / "target/course-cache"),
+        RUSTC_WRAPPER=str(ROOT / "tests/runner/rustc-wrapper"),
+        OUTER_RUSTC_WRAPPER=os.environ.get("OUTER_RUSTC_WRAPPER", os.environ.get("RUSTC_WRAPPER", "")),
         LOGS=str(LOGS),
         SITE=str(LOGS / "site"),
         TESTS=str(LOGS / "test-binaries.json"),
@@ -91,13 +95,13 @@ def print_list(heading: str, items: list[str]) -> None:
 
 
 def print_results(stages: list[Stage], results: dict[str, Result]) -> None:
-    print(f"\n{'stage':<10} {'result':<8} {'seconds':>8} {'CPU seconds':>12}")
+    print(f"\n{'stage':<12} {'result':<8} {'seconds':>8} {'CPU seconds':>12}")
     for stage in stages:
         if result := results.get(stage.name):
             verdict = "passed" if result.passed else "FAILED"
-            print(f"{stage.name:<10} {verdict:<8} {result.seconds:>8.0f} {result.processor_seconds:>12.0f}")
+            print(f"{stage.name:<12} {verdict:<8} {result.seconds:>8.0f} {result.processor_seconds:>12.0f}")
         else:
-            print(f"{stage.name:<10} not run")
+            print(f"{stage.name:<12} not run")
 
 
 def main(names: list[str]) -> int:
@@ -107,6 +111,9 @@ def main(names: list[str]) -> int:
         return 0
     if unknown := [name for name in names if name not in plan.stages and name not in plan.groups]:
         print(f"tests/run: no stage '{unknown[0]}'; `tests/run --help` lists the stages", file=sys.stderr)
+        return 2
+    if os.name == "nt":
+        print("tests/run needs Linux or macOS. On Windows, use WSL or `cargo test --release`.", file=sys.stderr)
         return 2
     LOGS.mkdir(parents=True, exist_ok=True)
     set_environment(names, tools)
@@ -124,7 +131,7 @@ def main(names: list[str]) -> int:
     results = run_stages(stages, LOGS)
     print_results(stages, results)
     processor_seconds = sum(result.processor_seconds for result in results.values())
-    print(f"{'total':<19} {time.monotonic() - started:>8.0f} {processor_seconds:>12.0f}\n")
+    print(f"{'total':<21} {time.monotonic() - started:>8.0f} {processor_seconds:>12.0f}\n")
     if not names:
         notes.append("the linters and the slower suites, which `tests/run ci` adds")
     print_list("Skipped:", notes)

@@ -39,11 +39,17 @@ def test_a_failed_gate_stops_running_and_waiting_stages(tmp_path):
 
 def test_the_released_stage_names_work_and_name_known_tools():
     released = """fmt lint clippy docs api rust compute book python java cross project live browser torture quick
-        engine quizzes lessons cli platforms model mutation"""
+        engine quizzes lessons cli platforms model mutation before-sweeps sweeps studies"""
     for name in [*released.split(), "all"]:
         stages = load_plan().select([name])
         assert stages
         assert {tool for stage in stages for tool in [*stage.tools, *stage.exhaustive_tools]} <= set(load_tools())
+
+
+def test_ci_runs_the_sweeps_and_all_runs_the_whole_of_every_stage_in_ci():
+    ci, everything = ({stage.name for stage in load_plan().select([name])} for name in ["ci", "all"])
+    assert "sweeps" in ci
+    assert {name.removesuffix("-part") for name in ci} <= everything
 
 
 def test_every_failed_installation_is_reported(tmp_path):

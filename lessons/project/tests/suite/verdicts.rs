@@ -62,6 +62,13 @@ fn seeds(full: u64) -> RangeInclusive<u64> {
     1..=std::env::var_os("FULL").map_or(1, |_| full)
 }
 
+/// Returns an even sample of the patches, or all of them if the environment asks for that.
+fn sample<T>(patches: Vec<T>) -> impl Iterator<Item = T> {
+    let variables = ["EXHAUSTIVE", "FULL", "STAGE"].map(std::env::var_os);
+    let wants_all = variables.iter().any(Option::is_some);
+    patches.into_iter().step_by(if wants_all { 1 } else { 10 })
+}
+
 fn format_report(failure: &Failure) -> String {
     let lines = summary_lines(failure)
         .into_iter()
@@ -98,7 +105,7 @@ fn the_reference_passes_every_stage() {
 
 #[test]
 fn other_correct_designs_pass() {
-    for design in Patch::load("other_designs.toml", "design") {
+    for design in sample(Patch::load("other_designs.toml", "design")) {
         let stage = usize::from(design.stage);
         assert_passes(
             &design.name,
@@ -120,7 +127,7 @@ fn every_planted_bug_fails_with_its_rule() {
         if std::env::var("STAGE").is_ok_and(|only| only.parse::<u8>().unwrap() != stage.number) {
             continue;
         }
-        for bug in bugs {
+        for bug in &bugs {
             assert!(
                 bug.rules
                     .iter()
@@ -128,6 +135,8 @@ fn every_planted_bug_fails_with_its_rule() {
                 "{}",
                 bug.name
             );
+        }
+        for bug in sample(bugs) {
             let program = bug.apply();
             let mut checker = program.checker().without_shrinking();
             skip_determinism_check(&mut checker, stage);

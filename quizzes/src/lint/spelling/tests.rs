@@ -3,9 +3,6 @@
 #[path = "../../../tests/suite/bank/small_bank.rs"]
 mod small_bank;
 
-use std::fs;
-use std::path::{Path, PathBuf};
-
 use self::small_bank::{ALL, MISCONCEPTIONS, POLL, completed, exists, found, read};
 use super::{LintReport, check_spelling, find_misspellings};
 use crate::lint::{lint, lint_prompts, written};
@@ -62,55 +59,9 @@ fn the_shipped_bank_has_no_misspellings() {
 }
 
 #[test]
-fn the_course_has_no_misspellings() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let mut texts: Vec<(String, String)> = Vec::new();
-    for folder in [root.join("../book/text"), root.join("../lessons")] {
-        for path in markdown(&folder) {
-            texts.push((
-                path.display().to_string(),
-                fs::read_to_string(&path).unwrap(),
-            ));
-        }
-    }
-    assert!(texts.len() >= 20, "{}", texts.len());
-    let mut found = Vec::new();
-    for (name, text) in texts {
-        for mistake in find_misspellings(&prose(&text)) {
-            found.push(format!("{name}{mistake}"));
-        }
-    }
-    assert!(found.is_empty(), "{found:#?}");
-}
-
-fn markdown(folder: &Path) -> Vec<PathBuf> {
-    let mut found = Vec::new();
-    for entry in fs::read_dir(folder).unwrap() {
-        let path = entry.unwrap().path();
-        if path.is_dir() {
-            found.extend(markdown(&path));
-        } else if path.extension().is_some_and(|kind| kind == "md") {
-            found.push(path);
-        }
-    }
-    found.sort();
-    found
-}
-
-/// Returns the prose of a Markdown text, without code or Kvorum directives.
-fn prose(text: &str) -> String {
-    let mut out = String::new();
-    let mut in_fence = false;
-    // Skip the Sources section, because cited titles keep their original spelling.
-    let text = text.split("\n## Sources\n").next().unwrap_or(text);
-    for line in text.lines() {
-        if line.trim_start().starts_with("```") {
-            in_fence = !in_fence;
-        } else if !in_fence && !line.starts_with("{{#") && !line.starts_with("    ") {
-            let kept: Vec<&str> = line.split('`').step_by(2).collect();
-            out.push_str(&kept.join(" "));
-            out.push('\n');
-        }
-    }
-    out
+fn any_text_can_be_checked() {
+    assert_eq!(
+        find_misspellings("RocksDB's neighbour is linearizable."),
+        [": 'neighbour' should be neighbor"]
+    );
 }
