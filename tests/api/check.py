@@ -1,7 +1,8 @@
 """Checks that the Rust, Python and Java APIs, the command line and the HTTP routes of every release still exist.
 
 An API is listed as lines that a program can rely on, such as a signature or the complete field list of an exhaustive
-struct. A compatible change only adds lines, so the check fails if a released line is missing.
+struct. A compatible change only adds lines, so the check fails if a released line is missing. It also compiles
+the examples of every release.
 """
 
 from __future__ import annotations
@@ -9,6 +10,7 @@ from __future__ import annotations
 import argparse
 import difflib
 import functools
+import hashlib
 import os
 import re
 import sys
@@ -17,6 +19,7 @@ from pathlib import Path
 
 import cargo_build
 import command_api
+import examples
 import http_api
 import java_api
 import python_api
@@ -33,13 +36,20 @@ def workspace_build() -> cargo_build.Build:
     return cargo_build.build(ROOT)
 
 
+@functools.cache
+def java_build() -> tuple[tempfile.TemporaryDirectory[str], str]:
+    """Returns a folder with this checkout's Java classes, which lasts until the process exits, and their class path."""
+    classes, java = tempfile.TemporaryDirectory(), ROOT / "bindings/java"
+    return classes, java_api.build(java / "src/main/java", Path(classes.name), java / "pom.xml")
+
+
 def list_api(api: str, released: set[str]) -> set[str]:
     """Lists one API of this checkout."""
     match api:
         case "python":
             return python_api.list_api(ROOT / "bindings/python/python/kvorum")
         case "java":
-            return java_api.list_api(ROOT / "bindings/java/src/main/java", ROOT / "bindings/java/pom.xml")
+            return java_api.list_api(Path(java_build()[0].name))
         case "command":
             return command_api.list_api(workspace_build().libraries["kvorum_cli"], released)
         case "http":
@@ -64,12 +74,20 @@ def describe_breaks(released: set[str], current: set[str]) -> list[str]:
     return breaks
 
 
+def checksum_line(known: set[str]) -> str:
+    """Returns the first line of a list of known changes. The check prints a new one only for a shorter list."""
+    return "# Checksum: " + hashlib.sha256("\n".join(sorted(known)).encode()).hexdigest()[:16]
+
+
 def check_api(api: str, folder: Path) -> set[str] | None:
     """Compares one API with every release and prints the result. Returns the unreleased lines, or None on failure."""
     releases = {it.name: read_lines(it / f"{api}.txt") for it in sorted((folder / "released").iterdir()) if it.is_dir()}
     released = set[str]().union(*releases.values())
     known_file = folder / "known-changes" / f"{api}.txt"
     known = read_lines(known_file) if known_file.exists() else set()
+    if known and not known_file.read_text(encoding="utf-8").startswith(checksum_line(known)):
+        print(f"error: {known_file} may only shrink; undo the edit, and the check will say which lines to delete")
+        return None
     current = list_api(api, released)
     missing, added = released - current, current - released
     for name, lines in releases.items():
@@ -77,11 +95,30 @@ def check_api(api: str, folder: Path) -> set[str] | None:
             print(f"error: the {api} API of release {name} changed; keep it, and add a new name", *breaks, sep="\n")
     if stale := known - missing:
         print(f"error: these lines aren't changes any more; delete them from {known_file}", *sorted(stale), sep="\n  ")
+        print(f"Then replace that file's first line with:\n{checksum_line(known - stale)}")
     if missing != known:
         return None
     exceptions = f", and the {len(known)} in known-changes/{api}.txt are not" if known else ""
     print(f"{api}: {len(released - known)} lines of {len(releases)} releases are unchanged{exceptions}")
     return added
+
+
+def check_examples(api: str, folder: Path) -> bool:
+    """Compiles every release's examples of one API, prints the result, and returns whether they all compile."""
+    recorded = examples.read_archives(folder / "released")
+    programs = {path: text for path, text in recorded.items() if path.endswith(examples.SUFFIXES.get(api, ()))}
+    if not programs:
+        return True
+    match api:
+        case "python":
+            passed = examples.compile_python(programs, ROOT)
+        case "java":
+            passed = examples.compile_java(programs, java_build()[1])
+        case _:
+            passed = examples.compile_rust(programs, workspace_build().libraries)
+    failure = f"error: a released {api} example no longer compiles; restore what it uses"
+    print(f"{api}: {len(programs)} released examples compile" if passed else failure)
+    return passed
 
 
 def record(destination: Path, additions: dict[str, set[str]]) -> None:
@@ -91,6 +128,8 @@ def record(destination: Path, additions: dict[str, set[str]]) -> None:
         draft.mkdir()
         for api, lines in additions.items():
             (draft / f"{api}.txt").write_bytes("".join(f"{line}\n" for line in sorted(lines)).encode())
+        recorded = examples.read_archives(destination.parent).values()
+        (draft / examples.ARCHIVE).write_bytes(examples.archive(ROOT, recorded).encode())
         draft.rename(destination)
 
 
@@ -108,7 +147,8 @@ def main(arguments: list[str], folder: Path = HERE) -> int:
             parser.error(f"release {options.record} is already recorded; choose a new name")
     apis = options.only or APIS
     additions = {api: added for api in apis if (added := check_api(api, folder)) is not None}
-    if additions.keys() != set(apis):
+    compiled = [check_examples(api, folder) for api in apis]
+    if additions.keys() != set(apis) or not all(compiled):
         return 1
     if options.record:
         record(folder / "released" / options.record, additions)

@@ -5,13 +5,13 @@ from __future__ import annotations
 import os
 import re
 import subprocess
-import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
 CLASSPATH_GOAL = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath"
 # These tools exit before the optimizing JIT compiler pays off.
 JVM_OPTION = "-XX:TieredStopAtLevel=1"
+JAVAC = ("javac", f"-J{JVM_OPTION}", "-proc:none", "-encoding", "UTF-8")
 CLASS = re.compile(r"^public (.*?(?:class|interface)) ([\w.$]+)(.*?) \{\n(.*?)^\}", re.MULTILINE | re.DOTALL)
 
 
@@ -28,17 +28,20 @@ def describe(kind: str, name: str, supertypes: str, body: str) -> Iterator[str]:
         yield f"exhaustive {name}: {', '.join(constants)}"
 
 
-def list_api(sources: Path, pom: Path | None = None) -> set[str]:
-    """Lists the API of the sources in a folder, except for `internal` packages. `pom` names their dependencies."""
-    with tempfile.TemporaryDirectory() as classes:
-        classpath = Path(classes, "classpath")
-        classpath.touch()
-        if pom:
-            environment = os.environ | {"MAVEN_OPTS": f"{os.environ.get('MAVEN_OPTS', '')} {JVM_OPTION}"}
-            maven = ["mvn", "-q", "-B", "-f", str(pom), CLASSPATH_GOAL, f"-Dmdep.outputFile={classpath}"]
-            subprocess.run(maven, env=environment, check=True)
-        files = [it for it in sources.rglob("*.java") if it.name != "module-info.java"]
-        javac = ["javac", f"-J{JVM_OPTION}", "-encoding", "UTF-8", "-cp", classpath.read_text(), "-d", classes]
-        subprocess.run([*javac, *files], check=True)
-        listing = subprocess.check_output(["javap", "-protected", *Path(classes).rglob("*.class")], text=True)
+def build(sources: Path, classes: Path, pom: Path | None = None) -> str:
+    """Compiles a folder of sources into `classes`, and returns their class path. `pom` names their dependencies."""
+    dependencies = classes / "classpath"
+    dependencies.touch()
+    if pom:
+        environment = os.environ | {"MAVEN_OPTS": f"{os.environ.get('MAVEN_OPTS', '')} {JVM_OPTION}"}
+        maven = ["mvn", "-q", "-B", "-f", str(pom), CLASSPATH_GOAL, f"-Dmdep.outputFile={dependencies}"]
+        subprocess.run(maven, env=environment, check=True)
+    files = [it for it in sources.rglob("*.java") if it.name != "module-info.java"]
+    subprocess.run([*JAVAC, "-cp", dependencies.read_text(), "-d", classes, *files], check=True)
+    return f"{classes}{os.pathsep}{dependencies.read_text()}"
+
+
+def list_api(classes: Path) -> set[str]:
+    """Lists the API of the classes in a folder, except for `internal` packages."""
+    listing = subprocess.check_output(["javap", f"-J{JVM_OPTION}", "-protected", *classes.rglob("*.class")], text=True)
     return {line for found in CLASS.findall(listing) if ".internal." not in found[1] for line in describe(*found)}

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 from collections import defaultdict
 from collections.abc import Iterator
@@ -62,11 +63,22 @@ class Workspace:
         self.paths: dict[ItemKey, set[str]] = defaultdict(set)
         for name, crate in crates.items():
             self.visit((name, crate["root"]), name, ())
-        self.old_names = {line.rpartition(" = ")[2] for line in released if line.startswith("use ")}
+        old_names = {line.rpartition(" = ")[2] for line in released if line.startswith("use ")}
         self.names = {
-            key: min(paths, key=lambda path: (path not in self.old_names, len(path), path))
+            key: min(paths, key=lambda path: (path not in old_names, len(path), path))
             for key, paths in self.paths.items()
         }
+        self.names_by_path = {path: self.names[key] for key, paths in self.paths.items() for path in paths}
+
+    def rename_path(self, path: str) -> str:
+        """Replaces an alias at the start of a path with its item's name."""
+        parent, separator, member = path.rpartition("::")
+        return self.names_by_path.get(path) or (parent and self.rename_path(parent)) + separator + member
+
+    def normalize(self, line: str) -> str:
+        """Rewrites a released line with this listing's names, because releases can use different names for one item."""
+        # The first path of a `use` line must exist exactly as it is written.
+        return re.sub(r"(?<!^use )(?<![\w:])\w+(::\w+)+", lambda path: self.rename_path(path[0]), line)
 
     def item(self, key: ItemKey) -> tuple[str, Json, Json]:
         """Returns an item's kind, the details for that kind, and the whole item."""
@@ -160,6 +172,7 @@ class Workspace:
         elif kind == "trait":
             yield f"trait {name}: {self.render(crate, [details['generics'], details['bounds']])}"
             yield from self.describe_members(crate, details["items"], name)
+            yield from self.describe_impls(crate, details["implementations"], name)
             defaults = {"function": "has_body", "assoc_const": "value", "assoc_type": "type"}
             items = (self.item((crate, it)) for it in details["items"])
             required = sorted(member["name"] for sort, inner, member in items if not inner[defaults[sort]])
@@ -204,11 +217,9 @@ class Workspace:
     def lines(self) -> Iterator[str]:
         """Yields the whole listing."""
         for key, paths in self.paths.items():
-            is_external = self.item(key)[0] == "external"
-            # Two releases list an item under different names if its alias was added only after both.
-            for name in paths & self.old_names or {self.names[key]}:
-                yield from (f"use {path}" if is_external else f"use {path} = {name}" for path in paths)
-                yield from self.describe(key, name)
+            name, is_external = self.names[key], self.item(key)[0] == "external"
+            yield from (f"use {path}" if is_external else f"use {path} = {name}" for path in paths)
+            yield from self.describe(key, name)
 
 
 def members_and_shape(kind: str, details: Json) -> tuple[str, list[int], bool]:
@@ -225,4 +236,7 @@ def members_and_shape(kind: str, details: Json) -> tuple[str, list[int], bool]:
 
 def list_api(libraries: dict[str, Library], released: set[str]) -> set[str]:
     """Lists a workspace's API. `#[doc(hidden)]` items are included, except for modules that are named `internal`."""
-    return set(Workspace(document(libraries), released).lines())
+    workspace = Workspace(document(libraries), released)
+    lines = set(workspace.lines())
+    renamed = {old: new for old in released - lines if (new := workspace.normalize(old)) in lines}
+    return lines - (set(renamed.values()) - released) | renamed.keys()

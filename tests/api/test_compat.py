@@ -55,6 +55,17 @@ def used_names(file: str, code: str, crates: dict[str, str]) -> Iterator[tuple[s
         yield path[-1], name
 
 
+def is_local_item(file: str, module: str, name: str, living: dict[str, str]) -> bool:
+    """Returns whether a file or its child is `module` and declares `name`. An unrelated module can share that name."""
+    path = module_path(file)
+    declaration = re.compile(rf"\b(struct|enum) {name}\b|\benum \w+ \{{[^}}]*\n    {name},")
+    return any(
+        declaration.search(code)
+        for other, code in living.items()
+        if module_path(other) == (path if path[-1] == module else [*path, module])
+    )
+
+
 def violations(files: dict[str, str], crates: dict[str, str]) -> list[str]:
     """Describes each broken rule. `files` maps paths to Rust source, and `crates` maps library names to folders."""
     living = {file: living_code(text) for file, text in files.items() if "/src/compat/" not in file}
@@ -73,6 +84,7 @@ def violations(files: dict[str, str], crates: dict[str, str]) -> list[str]:
         # The `kvorum` and `kvorum_lessons` crates re-export the crates in their folders.
         visible = (module_path(file)[0], *(crates[it] for it in re.findall(r"\b(kvorum\w*)::", code) if it in crates))
         used = {it for it in used_names(file, code, crates) if old_names.get(it, "").startswith(visible)}
+        used = {it for it in used if not is_local_item(file, *it, living)}
         found += [f"{file}: {module}::{name} is only for released programs" for module, name in sorted(used)]
     return found
 
@@ -106,6 +118,8 @@ def test_living_code_does_not_use_compat() -> None:
         ("a/src/x.rs", "use crate::ring::{New, Old};", False),
         ("a/src/ring/x.rs", "fn f() { super::old() }", False),
         ("b/src/x.rs", "fn f() { kvorum_a::former() }", False),
+        ("a/src/x/ring.rs", "use crate::ring::Old;", False),
+        ("a/src/x/ring.rs", "pub struct Old;", True),
         ("a/src/x.rs", "use crate::ring::New; // not ring::Old", True),
         ("a/src/x.rs", "pub struct A {\n    #[deprecated]\n    pub b: u8,\n}", True),
         ("a/src/compat/x.rs", "#[deprecated]\npub use crate::ring::Old as Older;", True),

@@ -3,6 +3,7 @@
 from pathlib import Path
 
 import check
+import examples
 import pytest
 
 
@@ -14,6 +15,7 @@ def run(tmp_path, monkeypatch):
         monkeypatch.setattr(check, "list_api", lambda api, released: set(names.split()))
         return check.main(list(arguments), tmp_path)
 
+    monkeypatch.setattr(check, "ROOT", tmp_path)
     (tmp_path / "released").mkdir()
     assert run_check("get", "--record", "1.0") == 0
     assert run_check("get put", "--record", "2.0") == 0
@@ -31,7 +33,7 @@ def test_a_break_names_its_release(run, names, release, capsys):
 
 
 def test_recording_saves_the_new_lines_and_keeps_earlier_releases(run, tmp_path):
-    before = contents(tmp_path)
+    before = contents(tmp_path) | {tmp_path / "released/3.0/examples.txt": ""}
     assert run("get put scan", "--record", "3.0") == 0
     assert contents(tmp_path) == before | {tmp_path / f"released/3.0/{api}.txt": "scan\n" for api in check.APIS}
 
@@ -50,16 +52,44 @@ def test_a_checkout_with_a_break_is_not_recorded(run, tmp_path):
     assert contents(tmp_path) == before
 
 
-def test_a_missing_listing_fails(run, tmp_path):
-    (tmp_path / "released/1.0/http.txt").unlink()
+@pytest.mark.parametrize("name", ["http.txt", "examples.txt"])
+def test_a_missing_listing_fails(run, name, tmp_path):
+    (tmp_path / "released/1.0" / name).unlink()
     with pytest.raises(FileNotFoundError):
         run("get put")
 
 
 def test_a_known_change_is_reported_and_excuses_only_itself_until_it_is_repaired(run, tmp_path, capsys):
     (tmp_path / "known-changes").mkdir()
-    (tmp_path / "known-changes/rust.txt").write_text("# The reason.\nget\n")
+    (tmp_path / "known-changes/rust.txt").write_text(check.checksum_line({"get"}) + "\n# The reason.\nget\n")
     assert run("put", "--only", "rust") == 0
     assert "1 in known-changes/rust.txt" in capsys.readouterr().out
     assert run("", "--only", "rust") == 1
     assert run("get put", "--only", "rust") == 1
+
+
+def test_the_known_changes_can_shrink_but_not_grow_or_be_swapped(run, tmp_path, capsys):
+    def run_with_list(header, known, names):
+        (tmp_path / "known-changes/rust.txt").write_text("\n".join([header, *known.split()]))
+        return run(names, "--only", "rust")
+
+    (tmp_path / "known-changes").mkdir()
+    assert run_with_list(check.checksum_line({"get", "put"}), "get put", "put") == 1
+    header = capsys.readouterr().out.splitlines()[-1]
+    assert run_with_list(header, "get", "put") == 0
+    assert run_with_list(header, "get put", "") == 1
+    assert run_with_list(header, "put", "get") == 1
+    assert run_with_list("", "put", "get") == 1
+    assert "Checksum" not in capsys.readouterr().out
+
+
+def test_each_version_of_an_example_is_recorded_once_and_must_keep_compiling(run, tmp_path, monkeypatch):
+    monkeypatch.setattr(examples, "compile_python", lambda programs, root: True)
+    (tmp_path / "bindings/examples").mkdir(parents=True)
+    for release, text in [("3.0", "old\n"), ("4.0", "old\n"), ("5.0", "new\n")]:
+        (tmp_path / "bindings/examples/a.py").write_text(text)
+        assert run("get put", "--record", release) == 0
+    expected = {"3.0/bindings/examples/a.py": "old\n", "5.0/bindings/examples/a.py": "new\n"}
+    assert examples.read_archives(tmp_path / "released") == expected
+    monkeypatch.setattr(examples, "compile_python", lambda programs, root: "old\n" not in programs.values())
+    assert run("get put") == 1
