@@ -1,12 +1,13 @@
 """One bad disk doesn't stop a Raft cluster. The simulated tests of kvorum-keyspace check how long that takes."""
 
 import os
+import random
 import signal
 import time
 from pathlib import Path
 
 import pytest
-from servers import eventually, figure, raft_group, request, scrub, serve
+from servers import eventually, figure, kvorum, raft_group, request, scrub, serve
 from test_lost_state import logs
 from test_raft_health import wait_for_new_store
 from test_raft_operations import fails, http, leader, succeeds
@@ -52,11 +53,36 @@ def test_a_single_node_reports_failed_reads_and_exits_after_a_failed_fsync(tmp_p
         cluster.fault("disk n1 failread")
         assert "the store of n1 is damaged" in cluster.node(1)("get cart")
         eventually(lambda: figure(cluster, 1, "damaged") == 1)
+        cluster.fault("disk n1 fine")
+        scrub(cluster, 1)
+        eventually(lambda: figure(cluster, 1, "damaged") == 0 and "the store of n1 intact" in logs(tmp_path))
         cluster.fault("disk n1 failsync")
         with pytest.raises(ConnectionError):
             cluster.node(1)("publish news unsynced")
         cluster.fault("disk n1 fine")
         eventually(lambda: cluster.node(1)("get cart") == f"${CART}")
+
+
+def test_flushall_frees_the_disk_of_an_idle_node(tmp_path: Path) -> None:
+    def table_mib() -> int:
+        return sum(path.stat().st_size for path in tmp_path.glob("kvorum-data/n1/*.kvt")) >> 20
+
+    with serve(tmp_path, "--nodes 1") as cluster:
+        node, value = cluster.node(1), random.Random(1).randbytes(250_000).hex()
+        assert {node(f"set k{key}", value) for key in range(50)} == {node("kvorum scrub")} == {"+OK"}
+        eventually(lambda: table_mib() > 20)
+        assert node("flushall") == "+OK"
+        eventually(lambda: table_mib() < 5)
+
+
+def test_a_dump_warns_if_changes_are_only_in_the_log(tmp_path: Path) -> None:
+    for is_flushed in (False, True):
+        with serve(tmp_path, "--nodes 1") as cluster:
+            assert cluster.node(1)("set cart milk") == "+OK"
+            if is_flushed:
+                scrub(cluster, 1)
+        for command in ("store dump kvorum-data/n1", "store get kvorum-data/n1 cart"):
+            assert ("old values" in kvorum(tmp_path, command).stderr) != is_flushed
 
 
 def test_the_request_thread_never_waits_for_the_store(tmp_path: Path) -> None:

@@ -5,7 +5,9 @@ use std::path::Path;
 use std::sync::Arc;
 
 use kvorum::Error;
+use kvorum::storage::Store;
 use kvorum::vfs::ScratchDisk;
+use kvorum_keyspace::internal::has_changes_to_redo;
 
 use super::{open_existing_store, open_read_only, storage_error};
 use crate::console::interrupt::Interrupt;
@@ -22,6 +24,7 @@ pub(super) fn dump_store(
     // Opening a store writes files, such as a new WAL segment. The scratch disk keeps those writes in memory.
     let scratch = ScratchDisk::over(open_read_only(path)?);
     let store = open_existing_store(path, Arc::new(scratch))?;
+    warn_if_values_are_stale(&store, terminal);
     let interrupt = Interrupt::listen();
     let damaged = |why: Error| storage_error(path, &why);
     let mut range = store.prefix(&prefix).map_err(damaged)?;
@@ -62,12 +65,22 @@ pub(super) fn print_value(path: &Path, key: &str, terminal: &mut Terminal) -> Re
     let key = decode_argument("the key", key)?;
     let scratch = ScratchDisk::over(open_read_only(path)?);
     let store = open_existing_store(path, Arc::new(scratch))?;
+    warn_if_values_are_stale(&store, terminal);
     let Some(value) = store.get(&key).map_err(|why| storage_error(path, &why))? else {
         terminal.print_to_stderr(format!("key not found: {}", key.escape_ascii()));
         return Ok(Exit::Failed);
     };
     writeln!(terminal, "{}", value.escape_ascii())?;
     Ok(Exit::Done)
+}
+
+fn warn_if_values_are_stale(store: &Store, terminal: &mut Terminal) {
+    if has_changes_to_redo(store) {
+        terminal.print_to_stderr(
+            "Warning: this node's latest changes are stored only as Raft log entries, so keys may be missing or show \
+             old values. Use `kvorum backup` to save the cluster's current data.",
+        );
+    }
 }
 
 /// Decodes a command-line argument that uses the same escapes as `dump` output. `what` names the argument in the error

@@ -104,6 +104,10 @@ pub const CLIENT_MEMORY_BYTES_MAX: usize = 512 << 20;
 pub(crate) const PARKS_PER_COMMAND_MAX: usize = 16;
 /// The same limit for the operations of all its attempts, because a parked command starts over each time.
 pub(crate) const PARKED_OPERATIONS_MAX: u64 = 500_000;
+/// The operations that a command's undone attempts may always use.
+pub(crate) const PARKED_OPERATIONS_MIN: u64 = 1 << 14;
+/// Beyond that, they may use this many times the operations of the longest attempt, which keeps the total work linear.
+pub(crate) const PARKED_REPEATS_MAX: u64 = 8;
 /// The maximum number of keys and ranges that are loaded each time a command is parked.
 pub(crate) const LOAD_READS_MAX: usize = 1 << 14;
 /// The size of the writes that wait for the storage thread, in bytes, at which the replicas stop adding more. The parts of

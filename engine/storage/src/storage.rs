@@ -45,9 +45,14 @@ pub use crate::store::{
 };
 pub use crate::wal::{STORED_KEY_BYTES_MAX, WriteBatch};
 
+#[allow(deprecated)]
+pub use crate::compat::first_release::storage::Storage;
+
 /// What Kvorum's other crates need beyond the released API. It can change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::store::reclaim::reclaim_deleted_ranges;
+    pub use crate::store::scrub::current_corruption;
     pub use crate::store::unlogged::write_unlogged;
     pub use crate::vfs::pages::{prefer_huge_pages, prefetch};
 }

@@ -18,7 +18,9 @@ impl Keyspace<'_> {
     /// Returns the value of an element.
     pub fn element(&mut self, of: &KeyRecord, key: &[u8]) -> Fallible<Option<Bytes>> {
         match key.len() <= ELEMENT_KEY_BYTES_MAX {
-            true => self.read_raw(&self.element_key(of, key)),
+            true => self
+                .read_raw(&self.element_key(of, key))
+                .inspect_err(|_| self.widen_miss(of)),
             false => Ok(None),
         }
     }
@@ -59,6 +61,13 @@ impl Keyspace<'_> {
         self.scan_raw((&from, &to), order, &mut |key, value| {
             visit(&key[prefix.len()..], value)
         })
+        .inspect_err(|_| self.widen_miss(of))
+    }
+
+    #[cold]
+    fn widen_miss(&mut self, of: &KeyRecord) {
+        self.reads
+            .widen_miss(self.region, self.element_key(of, b""), of.len);
     }
 
     /// Copies a value's elements to a database, and returns the record that the caller must save there.

@@ -1,20 +1,30 @@
 //! Cache misses. A command that would wait for the disk is undone, and runs again once another thread has made the same
 //! reads. Such a *load* only warms the caches and returns no data, so it can't be stale.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use kvorum::storage::Range;
 use kvorum::{Error, Result};
 
 use super::loader::{BackgroundRead, StoreLoader};
-use super::{DataKey, ScanOrder, StoreRegion};
-use crate::limits::{LOAD_READS_MAX, PARKED_OPERATIONS_MAX, PARKS_PER_COMMAND_MAX};
+use super::{DataKey, ScanOrder, StoreRegion, prefix_end};
+use crate::limits::{
+    LOAD_READS_MAX, PARKED_OPERATIONS_MAX, PARKED_OPERATIONS_MIN, PARKED_REPEATS_MAX,
+    PARKS_PER_COMMAND_MAX,
+};
 
 /// How much of a range the first load reads, in bytes.
 const RANGE_LOAD_BYTES_MIN: usize = 16 << 10;
 /// A load reads this many times as much of a range as the command has, so that a long scan starts over only a few times.
 const RANGE_LOAD_GROWTH: usize = 4;
+/// The number of loads from one collection after which the next may read all of it.
+const COLLECTION_LOADS_MIN: usize = 8;
+/// A collection is loaded whole only if it has at most this many elements for each operation that was undone. A command
+/// that needs a few elements of a large collection therefore reads only those.
+const ELEMENTS_PER_UNDONE_OPERATION: u64 = 4;
+/// Such a load stops at the size of the block cache divided by this number.
+const COLLECTION_CACHE_DIVISOR: usize = 4;
 
 /// The key at which a read starts, and its direction if it's a scan.
 type ReadStart = (DataKey, Option<bool>);
@@ -78,6 +88,7 @@ pub(crate) struct CommandLoads {
     pub(crate) count: usize,
     count_without_progress: usize,
     latest_operations: u64,
+    longest_operations: u64,
     undone_operations: u64,
     /// The reads that have been loaded, each with its length in bytes if it's a scan. If one of them misses the cache
     /// again, the command waits for the disk, so that it always finishes.
@@ -94,12 +105,24 @@ impl CommandLoads {
         &mut self,
         loader: Option<&dyn StoreLoader>,
         region: StoreRegion<'_>,
-        MissedAttempt { misses, operations }: MissedAttempt,
+        MissedAttempt {
+            mut misses,
+            operations,
+        }: MissedAttempt,
     ) {
         self.count += 1;
         self.count_without_progress += usize::from(operations <= self.latest_operations);
         self.latest_operations = operations;
+        self.longest_operations = self.longest_operations.max(operations);
         self.undone_operations += operations;
+        // Each command of a transaction can ask for the same collection.
+        let mut seen = BTreeSet::new();
+        misses.retain(|miss| match miss {
+            CacheMiss::Key(_) => true,
+            CacheMiss::Range { bounds, .. } => {
+                seen.insert((bounds.clone(), miss.start_and_bytes()))
+            }
+        });
         self.loaded
             .extend(misses.iter().map(CacheMiss::start_and_bytes));
         let prefix = region.prefix;
@@ -122,8 +145,9 @@ pub(crate) struct CommandReads<'a> {
 
 impl<'a> CommandReads<'a> {
     pub(super) fn parkable(loader: Option<&'a dyn StoreLoader>, loads: &'a CommandLoads) -> Self {
+        let allowed = PARKED_OPERATIONS_MIN + PARKED_REPEATS_MAX * loads.longest_operations;
         let may_park = loads.count_without_progress < PARKS_PER_COMMAND_MAX
-            && loads.undone_operations < PARKED_OPERATIONS_MAX;
+            && loads.undone_operations < allowed.min(PARKED_OPERATIONS_MAX);
         Self {
             parking: loader.zip(may_park.then_some(loads)),
             misses: Vec::new(),
@@ -142,6 +166,31 @@ impl<'a> CommandReads<'a> {
         }
         Error::Overloaded {
             detail: "the data isn't in memory".to_owned(),
+        }
+    }
+
+    /// After a miss among the `len` elements under `prefix`, adds all of them to the load if the command keeps missing
+    /// there. It would otherwise start over once for each block.
+    pub(super) fn widen_miss(&mut self, region: StoreRegion<'_>, prefix: DataKey, len: u64) {
+        let Some((_, loads)) = self.parking else {
+            return;
+        };
+        let end = prefix_end(&prefix);
+        let mut earlier = loads
+            .loaded
+            .range((prefix.clone(), None)..(end.clone(), None));
+        let whole = CacheMiss::Range {
+            bounds: [prefix, end],
+            order: ScanOrder::Ascending,
+            bytes: region.store.options().cache_bytes / COLLECTION_CACHE_DIVISOR,
+        };
+        let (start, bytes) = whole.start_and_bytes();
+        if !self.misses.is_empty()
+            && len <= ELEMENTS_PER_UNDONE_OPERATION * loads.undone_operations
+            && earlier.nth(COLLECTION_LOADS_MIN - 1).is_some()
+            && loads.loaded.get(&start) < Some(&bytes)
+        {
+            self.record_miss(whole);
         }
     }
 

@@ -16,6 +16,7 @@
 
 mod changes;
 mod channel;
+pub(crate) mod damage;
 mod elements;
 mod events;
 mod header;
@@ -41,6 +42,7 @@ use kvorum::{Error, NodeId};
 
 pub(crate) use self::changes::{BatchPart, Change, decode_changes, for_each_change};
 pub(crate) use self::channel::ChannelKind;
+use self::damage::describe_store_damage;
 pub use self::events::EventClass;
 pub(crate) use self::events::{EVENTS_SETTING, EventFlags, EventSetting};
 use self::header::DatabaseHeader;
@@ -403,14 +405,13 @@ impl<'a> Keyspace<'a> {
 
     #[cold]
     fn on_read_error(&mut self, error: Error) -> Resp {
-        let (Error::Corruption { .. }, Some(detail)) =
-            (&error, self.region.store.first_corruption())
-        else {
+        let damage = matches!(error, Error::Corruption { .. })
+            .then(|| describe_store_damage(self.context.node, self.region.store));
+        let Some(damage) = damage.flatten() else {
             return error.into();
         };
         let reply = Resp::err(format_args!(
-            "{}, and no healthy replica can take over; the command had no effect",
-            describe_damage(self.context.node, detail)
+            "{damage}, and no healthy replica can take over; the command had no effect"
         ));
         self.damage.insert(reply).clone()
     }
@@ -551,10 +552,6 @@ impl<'a> Keyspace<'a> {
             .try_for_each(|key| self.write_raw(key, None))?;
         Ok(true)
     }
-}
-
-pub(crate) fn describe_damage(node: NodeId, detail: &str) -> String {
-    format!("the store of {node} is damaged ({detail})")
 }
 
 /// Returns the number of extra operations that a large value counts as.

@@ -8,15 +8,16 @@
 //!    generation, and the leaders refill it.
 //!
 //! Raft itself thus decides when a store can go. If no voter is healthy, every node keeps its store, and the leader
-//! serves the keys that it can still read.
+//! serves the keys that it can still read. A node that still has its store is healthy again after a scrub finds no damage.
 
 use std::collections::BTreeSet;
 
 use kvorum::NodeId;
 use kvorum::base::time::Mono;
+use kvorum::storage::internal::current_corruption;
 
 use super::{HealthReport, ShardHost};
-use crate::data::describe_damage;
+use crate::data::damage::describe_damage;
 use crate::shard::ShardReplica;
 
 impl ShardHost {
@@ -50,11 +51,9 @@ impl ShardHost {
     /// Reports damage that [`Store::first_corruption`](kvorum::storage::Store::first_corruption) doesn't cover, such as
     /// in the manifest.
     pub fn set_damaged(&mut self, detail: &str) {
-        let here = self.options.id.node;
-        self.members
-            .damaged
-            .entry(here)
-            .or_insert_with(|| describe_damage(here, detail));
+        self.reported_damage
+            .get_or_insert_with(|| detail.to_owned());
+        self.check_store_for_damage();
     }
 
     /// Returns whether the store is damaged and every shard has removed this node. The driver should then restart the
@@ -122,8 +121,16 @@ impl ShardHost {
     }
 
     pub(super) fn check_store_for_damage(&mut self) {
-        if let Some(detail) = self.store.first_corruption().map(str::to_owned) {
-            self.set_damaged(&detail);
+        let (here, now) = (self.options.id.node, self.now());
+        if let Some(detail) =
+            current_corruption(&self.store).or_else(|| self.reported_damage.clone())
+        {
+            self.members
+                .damaged
+                .insert(here, describe_damage(here, &detail));
+        } else if !self.replicas.iter().any(|it| it.is_marked_removed(now)) {
+            // A replacement that has begun continues, so that a replica never rejoins while it counts as removed.
+            self.members.damaged.remove(&here);
         }
     }
 

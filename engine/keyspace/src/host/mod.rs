@@ -175,6 +175,8 @@ pub struct ShardHost {
     next_tick: Mono,
     ticks: u64,
     are_reports_due: bool,
+    /// The damage that the driver has reported, which no scrub of the SSTables clears.
+    reported_damage: Option<String>,
     /// The number of log writes that the fsync in progress covers.
     syncing: Option<u64>,
     synced: u64,
@@ -278,6 +280,7 @@ impl ShardHost {
             next_tick: now,
             ticks: 0,
             are_reports_due: false,
+            reported_damage: None,
             syncing: None,
             synced: 0,
             sync_problem: None,

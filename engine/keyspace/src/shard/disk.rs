@@ -135,6 +135,17 @@ impl StoredShard {
     }
 }
 
+/// Returns whether a store belongs to a stopped Raft node, and has some applied changes only as log entries.
+#[must_use]
+pub fn has_changes_to_redo(store: &Store) -> bool {
+    let has_redo_record = |shard| -> Result<bool> {
+        let state = store.get(&[shard, STATE])?;
+        Ok(state.is_some_and(|it| StoredReplica::decode(&it).is_ok())
+            && store.prefix(&[shard, REDO])?.next()?.is_some())
+    };
+    (0..u8::MAX).any(|shard| has_redo_record(shard).unwrap_or(false))
+}
+
 /// Prepares an empty store for a founding member of a new cluster, and fsyncs it. Every founding member must get the same
 /// arguments. A node that joins later, or that has lost its store, starts with an empty store instead.
 ///

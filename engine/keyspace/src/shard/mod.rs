@@ -1,7 +1,7 @@
 //! One replica of one shard. A shard is a range of hash slots that one Raft group replicates.
 
 mod blocked;
-mod disk;
+pub(crate) mod disk;
 mod export;
 mod leader;
 mod members;

@@ -1,8 +1,9 @@
 //! A damaged store is replaced from the other replicas, but never while the cluster needs it.
 
 use kvorum::ring::slot;
-use kvorum::storage::Options;
 use kvorum::storage::table::Compression;
+use kvorum::storage::{Options, ScrubCursor};
+use kvorum::vfs::Vfs;
 use kvorum_keyspace::resp::Resp;
 use kvorum_keyspace::shard::shard_of_slot;
 
@@ -169,4 +170,60 @@ fn a_node_that_cannot_compact_rejects_writes_and_says_why() {
         matches!(&error, Some(Resp::Error(why)) if why.contains(&file)),
         "{error:?}"
     );
+}
+
+/// Undoes [`damage_key7`], like a disk that works again.
+fn restore_key7(sim: &mut Sim, node: u32, file: &str) {
+    let mut file = sim.machine_mut(node).disk.open(file).unwrap();
+    let bytes = file.read_all().unwrap();
+    let at = bytes.windows(9).position(|part| part == b"8value 7>");
+    file.write_at(at.unwrap() as u64, b"<").unwrap();
+}
+
+#[test]
+fn only_a_whole_scrub_without_errors_clears_the_damage() {
+    let (mut sim, mut cursor) = (filled(1, 1), ScrubCursor::default());
+    let store = sim.process_mut(1).store.clone();
+    let finish_pass = |sim: &mut Sim, cursor: &mut ScrubCursor| {
+        while store.scrub_step(cursor, 1 << 20) != Ok(None) {}
+        sim.run_ms(500);
+        sim.host(1).damage_description().map(str::to_owned)
+    };
+    for _ in 0..2 {
+        let file = damage_key7(&mut sim, 1);
+        assert!(finish_pass(&mut sim, &mut cursor).unwrap().contains(&file));
+        // A command fails during the next pass, which itself finds nothing.
+        store.scrub_step(&mut cursor, 1).unwrap();
+        let reply = sim.run_command(&["GET", "key7"]);
+        assert!(matches!(reply, Resp::Error(why) if why.contains(&file)));
+        restore_key7(&mut sim, 1, &file);
+        assert!(finish_pass(&mut sim, &mut cursor).is_some());
+        assert_eq!(finish_pass(&mut sim, &mut cursor), None);
+        assert_eq!(sim.run_command(&["SET", "other", "1"]), Resp::OK);
+        sim.run_ms(200);
+    }
+    sim.process_mut(1).host.set_damaged("the manifest");
+    assert!(finish_pass(&mut sim, &mut cursor).is_some());
+}
+
+#[test]
+fn a_cluster_recovers_from_a_fault_that_passes_on_every_node() {
+    for pause_ms in [0, 60, 150, 400] {
+        let mut sim = filled(3, 2);
+        let files = [1, 2, 3].map(|node| damage_key7(&mut sim, node));
+        (1..=3).for_each(|node| sim.scrub(node));
+        sim.run_ms(1000);
+        for (node, file) in (1..).zip(files) {
+            restore_key7(&mut sim, node, &file);
+        }
+        for node in 1..=3 {
+            sim.scrub(node);
+            sim.run_ms(pause_ms);
+        }
+        // The first healthy node may have begun to replace another node's store.
+        sim.run_ms(1000);
+        (1..=3).for_each(|node| sim.machine_mut(node).has_flipped_bit = false);
+        assert_recovers(&mut sim);
+        assert!((1..=3).all(|node| sim.host(node).damage_description().is_none()));
+    }
 }

@@ -12,6 +12,7 @@ mod faults;
 mod memory;
 mod parking;
 mod pubsub;
+mod reclaim;
 mod reconnects;
 mod redo;
 mod scripts;

@@ -1,6 +1,11 @@
 //! On a slow disk, a cache miss holds up only its own command.
 
-use kvorum_keyspace_sim::internal::degrade_disk;
+use core::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Weak};
+
+use kvorum::storage::{Options, Store};
+use kvorum_keyspace::internal::{ReadJob, StoreLoader, WriteQueue, use_background_io};
+use kvorum_keyspace_sim::internal::{degrade_disk, disable_background_io};
 
 use crate::cluster::{Sim, format_reply};
 
@@ -121,4 +126,101 @@ fn a_sweep_that_misses_the_cache_deletes_every_expired_key() {
             .iter()
             .all(|db| db.keys == 0)
     });
+}
+
+/// Parks a command for each block cache miss, as on a system that can't read from the page cache without waiting.
+#[derive(Debug)]
+struct CountingLoader {
+    store: Arc<Store>,
+    loads: AtomicU64,
+    /// The disk reads for which a real loader wouldn't have made other clients wait.
+    background_reads: AtomicU64,
+}
+
+fn disk_reads(store: &Store) -> u64 {
+    store.stats().reads.blocks_read
+}
+
+impl StoreLoader for CountingLoader {
+    fn try_read(&self, read: &mut dyn FnMut()) -> bool {
+        let before = disk_reads(&self.store);
+        read();
+        let reads = disk_reads(&self.store) - before;
+        self.background_reads.fetch_add(reads, Ordering::Relaxed);
+        reads == 0
+    }
+
+    fn start(&self, job: Weak<dyn ReadJob>) {
+        self.loads.fetch_add(1, Ordering::Relaxed);
+        self.try_read(&mut || job.upgrade().unwrap().run(&self.store));
+    }
+}
+
+/// Runs `command` with empty caches, and returns its number of loads, of disk reads, and of those that blocked the node.
+fn cold_cost(fill: &str, command: &str) -> [u64; 3] {
+    let mut sim = Sim::with_store_options(1, 1, 1, || Options {
+        block_bytes: 256,
+        ..Options::default()
+    });
+    let script =
+        format!("local v = string.rep('x', 200) for i = 1, 1000 do redis.call({fill}) end");
+    sim.run_command(&["EVAL", &script, "0"]);
+    let client = sim.connect(1);
+    let expected = sim.run_pipeline(client, command);
+    sim.run_ms(200);
+    sim.process_mut(1).store.flush().unwrap();
+    sim.kill(1);
+    disable_background_io(&mut sim);
+    sim.start_node(1);
+    let client = sim.connect(1);
+    assert_ne!(sim.run_pipeline(client, "DBSIZE"), "0");
+    sim.run_ms(200);
+    let process = sim.process_mut(1);
+    let loader = Arc::new(CountingLoader {
+        store: process.store.clone(),
+        loads: 0.into(),
+        background_reads: 0.into(),
+    });
+    let writes = Arc::new(WriteQueue::new(&process.store));
+    use_background_io(&mut process.host, &writes, loader.clone());
+    let before = disk_reads(&loader.store);
+    assert!(sim.run_pipeline(client, command) == expected);
+    let reads = disk_reads(&loader.store) - before;
+    let blocking = reads - loader.background_reads.load(Ordering::Relaxed);
+    [loader.loads.load(Ordering::Relaxed), reads, blocking]
+}
+
+#[test]
+fn a_command_that_reads_much_of_a_cold_collection_starts_over_only_a_few_times() {
+    let names = String::from_iter((1..=1000).rev().map(|name| format!(" {name}")));
+    for (fill, command) in [
+        ("'hset', 'k', i, v", "HGETALL k"),
+        ("'hset', 'k', i, v", &format!("HMGET k{names}")),
+        ("'sadd', 'k', i", &format!("SMISMEMBER k{names}")),
+        ("'zadd', 'k', i, i", &format!("ZMSCORE k{names}")),
+        ("'rpush', 'k', v", "LRANGE k 0 -1"),
+    ] {
+        let [loads, _, blocking] = cold_cost(fill, command);
+        assert!(
+            (1..30).contains(&loads) && blocking == 0,
+            "{command:.12}: {loads} loads, {blocking} blocking reads"
+        );
+    }
+}
+
+#[test]
+fn a_command_that_reads_little_of_a_cold_collection_loads_only_that() {
+    let names = String::from_iter((1..=12).map(|name| format!(" {}", name * 80)));
+    let [loads, reads, _] = cold_cost("'hset', 'k', i, v", &format!("HMGET k{names}"));
+    assert!(
+        reads == loads && reads >= 12,
+        "{loads} loads, {reads} reads"
+    );
+}
+
+#[test]
+fn a_command_that_reads_scattered_cold_keys_stops_starting_over() {
+    let script = "EVAL_RO \"for i = 1, 1000 do redis.call('get', i) end\" 0";
+    let [loads, reads, _] = cold_cost("'set', i, v", script);
+    assert!(loads < 200 && reads > 400, "{loads} loads, {reads} reads");
 }

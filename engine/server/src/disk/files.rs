@@ -121,7 +121,7 @@ impl File for MonitoredFile {
     }
 
     /// A part of an SSTable that fails to read twice is as lost as one with a wrong checksum. Reporting it as corruption
-    /// gets the store replaced from the other replicas.
+    /// gets the store replaced from the other replicas, unless a scrub finds it intact first.
     fn read_at(&self, offset: u64, buffer: &mut [u8]) -> Result<usize> {
         // An injected fault applies to cached pages too, or a small store would never notice it.
         if !may_wait() && !self.monitor.has_fault() && self.file.read_cached_at(offset, buffer) {

@@ -18,7 +18,8 @@
 //! - The store has no background threads. [`Store::step`] does a bounded amount of flush or compaction work, and
 //!   several threads can call it at once, each running a different job. A writer that gets too far ahead of compaction
 //!   does some of that work itself.
-//! - Compactions are triggered by writes, and also by scans (see `scan_debt.rs`).
+//! - Compactions are triggered by writes, by scans (see `scan_debt.rs`), and on request by large range tombstones (see
+//!   `reclaim.rs`).
 
 mod checkpoint;
 mod commit;
@@ -33,9 +34,10 @@ mod open;
 mod parked;
 mod range;
 mod read;
+pub(crate) mod reclaim;
 mod repair;
 mod scan_debt;
-mod scrub;
+pub(crate) mod scrub;
 mod snapshot;
 mod source;
 mod stats;

@@ -45,6 +45,11 @@ impl ScanDebt {
         self.owed.sum(0).wrapping_sub(paid)
     }
 
+    /// Raises the outstanding debt to at least `bytes`.
+    pub(super) fn raise_to(&self, bytes: u64) {
+        self.owed.add(0, bytes.saturating_sub(self.bytes()));
+    }
+
     /// Subtracts `bytes` from the outstanding scan debt. Only one thread may call this at a time.
     pub(super) fn reduce(&self, bytes: u64) {
         self.paid.fetch_add(bytes, Ordering::Relaxed);

@@ -39,6 +39,16 @@ pub struct ScrubCursor {
     /// The SSTables that the current pass has yet to verify, or `None` between passes. The last one is in progress.
     pending: Option<Vec<FileId>>,
     scan: ChecksumScan,
+    /// The store's number of damage reports when the pass began, or `None` if a step of the pass has failed.
+    reports_at_start: Option<u64>,
+}
+
+/// Like [`Store::first_corruption`], but forgets the damage after a pass of [`Store::scrub_step`] during which neither
+/// the scrub nor any other read has found any. That happens if a disk fails only for a while.
+#[must_use]
+pub fn current_corruption(store: &Store) -> Option<String> {
+    let counters = &store.tables.cache.context().counters;
+    counters.current_damage().detail.clone()
 }
 
 impl Store {
@@ -59,6 +69,10 @@ impl Store {
     /// Returns [`Error::Corruption`] with the file's name if the SSTable is damaged, or an I/O error if it can't be
     /// read. In both cases, the next call continues with the next SSTable.
     pub fn scrub_step(&self, cursor: &mut ScrubCursor, budget_bytes: u64) -> Result<Option<u64>> {
+        let counters = &self.tables.cache.context().counters;
+        if cursor.pending.is_none() {
+            cursor.reports_at_start = Some(counters.current_damage().reports);
+        }
         let view = self.views.load_full();
         let tables = || view.levels.tables().map(|(_, table)| table);
         let pending = cursor
@@ -73,11 +87,8 @@ impl Store {
             let after = before
                 .checksum_next_chunk(table, budget_bytes)
                 .map_err(|error| {
-                    self.tables
-                        .cache
-                        .context()
-                        .counters
-                        .record_corruption(id, &error);
+                    cursor.reports_at_start = None;
+                    counters.record_corruption(id, &error);
                     match error {
                         Error::Corruption { detail } => {
                             Error::corruption(format!("{}: {detail}", table_file_name(id)))
@@ -92,6 +103,10 @@ impl Store {
             return Ok(Some(after.offset - before.offset));
         }
         cursor.pending = None;
+        let mut damage = counters.current_damage();
+        if cursor.reports_at_start == Some(damage.reports) {
+            damage.detail = None;
+        }
         Ok(None)
     }
 

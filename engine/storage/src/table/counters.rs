@@ -1,6 +1,6 @@
-//! Statistics on SSTable filter checks and block reads, and the first damage that a read has found.
+//! Statistics on SSTable filter checks and block reads, and the damage that reads have found.
 
-use std::sync::OnceLock;
+use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 
 use super::table_file_name;
 use crate::Error;
@@ -12,6 +12,15 @@ use crate::striped::StripedCounts;
 pub struct TableCounters {
     counts: StripedCounts<6>,
     damage: OnceLock<String>,
+    current_damage: Mutex<CurrentDamage>,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct CurrentDamage {
+    /// The first damage since the last scrub that found every SSTable intact.
+    pub(crate) detail: Option<String>,
+    /// The number of times that a read has found damage since the store was opened.
+    pub(crate) reports: u64,
 }
 
 /// The indexes of the I/O counters. Indexes 0 to 3 count the [`FilterOutcome`] variants.
@@ -58,13 +67,22 @@ impl TableCounters {
         self.counts.add(BLOCK_BYTES_READ, bytes);
     }
 
-    /// Remembers `error` if it is the first report of a corrupt SSTable.
+    /// Remembers `error` if it reports a corrupt SSTable.
     #[cold]
     pub(crate) fn record_corruption(&self, table: FileId, error: &Error) {
         if let Error::Corruption { detail } = error {
-            self.damage
-                .get_or_init(|| format!("{}: {detail}", table_file_name(table)));
+            let describe = || format!("{}: {detail}", table_file_name(table));
+            self.damage.get_or_init(describe);
+            let mut current = self.current_damage();
+            current.reports += 1;
+            current.detail.get_or_insert_with(describe);
         }
+    }
+
+    pub(crate) fn current_damage(&self) -> MutexGuard<'_, CurrentDamage> {
+        self.current_damage
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
     }
 
     pub(crate) fn first_corruption(&self) -> Option<&str> {

@@ -323,6 +323,16 @@ impl TableReader {
         })
     }
 
+    /// Returns the file offset of the data block in which `key` belongs, or the end of the data if `key` is beyond it.
+    pub(crate) fn approximate_offset(&self, key: &[u8]) -> Result<u64> {
+        let Some(top) = self.top.as_ref().filter(|_| key < &self.meta.end[..]) else {
+            return Ok(self.data_end);
+        };
+        let partition = self.index_partition(find_index_entry(top, key, 0)?)?;
+        let index = find_index_entry(&partition, key, 0)?;
+        Ok(decode_handle_at(&partition, index, self.data_end)?.offset)
+    }
+
     pub(super) fn file(&self) -> &dyn File {
         self.file.as_ref()
     }

@@ -47,11 +47,10 @@ impl RaftAdmin {
             host.set_damaged(detail);
         }
         let logged = &mut self.logged_health;
-        if !logged.is_damaged
-            && let Some(warning) = damage_warning(host)
-        {
-            logged.is_damaged = true;
-            log(warning);
+        if logged.is_damaged != host.damage_description().is_some() {
+            logged.is_damaged = !logged.is_damaged;
+            log(damage_warning(host)
+                .unwrap_or_else(|| format!("a scrub has found the store of {} intact", self.id)));
         }
         if logged.clock_error_ms.abs_diff(host.clock_error_ms()) > CLOCK_OFFSET_MS_MAX
             || logged.is_time_guessed != host.is_time_guessed()
@@ -101,7 +100,10 @@ fn disk_warning(node: NodeId) -> String {
 
 fn damage_warning(host: &ShardHost) -> Option<String> {
     let advice = match host.replicas()[0].members().voters.len() {
-        1 => "No other node has its data. Restore a backup, or see `kvorum store repair --help`.",
+        1 => {
+            "No other node has its data. Send `KVORUM SCRUB` to check the files again. If the damage remains after that \
+             scrub, restore a backup, or see `kvorum store repair --help`."
+        }
         _ => {
             "The node keeps it until a healthy leader can refill it and the other nodes have a majority without it."
         }

@@ -18,6 +18,7 @@ use kvorum::replication::GroupConfig;
 use kvorum::ring::slot;
 use kvorum::{Error, NodeId, Result};
 use kvorum_keyspace::host::ShardHost;
+use kvorum_keyspace::internal::describe_store_damage;
 use kvorum_keyspace::resp::Resp;
 use kvorum_keyspace::resp::words::{display_argument, lowercase_argument};
 use kvorum_keyspace::session::{NodeCommands, SessionStats};
@@ -233,15 +234,12 @@ impl NodeCommands for RaftAdmin {
                 display_argument(&words[0])
             ))),
         };
-        reply.unwrap_or_else(
-            |error| match (&error, self.storage.store.first_corruption()) {
-                (Resp::Error(text), Some(detail)) if text.starts_with("ERR corruption") => {
-                    host.set_damaged(detail);
-                    Resp::err(host.damage_description().unwrap_or(detail))
-                }
-                _ => error,
-            },
-        )
+        reply.unwrap_or_else(|error| match &error {
+            Resp::Error(text) if text.starts_with("ERR corruption") => {
+                describe_store_damage(self.id, &self.storage.store).map_or(error, Resp::err)
+            }
+            _ => error,
+        })
     }
 
     fn disconnected(&mut self, client: u64) {
