@@ -40,6 +40,7 @@ from_module=$(java -Djava.io.tmpdir="$empty/tmp" -p "$jar:built" -m example/exam
 for printed in "$from_class_path" "$from_module"; do
     [[ $printed = "$expected" ]] || fail "the example printed '$printed' and not '$expected'"
 done
+java -Djava.io.tmpdir=tmp -jar "$jar" --version >/dev/null || fail "the JAR doesn't start with a relative java.io.tmpdir"
 
 [[ -z $(ls -A tmp) ]] || fail "left behind in the folder for temporary files: $(ls -A tmp)"
 echo "check-jar.sh: $(basename "$jar") works from an empty folder, on the class path and as a module"

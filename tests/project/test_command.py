@@ -87,3 +87,14 @@ def test_no_process_is_left_behind(ending: signal.Signals | None) -> None:
             assert all(map(is_running, pids))
             os.kill(kvorum.pid, ending)
     wait_until(lambda: not any(map(is_running, pids)))
+
+
+def test_a_relative_temporary_folder_is_found_from_the_project_folder(monkeypatch: pytest.MonkeyPatch) -> None:
+    run(0, "start")
+    Path("scratch").mkdir()
+    monkeypatch.setenv("TMPDIR", "scratch")
+    manifest = Path("kvorum-project/kvorum-project.toml")
+    lines = [line for line in manifest.read_text().splitlines() if not line.startswith("build =")]
+    manifest.write_text("\n".join(["""build = [["sh", "-c", 'touch "$TMPDIR/built"']]""", *lines]))
+    run(1, "check")
+    assert Path("scratch/built").exists()

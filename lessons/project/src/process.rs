@@ -56,6 +56,12 @@ impl Program {
         command
             .args(self.arguments.iter().skip(1))
             .current_dir(&self.folder);
+        // A relative path would name another folder in the program's working directory.
+        for name in ["TMPDIR", "TMP", "TEMP"] {
+            if let Some(Ok(folder)) = std::env::var_os(name).map(std::path::absolute) {
+                command.env(name, folder);
+            }
+        }
         command
     }
 

@@ -98,9 +98,10 @@ final class NativeLoader {
             }
             long pid = ProcessHandle.current().pid();
             Path folder = Files.createTempDirectory(FOLDER_PREFIX + pid + "-", OWNER_ONLY);
-            Path file = folder.resolve(name);
+            // System.load needs an absolute path, and java.io.tmpdir may be relative.
+            Path file = folder.resolve(name).toAbsolutePath();
             if (!platform.startsWith("linux")) {
-                deleteAbandoned(folder.getParent(), name);
+                deleteAbandoned(folder.toAbsolutePath().getParent(), name);
             }
             try {
                 Files.createFile(file, OWNER_ONLY);
