@@ -540,6 +540,8 @@ interface KvorumStorage {
   remove(key: string): Promise<boolean>;
   /** Changes a value atomically across tabs, and returns the new value. */
   update(key: string, change: (old: any) => unknown): Promise<any>;
+  /** Like `update`, but for the learner's work: until the value is stored, the page warns before it closes. */
+  keep(key: string, change: (old: any) => unknown): Promise<any>;
   problem(): { kind: "full" | "blocked" | "newer"; message: string } | null;
   /** Asks the browser not to evict this site's data. */
   persist(): void;
@@ -565,6 +567,22 @@ interface SavedAttempt {
   right: boolean;
   hints: number;
   elapsed_ms: number;
+}
+
+/** A drawing in browser storage. It has no `version` until it has been saved to the progress log. */
+type DrawingDraft = { key: string; name: string; text: string; used_ms: number; version?: string; isUnsaved?: boolean };
+
+interface KvorumDrawings {
+  newKey(): string;
+  /** Returns the drafts of all tabs, with the latest one last. */
+  list(): Promise<DrawingDraft[]>;
+  /** Writes a draft to the progress log. It never replaces another design, or a version that the draft hasn't seen. */
+  save(draft: DrawingDraft): Promise<void>;
+  saveAll(): Promise<void>;
+  /** Removes a draft, unless it has unsaved edits. */
+  forget(draft: DrawingDraft): Promise<unknown>;
+  /** Keeps a drawing that is being replaced, and returns a sentence that says where it is. */
+  keepCopy(title: string, text: string): string;
 }
 
 interface KvorumLedger {
@@ -615,6 +633,8 @@ interface Kvorum extends PlayerParts {
   queue(): <Result>(work: () => Promise<Result>) => Promise<Result>;
   storage: KvorumStorage;
   ledger: KvorumLedger;
+  /** apps/study/drawings.js adds this. */
+  drawings: KvorumDrawings;
   fit(part: ParentNode): void;
   /** Shows all steps of a lesson at once, until the next page load. */
   revealAll(): void;

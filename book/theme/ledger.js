@@ -12,8 +12,6 @@
   const DAY_PLAN_ITEM = "plan/day";
   // The entries of the saved designs start with this. They aren't answers either.
   const DESIGN_ITEMS = "design/";
-  // The whiteboard keeps its latest edits under these keys, and adds them to the log after a pause.
-  const [DRAFT_KEY, DRAFT_INFO_KEY] = ["whiteboard/draft", "whiteboard/draft-info"];
   const FILE = "kvorum-answers.jsonl";
   const IMPORT_BYTES_MAX = 32 * 1024 * 1024;
   // An export is due after this many answers, or when one has waited this long. Safari deletes data after seven days.
@@ -149,23 +147,12 @@
     return { is_due, answers, has_designs, exported_ms: exported?.at_ms ?? null, message };
   };
 
-  const saveDraft = async () => {
-    const [text, info] = await Promise.all([storage.get(DRAFT_KEY), storage.get(DRAFT_INFO_KEY)]);
-    if (!info?.isUnsaved) return;
-    const { name, version } = info;
-    const { design } = await window.kvorum.study("save-design", {
-      name,
-      text,
-      ...(version ? { version } : { is_new: true }),
-    });
-    // Another tab may have drawn more in the meantime.
-    if ((await storage.get(DRAFT_KEY)) === text)
-      await storage.set(DRAFT_INFO_KEY, { name: design.name, version: design.version });
-  };
-
   const download = async () => {
     // A draft that can't be saved stays on the whiteboard, which reports the reason. It must not hold back the answers.
-    await saveDraft().catch(() => {});
+    await window.kvorum
+      .load("apps/study/drawings.js")
+      .then(() => window.kvorum.drawings.saveAll())
+      .catch(() => {});
     const all = [...(await current())];
     let text;
     try {

@@ -115,6 +115,10 @@
 
   /** Values that couldn't be saved. A removed value is `undefined`. @type {Map<string, unknown>} */
   const unsaved = new Map();
+  /** The keys whose latest write was the learner's work, and failed. @type {Set<string>} */
+  const atRisk = new Set();
+  let keeping = 0;
+  addEventListener("beforeunload", (event) => (keeping > 0 || atRisk.size > 0) && event.preventDefault());
 
   /** @param {string} key @param {(old: any) => unknown} change */
   const write = async (key, change) => {
@@ -127,10 +131,23 @@
       else store.put(next.value, key);
     });
     next ??= { value: change(unsaved.get(key)) };
+    atRisk.delete(key);
     if (isSaved) unsaved.delete(key);
     else unsaved.set(key, next.value);
     changed(key);
     return { isSaved, value: next.value };
+  };
+
+  /** @type {KvorumStorage["keep"]} */
+  const keep = async (key, change) => {
+    keeping += 1;
+    try {
+      const { isSaved, value } = await write(key, change);
+      if (!isSaved) atRisk.add(key);
+      return value;
+    } finally {
+      keeping -= 1;
+    }
   };
 
   window.kvorum.storage = {
@@ -152,6 +169,7 @@
     set: async (key, value) => (await write(key, () => value)).isSaved,
     remove: async (key) => (await write(key, () => undefined)).isSaved,
     update: async (key, change) => (await write(key, change)).value,
+    keep,
     problem,
     persist,
     isPersistent: async () => (await navigator.storage?.persisted?.().catch(() => false)) ?? false,

@@ -117,6 +117,13 @@ for (const isStatic of [false, true])
       await page.locator('[data-challenge="double-charge"]', { hasText: "Passed" }).waitFor();
     });
 
+    test("a passed challenge reopens with its solution, and makes no copy of it", async () => {
+      await go("challenges.html?challenge=power-failure");
+      await reaches("intro");
+      assert.match(await source(page), /My shop/);
+      assert.deepEqual(await page.evaluate(() => window.kvorum.drawings.list()), []);
+    });
+
     test("a learner who skips ahead gets a starting design, and a review has other numbers", async () => {
       await go("challenges.html?challenge=celebrity");
       await page.getByText("so this is a starting design").waitFor();

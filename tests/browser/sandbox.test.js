@@ -452,9 +452,7 @@ onPage("designs are saved by name, and a link never replaces one", "whiteboard.h
   await control(page, "textbox", "Note").fill("The last edit");
   await press(page, "Close settings");
   await settle(page);
-  await page.waitForFunction(async () =>
-    (await window.kvorum.storage.get("whiteboard/draft"))?.includes("The last edit"),
-  );
+  await page.waitForFunction(async () => (await window.kvorum.drawings.list()).at(-1)?.text.includes("The last edit"));
   await page.reload();
   await settle(page);
   const own = await source(page);

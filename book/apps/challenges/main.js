@@ -37,15 +37,42 @@ window.kvorum.appStarted = (async (kvorum) => {
     /** @type {[OpenedChallenge, unknown]} */
     const [challenge] = await Promise.all([
       study("challenge-open", { id, review: query.get("review") === "1" }),
-      kvorum.load("apps/challenges/parts.js", "apps/whiteboard/whiteboard.js"),
+      kvorum.load("apps/challenges/parts.js", "apps/study/drawings.js", "apps/whiteboard/whiteboard.js"),
     ]);
     const { goalList, originNote, debrief } = kvorum.challengeParts;
     const { round, hints, lesson, next, design } = challenge;
     const draftKey = `challenge/${id}/${round}`;
     /** @type {ChallengeDraft | undefined} */
     const saved = await storage.get(draftKey);
-    const draft = saved?.opening === design.text ? saved : { opening: design.text, text: design.text, hints: 0 };
-    const saveDraft = () => storage.set(draftKey, draft);
+    /** @type {ChallengeDraft} */
+    const draft = { opening: design.text, text: design.text, hints: 0, ...(saved?.opening === design.text && saved) };
+    /** The drawing that this tab last read from storage or wrote to it. */
+    let seen = draft.text;
+    /** Says where a drawing that this one replaced is kept. */
+    let replaced = "";
+    const saveDraft = async () => {
+      await storage.keep(draftKey, (/** @type {ChallengeDraft} */ stored = draft) => {
+        const isShared = stored.opening === draft.opening;
+        if (isShared) draft.hints = Math.max(draft.hints, stored.hints);
+        if (isShared && draft.text === seen) return { ...stored, ...draft, text: stored.text };
+        if (![seen, draft.text, stored.opening, stored.passed].includes(stored.text)) {
+          const cause = isShared
+            ? "Another tab had different edits."
+            : "Your earlier draft started from a different design.";
+          replaced = `${cause} ${kvorum.drawings.keepCopy(challenge.title, stored.text)}`;
+        }
+        seen = draft.text;
+        return { ...draft };
+      });
+      showWarning();
+    };
+    const warning = refusal("");
+    // The challenge covers the page's own banner about storage.
+    const showWarning = () => {
+      warning.textContent = storage.problem()?.message ?? replaced;
+      if (warning.textContent) body.prepend(warning);
+      else warning.remove();
+    };
 
     /** The latest run, with the design that it was for. @type {{ text: string, verdict: ChallengeVerdict, isPreview: boolean } | undefined} */
     let latest;
@@ -92,6 +119,8 @@ window.kvorum.appStarted = (async (kvorum) => {
     document.body.classList.add("has-challenge");
     document.title = `${challenge.title} - ${document.title}`;
 
+    /** Another tab's drawing, while the board loads it. @type {string | undefined} */
+    let arriving;
     const board = await kvorum.whiteboard({
       parent: stage,
       text: draft.text,
@@ -106,7 +135,8 @@ window.kvorum.appStarted = (async (kvorum) => {
       },
       onChange({ text, problems }) {
         [draft.text, drawingProblems] = [text, problems.map(({ message }) => message)];
-        saveDraft();
+        if (text === arriving) seen = text;
+        else saveDraft();
         board.showLoad(text === latest?.text ? (latest.verdict.load ?? undefined) : undefined);
         render();
       },
@@ -136,12 +166,16 @@ window.kvorum.appStarted = (async (kvorum) => {
       try {
         // The board may still be applying the last edit.
         const { text } = await board.state();
+        draft.text = text;
         // On a phone, a sheet would cover the result.
         board.closeSheets();
         const sent = { id, round, text, is_preview: isPreview, hints: draft.hints, elapsed_ms: Date.now() - startedMs };
         /** @type {ChallengeVerdict} */
         const verdict = await study("challenge-check", sent);
-        if (!latest) draft.text = text;
+        if (verdict.is_passed && !isPreview) {
+          draft.passed = text;
+          await saveDraft();
+        }
         latest = { text, verdict, isPreview };
         if (!isPreview) startedMs = Date.now();
         if (text === draft.text) board.showLoad(verdict.load ?? undefined);
@@ -283,11 +317,28 @@ window.kvorum.appStarted = (async (kvorum) => {
       if (state !== view.dataset.state) body.scrollTop = 0;
       [view.dataset.state, view.ariaBusy] = [state, `${isRunning}`];
       body.replaceChildren(error ? refusal(error) : "", ...parts);
+      showWarning();
       const waiting = element("p", { className: "challenge-prompt is-running", role: "status" }, "Running the design…");
       actions.replaceChildren(...(isRunning ? [waiting] : buttons));
       if (hadFocus) (actions.querySelector("button") ?? body).focus({ preventScroll: true });
     };
     render();
+
+    const followOtherTabs = kvorum.coalesced(async () => {
+      const before = seen;
+      /** @type {ChallengeDraft | undefined} */
+      const stored = await storage.get(draftKey);
+      if (stored?.opening !== draft.opening) return;
+      draft.hints = Math.max(draft.hints, stored.hints);
+      await board.state();
+      if (stored.text === before || draft.text !== before) return;
+      arriving = stored.text;
+      await board.setText(arriving);
+      arriving = undefined;
+    });
+    storage.onChange((key) => key === draftKey && followOtherTabs());
+    document.addEventListener("visibilitychange", () => !document.hidden && followOtherTabs());
+    if (saved && saved.opening !== draft.opening) saveDraft();
   };
 
   const id = query.get("challenge");

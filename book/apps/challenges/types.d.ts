@@ -43,7 +43,13 @@ interface ChallengeVerdict {
 }
 
 /** The work in progress. It belongs to one opening design, so it is dropped when the learner brings another. */
-type ChallengeDraft = { opening: string; text: string; hints: number };
+type ChallengeDraft = {
+  opening: string;
+  text: string;
+  hints: number;
+  /** The drawing that last passed, which the progress log has. */
+  passed?: string;
+};
 
 interface Kvorum {
   challengeParts: {

@@ -77,7 +77,7 @@
     },
     async save(task, text, version) {
       const isCurrent = (old) => old === undefined || old === version;
-      const stored = await storage.update(draftKey(task), (old) => (isCurrent(old) ? text : old));
+      const stored = await storage.keep(draftKey(task), (old) => (isCurrent(old) ? text : old));
       return stored === text ? { version: text, isVolatile: !!storage.problem() } : { found: found(task, stored) };
     },
     async prepare({ kind }) {

@@ -22,7 +22,7 @@
   /** Appends to a journal, unless another tab has done so first. @param {InterviewStore} store */
   const save = async ({ id, at, append, attempts }) => {
     let isSaved = false;
-    await storage.update(JOURNAL_PREFIX + id, (entries = []) => {
+    await storage.keep(JOURNAL_PREFIX + id, (entries = []) => {
       isSaved = entries.length === at;
       return isSaved ? [...entries, ...append] : entries;
     });

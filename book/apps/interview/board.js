@@ -6,7 +6,7 @@
   const DRAFT = "board";
 
   app.whiteboard = async (options) => {
-    await load("apps/whiteboard/whiteboard.js");
+    await load("apps/study/drawings.js", "apps/whiteboard/whiteboard.js");
     return window.kvorum.whiteboard(options);
   };
 
@@ -22,9 +22,15 @@
     /** @param {BoardState} state */
     const onChange = (state) => {
       if (loading > 0) return;
+      const stored = drafts.get(DRAFT);
+      const isUnseen = ![undefined, text, state.text].includes(stored);
       text = state.text;
       onEdit();
       drafts.set(DRAFT, text);
+      if (isUnseen)
+        room.notice(
+          `Another tab had different edits. ${window.kvorum.drawings.keepCopy(`Interview ${room.interview.id}`, stored)}`,
+        );
       showNotice();
     };
     /** @type {Promise<Whiteboard> | undefined} */

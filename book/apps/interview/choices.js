@@ -16,6 +16,13 @@
     const chosen = () => radios.findIndex(({ checked }) => checked);
     const save = () => room.drafts.set(DRAFT, { question: shown?.question, at: chosen(), rate: rate.value });
     box.oninput = save;
+    /** @param {{ question?: string, at: number, rate: string } | undefined} stored */
+    const fill = (stored) => {
+      const draft = stored?.question === shown?.question ? stored : undefined;
+      rate.value = draft?.rate ?? "";
+      for (const [at, radio] of radios.entries()) radio.checked = draft?.at === at;
+    };
+    room.drafts.watch(DRAFT, (stored) => stored?.question === shown?.question && fill(stored), room.signal);
     rate.onkeydown = ({ key }) => key !== "Enter" || void submit();
 
     /** @param {Event} event */
@@ -43,13 +50,9 @@
         if (question?.question === shown?.question) return;
         shown = question;
         if (!question) return box.remove();
-        const stored = room.drafts.get(DRAFT);
-        const draft = stored?.question === question.question ? stored : {};
         const { options, given, wants_rate } = question;
-        rate.value = draft.rate ?? "";
-        radios = options.map((_, at) =>
-          element("input", { type: "radio", name: "iv-choice", checked: draft.at === at }),
-        );
+        radios = options.map(() => element("input", { type: "radio", name: "iv-choice" }));
+        fill(room.drafts.get(DRAFT));
         const canPoint = options.some(({ boxes }) => boxes.length > 0);
         box.replaceChildren(
           element(

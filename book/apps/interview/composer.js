@@ -13,21 +13,34 @@
       id: "iv-answer",
       rows: 3,
     });
+    /** The text that this tab last read from storage or wrote to it. */
+    let seen = "";
+    const showStored = (text = "") => {
+      field.value = seen = text;
+    };
+    const save = () => {
+      const stored = drafts.get(DRAFT) ?? "";
+      const isUnseen = stored !== seen && !field.value.includes(stored);
+      if (isUnseen) field.value = stored.startsWith(field.value) ? stored : `${stored}\n${field.value}`;
+      seen = field.value;
+      drafts.set(DRAFT, seen || undefined);
+      if (isUnseen) room.notice("Your answer now includes what you typed in another tab.");
+    };
     /** @param {string} text */
     const setText = (text) => {
       field.value = text;
-      drafts.set(DRAFT, text || undefined);
+      save();
     };
-    field.value = drafts.get(DRAFT) ?? "";
-    field.oninput = () => drafts.set(DRAFT, field.value || undefined);
-    drafts.watch(DRAFT, (text) => Object.assign(field, { value: text ?? "" }), room.signal);
+    showStored(drafts.get(DRAFT));
+    field.oninput = save;
+    drafts.watch(DRAFT, showStored, room.signal);
     const dictation = app.dictation((words) => {
       const end = field.value.length;
       // This keeps the caret in place, so the candidate can correct earlier words while they speak.
       const caret = field.selectionStart === end ? "end" : "preserve";
       field.setRangeText(/\S$/.test(field.value) ? ` ${words}` : words, end, end, caret);
       if (caret === "end") field.scrollTop = field.scrollHeight;
-      drafts.set(DRAFT, field.value);
+      save();
     }, room.signal);
 
     /** @param {"say" | "ask"} call */
@@ -55,6 +68,7 @@
     /** Submits the typed text, so that it isn't lost when the candidate moves on. */
     const flush = async () => {
       dictation.stop();
+      save();
       const text = choices.answer() + field.value;
       if ((room.interview.step.kind !== "ask" && !isAtWhiteboard()) || !text.trim()) return;
       await room.call("say", { text });

@@ -5,6 +5,7 @@
 (({ interview: app, storage }) => {
   /** The drafts that the browser refused to store. @type {Map<string, string>} */
   const unsaved = new Map();
+  addEventListener("beforeunload", (event) => unsaved.size > 0 && event.preventDefault());
 
   // A newer version's interviews can't be listed, so a new interview may get the id of one of them.
   const local = () => {
@@ -46,6 +47,8 @@
       },
       watch(name, listener, signal) {
         addEventListener("storage", ({ key }) => key === prefix + name && listener(drafts.get(name)), { signal });
+        // A page in the back/forward cache misses those events.
+        addEventListener("pageshow", ({ persisted }) => persisted && listener(drafts.get(name)), { signal });
       },
       isSaved: () => unsaved.size === 0,
     };

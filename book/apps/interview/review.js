@@ -50,12 +50,18 @@
   app.review = (review, drafts, signal) => {
     const draftName = `ticks/${review.dimension}`;
     const covered = () => boxes.filter((box) => box.checked).map((box) => box.value);
-    const boxes = review.points.map(({ id }) =>
+    const boxes = review.points.map(({ id }, at) =>
       element("input", {
         type: "checkbox",
         value: id,
         disabled: !!review.unanswered,
-        onchange: () => drafts.set(draftName, covered()),
+        onchange() {
+          // Another tab may have changed the other boxes.
+          const { checked } = boxes[at];
+          tick(drafts.get(draftName) ?? covered());
+          boxes[at].checked = checked;
+          drafts.set(draftName, covered());
+        },
       }),
     );
     /** @param {string[] | undefined} ids */

@@ -28,7 +28,8 @@
         spellcheck: false,
       });
       input.setAttribute("aria-describedby", `iv-${id}-hint`);
-      input.oninput = () => room.drafts.set("estimates", values());
+      input.oninput = () =>
+        room.drafts.set("estimates", { ...room.drafts.get("estimates"), [input.name]: input.value });
       input.onkeydown = ({ key }) => {
         if (key !== "Enter") return;
         const next = inputs[inputs.indexOf(input) + 1];

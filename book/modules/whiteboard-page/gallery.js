@@ -61,7 +61,7 @@ export async function showGallery(board, library, examples, open) {
   /** @param {Error} error */
   const fail = (error) => Object.assign(alert, { textContent: error.message });
 
-  const saved = await library.list().catch((error) => void fail(error));
+  const saved = await library.list(fail).catch((error) => void fail(error));
   const cards = (saved ?? []).map(({ name, text, version, saved_ms }) => {
     const when = new Date(saved_ms).toLocaleDateString("en-US", { month: "short", day: "numeric" });
     const made = card(name, `Saved ${when}`, () => open({ name, text, version }));

@@ -2,112 +2,136 @@
 // because that log only grows. An example or a link becomes a design of its own when it is first changed.
 import { kvorum } from "../kvorum.js";
 
-/** Earlier releases stored only the first key, whose value is the text. */
-const [DRAFT_KEY, DRAFT_INFO_KEY] = ["whiteboard/draft", "whiteboard/draft-info"];
 const SAVE_PAUSE_MS = 20_000;
-const EARLIER_DRAFT_NAME = "My design";
 
 /** @typedef {{ name: string, text: string, version: string, saved_ms: number }} SavedDesign */
 /**
- * The design on the board. It has no `version` until it has been saved.
- * @typedef {{ name: string, text: string, version?: string, isUnsaved?: boolean }} OpenDesign
+ * The design on the board, as this tab last stored it. A copy is one that parted from another tab's draft.
+ * @typedef {{ name: string, text: string, isCopy?: boolean } & Partial<DrawingDraft>} OpenDesign
  */
 
-/** @returns {Promise<OpenDesign | undefined>} */
+/** @returns {Promise<SavedDesign[]>} */
+const savedDesigns = async () => (await kvorum.study("designs")).designs;
+
+/** Returns the design that this tab had before a reload, or else the latest one. @returns {Promise<OpenDesign | undefined>} */
 export async function readDraft() {
-  const [text, info] = await Promise.all(
-    [DRAFT_KEY, DRAFT_INFO_KEY].map((it) => kvorum.storage.get(it).catch(() => undefined)),
-  );
-  return typeof text === "string" ? { ...(info ?? { name: EARLIER_DRAFT_NAME, isUnsaved: true }), text } : undefined;
+  await kvorum.load("apps/study/drawings.js");
+  const drafts = await kvorum.drawings.list();
+  const own = drafts.find(({ key }) => key === history.state?.draft);
+  // Another tab may have a later version of a saved design.
+  const draft = own?.isUnsaved ? own : drafts.findLast((it) => !own || (it.version && it.name === own.name));
+  return draft && { ...draft };
 }
 
-/**
- * @param {OpenDesign} current @param {OpenDesign | undefined} draft The stored draft, which may be another design.
- * @param {{ onUpdate(): void, onError(error: Error): void }} listeners
- */
-export function createLibrary(current, draft, { onUpdate, onError }) {
-  const inTurn = kvorum.queue();
+/** @param {OpenDesign} current @param {{ onUpdate(): void, onError(error: Error): void }} listeners */
+export function createLibrary(current, { onUpdate, onError }) {
+  const { storage, drawings } = kvorum;
+  // The progress log has its own queue, so an edit never waits for it.
+  const [inTurn, savesInTurn] = [kvorum.queue(), kvorum.queue()];
   let timer = 0;
 
-  /** Writes a design to the progress log. It never replaces another design. @param {OpenDesign} design */
-  const commit = async (design) => {
-    if (!design.isUnsaved) return;
-    const { name, text, version } = design;
-    const { design: saved } = await kvorum.study("save-design", {
-      name,
-      text,
-      ...(version ? { version } : { is_new: true }),
-    });
-    Object.assign(design, { name: saved.name, version: saved.version, isUnsaved: design.text !== text });
+  const show = () => {
+    if (history.state?.draft !== current.key) history.replaceState({ draft: current.key }, "");
     onUpdate();
   };
-  /** Makes a design the stored draft, but only after the one before it is safe. @param {OpenDesign} design */
-  const keep = async (design) => {
-    if (draft && draft !== design) await commit(draft);
-    draft = design;
-    const { text, ...info } = design;
-    await Promise.all([kvorum.storage.set(DRAFT_KEY, text), kvorum.storage.set(DRAFT_INFO_KEY, info)]);
+  /** Takes the name and the version that any tab has saved this design under. @param {OpenDesign} design @param {DrawingDraft} stored */
+  const adopt = (design, stored) => {
+    if (stored.name !== design.name && (design.version || design.isCopy))
+      onError(new Error(`This design changed in another tab, so this tab's version is saved as “${stored.name}”.`));
+    Object.assign(design, stored);
   };
-  const save = () => {
-    const design = current;
-    clearTimeout(timer);
-    return inTurn(async () => {
-      const pending = design.isUnsaved ? design : draft;
-      if (!pending?.isUnsaved) return;
-      await commit(pending);
-      await keep(pending);
+  /** Stores a change, in a copy if another tab has changed the draft. @param {OpenDesign} design @param {Partial<DrawingDraft>} change */
+  const keep = (design, change) =>
+    inTurn(async () => {
+      let isStale = false;
+      const changed = () => ({ ...Object.assign(design, change, { used_ms: Date.now() }) });
+      design.key ??= drawings.newKey();
+      await storage.keep(design.key, (stored) => {
+        isStale = !!stored && stored.text !== design.text;
+        if (isStale) return stored;
+        if (stored) adopt(design, stored);
+        return changed();
+      });
+      if (isStale) {
+        Object.assign(design, { key: drawings.newKey(), version: undefined, isCopy: true });
+        await storage.keep(design.key, changed);
+        saveAfter(0);
+      }
+      show();
     });
+  const refresh = () =>
+    inTurn(async () => {
+      const design = current;
+      const stored = design.key && (await storage.get(design.key));
+      if (stored?.text === design.text) adopt(design, stored);
+      // The tab that continued this draft saves it.
+      else design.isUnsaved &&= !stored;
+      show();
+    });
+  storage.onChange((key) => key === current.key && refresh());
+
+  const save = () =>
+    savesInTurn(async () => {
+      clearTimeout(timer);
+      await refresh();
+      // The draft is gone if the learner has cleared the site's data.
+      if (current.isUnsaved && !(await storage.get(current.key ?? ""))) await keep(current, {});
+      await drawings.saveAll().finally(refresh);
+    });
+  /** @param {number} pauseMs */
+  const saveAfter = (pauseMs) => {
+    clearTimeout(timer);
+    timer = window.setTimeout(() => save().catch(onError), pauseMs);
   };
   document.addEventListener("visibilitychange", () => {
     if (!document.hidden) return;
-    // Safari freezes a page that the user leaves, and its open transaction would block the next page's answers. A frozen
-    // page runs no timers, and its draft is already stored.
-    if (kvorum.live) save().catch(onError);
-    else setTimeout(() => save().catch(onError));
+    // A closing tab has time for one request. Safari freezes a page that the user leaves, and its open transaction would
+    // block the next page's answers. A frozen page runs no timers, and its draft is already stored.
+    if (kvorum.live)
+      savesInTurn(() => drawings.save(/** @type {DrawingDraft} */ (current)).then(refresh)).catch(onError);
+    else saveAfter(0);
   });
+  // That request may have succeeded unseen. Repeating it before the next edit gets its version, which avoids a copy.
+  saveAfter(kvorum.live ? 0 : SAVE_PAUSE_MS);
+  refresh();
 
   return {
     current: () => current,
     /** @param {string} text */
     change(text) {
-      const design = Object.assign(current, { text, isUnsaved: true });
-      inTurn(() => keep(design)).catch(onError);
-      clearTimeout(timer);
-      timer = window.setTimeout(() => save().catch(onError), SAVE_PAUSE_MS);
+      keep(current, { text, isUnsaved: true }).catch(onError);
+      saveAfter(SAVE_PAUSE_MS);
     },
     /** Saves the current design, and switches to another. @param {OpenDesign} design */
     async open(design) {
-      await save();
+      await save().catch((error) => (current.isUnsaved ? Promise.reject(error) : onError(error)));
       current = design;
-      onUpdate();
-      if (design.version) await inTurn(() => keep(design));
+      show();
+      if (design.version) await keep(design, {});
     },
     /** @param {string} name */
-    async rename(name) {
+    rename(name) {
       const design = current;
-      await inTurn(async () => {
-        if (design.version) {
-          const { design: renamed } = await kvorum.study("rename-design", { name: design.name, to: name });
-          Object.assign(design, { name: renamed.name, version: renamed.version });
-        } else Object.assign(design, { name, isUnsaved: true });
-        await commit(design);
-        await keep(design);
-      });
+      return savesInTurn(async () => {
+        // If another tab has saved a later version, that one keeps the old name.
+        const own = design.version && (await savedDesigns()).find((it) => it.version === design.version);
+        if (own) {
+          const { design: renamed } = await kvorum.study("rename-design", { name: own.name, to: name });
+          await keep(design, { name: renamed.name, version: renamed.text === own.text ? renamed.version : undefined });
+        } else await keep(design, { name, version: undefined, isUnsaved: true });
+      }).then(save);
     },
     /** @param {string} name */
-    remove: (name) =>
-      inTurn(async () => {
-        await kvorum.study("delete-design", { name });
-        // The drawing stays on the board, and is saved again only if it changes.
-        if (current.version && current.name === name) current.version = undefined;
-        if (draft?.name !== name) return;
-        draft = undefined;
-        await Promise.all([DRAFT_KEY, DRAFT_INFO_KEY].map((it) => kvorum.storage.remove(it)));
-      }),
-    /** @returns {Promise<SavedDesign[]>} */
-    async list() {
-      await save();
-      return (await kvorum.study("designs")).designs;
+    async remove(name) {
+      await kvorum.study("delete-design", { name });
+      await Promise.all((await drawings.list()).filter((it) => it.name === name).map(drawings.forget));
+      // The drawing stays on the board, and is saved again only if it changes.
+      if (current.name === name) current.version = undefined;
+    },
+    /** A draft that can't be saved doesn't hide the list. @param {(error: Error) => unknown} onUnsaved */
+    async list(onUnsaved) {
+      await save().catch(onUnsaved);
+      return savedDesigns();
     },
   };
 }

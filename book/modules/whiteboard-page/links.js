@@ -23,5 +23,6 @@ export function linkedDesign() {
 
 /** Removes a link's design from the address, so that a reload shows the learner's own work. */
 export function forgetLink() {
-  if (/^#(design|file)=/.test(location.hash)) history.replaceState(null, "", location.pathname + location.search);
+  if (/^#(design|file)=/.test(location.hash))
+    history.replaceState(history.state, "", location.pathname + location.search);
 }

@@ -53,7 +53,7 @@ async function start() {
   };
   const first = examples.find((/** @type {{ id: string }} */ it) => it.id === FIRST_EXAMPLE);
   const example = { name: first.title, text: first.text };
-  const library = createLibrary((await linked()) ?? draft ?? example, draft, { onUpdate: showName, onError: fail });
+  const library = createLibrary((await linked()) ?? draft ?? example, { onUpdate: showName, onError: fail });
   name.onkeydown = ({ key }) => {
     if (key === "Enter") board?.focus();
   };

@@ -390,6 +390,13 @@ export async function mountBoard(options) {
   const isOwnGesture = attachGestures(board);
   const showImport = attachTransfer(board);
   attachKeys(board, toolbar.add);
+  /** Warns if an edit hasn't reached the host yet. A field commits its text when it loses the focus. @param {Event} event */
+  const warn = (event) => {
+    if (root.contains(document.activeElement)) canvas.focus();
+    drawer.source.send();
+    if (design.isBusy()) event.preventDefault();
+  };
+  if (options.onChange) addEventListener("beforeunload", warn, { signal: lifetime.signal });
 
   /** @param {string} id */
   const select = (id) => {

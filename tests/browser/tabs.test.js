@@ -1,0 +1,151 @@
+// Drafts in several tabs: a closed or stale tab must not lose work. exercise.test.js covers two editors of one exercise.
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { box, closeSettings, control, linkTo, openSettings, press } from "./boards.js";
+import { host, staticSite } from "./programs.js";
+import { folder, open } from "./served.js";
+
+const site = await host(staticSite(folder));
+after(site.close);
+
+/** This design has no client, so an edit starts no run. */
+const linkNamed = (title) => linkTo(`title = "${title}"\n[boxes]\ndb = { kind = "store" }\n`);
+/** Returns whether the page would ask before it closes. */
+const warns = (page) => page.evaluate(() => !dispatchEvent(new Event("beforeunload", { cancelable: true })));
+const stored = (page) => page.waitForFunction(() => dispatchEvent(new Event("beforeunload", { cancelable: true })));
+const typeLabel = async (page, text, id = "db") => {
+  await openSettings(page, id);
+  await control(page, "textbox", "Name").fill(text);
+};
+const label = async (page, text, id = "db") => {
+  await typeLabel(page, text, id);
+  await closeSettings(page);
+  await stored(page);
+};
+const shows = (page, hasText) => box(page, "db").filter({ hasText }).waitFor();
+
+/** Opens a tab that hears nothing from the others, like one that the browser has suspended. */
+const staleTab = async (page, address = page.url()) => {
+  const tab = await page.context().newPage();
+  await tab.addInitScript(() => {
+    Object.defineProperty(BroadcastChannel.prototype, "onmessage", { set() {} });
+    addEventListener("storage", (event) => event.stopImmediatePropagation());
+  });
+  await tab.goto(new URL(address, page.url()).href);
+  return tab;
+};
+
+/** Exports the progress, and returns the designs whose names match, each with its edit. */
+const exportedDesigns = async (page, pattern) => {
+  await page.evaluate(() => window.kvorum.ledger.download());
+  const { designs } = await page.evaluate(() => window.kvorum.study("designs"));
+  return designs.flatMap(({ name, text }) => (pattern.test(name) ? `${name}: ${text.match(/Edit \w+/)}` : [])).sort();
+};
+
+const fillStorage = (page) =>
+  page.evaluate(() => {
+    IDBObjectStore.prototype.put = Storage.prototype.setItem = () => {
+      throw new DOMException("The quota has been exceeded.", "QuotaExceededError");
+    };
+  });
+
+const onPage = (title, address, body) =>
+  test(title, async (context) => {
+    const { page, wrong, close } = await open(address, { serviceWorkers: "block" });
+    context.after(close);
+    page.context().on("weberror", (it) => wrong.push(String(it.error())));
+    await body(page);
+    assert.deepEqual(wrong, []);
+  });
+
+for (const [mode, home] of Object.entries({ "static site": site.home, "kvorum learn": "" }))
+  onPage(`${mode}: designs survive a closed tab and a stale one`, home + linkNamed("Tuesday"), async (page) => {
+    const closed = await staleTab(page, linkNamed("Monday"));
+    await typeLabel(closed, "Edit A");
+    assert.ok(await warns(closed), "the field's text isn't stored yet");
+    await stored(closed);
+    await closed.close();
+    await label(page, "Edit B");
+    assert.deepEqual(await exportedDesigns(page, /day/), ["Monday: Edit A", "Tuesday: Edit B"]);
+
+    const stale = await staleTab(page, "whiteboard.html");
+    await shows(stale, "Edit B");
+    await label(page, "Edit C");
+    await label(stale, "Edit D");
+    await stale.getByText("this tab's version is saved as “Tuesday (2)”").waitFor();
+    await page.reload();
+    await shows(page, "Edit C");
+
+    await press(stale, "Dismiss");
+    await press(stale, "Designs");
+    await stale.getByRole("button", { name: /^Tuesday Saved/ }).click();
+    await shows(stale, "Edit C");
+    await label(page, "Edit E");
+    await exportedDesigns(page, /day/);
+    await control(stale, "textbox", "Design name").fill("Friday");
+    await label(stale, "Edit F");
+    await press(stale, "Designs");
+    await stale.getByRole("button", { name: /^Friday/ }).waitFor();
+    const expected = ["Friday: Edit F", "Monday: Edit A", "Tuesday (2): Edit D", "Tuesday: Edit E"];
+    assert.deepEqual(await exportedDesigns(page, /day/), expected);
+  });
+
+// The drafts of challenges and interviews use the same code in both modes.
+onPage(
+  "a challenge keeps the drawing that a stale tab replaces",
+  "challenges.html?challenge=power-failure",
+  async (page) => {
+    const stale = await staleTab(page);
+    await box(stale, "db").waitFor();
+    await label(page, "Edit A");
+    await label(stale, "Edit B");
+    await stale.getByText("Another tab had different edits").waitFor();
+    await stale.close();
+    await shows(page, "Edit B");
+    await label(page, "Edit C");
+    assert.deepEqual(await exportedDesigns(page, /power/), ["The power fails (other version): Edit A"]);
+
+    // Passing the previous challenge again changes the design that a challenge opens with.
+    await page.evaluate(() =>
+      window.kvorum.storage.update("challenge/power-failure/0", (it) => ({ ...it, opening: "" })),
+    );
+    await page.reload();
+    await page.getByText("Your earlier draft started from a different design").waitFor();
+    assert.match(`${await exportedDesigns(page, /power/)}`, /Edit C/);
+
+    await fillStorage(page);
+    await typeLabel(page, "Edit D");
+    await closeSettings(page);
+    await page.locator(".challenge").getByText("storage is full").waitFor();
+    assert.ok(await warns(page));
+  },
+);
+
+onPage("an interview keeps the answers and drawings of both tabs", "interview.html?scenario=cart", async (page) => {
+  const field = (tab) => control(tab, "textbox", "Your answer");
+  await press(page, "Start");
+  await press(page, "Add cache");
+  await stored(page);
+  const stale = await staleTab(page);
+  await box(stale, "cache").waitFor();
+  await label(page, "Edit A", "cache");
+  await field(page).fill("First");
+  await stale.waitForFunction(() => Object.values(localStorage).includes('"First"'));
+  await page.close();
+  await field(stale).fill("Second");
+  assert.equal(await field(stale).inputValue(), "First\nSecond");
+  await label(stale, "Edit B", "cache");
+  await stale.getByText("Another tab had different edits").waitFor();
+  assert.deepEqual(await exportedDesigns(stale, /^Interview/), ["Interview cart-1 (other version): Edit A"]);
+  await fillStorage(stale);
+  await field(stale).fill("Third");
+  assert.ok(await warns(stale));
+});
+
+onPage("an exercise that can't be stored warns before it closes", `${site.home}exercises.html#hunt-3`, async (page) => {
+  await page.locator(".workspace").getByRole("textbox").click();
+  await fillStorage(page);
+  await page.keyboard.insertText("# Mine");
+  await page.getByText("Not saved: copy your code").waitFor();
+  assert.ok(await warns(page));
+});
