@@ -13,7 +13,9 @@ use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use axum::routing::post;
 use kvorum_lessons::interview::calls::{self, CALLS, JournalChange, StoredJournal};
-use kvorum_lessons::interview::internal::{IMPORT_BYTES_MAX, run_cancelable};
+use kvorum_lessons::interview::internal::{
+    IMPORT_BYTES_MAX, check_design_file_version, run_cancelable,
+};
 use kvorum_lessons::interview::journal::{DESIGN, FOLDER, Journal, REPORT};
 use kvorum_lessons::interview::transcript::Event;
 use kvorum_quiz::{Clock as _, SystemClock};
@@ -110,6 +112,7 @@ impl Interviews {
         let journal = journal
             .map_or_else(|| Journal::create(&self.root, &change.id), Ok)
             .map_err(save_failed_error)?;
+        check_design_file_version(&journal).map_err(save_failed_error)?;
         if !change.progress.is_empty() {
             self.answers
                 .with_database(|record| change.progress.save(record))

@@ -7,7 +7,8 @@ use anstyle::Style;
 use kvorum::live::read_text;
 use kvorum::live::text::{self, TextError};
 use kvorum_design::internal::{
-    DesignDocument, DesignDrawing, DrawingFormat, IMPORT_BYTES_MAX, ImportedDesign, import_drawing,
+    DesignDocument, DesignDrawing, DrawingFormat, IMPORT_BYTES_MAX, ImportedDesign,
+    check_graph_version, import_drawing,
 };
 
 use crate::console::terminal::Terminal;
@@ -75,6 +76,7 @@ impl DesignInput {
                 imported: Some(imported),
             });
         }
+        check_graph_version(&text).map_err(|it| invalid_file_error(path, &[it.message]))?;
         match text.len() > FILE_BYTES_MAX {
             true => Err(too_long_error(path, FILE_BYTES_MAX)),
             false => Ok(Self {

@@ -1,6 +1,6 @@
 //! Carries the learner's design from one challenge to the next.
 
-use kvorum_design::internal::{DesignDrawing, DrawnBox, find_preset};
+use kvorum_design::internal::{DesignDrawing, DrawnBox, check_graph_version, find_preset};
 use serde::Serialize;
 
 use crate::challenge::{DesignChallenge, without_workload};
@@ -25,7 +25,7 @@ pub enum DesignOrigin {
 pub struct OpeningDesign {
     pub text: String,
     pub origin: DesignOrigin,
-    /// A sentence for each setting of the learner's design that the challenge replaced.
+    /// A sentence for each setting of the learner's design that the challenge replaced, or about a design that is too new.
     pub changes: Vec<String>,
 }
 
@@ -35,6 +35,7 @@ impl DesignChallenge {
     #[must_use]
     pub fn opening_design(&self, earlier: Option<&str>) -> OpeningDesign {
         let earlier = earlier.filter(|_| self.round == 0);
+        let newer = earlier.and_then(|it| check_graph_version(it).err());
         let earlier = earlier.and_then(|it| DesignDrawing::parse(it).ok());
         let candidates = earlier.iter().flat_map(|it| {
             [
@@ -59,7 +60,9 @@ impl DesignChallenge {
         OpeningDesign {
             text: self.with_workload(&self.start).to_toml(),
             origin: DesignOrigin::Start,
-            changes: Vec::new(),
+            changes: Vec::from_iter(
+                newer.map(|it| format!("Your earlier design wasn't carried over: {it}.")),
+            ),
         }
     }
 

@@ -6,6 +6,7 @@ use toml::{Table, Value};
 
 use crate::drawing::{DesignDrawing, DrawingError};
 use crate::file::{key, parse_table, quoted};
+use crate::version::check_graph_version;
 
 /// The entries of a file that have no effect on a run.
 pub(crate) const PRESENTATION: [&str; 4] = ["title", "description", "layout", "notes"];
@@ -55,6 +56,7 @@ fn parse_note(value: &Value) -> Option<DrawnNote> {
 impl DesignDocument {
     /// Parses a file. It checks only the file's structure, as [`DesignDrawing::parse`] does.
     pub fn parse(text: &str) -> Result<Self, DrawingError> {
+        check_graph_version(text)?;
         let table = parse_table(text)?;
         let drawing = DesignDrawing::from_table(&table, text)?;
         Self::with_presentation(drawing, &table).map_err(DrawingError::new)

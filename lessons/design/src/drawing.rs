@@ -22,6 +22,8 @@ pub type WrittenSettings = BTreeMap<String, String>;
 /// A design that hasn't been checked yet. [`DesignDrawing::read`] turns it into a graph that can run.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct DesignDrawing {
+    /// The format version, if the file states one.
+    pub version: Option<i64>,
     pub scenario: Option<String>,
     pub claims: Vec<String>,
     pub boxes: Vec<DrawnBox>,

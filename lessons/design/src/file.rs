@@ -7,6 +7,7 @@ use toml::{Table, Value};
 use crate::document::{DesignDocument, PRESENTATION};
 use crate::drawing::{DesignDrawing, DrawingError, DrawnArrow, DrawnBox, WrittenSettings};
 use crate::setting::suggest;
+use crate::version::{VERSION_KEY, check_graph_version, parse_version};
 
 const LISTS: [&str; 3] = ["arrows", "claims", "scenario"];
 const SECTIONS: [&str; 4] = ["boxes", "operations", "workload", "regions"];
@@ -23,13 +24,15 @@ const ARROW_HEADS: [(&str, bool); 8] = [
 ];
 
 impl DesignDrawing {
-    /// Returns whether a design file lists boxes and arrows, as opposed to the sections of a single store.
+    /// Returns whether a design file lists boxes and arrows, as opposed to the sections of a single store. A file
+    /// with a newer version counts, whatever its entries are called.
     #[must_use]
     pub fn is_graph_file(text: &str) -> bool {
         let table = DeTable::parse_recoverable(text).0.into_inner();
         table
             .keys()
             .any(|key| matches!(key.get_ref().as_ref(), "boxes" | "arrows"))
+            || check_graph_version(text).is_err()
     }
 
     /// Parses a file. It checks only the file's structure, so an unfinished drawing can be shown and edited.
@@ -71,6 +74,7 @@ impl DesignDrawing {
                 .ok_or_else(|| format!("write it as a section, [{name}]"))
         };
         match name {
+            VERSION_KEY => self.version = Some(parse_version(value)?),
             "scenario" => self.scenario = Some(scalar_text(value)?),
             "claims" => self.claims = text_list(value)?,
             "arrows" => {
@@ -108,7 +112,8 @@ impl DesignDrawing {
             _ if PRESENTATION.contains(&name) => {}
             "regions" => self.regions = flatten(section()?)?,
             _ => {
-                let advice = suggest(name, &[&LISTS[..], &SECTIONS, &PRESENTATION].concat());
+                let known = [&LISTS[..], &SECTIONS, &PRESENTATION, &[VERSION_KEY]];
+                let advice = suggest(name, &known.concat());
                 return Err(format!(
                     "a file with [boxes] has no such entry, and each box has its own settings; {advice}"
                 ));
@@ -155,7 +160,8 @@ impl DesignDrawing {
         let list = |name: &str, items: &[String]| {
             (!items.is_empty()).then(|| format!("{name} = {}", Value::from(items.to_vec())))
         };
-        let mut lines = Vec::from_iter(self.scenario.as_ref().map(|it| assignment("scenario", it)));
+        let mut lines = Vec::from_iter(self.version.map(|it| format!("{VERSION_KEY} = {it}")));
+        lines.extend(self.scenario.as_ref().map(|it| assignment("scenario", it)));
         lines.extend(list("claims", &self.claims));
         lines.push("arrows = [".to_owned());
         for DrawnArrow { from, to, settings } in &self.arrows {

@@ -38,6 +38,7 @@ mod options;
 mod preset;
 mod read;
 mod setting;
+mod version;
 
 /// The interface for Kvorum's other crates. It can change in any release.
 #[doc(hidden)]
@@ -56,4 +57,5 @@ pub mod internal {
     pub use crate::options::*;
     pub use crate::preset::{BoxPreset, StorePart, find_preset, presets};
     pub use crate::setting::{OptionRange, OptionSpec};
+    pub use crate::version::check_graph_version;
 }

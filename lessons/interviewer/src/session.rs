@@ -56,9 +56,7 @@ impl Session {
     /// unknown, or the journal has a newer version than this release supports.
     #[must_use]
     pub fn from_entries(entries: Vec<Entry>) -> Option<Self> {
-        if RulesVersion::decode(&entries) > RulesVersion::CURRENT {
-            return None;
-        }
+        crate::internal::check_journal_version("", &entries).ok()?;
         let began = entries.iter().find_map(|entry| match &entry.event {
             Event::Began {
                 scenario,

@@ -82,6 +82,10 @@ fn refused_interview_calls_have_a_status_and_store_nothing() {
         let (status, reply) = server.post(&format!("/api/interview/{name}"), &sent);
         assert_eq!(status, expected, "{name}: {reply}");
     }
+    let (journal, _) = Journal::stored(&root).pop().unwrap();
+    journal.write(DESIGN, "version = 2\n").unwrap();
+    let (_, reply) = server.post("/api/interview/say", &json!({ "text": "Hello." }));
+    assert!(reply.to_string().contains("newer Kvorum"), "{reply}");
     assert_eq!(entries(), before);
 }
 

@@ -22,7 +22,7 @@ mod review;
 use std::io::Write as _;
 use std::path::Path;
 
-use kvorum_lessons::interview::internal::check_journal_version;
+use kvorum_lessons::interview::internal::{check_design_file_version, check_journal_version};
 use kvorum_lessons::interview::journal::{DESIGN, FOLDER, Journal};
 use kvorum_lessons::interview::phase::{Length, Level};
 use kvorum_lessons::interview::scenario::{self, Scenario};
@@ -119,6 +119,7 @@ pub fn interview(
                 (journal, session, true)
             }
         };
+        check_design_file_version(&journal).map_err(Stop::Environment)?;
         if let Some((_, text)) = &design {
             write_file(&journal.path(DESIGN), text)?;
         }

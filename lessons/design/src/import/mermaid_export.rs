@@ -9,6 +9,7 @@ use crate::drawing::{DrawingError, NAME_CHARACTERS_MAX, WrittenSettings};
 use crate::file::quoted;
 use crate::options::{ArrowOptions, BehaviorKind};
 use crate::preset::find_preset;
+use crate::version::check_graph_version;
 
 /// The start of each comment that holds a line of the record, which is a design file.
 pub(super) const RECORD_PREFIX: &str = "%% kvorum:";
@@ -140,6 +141,7 @@ impl DesignDocument {
 
 /// Gives the shapes, links and notes of a sketch what the record says about them.
 pub(super) fn apply_record(sketch: &mut Sketch, text: &str) -> Result<(), DrawingError> {
+    check_graph_version(text)?;
     let mut record = DesignDocument::parse(text).map_err(|error| {
         DrawingError::new(format!("the \"{RECORD_PREFIX}\" comments must form a design file; counting only those lines, {error}"))
     })?;

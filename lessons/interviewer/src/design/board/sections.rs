@@ -3,6 +3,7 @@
 //! The sections decide which boxes exist. Older drawings have boxes without sections, and no `version`. In those, each
 //! box implies its section.
 
+use kvorum_design::internal::check_graph_version;
 use toml::{Table, Value};
 
 use super::graph::{BoardGraph, BoxKind};
@@ -26,6 +27,10 @@ pub(super) const COMPONENTS: [BoxKind; 9] = [
 
 /// Rejects a design file from a newer release, whose drawing would be misread, and then overwritten by the next edit.
 pub(in crate::design) fn check_version(text: &str) -> Result<(), Problem> {
+    check_graph_version(text).map_err(|newer| Problem {
+        line: system::find_setting_line_number(text, "version").unwrap_or(1),
+        message: newer.message,
+    })?;
     let file: Table = toml::from_str(text).unwrap_or_default();
     match file
         .get("board")
