@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import timedelta
 from os import PathLike
 from types import GenericAlias, TracebackType
-from typing import Any, ClassVar, Generic, Literal, Self, TypedDict, TypeVar, final
+from typing import Any, ClassVar, Generic, Literal, Self, TypedDict, TypeVar, final, overload
 
 from kvorum import parts
 from kvorum.data_services import BlobsHandle, IndexesHandle, MigrationHandle, StreamHandle, TransactionsHandle
@@ -977,10 +977,22 @@ class Cluster:
         ranges are moving, ``coming`` lists the members of the pending topology; otherwise it is None. Each member is a
         dict with the keys ``node``, ``zone`` and ``weight``.
         """
+    @overload
+    def kill(self, node: str) -> None:
+        """Crashes nodes immediately. Writes that they had not fsynced may be torn."""
+    @overload
     def kill(self, *nodes: str) -> None:
         """Crashes nodes immediately. Writes that they had not fsynced may be torn."""
+    @overload
+    def restart(self, node: str) -> None:
+        """Restarts killed nodes, which recover their state from disk."""
+    @overload
     def restart(self, *nodes: str) -> None:
         """Restarts killed nodes, which recover their state from disk."""
+    @overload
+    def wipe(self, node: str) -> None:
+        """Erases the nodes' disks, killing the nodes first if they are up. They have no data when they restart."""
+    @overload
     def wipe(self, *nodes: str) -> None:
         """Erases the nodes' disks, killing the nodes first if they are up. They have no data when they restart."""
     def pause(self, node: str, seconds: float | timedelta) -> None:

@@ -94,6 +94,7 @@ use crate::NodeId;
 use crate::causal::{Cell, Relation, VersionVector};
 
 pub use crate::compat::aliases::check::{behind, cas_told, scanned, sessions, unambiguous};
+pub use crate::compat::first_release::check::{Event, Figure};
 
 /// The cells stored on each node's disk, by node and key.
 pub type Disks = BTreeMap<NodeId, BTreeMap<Bytes, Cell>>;
