@@ -185,48 +185,69 @@ const assertBoard = async (page, { text, cells }) => {
   );
 };
 
-// That site wrote the fixtures of the next two tests, with what it showed at the time. Its learner took the steps of
+// Each site wrote its fixtures for the next two tests, with what it showed at the time. Its learner took the steps of
 // journey.test.js, drew a design, and started an interview and lesson 5. Never regenerate them with a later release.
-onPage(
-  "everything that the site of 3c2402d7 stored is still there",
-  async (page) => {
-    const released = fixture("storage-3c2402d7");
-    await page.clock.setSystemTime(released.saved_ms);
-    await writeStorage(page, released);
-    const shows = (selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
+for (const release of ["3c2402d7", "39ab512e"]) {
+  onPage(
+    `everything that the site of ${release} stored is still there`,
+    async (page) => {
+      const released = fixture(`storage-${release}`);
+      await page.clock.setSystemTime(released.saved_ms);
+      await writeStorage(page, released);
+      const shows = (selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
 
-    await page.goto(`${site.home}learn.html`);
-    await shows(".lesson-list a.is-finished", "Replication");
-    await shows(".course-status", "Continue lesson 5");
-    assert.equal((await study(page, "export")).text, released.exported);
+      await page.goto(`${site.home}learn.html`);
+      await shows(".lesson-list a.is-finished", "Replication");
+      await shows(".course-status", "Continue lesson 5");
+      assert.equal((await study(page, "export")).text, released.exported);
+      assert.deepEqual((await study(page, "designs")).designs, released.designs ?? []);
 
-    await page.goto(`${site.home}exercises.html`);
-    await page.locator('[id="2.2"] .passed').click();
-    await shows(".editor", "while arrival < buckets:");
+      await page.goto(`${site.home}exercises.html`);
+      await page.locator('[id="2.2"] .passed').click();
+      await shows(".editor", "while arrival < buckets:");
 
-    await page.goto(`${site.home}whiteboard.html`);
-    await assertBoard(page, released.whiteboard);
+      await page.goto(`${site.home}whiteboard.html`);
+      await assertBoard(page, released.whiteboard);
 
-    await page.goto(`${site.home}interview.html`);
-    await page.getByRole("link", { name: /^Continue: / }).click();
-    await assertBoard(page, released.interview.board);
-    assert.deepEqual(await page.locator(".talk :is(.you, .interviewer) p").allTextContents(), released.interview.talk);
-    await page.getByRole("button", { name: "Answer", exact: true }).click();
-    await shows(".talk .you", "An unfinished thought");
-  },
-  `${site.home}practice.html`,
-);
+      // Since 39ab512e, the learner also left a saved design and a second challenge with unsaved edits.
+      if (released.challenge) {
+        await page.getByRole("button", { name: "Designs", exact: true }).click();
+        await shows("dialog button", released.designs[0].name);
+        const texts = (await study(page, "designs")).designs.map(({ text }) => text);
+        assert.ok(texts.includes(released.whiteboard.text));
+        assert.equal(texts.length, released.designs.length, "the draft updates its design, and isn't a copy");
 
-const SHARED = fixture("whiteboard-link-3c2402d7");
-onPage(
-  "a whiteboard link from 3c2402d7 opens with its drawing, its claims and its fault",
-  async (page) => {
-    await assertBoard(page, SHARED.board);
-    assert.match(await page.locator(".wb-event").innerText(), /cache restarts/i);
-    assert.match(await page.locator(".wb-checks").innerText(), /no acknowledged put is lost/i);
-  },
-  site.home + SHARED.link,
-);
+        await page.goto(`${site.home}challenges.html?challenge=double-charge`);
+        await assertBoard(page, released.challenge);
+        assert.equal((await study(page, "challenge-list")).statuses["power-failure"], "passed");
+        await page.getByRole("button", { name: "Run the design", exact: true }).click();
+        await shows(".challenge-hint", "Hint 1");
+      }
+
+      await page.goto(`${site.home}interview.html`);
+      await page.getByRole("link", { name: /^Continue: / }).click();
+      await assertBoard(page, released.interview.board);
+      assert.deepEqual(
+        await page.locator(".talk :is(.you, .interviewer) p").allTextContents(),
+        released.interview.talk,
+      );
+      await page.getByRole("button", { name: "Answer", exact: true }).click();
+      await shows(".talk .you", "An unfinished thought");
+    },
+    `${site.home}practice.html`,
+  );
+
+  const shared = fixture(`whiteboard-link-${release}`);
+  onPage(
+    `a whiteboard link from ${release} opens with its drawing, its claims and its fault`,
+    async (page) => {
+      await assertBoard(page, shared.board);
+      assert.match(await page.locator(".wb-event").innerText(), /cache restarts/i);
+      assert.match(await page.locator(".wb-checks").innerText(), /no acknowledged put is lost/i);
+    },
+    site.home + shared.link,
+  );
+}
 
 onPage(
   "storage of a newer format is refused and left unchanged",

@@ -1,10 +1,10 @@
 """A project that an earlier release served keeps its data, and runs with the protocol library of that release.
 
-The archive was made by running this file with that release's executable:
+Each archive was made by running this file with that release's executable:
 
     KVORUM=/path/to/kvorum .venv/bin/python tests/live/test_project_upgrade.py tests/live/fixtures/RELEASE
 
-Never regenerate it with a later release. Add an archive for that release instead.
+Never regenerate one with a later release. Add an archive for that release instead.
 """
 
 import os
@@ -21,9 +21,10 @@ from test_raft_operations import succeeds
 from test_upgrade import FIXTURES
 
 
-def test_a_released_project_cluster_has_all_data(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize("release", ["3c2402d7", "39ab512e"])
+def test_a_released_project_cluster_has_all_data(tmp_path: Path, release: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("KVORUM_DB", str(tmp_path / "progress.sqlite"))
-    subprocess.run(["tar", "-xf", FIXTURES / "3c2402d7/project.tar.xz"], cwd=tmp_path, check=True)
+    subprocess.run(["tar", "-xf", FIXTURES / release / "project.tar.xz"], cwd=tmp_path, check=True)
     with serving(tmp_path / "store", "5") as store:
         assert [store.cli("n2", f"get {key}") for key in ["cart", "deleted"]] == ["milk", ""]
         assert store.cli("n1", "set cart tea") == "OK"

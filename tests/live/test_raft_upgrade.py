@@ -25,7 +25,8 @@ from test_upgrade import BINARY, YEAR_2100_MS
 from test_upgrade import RELEASES as LEADERLESS_RELEASES
 
 FIXTURES = Path(__file__).parent / "fixtures"
-RELEASES = ["f963d352", "3c2402d7"]
+# Each release, with the format of its cluster folder.
+RELEASES = {"f963d352": 2, "3c2402d7": 2, "39ab512e": 3}
 SHARDS = [1, 3]
 SCRIPT = "return(42)"
 # A large sorted set has an index of several levels.
@@ -108,9 +109,9 @@ def test_a_released_raft_cluster_has_all_data(tmp_path: Path, release: str, shar
     if source == "new backup of the folder":
         (tmp_path / "cluster.backup").unlink()
         assert "Warning" not in succeeds(tmp_path, "backup cluster.backup")
-        # These releases reject a backup above version 1, and a folder above format 2.
+        # The releases before 39ab512e reject a backup above version 1, and a folder above format 2.
         assert (tmp_path / "cluster.backup").read_bytes().startswith(b"KVORUMBK\2\0\0\0")
-        assert folder_format(tmp_path / "kvorum-data") == 2
+        assert folder_format(tmp_path / "kvorum-data") == RELEASES[release]
     if source != "folder":
         succeeds(tmp_path, "restore cluster.backup --data copy --nodes 1")
     with serve(tmp_path, "" if source == "folder" else "--data copy") as cluster:
@@ -165,7 +166,10 @@ def test_an_interrupted_upgrade_loses_nothing(tmp_path: Path, crash: str) -> Non
 
 
 def make_fixture(shards: int, folder: Path) -> None:
-    """Leaves a cluster that has replaced a node and was then killed, with SSTables and an unflushed WAL."""
+    """Leaves a cluster that has replaced a node and was then killed, with SSTables and an unflushed WAL.
+
+    The writes after the compaction are only in the Raft log, so the next start has to redo them.
+    """
     with serve(folder, f"--shards {shards}") as cluster:
         for size, count in SIZES.items():
             names = [f"e{number}" for number in range(count)]

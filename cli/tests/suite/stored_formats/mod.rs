@@ -1,4 +1,4 @@
-//! Tests what Kvorum does with the files of other releases. `fixtures/make-learner.sh` made the learner's archive.
+//! Tests what Kvorum does with the files of other releases. `fixtures/make-learner.sh` made the learners' archives.
 
 mod newer;
 mod released;
@@ -9,6 +9,8 @@ use std::process::Command;
 use crate::command::{Place, Ran};
 
 const LEARNER: &str = "tests/fixtures/learner-3c2402d7.tar.xz";
+/// The first archive with graph files, saved designs and challenges.
+const GRAPH_LEARNER: &str = "tests/fixtures/learner-39ab512e.tar.xz";
 
 fn unpack(archive: &str) -> Place {
     let place = Place::new();

@@ -5,13 +5,15 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
+use kvorum_cli::internal::answer_design_call;
 use kvorum_lessons::interview::calls::{self, StoredJournal};
 use kvorum_lessons::interview::design::board;
 use kvorum_lessons::interview::journal::Journal;
 use serde_json::json;
 
-use super::{LEARNER, run, unpack};
+use super::{GRAPH_LEARNER, LEARNER, run, unpack};
 use crate::command::Place;
 
 const RAFT: &str = "../tests/live/fixtures/3c2402d7/raft-1.tar.xz";
@@ -213,6 +215,55 @@ fn a_design_is_neither_run_nor_edited() {
     assert!(opened["problems"].to_string().contains(ADVICE));
     let edited = board::call(&json!({ "sandbox": "edit", "text": text, "set": { "nodes": "6" } }));
     assert!(edited.unwrap_err().contains(ADVICE));
+}
+
+#[test]
+fn a_graph_file_is_neither_run_nor_converted_nor_replaced() {
+    let place = unpack(GRAPH_LEARNER);
+    let text = "version = 2\n[parts]\napi = 'lambda'\n";
+    for file in [
+        "graph.toml",
+        "kvorum-challenges/double-charge.toml",
+        "interviews/kv-1/design.toml",
+    ] {
+        place.write(file, text);
+    }
+    replace(
+        &place,
+        "interviews/cart-1/answers.jsonl",
+        "nodes = 9",
+        "version = 2",
+    );
+    assert_rejected(
+        &place,
+        "version 2",
+        &[
+            "design graph.toml",
+            "design graph.toml --save copy.toml",
+            "design graph.toml --save copy.mmd",
+            "challenge check",
+            "interview --design graph.toml",
+            "interview --open kv-1",
+            "interview --open cart-1",
+        ],
+    );
+    run(&place, "challenge start double-charge").says("version 2");
+    assert_eq!(place.read("kvorum-challenges/double-charge.toml"), text);
+
+    let blank = board::call(&json!({ "action": "edit" })).unwrap();
+    let opened = board::call(&json!({ "action": "edit", "text": text })).unwrap();
+    assert!(opened["text"] == text && opened["sketch"].is_null());
+    assert!(opened["problems"].to_string().contains(ADVICE));
+    for action in ["edit", "check", "mermaid"] {
+        let reply =
+            board::call(&json!({ "action": action, "text": text, "sketch": blank["sketch"] }));
+        assert!(reply.unwrap_err().contains(ADVICE), "{action}");
+    }
+    for call in ["parse", "edit", "mermaid", "run_load", "check_claims"] {
+        let request = json!({ "call": call, "text": text, "edit": "claims", "claims": [] });
+        let reply = answer_design_call(&request.to_string(), &Arc::default());
+        assert!(reply.contains(ADVICE), "{call}: {reply}");
+    }
 }
 
 #[test]

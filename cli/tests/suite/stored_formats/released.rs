@@ -1,10 +1,15 @@
-//! Everything that release 3c2402d7 stored for a learner opens complete.
+//! Everything that releases 3c2402d7 and 39ab512e stored for a learner opens complete.
 
+use std::sync::Arc;
+
+use kvorum_cli::internal::answer_design_call;
 use kvorum_lessons::interview::design::{Design, board};
 use kvorum_lessons::interview::journal::Journal;
+use kvorum_quiz::Record;
+use kvorum_quiz::internal::designs;
 use serde_json::{Value, json};
 
-use super::{LEARNER, run, unpack};
+use super::{GRAPH_LEARNER, LEARNER, run, unpack};
 use crate::command::Place;
 
 fn parse(text: &str) -> Value {
@@ -13,49 +18,55 @@ fn parse(text: &str) -> Value {
 
 #[test]
 fn the_progress_database_and_its_export_keep_every_line() {
-    let (released, fresh) = (unpack(LEARNER), Place::new());
-    let export = released.read("export.jsonl");
-    fresh
-        .feed(&["progress", "import", "-"], &export)
-        .ends_with(0);
-    for place in [released, fresh] {
-        run(&place, "progress check")
-            .ends_with(0)
-            .says("healthy, 21 answers");
-        assert_eq!(run(&place, "progress export").out, export);
+    for (archive, answers) in [(LEARNER, 21), (GRAPH_LEARNER, 26)] {
+        let (released, fresh) = (unpack(archive), Place::new());
+        let export = released.read("export.jsonl");
+        fresh
+            .feed(&["progress", "import", "-"], &export)
+            .ends_with(0);
+        for place in [released, fresh] {
+            run(&place, "progress check")
+                .ends_with(0)
+                .says(&format!("healthy, {answers} answers"));
+            assert_eq!(run(&place, "progress export").out, export);
+        }
     }
 }
 
 #[test]
 fn interviews_keep_every_entry_and_their_scores_and_can_be_resumed() {
-    let place = unpack(LEARNER);
-    let journals = Journal::stored(&place.path("interviews"));
-    assert_eq!(journals.len(), 2);
-    for (journal, entries) in journals {
-        let text = place.read(&format!("interviews/{}/answers.jsonl", journal.id()));
-        assert_eq!(json!(entries), Value::from_iter(text.lines().map(parse)));
-    }
-    let scores = |report: &str| {
-        let report = parse(report);
-        let rows = report["scores"].as_array().unwrap().iter();
-        Vec::from_iter(rows.map(|row| (row["dimension"].clone(), row["score"].as_u64().unwrap())))
-    };
-    let report = run(&place, "interview --open cart-1 --json").ends_with(0);
-    assert_eq!(scores(&report.out), scores(&place.read("report.json")));
-    run(&place, "run interviews/cart-1/fell-1.kv").ends_with(1);
+    for (archive, interviews) in [(LEARNER, 2), (GRAPH_LEARNER, 3)] {
+        let place = unpack(archive);
+        let journals = Journal::stored(&place.path("interviews"));
+        assert_eq!(journals.len(), interviews);
+        for (journal, entries) in journals {
+            let text = place.read(&format!("interviews/{}/answers.jsonl", journal.id()));
+            assert_eq!(json!(entries), Value::from_iter(text.lines().map(parse)));
+        }
+        let scores = |report: &str| {
+            let report = parse(report);
+            let rows = report["scores"].as_array().unwrap().iter();
+            Vec::from_iter(
+                rows.map(|row| (row["dimension"].clone(), row["score"].as_u64().unwrap())),
+            )
+        };
+        let report = run(&place, "interview --open cart-1 --json").ends_with(0);
+        assert_eq!(scores(&report.out), scores(&place.read("report.json")));
+        run(&place, "run interviews/cart-1/fell-1.kv").ends_with(1);
 
-    let before = place.read("interviews/locks-1/answers.jsonl");
-    place
-        .feed(&["interview"], "I'd add nodes.\n\n")
-        .ends_with(0)
-        .says("Resuming the interview");
-    let after = place.read("interviews/locks-1/answers.jsonl");
-    assert!(
-        after
-            .strip_prefix(&before)
-            .unwrap()
-            .contains("I'd add nodes.")
-    );
+        let before = place.read("interviews/locks-1/answers.jsonl");
+        place
+            .feed(&["interview"], "I'd add nodes.\n\n")
+            .ends_with(0)
+            .says("Resuming the interview");
+        let after = place.read("interviews/locks-1/answers.jsonl");
+        assert!(
+            after
+                .strip_prefix(&before)
+                .unwrap()
+                .contains("I'd add nodes.")
+        );
+    }
 }
 
 #[test]
@@ -81,45 +92,142 @@ fn design_files_keep_their_claims_and_drawing() {
 
 #[test]
 fn exercises_and_hunts_keep_their_solutions_hints_and_levels() {
-    let place = unpack(LEARNER);
-    run(&place, "exercise list")
-        .says("2.2  passed")
-        .says("9.6  passed");
-    for line in ["exercise hint 2.1", "hunt hint 1"] {
-        run(&place, line).ends_with(0).says("\n2. ");
-    }
-    let solution = "kvorum-exercises/9.6-in-memory-db/database.py";
-    let before = place.read(solution);
-    run(&place, "exercise start 9.6").ends_with(0);
-    assert_eq!(place.read(solution), before);
-    let settings = place.read("kvorum-exercises/.kvorum/settings.toml");
-    assert!(settings.contains("in-memory-db/level-4"));
-    for language in ["python", "java"] {
-        run(&place, &format!("exercise check 2.2 --lang {language}")).ends_with(0);
+    for archive in [LEARNER, GRAPH_LEARNER] {
+        let place = unpack(archive);
+        run(&place, "exercise list")
+            .says("2.2  passed")
+            .says("9.6  passed");
+        for line in ["exercise hint 2.1", "hunt hint 1"] {
+            run(&place, line).ends_with(0).says("\n2. ");
+        }
+        let solution = "kvorum-exercises/9.6-in-memory-db/database.py";
+        let before = place.read(solution);
+        run(&place, "exercise start 9.6").ends_with(0);
+        assert_eq!(place.read(solution), before);
+        let settings = place.read("kvorum-exercises/.kvorum/settings.toml");
+        assert!(settings.contains("in-memory-db/level-4"));
+        for language in ["python", "java"] {
+            run(&place, &format!("exercise check 2.2 --lang {language}")).ends_with(0);
+        }
     }
 }
 
 #[test]
 fn a_project_keeps_its_stages_hints_and_last_failure_and_still_passes() {
-    let place = unpack(LEARNER);
-    let list = parse(&run(&place, "project list --json").out);
-    assert_eq!(
-        [0, 1, 2].map(|at| list["stages"][at]["passed"] == true),
-        [true, true, false]
-    );
-    run(&place, "project hint 3").ends_with(0).says("\n2. ");
-    assert_eq!(
-        parse(&place.read("kvorum-project/.kvorum/work.json"))["outcome"],
-        "2 passed"
-    );
-    run(&place, "project play --html run.html").ends_with(0);
+    for archive in [LEARNER, GRAPH_LEARNER] {
+        let place = unpack(archive);
+        let list = parse(&run(&place, "project list --json").out);
+        assert_eq!(
+            [0, 1, 2].map(|at| list["stages"][at]["passed"] == true),
+            [true, true, false]
+        );
+        run(&place, "project hint 3").ends_with(0).says("\n2. ");
+        assert_eq!(
+            parse(&place.read("kvorum-project/.kvorum/work.json"))["outcome"],
+            "2 passed"
+        );
+        run(&place, "project play --html run.html").ends_with(0);
+        assert!(
+            place
+                .read("run.html")
+                .contains("report its role, term and vote")
+        );
+        run(&place, "project replay n1")
+            .ends_with(0)
+            .says("set timer election");
+        run(&place, "project check 1 --seeds 1").ends_with(0);
+    }
+}
+
+#[test]
+fn graph_files_keep_their_drawing_and_can_run() {
+    let place = unpack(GRAPH_LEARNER);
+    let open = |text: &Value| board::call(&json!({ "action": "edit", "text": text })).unwrap();
+    for (file, sketch) in parse(&place.read("sketches.json")).as_object().unwrap() {
+        let opened = open(&place.read(file).into());
+        assert_eq!(
+            (&opened["sketch"], &opened["problems"]),
+            (sketch, &json!([])),
+            "{file}"
+        );
+    }
+    run(&place, "design graph.mmd --save imported.toml").ends_with(0);
+    let [imported, graph] = ["imported.toml", "graph.toml"].map(|it| open(&place.read(it).into()));
+    assert_eq!(imported["sketch"], graph["sketch"]);
+}
+
+#[test]
+fn an_edit_keeps_a_stated_version_and_adds_none() {
+    let released = unpack(GRAPH_LEARNER).read("kv.toml");
+    for entry in ["", "version = 1\n"] {
+        let text = format!("{entry}{released}");
+        let fix = json!([{ "key": "boxes.db.nodes", "value": "77" }]);
+        let drawn = board::call(&json!({ "action": "edit", "text": text, "fix": fix })).unwrap();
+        assert_eq!(drawn["problems"], json!([]));
+        let request = json!({ "call": "edit", "text": text, "edit": "box", "id": "db", "settings": { "nodes": "77" } });
+        let coded = parse(&answer_design_call(&request.to_string(), &Arc::default()));
+        for edited in [&drawn, &coded["result"]].map(|it| it["text"].as_str().unwrap()) {
+            assert!(
+                edited.starts_with(&format!("{entry}scenario")) && edited.contains("nodes = 77"),
+                "{edited}"
+            );
+        }
+    }
+}
+
+#[test]
+fn the_database_and_its_export_keep_saved_designs_and_challenges() {
+    let (released, fresh) = (unpack(GRAPH_LEARNER), Place::new());
+    fresh
+        .feed(&["progress", "import", "-"], released.read("export.jsonl"))
+        .ends_with(0);
+    for place in [&released, &fresh] {
+        let saved = designs::list(&Record::open(&place.record()).unwrap()).unwrap();
+        assert_eq!(json!(saved), parse(&released.read("designs.json")));
+        let list = parse(&run(place, "challenge list --json").out);
+        let statuses = [0, 1, 2].map(|at| list["challenges"][at]["status"].as_str().unwrap());
+        // A passed challenge becomes due for review as the archive ages.
+        assert!(
+            matches!(statuses, ["passed" | "due", "begun", "new"]),
+            "{statuses:?}"
+        );
+    }
+    run(&fresh, "challenge start double-charge").says("previous challenge");
     assert!(
-        place
-            .read("run.html")
-            .contains("report its role, term and vote")
+        fresh
+            .read("kvorum-challenges/double-charge.toml")
+            .contains("users -> shop")
     );
-    run(&place, "project replay n1")
+}
+
+#[test]
+fn a_started_challenge_keeps_its_file_and_hints_and_can_be_passed() {
+    let (place, file) = (
+        unpack(GRAPH_LEARNER),
+        "kvorum-challenges/double-charge.toml",
+    );
+    run(&place, "challenge hint").says("Hint 2 of 3");
+    place.write(
+        file,
+        place
+            .read(file)
+            .replace("retries =", "idempotent = true, retries ="),
+    );
+    run(&place, "challenge check").ends_with(0);
+}
+
+#[test]
+fn an_interview_about_a_graph_resumes_at_its_open_question() {
+    let (place, journal) = (unpack(GRAPH_LEARNER), "interviews/kv-1/answers.jsonl");
+    let before = place.read(journal);
+    place
+        .feed(&["interview", "--open", "kv-1"], "Reads miss.\n\n")
         .ends_with(0)
-        .says("set timer election");
-    run(&place, "project check 1 --seeds 1").ends_with(0);
+        .says("You were right: \"The disk\"");
+    let after = place.read(journal);
+    assert!(after.strip_prefix(&before).unwrap().contains("Reads miss."));
+    assert_eq!(
+        place.read("interviews/kv-1/design.toml"),
+        place.read("kv.toml")
+    );
 }
