@@ -1,5 +1,6 @@
 //! Tests of the scenario language: accepted syntax, error messages with their locations, and printed output.
 
+mod agreement;
 mod every_check;
 mod faulty_nodes;
 mod lines;
@@ -280,7 +281,10 @@ fn expect_stat_and_expect_member_check_one_node_or_all_nodes() {
         assert_eq!(step.ok, ok, "{lines}: {}", step.printed);
     }
     let down = last("cluster nodes=3\nkill n3\nexpect stat writes is 0 via n3");
-    assert_eq!(down.printed, "error unavailable");
+    assert_eq!(
+        down.printed,
+        "unknown: unavailable: n3 is down, so it has no statistics"
+    );
 }
 
 #[test]

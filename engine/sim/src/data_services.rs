@@ -146,6 +146,7 @@ pub(crate) fn start_attempt(
         *host.tokens.entry(token).or_default() += 1;
     }
     let number = host.history.record_command(&command, called);
+    host.history.record_origin(number, &command, origin);
     host.attempt_count += 1;
     host.attempts.insert(
         id,

@@ -9,6 +9,7 @@
 //!
 //! The other modules implement the simulator, and [`sim`] re-exports their public items.
 
+mod attempts;
 pub mod blocking;
 mod captions;
 pub mod check;

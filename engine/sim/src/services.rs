@@ -7,6 +7,7 @@ use kvorum_services::{
     Cache, ClusterView, RetryingClient, Router, Service, ServiceCall, ServiceInput, ServiceOutput,
 };
 
+use crate::attempts::AttemptLog;
 use crate::base::id::RequestId;
 use crate::clusters::ClusterId;
 use crate::data_services::{self, DataEvent, DataHost};
@@ -57,6 +58,7 @@ pub(crate) enum ServiceEvent {
 #[derive(Debug)]
 pub(crate) struct ServiceHost {
     pub(crate) client: Option<RetryingClient>,
+    pub(crate) attempts: AttemptLog,
     /// Each region's cache. This is empty if there is no cache.
     pub(crate) caches: BTreeMap<RegionId, Cache>,
     /// The router is `None` only while it looks at the world.
@@ -83,6 +85,7 @@ impl ServiceHost {
     pub(crate) fn new(settings: &LeaderSettings) -> Self {
         Self {
             client: None,
+            attempts: AttemptLog::default(),
             caches: BTreeMap::new(),
             router: Some(Router::new(settings)),
             client_region: RegionId::default(),
@@ -232,6 +235,7 @@ fn run_stage(world: &mut World, stage: ServiceStage, input: ServiceInput) {
     for output in outputs {
         match (output, stage) {
             (ServiceOutput::Send(tag, call), ServiceStage::Client) => {
+                world.services.attempts.record_attempt(tag, &call);
                 send_to_cache_or_node(world, call, ReplyTo::Service(stage, tag));
             }
             (ServiceOutput::Send(tag, call), ServiceStage::Cache(_)) => {
@@ -368,6 +372,9 @@ pub(crate) fn reply_to_caller(world: &mut World, caller: ReplyTo, result: Result
         }
         ReplyTo::Data(tag, node) => data_services::on_reply(world, tag, node, result),
         ReplyTo::Service(stage, tag) => {
+            if matches!(stage, ServiceStage::Client) {
+                world.services.attempts.record_response(tag, &result);
+            }
             run_stage(
                 world,
                 stage,

@@ -1,6 +1,10 @@
 //! Regression tests for the bugs that `kvorum torture` has found in Raft and primary mode. Each test runs a short
 //! script that exposes the bug.
 
+use kvorum::blocking::CheckKind;
+use kvorum::blocking::internal::is_failure_tolerated;
+use kvorum::script::{RunOptions, run};
+
 use crate::torture_found::holds;
 
 /// A follower missed a split and then got a snapshot from after it, so it never created its replica of the
@@ -215,9 +219,7 @@ fn a_wiped_machine_that_never_joined_does_not_delay_convergence() {
 /// expected an increment that the failover had discarded.
 #[test]
 fn the_checker_tells_two_primaries_of_one_epoch_apart() {
-    holds(
-        "reused-epoch.kv",
-        "cluster nodes=5 zones=2 replication=3 mode=primary partitions=5 heartbeat=50ms election=200ms backlog=2 \
+    let script = "cluster nodes=5 zones=2 replication=3 mode=primary partitions=5 heartbeat=50ms election=200ms backlog=2 \
            wait=0 minreplicas=0 memtable=256KiB detector=phi gossip=770ms timeout=318ms delay=1ms..5ms loss=0% \
            duplicate=0% reorder=0% seed=26759\n\
          partition n1 n2 n3 | n4 n5\n\
@@ -261,6 +263,13 @@ fn the_checker_tells_two_primaries_of_one_epoch_apart() {
          get e1 via n2\n\
          run 75ms\n\
          expect converged within=60s\n\
-         expect applied-once\n",
-    );
+         expect not no-lost-writes\n\
+         expect not applied-once\n";
+    let report = run("reused-epoch.kv", script, &RunOptions::default()).unwrap();
+    assert!(report.passed(), "{:#?}", report.steps);
+    // The counter lacks an increment, and the checker must know that a failover discarded it.
+    assert!(is_failure_tolerated(
+        &report.cluster,
+        CheckKind::AppliedOnce
+    ));
 }

@@ -340,7 +340,7 @@ impl Cluster {
         self.run_check(py, "converged", blocking::Cluster::check_converged)
     }
 
-    /// Raises CheckFailed unless every write acknowledged at a quorum is still stored, or was overwritten by a write
+    /// Raises CheckFailed unless every acknowledged write is still stored, or was overwritten by a write
     /// that had seen it.
     fn check_no_lost_writes(&self, py: Python<'_>) -> PyResult<()> {
         self.run_check(

@@ -7,7 +7,7 @@ use super::show_partitions::require_leaderless;
 use super::words::{ArgumentCursor, Parsed, parse_choice};
 use crate::base::time::{Pretty, nanos};
 use crate::blocking::{CheckKind, Cluster, GetOptions, ServiceCheck, format_skipped_note};
-use crate::check::{CheckVerdict, Verdict, Violation};
+use crate::check::{CheckVerdict, NOT_DECIDED, Verdict, Violation};
 use crate::draw::timeline_text;
 use crate::nearest::unknown_word_message;
 use crate::node::{Node, Stats, full_key};
@@ -57,7 +57,17 @@ fn nothing_to_check(reason: &str) -> CheckResult {
 impl Expectation {
     /// Runs the check.
     pub(crate) fn evaluate(self, cluster: &mut Cluster) -> Result<LineOutput> {
-        let check = (self.check)(cluster)?;
+        let check = match (self.check)(cluster) {
+            Err(error @ (Error::Unavailable { .. } | Error::Overloaded { .. })) => {
+                let verdict = Err(Violation::new(NOT_DECIDED, error.to_string()));
+                return Ok(LineOutput {
+                    // Scripts for earlier releases expect the error.
+                    also: Some(StepResult::Error(error).to_string()),
+                    ..StepResult::Check(verdict_to_outcome(cluster, verdict, Vec::new)).into()
+                });
+            }
+            other => other?,
+        };
         let discarded = match (self.name, &check.verdict) {
             ("no-lost-writes", Ok(())) => describe_discarded_write(cluster),
             _ => None,
@@ -286,11 +296,19 @@ fn wait_for_convergence(cluster: &mut Cluster, within: Duration) -> Result<Verdi
     }
 }
 
+/// Rejects a node that doesn't exist, because `expect not` would pass for any misspelled name.
+fn require_nodes(cluster: &Cluster, nodes: &[NodeId]) -> Result<()> {
+    nodes
+        .iter()
+        .try_for_each(|node| cluster.world().wall(*node).map(drop))
+}
+
 /// Parses `expect leader K n1`, which checks a key's current leader without waiting for an election.
 fn parse_leader_check(words: &mut ArgumentCursor<'_>) -> Parsed<ClusterCheck> {
     let (key, expected) = (words.next_bytes("a key")?, words.parse_node()?);
     Ok(Box::new(move |cluster| {
         require_leader_based_mode(cluster, &key)?;
+        require_nodes(cluster, &[expected])?;
         Ok(match cluster.partition_of(&key)?.leader {
             Some(leader) => compare_fact(
                 leader == expected,
@@ -311,6 +329,7 @@ fn parse_owners_check(
 ) -> Parsed<ClusterCheck> {
     let (key, expected) = (words.next_bytes("a key")?, words.parse_nodes()?);
     Ok(Box::new(move |cluster| {
+        require_nodes(cluster, &expected)?;
         let owners = cluster.owners_in(&key, table.as_deref())?;
         let words = format!("the replicas are {}", format_nodes(&owners));
         Ok(compare_fact(owners == expected, words))
@@ -362,6 +381,8 @@ fn parse_member_liveness_check(words: &mut ArgumentCursor<'_>) -> Parsed<Cluster
     })?;
     let via = words.parse_via()?;
     Ok(Box::new(move |cluster| {
+        require_nodes(cluster, &[of])?;
+        require_nodes(cluster, via.as_slice())?;
         let others = || {
             let mut nodes = cluster.world().nodes_in_cluster_of(of);
             nodes.retain(|node| *node != of && cluster.is_up(*node));
@@ -494,6 +515,7 @@ fn parse_statistic_check(words: &mut ArgumentCursor<'_>) -> Parsed<ClusterCheck>
 }
 
 fn read_statistic(cluster: &Cluster, via: Option<NodeId>, name: &str) -> Result<u64> {
+    require_nodes(cluster, via.as_slice())?;
     let down = |node| Error::Unavailable {
         detail: format!("{node} is down, so it has no statistics"),
     };

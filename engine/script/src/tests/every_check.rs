@@ -146,7 +146,7 @@ fn scripts_for(check: &str) -> (&'static str, [Option<&'static str>; 3]) {
 }
 
 /// Runs a script and then a check, with and without `not`. Returns the check's verdict and its step.
-fn judge(script: &str, check: &str) -> (CheckVerdict, Step) {
+pub(super) fn judge(script: &str, check: &str) -> (CheckVerdict, Step) {
     let cluster = if script.starts_with(';') { RAFT } else { "" };
     let text = format!("{cluster}{script}; expect {check}; expect not {check}").replace("; ", "\n");
     let (report, results) = run_typed("check.kv", &text, &RunOptions::default()).unwrap();
@@ -259,12 +259,12 @@ fn another_mode_ignores_the_raft_check() {
 }
 
 #[test]
-fn damaged_disks_leave_a_verdict_only_if_the_writes_survived() {
+fn damaged_disks_fail_the_check_only_if_a_write_is_lost() {
     let script = "; put k a; run 1s; disk n1 lie; disk n2 lie";
     assert_eq!(judge(script, "no-lost-writes").0, Holds);
     assert_eq!(
         judge(&format!("{script}; wipe n1 n2 n3"), "no-lost-writes").0,
-        Unknown
+        Fails
     );
 }
 

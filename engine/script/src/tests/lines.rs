@@ -310,7 +310,8 @@ expect stat writez < 5 !! unknown statistic 'writez'; did you mean 'writes'?
 expect stat writes ~ 5 !! unknown choice '~'
 expect stat writes < many !! 'many' is not a number
 expect stat writes > 0 !! failed: writes is 0
-cluster nodes=1; expect owners k n2 !! failed: the replicas are n1
+cluster nodes=1; expect owners k n2 !! invalid argument: there is no n2: the nodes are n1 to n1
+cluster nodes=5 seed=7; expect owners cart n1 !! failed: the replicas are n5 n2 n3
 put k a; put k b; get k read=all; expect linearizable !! failed: 
 show me !! unknown choice 'me'; use one of: ring, key, balance, members
 show key !! a key is missing

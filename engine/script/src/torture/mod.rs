@@ -28,10 +28,11 @@ use crate::base::limits::{NODES_MAX, TORTURE_STEPS_MAX};
 use crate::base::mutant::Mutant;
 use crate::base::shrink::shrink_list;
 use crate::base::time::Mono;
+use crate::blocking::internal::is_failure_tolerated;
 use crate::blocking::{Cluster, mutant_modes};
-use crate::check::{History, Outcome};
+use crate::check::{CheckVerdict, History, Outcome};
 use crate::node::ReplicationMode;
-use crate::script::{RunOptions, Session, TypedStep};
+use crate::script::{RunOptions, Session, StepResult, TypedStep};
 use crate::sim::FaultCounts;
 use crate::sim::trace::TraceKeep;
 use crate::{Code, Error, Result};
@@ -171,8 +172,20 @@ fn has_coverage_without_the_bug(ran: &Ran) -> bool {
     ran.cluster.config().mutant.is_none_or(|mutant| {
         let script = format_as_script(ran).replace(&format!(" mutant={}", mutant.name()), "");
         let healthy = crate::script::run_typed("torture.kv", &script, &hash_only_options());
-        healthy.is_ok_and(|(_, results)| !results.iter().any(|it| it.has_nothing_to_check()))
+        healthy.is_ok_and(|(report, results)| {
+            let mut steps = report.steps.iter().zip(&results);
+            !steps.any(|(step, result)| is_inconclusive(&report.cluster, &step.source, result))
+        })
     })
+}
+
+/// Returns whether a line is a check that says nothing about bugs. It either has nothing to check, or fails for
+/// something that the store doesn't promise to prevent, such as the loss of a write with its only disk.
+fn is_inconclusive(cluster: &Cluster, line: &str, result: &StepResult) -> bool {
+    let check = line.strip_prefix("expect ").and_then(|it| it.parse().ok());
+    result.has_nothing_to_check()
+        || result.verdict() == Some(CheckVerdict::Fails)
+            && check.is_some_and(|it| is_failure_tolerated(cluster, it))
 }
 
 /// Returns the start of a violation's message, which names the `expect` check or the verb of the line that failed.
@@ -293,6 +306,7 @@ pub struct Ran {
 /// the cluster is stopped during the run, that is reported as a violation.
 ///
 /// A check that has nothing to check, such as `expect sessions` in a scenario without sessions, is left out of the script.
+/// So is one that fails only for something that the store doesn't promise to prevent.
 /// Any other unknown result ends the run, as a violation does.
 ///
 /// # Errors
@@ -306,7 +320,10 @@ pub fn run_lines(lines: &[String], options: &RunOptions) -> Result<Ran> {
         else {
             continue;
         };
-        if result.has_nothing_to_check() {
+        if session
+            .cluster()
+            .is_some_and(|it| is_inconclusive(it, line, &result))
+        {
             continue;
         }
         let looks = step.source.starts_with("expect");

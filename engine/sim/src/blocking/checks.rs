@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 
 use super::cluster::Cluster;
+use super::evidence::RunEvidence;
 use super::leader_checks::PartitionChecks;
 use super::options::GetOptions;
 use super::request_options::OptionRules;
@@ -144,17 +145,20 @@ impl Cluster {
                 .sum::<u64>())
     }
 
-    /// Checks that every put and delete acknowledged by a majority is still stored, or was superseded by a write that
-    /// had seen it. In the leader-based modes, this checks that [`Cluster::lost_writes`] is empty, apart from the writes
-    /// that [`Cluster::skipped`] lists.
+    /// Checks that every acknowledged write is still stored, or was superseded by a write that had seen it. A known
+    /// loss fails the check even if failed disks explain it. [`Cluster::skipped`] lists the writes whose loss it may miss.
     ///
     /// # Errors
     /// Returns a violation that describes the first lost write, or that lists them in the leader-based modes.
     pub fn check_no_lost_writes(&self) -> Verdict {
+        RunEvidence(self).check(CheckKind::NoLostWrites)
+    }
+
+    fn check_no_lost_writes_promise(&self, excused: &Survivors) -> Verdict {
         if self.mode().has_leaders() {
             return PartitionChecks(self).check_no_lost_writes();
         }
-        self.check_each_table(&self.read_disks_for_check()?, |part| {
+        self.check_tables_excusing(excused, &self.read_disks_for_check()?, |part| {
             let (table, survivors) = (part.table, part.survivors);
             let (history, copies) = (part.history, table.replication);
             match table.policy {
@@ -205,6 +209,28 @@ impl Cluster {
         })
     }
 
+    /// Returns the state of each register on which a majority of its replicas agree.
+    pub(super) fn chosen_register_states(&self) -> Result<BTreeMap<Bytes, RegisterState>> {
+        let chosen = |RegisterReplicas { key, replicas }| {
+            let acceptors = replicas.iter().map(|(_, acceptor, _)| acceptor);
+            let votes = |one: &Acceptor| {
+                acceptors
+                    .clone()
+                    .filter(|it| it.accepted == one.accepted)
+                    .count()
+            };
+            let agreed = acceptors
+                .clone()
+                .find(|it| votes(it) * 2 > replicas.len())?;
+            Some((key, agreed.state.clone()))
+        };
+        Ok(self
+            .collect_register_replicas()?
+            .into_iter()
+            .filter_map(chosen)
+            .collect())
+    }
+
     /// Of each register the state that was accepted last, over the disks of all members.
     pub(super) fn latest_register_states(&self) -> Result<BTreeMap<Bytes, RegisterState>> {
         let mut latest: BTreeMap<Bytes, Acceptor> = BTreeMap::new();
@@ -225,6 +251,7 @@ impl Cluster {
     /// # Errors
     /// Returns a violation that names the first key that isn't linearizable and the request that proves it.
     pub fn check_linearizable(&self) -> Verdict {
+        RunEvidence(self).check_blob_reads(None)?;
         check::linearizable(&self.history)
     }
 
@@ -244,6 +271,9 @@ impl Cluster {
     /// # Errors
     /// Same as [`Cluster::check_linearizable`].
     pub fn check_linearizable_key(&self, key: &Bytes) -> Verdict {
+        if let Some(name) = key.strip_prefix(&[0]) {
+            RunEvidence(self).check_blob_reads(Some(name))?;
+        }
         check::linearizable_key(&self.history, key)
     }
 
@@ -253,7 +283,7 @@ impl Cluster {
     /// # Errors
     /// The first value that did.
     pub fn check_stays_absent(&self) -> Verdict {
-        check::stays_absent(&self.history)
+        RunEvidence(self).check(CheckKind::StaysAbsent)
     }
 
     /// Checks that no write ended with [`Ambiguous`](crate::Error::Ambiguous).
@@ -269,10 +299,14 @@ impl Cluster {
     /// # Errors
     /// Returns a violation that describes the first session that did.
     pub fn check_sessions(&self) -> Verdict {
+        RunEvidence(self).check(CheckKind::Sessions)
+    }
+
+    fn check_sessions_promise(&self, excused: &Survivors) -> Verdict {
         if self.mode().has_leaders() {
             versions::check_sessions(&self.history)?;
         } else {
-            self.check_each_table(&Disks::new(), |part| {
+            self.check_tables_excusing(excused, &Disks::new(), |part| {
                 check::check_session_guarantees(part.history, part.table.resolve(), part.survivors)
             })?;
         }
@@ -288,6 +322,10 @@ impl Cluster {
     /// # Errors
     /// Returns a violation that describes the first such value or read.
     pub fn check_causal(&self) -> Verdict {
+        RunEvidence(self).check(CheckKind::Causal)
+    }
+
+    fn check_causal_promise(&self, excused: &Survivors) -> Verdict {
         let reason = match self.mode().has_leaders() {
             true => "no read through a leader has succeeded",
             false => NO_DURABLE_WRITE,
@@ -295,7 +333,7 @@ impl Cluster {
         if self.mode().has_leaders() {
             versions::check_no_overwritten_reads(&self.history)?;
         } else {
-            self.check_each_table(&self.read_disks_for_check()?, |part| {
+            self.check_tables_excusing(excused, &self.read_disks_for_check()?, |part| {
                 let copies = part.table.replication;
                 check::overwritten_stays_gone(part.history, &part.disks, copies, part.survivors)
             })?;
@@ -308,10 +346,14 @@ impl Cluster {
     /// # Errors
     /// Returns a violation that describes the first resurrected value.
     pub fn check_no_resurrection(&self) -> Verdict {
+        RunEvidence(self).check(CheckKind::NoResurrection)
+    }
+
+    fn check_no_resurrection_promise(&self, excused: &Survivors) -> Verdict {
         if self.mode().has_leaders() {
             PartitionChecks(self).check_no_resurrection()?;
         } else {
-            self.check_each_table(&self.read_disks_for_check()?, |part| {
+            self.check_tables_excusing(excused, &self.read_disks_for_check()?, |part| {
                 let (copies, survivors) = (part.table.replication, part.survivors);
                 if let Policy::Crdt(kind) = part.table.policy {
                     let (history, disks) = (part.history, &part.disks);
@@ -326,23 +368,28 @@ impl Cluster {
         )
     }
 
-    /// Checks that every write was applied only once: no value appears as its own sibling, and each counter matches its
-    /// increments. This check assumes that every put in the run wrote a unique value.
+    /// Checks that every write was applied only once: no two attempts of a write took effect, no value has had more
+    /// versions than writes, and each counter matches its increments.
     ///
     /// # Errors
     /// Returns a violation that describes the first write that was miscounted.
     pub fn check_applied_once(&self) -> Verdict {
+        RunEvidence(self).check(CheckKind::AppliedOnce)
+    }
+
+    fn check_applied_once_promise(&self, excused: &Survivors) -> Verdict {
         if self.mode().has_leaders() {
-            PartitionChecks(self).check_applied_once()?;
+            PartitionChecks(self).check_applied_once(false)?;
         } else {
-            self.check_each_table(&self.read_disks_for_check()?, |part| {
-                match part.table.policy {
-                    Policy::Crdt(kind) => {
-                        let copies = part.table.replication;
-                        check::counted_once(part.history, &part.disks, kind, part.survivors, copies)
-                    }
-                    _ => check::applied_once(part.history, &part.disks),
+            self.check_tables_excusing(excused, &self.read_disks_for_check()?, |part| match part
+                .table
+                .policy
+            {
+                Policy::Crdt(kind) => {
+                    let copies = part.table.replication;
+                    check::counted_once(part.history, &part.disks, kind, part.survivors, copies)
                 }
+                _ => check::applied_once(part.history, &part.disks),
             })?;
         }
         self.require_covered_request(
@@ -549,6 +596,19 @@ impl Cluster {
         Ok(held.into_iter().map(standing).collect())
     }
 
+    /// Runs the part of a history check that the store promises to pass. Returns `None` for a check without parts.
+    pub(super) fn check_promise(&self, check: CheckKind, excused: &Survivors) -> Option<Verdict> {
+        Some(match check {
+            CheckKind::NoLostWrites => self.check_no_lost_writes_promise(excused),
+            CheckKind::Sessions => self.check_sessions_promise(excused),
+            CheckKind::Causal => self.check_causal_promise(excused),
+            CheckKind::NoResurrection => self.check_no_resurrection_promise(excused),
+            CheckKind::AppliedOnce => self.check_applied_once_promise(excused),
+            CheckKind::StaysAbsent => check::stays_absent(&self.history),
+            _ => return None,
+        })
+    }
+
     /// Returns an unknown result with this `reason`, unless the history has a request that a check `covers`.
     pub(super) fn require_covered_request(
         &self,
@@ -573,9 +633,17 @@ impl Cluster {
     pub(super) fn check_each_table(
         &self,
         disks: &Disks,
+        check: impl FnMut(&CheckedTable<'_>) -> Verdict,
+    ) -> Verdict {
+        self.check_tables_excusing(&self.tolerated_data_loss(), disks, check)
+    }
+
+    fn check_tables_excusing(
+        &self,
+        survivors: &Survivors,
+        disks: &Disks,
         mut check: impl FnMut(&CheckedTable<'_>) -> Verdict,
     ) -> Verdict {
-        let survivors = self.tolerated_data_loss();
         for id in 0..self.conflicts.len() as TableId {
             let Some(table) = self.tables.get(id) else {
                 continue;
@@ -671,10 +739,7 @@ impl Cluster {
     /// # Errors
     /// Returns [`Error::Corruption`] if a disk can't be read, and [`Error::InvalidArgument`] for custom nodes.
     pub fn outcome(&self) -> Result<check::RunOutcome> {
-        let losses = match self.mode().has_leaders() {
-            true => PartitionChecks(self).count_losses()?,
-            false => self.count_leaderless_losses()?,
-        };
+        let losses = self.count_losses(|_| true)?;
         let mut outcome = check::RunOutcome::of(&self.history, losses.lost.into_iter().collect());
         outcome
             .not_checked
@@ -683,7 +748,11 @@ impl Cluster {
         Ok(outcome)
     }
 
-    fn count_leaderless_losses(&self) -> Result<LossCount<'_>> {
+    /// Counts the lost writes. `keeps_order` says whether a last-write-wins table must respect real-time order.
+    pub(super) fn count_losses(&self, keeps_order: fn(&Table) -> bool) -> Result<LossCount<'_>> {
+        if self.mode().has_leaders() {
+            return PartitionChecks(self).count_losses();
+        }
         let disks = self
             .read_disks_for_check()
             .map_err(|it| Error::invalid(it.words))?;
@@ -702,7 +771,7 @@ impl Cluster {
                 merged.merge(cell, table.resolve());
             }
             losses.add_cell_losses(&places, &merged, may_have_hints);
-            if matches!(table.policy, Policy::Latest) {
+            if matches!(table.policy, Policy::Latest) && keeps_order(table) {
                 losses.add_misordered_writes(&places, &merged);
             }
         }
@@ -921,6 +990,15 @@ impl Cluster {
     }
 
     fn add_skipped_requests(&self, check: CheckKind, keys: &mut SkippedKeys) {
+        let evidence = RunEvidence(self);
+        evidence.add_skipped_attempts(check, keys);
+        let services = evidence.services().filter(|_| check != CheckKind::Sessions);
+        for key in services.into_iter().flat_map(|it| it.blobs.keys()) {
+            keys.add(
+                "large values, which 'expect blobs' checks",
+                &full_key(0, &key),
+            );
+        }
         let visited = self.check_each_table(&Disks::new(), |part| {
             let (policy, replication) = (&part.table.policy, part.table.replication);
             let table = TableHistory::new(part.history, policy, replication, part.survivors);

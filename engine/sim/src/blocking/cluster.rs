@@ -387,6 +387,7 @@ impl Cluster {
     }
 
     /// Returns the latency of the most recently awaited request, or `None` if no request has been awaited yet.
+    /// A request that was rejected before it was sent has a latency of zero.
     #[must_use]
     pub fn took(&self) -> Option<Duration> {
         self.tickets.took

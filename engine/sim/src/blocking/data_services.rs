@@ -65,6 +65,11 @@ impl ServicesHandle<'_> {
     /// policy. Nothing has changed then. The error is [`Error::Ambiguous`] if an earlier attempt with the same idempotency
     /// key may take effect.
     pub fn start(&mut self, command: ServiceCommand) -> Result<Ticket> {
+        let started = self.submit(command);
+        self.0.time_rejection(started)
+    }
+
+    fn submit(&mut self, command: ServiceCommand) -> Result<Ticket> {
         self.get_or_create_host()?;
         let cluster = &mut *self.0;
         if cluster.tickets.count() >= TICKETS_MAX {

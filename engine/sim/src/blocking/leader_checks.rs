@@ -125,10 +125,10 @@ impl<'a> PartitionChecks<'a> {
         )
     }
 
-    pub(super) fn check_applied_once(&self) -> Verdict {
+    pub(super) fn check_applied_once(&self, counts_lost: bool) -> Verdict {
         let keys = self.applied_keys().map_err(unreadable_disks_violation)?;
         let (discarded, survivors) = (self.discarded_write_indexes(), self.0.tolerated_data_loss());
-        versions::check_applied_once(&self.0.history, &keys, |place| {
+        versions::check_applied_once(&self.0.history, &keys, counts_lost, |place| {
             let write = &self.0.history[place];
             write.answer().is_some()
                 && match self.0.mode() {
@@ -169,7 +169,7 @@ impl<'a> PartitionChecks<'a> {
     }
 
     /// Returns the acknowledged writes whose log entries a failover has discarded, in primary mode.
-    fn discarded_write_indexes(&self) -> BTreeSet<usize> {
+    pub(super) fn discarded_write_indexes(&self) -> BTreeSet<usize> {
         if self.0.mode() != ReplicationMode::Primary {
             return BTreeSet::new();
         }

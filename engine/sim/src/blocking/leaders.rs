@@ -394,6 +394,7 @@ impl Cluster {
     /// # Errors
     /// Same as [`Cluster::check_linearizable`].
     pub fn check_linearizable_with_stale_reads(&self) -> Verdict {
+        super::evidence::RunEvidence(self).check_blob_reads(None)?;
         crate::check::linearizable(&self.history.with_stale_reads_allowed())
     }
 

@@ -6,6 +6,7 @@ mod checks;
 mod cluster;
 mod config;
 mod data_services;
+mod evidence;
 mod explain;
 mod faults;
 mod idle_settings;
@@ -36,6 +37,12 @@ mod topology;
 mod traffic;
 mod unused_parts;
 mod validation;
+
+/// Items that Kvorum's other crates need. They aren't part of the API.
+#[doc(hidden)]
+pub mod internal {
+    pub use super::evidence::is_failure_tolerated;
+}
 
 pub use crate::node::service_call::KeyChange;
 pub use cache::CacheHandle;

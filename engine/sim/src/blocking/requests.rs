@@ -20,12 +20,13 @@ use crate::base::text::format_script_word;
 use crate::causal::{self, Token};
 use crate::check::{Asked, Operation, Outcome, Promise, WriteTtl};
 use crate::crdt::Change;
+use crate::node::level::Need;
 use crate::node::service_call::SERVICE_DATA;
 use crate::node::{
     Answer, Condition, Edit, Level, RegionId, Request, RequestKind, TableId, client_key, full_key,
 };
 use crate::sim::{World, submit_to_services};
-use crate::{Code, Error, NodeId, Result};
+use crate::{Code, Error, NodeId, Result, Zone};
 
 impl Cluster {
     /// Writes a value and advances virtual time until W replicas have stored it. Returns the write's causal context.
@@ -188,7 +189,8 @@ impl Cluster {
         cursor: Option<&Cursor>,
         options: &GetOptions,
     ) -> Result<Scan> {
-        let ticket = self.start_scan(from, to, limit, cursor, options)?;
+        let started = self.start_scan(from, to, limit, cursor, options);
+        let ticket = self.time_rejection(started)?;
         match self.run_until_finished(ticket)? {
             TicketResult::Scan(scan) => scan,
             _ => Err(Error::invalid("this request is not a scan")),
@@ -242,7 +244,22 @@ impl Cluster {
         self.start_write(key, RequestKind::Cas { conditions, edit }, options)
     }
 
+    /// Sets the latency of the last request to zero if it couldn't start.
+    pub(super) fn time_rejection(&mut self, started: Result<Ticket>) -> Result<Ticket> {
+        started.inspect_err(|_| self.tickets.took = Some(Duration::ZERO))
+    }
+
     fn start_write(
+        &mut self,
+        key: &[u8],
+        kind: RequestKind,
+        options: &PutOptions,
+    ) -> Result<Ticket> {
+        let started = self.submit_write(key, kind, options);
+        self.time_rejection(started)
+    }
+
+    fn submit_write(
         &mut self,
         key: &[u8],
         kind: RequestKind,
@@ -277,6 +294,11 @@ impl Cluster {
     /// # Errors
     /// Same as [`Cluster::start_put`].
     pub fn start_get(&mut self, key: &[u8], options: &GetOptions) -> Result<Ticket> {
+        let started = self.submit_get(key, options);
+        self.time_rejection(started)
+    }
+
+    fn submit_get(&mut self, key: &[u8], options: &GetOptions) -> Result<Ticket> {
         let terms = self.read_request_parameters(&RequestKind::Get, options)?;
         let noted = self
             .journal
@@ -581,6 +603,7 @@ impl Cluster {
         region: RegionId,
         error: &Error,
     ) {
+        self.tickets.took = Some(Duration::ZERO);
         if matches!(
             error.code(),
             Code::Unavailable | Code::Overloaded | Code::Ambiguous
@@ -671,6 +694,25 @@ impl Cluster {
         }
     }
 
+    /// Returns the size of a request's quorum if it depends on the zones of the key's replicas and of the coordinator.
+    fn zone_quorum(&self, request: &Operation) -> Option<usize> {
+        if self.mode().has_leaders()
+            || !matches!(request.level, Level::LocalQuorum | Level::EachQuorum)
+        {
+            return None;
+        }
+        let topology = self.topology();
+        let zone_of = |node| {
+            topology
+                .current_and_joining_members()
+                .find(|it| it.node == node)
+                .map_or(Zone(0), |it| it.zone)
+        };
+        let owners = self.owners_of_prefixed_key(&request.key);
+        let need = Need::of(request.level, &owners, zone_of, zone_of(request.via));
+        need.ok().map(|it| it.count())
+    }
+
     /// Records the results of the requests that have finished since the last call.
     pub(super) fn record_finished_requests(&mut self) {
         let view = self.world.topology_view();
@@ -683,6 +725,10 @@ impl Cluster {
             let Some(open) = self.tickets.open.remove(&ticket) else {
                 continue;
             };
+            self.world
+                .services
+                .attempts
+                .finish_write(id, open.place, &self.history);
             if let Some(number) = open.request {
                 self.history.close_request(
                     number,
@@ -694,6 +740,11 @@ impl Cluster {
                 self.history.close(place, ended.at, &ended.result);
                 if let Some(node) = last_node {
                     self.history.set_coordinator(place, node);
+                }
+                if let Some(index) = self.history.index_of(place)
+                    && let Some(quorum) = self.zone_quorum(&self.history[index])
+                {
+                    self.history.set_quorum(index, quorum);
                 }
                 if let Err(Error::Ambiguous { detail }) = &ended.result
                     && detail.ends_with(crate::sim::COORDINATOR_CRASHED)

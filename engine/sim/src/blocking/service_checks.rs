@@ -8,6 +8,7 @@ use kvorum_services::{ServiceCommand, ServiceReply, WorkerKind};
 
 use super::checks::unreadable_disks_violation;
 use super::data_services::ServicesHandle;
+use super::evidence::RunEvidence;
 use super::leader_checks::PartitionChecks;
 use crate::base::time::ExactMicros;
 use crate::check::verdict::{allow_empty, combine_verdicts, require_coverage};
@@ -113,6 +114,7 @@ impl ServicesHandle<'_> {
                 skipped.extend(history.skipped_by_serializable(&self.0.history));
                 let (requests, mut keys) = (&self.0.history, SkippedKeys::default());
                 let verdict = history.check_serializable(requests).and_then(|()| {
+                    RunEvidence(self.0).check_no_visible_repeats()?;
                     history.check_commits_are_stored(requests, &stored()?, &mut keys)
                 });
                 skipped.extend(keys.describe_by_reason());

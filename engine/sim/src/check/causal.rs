@@ -13,8 +13,8 @@ use super::purge::is_explained_by_purge;
 use super::survivors::{Concurrent, Survivors};
 use super::verdict::require_requests;
 use super::words::{
-    describe_completion, describe_request, format_replica_count, format_value, format_values,
-    shown_key,
+    describe_completion, describe_read, describe_request, format_replica_count, format_value,
+    format_values, shown_key,
 };
 use super::{Disks, Verdict, Violation, covers_all_writes, indexes_by_key};
 use crate::NodeId;
@@ -194,10 +194,13 @@ fn missed_write_violation(
             format_replica_count(operations[write].quorum)
         )
     });
+    let overlap = match history.is_cached_read(read) {
+        true => "",
+        false => ", although the read and write quorums overlap",
+    };
     let words = format!(
-        "{} read from {} and returned {values}. It missed{after}, although the read and write quorums overlap.",
-        describe_request(history, read),
-        format_replica_count(operations[read].quorum),
+        "{} and returned {values}. It missed{after}{overlap}.",
+        describe_read(history, read),
     );
     Violation::new(RULE, words).with_evidence(history, write.into_iter().chain([read]))
 }

@@ -474,7 +474,7 @@ impl History {
         }
     }
 
-    fn index_of(&self, number: usize) -> Option<usize> {
+    pub(crate) fn index_of(&self, number: usize) -> Option<usize> {
         match self.halvings {
             0 => Some(number),
             _ => self.numbers.binary_search(&number).ok(),
@@ -505,6 +505,10 @@ impl History {
         if let Some(place) = self.index_of(number) {
             self.operations[place].via = node;
         }
+    }
+
+    pub(crate) fn set_quorum(&mut self, place: usize, quorum: usize) {
+        self.operations[place].quorum = quorum;
     }
 
     pub(crate) fn set_client_region(&mut self, number: usize, region: RegionId) {

@@ -1,7 +1,7 @@
 //! Counts the acknowledged writes that a cluster has lost.
 //!
-//! The `no-lost-writes` check asks whether the cluster kept its promise, so it excuses a write whose disks all failed.
-//! This count excuses nothing. If it can't tell whether a write was lost, it says so.
+//! This count includes a write whose disks all failed, although the cluster didn't promise to keep it. If it can't tell
+//! whether a write was lost, it says so.
 
 use std::collections::{BTreeMap, BTreeSet};
 

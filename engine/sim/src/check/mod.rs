@@ -41,6 +41,7 @@ mod outcome;
 mod parts;
 mod purge;
 mod removals;
+pub(crate) mod repeats;
 mod resurrection;
 mod scan;
 pub(crate) mod services;
@@ -52,7 +53,7 @@ mod survivors;
 mod tests;
 pub(crate) mod verdict;
 pub(crate) mod versions;
-mod words;
+pub(crate) mod words;
 
 pub use absent::{check_no_ambiguous_writes, stays_absent};
 pub use bounded::{
@@ -73,6 +74,7 @@ pub use linearizable::{Judgement, NOT_DECIDED, judge, linearizable, linearizable
 pub(crate) use losses::LossCount;
 pub use lost::no_lost_writes;
 pub use once::{applied_once, counted_once};
+pub(crate) use outcome::count_reads_and_find_stale;
 pub use outcome::{OUTAGE_MIN, RunOutcome};
 pub use parts::{parts_are_kept, removed_parts_stay_gone};
 pub use resurrection::deleted_stays_gone;

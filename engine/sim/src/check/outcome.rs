@@ -11,6 +11,7 @@ use bytes::Bytes;
 use super::client_requests::ClientRequest;
 use super::history::{Asked, Edge, Effect, History, HistoryEvent, Moment, Operation};
 use crate::NodeId;
+use crate::base::limits::IDEMPOTENCY_WINDOW_MS;
 use crate::base::time::{Mono, Pretty};
 use crate::node::{Edit, RegionId};
 
@@ -222,7 +223,7 @@ struct ValueWrites {
 }
 
 /// Returns the value that a put or a delete leaves. The outer `None` is for reads, increments and CRDT updates.
-fn value_written(operation: &Operation) -> Option<Option<&Bytes>> {
+pub(super) fn value_written(operation: &Operation) -> Option<Option<&Bytes>> {
     match &operation.asked {
         Asked::Put { value, .. } => Some(Some(value)),
         Asked::Delete { .. } => Some(None),
@@ -235,10 +236,37 @@ fn value_written(operation: &Operation) -> Option<Option<&Bytes>> {
     }
 }
 
+/// Maps each write among `places` that repeats an earlier one, with the same idempotency key, to the first attempt.
+pub(super) fn first_attempt_indexes(
+    history: &History,
+    places: impl Iterator<Item = usize>,
+) -> BTreeMap<usize, usize> {
+    let mut firsts = BTreeMap::new();
+    let retries = places.filter_map(|place| {
+        let write = &history[place];
+        let token = write.token.filter(|_| write.effect() != Effect::Never)?;
+        let first = firsts
+            .entry((&write.key, token, value_written(write)))
+            .or_insert(place);
+        let age = write
+            .ended
+            .unwrap_or(write.called)
+            .since(history[*first].called);
+        if age.as_millis() >= IDEMPOTENCY_WINDOW_MS.into() {
+            *first = place;
+        }
+        (*first != place).then_some((place, *first))
+    });
+    retries.collect()
+}
+
 /// Returns the number of reads that were checked, and the stale ones. A read is stale if some write was acknowledged
 /// before it started, and everything it returned had been written before that write started. Writes are identified by
 /// their values, so a workload that repeats a value can hide a stale read.
-fn count_reads_and_find_stale(history: &History, events: &[HistoryEvent]) -> (usize, Vec<usize>) {
+pub(crate) fn count_reads_and_find_stale(
+    history: &History,
+    events: &[HistoryEvent],
+) -> (usize, Vec<usize>) {
     let computed = history.operations().iter();
     let computed = computed.filter(|it| it.writes() && value_written(it).is_none());
     let computed: BTreeSet<&Bytes> = computed.map(|it| &it.key).collect();
@@ -246,6 +274,7 @@ fn count_reads_and_find_stale(history: &History, events: &[HistoryEvent]) -> (us
     // For each key, the latest start of an acknowledged write. A read must be at least as new as that write.
     let mut newest: BTreeMap<&Bytes, Moment> = BTreeMap::new();
     let mut required = vec![None; history.operations().len()];
+    let retries = first_attempt_indexes(history, 0..required.len());
     let (mut reads, mut stale) = (0, Vec::new());
     for event in events {
         let operation = &history[event.place];
@@ -264,7 +293,7 @@ fn count_reads_and_find_stale(history: &History, events: &[HistoryEvent]) -> (us
                 same.unsettled -= usize::from(operation.effect() != Effect::Unknown);
                 if operation.effect() == Effect::Certain {
                     same.last_acknowledged = Some(event.moment);
-                    let called = history.called(event.place);
+                    let called = history.called(*retries.get(&event.place).unwrap_or(&event.place));
                     let newest = newest.entry(key).or_insert(called);
                     *newest = called.max(*newest);
                 }

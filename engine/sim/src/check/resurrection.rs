@@ -12,7 +12,7 @@ use super::causal::{find_superseded_live_version, find_write_by_dot, is_strict_r
 use super::history::{Asked, Effect, History};
 use super::survivors::Survivors;
 use super::verdict::require_requests;
-use super::words::{describe_completion, describe_request, format_bytes, format_replica_count};
+use super::words::{describe_completion, describe_read, describe_request, format_bytes};
 use super::{Disks, Verdict, Violation, indexes_by_key};
 use crate::causal::VersionVector;
 
@@ -168,9 +168,8 @@ fn resurrection_violation(
 ) -> Violation {
     let operations = history.operations();
     let words = format!(
-        "{} read from {} and returned {}, although {}, {}, had removed that value",
-        describe_request(history, read),
-        format_replica_count(operations[read].quorum),
+        "{} and returned {}, although {}, {}, had removed that value",
+        describe_read(history, read),
         format_bytes(value),
         describe_request(history, delete),
         describe_completion(&operations[delete]),

@@ -18,8 +18,9 @@ use crate::node::{Edit, Level, RegisterState};
 
 /// The maximum number of lost writes that a violation describes.
 const LISTED_WRITES_MAX: usize = 10;
-const RESURRECTION: &str = "a deleted value never returns";
-const ONCE: &str = "a write is applied once";
+pub(crate) const OVERWRITTEN: &str = "an overwritten value never returns";
+pub(crate) const RESURRECTION: &str = "a deleted value never returns";
+pub(crate) const ONCE: &str = "a write is applied once";
 
 /// The keys of a cluster, as the most up-to-date replica of each partition has applied them.
 #[derive(Debug, Default)]
@@ -58,7 +59,7 @@ pub(crate) fn version_and_value_after(operation: &Operation) -> Option<(u64, Opt
     Some((answer.version, value))
 }
 
-fn is_leader_read(operation: &Operation) -> bool {
+pub(crate) fn is_leader_read(operation: &Operation) -> bool {
     !operation.writes() && operation.level == Level::Serial && operation.answer().is_some()
 }
 
@@ -187,8 +188,7 @@ pub(crate) fn check_no_overwritten_reads(history: &History) -> Verdict {
         describe_result(history, read),
         describe_result(history, write)
     );
-    Err(Violation::new("an overwritten value never returns", words)
-        .with_evidence(history, [write, read]))
+    Err(Violation::new(OVERWRITTEN, words).with_evidence(history, [write, read]))
 }
 
 /// Finds a request that saw an older state of its key than one that had returned before it was called. Only requests
@@ -341,9 +341,11 @@ impl<'a> Removals<'a> {
 
 /// Checks that retries of a write report one version, that no key has more versions than writes, and that each counter
 /// is the sum of its increments. `is_safe` says whether an acknowledged write must still be part of the applied state.
+/// With `counts_lost`, a counter must include its other acknowledged increments too.
 pub(crate) fn check_applied_once(
     history: &History,
     keys: &AppliedKeys,
+    counts_lost: bool,
     is_safe: impl Fn(usize) -> bool,
 ) -> Verdict {
     for (key, places) in indexes_by_key(history) {
@@ -380,7 +382,14 @@ pub(crate) fn check_applied_once(
             }
         }
         if !keys.pending.contains(key) && !places.iter().any(|it| may_remove_value(&history[*it])) {
-            check_version_and_counter_totals(history, key, keys.held.get(key), &writes, &is_safe)?;
+            check_version_and_counter_totals(
+                history,
+                key,
+                keys.held.get(key),
+                &writes,
+                counts_lost,
+                &is_safe,
+            )?;
         }
     }
     Ok(())
@@ -392,6 +401,7 @@ fn check_version_and_counter_totals(
     key: &Bytes,
     held: Option<&RegisterState>,
     writes: &[usize],
+    counts_lost: bool,
     is_safe: &impl Fn(usize) -> bool,
 ) -> Verdict {
     let name = shown_key(key);
@@ -415,8 +425,9 @@ fn check_version_and_counter_totals(
             return Ok(());
         };
         let by = i128::from(*by);
-        least += if is_safe(place) { by } else { by.min(0) };
-        most += if is_safe(place) { by } else { by.max(0) };
+        let counts = is_safe(place) || counts_lost && history[place].answer().is_some();
+        least += if counts { by } else { by.min(0) };
+        most += if counts { by } else { by.max(0) };
     }
     let value = held.and_then(|held| held.value.as_ref());
     let sum = value.map_or(Some(0), |it| {

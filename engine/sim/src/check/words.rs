@@ -49,7 +49,7 @@ pub(super) fn format_request(operation: &Operation) -> String {
 }
 
 /// Formats a request with its node, client and call time, for example `'get cart' via n4 by client 2 at 30ms`.
-pub(super) fn describe_request(history: &History, place: usize) -> String {
+pub(crate) fn describe_request(history: &History, place: usize) -> String {
     let operation = &history[place];
     let client = match operation.client {
         0 => String::new(),
@@ -76,7 +76,7 @@ pub(super) fn describe_request(history: &History, place: usize) -> String {
 }
 
 /// Describes a request and its result, for example `'get cart' via n1 at 5ms returned milk at version 3`.
-pub(super) fn describe_result(history: &History, place: usize) -> String {
+pub(crate) fn describe_result(history: &History, place: usize) -> String {
     let operation = &history[place];
     let result = match &operation.outcome {
         Outcome::Done(answer) => {
@@ -107,6 +107,15 @@ pub(super) fn describe_result(history: &History, place: usize) -> String {
 /// Formats a number of replicas, for example `1 replica`.
 pub(super) fn format_replica_count(count: usize) -> String {
     format!("{count} replica{}", if count == 1 { "" } else { "s" })
+}
+
+/// Describes a read and its source, for example `'get cart' via n1 at 5ms read from 2 replicas`.
+pub(super) fn describe_read(history: &History, place: usize) -> String {
+    let source = match history.is_cached_read(place) {
+        true => "through the cache".to_owned(),
+        false => format!("from {}", format_replica_count(history[place].quorum)),
+    };
+    format!("{} read {source}", describe_request(history, place))
 }
 
 /// Describes how and when a request completed, for example `acknowledged at 35ms`.

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::super::{Ran, hash_only_options};
+use super::super::{Ran, hash_only_options, is_inconclusive};
 use crate::blocking::{Cluster, ClusterConfig};
 use crate::node::{Node, ReplicationMode};
 use crate::script::{Session, StepResult, TypedStep};
@@ -97,8 +97,12 @@ impl LeaderRun {
             .session
             .execute_typed("torture.kv", self.script.len(), line)
         {
-            // The scenario has nothing that this check covers, so its script must not claim that the check holds.
-            Ok(Some(it)) if it.result.has_nothing_to_check() => {
+            // The script must not claim that such a check holds.
+            Ok(Some(it))
+                if self
+                    .cluster()
+                    .is_ok_and(|cluster| is_inconclusive(cluster, line, &it.result)) =>
+            {
                 self.script.pop();
                 None
             }

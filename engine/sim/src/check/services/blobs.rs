@@ -21,10 +21,18 @@ struct BlobWrite {
     is_rejected: bool,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum WrongRead {
+    Torn,
+    Stale,
+    Deleted,
+}
+
 #[derive(Debug, Default)]
 pub(crate) struct BlobHistory {
     writes: BTreeMap<Bytes, Vec<BlobWrite>>,
-    first_violation: Option<String>,
+    /// The first wrong read of each kind for each key, with the time at which it ended.
+    wrong_reads: BTreeMap<(Bytes, WrongRead), (Mono, String)>,
 }
 
 impl BlobHistory {
@@ -33,9 +41,31 @@ impl BlobHistory {
     }
 
     pub(crate) fn verdict(&self) -> Verdict {
-        self.first_violation.as_ref().map_or(Ok(()), |words| {
-            Err(Violation::new("large values are read whole", words))
+        self.verdict_for(None)
+    }
+
+    pub(crate) fn verdict_for(&self, key: Option<&[u8]>) -> Verdict {
+        self.check_reads(|other, _| key.is_none_or(|it| it == other))
+    }
+
+    /// Checks that no read missed an acknowledged write or, with `only_deletes`, an acknowledged delete.
+    pub(crate) fn check_no_stale_reads(&self, only_deletes: bool) -> Verdict {
+        self.check_reads(|_, kind| {
+            kind == WrongRead::Deleted || kind == WrongRead::Stale && !only_deletes
         })
+    }
+
+    fn check_reads(&self, is_selected: impl Fn(&[u8], WrongRead) -> bool) -> Verdict {
+        let reads = self
+            .wrong_reads
+            .iter()
+            .filter(|((key, kind), _)| is_selected(key, *kind));
+        reads
+            .map(|(_, read)| read)
+            .min()
+            .map_or(Ok(()), |(_, words)| {
+                Err(Violation::new("large values are read whole", words))
+            })
     }
 
     /// Records the start of an upload or a delete, and returns its number among the key's writes.
@@ -78,15 +108,20 @@ impl BlobHistory {
     ) {
         let problem = match result {
             Ok(ServiceReply::Blob(value)) => self.find_read_violation(key, called, value.as_ref()),
-            Err(Error::Corruption { detail }) => Some(format!("failed, because {detail}")),
+            Err(Error::Corruption { detail }) => {
+                Some((WrongRead::Torn, format!("failed, because {detail}")))
+            }
             _ => None,
         };
-        if let Some(problem) = problem {
-            self.first_violation.get_or_insert(format!(
+        if let Some((kind, problem)) = problem {
+            let words = format!(
                 "at {}, 'blob get {}' {problem}",
                 format_instant(ended),
                 display_bytes(key)
-            ));
+            );
+            self.wrong_reads
+                .entry((key.clone(), kind))
+                .or_insert((ended, words));
         }
     }
 
@@ -95,7 +130,7 @@ impl BlobHistory {
         key: &Bytes,
         called: Mono,
         value: Option<&Bytes>,
-    ) -> Option<String> {
+    ) -> Option<(WrongRead, String)> {
         let (writes, hash) = (
             self.writes.get(key).map_or(&[][..], Vec::as_slice),
             value.map(|it| hash64(it)),
@@ -111,16 +146,20 @@ impl BlobHistory {
                     .is_none_or(|(at, latest)| at > latest.called)
         };
         let mut sources = writes.iter().filter(|it| it.hash == hash).peekable();
-        let reason = if value.is_some() && sources.peek().is_none() {
-            "mixes the chunks of different uploads"
+        let (kind, reason) = if value.is_some() && sources.peek().is_none() {
+            (WrongRead::Torn, "mixes the chunks of different uploads")
         } else if sources.any(is_current) || value.is_none() && latest.is_none() {
             return None;
         } else {
-            "is not the latest acknowledged value"
+            let kind = match latest.is_some_and(|it| it.hash.is_none()) {
+                true => WrongRead::Deleted,
+                false => WrongRead::Stale,
+            };
+            (kind, "is not the latest acknowledged value")
         };
-        Some(format!(
-            "returned {}, which {reason}",
-            format_optional_value(value)
+        Some((
+            kind,
+            format!("returned {}, which {reason}", format_optional_value(value)),
         ))
     }
 }

@@ -17,6 +17,7 @@ use kvorum_services::{ServiceCommand, ServiceReply, TransactionItem, VersionedVa
 
 use super::verdict::require_coverage;
 use super::{NOT_DECIDED, Verdict, Violation};
+use crate::base::id::RequestId;
 use crate::base::limits::SERVICE_HISTORY_BYTES_MAX;
 use crate::base::time::Mono;
 use crate::node::Edit;
@@ -90,6 +91,8 @@ pub(crate) struct ServiceHistory {
     forked_key: Option<Bytes>,
     /// The write transactions. T1 is the first.
     writes: Vec<WriteTransaction>,
+    /// The client's request of which each write transaction is an attempt, by its index in `writes`.
+    origins: BTreeMap<usize, RequestId>,
     reads: Vec<ReadTransaction>,
     subscriptions: Vec<Subscription>,
     pub(crate) blobs: blobs::BlobHistory,
@@ -230,6 +233,17 @@ impl ServiceHistory {
             _ => {}
         }
         number
+    }
+
+    pub(crate) fn record_origin(
+        &mut self,
+        number: usize,
+        command: &ServiceCommand,
+        origin: RequestId,
+    ) {
+        if matches!(command, ServiceCommand::Transact { .. }) && number < self.writes.len() {
+            self.origins.insert(number, origin);
+        }
     }
 
     pub(crate) fn record_reply(

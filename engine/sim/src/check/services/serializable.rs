@@ -105,6 +105,29 @@ impl ServiceHistory {
         )
     }
 
+    /// Checks that at most one attempt of each client's transaction committed an edit that `is_selected` accepts.
+    pub(crate) fn check_committed_once(&self, is_selected: fn(&Edit) -> bool) -> Verdict {
+        let mut committed = BTreeMap::new();
+        for (&index, origin) in &self.origins {
+            let attempt = &self.writes[index];
+            if attempt.has_committed()
+                && attempt
+                    .participants
+                    .iter()
+                    .any(|it| it.item.edit.as_ref().is_some_and(is_selected))
+                && let Some(first) = committed.insert(origin, index)
+            {
+                let words = format!(
+                    "{} committed, and so did its retry, T{}",
+                    self.describe_write(first),
+                    index + 1
+                );
+                return Err(Violation::new(versions::ONCE, words));
+            }
+        }
+        Ok(())
+    }
+
     fn check_atomic(&self) -> Verdict {
         let fail = |index, words: String| {
             Err(Violation::new(

@@ -682,7 +682,7 @@ public final class Cluster extends KeyOperations implements AutoCloseable {
     }
 
     /**
-     * Checks that every write acknowledged at a quorum is still there or was superseded knowingly.
+     * Checks that every acknowledged write is still there or was superseded knowingly.
      *
      * @throws CheckFailedException naming one that was lost
      */
