@@ -665,7 +665,11 @@ fn an_isolated_primary_loses_what_it_accepts_but_raft_accepts_nothing() {
         assert_eq!(cluster.lost_writes().unwrap().len(), accepted);
         assert_eq!(get(&mut cluster, CART), "");
         cluster.check_converged().unwrap();
-        cluster.check_applied_once().unwrap();
+        let shortfall = format!("counter cart is 0, but its increments add up to {accepted}");
+        assert_eq!(
+            cluster.check_applied_once().err().map(|it| it.words),
+            (mode == Primary).then_some(shortfall)
+        );
     }
 }
 

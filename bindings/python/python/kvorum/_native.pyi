@@ -1079,7 +1079,7 @@ class Cluster:
         that lost its disk has recovered its data.
         """
     def check_no_lost_writes(self) -> None:
-        """Raises CheckFailed unless every write acknowledged at a quorum is still stored, or was overwritten by a write
+        """Raises CheckFailed unless every acknowledged write is still stored, or was overwritten by a write
         that had seen it.
         """
     def check_linearizable(self) -> None:

@@ -436,9 +436,12 @@ fn check_version_and_counter_totals(
     match sum {
         Some(sum) if !writes.is_empty() && !(least..=most).contains(&sum) => Err(Violation::new(
             ONCE,
-            format!(
-                "counter {name} is {sum}, but its increments add up to between {least} and {most}"
-            ),
+            match least == most {
+                true => format!("counter {name} is {sum}, but its increments add up to {most}"),
+                false => format!(
+                    "counter {name} is {sum}, but its increments add up to between {least} and {most}"
+                ),
+            },
         )),
         _ => Ok(()),
     }
