@@ -161,7 +161,7 @@ window.kvorum.appStarted = (async (kvorum) => {
     /** The first run of the opening design shows the problem, and isn't recorded as an attempt. */
     const run = async (isPreview = !latest && draft.text === design.text) => {
       if (isRunning) return;
-      [isRunning, error] = [true, ""];
+      [isRunning, error, replaced] = [true, "", ""];
       render();
       try {
         // The board may still be applying the last edit.
