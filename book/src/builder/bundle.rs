@@ -76,8 +76,13 @@ pub(super) fn bundle_assets(files: &mut Files) {
 
         let [stem, extension] = bundle.name;
         let separator: &[u8] = if extension == "js" { b"\n;\n" } else { b"\n" };
-        let parts: Vec<&[u8]> = paths.iter().map(|path| files[*path].as_slice()).collect();
-        let joined = parts.join(separator);
+        let parts = paths
+            .iter()
+            .map(|path| match str::from_utf8(&files[*path]) {
+                Ok(script) if extension == "js" => strip_comments(script).into_bytes(),
+                _ => files[*path].clone(),
+            });
+        let joined = Vec::from_iter(parts).join(separator);
         let name = format!("{stem}-{:08x}.{extension}", hash64(&joined) >> 32);
         let new_tag = format!("{start}{name}{}", bundle.new_end);
 
@@ -102,7 +107,36 @@ pub(super) fn bundle_assets(files: &mut Files) {
     });
 }
 
+/// Removes the lines of a script that hold only a comment, because every lesson downloads the bundle. It stops at the
+/// first string that spans lines, where such a line could be text.
+fn strip_comments(script: &str) -> String {
+    let mut may_be_in_string = false;
+    let kept = script.split_inclusive('\n').filter(|line| {
+        let line = line.trim();
+        let is_comment = match line.split_once("*/") {
+            Some((start, rest)) => start.starts_with("/** ") && rest.is_empty(),
+            None => line.starts_with("// "),
+        };
+        may_be_in_string |=
+            !is_comment && (line.matches('`').count() % 2 == 1 || line.ends_with('\\'));
+        may_be_in_string || !is_comment
+    });
+    kept.collect()
+}
+
 /// Returns the site's HTML files.
 pub(super) fn html_pages(files: &mut Files) -> impl Iterator<Item = (&String, &mut Vec<u8>)> {
     files.iter_mut().filter(|(path, _)| path.ends_with(".html"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::strip_comments;
+
+    #[test]
+    fn only_lines_that_hold_just_a_comment_are_stripped() {
+        let code = "/*! License */\n/** @type {A} */ (a).b(); /* c */\nd(`\n// text\n`);\n";
+        let script = format!("// A ` mark.\n  /** A type. */\n{code}");
+        assert_eq!(strip_comments(&script), code);
+    }
 }
