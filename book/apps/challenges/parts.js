@@ -39,7 +39,7 @@
         start:
           round > 0
             ? "This review has other numbers."
-            : after
+            : after && changes.length === 0
               ? `You haven't passed “${after.title}”, so this is a starting design.`
               : "",
         carried: `This is your design from “${after?.title}”.`,
