@@ -79,8 +79,8 @@ pub(super) fn bundle_assets(files: &mut Files) {
         let parts = paths
             .iter()
             .map(|path| match str::from_utf8(&files[*path]) {
-                Ok(script) if extension == "js" => strip_comments(script).into_bytes(),
-                _ => files[*path].clone(),
+                Ok(source) => shrink_source(source).into_bytes(),
+                Err(_) => files[*path].clone(),
             });
         let joined = Vec::from_iter(parts).join(separator);
         let name = format!("{stem}-{:08x}.{extension}", hash64(&joined) >> 32);
@@ -107,21 +107,27 @@ pub(super) fn bundle_assets(files: &mut Files) {
     });
 }
 
-/// Removes the lines of a script that hold only a comment, because every lesson downloads the bundle. It stops at the
-/// first string that spans lines, where such a line could be text.
-fn strip_comments(script: &str) -> String {
-    let mut may_be_in_string = false;
-    let kept = script.split_inclusive('\n').filter(|line| {
-        let line = line.trim();
-        let is_comment = match line.split_once("*/") {
-            Some((start, rest)) => start.starts_with("/** ") && rest.is_empty(),
-            None => line.starts_with("// "),
+/// Removes indentation and the lines that hold only a comment from a script or a style sheet, because every lesson
+/// downloads them. It stops at the first string that spans lines, where those could be text.
+fn shrink_source(source: &str) -> String {
+    let (mut lines, mut kept) = (source.split_inclusive('\n'), String::new());
+    for line in lines.by_ref() {
+        let code = line.trim();
+        let is_comment = match code.split_once("*/") {
+            Some((start, rest)) => {
+                (start.starts_with("/** ") || start.starts_with("/* ")) && rest.is_empty()
+            }
+            None => code.starts_with("// "),
         };
-        may_be_in_string |=
-            !is_comment && (line.matches('`').count() % 2 == 1 || line.ends_with('\\'));
-        may_be_in_string || !is_comment
-    });
-    kept.collect()
+        if !is_comment {
+            kept += line.trim_start();
+            if code.matches('`').count() % 2 == 1 || code.ends_with('\\') {
+                break;
+            }
+        }
+    }
+    kept.extend(lines);
+    kept
 }
 
 /// Returns the site's HTML files.
@@ -131,12 +137,12 @@ pub(super) fn html_pages(files: &mut Files) -> impl Iterator<Item = (&String, &m
 
 #[cfg(test)]
 mod tests {
-    use super::strip_comments;
+    use super::shrink_source;
 
     #[test]
-    fn only_lines_that_hold_just_a_comment_are_stripped() {
-        let code = "/*! License */\n/** @type {A} */ (a).b(); /* c */\nd(`\n// text\n`);\n";
-        let script = format!("// A ` mark.\n  /** A type. */\n{code}");
-        assert_eq!(strip_comments(&script), code);
+    fn shrinking_keeps_code_strings_and_licenses() {
+        let code = "/*! License */\n/** @type {A} */ (a).b(); /* c */\nd(`\n  // text\n`);\n";
+        let script = format!("// A ` mark.\n  /** A type. */\n  {code}");
+        assert_eq!(shrink_source(&script), code);
     }
 }
