@@ -10,7 +10,7 @@ tests/run STAGE ...  run only these stages, and build what they need
 
 After you change the engine, run `engine torture`. For a lesson, run
 `lessons book`. For the question bank, run `quizzes`. For the book's JavaScript,
-run `lint browser`. For the live server, run `live studies`.
+run `lint browser`. For the live server, run `live`.
 
 You need Rust, a C compiler, Python and a JDK. Other tools are installed into
 .venv, node_modules and target/test-tools. Browsers and emulators are the
