@@ -1,7 +1,7 @@
 """tests/run            test every crate, the wheel, the JAR and the book
-tests/run ci         add fmt, text, lint, clippy, api, sweeps, browser,
-                     project-part and live-part
-tests/run all        add studies and all of project and live, and set
+tests/run ci         add fmt, text, lint, clippy, api, sweeps, and a part of
+                     project, live and browser
+tests/run all        add the rest of those, long and studies, and set
                      EXHAUSTIVE=1, which runs every exercise mutant, Firefox,
                      WebKit and the long seed ranges
 tests/run STAGE ...  run only these stages, and build what they need

@@ -6,6 +6,7 @@ import re
 import shlex
 import signal
 import subprocess
+import sys
 import time
 from dataclasses import dataclass
 from pathlib import Path
@@ -35,11 +36,10 @@ class RunningStage:
         self.started = time.monotonic()
         script = "".join(f"printf '$ %s\\n' {shlex.quote(line)}\n({line}\n) || exit\n" for line in stage.run)
         nice = ["nice", "-n", "19"] if stage.lane in LOW_PRIORITY_LANES else []
+        command = [*nice, sys.executable, str(Path(__file__).with_name("adopt.py")), "sh", "-c", script]
         print(f"== {stage.name} started (log: {os.path.relpath(self.log)})", flush=True)
         with self.log.open("w") as log:
-            self.process = subprocess.Popen(
-                [*nice, "sh", "-c", script], stdin=subprocess.DEVNULL, stdout=log, stderr=log, process_group=0
-            )
+            self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, process_group=0)
 
     def finish(self, status: int, processor_seconds: float) -> Result:
         self.process.returncode = os.waitstatus_to_exitcode(status)

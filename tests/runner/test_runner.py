@@ -37,6 +37,14 @@ def test_a_failed_gate_stops_running_and_waiting_stages(tmp_path):
     subprocess.run(f"until test -f {stopped}; do sleep 0.01; done", shell=True, check=True, timeout=60)
 
 
+def test_a_stage_is_charged_for_its_orphans(tmp_path):
+    spin = f"{sys.executable} -c 'import time\nwhile time.process_time() < 0.5: pass'"
+    script = f"pid=$({spin} & echo $!); while kill -0 $pid; do sleep 0.1; done"
+    result = run_stages([Stage("orphans", "main", [script])], tmp_path)["orphans"]
+    assert result.passed
+    assert result.processor_seconds >= 0.5 or sys.platform != "linux"
+
+
 def test_the_released_stage_names_work_and_name_known_tools():
     released = """fmt lint clippy docs api rust compute book python java cross project live browser torture quick
         engine quizzes lessons cli platforms model mutation before-sweeps sweeps studies"""
