@@ -2,6 +2,8 @@
 
 use std::path::Path;
 
+use kvorum_lessons::interview::internal::check_random_runs_variable;
+
 use crate::args::{CliCommand, QuizCommand};
 use crate::console::terminal::Terminal;
 use crate::exit::{Exit, Stop};
@@ -28,6 +30,7 @@ pub(crate) fn run_command(
         return welcome::welcome(db, terminal);
     };
     terminal.set_json(command.wants_json());
+    check_random_runs_variable().map_err(Stop::Usage)?;
     scenario_folder::load_scenarios(match command {
         CliCommand::Interview(args) if args.copy_scenario.is_none() => {
             args.own.scenario_folder.as_deref()

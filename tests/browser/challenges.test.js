@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, afterEach, before, describe, test } from "node:test";
 import { box, closeSettings, control, openSettings, press, source } from "./boards.js";
-import { host, staticSite } from "./programs.js";
+import { host, showProvisionalResults, staticSite } from "./programs.js";
 import { folder, open, violations } from "./served.js";
 
 const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true, serviceWorkers: "block" };
@@ -82,7 +82,17 @@ for (const isStatic of [false, true])
       assert.match(await source(page), /nvme/);
     });
 
+    test("a provisional pass isn't recorded", async () => {
+      const verdict = await page.evaluate(async (id) => {
+        const { solution: text } = await window.kvorum.study("challenge-open", { id });
+        return window.kvorum.study("challenge-check", { id, round: 0, text, provisional: true });
+      }, "power-failure");
+      assert.ok(verdict.provisional && verdict.goals.every(({ status }) => status === "met"));
+      assert.equal((await statuses())["power-failure"], "begun");
+    });
+
     test("a pass shows the cost and the sentence to say", async () => {
+      await showProvisionalResults(page);
       await press(page, "Run the design");
       await reaches("failed");
       await choose("db", "hardware", "ssd");

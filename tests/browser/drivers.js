@@ -7,6 +7,7 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { limitRandomRuns } from "./programs.js";
 
 const WAIT_MS = 90_000;
 const VIEWPORT = { width: 1280, height: 900 };
@@ -26,6 +27,7 @@ const VIEWPORT = { width: 1280, height: 900 };
 export const playwrightDriver = async (browser, settings) => {
   const page = await browser.newPage({ viewport: VIEWPORT, ...settings });
   page.setDefaultTimeout(WAIT_MS);
+  await limitRandomRuns(page);
   const errors = [];
   page.on("console", (message) => message.type() === "error" && errors.push(message.text()));
   page.on("pageerror", (error) => errors.push(String(error)));

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { addClaims, configure, fromMenu, typeFile } from "./boards.js";
-import { host, KVORUM, kvorum, staticSite } from "./programs.js";
+import { host, KVORUM, kvorum, showProvisionalResults, staticSite } from "./programs.js";
 import { folder, open, record, violations } from "./served.js";
 
 const site = await host(staticSite(folder));
@@ -140,7 +140,12 @@ onPage(
     await isAccessible(page);
     await control(page, "button", "Run my design").click();
     assert.equal(await press(page, "Cancel"), "run");
+    await showProvisionalResults(page);
     await control(page, "button", "Run my design").click();
+    await page
+      .locator(".iv-results", { hasText: /Run 1: results so far.*OK so far/s })
+      .waitFor({ timeout: STEP_MS_MAX });
+    await showProvisionalResults(page, false);
     await page
       .locator(".iv-progress", { has: page.locator('progress[value^="0."]') })
       .waitFor({ timeout: STEP_MS_MAX });

@@ -80,6 +80,24 @@ export const launchFirefox = async (options = {}) =>
     env: { ...process.env, MOZ_REMOTE_SETTINGS_DEVTOOLS: "1" },
   });
 
+// Passes KVORUM_RANDOM_RUNS to the WebAssembly workers of a page or a context. With few random runs, provisional results
+// would double the work, so pages skip them until a test calls `showProvisionalResults`.
+export const limitRandomRuns = async (target) => {
+  if (!process.env.KVORUM_RANDOM_RUNS) return;
+  await target.addInitScript((random_runs) => {
+    window.kvorumSkipsProvisional = true;
+    const { postMessage } = Worker.prototype;
+    Worker.prototype.postMessage = function (message, ...rest) {
+      postMessage.call(this, message?.call === "data/install" ? { ...message, random_runs } : message, ...rest);
+    };
+  }, Number(process.env.KVORUM_RANDOM_RUNS));
+};
+
+export const showProvisionalResults = (page, isShown = true) =>
+  page.evaluate((isShown) => {
+    window.kvorumSkipsProvisional = !isShown;
+  }, isShown);
+
 export const pagesOf = (site) =>
   readdirSync(site)
     .filter((name) => /^(?!(print|toc|404|index)\.).*\.html$/.test(name))

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import * as on from "./boards.js";
+import { showProvisionalResults } from "./programs.js";
 import { open, violations } from "./served.js";
 
 const { arrows, box, checks, configure, connect, control, fromMenu, linkTo, middleOfBox, press, settle, source, tap } =
@@ -217,7 +218,7 @@ onPage(
   },
 );
 
-const CACHED = `claims = ["durable", "strongly consistent"]
+const CACHED = `claims = ["durable", "no stale reads"]
 arrows = ["client -> balancer -> store"]
 [workload]
 rate = "200k"
@@ -238,11 +239,11 @@ onPage(
     await on.openSettings(page, "client");
     await press(page, "Add cache");
     await configure(page, "cache", "nodes", "24");
-    assert.deepEqual(await checks(page), { Durable: "passed", "Strongly consistent": "failed" });
+    assert.deepEqual(await checks(page), { Durable: "passed", "No stale reads": "failed" });
     assert.match(await page.locator(".wb-check").last().innerText(), /The fill of Cache with v1 is delayed/);
     await page.getByText("Show a fix").click();
     await press(page, "Apply this fix");
-    assert.deepEqual(await checks(page), { Durable: "passed", "Strongly consistent": "passed" });
+    assert.deepEqual(await checks(page), { Durable: "passed", "No stale reads": "passed" });
     assert.match(await source(page), /leases = "on"/);
     // Leases also prevent the stampede, which the next steps need.
     await press(page, "Undo");
@@ -287,6 +288,35 @@ onPage(
     await other.close();
   },
 );
+
+onPage("provisional results come first, and an edit abandons their search", linkTo(CACHED), DESKTOP, async (page) => {
+  await showProvisionalResults(page);
+  let finish = () => {};
+  const finished = new Promise((resolve) => {
+    finish = () => resolve(undefined);
+  });
+  const isFullSearch = (request) => request.postDataJSON()?.provisional === false;
+  await page.route("**/api/interview/board", async (route) => {
+    if (isFullSearch(route.request())) await finished;
+    await route.continue();
+  });
+  const verdicts = () => page.locator(".wb-check summary small").allInnerTexts();
+  await Promise.all([page.waitForRequest(isFullSearch), control(page, "slider", "Load").fill("4")]);
+  assert.deepEqual(await verdicts(), ["OK so far", "OK so far"]);
+  assert.equal(await page.locator(".wb-headline").getAttribute("data-tone"), "neutral");
+
+  await on.openSettings(page, "client");
+  await Promise.all([page.waitForEvent("requestfailed", isFullSearch), press(page, "Add cache")]);
+  await page.getByText("Looking for a fix").waitFor();
+  await page.getByText("OK so far").waitFor();
+  assert.deepEqual(await verdicts(), ["OK so far", "Now fails"]);
+  assert.equal(await page.getByText("Show a fix").count(), 0);
+  assert.match(await page.locator(".wb-check").last().innerText(), /This is a stale read/);
+
+  finish();
+  assert.deepEqual(await checks(page), { Durable: "passed", "No stale reads": "failed" });
+  assert.equal(await page.getByText("Show a fix").count(), 1);
+});
 
 const FULL = "arrows = ['users -> db']\n[workload]\nkeys = '500B'\n[boxes]\nusers = 'client'\ndb = 'store'\n";
 

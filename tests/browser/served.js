@@ -5,7 +5,7 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after } from "node:test";
-import { bookOption, KVORUM, launch } from "./programs.js";
+import { bookOption, KVORUM, launch, limitRandomRuns } from "./programs.js";
 
 export { KVORUM };
 
@@ -79,6 +79,7 @@ export const open = async (name, { stepped = false, ...settings } = {}) => {
   if (own) address.searchParams.set("token", own.token);
   const context = await (await launching).newContext({ reducedMotion: "reduce", ...settings });
   context.setDefaultTimeout(WAIT_MS);
+  await limitRandomRuns(context);
   if (!stepped) await showWholeLessons(context);
   const page = await context.newPage();
   const wrong = [];

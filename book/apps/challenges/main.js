@@ -6,6 +6,16 @@ window.kvorum.appStarted = (async (kvorum) => {
   const root = /** @type {HTMLElement} */ (document.querySelector('[data-app="challenges"]'));
   const query = new URLSearchParams(location.search);
   const LESSON_COUNT = 10;
+  /** On a phone, the full search can take longer than `study` allows. */
+  const CHECK_MS_MAX = 300_000;
+
+  /** @param {object} sent */
+  const check = (sent) =>
+    kvorum.live
+      ? study("challenge-check", sent)
+      : kvorum
+          .module("study")
+          .record({ call: "study/challenge-check", sent }, { bankCall: "study/bank", timeoutMs: CHECK_MS_MAX });
 
   /** @param {string} id */
   const addressOf = (id) => `challenges.html?challenge=${id}`;
@@ -76,6 +86,8 @@ window.kvorum.appStarted = (async (kvorum) => {
 
     /** The latest run, with the design that it was for. @type {{ text: string, verdict: ChallengeVerdict, isPreview: boolean } | undefined} */
     let latest;
+    /** The short sweep's result, while the full search runs. @type {{ text: string, verdict: ChallengeVerdict } | undefined} */
+    let provisional;
     /** The reasons why the drawing can't run, as the board sees them. @type {string[]} */
     let drawingProblems = [];
     /** Where today's plan continues after a pass, if this challenge is part of it. @type {{ text: string, href: string, advice: string } | undefined} */
@@ -145,12 +157,12 @@ window.kvorum.appStarted = (async (kvorum) => {
     /** Returns a function that plays a goal's failure, if there is one to watch. @param {ChallengeGoal} goal */
     const watcherOf = (goal) => {
       const { text, finding } = goal;
-      const { goals = [], load } = latest?.verdict ?? {};
+      const { goals = [], load } = (provisional ?? latest)?.verdict ?? {};
       if (finding?.example?.steps) {
-        const { why, steps } = finding.example;
+        const { title, why, steps } = finding.example;
         return () => {
           board.focus();
-          board.play({ claim: text, held: false, why, steps });
+          board.play({ claim: text, held: false, why: `${title} ${why}`, steps });
         };
       }
       // The last goal is the budget. The others share one load run, which is worth watching if something happens in it.
@@ -171,7 +183,15 @@ window.kvorum.appStarted = (async (kvorum) => {
         board.closeSheets();
         const sent = { id, round, text, is_preview: isPreview, hints: draft.hints, elapsed_ms: Date.now() - startedMs };
         /** @type {ChallengeVerdict} */
-        const verdict = await study("challenge-check", sent);
+        let verdict = await check({ ...sent, provisional: !window.kvorumSkipsProvisional });
+        if (verdict.provisional) {
+          for (const goal of verdict.goals.filter((it) => it.status === "met" && it.finding))
+            [goal.status, goal.detail] = ["provisional", "No counterexample so far. Still searching…"];
+          provisional = { text, verdict };
+          if (text === draft.text) board.showLoad(verdict.load ?? undefined);
+          render();
+          verdict = await check(sent);
+        }
         if (verdict.is_passed && !isPreview) {
           draft.passed = text;
           await saveDraft();
@@ -190,10 +210,11 @@ window.kvorum.appStarted = (async (kvorum) => {
       } catch (thrown) {
         error = thrown.message;
       }
-      isRunning = false;
+      const isUsingBoard = provisional && stage.contains(document.activeElement);
+      [isRunning, provisional] = [false, undefined];
       render();
       body.scrollTop = 0;
-      body.focus({ preventScroll: true });
+      if (!isUsingBoard) body.focus({ preventScroll: true });
     };
 
     /** @param {string} text */
@@ -240,6 +261,8 @@ window.kvorum.appStarted = (async (kvorum) => {
 
     /** Returns the name of the current state, the panel's contents and its buttons. @returns {[string, Children, Children]} */
     const describe = () => {
+      if (provisional?.text === draft.text)
+        return ["provisional", [headline("Results so far"), goalList(provisional.verdict.goals, watcherOf)], []];
       if (!latest) {
         const parts = [
           story(),

@@ -2,7 +2,7 @@
 "use strict";
 
 (({ element, button }) => {
-  const STATUS_NAMES = { met: "Met", missed: "Missed", unknown: "Unknown", open: "Goal" };
+  const STATUS_NAMES = { met: "Met", provisional: "Provisional", missed: "Missed", unknown: "Unknown", open: "Goal" };
 
   /** @param {number} usd */
   const dollars = (usd) => `$${usd.toLocaleString("en-US")}`;
@@ -16,16 +16,18 @@
   window.kvorum.challengeParts = {
     goalList(goals, watcherOf) {
       // The goals that need work come first, because a phone shows only a few lines.
-      const sorted = goals.toSorted((one, other) => Number(one.status === "met") - Number(other.status === "met"));
+      const isMet = (/** @type {Partial<ChallengeGoal>} */ { status }) => status === "met" || status === "provisional";
+      const sorted = goals.toSorted((one, other) => Number(isMet(one)) - Number(isMet(other)));
       const items = sorted.map((goal) => {
         const status = goal.status ?? "open";
         const watch = watcherOf?.(/** @type {ChallengeGoal} */ (goal));
+        const detail = goal.finding?.example?.steps ? goal.finding.summary : goal.detail;
         const item = element(
           "li",
           {},
           element("i", { role: "img", ariaLabel: STATUS_NAMES[status] }),
           element("b", {}, goal.text),
-          goal.detail && !(status === "met" && goal.finding) ? element("small", {}, goal.detail) : "",
+          detail && !(status === "met" && goal.finding) ? element("small", {}, detail) : "",
           watch ? button("Watch it fail", watch) : "",
         );
         item.dataset.status = status;

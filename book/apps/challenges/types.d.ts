@@ -21,9 +21,9 @@ interface OpenedChallenge extends ChallengeOutline {
 
 interface ChallengeGoal {
   text: string;
-  status: "met" | "missed" | "unknown";
+  status: "met" | "provisional" | "missed" | "unknown";
   detail: string;
-  finding: { example: { steps?: SystemStep[]; why: string } | null } | null;
+  finding: { summary: string; example: { steps?: SystemStep[]; title: string; why: string } | null } | null;
 }
 
 interface ChallengeDebrief {
@@ -35,6 +35,8 @@ interface ChallengeDebrief {
 }
 
 interface ChallengeVerdict {
+  /** Whether only the short sweep has run. Such a verdict has only `goals` and `load`. */
+  provisional?: boolean;
   is_passed: boolean;
   problems: string[];
   goals: ChallengeGoal[];

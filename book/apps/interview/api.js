@@ -2,12 +2,14 @@
 // each interview's journal. In the static site, the calls run in WebAssembly and this file stores the journals.
 "use strict";
 
-(({ interview: app, live, post, storage, ledger, module }) => {
+(({ interview: app, live, post, storage, ledger, module, newModule }) => {
   const JOURNAL_PREFIX = "interview/journal/";
   // Testing a design takes hundreds of simulations.
   const CALL_MS_MAX = 300_000;
   /** The calls that can be repeated after another tab has written first. */
   const REPEATABLE = ["look", "open", "begin"];
+  /** Runs have their own worker, so that the whiteboard never waits for one. */
+  const runner = newModule("study");
 
   /** @param {string | undefined} id */
   const journals = async (id) => {
@@ -35,7 +37,8 @@
     for (;;) {
       const stored = name === "board" ? {} : { journals: await journals(body.id), now_ms: Date.now() };
       const request = { ...body, ...stored, call: `interview/${name}` };
-      const { store, ...reply } = await module("study").exchange(request, { timeoutMs: CALL_MS_MAX, signal });
+      const worker = name === "run" ? runner : module("study");
+      const { store, ...reply } = await worker.exchange(request, { timeoutMs: CALL_MS_MAX, signal });
       if (!store || (await save(store))) return reply;
       if (!REPEATABLE.includes(name)) throw new Error("This interview has just changed in another tab. Try again.");
     }

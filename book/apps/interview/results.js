@@ -99,7 +99,7 @@
           claim.steps
             ? fold("Steps", element("ol", {}, ...claim.steps.map((it) => element("li", {}, it.caption))))
             : "",
-          script && !claim.load ? fold("Simulator script", element("pre", {}, script.trimEnd())) : "",
+          script && !claim.load && !claim.steps ? fold("Simulator script", element("pre", {}, script.trimEnd())) : "",
         ),
       );
     };
@@ -108,9 +108,9 @@
       title,
       play,
       stop: async () => (await mounted?.board)?.stop(),
-      show(interview, at) {
-        const run = app.runs(interview)[at];
-        const key = JSON.stringify([at, run]);
+      show(interview, at, provisional) {
+        const run = app.runs(interview)[at] ?? provisional;
+        const key = JSON.stringify([at, run, run === provisional]);
         if (key === shown) return;
         shown = key;
         if (mounted?.design !== run.design) {
@@ -125,7 +125,8 @@
         }
         const { claims, unclaimed, changes, predictions, costs } = run;
         const held = claims.filter(({ status }) => status === "held").length;
-        title.textContent = `Run ${at + 1}: ${held} of ${counted(claims.length, "check")} held`;
+        const tally = run === provisional ? "results so far" : `${held} of ${counted(claims.length, "check")} held`;
+        title.textContent = `Run ${at + 1}: ${tally}`;
         const missing = unclaimed.map((claim) =>
           element(
             "li",

@@ -118,6 +118,8 @@
     });
     const inTurn = window.kvorum.queue();
     let isBusy = false;
+    /** The short sweep's results, while the full checks run. @type {InterviewRun | undefined} */
+    let provisional;
 
     /** Runs a language model's hook, which the candidate can cut short. @param {(context: InterviewContext) => unknown} hook */
     const runHook = async (hook) => {
@@ -222,6 +224,7 @@
         return reply;
       },
       async act(work) {
+        if (provisional) room.notice("The checks are still running. Try again when they finish, or cancel them.");
         if (isBusy) return;
         const seen = turnOf(room.interview);
         await busy(async () => {
@@ -246,6 +249,16 @@
         [resultsView.hidden, resultsTab.ariaPressed] = [view !== "results", `${view === "results"}`];
         [answerView.hidden, answerTab.ariaPressed] = [view !== "answer", `${view === "answer"}`];
       },
+      showProvisional(run) {
+        provisional = run;
+        room.notice("");
+        showTabs();
+        if (run) showRun(runCount);
+        else if (shownRun === runCount) {
+          shownRun -= 1;
+          room.showView("board");
+        }
+      },
       play: (claim) => results.play(claim),
     };
 
@@ -259,7 +272,11 @@
     const showRun = (at) => {
       shownRun = at;
       room.showView("results");
-      results.show(room.interview, at);
+      results.show(room.interview, at, provisional);
+    };
+    const showTabs = () => {
+      resultsTab.hidden = !provisional && app.runs(room.interview).length === 0;
+      switcher.hidden = resultsTab.hidden && answerTab.hidden;
     };
     /** @param {number} at */
     const goToRun = (at) => {
@@ -406,7 +423,7 @@
         if (line.run && !jump.offsetParent) watch(line.run);
         else room.showView("board");
       }
-      [switcher.hidden, resultsTab.hidden] = [runs === 0 && answerTab.hidden, runs === 0];
+      showTabs();
       if (runs > runCount) showRun(runs - 1);
       else if (runs > 0 && !resultsView.hidden) showRun(shownRun);
       runCount = runs;

@@ -5,8 +5,8 @@
   app.outcome = (isGood, text) =>
     element("span", { className: `iv-outcome ${isGood === null ? "" : isGood ? "is-good" : "is-bad"}` }, text);
   app.claimOutcome = ({ status }) =>
-    status === "untested"
-      ? app.outcome(null, "Not tested")
+    status === "untested" || status === "provisional"
+      ? app.outcome(null, status === "untested" ? "Not tested" : "OK so far")
       : app.outcome(status === "held", status === "held" ? "Holds" : "Fails");
   app.runs = ({ said }) => said.filter((line) => line?.who === "run");
 

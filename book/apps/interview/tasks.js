@@ -70,11 +70,28 @@
     };
   };
 
+  /** Shows the short sweep's results, and returns whether it plays a counterexample. @param {InterviewRoom} room @param {AbortSignal} canceled */
+  const sweep = async (room, canceled) => {
+    room.status("Running a short search first.");
+    /** @type {{ run: InterviewRun }} */
+    const { run } = await room.call("run", { provisional: true }, canceled);
+    const searched = run.claims.filter(({ load }) => !load);
+    const why = "A short search found no counterexample, but the full search can still find one.";
+    for (const claim of searched.filter(({ held }) => held))
+      Object.assign(claim, { status: "provisional", why, script: "" });
+    room.showProvisional(run);
+    const failed = searched.find(({ status }) => status === "fell");
+    if (failed) room.play(failed);
+    return !!failed;
+  };
+
   /** @param {InterviewRoom} room @param {Record<string, number>} predictions */
   const run = async (room, predictions) => {
     /** @type {string[]} */
     const checks = (await room.call("run", { predictions, prepare: true })).step.checks;
-    await room.runCancelable(async (canceled) => {
+    let hasPlayed = false;
+    const checked = room.runCancelable(async (canceled) => {
+      if (!window.kvorumSkipsProvisional) hasPlayed = await sweep(room, canceled);
       const total = checks.length + 1;
       for (const [check, name] of checks.entries()) {
         room.status(`Check ${check + 1} of ${checks.length}: ${name}`, check / total);
@@ -83,13 +100,14 @@
       room.status("Testing any other claims and possible changes.", checks.length / total);
       await room.call("run", {}, canceled);
     });
+    await checked.finally(() => room.showProvisional());
     const claims =
       app
         .runs(room.interview)
         .at(-1)
         ?.claims.filter(({ load }) => !load) ?? [];
     const first = claims.find(({ status }) => status === "fell") ?? claims.find(({ script }) => script);
-    if (first) room.play(first);
+    if (first && !hasPlayed) room.play(first);
   };
 
   /** @param {string[]} required */

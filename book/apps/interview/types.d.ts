@@ -38,7 +38,7 @@ interface InterviewFix {
 interface InterviewClaim {
   claim: string;
   held: boolean;
-  status: "held" | "fell" | "untested";
+  status: "held" | "provisional" | "fell" | "untested";
   required: boolean;
   /** Whether the design makes this claim. Requirements are checked even if it doesn't. */
   claimed: boolean;
@@ -238,6 +238,8 @@ interface InterviewRoom extends InterviewContext {
   act(work: () => Promise<unknown>): Promise<void>;
   speak(call: "say" | "ask", text: string, onRecorded: () => void): Promise<void>;
   runCancelable(work: (canceled: AbortSignal) => Promise<void>): Promise<void>;
+  /** Shows the short sweep's results until the run is recorded. Without a run, it withdraws them. */
+  showProvisional(run?: InterviewRun): void;
   fail(error: Error): void;
   showView(view: "board" | "results" | "answer"): void;
   play(claim: InterviewClaim): Promise<void>;
@@ -291,7 +293,8 @@ interface InterviewApp {
     signal: AbortSignal,
   ): {
     title: HTMLElement;
-    show(interview: InterviewState, at: number): void;
+    /** A `provisional` run comes after the recorded ones. */
+    show(interview: InterviewState, at: number, provisional?: InterviewRun): void;
     play(claim: InterviewClaim): Promise<void>;
     stop(): Promise<void>;
   };

@@ -4,10 +4,16 @@ import { aside, div, icon, iconButton, openDialog, textButton, whenChanged } fro
 import { createFix } from "./fix.js";
 import { capitalized } from "./format.js";
 
-const STATUS_WORDS = { passed: "Holds", failed: "Fails", unknown: "Not tested", pending: "Checking…" };
-const STATUS_ICONS = { passed: "good", failed: "bad", unknown: "box", pending: "" };
+const STATUS_WORDS = {
+  passed: "Holds",
+  provisional: "OK so far",
+  failed: "Fails",
+  unknown: "Not tested",
+  pending: "Checking…",
+};
+const STATUS_ICONS = { passed: "good", provisional: "", failed: "bad", unknown: "box", pending: "" };
 /** The requirements that an empty list suggests. */
-const COMMON_CLAIMS = ["durable", "exactly once", "highly available", "strongly consistent"];
+const COMMON_CLAIMS = ["durable", "exactly once", "highly available", "no stale reads"];
 /** A duration or a number in a claim. */
 const PARAMETER = /(?<= )\d[\w.%]*/;
 
@@ -79,7 +85,8 @@ export function createChecklist(board) {
     list,
     empty,
   );
-  const rebuild = whenChanged();
+  /** Each row is rebuilt separately, so that a late result doesn't close a fix that is being read. @type {ReturnType<typeof whenChanged>[]} */
+  const rebuilds = [];
   /** The rows that the user has opened or closed. @type {Map<string, boolean>} */
   const folds = new Map();
 
@@ -87,7 +94,9 @@ export function createChecklist(board) {
   const row = (check, before, isRunning) => {
     const { label, status, detail, fix, example } = check;
     const word = !board.hasRuns ? "" : status === "pending" && !isRunning ? "Not run" : STATUS_WORDS[status];
-    const hasChanged = before && status !== "pending" && before.status !== "pending" && before.status !== status;
+    const isOpen = status === "pending" || status === "provisional";
+    const was = before?.status === "provisional" ? "passed" : (before?.status ?? "pending");
+    const hasChanged = !isOpen && was !== "pending" && was !== status;
     const verdict = element("small", {}, hasChanged ? `Now ${word.toLowerCase()}` : word);
     const symbol = div("wb-status-icon", STATUS_ICONS[status] && icon(STATUS_ICONS[status]));
     const name = element("span", {}, capitalized(label));
@@ -101,6 +110,7 @@ export function createChecklist(board) {
       element("summary", {}, symbol, name, verdict),
       aside(detail ?? about ?? ""),
       fix ? createFix(board, check) : "",
+      status === "failed" && check.isPartial && isRunning ? aside("Looking for a fix…") : "",
       div(
         "wb-check-tools",
         example ? textButton(verb, () => board.playCheck(check), "is-outlined", "play") : "",
@@ -110,8 +120,8 @@ export function createChecklist(board) {
     fold.ontoggle = () => folds.set(`${status} ${label}`, fold.open);
     const item = element("li", { className: "wb-check" }, fold);
     Object.assign(item.dataset, {
-      status: word === STATUS_WORDS.pending || status !== "pending" ? status : "idle",
-      changed: `${!!hasChanged}`,
+      status: isOpen && !isRunning ? "idle" : status,
+      changed: `${hasChanged}`,
     });
     return item;
   };
@@ -134,11 +144,19 @@ export function createChecklist(board) {
       const checks = board.hasRuns ? results : claims.map((label) => ({ label, status: "pending" }));
       const before = checks.map(({ label }) => runs.previous()?.checks.find((it) => it.label === label));
       [empty.hidden, box.hidden] = [checks.length > 0, checks.length === 0 && !isEditable];
-      rebuild([checks, before.map((it) => it?.status), status === "running"], () => {
-        const focused = [...list.children].findIndex((it) => it.contains(document.activeElement));
-        list.replaceChildren(...checks.map((it, at) => row(it, before[at], status === "running")));
-        if (focused >= 0) (list.children[focused]?.querySelector("summary") ?? add).focus();
-      });
+      const rows = [...list.children];
+      const focused = rows.findIndex((it) => it.contains(document.activeElement));
+      for (const extra of rows.slice(checks.length)) extra.remove();
+      rebuilds.length = checks.length;
+      for (const [at, check] of checks.entries()) {
+        const isRunning = status === "running" && (check.status === "pending" || !!check.isPartial);
+        rebuilds[at] ??= whenChanged();
+        rebuilds[at]([check, before[at]?.status, isRunning], () => {
+          list.insertBefore(row(check, before[at], isRunning), rows[at] ?? null);
+          rows[at]?.remove();
+        });
+      }
+      if (focused >= 0 && !rows[focused].isConnected) (list.children[focused]?.querySelector("summary") ?? add).focus();
     },
   };
 }

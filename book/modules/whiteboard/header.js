@@ -212,14 +212,14 @@ export function createHeader(board, commands) {
       figures.classList.toggle("is-stale", !load);
       figures.classList.toggle("is-expected", status === "running");
       const claims = design.sketch()?.claims.length ?? 0;
-      const passed = checks.some((it) => it.status === "pending")
+      const passed = checks.some((it) => it.status === "pending" || it.status === "provisional")
         ? "?"
         : checks.filter((it) => it.status === "passed").length;
       tally.textContent = board.hasRuns ? (checks.length > 0 ? `${passed}/${checks.length}` : "") : `${claims}`;
       panelButton.ariaExpanded = `${state.isPanelOpen}`;
       progress.hidden = status !== "running";
-      progress.value =
-        (0.3 + Number(!!load) + checks.filter((it) => it.status !== "pending").length) / (checks.length + 1.3);
+      const checked = checks.reduce((sum, it) => sum + (it.status === "pending" ? 0 : it.isPartial ? 0.3 : 1), 0);
+      progress.value = (0.3 + Number(!!load) + checked) / (checks.length + 1.3);
     },
   };
 }

@@ -121,7 +121,10 @@ export function headlineOf({ load, checks, status, error, headline }, words) {
       ...worst,
       text: `${worst.text}, and ${checks.length === 1 ? "the requirement holds" : "all requirements hold"}`,
     };
-  // The headline is never green while a requirement has no result.
-  if (status === "running") return { ...worst, tone: "neutral", detail: "Checking the requirements…" };
-  return { tone: "warning", text: `${worst.text}, but “${open[0].label}” isn't tested`, detail: open[0].detail };
+  // The headline is never green while a requirement has no final result.
+  const isProvisional = open.every((it) => it.status === "provisional");
+  const progress = isProvisional ? "No counterexample so far. Still searching…" : "Checking the requirements…";
+  if (status === "running") return { ...worst, tone: "neutral", detail: progress };
+  const gap = open[0].status === "provisional" ? "isn't fully tested" : "isn't tested";
+  return { tone: "warning", text: `${worst.text}, but “${open[0].label}” ${gap}`, detail: open[0].detail };
 }

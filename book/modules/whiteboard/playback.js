@@ -84,8 +84,7 @@ export function createPlayback(board, outcome, run) {
     toggle.ariaLabel = toggle.title = isPlaying ? "Pause" : "Play";
     toggle.replaceChildren(icon(isPlaying ? "pause" : "play"));
     // The last caption can already say what went wrong, which leaves only the cause to add.
-    const cause = outcome.why.endsWith(frame.caption) && outcome.why.slice(0, -frame.caption.length);
-    const why = cause === false ? outcome.why : cause && `The cause: ${cause}`;
+    const why = outcome.why.replace(frame.caption, "");
     verdict.textContent =
       index === last
         ? `The ${board.options.scenario ? "claim" : "requirement"} ${outcome.held ? "holds" : "fails"}. ${why}`.trim()

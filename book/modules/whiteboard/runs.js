@@ -1,4 +1,5 @@
-// Runs the design after each edit: first under load, and then each claim. A newer edit or Cancel stops the work.
+// Runs the design after each edit: first under load, then the short sweep for every claim, and then the full search.
+// A newer edit or Cancel stops the work.
 import { BOARD_PATH, callRunner, inLanes } from "./calls.js";
 
 /** How long the board waits for a further edit before it starts a run. */
@@ -6,15 +7,20 @@ const PAUSE_MS = 200;
 /** @type {Record<string, BoardCheck["status"]>} */
 const STATUSES = { held: "passed", fell: "failed", untested: "unknown" };
 
-/** @param {string} label @param {{ finding: any, why: string }} reply @returns {BoardCheck} */
-function toCheck(label, { finding, why }) {
+/** @param {string} label @param {{ finding: any, why: string }} reply @param {boolean} isPartial @returns {BoardCheck} */
+function toCheck(label, { finding, why }, isPartial) {
   const { status, summary, example, cure } = finding;
+  if (isPartial && status === "held") {
+    const detail = "A short search found no counterexample, but the full search can still find one.";
+    return { label, status: "provisional", isPartial, detail };
+  }
   // The example of a load run is a design file, which the charts already show.
   const isPlayable = example && !example.fault.startsWith("load-");
   return {
     label,
     status: STATUSES[status],
-    detail: status === "fell" ? (example ? `${example.title} ${example.why}` : why) : summary,
+    isPartial,
+    detail: status === "fell" ? (isPlayable ? `${summary} ${example.title} ${example.why}` : why) : summary,
     fix: cure?.text.replace(/^The claim\b/, "The requirement"),
     edits: cure?.changes,
     example: isPlayable ? example : undefined,
@@ -25,7 +31,7 @@ function toCheck(label, { finding, why }) {
 export function createRuns({ judge, onVerdict }, onUpdate) {
   /** @type {BoardResult} */
   let result = { status: "idle", checks: [] };
-  /** The last finished result of another version of the design. @type {BoardResult | undefined} */
+  /** The last result of another version of the design. @type {BoardResult | undefined} */
   let previous;
   /** The load run that stays on the board until the next one has finished. @type {LoadResult | undefined} */
   let outdated;
@@ -48,6 +54,13 @@ export function createRuns({ judge, onVerdict }, onUpdate) {
       const { load, summary, notes } = await run(BOARD_PATH, { sandbox: "load", text: view.run_text });
       report({ load, summary, notes });
     };
+    /** @param {boolean} provisional */
+    const checkClaims = (provisional) =>
+      inLanes(result.checks, async ({ label }, lane) => {
+        const request = { action: "check", text: view.run_text, claim: label, provisional };
+        const check = toCheck(label, await callRunner(BOARD_PATH, request, signal, lane), provisional);
+        report({ checks: result.checks.map((it) => (it.label === label ? check : it)) });
+      });
     try {
       await new Promise((resolve) => setTimeout(resolve, result.checks.length > 0 || previous ? PAUSE_MS : 0));
       signal.throwIfAborted();
@@ -56,15 +69,8 @@ export function createRuns({ judge, onVerdict }, onUpdate) {
         if (!result.load) await runLoad();
       } else {
         await runLoad();
-        await inLanes(result.checks, async ({ label }, lane) => {
-          const reply = await callRunner(
-            BOARD_PATH,
-            { action: "check", text: view.run_text, claim: label },
-            signal,
-            lane,
-          );
-          report({ checks: result.checks.map((it) => (it.label === label ? toCheck(label, reply) : it)) });
-        });
+        if (!window.kvorumSkipsProvisional) await checkClaims(true);
+        await checkClaims(false);
       }
       report({ status: "done" });
       if (!signal.aborted) onVerdict?.({ ...result, text: view.text });
@@ -76,7 +82,8 @@ export function createRuns({ judge, onVerdict }, onUpdate) {
   /** @param {BoardView} view */
   const start = (view) => {
     running?.abort();
-    if (result.load && (result.status === "done" || !previous)) previous = result;
+    const hasResults = result.status === "done" || result.checks.every((it) => it.status !== "pending");
+    if (result.load && (hasResults || !previous)) previous = result;
     outdated = view.ready ? (result.load ?? outdated) : undefined;
     const labels = judge ? result.checks.map((it) => it.label) : [...new Set(view.sketch?.claims)];
     const checks = labels.map((label) => ({ label, status: /** @type {const} */ ("pending") }));

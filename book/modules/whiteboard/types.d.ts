@@ -184,7 +184,10 @@ interface BoardOutcome extends BoardExample {
 
 interface BoardCheck {
   label: string;
-  status: "passed" | "failed" | "unknown" | "pending";
+  /** A `provisional` check has passed the short sweep, but not yet the random runs. */
+  status: "passed" | "provisional" | "failed" | "unknown" | "pending";
+  /** Whether the full search, which also looks for a fix, has yet to replace this result. */
+  isPartial?: boolean;
   detail?: string;
   fix?: string;
   edits?: BoardEdit[];
@@ -311,6 +314,11 @@ interface Whiteboard {
   /** Returns a small picture of any design. */
   thumbnail(sketch: Sketch): SVGElement;
   destroy(): void;
+}
+
+interface Window {
+  /** Makes the pages ask only for final results. Tests with few random runs set it, to avoid sweeping twice. */
+  kvorumSkipsProvisional?: boolean;
 }
 
 interface Kvorum {

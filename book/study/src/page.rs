@@ -1,6 +1,7 @@
 //! The WebAssembly entry points. A request names its call as `GROUP/NAME`, such as `study/next`.
 #![expect(unsafe_code, reason = "JavaScript needs unmangled export names")]
 
+use kvorum_interviewer::internal::set_random_runs;
 use kvorum_quiz::internal::DataFiles;
 use kvorum_stage::{Declined, buffer};
 use serde_json::{Value, json};
@@ -16,6 +17,10 @@ extern "C" fn stage_call() -> usize {
 }
 
 fn handle_request(request: &Value) -> Result<Value, Declined> {
+    // The browser tests send this, because WebAssembly can't read `KVORUM_RANDOM_RUNS`.
+    if let Some(count) = request["random_runs"].as_u64() {
+        set_random_runs(u32::try_from(count).unwrap_or(u32::MAX));
+    }
     let call = request["call"].as_str().unwrap_or_default();
     match call.split_once('/') {
         Some(("data", "install")) => install_data(&request["sent"]),

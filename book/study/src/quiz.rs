@@ -20,7 +20,7 @@
 //! | `rename-design`, `delete-design` | `name`, and the new name as `to` | the renamed `design`, and all `designs` |
 //! | `challenge-list` | | the status of each challenge, and the one to do next |
 //! | `challenge-open` | `id`, `review` | the story, the goals, the offer, the hints and the learner's design |
-//! | `challenge-check` | `id`, `round`, `text`, `is_preview`, `hints`, `elapsed_ms` | the verdict |
+//! | `challenge-check` | `id`, `round`, `text`, `is_preview`, `provisional`, `hints`, `elapsed_ms` | the verdict, which isn't recorded if it is `provisional` |
 //! | `challenges` | | the state of each attempted challenge |
 //! | `record-challenge` | `id`, `lesson`, `passed`, `round`, `hints`, `elapsed_ms`, `summary` | the same states |
 

@@ -33,7 +33,7 @@ pub(crate) struct DesignArgs {
 
 const EXAMPLE: &str = "\
 Download a design from the course's whiteboard page, or write one like this:
-  claims = [\"durable\", \"strongly consistent\", \"p99 get under 10ms\"]
+  claims = [\"durable\", \"no stale reads\", \"p99 get under 10ms\"]
   arrows = [\"users -> api\", \"api -> redis\", \"api -> db\"]
   [boxes]
   users = { kind = \"client\" }

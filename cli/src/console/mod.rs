@@ -8,4 +8,5 @@ pub mod name;
 pub mod numbers;
 pub mod pager;
 mod shell;
+pub(crate) mod steps;
 pub mod terminal;

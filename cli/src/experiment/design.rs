@@ -21,6 +21,7 @@ use serde_json::{Value, json};
 use super::design_input::{DesignInput, FILE_BYTES_MAX, invalid_file_error, read_file_or_stdin};
 use crate::args::DesignArgs;
 use crate::console::numbers::format_with_commas;
+use crate::console::steps::caption_with_wait;
 use crate::console::terminal::{ASIDE, BAD, GOOD, TITLE, Terminal};
 use crate::exit::{Exit, Stop};
 use crate::files::write_file;
@@ -396,13 +397,14 @@ fn print_findings(findings: &[ClaimFinding], terminal: &mut Terminal) -> Result<
             &finding.claim,
         )?;
         terminal.print_item(" ".repeat(indent), indent, ASIDE, &why)?;
-        for (number, step) in (1..).zip(&steps) {
+        for (index, step) in steps.iter().enumerate() {
             let style = if step.kind == "step" {
                 Style::new()
             } else {
                 BAD
             };
-            print_step(indent, number, style, &step.caption, terminal)?;
+            let caption = caption_with_wait(&steps, index);
+            print_step(indent, index + 1, style, &caption, terminal)?;
         }
         if let Some(cure) = &finding.cure {
             terminal.print_item(" ".repeat(indent), indent, Style::new(), &cure.text)?;

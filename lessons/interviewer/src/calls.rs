@@ -17,10 +17,11 @@
 //! | `next` | empty | Skips the rest of the phase, or a self-assessment. |
 //! | `pause`, `resume`, `end` | empty | |
 //! | `check` | a design's `text` | Replies with its `problems` or its `drawing`. |
-//! | `board` | see [`crate::design::board`] | Replies with the whiteboard's state. |
+//! | `board` | see [`crate::design::board`] | Replies with the whiteboard's state. With `provisional`, a check runs only the short sweep, and looks for no fix. |
 //! | `design` | `text`, or empty to keep the design | |
 //! | `run` | `predictions`, as option indexes by id | With `prepare`, it only records the predictions. |
 //! | `run` | `check`, an index into the step's `checks` | Runs that check ahead of the run, so that the page can show progress. The reply is empty. |
+//! | `run` | `provisional` | Replies with the `run` that the short sweep alone gives, and stores nothing. |
 //! | `assess` | `dimension`, and the ids that were `covered` or `skip` | |
 //! | `mark` | `dimension`, `mark` | Gives a self-assessed score without the checklist. |
 //! | `limit` | whether the candidate `named` a limitation | |
@@ -44,7 +45,7 @@ use serde_json::{Value, json};
 
 use super::actions::{InterviewRefusal, ModelScore, TEXT_BYTES_MAX, check_length};
 use super::design::{Design, board};
-use super::internal::check_journal_version;
+use super::internal::{check_journal_version, provisionally};
 use super::keep::InterviewProgress;
 use super::model::{self, page::ModelTurn};
 use super::phase::{Length, Level, Phase};
@@ -137,7 +138,13 @@ pub fn call(
                 "a design file",
             )?)?);
         }
-        "board" => return unchanged(board::call(sent).map_err(InterviewRefusal::malformed)?),
+        "board" => {
+            let reply = match optional_field(sent, "provisional", "true or false")? {
+                Some(true) => provisionally(|| board::call(sent)),
+                _ => board::call(sent),
+            };
+            return unchanged(reply.map_err(InterviewRefusal::malformed)?);
+        }
         "model-setup" => return unchanged(model::page::handle_model_setup(sent)?),
         "model-read" => return unchanged(model::page::handle_model_read(sent)?),
         "begin" => return begin_interview(sent, &journals, clock()),
@@ -311,6 +318,10 @@ fn apply_call(
             now_ms,
             optional_field::<String>(sent, "text", "a design file")?.as_deref(),
         )?,
+        "run" if flag("provisional")? => {
+            provisionally(|| session.run_design(clock, &mut |_| {}))?;
+            return unchanged(json!({ "run": view::provisional_run_json(session) }));
+        }
         "run" if let Some(index) = optional_field(sent, "check", "an index")? => {
             session.require_run_due(now_ms)?;
             session.run_check_early(index);

@@ -1,6 +1,7 @@
 //! The calls of the challenges page.
 
-use kvorum_challenges::internal::{ChallengeProgress, DesignChallenge, find_outline};
+use kvorum_challenges::internal::{ChallengeProgress, DesignChallenge, GoalStatus, find_outline};
+use kvorum_interviewer::internal::provisionally;
 use kvorum_quiz::design_challenges::challenge_outlines;
 use kvorum_stage::Declined;
 use serde::Deserialize;
@@ -24,6 +25,9 @@ pub(super) struct CheckRequest {
     /// Whether this is the run that shows the opening design, which isn't the learner's attempt.
     #[serde(default)]
     is_preview: bool,
+    /// Whether to run only the short sweep.
+    #[serde(default)]
+    provisional: bool,
     #[serde(default)]
     hints: u32,
     #[serde(default)]
@@ -78,7 +82,20 @@ pub(super) fn check_challenge(
     request: &CheckRequest,
 ) -> Result<Value, Declined> {
     let challenge = load_challenge(&request.id, request.round)?;
-    let verdict = challenge.judge(&request.text);
+    let verdict = match request.provisional {
+        true => provisionally(|| challenge.judge(&request.text)),
+        false => challenge.judge(&request.text),
+    };
+    // Random runs can't change a missed goal, or one that the load run decides.
+    let is_provisional = request.provisional
+        && verdict.goals.iter().any(|goal| match goal.status {
+            GoalStatus::Met => goal.finding.is_some(),
+            GoalStatus::Missed => false,
+            GoalStatus::Unknown => true,
+        });
+    if is_provisional {
+        return Ok(json!({ "provisional": true, "goals": verdict.goals, "load": verdict.load }));
+    }
     if !request.is_preview {
         let elapsed_ms = request.elapsed_ms.min(ELAPSED_MS_MAX);
         let StudyContext { store, now_ms, .. } = *context;

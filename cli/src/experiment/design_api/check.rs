@@ -4,13 +4,16 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use kvorum_lessons::estimate::Catalog;
-use kvorum_lessons::interview::internal::{counterexample_steps, run_cancelable};
+use kvorum_lessons::interview::internal::{
+    check_random_runs_variable, counterexample_steps, run_cancelable, runnable_script,
+};
 use kvorum_lessons::interview::requirements::{LOAD_FAULT_PREFIX, Requirements, scenario_twists};
 use kvorum_lessons::interview::trial::{ClaimFinding, ClaimStatus, ExampleRun, cure_requirements};
 use kvorum_load_model::internal::run_or_reuse;
 
 use super::parse_runnable;
 use super::records::{ClaimResult, ClaimVerdict, DesignCounterexample};
+use crate::console::steps::caption_with_wait;
 use crate::experiment::design::test_in_parallel;
 
 const CANCELED: &str = "the check was canceled";
@@ -60,32 +63,33 @@ pub(super) fn check_requirements(
 fn test_all(
     cancel: &Arc<AtomicBool>,
     test: &(dyn Fn(usize) -> Option<ClaimFinding> + Sync),
-) -> Result<Vec<ClaimFinding>, &'static str> {
+) -> Result<Vec<ClaimFinding>, String> {
+    check_random_runs_variable()?;
     let test_on_any_thread = |index| run_cancelable(cancel, || test(index)).flatten();
-    run_cancelable(cancel, || test_in_parallel(&test_on_any_thread)).ok_or(CANCELED)
+    run_cancelable(cancel, || test_in_parallel(&test_on_any_thread))
+        .ok_or_else(|| CANCELED.to_owned())
 }
 
 fn to_result(finding: ClaimFinding, catalog: &Catalog) -> ClaimResult {
     let (verdict, word) = match finding.status {
         ClaimStatus::Held => (ClaimVerdict::Holds, "Holds"),
         ClaimStatus::Fell => (ClaimVerdict::Fails, "Fails"),
-        ClaimStatus::Untested => (ClaimVerdict::Unknown, "Unknown"),
+        ClaimStatus::Untested => (ClaimVerdict::Unknown, "Not tested"),
     };
     let failed_run = finding
         .example
         .filter(|_| finding.status == ClaimStatus::Fell);
     let counterexample = failed_run.map(|run| to_counterexample(run, catalog));
-    let mut lines = vec![format!("{word}: {}", finding.claim)];
-    match &counterexample {
-        Some(example) => {
-            lines.push(example.description.clone());
-            lines.extend(
-                (1..)
-                    .zip(&example.steps)
-                    .map(|(number, step)| format!("{number:2}. {}", step.caption)),
-            );
+    let mut lines = vec![
+        format!("{word}: {}", finding.claim),
+        finding.summary.clone(),
+    ];
+    if let Some(example) = &counterexample {
+        lines.push(example.description.clone());
+        for index in 0..example.steps.len() {
+            let caption = caption_with_wait(&example.steps, index);
+            lines.push(format!("{:2}. {caption}", index + 1));
         }
-        None => lines.push(finding.summary.clone()),
     }
     lines.extend(finding.cure.as_ref().map(|it| it.text.clone()));
     ClaimResult {
@@ -109,7 +113,8 @@ fn to_counterexample(run: ExampleRun, catalog: &Catalog) -> DesignCounterexample
     DesignCounterexample {
         description: format!("{} {}", run.title, run.why),
         svg: is_load_run.then(draw_charts).flatten(),
-        script: Some(run.script).filter(|it| !is_load_run && steps.is_none() && !it.is_empty()),
+        script: Some(runnable_script(&run.script).to_owned())
+            .filter(|it| !is_load_run && !it.is_empty()),
         steps: steps.unwrap_or_default(),
     }
 }

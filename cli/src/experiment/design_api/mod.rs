@@ -128,15 +128,18 @@ fn render_page(text: &str, catalog: &Catalog, results: &[ClaimResult]) -> Result
     if let Ok(runnable) = parse_runnable(text, catalog) {
         (view["problems"], view["reading"]) = (json!([]), runnable.reading_json());
     }
-    let outcomes =
-        results.iter().filter_map(|result| {
-            let example = result.counterexample.as_ref()?;
-            let steps = Some(&example.steps).filter(|it| !it.is_empty());
-            (steps.is_some() || example.script.is_some()).then(|| json!({
-            "claim": result.claim, "held": false, "why": example.description, "steps": steps,
-            "script": example.script, "fix": result.fix.as_ref().map(|it| &it.text),
-        }))
-        });
+    let outcomes = results.iter().filter_map(|result| {
+        let example = result.counterexample.as_ref()?;
+        let steps = Some(&example.steps).filter(|it| !it.is_empty());
+        let script = example.script.as_ref().filter(|_| steps.is_none());
+        let why = format!("{} {}", result.summary, example.description);
+        (steps.is_some() || script.is_some()).then(|| {
+            json!({
+                "claim": result.claim, "held": false, "why": why, "steps": steps,
+                "script": script, "fix": result.fix.as_ref().map(|it| &it.text),
+            })
+        })
+    });
     design_page(&view, &Vec::from_iter(outcomes))
 }
 

@@ -8,6 +8,7 @@ use kvorum_challenges::internal::{
 };
 use kvorum_lessons::interview::internal::counterexample_steps;
 
+use crate::console::steps::caption_with_wait;
 use crate::console::terminal::{ASIDE, BAD, GOOD, TITLE, Terminal};
 use crate::exit::Stop;
 
@@ -27,15 +28,20 @@ pub(super) fn print_goals(goals: &[GoalResult], terminal: &mut Terminal) -> Resu
         terminal.print_item(lead, STATUS_COLUMNS, Style::new(), &goal.text)?;
         let run = goal.finding.as_ref().and_then(|it| it.example.as_ref());
         let steps = run.and_then(|it| counterexample_steps(&it.fault, &it.script));
+        let detail = match goal.finding.as_ref().filter(|_| steps.is_some()) {
+            Some(finding) if has_steps => finding.explanation(),
+            Some(finding) => finding.summary.clone(),
+            None => goal.detail.clone(),
+        };
+        terminal.print_item(&margin, STATUS_COLUMNS, ASIDE, &detail)?;
         let Some(steps) = steps.filter(|_| !has_steps) else {
-            terminal.print_item(&margin, STATUS_COLUMNS, ASIDE, &goal.detail)?;
             continue;
         };
         has_steps = true;
-        for (number, step) in (1..).zip(steps) {
-            let lead = format!("{margin}{number:2}. ");
+        for (index, step) in steps.iter().enumerate() {
+            let lead = format!("{margin}{:2}. ", index + 1);
             let style = if step.kind == "step" { ASIDE } else { BAD };
-            terminal.print_item(&lead, lead.len(), style, &step.caption)?;
+            terminal.print_item(&lead, lead.len(), style, &caption_with_wait(&steps, index))?;
         }
     }
     Ok(())

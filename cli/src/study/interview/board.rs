@@ -17,6 +17,7 @@ use kvorum_quiz::{Ending, Line};
 
 use super::dialog::{InterviewDialog, now_ms, terminal_error};
 use crate::console::name::quoted;
+use crate::console::steps::caption_with_wait;
 use crate::console::terminal::{ASIDE, BAD, COMMAND, GOOD, TITLE};
 use crate::exit::Stop;
 use crate::files::write_file;
@@ -299,12 +300,12 @@ impl InterviewDialog<'_> {
             self.print_with_hanging_indent(INDENT, Style::new(), &claim.why)?;
             fell += usize::from(claim.is_refuted());
             if let Some(steps) = run.steps(claim) {
-                for (number, step) in (1..).zip(&steps) {
+                for number in 1..=steps.len() {
                     let style = if number == steps.len() { BAD } else { ASIDE };
                     self.print_with_hanging_indent(
                         &format!("{INDENT}{number:2}. "),
                         style,
-                        &step.caption,
+                        &caption_with_wait(&steps, number - 1),
                     )?;
                 }
             } else if claim.is_refuted() && run.is_load_model_outcome(claim) {

@@ -19,6 +19,7 @@ use kvorum_quiz::{Clock as _, Ending, Line, Record, SystemClock, Terminal};
 use super::draft::AnswerDraft;
 use super::editor::run_editor;
 use super::model::{AgreedModel, consult_model};
+use crate::console::steps::caption_with_wait;
 use crate::console::terminal::{ASIDE, BAD, GOOD, TITLE, printable, wrapped};
 use crate::exit::Stop;
 use crate::files::{unwritable_file_error, write_file};
@@ -123,8 +124,9 @@ impl InterviewDialog<'_> {
                 &format!("To see the charts, run: kvorum design {}", path.display()),
             );
         }
-        (1..).zip(steps).try_for_each(|(number, step)| {
-            self.print_with_hanging_indent(&format!("{number:4}. "), ASIDE, &step.caption)
+        (1..=steps.len()).try_for_each(|number| {
+            let caption = caption_with_wait(&steps, number - 1);
+            self.print_with_hanging_indent(&format!("{number:4}. "), ASIDE, &caption)
         })
     }
 

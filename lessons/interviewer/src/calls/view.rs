@@ -282,6 +282,17 @@ fn transcript_json(session: &Session) -> Vec<Value> {
     lines
 }
 
+/// Returns the latest run, without the parts that have to wait for its final results.
+pub(super) fn provisional_run_json(session: &Session) -> Option<Value> {
+    let run = RecordedRun {
+        changes: &[],
+        predictions: Vec::new(),
+        hides_cures: false,
+        ..measure::runs(session).pop()?
+    };
+    Some(run_json(session, &run))
+}
+
 fn run_json(session: &Session, run: &RecordedRun<'_>) -> Value {
     let (required, claimed) = (
         measure::requirement_outcomes(session, run),
